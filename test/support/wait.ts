@@ -7,7 +7,8 @@ export async function waitFor<T>(
   ask: () => T | undefined | false | Promise<T | undefined | false>,
   limitMs = 60_000,
 ): Promise<T> {
-  const endMs = performance.now() + limitMs;
+  const startMs = performance.now();
+  const endMs = startMs + limitMs;
   let lastError: unknown;
   do {
     try {
@@ -16,7 +17,9 @@ export async function waitFor<T>(
     } catch (error) {
       lastError = error;
     }
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    // Long waits ask less often: the questions take processor time from what is waited for.
+    const pauseMs = Math.min(100, 20 + (performance.now() - startMs) / 25);
+    await new Promise((resolve) => setTimeout(resolve, pauseMs));
   } while (performance.now() < endMs);
   throw new Error(`not within ${limitMs} ms: ${what}`, { cause: lastError });
 }
