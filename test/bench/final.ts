@@ -5,13 +5,16 @@ import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
 import { SlowLine } from '../support/slow-line.js';
 import { postRate } from './post-rate.js';
 import { median, percentile, type Report } from './report.js';
+import type { Status } from '../../src/client/answers.js';
+import { waitFor } from '../support/wait.js';
 
 const NAMES = ['alice', 'bob', 'carol'];
-const BLOCKS = 50;
+const BLOCKS = 30;
 const ROUND_TRIP_MS = 100;
 const PAUSE_MS = 500;
 const POSTS = 3_000;
-const ROUNDS = 5;
+const ROUNDS = 16;
+const WARM_UP_ROUNDS = 2;
 const CONNECTIONS = 32;
 
 /**
@@ -46,17 +49,19 @@ export async function run(): Promise<Report> {
     return [one!, two!, three!];
   };
   try {
-    const near = await start('near', true);
-    const nearMs = await timesToFinal(near);
+    const nearMs = await timesToFinal(await start('near', true));
     const farMs = await timesToFinal(await start('far', true, ROUND_TRIP_MS));
-    const plain = await start('plain', false);
     const rates: { near: number[]; plain: number[] } = { near: [], plain: [] };
-    for (let round = 0; round <= ROUNDS; round++) {
-      const measured = { near: await rateOf(near[0]!), plain: await rateOf(plain[0]!) };
-      // The first round warms all up.
-      if (round > 0) for (const key of ['near', 'plain'] as const) rates[key].push(measured[key]);
+    const networks = { near: await start('busy', true), plain: await start('plain', false) };
+    for (let round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
+      for (const key of round % 2 === 0 ? (['near', 'plain'] as const) : (['plain', 'near'] as const)) {
+        const rate = await rateOf(networks[key]);
+        if (round >= 0) rates[key].push(rate);
+      }
     }
     const [withMembers, without] = [median(rates.near), median(rates.plain)];
+    // Round by round: the speed of a shared machine drifts by more than members cost.
+    const ratio = median(rates.near.map((rate, round) => rate / rates.plain[round]!));
     const far = median(farMs);
     return {
       name: `three members: POST /mine sent -> final on all three, ${BLOCKS} blocks; medians of ${ROUNDS} rounds of ${POSTS} posts`,
@@ -71,8 +76,8 @@ export async function run(): Promise<Report> {
           limit: 5 * ROUND_TRIP_MS,
         },
         { label: 'posts without members (baseline)', value: without, unit: 'posts/s' },
-        { label: 'posts with members', value: withMembers, unit: 'posts/s', ratio: withMembers / without },
-        { label: 'posts that members cost', value: 100 * (1 - withMembers / without), unit: '%', limit: 10 },
+        { label: 'posts with members', value: withMembers, unit: 'posts/s', ratio },
+        { label: 'posts that members cost', value: 100 * (1 - ratio), unit: '%', limit: 10 },
       ],
     };
   } finally {
@@ -117,7 +122,13 @@ function finalAt(client: EventClient, height: number): Promise<number> {
 
 let posted = 0;
 
-function rateOf({ httpPort }: NodeProcess): Promise<number> {
+/** Returns once the network rests again: what it still has to do would slow the one that is measured next. */
+async function rateOf(nodes: readonly NodeProcess[]): Promise<number> {
   const bodies = Array.from({ length: POSTS }, () => JSON.stringify({ data: `entry ${posted++}` }));
-  return postRate({ port: httpPort, path: '/blocks', status: 202 }, bodies, CONNECTIONS);
+  const rate = await postRate({ port: nodes[0]!.httpPort, path: '/blocks', status: 202 }, bodies, CONNECTIONS);
+  await waitFor('all entries are in blocks, and these are final', async () => {
+    const all = await Promise.all(nodes.map((node) => node.get<Status>('/status')));
+    return all.every(({ mempool, final, tip }) => mempool.transactions === 0 && (final?.hash ?? tip) === all[0]!.tip);
+  });
+  return rate;
 }

@@ -22,6 +22,8 @@ const PATIENCE_MS = 2_000;
 const MOST_PATIENCE_MS = 60_000;
 /** The node stands still while votes go to disk. Under load it begins a new round after so many times that long. */
 const PAUSE_PER_SAVE = 30;
+/** And so much later for each further block that waits: round after round would take a third of the node's time. */
+const PAUSE_PER_BLOCK_MS = 100;
 const MOST_PAUSE_MS = 1_000;
 
 export interface MembersEventMap {
@@ -328,7 +330,8 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     if (isChanged) this.#lists.length = 1;
     // On disk before others see them: after a crash it must not vote otherwise.
     this.#isUnsaved ||= isNew || isChanged;
-    if (votes.length > 0 || (this.#isUnsaved && this.#pause === undefined)) this.#save();
+    const waiting = votes.length > 0 ? this.chain.tip.height - this.chain.node(this.#finalHash)!.height : 0;
+    if (votes.length > 0 || (this.#isUnsaved && this.#pause === undefined)) this.#save(waiting);
     if (votes.length > 0) this.#events.emit('votes', votes);
     this.#raiseAlarms();
     if (!isNew) return;
@@ -347,7 +350,8 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     return names.filter((name) => this.#finality!.votesOf(name).some(isFor)).length >= quorumOf(names.length);
   }
 
-  #save(): void {
+  /** @param waiting blocks that were not final when it voted. */
+  #save(waiting = 0): void {
     const startMs = this.clock.monotonicMs();
     this.#file?.save({
       ...this.#finality!.record,
@@ -355,7 +359,8 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
       lists: this.#lists.map((list) => [...list]),
     });
     this.#isUnsaved = false;
-    const pauseMs = Math.min(MOST_PAUSE_MS, PAUSE_PER_SAVE * (this.clock.monotonicMs() - startMs));
+    const diskMs = PAUSE_PER_SAVE * (this.clock.monotonicMs() - startMs);
+    const pauseMs = Math.min(MOST_PAUSE_MS, Math.max(diskMs, (waiting - 1) * PAUSE_PER_BLOCK_MS));
     if (pauseMs === 0) return;
     this.#pause?.cancel();
     this.#pause = this.clock.after(pauseMs, () => {

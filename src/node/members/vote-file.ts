@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { z } from 'zod';
 import { renameForGood } from '../../common/sync-file.js';
 import type { Hash } from '../../consensus/codec.js';
@@ -32,8 +32,17 @@ const schema = z.object({
 
 export type KeptVotes = VoteRecord<SignedVote> & Pick<z.output<typeof schema>, 'genesis' | 'lists'>;
 
-/** The record of this member's votes. It lies beside the member's key, and in no backup: an old one would make it a liar. */
+/** After so many lines the file begins anew. */
+const MOST_LINES = 200;
+
+/**
+ * The record of this member's votes. It lies beside the member's key, and in no backup: an old one would make it a liar.
+ * Each line is a whole record, and the last one counts: to add a line takes one sync of the disk, to replace a file three.
+ */
 export class VoteFile {
+  /** Lines that may still be added. None after a start or a failure, since the last line may be cut off. */
+  #room = 0;
+
   constructor(readonly path: string) {}
 
   /**
@@ -50,7 +59,8 @@ export class VoteFile {
     }
     if (text === EMPTY_VOTES) return 'new';
     try {
-      const record = schema.parse(JSON.parse(text));
+      // A crash cut off what follows the last line break, so those votes never left the node.
+      const record = schema.parse(JSON.parse(text.split('\n').at(-2) ?? text));
       if (record.genesis === genesis) return record;
     } catch {
       // Said below.
@@ -61,8 +71,14 @@ export class VoteFile {
 
   /** Returns once it is on disk. */
   save(record: KeptVotes): void {
-    const spare = `${this.path}.new`;
-    writeFileSync(spare, JSON.stringify(record), { mode: 0o600 });
-    renameForGood(spare, this.path);
+    const [line, room] = [`${JSON.stringify(record)}\n`, this.#room];
+    this.#room = 0;
+    if (room > 0) appendFileSync(this.path, line, { mode: 0o600, flush: true });
+    else {
+      const spare = `${this.path}.new`;
+      writeFileSync(spare, line, { mode: 0o600 });
+      renameForGood(spare, this.path);
+    }
+    this.#room = (room || MOST_LINES) - 1;
   }
 }

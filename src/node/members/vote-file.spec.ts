@@ -1,0 +1,52 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeEach, expect, it } from 'vitest';
+import { temporaryDirectory } from '../../../test/support/temp-dir.js';
+import { VoteFile, type KeptVotes } from './vote-file.js';
+
+const genesis = 'ab'.repeat(32);
+let path: string;
+
+function recordOf(round: number): KeptVotes {
+  const final = { round, hash: genesis, votes: [] };
+  return { genesis, lists: [['acme']], own: [], certified: final, final, forgotten: 0 };
+}
+
+function save(...rounds: number[]): void {
+  const file = new VoteFile(path);
+  for (const round of rounds) file.save(recordOf(round));
+}
+
+const load = (): unknown => new VoteFile(path).load(genesis);
+
+beforeEach(() => {
+  path = join(temporaryDirectory(), 'votes.json');
+});
+
+it('gives the last record, and does not grow without end', () => {
+  save(...Array.from({ length: 203 }, (_, round) => round));
+  expect(load()).toEqual(recordOf(202));
+  expect(readFileSync(path, 'utf8').match(/\n/g)).toHaveLength(3);
+});
+
+it('reads a single record without a line break, as earlier releases wrote it', () => {
+  writeFileSync(path, JSON.stringify(recordOf(7)));
+  expect(load()).toEqual(recordOf(7));
+});
+
+it('gives the record before one that a crash cut off anywhere, and goes on after it', () => {
+  save(1, 2);
+  const text = readFileSync(path, 'utf8');
+  for (let length = text.indexOf('\n') + 1; length < text.length; length++) {
+    writeFileSync(path, text.slice(0, length));
+    expect(load()).toEqual(recordOf(1));
+  }
+  save(3);
+  expect(load()).toEqual(recordOf(3));
+});
+
+it('refuses a damaged last record instead of taking an older one', () => {
+  save(1, 2);
+  writeFileSync(path, readFileSync(path, 'utf8').replace('"round":2', '"round":x'));
+  expect(load).toThrow('is damaged');
+});
