@@ -1,4 +1,4 @@
-import { readFileSync, rmSync } from 'node:fs';
+import { copyFileSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { MembersService } from '../../src/node/members/members.service.js';
@@ -54,11 +54,11 @@ it('nobody follows a member that rewrites the log with more work, and the forger
   await final('alice', 'bob');
   await net.mine('carol', 30);
   expect(finalHeight('carol')).toBe(1);
-  const height = net.node('alice').chain.tip.height;
+  const { height, hash } = net.node('alice').chain.tip;
   net.heal();
   await final(...MEMBERS);
   expect(net.node('carol').chain.tip.height).toBeLessThan(30);
-  expect(net.node('alice').chain.nodeAt(height)).toBe(net.node('alice').chain.nodeAt(height));
+  for (const { chain } of net.nodes) expect(chain.nodeAt(height)?.hash).toBe(hash);
   for (const { chain } of net.nodes) expect(chain.hasTransaction(id)).toBe(true);
 });
 
@@ -105,7 +105,7 @@ it('a checkpoint that contradicts what is final raises an alarm', async () => {
   expect(members('dave').alarms[0]).toMatch(/^a checkpoint of this node contradicts the members: /);
 });
 
-it('two nodes with one key can split three members, who then name it and raise the alarm, and never leave what is final', async () => {
+it('two nodes with one key can split three members, who then name it and raise the alarm, and stay apart until people decide', async () => {
   await add('twin', MEMBERS, { MEMBERS_FOLDER: memberFolder(directory, 'twin', 'alice') });
   await net.post('bob', 'for all');
   await final(...MEMBERS, 'twin');
@@ -125,6 +125,22 @@ it('two nodes with one key can split three members, who then name it and raise t
   await net.pass(60_000);
   expect(net.contradictions).not.toEqual([]);
   expect(net.violations).toEqual([]);
+
+  // The way back of docs/alerts.md: to the branch of bob, although that of carol has more work.
+  await net.mine('carol', 5);
+  const kept = members('bob').finalBlock!;
+  for (const name of [...MEMBERS, 'twin']) await net.stop(name);
+  rmSync(join(directory, 'carol'), { recursive: true });
+  memberFolder(directory, 'carol', 'carol-new');
+  writeMembers(directory, ['bob', 'carol-new']);
+  copyFileSync(join(directory, 'bob/votes.json'), join(directory, 'carol/votes.json'));
+  for (const name of ['bob', 'carol']) await net.restart(name);
+  await net.until('the entries of both branches are in one chain', () =>
+    net.nodes.every(({ chain }) => [...net.acknowledged.keys()].every((id) => chain.hasTransaction(id))),
+  );
+  await final('bob', 'carol');
+  expect(net.node('carol').chain.nodeAt(kept.height)!.hash).toBe(kept.hash);
+  expect([...members('bob').alarms, ...members('carol').alarms]).toEqual([]);
 });
 
 it('a clock that was hours fast takes no member back to blocks from the future', async () => {
