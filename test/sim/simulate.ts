@@ -7,6 +7,7 @@ const USAGE = `npm run sim [-- options]
   --seconds N        start new runs for so long (real time); default 60
   --nodes N          nodes of each run; by default as many as suit the scenario
   --seed N           play each once, with this seed
+  --runs N           play each N times, with the seeds from --seed on; by default from 1
   --scenario NAME    ${SCENARIOS.map(({ name }) => name).join(', ')}; by default all in turn
   --verbs            print what is done, with the virtual time
   --log FILE         write the log of all nodes, of the last run, also of one that fails`;
@@ -22,15 +23,16 @@ export async function main(args: string[]): Promise<number> {
     console.error(`${options}; see \`npm run sim -- --help\``);
     return 2;
   }
-  const { scenarios, nodes, seed, seconds, logFile, showsVerbs } = options;
+  const { scenarios, nodes, seed, rounds, seconds, logFile, showsVerbs } = options;
   const endMs = performance.now() + seconds * 1000;
   let runs = 0;
   let virtualMs = 0;
-  const isOnce = seed !== undefined;
-  for (let isOver = false; !isOver; isOver = isOnce || performance.now() >= endMs) {
+  const isOver = (round: number): boolean =>
+    seed === undefined ? runs > 0 && performance.now() >= endMs : round >= rounds;
+  for (let round = 0; !isOver(round); round++) {
     for (const scenario of scenarios) {
-      if (!isOnce && runs > 0 && performance.now() >= endMs) break;
-      const runSeed = seed ?? Math.floor(Math.random() * 2 ** 32);
+      if (isOver(round)) break;
+      const runSeed = seed === undefined ? Math.floor(Math.random() * 2 ** 32) : seed + round;
       const count = nodes ?? scenario.nodes;
       console.log(`seed ${runSeed}  ${scenario.name}, ${count} nodes`);
       try {
@@ -67,6 +69,8 @@ interface SimulateOptions {
   readonly scenarios: readonly Scenario[];
   readonly nodes: number | undefined;
   readonly seed: number | undefined;
+  /** Seeds that are played, from `seed` on. */
+  readonly rounds: number;
   readonly seconds: number;
   readonly logFile: string | undefined;
   readonly showsVerbs: boolean;
@@ -81,12 +85,13 @@ function readOptions(args: string[]): SimulateOptions | string {
         seconds: { type: 'string' },
         nodes: { type: 'string' },
         seed: { type: 'string' },
+        runs: { type: 'string' },
         scenario: { type: 'string' },
         log: { type: 'string' },
         verbs: { type: 'boolean' },
       },
     });
-    const number = (name: 'seconds' | 'nodes' | 'seed'): number | undefined => {
+    const number = (name: 'seconds' | 'nodes' | 'seed' | 'runs'): number | undefined => {
       const text = values[name];
       if (text === undefined) return undefined;
       if (!/^\d{1,10}$/.test(text)) throw new Error(`--${name} ${text} is not a whole number`);
@@ -96,8 +101,9 @@ function readOptions(args: string[]): SimulateOptions | string {
     if (scenarios.length === 0) return `no scenario ${values.scenario}`;
     const nodes = number('nodes');
     if (nodes !== undefined && (nodes < 3 || nodes > 50)) return '--nodes 3 to 50';
-    const [seed, seconds] = [number('seed'), number('seconds') ?? 60];
-    return { scenarios, nodes, seed, seconds, logFile: values.log, showsVerbs: values.verbs ?? false };
+    const seed = number('seed') ?? (values.runs === undefined ? undefined : 1);
+    const [rounds, seconds] = [number('runs') ?? 1, number('seconds') ?? 60];
+    return { scenarios, nodes, seed, rounds, seconds, logFile: values.log, showsVerbs: values.verbs ?? false };
   } catch (error) {
     return (error as Error).message;
   }

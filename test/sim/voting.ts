@@ -7,15 +7,18 @@ import { memberFolder, writeMembers } from '../support/members.js';
 import { keyFileOf, testKey } from '../support/signing.js';
 import { happen } from './random.js';
 import { deal, type Scenario, type Stage } from './scenario.js';
+import { watchVotes } from './vote-watch.js';
 
 const STEPS = 40;
 const HOUR_MS = 3_600_000;
+
+type Trouble = 'none' | 'twin' | 'junk' | 'lost votes' | 'fast clock';
 
 /**
  * Three to seven members vote while anything happens. In some runs one of them lies: a second node votes with its key, or
  * somebody signs anything with it. In others one loses its record of votes, or its clock is hours fast for a while.
  */
-export const members: Scenario = {
+export const votingWith = (troubles: readonly Trouble[]): Scenario => ({
   name: 'members',
   nodes: 7,
   settings: { NETWORK_NAME: 'members' },
@@ -30,12 +33,13 @@ export const members: Scenario = {
         clockOffsetMs: dice.below(60_000) - 30_000,
         settings: { MEMBERS_LIST: list, MEMBERS_FOLDER: memberFolder(join(net.directory, 'keys'), name, key) },
       });
-    for (const name of voters) await add(name);
     const [first] = voters as [string];
-    const trouble = dice.pick(['none', 'twin', 'twin', 'junk', 'lost votes', 'fast clock']);
+    const trouble = dice.pick(troubles);
+    if (trouble === 'twin' || trouble === 'junk') net.liars.add(first);
+    watchVotes(net, trouble === 'none');
+    for (const name of voters) await add(name);
     const all = trouble === 'twin' ? [...voters, 'twin'] : voters;
     if (trouble === 'twin') await add('twin', first);
-    if (trouble === 'twin' || trouble === 'junk') net.liars.add(first);
     await net.pass(5_000);
     const [from, to] = [dice.below(STEPS / 2), STEPS / 2 + dice.below(STEPS / 2)];
     for (let step = 0; step < STEPS; step++) {
@@ -51,7 +55,9 @@ export const members: Scenario = {
       await happen({ net, dice, names: all }, step);
     }
   },
-};
+});
+
+export const members = votingWith(['none', 'twin', 'twin', 'junk', 'lost votes', 'fast clock']);
 
 /** Cuts the two nodes of the first member from each other, and both sides have something to vote for. */
 async function splitTwins(

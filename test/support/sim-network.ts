@@ -60,6 +60,8 @@ export class SimNetwork {
   readonly #finals = new Map<number, string>();
   /** Called with each verb and the virtual time, to follow a run. */
   onVerb: (verb: string, atMs: number) => void = () => {};
+  /** Called with each node before it starts, also after a restart. */
+  onStart: ((node: Node) => void) | undefined;
   readonly #members = new Map<string, Member>();
   readonly #isRecording: boolean;
   readonly #settings: Readonly<Record<string, string>>;
@@ -260,6 +262,7 @@ export class SimNetwork {
     if (node.app.get(MembersService).finalBlock === undefined) this.#watchWork(name, member, node);
     else this.#watchFinal(name, member, node);
     member.node = node;
+    this.onStart?.(node);
     if (member.options.isBehindNat !== true) {
       member.unlisten = this.net.listen(addressOf(name), (channel) => node.peers.acceptInbound(spoken(channel)));
     }

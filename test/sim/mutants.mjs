@@ -1,0 +1,75 @@
+// npm run sim:mutants [-- NUMBER ...]: breaks one rule of voting at a time in a compiled copy, and plays seeded runs until one
+// fails. Exits with 1 if the simulator misses a fault.
+import { execFileSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { pathToFileURL } from 'node:url';
+import { compile } from '../support/compile.mjs';
+
+const MOST_RUNS = 200;
+const CORE = 'src/consensus/finality.js';
+const SERVICE = 'src/node/members/members.service.js';
+const ONLY_FINAL = [/this.#final,\s+this.#certified\s+\]/, 'this.#final]'];
+const QUORUM = /members > 3 && .* \? 2 : 1/;
+
+const MUTANTS = [
+  {
+    fault: 'commits after it has prepared in a later round',
+    changes: [["round < (this.#own('prepare')?.round ?? 0) || ", '']],
+  },
+  {
+    fault: 'prepares beside the certified block',
+    changes: [ONLY_FINAL, ['|| !this.#follows(this.#certified.hash)', '']],
+  },
+  { fault: 'fork choice without the certified block', changes: [ONLY_FINAL] },
+  { fault: 'prepares twice in a round', changes: [['Math.max(last + 1, decided + 1, reached)', 'decided + 1']] },
+  { fault: 'prepared is final', changes: [["if (kind === 'commit')", '']] },
+  { fault: 'half of the members are a quorum', changes: [[QUORUM, 'members % 2']] },
+  { fault: 'more than half of 5 or 7 are a quorum', changes: [[QUORUM, '1']] },
+  { fault: 'a member that is cut off runs ahead', changes: [['isOverdue && reached === last', 'isOverdue']] },
+  { fault: 'first seen wins a tie', changes: [['one.hash < other.hash', 'false']] },
+  { fault: 'each votes for its own tip', changes: [['return choice.hash', 'return chain.tip.hash']] },
+  { fault: 'sends before it has saved', file: SERVICE, changes: [['if (votes.length > 0 || ', 'if (']] },
+  {
+    fault: 'votes at once without its record',
+    file: SERVICE,
+    trouble: 'lost votes',
+    changes: [['#recover(lack) {', '#recover(lack) { return;']],
+  },
+];
+
+const output = compile('test/sim', '.sim');
+const programOf = (trouble, first, last) => `
+  import '${import.meta.resolve('./verify-once.mjs')}';
+  import { playScenario } from '${pathToFileURL(output).href}/test/sim/scenario.js';
+  import { votingWith } from '${pathToFileURL(output).href}/test/sim/voting.js';
+  for (let seed = ${first}; seed <= ${last}; seed++) {
+    await playScenario(votingWith(['${trouble}']), { seed, nodes: 5 }).catch((error) => {
+      console.log(error.message.split('\\n')[0]);
+      process.exit();
+    });
+  }`;
+
+/** @returns why the first of these seeds that fails does so; nothing if all pass. */
+function play(trouble, first, last) {
+  const args = ['--input-type=module', '-e', programOf(trouble, first, last)];
+  return execFileSync(process.execPath, args, { encoding: 'utf8' }).trim();
+}
+
+const wanted = process.argv.slice(2).map(Number);
+for (const [number, { fault, changes, file = CORE, trouble = 'none' }] of MUTANTS.entries()) {
+  if (wanted.length > 0 && !wanted.includes(number)) continue;
+  const path = `${output}/${file}`;
+  const source = readFileSync(path, 'utf8');
+  let text = source;
+  for (const [from, to] of changes) {
+    if (text === text.replace(from, to)) throw new Error(`${fault}: ${file} does not contain ${from}`);
+    text = text.replace(from, to);
+  }
+  writeFileSync(path, text);
+  const found = play(trouble, 1, MOST_RUNS);
+  writeFileSync(path, source);
+  console.log(`${number} ${fault}: ${found || `NOT FOUND in ${MOST_RUNS} runs`}`);
+  const seed = /^seed (\d+)/.exec(found)?.[1];
+  if (seed === undefined) process.exitCode = 1;
+  else if (play(trouble, seed, seed) !== '') throw new Error(`seed ${seed} fails without the fault, too`);
+}
