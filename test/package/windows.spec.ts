@@ -32,8 +32,8 @@ describe.skipIf(runner.isMissing || tools.isMissing)(`on Windows${runner.note}${
   let keeper: ChildProcess;
 
   beforeAll(async () => {
-    // The first call may install what it needs.
-    execFileSync(RUNNER!, ['--end']);
+    // The first call may install what it needs, by `npm pack`, which the .npmrc of this project would refuse.
+    execFileSync(RUNNER!, ['--end'], { env: { ...process.env, npm_config_pack_destination: '.' } });
     for (const step of ['package', 'windows']) execFileSync('scripts/release.sh', [step], { stdio: 'pipe' });
     mkdirSync(join(home, 'bin'));
     // Wine leaves addresses to it.
