@@ -1,4 +1,4 @@
-import type { BlockNode } from './block-tree.js';
+import { ancestorAt, type BlockNode } from './block-tree.js';
 import type { Hash } from './codec.js';
 
 /*
@@ -207,7 +207,18 @@ export class Finality<V extends Vote> {
     const isOver = decided >= last || reached > last || (isOverdue && reached === last);
     if (!isOver || (tip.hash === this.#certified.hash && !isOverdue)) return undefined;
     const round = Math.max(last + 1, decided + 1, reached);
-    return this.#vote('prepare', round, this.#choice(round));
+    return this.#vote('prepare', round, this.#choice(round, last > decided ? this.#behindTip() : tip));
+  }
+
+  /**
+   * What to offer after a round that failed. Where blocks come faster than votes travel, no two members have the same tip, but
+   * they share an older block with a round height.
+   */
+  #behindTip(): BlockNode {
+    const { chain } = this.#options;
+    const { height } = chain.tip;
+    const step = 2 ** Math.floor(Math.log2((height - chain.node(this.#certified.hash)!.height) / 4));
+    return step < 1 ? chain.tip : ancestorAt(chain.tip, height - (height % step) - step)!;
   }
 
   /** The highest round in which, or after which, a quorum has prepared. */
@@ -221,15 +232,15 @@ export class Finality<V extends Vote> {
     return round <= Math.max(this.#certified.round, this.#missing?.round ?? 0) + MOST_FAILED_ROUNDS;
   }
 
-  /** What most others have prepared in this round, if the node's own chain goes through it; otherwise the tip. */
-  #choice(round: number): Hash {
+  /** What most others have prepared in this round, if the node's own chain goes through it; otherwise `own`. */
+  #choice(round: number, own: BlockNode): Hash {
     const { chain } = this.#options;
     const there = this.#prepared((at) => at === round).flatMap(({ hash }) => {
       const node = chain.node(hash);
       const isFit = node !== undefined && hash !== this.#final.hash && this.#follows(hash);
       return isFit && this.#has(node, this.#certified.hash) ? node : [];
     });
-    let choice = chain.tip;
+    let choice = own;
     let most = 0;
     for (const node of there) {
       const many = there.filter(({ hash }) => hash === node.hash).length;
