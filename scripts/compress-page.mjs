@@ -7,7 +7,7 @@ import { brotliCompressSync, constants, gzipSync } from 'node:zlib';
 const page = fileURLToPath(new URL(`../dist/${process.argv[2]}/`, import.meta.url));
 const QUALITY = { params: { [constants.BROTLI_PARAM_QUALITY]: constants.BROTLI_MAX_QUALITY } };
 
-for (const name of readdirSync(page, { recursive: true })) {
+for (const name of readdirSync(page, { recursive: true, encoding: 'utf8' })) {
   if (!/\.(html|js|css|svg|wasm)$/.test(name)) continue;
   const bytes = readFileSync(page + name);
   writeFileSync(`${page}${name}.gz`, gzipSync(bytes, { level: 9 }));

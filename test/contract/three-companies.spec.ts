@@ -194,7 +194,7 @@ describe(`${PAGE}, played with folders and addresses of this machine`, { timeout
     writeFileSync(machine('corp', 'forged.toml'), forged);
     start('corp', 'alone.toml');
     await sees('corp', 0).catch(() => sees('corp', 0));
-    const { code, text } = await runCommand(urls.get('corp')!, 'mine', '30', '--token', 'the-token-of-corp');
+    const { code, text } = await runCommand(urls.get('corp')!, 'mine', '10', '--token', 'the-token-of-corp');
     expect(code, text).toBe(0);
     await stop('corp');
     start('corp', 'forged.toml');
@@ -202,9 +202,9 @@ describe(`${PAGE}, played with folders and addresses of this machine`, { timeout
     submit('acme', 'after the forger came');
     for (const company of ['acme', 'bolt'] as const) {
       expect((await ask<{ hash: string }>(company, '/blocks/1')).hash).toBe(hash);
-      expect((await ask<Status>(company, '/status')).height).toBeLessThan(30);
+      expect((await ask<Status>(company, '/status')).height).toBeLessThan(10);
     }
-    expect((await ask<Status>('corp', '/status')).height).toBeGreaterThanOrEqual(30);
+    expect((await ask<Status>('corp', '/status')).height).toBeGreaterThanOrEqual(10);
     await stop('corp');
     start('corp');
     await sees('corp', 2);
