@@ -40,14 +40,18 @@ const TARGETS = {
     except: /^src\/(page|playground\/(learn|\w+\/page|class\/phones)|consensus\/browser)\//,
     makes: ['dist/bundle', 'dist/client/node.js', 'dist/swagger-ui'],
     // `nest build` adds to what is there.
-    removes: (name) => name !== 'page' && name !== 'phones',
+    removes: (name) => !['page', 'phones', 'auditor'].includes(name),
     commands: ['nest build', 'node scripts/bundle.mjs'],
   },
   page: {
     needs: ['protocol'],
     from: ['src/page', 'src/client', 'src/common', 'src/consensus', 'src/playground', 'package-lock.json'],
-    makes: ['dist/page'],
-    commands: ['vite build --config src/page/vite.config.ts --logLevel warn', 'node scripts/compress-page.mjs page'],
+    makes: ['dist/page', 'dist/auditor'],
+    commands: [
+      'vite build --config src/page/vite.config.ts --logLevel warn',
+      'node scripts/compress-page.mjs page',
+      'node scripts/build-verifier.mjs',
+    ],
   },
   phone: {
     needs: ['kernel'],

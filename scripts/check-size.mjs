@@ -7,11 +7,11 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 
 const BUDGETS = {
-  consensus: 4_030,
-  node: 26_100,
-  client: 2_470,
-  cli: 6_300,
-  page: 6_400,
+  consensus: 4_360,
+  node: 26_580,
+  client: 2_540,
+  cli: 6_400,
+  page: 6_510,
   playground: 10_070,
   common: 600,
   programs: 215,

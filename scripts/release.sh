@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The steps of a release. .github/workflows/release.yml calls them when a tag is pushed; each runs on any machine.
 #   scripts/release.sh check v0.2.0        the tag is the version of package.json, and the changelog begins with it
-#   scripts/release.sh package             release/minichain-0.2.0.tgz, and its SHA-256
+#   scripts/release.sh package             release/minichain-0.2.0.tgz, verify.html for auditors, and their SHA-256
 #   scripts/release.sh windows             release/minichain-0.2.0-windows.zip: the package with Node.js, to double-click
 #   scripts/release.sh notes               what the changelog says of this version
 #   scripts/release.sh image NAME [...]    the image, with further options for `docker build`
@@ -27,7 +27,8 @@ package)
   mkdir release
   node scripts/build.mjs all
   npm pack --silent --ignore-scripts --pack-destination release
-  (cd release && sha256sum ./*.tgz | tee SHA256SUMS)
+  cp dist/auditor/verify.html release
+  (cd release && sha256sum ./*.tgz ./*.html | tee SHA256SUMS)
   ;;
 windows)
   [ -f "release/minichain-$version.tgz" ] || fail 'first make the package: scripts/release.sh package'
@@ -50,7 +51,7 @@ windows)
   zip=$PWD/release/minichain-$version-windows.zip
   rm -f "$zip"
   (cd "$work/zip" && python3 -m zipfile -c "$zip" ./*)
-  (cd release && sha256sum ./*.tgz ./*.zip | tee SHA256SUMS)
+  (cd release && sha256sum ./*.tgz ./*.html ./*.zip | tee SHA256SUMS)
   ;;
 notes) sed -n "/^## $version\$/,/^## /{/^## /d;p;}" CHANGELOG.md ;;
 image)

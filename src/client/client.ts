@@ -13,7 +13,8 @@ export type { JsonProof } from '../consensus/proofs/json-proof.js';
 export { ProofError, type ProofCheck } from '../consensus/proofs/proof-error.js';
 export type { HeaderSource, TrustedHeaders } from '../consensus/proofs/trusted-headers.js';
 export type { Proven } from '../consensus/proofs/verify-proof.js';
-export { describeProof } from '../consensus/proofs/words.js';
+export type { TlogProven } from '../consensus/proofs/tlog-proof.js';
+export { describeProof, describeTlogProof } from '../consensus/proofs/words.js';
 export type { EventsOptions, ReceivedEvent } from './events.js';
 export type { Followed, FollowedEntry, FollowedUndone, FollowOptions } from './follow.js';
 export type { Answer, Fetch, FetchAnswer, FetchInit, HttpOptions, RequestOptions } from './http.js';
@@ -37,6 +38,7 @@ export type { AnswerOf, InputOf, MineInput, PageQuery, PostedEntry, QueryOf, Rou
 export type { PostedList } from './routes.js';
 export { signEntry, type SigningKey } from './sign-entry.js';
 export { trustHeaders, verifyMerkleBlock, verifyOtsProof, verifyProof, type ProofChecks } from './verify.js';
+export { verifyTlogProof, type TlogChecks } from './verify.js';
 export type { Confirmed, WaitOptions } from './wait-for.js';
 
 // Parts of the types above. A declaration file of the user's own can only name what is exported here.

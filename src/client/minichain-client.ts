@@ -289,6 +289,16 @@ export class MinichainClient {
     return receiptOf(await this.proof(id, { headers: 'block', ...options }));
   }
 
+  /**
+   * The proof that members have signed, for verifyTlogProof. They sign a moment after the entry is final.
+   * @param options with `timeoutMs` for which it waits for that, by default 10 s; then 409 `block-unsigned` or `entry-pending`.
+   */
+  tlogProof(id: string, { timeoutMs = 10_000, signal }: RequestOptions = {}): Promise<string> {
+    const path = `/transactions/${encodeURIComponent(id)}/proof?format=tlog`;
+    const isEarly = ({ status, code }: MinichainError): boolean => status === 409 && code !== 'no-members';
+    return retry(() => this.#http.text(path, { signal }), { timeoutMs, signal }, isEarly);
+  }
+
   /** An OpenTimestamps proof, as it stands in an `.ots` file. */
   otsProof(id: string, { stamped, anchor, block, ...options }: OtsOptions = {}): Promise<Uint8Array> {
     const query = queryText({ format: 'ots', stamped, anchor, block });

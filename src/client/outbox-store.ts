@@ -11,8 +11,11 @@ export interface OutboxStore {
   keep(entry: KeptEntry): Promise<void>;
   /** All entries that have no receipt. */
   waiting(): Promise<readonly KeptEntry[]>;
-  /** Puts a receipt in the place of the entry with its `id`. The same one may come again after a crash. */
-  done(receipt: JsonProof): Promise<void>;
+  /**
+   * Puts a receipt in the place of the entry with its `id`. The same one may come again after a crash.
+   * @param tlogProof what the members have signed, where there are any.
+   */
+  done(receipt: JsonProof, tlogProof?: string): Promise<void>;
   /** Puts the entry back in the place of its receipt, which a reorganisation has undone. Without it the receipt stays until the next. */
   undone?(entry: KeptEntry): Promise<void>;
 }
@@ -31,7 +34,8 @@ const REASONS: Readonly<Record<string, string>> = {
 };
 
 /**
- * An outbox in a folder: `waiting/ID.json` for each entry, `receipts/ID.json` for each receipt. Files appear whole or not at all.
+ * An outbox in a folder: `waiting/ID.json` for each entry, `receipts/ID.json` for each receipt. `proofs/ID.tlog-proof` has a
+ * folder of its own, since programs read all of `receipts` as JSON. Files appear whole or not at all.
  * @throws MinichainError `outbox-folder`
  */
 export async function outboxFolder(folder: string): Promise<OutboxStore> {
@@ -43,7 +47,7 @@ export async function outboxFolder(folder: string): Promise<OutboxStore> {
     throw new MinichainError({ code: 'outbox-folder', detail });
   }
   const { open, mkdir, readFile, readdir, rename, rm, stat } = fs;
-  const places = { waiting: `${folder}/waiting`, receipts: `${folder}/receipts` };
+  const places = { waiting: `${folder}/waiting`, receipts: `${folder}/receipts`, proofs: `${folder}/proofs` };
   const inWords = async <T>(work: () => Promise<T>): Promise<T> => {
     try {
       return await work();
@@ -81,17 +85,19 @@ export async function outboxFolder(folder: string): Promise<OutboxStore> {
       await mkdir(path);
     }
   };
-  const write = async (place: string, id: string, content: object): Promise<void> => {
+  const write = async (place: string, id: string, content: object | string): Promise<void> => {
+    const [text, ending] =
+      typeof content === 'string' ? [content, 'tlog-proof'] : [`${JSON.stringify(content)}\n`, 'json'];
     const draft = `${place}/${id}.${Math.random().toString(36).slice(2)}.draft`;
     try {
       const file = await open(draft, 'wx');
       try {
-        await file.writeFile(`${JSON.stringify(content)}\n`);
+        await file.writeFile(text);
         await file.sync();
       } finally {
         await file.close();
       }
-      await rename(draft, `${place}/${id}.json`);
+      await rename(draft, `${place}/${id}.${ending}`);
     } catch (error) {
       await rm(draft, { force: true }).catch(() => undefined);
       throw error;
@@ -126,14 +132,17 @@ export async function outboxFolder(folder: string): Promise<OutboxStore> {
         }
         return entries;
       }),
-    done: (receipt: JsonProof) =>
+    done: (receipt, tlogProof) =>
       inWords(async () => {
+        // First: with its receipt an entry is done.
+        if (tlogProof !== undefined) await write(places.proofs, receipt.id, tlogProof);
         await write(places.receipts, receipt.id, receipt);
         await rm(`${places.waiting}/${receipt.id}.json`, { force: true });
       }),
     undone: ({ id, body }) =>
       inWords(async () => {
         await write(places.waiting, id, { id, body });
+        await rm(`${places.proofs}/${id}.tlog-proof`, { force: true });
         await rm(`${places.receipts}/${id}.json`, { force: true });
       }),
   };

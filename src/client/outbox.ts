@@ -3,6 +3,7 @@ import type { MinichainClient } from './minichain-client.js';
 import { MinichainError } from './minichain-error.js';
 import { hash256 } from '../consensus/hash.js';
 import { SETTLED } from '../consensus/params.js';
+import { readTlogProof } from '../consensus/proofs/tlog-proof.js';
 import { bytesOfHex } from './bytes.js';
 import { NoBlocksWatch } from './no-blocks.js';
 import { outboxFolder, type KeptEntry, type OutboxStore } from './outbox-store.js';
@@ -73,6 +74,8 @@ export class Outbox {
   #safeHeight = 0;
   /** The members' votes decide about receipts. */
   #needsFinal = false;
+  /** The members did not sign the last entry in time, so the next one does not wait for them. */
+  #isUnsigned = false;
   readonly #watch: NoBlocksWatch;
 
   /** @internal */
@@ -231,7 +234,7 @@ export class Outbox {
       if (letter.block > this.#safeHeight - Math.max(0, height - proof.tip.height)) return;
       const receipt = receiptOf(proof);
       if (verifyProof(receipt).id !== id) throw new MinichainError({ code: 'other-id', detail: `no proof of ${id}` });
-      await this.store.done(receipt);
+      await this.store.done(receipt, this.#needsFinal ? await this.#tlogProofOf(id) : undefined);
       this.#letters.delete(id);
       this.#settled.set(id, { entry: letter.entry, ...receipt.tip });
       const [oldest] = this.#settled.keys();
@@ -251,6 +254,26 @@ export class Outbox {
       if (code === 'transaction-not-found') return;
       letter.dueMs = performance.now() + REFUSED_MS;
       this.#report(error);
+    }
+  }
+
+  /** Undefined where the node or too many members are of a release that signs none: the receipt must not wait for ever. */
+  async #tlogProofOf(id: string): Promise<string | undefined> {
+    try {
+      const proof = await this.client.tlogProof(id, {
+        signal: this.#stop.signal,
+        ...(this.#isUnsigned && { timeoutMs: 0 }),
+      });
+      if (readTlogProof(proof).entry.id !== id)
+        throw new MinichainError({ code: 'other-id', detail: `no proof of ${id}` });
+      this.#isUnsigned = false;
+      return proof;
+    } catch (error) {
+      const { code, status } = error as Partial<MinichainError>;
+      this.#isUnsigned = code === 'block-unsigned';
+      if (this.#isUnsigned) this.#report(error);
+      else if (status !== 400) throw error;
+      return undefined;
     }
   }
 

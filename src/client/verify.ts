@@ -10,6 +10,7 @@ import {
   type Proven,
   type VerifyOptions,
 } from '../consensus/proofs/verify-proof.js';
+import { checkTlogProof, type TlogProven } from '../consensus/proofs/tlog-proof.js';
 import { bytesOfHex } from './bytes.js';
 
 export interface ProofChecks {
@@ -55,6 +56,20 @@ export function verifyOtsProof(proof: Uint8Array, headers: TrustedHeaders, check
 /** Checks a merkleblock against headers. @param proof as hex digits. @throws ProofError */
 export function verifyMerkleBlock(proof: string, headers: TrustedHeaders, checks: ProofChecks = {}): Proven {
   return checkMerkleBlock(bytesOfHex(proof), headers, optionsOf(checks));
+}
+
+export interface TlogChecks extends Pick<ProofChecks, 'file' | 'need'> {
+  /** Name or genesis of the network that the proof has to be of. */
+  readonly network?: string | undefined;
+}
+
+/**
+ * Checks a `.tlog-proof` here: a quorum of the members must have signed it. Without `file`, compare `id` or `entry.data` with yours.
+ * @param members the text of members.txt. @throws ProofError
+ */
+export function verifyTlogProof(proof: string | Uint8Array, members: string, checks: TlogChecks = {}): TlogProven {
+  const { data, signers } = optionsOf({ ...checks, signers: members });
+  return checkTlogProof(proof, { ...signers!, data, network: checks.network });
 }
 
 function optionsOf({ tip, headers, file, signers, need }: ProofChecks): VerifyOptions {

@@ -11,6 +11,11 @@ export function sha256(bytes: Uint8Array): Buffer {
   return Buffer.from(hash('sha256', bytes, 'binary'), 'binary');
 }
 
+/** As sha256, into `target` from `at` on: for many hashes in a row. */
+export function sha256Into(bytes: Uint8Array, target: Buffer, at: number): void {
+  target.write(hash('sha256', bytes, 'binary'), at, 'binary');
+}
+
 /** SHA-512, in digest order: for signatures only. */
 export function sha512(bytes: Uint8Array): Buffer {
   return Buffer.from(hash('sha512', bytes, 'binary'), 'binary');

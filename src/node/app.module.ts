@@ -1,6 +1,7 @@
 import { Module } from '@nestjs/common';
 import { ChainModule } from './chain/chain.module.js';
 import { EventsModule } from './events/events.module.js';
+import { LogModule } from './log/log.module.js';
 import { MembersModule } from './members/members.module.js';
 import { MempoolModule } from './mempool/mempool.module.js';
 import { MinerModule } from './miner/miner.module.js';
@@ -13,6 +14,7 @@ const modules = [
   StorageModule,
   ChainModule,
   MembersModule,
+  LogModule,
   MempoolModule,
   MinerModule,
   PeersModule,

@@ -121,6 +121,7 @@ const OF_METHODS: Record<string, readonly string[]> = {
 const LEFT_OUT = {
   'GET /events': 'the method events reads it',
   'GET /metrics': 'text for Prometheus',
+  'GET /log/checkpoint': 'text for monitors',
   'GET /class/qr.svg': 'a picture for the page',
 };
 
@@ -265,6 +266,7 @@ const CALLS: { readonly [M in Method]: (client: MinichainClient) => unknown } = 
   follow: (client) => client.follow({ onRetry: giveUp }).next(),
   receipt: (client) => client.receipt(ID),
   proof: (client) => client.proof(ID, { headers: 'signed', signers: 'SHA256:+/', block: ID }),
+  tlogProof: (client) => client.tlogProof(ID),
   otsProof: (client) => client.otsProof(ID, { stamped: 'file', anchor: 'bitcoin', block: ID }),
   merkleBlock: (client) => client.merkleBlock(ID, { block: ID }),
 };
@@ -274,6 +276,7 @@ const WITHOUT_METHOD: Record<string, string> = {
   'GET /metrics': 'text for Prometheus',
   'GET /health/live': 'for orchestrators; by ask',
   'GET /health/ready': 'for orchestrators; by ask',
+  'GET /log/checkpoint': 'text for monitors',
   'POST /sync': 'does what GET does',
 };
 

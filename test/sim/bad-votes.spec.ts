@@ -1,13 +1,14 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { hashToBytes } from '../../src/consensus/codec.js';
-import { readOwnKey, type OwnKey } from '../../src/consensus/private-key.js';
 import { signVote, type SignedVote } from '../../src/consensus/vote.js';
 import { MembersService } from '../../src/node/members/members.service.js';
 import { memberFolder, writeMembers } from '../support/members.js';
 import { ScriptedPeer, serving } from '../support/scripted-peer.js';
-import { keyFileOf, testKey } from '../support/signing.js';
 import { SimNetwork } from '../support/sim-network.js';
 import { addressOf } from '../support/sim-node.js';
+import { checkpointText, cosign, readCheckpoint } from '../../src/consensus/proofs/checkpoint.js';
+import { LogService } from '../../src/node/log/log.service.js';
+import { ownKey } from '../support/tlog.js';
 
 const MEMBERS = ['alice', 'bob', 'carol'];
 let net: SimNetwork;
@@ -43,14 +44,14 @@ const show = (...votes: readonly SignedVote[]): void =>
         ...{ hash: hashToBytes(vote.hash), key: Buffer.from(vote.key, 'hex') },
         signature: Buffer.from(vote.signature, 'hex'),
       })),
+      checkpoints: [],
       asks: 0n,
       answer: undefined,
     },
   });
 /** What anybody signs who has the key of this name. */
-const signed = (name: string, round: number): SignedVote => {
+const signed = (name: string, round: number, key = ownKey(name)): SignedVote => {
   const { genesis, tip } = net.node('alice').chain;
-  const key = readOwnKey(keyFileOf(testKey(name))) as OwnKey;
   return signVote({ member: name, kind: 'prepare', round, source: 0, hash: tip.hash }, key, genesis.hash);
 };
 const lastRoundOf = (name: string): number =>
@@ -82,7 +83,8 @@ it('votes of strangers have no effect, and are nobody’s fault', async () => {
 });
 
 it('a flood of votes, and one of round four billion, keep no block of the others from being final', async () => {
-  const flood = Array.from({ length: 6_000 }, (_, index) => signed('carol', index + 10));
+  const key = ownKey('carol');
+  const flood = Array.from({ length: 6_000 }, (_, index) => signed('carol', index + 10, key));
   for (const vote of flood) show(vote);
   await net.pass(1_000);
   expect(lastRoundOf('carol')).toBeLessThan(5_000);
@@ -92,4 +94,21 @@ it('a flood of votes, and one of round four billion, keep no block of the others
   await net.until('all of it is read', () => lastRoundOf('carol') === 0xffff_ffff);
   await net.post('bob', 'still more');
   await net.until('it is final', () => members('alice').finalBlock!.height === 3);
+});
+
+it('checkpoints of strangers and of another log have no effect, and a damaged one ends the session', async () => {
+  await net.pass(1_000);
+  const log = net.node('alice').app.get(LogService);
+  const before = log.signedNote()!;
+  const { network, size } = readCheckpoint(before);
+  const send = (...checkpoints: string[]): void =>
+    mallory.session.notify({ $case: 'votes', value: { votes: [], checkpoints, asks: 0n, answer: undefined } });
+  for (const other of [size - 1, size, 2 ** 48]) {
+    const text = checkpointText(network, other, Buffer.alloc(32));
+    send(...['bob', 'carol', 'eve'].map((name) => `${text}\n${cosign(text, name, ownKey(name), 1)}`));
+  }
+  await net.pass(1_000);
+  expect([log.signedNote(), log.signedNote(1), mallory.closedBecause]).toEqual([before, before, undefined]);
+  send(before.slice(1));
+  await net.until('mallory is gone', () => mallory.closedBecause !== undefined);
 });

@@ -140,6 +140,7 @@ it('two nodes with one key can split three members, who then name it and raise t
   );
   await final('bob', 'carol');
   expect(net.node('carol').chain.nodeAt(kept.height)!.hash).toBe(kept.hash);
+  await net.signed();
   expect([...members('bob').alarms, ...members('carol').alarms]).toEqual([]);
 });
 

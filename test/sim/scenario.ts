@@ -80,7 +80,9 @@ async function rest(net: SimNetwork): Promise<void> {
   const members = (): MembersService[] => net.nodes.map(({ app }) => app.get(MembersService));
   try {
     await net.converged(undefined, CONVERGENCE_MS);
-    if (members().every(({ voters }) => voters !== undefined)) await net.final(undefined, CONVERGENCE_MS);
+    if (members().some(({ voters }) => voters === undefined)) return;
+    await net.final(undefined, CONVERGENCE_MS);
+    await net.signed(CONVERGENCE_MS);
   } catch (error) {
     if (net.contradictions.length === 0) throw error;
     if (!members().every(({ alarms }) => alarms.length > 0)) throw error;

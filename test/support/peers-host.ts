@@ -8,6 +8,7 @@ import { PeersService } from '../../src/node/peers/peers.service.js';
 import { openChain, silentLog, type TestChain } from './chain-builders.js';
 import type { MemoryNetwork } from './memory-network.js';
 import { ScriptedPeer, serving } from './scripted-peer.js';
+import { LogService } from '../../src/node/log/log.service.js';
 
 export interface HostOptions {
   /** "host:port" each. */
@@ -63,6 +64,7 @@ export function openHost(net: MemoryNetwork, name: string, options: HostOptions 
   const { database, chain, mempool } = test;
   const metrics = new PeersMetrics(test.registry);
   const dialer = net.dialerOf(name);
+  const members = new MembersService(config, net.clock, log, test.faults, chain);
   const peers = new PeersService(
     config,
     database,
@@ -72,7 +74,8 @@ export function openHost(net: MemoryNetwork, name: string, options: HostOptions 
     dialer,
     chain,
     mempool,
-    new MembersService(config, net.clock, log, test.faults, chain),
+    members,
+    new LogService(config, database, net.clock, test.faults, chain, members),
     test.faults,
     metrics,
   );

@@ -16,6 +16,10 @@ export const TOOLS = {
   curl: program('curl'),
   fish: program('fish'),
   git: program('git'),
+  go: {
+    package: 'golang-go golang-golang-x-mod-dev',
+    check: 'go version && ls /usr/share/gocode/src/golang.org/x/mod',
+  },
   jq: program('jq'),
   // Before version 1.24 it does not say which kustomize it has, and the older ones know no components.
   kubectl: { package: 'kubernetes-client', check: "kubectl version --client | grep 'Kustomize Version'" },
@@ -24,6 +28,7 @@ export const TOOLS = {
   openssl: program('openssl', 'openssl version'),
   python3: program('python3'),
   // Debian's packages of Python are for Debian's Python, whatever other there is.
+  'python3-cryptography': program('python3-cryptography', "/usr/bin/python3 -c 'import cryptography'"),
   'python3-opentimestamps': program(
     'python3-opentimestamps',
     "/usr/bin/python3 -c 'import opentimestamps, bitcoin.rpc'",

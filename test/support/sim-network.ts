@@ -15,6 +15,7 @@ import { signedEntry, testKey } from './signing.js';
 import { addressOf, createSimNode, type SimNodeOptions } from './sim-node.js';
 import { SettableClock } from './settable-clock.js';
 import { VirtualClock } from './virtual-clock.js';
+import { LogService } from '../../src/node/log/log.service.js';
 
 export interface SimOptions {
   /** By default a new one each time, or what MINICHAIN_SIM_SEED says. */
@@ -223,6 +224,15 @@ export class SimNetwork {
     const nodes = names === undefined ? this.nodes : names.map((name) => this.node(name));
     const isFinal = ({ app, chain }: Node): boolean => app.get(MembersService).finalBlock === chain.tip;
     await this.until('the newest block is final', () => nodes.every(isFinal), limitMs);
+  }
+
+  /** Until each node has a checkpoint of its whole chain that a quorum has signed. */
+  async signed(limitMs?: number): Promise<void> {
+    const isSigned = ({ app, chain: { tip } }: Node): boolean => {
+      const log = app.get(LogService).log!;
+      return tip.height === 0 || (log.height === tip.height && log.store.signedFrom(log.size).length > 0);
+    };
+    await this.until('the newest block is signed', () => this.nodes.every(isSigned), limitMs);
   }
 
   /** @throws Error that says where each node stands, and the seed. */

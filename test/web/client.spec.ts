@@ -6,6 +6,7 @@ import type { Browser } from 'playwright-core';
 import { build } from 'vite';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
+import { memberLine, proofSignedAt } from '../support/tlog.js';
 import { openBrowser } from './browser.js';
 
 const PAGE = `<!doctype html><title>x</title><script type="module">
@@ -83,4 +84,15 @@ it('the client library posts, waits, reads events and verifies in a page of anot
     { url: node.url, text: TEXT },
   );
   expect(shown).toEqual({ isSame: true, data: TEXT, isConfirmed: true, code: 'block-not-found', isClean: true });
+});
+
+it('the client library checks a proof of members in a page', async () => {
+  const page = await browser.newPage();
+  await page.goto(originOf(server));
+  await page.waitForFunction(() => 'minichain' in globalThis);
+  const time = await page.evaluate(
+    ({ proof, list }) => (globalThis as unknown as Loaded).minichain.verifyTlogProof(proof, list).timeSeconds,
+    { proof: proofSignedAt({ acme: 1_800_000_000 }), list: memberLine('acme') },
+  );
+  expect(time).toBe(1_800_000_000);
 });

@@ -8,9 +8,10 @@ import { bytes, printable } from '../output/format.js';
 import type { NodeClient } from '../ask/node-client.js';
 import { resolveHash } from '../ask/resolve-hash.js';
 import type { Terminal } from '../output/terminal.js';
+import { saveTlogProof, tlogPathBeside } from '../ask/tlog-proof.js';
 
 interface ProofOptions extends ClientOptions {
-  readonly format: 'json' | 'ots' | 'merkleblock';
+  readonly format: 'json' | 'ots' | 'merkleblock' | 'tlog';
   readonly from: 'all' | 'checkpoint' | 'block' | 'signed';
   readonly signers?: string | undefined;
   readonly stamped: 'entry' | 'file';
@@ -37,7 +38,12 @@ export function proofCommand(terminal: Terminal): Command {
   )
     .argument('<id>', 'the id of the entry')
     .addOption(
-      new Option('--format <format>', 'the form of the proof').choices(['json', 'ots', 'merkleblock']).default('json'),
+      new Option(
+        '--format <format>',
+        'the form of the proof; without it, a network with members also gives a .tlog-proof beside --out',
+      )
+        .choices(['json', 'ots', 'merkleblock', 'tlog'])
+        .default('json'),
     )
     .addOption(
       new Option(
@@ -60,7 +66,7 @@ export function proofCommand(terminal: Terminal): Command {
     )
     .addHelpText(
       'after',
-      '\nExamples:\n  minichain proof 4a5e... --out entry.proof.json\n  minichain proof 4a5e... --format ots --out entry.bin.ots',
+      '\nExamples:\n  minichain proof 4a5e... --out entry.proof.json\n  minichain proof 4a5e... --format tlog --out entry.tlog-proof',
     )
     .action(
       async (
@@ -83,11 +89,15 @@ export function proofCommand(terminal: Terminal): Command {
         const id = await resolveHash(client, given, 'entry');
         const content = await read(client, id, { format, from, stamped, anchor, signers });
         if (out === undefined) {
-          terminal.stdout.write(format === 'ots' ? content : `${content.toString('utf8')}\n`);
+          terminal.stdout.write(format === 'ots' || format === 'tlog' ? content : `${content.toString('utf8')}\n`);
           return;
         }
         writeOut(out, content);
         terminal.stderr.write(`${printable(out)}: ${bytes(content.length)}\n`);
+        const tlog = command.getOptionValueSource('format') === 'cli' ? undefined : tlogPathBeside(out);
+        if (tlog !== undefined && (await saveTlogProof(client, id, tlog, terminal))) {
+          terminal.stderr.write(`${printable(tlog)}: final, and signed by the members\n`);
+        }
       },
     );
 }
@@ -108,6 +118,7 @@ async function read(
   id: string,
   { format, from, stamped, anchor, signers }: Pick<ProofOptions, 'format' | 'from' | 'stamped' | 'anchor' | 'signers'>,
 ): Promise<Buffer> {
+  if (format === 'tlog') return Buffer.from(await client.call((api) => api.tlogProof(id)));
   // All headers of a long chain take a while.
   const timeoutMs = Infinity;
   if (format === 'ots') {

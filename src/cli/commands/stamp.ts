@@ -8,7 +8,7 @@ import { MAX_TIMESTAMP_MS } from '../../consensus/data-transaction.js';
 import { parseJsonProof } from '../../consensus/proofs/json-proof.js';
 import { decodeOts, MAX_OTS_BYTES } from '../../consensus/proofs/ots-file.js';
 import { parseHeaderFile } from '../../consensus/proofs/header-file.js';
-import { otsOfWay, wayOfStampedFile, type BitcoinTime } from '../../consensus/proofs/ots-proof.js';
+import { otsOfWay, stampedDigest, wayOfStampedFile, type BitcoinTime } from '../../consensus/proofs/ots-proof.js';
 import { ProofError } from '../../consensus/proofs/proof-error.js';
 import { trustHeaders } from '../../consensus/proofs/trusted-headers.js';
 import { verifyJsonProof, verifyOtsProof, type Proven } from '../../consensus/proofs/verify-proof.js';
@@ -24,6 +24,8 @@ import { ProgressLine } from '../output/progress-line.js';
 import { submitEntry } from '../ask/submit-entry.js';
 import type { Terminal } from '../output/terminal.js';
 import { waitForEntry } from '../ask/wait-for-entry.js';
+import { saveTlogProof, tlogPathBeside } from '../ask/tlog-proof.js';
+import { readTlogProof } from '../../consensus/proofs/tlog-proof.js';
 
 const DEFAULT_TIMEOUT_SECONDS = 600;
 const MAX_CONFIRMATIONS = 1_000_000;
@@ -57,10 +59,7 @@ interface Stamped {
 }
 
 export function stampCommand(terminal: Terminal): Command {
-  return clientCommand(
-    'stamp',
-    'put the SHA-256 of a file into the chain, and write an OpenTimestamps proof beside the file',
-  )
+  return clientCommand('stamp', 'put the SHA-256 of a file into the chain, and write a proof beside the file')
     .argument('<file>', 'any file; its content stays here, its name and its SHA-256 become public')
     .option('--wait <n>', 'confirmations to wait for', wholeNumberArgument(1, MAX_CONFIRMATIONS), 1)
     .option('--mine', 'let the node mine the missing blocks now')
@@ -74,6 +73,7 @@ export function stampCommand(terminal: Terminal): Command {
     .addHelpText(
       'after',
       '\nYou can interrupt it and run it again: an unchanged file is the same entry, and is not posted twice.' +
+        '\nIn a network with members it also writes <file>.tlog-proof, which needs only members.txt to be checked.' +
         '\n\nExamples:\n  minichain stamp contract.pdf --wait 6\n  minichain verify contract.pdf.minichain.ots --headers http://localhost:8091',
     )
     .action(async (path: string, options: StampOptions) => {
@@ -86,20 +86,24 @@ export function stampCommand(terminal: Terminal): Command {
       if (options.anchor) await checkCalendars(client);
       const ots = options.out ?? (options.anchor ? `${path}.ots` : `${path}.${network}.ots`);
       const older = options.force === true ? undefined : await readOlder(ots, file, terminal);
+      const isKept = !options.force && options.out === undefined && (await hasTlogProof(path, file, network));
       const job: Job = { client, file, entry: entryOf(path, file), ots, older };
       // Nobody can take back the name and the hash, once they are posted.
       checkOut(ots);
       const { id } = job.entry;
       await submitEntry(client, job.entry, terminal);
       const { proven, bitcoin } = await confirm(job, options, terminal);
+      const beside = options.out === undefined ? `${path}.tlog-proof` : tlogPathBeside(ots);
+      const tlog = beside && (isKept || (await saveTlogProof(client, id, beside, terminal))) ? beside : undefined;
       const { block, confirmations } = proven;
       const text =
         `${printable(ots)}: entry ${id} is in block ${count(block.height)} (${block.hash}) of network ${network}, ` +
-        `with ${plural(confirmations, 'confirmation')}\n${bitcoin === undefined ? '' : nextStep(ots, bitcoin)}`;
+        `with ${plural(confirmations, 'confirmation')}\n${bitcoin === undefined ? '' : nextStep(ots, bitcoin)}` +
+        (tlog === undefined ? '' : `${printable(tlog)}: final, and signed by the members. Keep it with the file\n`);
       const isToStdout = ots === '-' || ots === '/dev/stdout';
       terminal[isToStdout ? 'stderr' : 'stdout'].write(
         options.json
-          ? `${JSON.stringify({ file: path, ots, id, sha256: file.sha256.toString('hex'), network, block, confirmations, bitcoin })}\n`
+          ? `${JSON.stringify({ file: path, ots, tlog, id, sha256: file.sha256.toString('hex'), network, block, confirmations, bitcoin })}\n`
           : text,
       );
     });
@@ -191,10 +195,28 @@ async function readOlder(ots: string, file: DataFile, { stdin }: Terminal): Prom
   } catch (error) {
     if (!(error instanceof ProofError)) throw error;
   }
-  throw new CliError(
-    `${printable(ots)} is no proof of this file as it is now: move it away, or give --force`,
-    EXIT.failed,
-  );
+  throw inTheWay(ots);
+}
+
+/** One that is there stays: a new one could show a later time. @throws CliError for one of another file. */
+async function hasTlogProof(stamped: string, { sha256 }: DataFile, network: string): Promise<boolean> {
+  const path = `${stamped}.tlog-proof`;
+  if (!isFile(path)) return false;
+  try {
+    const { entry, checkpoint } = readTlogProof(
+      await readInput({ path, what: 'the older proof', most: MAX_OTS_BYTES }),
+    );
+    const { name } = checkpoint.network;
+    if (name !== network) throw inTheWay(path, `a proof of network ${name}`);
+    if (stampedDigest(entry)?.equals(sha256)) return true;
+  } catch (error) {
+    if (!(error instanceof ProofError)) throw error;
+  }
+  throw inTheWay(path);
+}
+
+function inTheWay(path: string, what = 'no proof of this file as it is now'): CliError {
+  return new CliError(`${printable(path)} is ${what}: move it away, or give --force`, EXIT.failed);
 }
 
 /** It becomes part of the name of a file. */

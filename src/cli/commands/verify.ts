@@ -2,7 +2,13 @@ import { readdirSync } from 'node:fs';
 import { basename, dirname, join, parse } from 'node:path';
 import type { Readable } from 'node:stream';
 import { Command } from 'commander';
-import { FORM_NAMES, readProofFile, type ProofFile, type ProofForm } from '../../consensus/proofs/proof-form.js';
+import {
+  FORM_NAMES,
+  isTlogProof,
+  readProofFile,
+  type ProofFile,
+  type ProofForm,
+} from '../../consensus/proofs/proof-form.js';
 import { ProofError } from '../../consensus/proofs/proof-error.js';
 import {
   verifyJsonProof,
@@ -11,18 +17,20 @@ import {
   type Proven,
   type VerifyOptions,
 } from '../../consensus/proofs/verify-proof.js';
-import { describeProof } from '../../consensus/proofs/words.js';
+import { ASK_MEMBERS, describeProof, describeTlogProof } from '../../consensus/proofs/words.js';
 import { bitcoinTimeIn } from '../ask/anchored-proof.js';
 import { CliError, EXIT } from '../exit.js';
 import { isFile, readDataFile, readInput, isThere } from '../files/files.js';
 import { readSignersFile } from '../files/signers-file.js';
-import { printable } from '../output/format.js';
+import { printable, wrapped } from '../output/format.js';
 import { wholeHashOf } from '../ask/resolve-hash.js';
-import type { Terminal } from '../output/terminal.js';
+import { widthOf, type Terminal } from '../output/terminal.js';
 import { parseHeaderFile } from '../../consensus/proofs/header-file.js';
 import { trustHeaders, type HeaderSource, type TrustedHeaders } from '../../consensus/proofs/trusted-headers.js';
 import { wholeNumberArgument } from '../ask/client-command.js';
 import { NodeClient } from '../ask/node-client.js';
+import { stampedDigest } from '../../consensus/proofs/ots-proof.js';
+import { checkTlogProof } from '../../consensus/proofs/tlog-proof.js';
 
 /** Of a file with headers: three million of them as hex digits in JSON. */
 const MAX_PROOF_BYTES = 500 * 1024 * 1024;
@@ -31,7 +39,9 @@ interface VerifyCommandOptions {
   readonly data?: string;
   readonly tip?: string;
   readonly headers?: readonly string[];
+  readonly members?: string;
   readonly signers?: string;
+  readonly network?: string;
   readonly need?: number;
   readonly json?: boolean;
 }
@@ -40,12 +50,14 @@ export function verifyCommand(terminal: Terminal): Command {
   return new Command('verify')
     .summary('check a proof, without a node')
     .description(
-      'Checks a proof of an entry: JSON, an OpenTimestamps file (.ots) or a merkleblock. It asks no node, unless you\n' +
-        'name one with --headers.\n\n' +
+      'Checks a proof of an entry: a .tlog-proof, JSON, an OpenTimestamps file (.ots) or a merkleblock. It asks no node,\n' +
+        'unless you name one with --headers.\n\n' +
         'Exit codes: 0 the proof holds; 1 it does not hold, and the message names the check that failed; 2 an option is\n' +
         'missing or wrong; 3 a node that you named with --headers cannot be reached.',
     )
-    .argument('<file>', 'the proof; - reads it from standard input')
+    .argument('<file>', 'a file with its .tlog-proof beside it, or a proof; - reads that from standard input')
+    .option('--members <file>', 'the list of members, members.txt: enough of them must have signed')
+    .option('--network <name>', 'with a .tlog-proof: name or genesis of the network that it has to be of')
     .option(
       '--data <file>',
       'the stamped file, or a file with the entry: its text or its bytes (default for x.ots and x.<network>.ots: x)',
@@ -55,30 +67,38 @@ export function verifyCommand(terminal: Terminal): Command {
       '--headers <place...>',
       'where to get headers that you trust: nodes (http://host:port), or files with pages of GET /headers; .ots and merkleblock need them',
     )
+    .option('--signers <file>', 'the same as --members')
     .option(
-      '--signers <file>',
-      'list of members, as `ssh-keygen -Y verify -f` takes it: enough of them must have signed the block or a later one',
+      '--need <n>',
+      'so many members (default: a quorum; for JSON more than half of the list)',
+      wholeNumberArgument(1, 100_000),
     )
-    .option('--need <n>', 'so many members (default: more than half of the list)', wholeNumberArgument(1, 100_000))
     .option('--json', 'print the outcome as JSON')
     .addHelpText(
       'after',
-      '\nExamples:\n  minichain verify entry.proof.json\n  minichain verify entry.proof.json --signers allowed_signers\n  minichain verify contract.pdf.minichain.ots --headers http://localhost:8091\n  curl -s localhost:8091/headers?from=0 >headers.json && minichain verify entry.merkleblock --headers headers.json\n' +
+      '\nExamples:\n  minichain verify contract.pdf --members members.txt\n  minichain verify entry.proof.json\n  minichain verify contract.pdf.minichain.ots --headers http://localhost:8091\n  curl -s localhost:8091/headers?from=0 >headers.json && minichain verify entry.merkleblock --headers headers.json\n' +
         '\nA page of GET /headers has at most 2,000 headers: save the following ones too (?from=2000), and name all files.',
     )
     .action(async (path: string, options: VerifyCommandOptions) => {
       const { stdin } = terminal;
       const tip = options.tip === undefined ? undefined : wholeHashOf(options.tip, '--tip');
-      const { signers: list, need } = options;
+      const { members: list = options.signers, need } = options;
       if (need !== undefined && list === undefined) {
-        throw new CliError('--need goes with --signers, the list of members', EXIT.usage);
+        throw new CliError('--need goes with --members, the list of members', EXIT.usage);
       }
       const signers = list === undefined ? undefined : { lines: await readSignersFile(list, stdin), need };
-      const file = await readInput({ path, stdin, what: 'the proof', most: MAX_PROOF_BYTES });
+      const isDocument = options.members !== undefined && isFile(`${path}.tlog-proof`);
+      const proofPath = isDocument ? `${path}.tlog-proof` : path;
+      const file = await readInput({ path: proofPath, stdin, what: 'the proof', most: MAX_PROOF_BYTES });
       let proven: Proven;
       let form: ProofForm | undefined;
       let dataPath = options.data;
       try {
+        if (isDocument || isTlogProof(file)) {
+          dataPath ??= isDocument ? path : [/^(.+)\.tlog-proof$/.exec(path)?.[1] ?? ''].find(isFile);
+          return await verifyTlog(file, dataPath, signers, options, terminal);
+        }
+        if (options.network !== undefined) throw new CliError('--network goes with a .tlog-proof', EXIT.usage);
         const proof = readProofFile(file);
         ({ form } = proof);
         if (form !== 'json' && options.headers === undefined) {
@@ -95,7 +115,7 @@ export function verifyCommand(terminal: Terminal): Command {
         if (!(error instanceof ProofError)) throw error;
         if (options.json)
           terminal.stdout.write(`${JSON.stringify({ holds: false, check: error.check, reason: error.message })}\n`);
-        const hint = form === undefined ? proofHint(path) : '';
+        const hint = form === undefined && !isDocument ? proofHint(path) : '';
         throw new CliError(
           `not proven; check "${error.check}" failed: ${printable(error.message)}${hint}`,
           EXIT.failed,
@@ -103,6 +123,30 @@ export function verifyCommand(terminal: Terminal): Command {
       }
       terminal.stdout.write(options.json ? `${JSON.stringify(viewOf(proven, form))}\n` : show(proven, form, dataPath));
     });
+}
+
+/** Checks a proof that members have signed, and says what it shows. @throws ProofError, CliError (usage) */
+async function verifyTlog(
+  file: Buffer,
+  dataPath: string | undefined,
+  signers: VerifyOptions['signers'],
+  { network, json, tip, headers }: VerifyCommandOptions,
+  { stdin, stdout }: Terminal,
+): Promise<void> {
+  if (signers === undefined || (tip ?? headers) !== undefined) {
+    throw new CliError('a .tlog-proof needs --members members.txt, and neither --tip nor --headers', EXIT.usage);
+  }
+  const data = dataPath === undefined ? undefined : await readDataFile(dataPath, stdin);
+  const proof = checkTlogProof(file, { ...signers, data, network });
+  const proven = describeTlogProof(proof, dataPath);
+  if (data === undefined && stampedDigest(proof.entry)) proven.push('No file was compared with it: give --data.');
+  const entry = { kind: proof.entry.kind, data: proof.entry.data };
+  if (json) return void stdout.write(`${JSON.stringify({ holds: true, form: 'tlog', ...proof, entry, proven })}\n`);
+  const keys = proof.signed.map(({ name, key }) => `  ${key}  ${printable(name)}\n`).join('');
+  const say = (text: string): string => wrapped(printable(text), widthOf(stdout));
+  stdout.write(
+    `${say(proven.join(' '))}\nKeys that signed for network ${proof.network.name}:\n${keys}${say(ASK_MEMBERS)}`,
+  );
 }
 
 /** What somebody can do who has no node of the network. */
@@ -119,6 +163,7 @@ function verify({ form, bytes }: ProofFile, options: VerifyOptions): Proven {
 
 /** Somebody may have named the stamped file, and its proof stands beside it. */
 function proofHint(path: string): string {
+  if (isFile(`${path}.tlog-proof`)) return '; its .tlog-proof is beside it: give --members members.txt';
   const start = `${basename(path)}.`;
   try {
     const found = readdirSync(dirname(path)).find((name) => name.startsWith(start) && name.endsWith('.ots'));

@@ -8,6 +8,8 @@ export interface SignerLine {
   readonly names: readonly string[];
   /** undefined for a key that cannot sign entries, such as one of RSA. */
   readonly fingerprint: string | undefined;
+  /** The 32 bytes of a key that has a fingerprint. */
+  readonly publicKey: Uint8Array;
   /** Patterns, separated by commas; undefined for every purpose. */
   readonly namespaces: string | undefined;
   readonly validAfter: number;
@@ -41,6 +43,7 @@ export function readSigners(text: string): SignerLine[] {
 
 /** @returns undefined for an authority, which signs no entries; or what is wrong. */
 function readLine(line: string): SignerLine | string | undefined {
+  if (/[\v\f]/.test(line)) return 'has a control character';
   const [principals = '', ...rest] = line.match(FIELD) ?? [];
   const given = KEY_TYPE.test(rest[0] ?? '') ? '' : (rest.shift() ?? '');
   const [type = '', base64 = ''] = rest;
@@ -54,7 +57,7 @@ function readLine(line: string): SignerLine | string | undefined {
   const names = principals.replaceAll('"', '').split(',').filter(Boolean);
   if (names.length === 0) return 'names nobody';
   const fingerprint = type === 'ssh-ed25519' ? fingerprintOf(key) : undefined;
-  return { names, fingerprint, namespaces, validAfter, validBefore };
+  return { names, fingerprint, publicKey: key, namespaces, validAfter, validBefore };
 }
 
 interface Options {
@@ -106,6 +109,11 @@ export function membersOf(lines: readonly SignerLine[], genesis: Hash): Member[]
     members = [...members.filter((keys) => !isSame(keys)), [...members.filter(isSame).flat(), line]];
   }
   return members.map((keys) => ({ name: keys[0]!.names[0]!, keys }));
+}
+
+/** @param time seconds since the epoch. */
+export function isValidAt({ validAfter, validBefore }: SignerLine, time: number): boolean {
+  return time >= validAfter && time <= validBefore;
 }
 
 function isOneMember(line: SignerLine, other: SignerLine): boolean {

@@ -22,6 +22,13 @@ export interface ProofFile {
 const SPOILT_OTS = /^[\s\0\ufffd]*OpenTimestamps/;
 const KNOWN = 'a proof is JSON, an OpenTimestamps file (.ots), or hex digits as `minichain proof` writes them';
 
+export const TLOG_HEAD = 'c2sp.org/tlog-proof@v1';
+
+/** Is it a proof that members have signed, whole or not? Those need a list of members, and have a check of their own. */
+export function isTlogProof(file: Uint8Array): boolean {
+  return /^c2sp\.org\/|^.{20,24}\r?\nextra /.test(plainText(file.subarray(0, 100)).toString('latin1'));
+}
+
 /**
  * Reads a file that should hold a proof, in whatever way it was saved. Whether the proof holds, the check of its form says.
  * @throws ProofError `format` for a file that holds none.
@@ -29,6 +36,7 @@ const KNOWN = 'a proof is JSON, an OpenTimestamps file (.ots), or hex digits as 
 export function readProofFile(file: Uint8Array): ProofFile {
   const bytes = plainText(file);
   if (bytes.length === 0) throw new ProofError('format', `the file is empty: ${KNOWN}`);
+  if (isTlogProof(bytes)) throw new ProofError('format', 'members signed this proof: check it with verify.html');
   // Also one that is cut off: its check says so.
   if (bytes.subarray(0, OTS_MAGIC.length).equals(OTS_MAGIC.subarray(0, bytes.length))) return { form: 'ots', bytes };
   const begin = bytes.subarray(0, 100).toString('utf8');

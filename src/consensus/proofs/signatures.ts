@@ -1,6 +1,6 @@
 import { ancestorAt, type BlockNode } from '../block-tree.js';
 import type { Hash } from '../codec.js';
-import { membersOf, type Member, type SignerLine } from './allowed-signers.js';
+import { isValidAt, membersOf, type Member, type SignerLine } from './allowed-signers.js';
 import type { JsonProof } from './json-proof.js';
 import { ProofError } from './proof-error.js';
 import { readEntry } from './read-entry.js';
@@ -128,5 +128,5 @@ function hasKey(key: string): (line: SignerLine) => boolean {
 }
 
 function isOf({ keys }: Member, { key, block: { time } }: Vote): boolean {
-  return keys.filter(hasKey(key)).some(({ validAfter, validBefore }) => time >= validAfter && time <= validBefore);
+  return keys.filter(hasKey(key)).some((line) => isValidAt(line, time));
 }

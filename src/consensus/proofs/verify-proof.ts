@@ -258,7 +258,7 @@ function tipOf(tree: HeaderTree, tip: Hash | undefined): BlockNode {
 }
 
 /** @returns SHA-256 of the file that the entry stamps, if that and not the entry is at hand. @throws ProofError `data`. */
-function checkData(data: ProofData | undefined, bytes: Buffer, entry: Entry): string | undefined {
+export function checkData(data: ProofData | undefined, bytes: Buffer, entry: Entry): string | undefined {
   if (data === undefined || data.sha256.equals(sha256(bytes))) return undefined;
   const stamped = stampedDigest(entry);
   if (stamped?.equals(data.sha256)) return stamped.toString('hex');

@@ -2,9 +2,17 @@ import type { Entry } from '../transaction.js';
 import type { BitcoinTime } from './ots-proof.js';
 import { notCountedInWords, signersInWords } from './signatures.js';
 import type { Proven } from './verify-proof.js';
+import type { TlogProven } from './tlog-proof.js';
 
 const SHOWN_CHARS = 200;
 const SHOWN_KEYS = 5;
+/** Eight cores at the speed of this program's miner. */
+const LAPTOP_HASHES_PER_SECOND = 50e6;
+const UNITS = Object.entries({ year: 31_557_600, day: 86_400, hour: 3_600, minute: 60, second: 1 });
+const NUMBERS = ['no', 'one', 'two', 'three', 'four', 'five'];
+
+export const ASK_MEMBERS =
+  'Ask each member yourself, not through whoever gave you these files, whether this is its key.';
 
 /** A proof in words: what it shows, and what nobody should read into it. */
 export interface ProofWords {
@@ -28,6 +36,7 @@ export function describeProof(proof: Proven): ProofWords {
     ...(fileSha256 === undefined ? [] : [`The entry has the SHA-256 of the file as its salt: ${fileSha256}.`]),
     `Block ${block.height} is ${block.hash}; its time is ${isoOf(block.timeSeconds * 1000)}, by the clock of its miner.`,
     `${whose}: about ${work.toLocaleString('en-US')} hashes.`,
+    `If only work vouches for it, anybody with a laptop can make such a chain in ${laptopTime(work)}.`,
     ...(members === undefined
       ? []
       : [`${signersInWords(members)} signed block ${block.height} or a later one, and all blocks before it.`]),
@@ -52,7 +61,7 @@ export function describeProof(proof: Proven): ProofWords {
     ...(entry === undefined
       ? ['that this is the id of an entry, and not a hash inside the Merkle tree: the bytes of the entry would show it']
       : []),
-    'exactly when the entry was written: a clock of a miner may be wrong by hours',
+    "when the entry was written: the time is the miner's claim, and nothing bounds it but the blocks before it",
     ...(bitcoin === undefined ? [] : [notShownOf(bitcoin)]),
     ...(entry?.kind === 'data'
       ? [`that the timestamp of the entry, ${isoOf(entry.timestampMs)}, is right: its poster chose it`]
@@ -65,6 +74,33 @@ export function describeProof(proof: Proven): ProofWords {
       : 'who owns the key, and whether the text is true',
   ];
   return { proven, notProven };
+}
+
+/** What a proof with the signatures of members shows, in sentences. @param fileName of the file that was checked with it. */
+export function describeTlogProof(proof: TlogProven, fileName?: string): string[] {
+  const { entry, author, needed, signed, timeSeconds } = proof;
+  const names = signed.map(({ name }) => name.replace(/^[a-z](?=[a-z]*$)/, (first) => first.toUpperCase()));
+  const who = `${names.slice(0, -1).join(', ')} and ${names.at(-1)} signed this.`;
+  const strength = `It is wrong only if ${NUMBERS[needed] ?? needed} of them lied or had wrong clocks.`;
+  return [
+    `${fileName ?? `The text ${quoted(entry)}`} existed by ${momentInWords(timeSeconds)}.`,
+    ...(names.length === 1 ? [`Only ${names[0]} vouches, for its own log, by its own clock.`] : [who, strength]),
+    author === undefined ? 'It does not show who wrote it.' : `The owner of the key ${author} signed the text.`,
+    ...proof.notCounted.map((reason) => `One more signature does not count: ${reason}.`),
+  ];
+}
+
+/** "21 December 2026, 00:35:21 UTC" */
+export function momentInWords(seconds: number): string {
+  const day = new Date(seconds * 1000).toLocaleDateString('en-GB', { dateStyle: 'long', timeZone: 'UTC' });
+  return `${day}, ${isoOf(seconds * 1000).slice(11, 19)} UTC`;
+}
+
+function laptopTime(work: bigint): string {
+  const seconds = Number(work) / LAPTOP_HASHES_PER_SECOND;
+  const [unit, length] = UNITS.find(([, each]) => seconds >= each) ?? [];
+  if (length === undefined) return 'less than a second';
+  return Math.round(seconds / length).toLocaleString('en-US', { style: 'unit', unit, unitDisplay: 'long' });
 }
 
 /** What calendars say of Bitcoin, in words. */

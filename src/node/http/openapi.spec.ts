@@ -44,7 +44,8 @@ describe('the OpenAPI document', () => {
       operations()
         .map(([route]) => route)
         .sort(),
-    ).toEqual([...rest.routes].sort());
+      // OpenAPI has no parameters with slashes.
+    ).toEqual(rest.routes.filter((route) => route !== 'GET /log/tile/*').sort());
     expect(rest.routes).toEqual(
       expect.arrayContaining([
         'POST /blocks',

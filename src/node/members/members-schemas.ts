@@ -13,6 +13,7 @@ const voteSchema = z.object({
 
 const memberSchema = z.object({
   name: z.string(),
+  verifierKey: z.string().optional().meta({ description: 'Its key as monitors of transparency logs take it.' }),
   isOwn: z.boolean().meta({ description: 'Is it the member of this node?' }),
   lastSeen: z.iso.datetime().nullable().meta({ description: 'null: not since the start of this node.' }),
   missingSince: z.iso.datetime().nullable().meta({ description: 'null: its node can be reached.' }),

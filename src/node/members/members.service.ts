@@ -13,7 +13,7 @@ import type { Logger } from '../common/logger.js';
 import { CLOCK, LOGGER, NODE_CONFIG } from '../common/tokens.js';
 import type { NodeConfig } from '../config/node-config.js';
 import type { MemberView } from './members-schemas.js';
-import { VoteFile } from './vote-file.js';
+import { VoteFile, type KeptVotes } from './vote-file.js';
 import { Voters } from './voters.js';
 
 /** A tip that is not final after so long makes the node ask others for their votes. Then it waits longer each time. */
@@ -33,6 +33,8 @@ export interface MembersEventMap {
   readonly overdue: undefined;
   /** This block and all before it are final now. */
   readonly final: BlockNode;
+  /** This node's member may vote and sign from now on. */
+  readonly recovered: undefined;
   /** A member broke the rules, or two final blocks contradict each other. */
   readonly alarm: string;
 }
@@ -72,6 +74,7 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
   /** Of the final block at this node's start: it says nothing about a list that is read then. */
   #firstRound = 0;
   #finalHash: string;
+  #signed: KeptVotes['signed'];
   #isUpdating = false;
   #isStale = false;
   #isResting = false;
@@ -108,6 +111,7 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     this.#file = path === undefined ? undefined : new VoteFile(path);
     const kept = this.#file?.load(genesis);
     const record = kept === 'new' ? undefined : kept;
+    this.#signed = record?.signed;
     const { names } = this.voters;
     const before = record?.lists[0];
     const isSame = before === undefined || before.toSorted().join('\n') === names.toSorted().join('\n');
@@ -228,6 +232,16 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     this.#pause?.cancel();
   }
 
+  get signed(): KeptVotes['signed'] {
+    return this.#signed;
+  }
+
+  /** Notes what this member is about to sign of the log. Returns once that and the final block are on disk. */
+  keepSigned(signed: KeptVotes['signed']): void {
+    this.#signed = signed;
+    this.#write();
+  }
+
   /** Was the signature of this very vote checked before? */
   isKnown(vote: SignedVote): boolean {
     return this.#finality?.votesOf(vote.member).some((known) => isDeepStrictEqual(known, vote)) === true;
@@ -239,7 +253,7 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     const news = this.#finality.take(votes);
     const own = news.filter(({ member }) => member === this.self);
     if (own.some(({ key }) => key === this.#key) && this.#needed === 0) {
-      this.#raise(`another node votes with the key of ${this.self}, or its record of votes here is an old copy`);
+      this.raise(`another node votes with the key of ${this.self}, or its record of votes here is an old copy`);
     }
     if (own.some(({ key }) => key === this.#key)) this.#recover('missing or old');
     // Those of a key that this one has replaced.
@@ -265,6 +279,7 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
       const hasSameList = heard === undefined ? null : heard.list.startsWith(this.voters!.digest);
       return {
         name,
+        verifierKey: this.voters!.verifierKeyOf(name),
         isOwn,
         lastSeen: heard === undefined ? null : new Date(seenMs).toISOString(),
         missingSince: seenMs < this.#asks[1] ? new Date(seenMs).toISOString() : null,
@@ -290,6 +305,7 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     this.#lack = undefined;
     this.#needed = 0;
     this.#log.info(`${this.self} votes: other members have shown their votes`);
+    this.#events.emit('recovered', undefined);
     this.#update();
   }
 
@@ -353,12 +369,7 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
   /** @param waiting blocks that were not final when it voted. */
   #save(waiting = 0): void {
     const startMs = this.clock.monotonicMs();
-    this.#file?.save({
-      ...this.#finality!.record,
-      genesis: this.chain.genesis.hash,
-      lists: this.#lists.map((list) => [...list]),
-    });
-    this.#isUnsaved = false;
+    this.#write();
     const diskMs = PAUSE_PER_SAVE * (this.clock.monotonicMs() - startMs);
     const pauseMs = Math.min(MOST_PAUSE_MS, Math.max(diskMs, (waiting - 1) * PAUSE_PER_BLOCK_MS));
     if (pauseMs === 0) return;
@@ -367,6 +378,16 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
       this.#pause = undefined;
       this.#update();
     });
+  }
+
+  #write(): void {
+    this.#file?.save({
+      ...this.#finality!.record,
+      genesis: this.chain.genesis.hash,
+      signed: this.#signed,
+      lists: this.#lists.map((list) => [...list]),
+    });
+    this.#isUnsaved = false;
   }
 
   #raiseAlarms(): void {
@@ -380,10 +401,11 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
         `other members made block ${contradiction.hash} final, which contradicts the final block of this node: people have to decide`,
       );
     }
-    for (const text of texts) this.#raise(text);
+    for (const text of texts) this.raise(text);
   }
 
-  #raise(text: string): void {
+  /** Raises an alarm, once for each text. */
+  raise(text: string): void {
     if (this.#alarms.has(text)) return;
     this.#alarms.add(text);
     this.#log.error(`ALARM: ${text}`);
@@ -402,7 +424,7 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
       this.#asks = [this.clock.nowMs(), this.#asks[0]];
       const { brokenCheckpoint } = this.chain;
       if (this.lacksBlocks && brokenCheckpoint !== undefined) {
-        this.#raise(`a checkpoint of this node contradicts the members: ${brokenCheckpoint}`);
+        this.raise(`a checkpoint of this node contradicts the members: ${brokenCheckpoint}`);
       }
       this.#events.emit('overdue', undefined);
       this.#update(true);

@@ -28,9 +28,11 @@ const schema = z.object({
   certified: certificate,
   final: certificate,
   forgotten: round,
+  /** The last checkpoint of the log that this member has signed. */
+  signed: z.object({ size: z.int(), text: z.string() }).optional(),
 });
 
-export type KeptVotes = VoteRecord<SignedVote> & Pick<z.output<typeof schema>, 'genesis' | 'lists'>;
+export type KeptVotes = VoteRecord<SignedVote> & Pick<z.output<typeof schema>, 'genesis' | 'lists' | 'signed'>;
 
 /** After so many lines the file begins anew. */
 const MOST_LINES = 200;

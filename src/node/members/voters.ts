@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Hash } from '../../consensus/codec.js';
-import { membersOf, type SignerLine } from '../../consensus/proofs/allowed-signers.js';
+import { membersOf, type Member, type SignerLine } from '../../consensus/proofs/allowed-signers.js';
+import { verifierKey } from '../../consensus/proofs/checkpoint.js';
 import { fingerprintOf } from '../../consensus/ssh-signature.js';
 
 /**
@@ -10,6 +11,8 @@ import { fingerprintOf } from '../../consensus/ssh-signature.js';
 export class Voters {
   /** In the order of the list. */
   readonly names: readonly string[];
+  /** With those of the past, whose signatures of the log still count. */
+  readonly members: readonly Member[];
   /** Tells whether two nodes have the same list: SHA-256 over names and voting keys, as hex digits. */
   readonly digest: string;
   /** Names by the fingerprints of their keys, and of those that have only old votes. */
@@ -20,7 +23,7 @@ export class Voters {
     const able = lines.filter((line) => line.fingerprint !== undefined);
     const voting = able.filter((line) => line.validBefore === Infinity);
     this.#voting = new Set(voting.map((line) => line.fingerprint!));
-    const members = membersOf(able, genesis);
+    const members = (this.members = membersOf(able, genesis));
     this.#byKey = new Map(members.flatMap(({ name, keys }) => keys.map((key) => [key.fingerprint!, name])));
     const rows = [...this.#byKey].filter(([key]) => this.#voting.has(key));
     this.names = [...new Set(rows.map(([, name]) => name))];
@@ -31,6 +34,12 @@ export class Voters {
   /** Whose key signed a vote, perhaps before it was replaced? @param key 64 hex digits. */
   nameOf(key: string): string | undefined {
     return this.#byKey.get(fingerprintOf(Buffer.from(key, 'hex')));
+  }
+
+  /** The voting key of a member, for monitors of the log. */
+  verifierKeyOf(name: string): string {
+    const { keys } = this.members.find((member) => member.name === name)!;
+    return verifierKey(name, keys.find((key) => this.#voting.has(key.fingerprint!))!.publicKey);
   }
 
   /** Who votes with this key now? */

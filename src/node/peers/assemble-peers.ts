@@ -42,6 +42,7 @@ import { VoteGossip } from './relay/votes.js';
 import { WakeWatch } from './roster/wake-watch.js';
 import type { MembersService } from '../members/members.service.js';
 import { FEATURE_NAMES } from './link/features.js';
+import type { LogService } from '../log/log.service.js';
 
 export interface PeersAssemblyInit {
   readonly config: NodeConfig;
@@ -54,6 +55,7 @@ export interface PeersAssemblyInit {
   readonly chain: ChainService;
   readonly mempool: MempoolService;
   readonly members: MembersService;
+  readonly signedLog: LogService;
   readonly faults: Faults;
   readonly metrics: PeersMetrics;
   readonly events: EventHub<PeersEventMap>;
@@ -94,6 +96,7 @@ export function assemblePeers(given: PeersAssemblyInit): PeersParts {
     events,
     wrapChannel,
     members,
+    signedLog,
   } = given;
   const { bootstrapNodes, banSeconds, heartbeatSeconds, maxPeers, tls, trustedRanges } = config.network;
   const key = openNodeKey(config.node.dataDir, random, log);
@@ -156,7 +159,7 @@ export function assemblePeers(given: PeersAssemblyInit): PeersParts {
     },
   });
   const votes = new VoteGossip({
-    ...{ members, peers, random },
+    ...{ members, signedLog, peers, random },
     genesis: chain.genesis.hash,
     key: config.members.key,
     considerSync: (peer) => sync.consider(peer),

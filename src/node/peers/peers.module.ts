@@ -1,5 +1,6 @@
 import { Module } from '@nestjs/common';
 import { ChainModule } from '../chain/chain.module.js';
+import { LogModule } from '../log/log.module.js';
 import { MembersModule } from '../members/members.module.js';
 import { MempoolModule } from '../mempool/mempool.module.js';
 import { GrpcServerController } from './link/grpc-server.controller.js';
@@ -9,7 +10,7 @@ import { PeersService } from './peers.service.js';
 
 /** Sessions with other nodes, gossip, sync and discovery. The dialer comes from outside (see node.ts). */
 @Module({
-  imports: [ChainModule, MembersModule, MempoolModule],
+  imports: [ChainModule, MembersModule, LogModule, MempoolModule],
   controllers: [GrpcServerController, PeersController],
   providers: [PeersService, PeersMetrics],
   exports: [PeersService],

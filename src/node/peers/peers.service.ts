@@ -15,6 +15,7 @@ import type { Random } from '../common/random.js';
 import { CLOCK, LOGGER, NODE_CONFIG, RANDOM } from '../common/tokens.js';
 import type { NodeConfig } from '../config/node-config.js';
 import type { VerifiedBlock } from '../../consensus/verify-block.js';
+import { LogService } from '../log/log.service.js';
 import { MembersService } from '../members/members.service.js';
 import { MempoolService } from '../mempool/mempool.service.js';
 import { DATABASE } from '../storage/database-token.js';
@@ -58,6 +59,7 @@ export class PeersService implements OnApplicationBootstrap, BeforeApplicationSh
     private readonly chain: ChainService,
     mempool: MempoolService,
     members: MembersService,
+    signedLog: LogService,
     faults: Faults,
     metrics: PeersMetrics,
     @Optional() @Inject(CHANNEL_WRAPPER) wrapChannel?: ChannelWrapper,
@@ -78,6 +80,7 @@ export class PeersService implements OnApplicationBootstrap, BeforeApplicationSh
       events,
       wrapChannel,
       members,
+      signedLog,
     };
     this.#parts = assemblePeers(given);
   }

@@ -158,10 +158,10 @@ export class ProofQueries {
   }
 
   async #open({ id, block, caller }: ProofRequest): Promise<OpenedProof> {
-    const { hash } = this.#find(id, block).node;
+    const { hash } = this.find(id, block).node;
     const tree = await this.#trees.get(hash, caller);
     // The chain may have changed its mind meanwhile.
-    return { entry: this.#find(id, block ?? hash), tree, pos: tree.placeOf(id) };
+    return { entry: this.find(id, block ?? hash), tree, pos: tree.placeOf(id) };
   }
 
   async #growTree(block: Hash, signal: AbortSignal): Promise<MerkleTree> {
@@ -176,7 +176,8 @@ export class ProofQueries {
     }
   }
 
-  #find(id: Hash, block: Hash | undefined): FoundTransaction {
+  /** The entry in the active chain. @throws HttpProblem that says where else it is. */
+  find(id: Hash, block: Hash | undefined): FoundTransaction {
     const found = this.#chain.findTransaction(id);
     if (found !== undefined && (block === undefined || found.node.hash === block)) return found;
     const where = this.#whereIs(id, found);

@@ -9,10 +9,10 @@ const signersError = expected('up to 100 SHA256 fingerprints of keys, separated 
 export const proofQuerySchema = z
   .object({
     format: z
-      .enum(['json', 'ots', 'merkleblock'], { error: expected('json, ots or merkleblock') })
+      .enum(['json', 'ots', 'merkleblock', 'tlog'], { error: expected('json, ots, merkleblock or tlog') })
       .meta({
         description:
-          '`json`: with headers, complete in itself. `ots`: an OpenTimestamps file. `merkleblock`: as hex digits, as gettxoutproof of Bitcoin Core gives it.',
+          '`json`: with headers, complete in itself. `ots`: an OpenTimestamps file. `merkleblock`: as hex digits, as gettxoutproof of Bitcoin Core gives it. `tlog`: final, and signed by the members (c2sp.org/tlog-proof).',
         default: 'json',
       })
       .optional(),

@@ -161,7 +161,7 @@ describe('GET /transactions/:id/proof', () => {
   });
 
   it.each([
-    ['format=pdf', 'expected json, ots or merkleblock, got \\"pdf\\"'],
+    ['format=pdf', 'expected json, ots, merkleblock or tlog, got \\"pdf\\"'],
     ['headers=none', 'expected all, checkpoint, block or signed'],
     ['headers=signed&signers=x', 'expected up to 100 SHA256 fingerprints'],
     [`signers=SHA256:${'a'.repeat(43)}`, 'signers: only with headers=signed'],

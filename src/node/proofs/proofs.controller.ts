@@ -4,27 +4,32 @@ import { Caller } from '../common/caller-signal.js';
 import { hashText } from '../common/http-input.js';
 import { Reads } from '../common/operation.js';
 import { answerJson, textWithList, textsOf } from '../common/write-json.js';
+import { answerText } from '../common/raw-format.js';
+import { LogQueries } from '../log/log-queries.js';
 import { ProofQueries } from './proof-queries.js';
 import { jsonProofSchema, proofQuerySchema, type ProofQuery } from './proof-schemas.js';
 
 @ApiTags('transactions')
 @Controller()
 export class ProofsController {
-  constructor(private readonly queries: ProofQueries) {}
+  constructor(
+    private readonly queries: ProofQueries,
+    private readonly log: LogQueries,
+  ) {}
 
   @Get('transactions/:id/proof')
   @Reads({ query: proofQuerySchema })
   @ApiOperation({
     summary: 'A proof that an entry is in the chain, for anybody to check without a node',
     description:
-      '404 for an unknown id. 409 `entry-pending` while the entry is in no block, 409 `block-undone` when a reorganisation has taken its block out of the active chain; both say where the entry is now. 409 `block-unsigned` with `headers=signed` while no witness has signed. 409 `block-unanchored` with `anchor=bitcoin` while no anchor reaches the block. Docs: docs/proofs.md.',
+      '404 for an unknown id. 409 `entry-pending` while the entry is in no block, 409 `block-undone` when a reorganisation has taken its block out of the active chain; both say where the entry is now. 409 `block-unsigned` with `headers=signed` while no witness has signed, and with `format=tlog` while too few members have; 409 `no-members` where there are none. 409 `block-unanchored` with `anchor=bitcoin` while no anchor reaches the block. Docs: docs/proofs.md.',
   })
   @ApiOkResponse({ description: 'The proof as JSON', standardSchema: jsonProofSchema })
   @ApiOkResponse({
-    description: 'An OpenTimestamps file, or a merkleblock as hex digits',
+    description: 'An OpenTimestamps file, a merkleblock as hex digits, or a tlog-proof',
     content: {
       'application/octet-stream': { schema: { type: 'string', format: 'binary' } },
-      'text/plain': { schema: { type: 'string', pattern: '^([0-9a-f]{2})*$' } },
+      'text/plain': { schema: { type: 'string' } },
     },
   })
   async getProof(
@@ -32,6 +37,7 @@ export class ProofsController {
     @Query({ schema: proofQuerySchema }) { format = 'json', headers, signers, stamped, anchor, block }: ProofQuery,
     @Caller() caller: AbortSignal,
   ): Promise<StreamableFile> {
+    if (format === 'tlog') return answerText(this.log.proof(this.queries.find(id, block)));
     const request = { id, block, caller };
     if (format === 'json') {
       const proof = await this.queries.json(request, headers, signers?.split(','));

@@ -2,6 +2,7 @@ import { Module } from '@nestjs/common';
 import { ChainModule } from '../chain/chain.module.js';
 import { ChainService } from '../chain/chain.service.js';
 import { longAnswerTurns } from '../common/write-json.js';
+import { LogModule } from '../log/log.module.js';
 import { MempoolModule } from '../mempool/mempool.module.js';
 import { MempoolService } from '../mempool/mempool.service.js';
 import { AnchorQueries } from './anchors/anchor-queries.js';
@@ -18,9 +19,9 @@ const queries = {
   inject: [ChainService, MempoolService, WitnessQueries, AnchorQueries],
 };
 
-/** Proofs of entries for others to check; the check itself is in offline/ and needs no node. */
+/** Proofs of entries for others to check; the check itself is in consensus/proofs and needs no node. */
 @Module({
-  imports: [ChainModule, MempoolModule, WitnessModule, AnchorsModule],
+  imports: [ChainModule, LogModule, MempoolModule, WitnessModule, AnchorsModule],
   providers: [queries],
   controllers: [ProofsController],
 })

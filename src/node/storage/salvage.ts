@@ -147,7 +147,7 @@ export class Salvage {
   }
 
   /** Copies the rows that can be read of a table which nothing else depends on. */
-  copyTable(table: 'peers' | 'bans' | 'anchors', target: Database): void {
+  copyTable(table: 'peers' | 'bans' | 'anchors' | 'log_signed', target: Database): void {
     this.#attempt(() => {
       for (const row of this.#database.prepare<[], Record<string, unknown>>(`SELECT * FROM ${table}`).iterate()) {
         const columns = Object.keys(row);

@@ -195,6 +195,7 @@ describe('messages', () => {
       $case: 'votes',
       value: {
         votes: [{ key: raw, commit: true, round: 0xffff_ffff, source: 2, hash: raw, signature: raw }],
+        checkpoints: ['— acme'],
         asks: 2n ** 64n - 1n,
         answer: { asked: 1n, key: raw, list: raw, signature: raw },
       },

@@ -3,6 +3,9 @@ import { isSignedBy } from '../../../consensus/ed25519.js';
 import { answerBytes, isGenuine, type SignedVote } from '../../../consensus/vote.js';
 import { hashToBytes } from '../../../consensus/codec.js';
 import type { OwnKey } from '../../../consensus/private-key.js';
+import { readCheckpoint } from '../../../consensus/proofs/checkpoint.js';
+import { ProofError } from '../../../consensus/proofs/proof-error.js';
+import type { LogService } from '../../log/log.service.js';
 import type { Random } from '../../common/random.js';
 import type { MembersService } from '../../members/members.service.js';
 import type { MemberAnswer, Vote } from '../generated/minichain/v1/peer.js';
@@ -17,9 +20,13 @@ const VOTES_PER_MEMBER = 4;
 const COST = costOf(0, 16);
 /** Questions whose answers may still come. */
 const MAX_QUESTIONS = 8;
+/** Of the log, in one message: one turn of the event loop checks them. */
+const MAX_SIGNATURES = 200;
+const MAX_NOTE_CHARS = 32_768;
 
 export interface VoteGossipInit {
   readonly members: MembersService;
+  readonly signedLog: LogService;
   readonly genesis: string;
   /** Of this node's member. */
   readonly key: OwnKey | undefined;
@@ -29,7 +36,7 @@ export interface VoteGossipInit {
   readonly considerSync: (peer: Peer) => void;
 }
 
-/** Carries the votes of members between the nodes that know them. */
+/** Carries the votes of members, and their signatures of the log, between the nodes that know them. */
 export class VoteGossip {
   readonly #given: VoteGossipInit;
   readonly #asked: bigint[] = [];
@@ -41,8 +48,9 @@ export class VoteGossip {
 
   start(): void {
     const { events } = this.#given.members;
+    this.#given.signedLog.onSigned = (note) => this.#pass([], [note]);
     this.#unsubscribe = [
-      events.on('votes', (votes) => this.#pass(votes)),
+      events.on('votes', (votes) => this.#pass(votes, [])),
       events.on('overdue', () => this.#ask(this.#partners())),
     ];
   }
@@ -64,14 +72,17 @@ export class VoteGossip {
     }
     // After a change of the list, a peer may know one member more.
     checkCount(message.votes.length, VOTES_PER_MEMBER * (members.voters.names.length + 1) * 2, 'votes');
+    checkCount(message.checkpoints.length, MAX_SIGNATURES, 'checkpoints');
     const votes = message.votes.flatMap((vote) => this.#read(peer, vote) ?? []);
     const news = members.take(votes);
-    if (news.length > 0) this.#pass(news, peer);
+    const notes = this.#takeSignatures(peer, message.checkpoints);
+    if (news.length + notes.length > 0) this.#pass(news, notes, peer);
     if (message.answer !== undefined) this.#hear(message.answer, message.votes);
     if (members.lacksBlocks) considerSync(peer);
     if (message.asks === 0n) return;
-    peer.budget.charge(COST);
-    peer.session.notify({ $case: 'votes', value: this.#answer(message.asks) });
+    const value = this.#answer(message.asks);
+    peer.budget.charge(COST * (1 + value.checkpoints.length));
+    peer.session.notify({ $case: 'votes', value });
   }
 
   /** @returns undefined for a vote of a stranger, or one that is old news. @throws WireError */
@@ -97,12 +108,27 @@ export class VoteGossip {
     throw new WireError('wrong-proof', `a vote that ${member} has not signed`);
   }
 
+  /** @returns the news. @throws WireError */
+  #takeSignatures(peer: Peer, notes: readonly string[]): string[] {
+    let count = 0;
+    return notes.flatMap((note) => {
+      try {
+        const checkpoint = readCheckpoint(note.slice(0, MAX_NOTE_CHARS));
+        checkCount((count += checkpoint.signatures.length), MAX_SIGNATURES, 'signatures');
+        peer.budget.charge(COST * checkpoint.signatures.length);
+        return this.#given.signedLog.take(checkpoint) ?? [];
+      } catch (error) {
+        throw error instanceof ProofError ? new WireError('malformed-message', 'a damaged checkpoint') : error;
+      }
+    });
+  }
+
   #partners(): Peer[] {
     return [...this.#given.peers()].filter((peer) => peer.supports('finality'));
   }
 
-  #pass(votes: readonly SignedVote[], from?: Peer): void {
-    const value = { votes: votes.map(encode), asks: 0n, answer: undefined };
+  #pass(votes: readonly SignedVote[], checkpoints: string[], from?: Peer): void {
+    const value = { votes: votes.map(encode), checkpoints, asks: 0n, answer: undefined };
     for (const peer of this.#partners()) if (peer !== from) peer.session.notify({ $case: 'votes', value });
   }
 
@@ -110,14 +136,14 @@ export class VoteGossip {
     const asks = Buffer.from(this.#given.random.bytes(8)).readBigUInt64LE() | 1n;
     this.#asked.push(asks);
     if (this.#asked.length > MAX_QUESTIONS) this.#asked.shift();
-    const value = { votes: this.#given.members.view.map(encode), asks, answer: undefined };
+    const value = { votes: this.#given.members.view.map(encode), checkpoints: [], asks, answer: undefined };
     for (const peer of peers) peer.session.notify({ $case: 'votes', value });
   }
 
   #answer(asked: bigint): BodyOf<'votes'> {
-    const { genesis, key, members } = this.#given;
+    const { genesis, key, members, signedLog } = this.#given;
     const votes = members.view.map(encode);
-    const own = { votes, asks: 0n };
+    const own = { votes, checkpoints: signedLog.view, asks: 0n };
     if (key === undefined || members.self === undefined) return { ...own, answer: undefined };
     const list = members.shownList;
     const signature = Buffer.from(key.sign(answerBytes(genesis, asked, list, signaturesOf(votes))));

@@ -1,0 +1,86 @@
+import type { BlockNode } from '../../consensus/block-tree.js';
+import { ByteReader } from '../../consensus/codec.js';
+import { HEADER_BYTES } from '../../consensus/header.js';
+import { checkpointText } from '../../consensus/proofs/checkpoint.js';
+import { appendHashes, leafHashes, treeRoot } from '../../consensus/proofs/log-tree.js';
+import { skipTransaction } from '../../consensus/transaction.js';
+import type { ChainService } from '../chain/chain.service.js';
+import type { LogStore } from './log.store.js';
+
+/** A step ends with the block that reaches this. */
+const STEP_BYTES = 256 * 1024;
+
+/** The chain as a transparency log: the entries of each block, then its coinbase and header. So a root names one block. */
+export class ChainLog {
+  #last: BlockNode | undefined;
+
+  constructor(
+    private readonly chain: ChainService,
+    readonly store: LogStore,
+  ) {
+    const hash = store.lastBlock();
+    this.#last = hash === undefined ? undefined : chain.node(hash);
+  }
+
+  /** Of its last block; -1 while it is empty. */
+  get height(): number {
+    return this.#last?.height ?? -1;
+  }
+
+  get size(): number {
+    return this.store.sizeAt(this.height);
+  }
+
+  /** Has the node left the last block? People make it do so after final blocks have contradicted each other. */
+  get isAstray(): boolean {
+    return this.#last !== undefined && !this.chain.isActive(this.#last);
+  }
+
+  /** Takes in some more blocks of the active chain, up to this height. @throws faults of storage; then nothing has changed. */
+  grow(to: number): void {
+    const { chain, store } = this;
+    let last = this.#last;
+    while (last !== undefined && !chain.isActive(last)) last = last.parent;
+    const from = last?.height ?? -1;
+    store.transact(() => {
+      const size = store.sizeAt(from);
+      if (this.isAstray) store.dropSignedAbove(size);
+      const leaves: Buffer[] = [];
+      for (let height = from + 1, bytes = 0; height <= to && bytes < STEP_BYTES; height++) {
+        for (const leaf of this.leavesAt(height)) {
+          leaves.push(leaf);
+          bytes += leaf.length;
+        }
+        store.setSize(height, size + leaves.length);
+        last = chain.nodeAt(height);
+      }
+      appendHashes(store, size, leafHashes(leaves));
+      store.setLastBlock(last!.hash);
+    }, 'soon');
+    this.#last = last;
+  }
+
+  /** What members sign of the log at this size. */
+  textAt(size: number): string {
+    const { network: name, genesis } = this.chain.params;
+    return checkpointText({ name, genesis: genesis.hash }, size, treeRoot(this.store, size));
+  }
+
+  leavesAt(height: number): Buffer[] {
+    const reader = new ByteReader(this.chain.getBlockBytes(this.chain.nodeAt(height)!.hash)!, 'bad-blk-encoding');
+    const header = reader.bytes(HEADER_BYTES);
+    const [coinbase, ...entries] = Array.from({ length: reader.varint() }, () => skipTransaction(reader));
+    return [...entries, Buffer.concat([coinbase!, header])];
+  }
+
+  /** Of the block with this leaf. */
+  heightOf(index: number): number {
+    let [low, high] = [0, this.height];
+    while (low < high) {
+      const middle = Math.floor((low + high) / 2);
+      if (this.store.sizeAt(middle) > index) high = middle;
+      else low = middle + 1;
+    }
+    return low;
+  }
+}

@@ -1,0 +1,69 @@
+import { Injectable } from '@nestjs/common';
+import { TILE_WIDTH, pathOf } from '../../consensus/proofs/log-tree.js';
+import { readTlogProof, writeTlogProof } from '../../consensus/proofs/tlog-proof.js';
+import type { FoundTransaction } from '../chain/store/block-reader.js';
+import { HttpProblem } from '../common/http-problem.js';
+import { longAnswerTurns } from '../common/write-json.js';
+import { MembersService } from '../members/members.service.js';
+import type { ChainLog } from './chain-log.js';
+import { LogService } from './log.service.js';
+
+/** Level, number in groups of three digits, and the width of a tile that is not full: 0/x001/234.p/56. */
+const TILE = /^(entries|[0-7])\/(?!x000)((?:x\d{3}\/){0,4}\d{3})(?:\.p\/([1-9]\d{0,2}))?$/;
+
+/** Reads the log in the forms of C2SP. All throw HttpProblem 409 `no-members` in a network without members. */
+@Injectable()
+export class LogQueries {
+  constructor(
+    private readonly service: LogService,
+    private readonly members: MembersService,
+  ) {}
+
+  /** The newest, or the first with the block at this height. @throws HttpProblem 409 `block-unsigned` */
+  checkpoint(height?: number): string {
+    const log = this.#log;
+    const note = (height ?? 0) > log.height ? undefined : this.service.signedNote(height && log.store.sizeAt(height));
+    if (note !== undefined) return note;
+    const what = height === undefined ? 'a block' : `block ${height}`;
+    throw new HttpProblem(409, 'block-unsigned', `too few members have signed ${what} yet; ${this.members.summary}`);
+  }
+
+  /** @throws as checkpoint. */
+  proof({ node: { height }, transaction: { bytes } }: FoundTransaction): string {
+    const [log, note] = [this.#log, this.checkpoint(height)];
+    const index = log.store.sizeAt(height - 1) + log.leavesAt(height).findIndex((leaf) => leaf.equals(bytes));
+    const proof = writeTlogProof(bytes, index, pathOf(log.store, index, Number(note.split('\n')[1])), note);
+    // A damaged tile is a fault now, and no surprise for an auditor in years.
+    readTlogProof(proof);
+    return proof;
+  }
+
+  /** Hashes, or leaves with two bytes of length before each. @throws HttpProblem 404 `tile-not-found` */
+  async tile(path: string, caller?: AbortSignal): Promise<Buffer> {
+    const log = this.#log;
+    const [, level, digits = '', part] = TILE.exec(path) ?? [];
+    const [number, width] = [Number(digits.replaceAll(/\D/g, '')), Number(part ?? TILE_WIDTH)];
+    const [first, end] = [number * TILE_WIDTH, number * TILE_WIDTH + width];
+    if (level === undefined || Number(part) >= TILE_WIDTH || end * TILE_WIDTH ** (Number(level) || 0) > log.size) {
+      const detail = `the log has ${log.size} leaves, and no such tile; its first leaf is /log/tile/entries/000.p/1`;
+      throw new HttpProblem(404, 'tile-not-found', detail);
+    }
+    if (level !== 'entries') return log.store.readTile(Number(level), number).subarray(0, width * 32);
+    const leaves: Buffer[] = [];
+    for (let height = log.heightOf(first); leaves.length < width; height++) {
+      const start = log.store.sizeAt(height - 1);
+      leaves.push(...log.leavesAt(height).slice(Math.max(0, first - start), end - start));
+      await longAnswerTurns.next(caller);
+    }
+    return Buffer.concat(leaves.flatMap((leaf) => [Buffer.from([leaf.length >> 8, leaf.length & 0xff]), leaf]));
+  }
+
+  get #log(): ChainLog {
+    if (this.service.log !== undefined) return this.service.log;
+    throw new HttpProblem(
+      409,
+      'no-members',
+      'only members sign a log, and this node has no list of them (members.list)',
+    );
+  }
+}

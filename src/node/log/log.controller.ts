@@ -1,0 +1,40 @@
+import { Controller, Get, Header, Param, Res, type StreamableFile } from '@nestjs/common';
+import { ApiExcludeEndpoint, ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
+import type { FastifyReply } from 'fastify';
+import { Caller } from '../common/caller-signal.js';
+import { Reads } from '../common/operation.js';
+import { answerBytes, answerText } from '../common/raw-format.js';
+import { LogQueries } from './log-queries.js';
+
+@ApiTags('chain')
+@Controller('log')
+export class LogController {
+  constructor(private readonly queries: LogQueries) {}
+
+  @Get('checkpoint')
+  @Reads()
+  @Header('Cache-Control', 'no-cache')
+  @ApiOperation({
+    summary: 'The newest state of the log that a quorum of members has signed',
+    description: 'Hashes and entries are below /log/tile/, as c2sp.org/tlog-tiles says. Docs: docs/proof-formats.md.',
+  })
+  @ApiOkResponse({ description: 'A signed note', content: { 'text/plain': { schema: { type: 'string' } } } })
+  getCheckpoint(): StreamableFile {
+    return answerText(this.queries.checkpoint());
+  }
+
+  @Get('tile/*')
+  @Reads()
+  // OpenAPI has no parameters with slashes.
+  @ApiExcludeEndpoint()
+  async getTile(
+    @Param('*') path: string,
+    @Caller() caller: AbortSignal,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<StreamableFile> {
+    const tile = await this.queries.tile(path, caller);
+    // Not for a 404: that tile may come.
+    void reply.header('Cache-Control', 'public, max-age=31536000, immutable');
+    return answerBytes(tile, 'raw');
+  }
+}

@@ -1,0 +1,15 @@
+import { Module } from '@nestjs/common';
+import { ChainModule } from '../chain/chain.module.js';
+import { MembersModule } from '../members/members.module.js';
+import { LogQueries } from './log-queries.js';
+import { LogController } from './log.controller.js';
+import { LogService } from './log.service.js';
+
+/** The final blocks as a transparency log that the members sign. */
+@Module({
+  imports: [ChainModule, MembersModule],
+  controllers: [LogController],
+  providers: [LogService, LogQueries],
+  exports: [LogService, LogQueries],
+})
+export class LogModule {}

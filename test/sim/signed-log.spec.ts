@@ -1,0 +1,112 @@
+import { readFileSync } from 'node:fs';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { verifyTlogProof, type TlogProven } from '../../src/client/client.js';
+import { readCheckpoint } from '../../src/consensus/proofs/checkpoint.js';
+import { LogQueries } from '../../src/node/log/log-queries.js';
+import { LogService } from '../../src/node/log/log.service.js';
+import { MembersService } from '../../src/node/members/members.service.js';
+import { DATABASE } from '../../src/node/storage/database-token.js';
+import type { Database } from '../../src/node/storage/database.js';
+import { memberFolder, writeMembers } from '../support/members.js';
+import { SimNetwork } from '../support/sim-network.js';
+
+const MEMBERS = ['acme', 'bolt', 'corp'];
+const WEEK_MS = 7 * 86_400_000;
+let net: SimNetwork;
+let list: string;
+
+const logOf = (name: string): LogService => net.node(name).app.get(LogService);
+const sql = (name: string, text: string): unknown => net.node(name).app.get<Database>(DATABASE).exec(text);
+
+beforeEach(async () => {
+  net = new SimNetwork({ settings: { NETWORK_NAME: 'members' } });
+  console.log(`seed ${net.seed}: MINICHAIN_SIM_SEED=${net.seed} npx vitest run test/sim/signed-log.spec.ts`);
+  list = writeMembers(net.directory, MEMBERS);
+  for (const name of MEMBERS) {
+    const settings = { MEMBERS_LIST: list, MEMBERS_FOLDER: memberFolder(net.directory, `${name}-key`, name) };
+    await net.add(name, { bootstrap: MEMBERS, autoMine: true, isDurable: true, settings });
+  }
+  await net.meshed();
+});
+afterEach(() => net.close());
+
+async function proven(name: string, id: string): Promise<TlogProven> {
+  await net.pass(10_000);
+  const { app, chain } = net.node(name);
+  return verifyTlogProof(app.get(LogQueries).proof(chain.findTransaction(id)!), readFileSync(list, 'utf8'));
+}
+
+it('checkpoints keep coming in a minute of posts, with unequal clocks and blocks that come faster than votes', async () => {
+  net.weather({ latencyMs: [50, 55] });
+  net.jumpClock('bolt', 7_300);
+  const sizes = new Set<number>();
+  for (let n = 1; n <= 1_200; n++) {
+    await net.post(MEMBERS[n % 3]!, `entry ${n}`);
+    await net.pass(50);
+    if (n % 200 === 0) sizes.add(readCheckpoint(logOf('corp').signedNote()!).size);
+  }
+  expect(sizes.size).toBe(6);
+});
+
+it('an entry that its poster and miner date back by a week shows the time of the members, also later', async () => {
+  for (const name of ['bolt', 'corp']) net.jumpClock(name, WEEK_MS);
+  await net.pass(30_000);
+  const now = Math.floor((net.clock.nowMs() + WEEK_MS) / 1000);
+  const id = await net.post('acme', 'backdated');
+  const { timeSeconds } = await proven('bolt', id);
+  expect(now - net.node('bolt').chain.findTransaction(id)!.node.time).toBeGreaterThan(6 * 86_400);
+  expect(timeSeconds - now).toBeOneOf([0, 1]);
+  await net.post('acme', 'later');
+  expect((await proven('bolt', id)).timeSeconds).toBe(timeSeconds);
+});
+
+it('a checkpoint is on disk before its signature leaves the node', async () => {
+  const kept: boolean[] = [];
+  logOf('acme').onSigned = (note) => {
+    const record = readFileSync(net.node('acme').config.members.votesPath!, 'utf8');
+    kept.push(record.includes(JSON.stringify(readCheckpoint(note).text)));
+  };
+  await proven('bolt', await net.post('acme', 'paid'));
+  expect(kept).toEqual([true]);
+});
+
+it('there is no proof while too few members are there; then a newcomer without a vote has it too', async () => {
+  await proven('acme', await net.post('acme', 'first'));
+  net.partition(['acme'], ['bolt', 'corp']);
+  const id = await net.post('acme', 'paid');
+  await expect(proven('acme', id)).rejects.toMatchObject({ status: 409, code: 'block-unsigned' });
+  net.heal();
+  await net.converged();
+  await net.final();
+  await net.add('dora', { bootstrap: MEMBERS, settings: { MEMBERS_LIST: list } });
+  expect((await proven('dora', id)).id).toBe(id);
+});
+
+it('a chain without a log is taken in over several turns, and signed without a new block', async () => {
+  const id = await net.post('acme', 'old');
+  for (let n = 0; n < 40; n++) await net.post('acme', String(n).padEnd(16_000));
+  await proven('acme', id);
+  for (const name of MEMBERS) {
+    sql(
+      name,
+      "DROP TABLE log_tiles; DROP TABLE log_sizes; DROP TABLE log_signed; DELETE FROM meta WHERE key LIKE 'log%'",
+    );
+  }
+  for (const name of MEMBERS) await net.kill(name);
+  await net.restart('acme');
+  const { height } = net.node('acme').chain.tip;
+  expect(logOf('acme').log!.height).toBeLessThan(height);
+  await net.restart('bolt');
+  expect((await proven('acme', id)).signed).toHaveLength(2);
+  expect(logOf('acme').log!.height).toBe(height);
+});
+
+it('a member whose log was changed on disk signs nothing more, and raises the alarm', async () => {
+  await proven('acme', await net.post('acme', 'first'));
+  sql('corp', 'UPDATE log_tiles SET hashes = randomblob(length(hashes))');
+  const signed: string[] = [];
+  logOf('corp').onSigned = (note) => signed.push(note);
+  await proven('acme', await net.post('acme', 'second'));
+  expect(signed).toEqual([]);
+  expect(net.node('corp').app.get(MembersService).alarms).toEqual([expect.stringContaining('corp signs no proofs')]);
+});

@@ -1,0 +1,32 @@
+import { readOwnKey, type OwnKey } from '../../src/consensus/private-key.js';
+import { checkpointText, cosign } from '../../src/consensus/proofs/checkpoint.js';
+import { appendHashes, leafHashes, pathOf, treeRoot, type Tiles } from '../../src/consensus/proofs/log-tree.js';
+import { writeTlogProof } from '../../src/consensus/proofs/tlog-proof.js';
+import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
+import { entry } from './chain-builders.js';
+import { keyFileOf, testKey } from './signing.js';
+
+export const ownKey = (name: string): OwnKey => readOwnKey(keyFileOf(testKey(name))) as OwnKey;
+
+/** A line of members.txt. */
+export function memberLine(name: string, options = '', key = name): string {
+  return `${[name, options, publicKeyLine(testKey(key).publicKey)].filter(Boolean).join(' ')}\n`;
+}
+
+export function tilesInMemory(): Tiles {
+  const tiles = new Map<string, Buffer>();
+  return {
+    readTile: (level, number) => tiles.get(`${level}/${number}`)!,
+    writeTile: (level, number, hashes) => void tiles.set(`${level}/${number}`, hashes),
+  };
+}
+
+/** A proof of the entry "paid" in network our-log. @param times when each member signs. */
+export function proofSignedAt(times: Readonly<Record<string, number>>): string {
+  const leaves = ['a', 'b', 'paid', 'd', 'e'].map((text) => entry(text).bytes);
+  const tiles = tilesInMemory();
+  appendHashes(tiles, 0, leafHashes(leaves));
+  const text = checkpointText({ name: 'our-log', genesis: 'ab'.repeat(32) }, 5, treeRoot(tiles, 5));
+  const lines = Object.entries(times).map(([name, time]) => cosign(text, name, ownKey(name), time));
+  return writeTlogProof(leaves[2]!, 2, pathOf(tiles, 2, 5), `${text}\n${lines.join('')}`);
+}
