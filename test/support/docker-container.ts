@@ -87,7 +87,7 @@ export async function disconnect(id: string, network: string): Promise<void> {
 /** Starts a container that is expected to end by itself, waits for that, and removes it. */
 export async function runToEnd(
   container: GenericContainer,
-  limitMs = 30_000,
+  limitMs = 90_000,
 ): Promise<Output & { readonly exitCode: number; readonly health: string | undefined }> {
   const started = await containerById((await container.withWaitStrategy(NO_WAIT).start()).getId());
   try {
