@@ -34,7 +34,7 @@ const CASES: readonly [string, readonly string[]][] = [
   ['minichain lab --url x pa', ['pace', 'partition', 'pause']],
   ['minichain help wa', ['watch']],
   ['minichain status --wa', ['--wait', '--watch']],
-  ['minichain proof --format ', ['json', 'merkleblock', 'ots']],
+  ['minichain proof --format ', ['json', 'merkleblock', 'ots', 'tlog']],
   ['minichain lab mining ', ['always', 'entries', 'off']],
   ['minichain completion ', ['bash', 'fish', 'zsh']],
   ['minichain stamp con', FILES],
