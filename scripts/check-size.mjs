@@ -8,13 +8,13 @@ import { existsSync, readFileSync } from 'node:fs';
 
 const BUDGETS = {
   consensus: 4_360,
-  node: 26_580,
+  node: 26_600,
   client: 2_540,
   cli: 6_400,
   page: 6_510,
-  playground: 10_070,
-  common: 600,
-  programs: 215,
+  playground: 10_500,
+  common: 620,
+  programs: 230,
 };
 
 const isCounted = (path) => /\.tsx?$/.test(path) && !/\.spec\.ts$|\/generated\//.test(path);

@@ -5,6 +5,7 @@ export interface BlockTimes {
   readonly averageSeconds: number | null;
   readonly targetSpacingSeconds: number | null;
   readonly nextRetarget: number | null;
+  readonly staleShare?: number;
   readonly blocks: readonly {
     readonly index: number;
     readonly seconds: number | null;
@@ -22,7 +23,7 @@ export function longestShown({ blocks, targetSpacingSeconds }: BlockTimes): numb
   return Math.max(2, 2 * (targetSpacingSeconds ?? 0), Math.ceil(usual * 1.2));
 }
 
-/** The pace in two or three sentences. @param duration says a time in milliseconds. */
+/** The pace in a few sentences. @param duration says a time in milliseconds. */
 export function describePace(pace: BlockTimes, duration: (ms: number) => string): string {
   const { averageSeconds, targetSpacingSeconds: goal, nextRetarget, blocks } = pace;
   const [first, last] = [blocks[0], blocks.at(-1)];
@@ -38,5 +39,6 @@ export function describePace(pace: BlockTimes, duration: (ms: number) => string)
     `${average}${goal === null ? '' : `; the goal is ${say(goal)}`}.`,
     `${capital(share(last))} hashes meets the target${before}.`,
     nextRetarget === null ? 'The difficulty is fixed.' : `The next adjustment is at block ${count(nextRetarget)}.`,
+    ...(pace.staleShare === undefined ? [] : [`Stale blocks: ${(100 * pace.staleShare).toFixed(1)} %.`]),
   ].join(' ');
 }

@@ -25,6 +25,7 @@ export interface ChainGauges {
   readonly tip: BlockNode;
   readonly orphanCount: number;
   readonly orphanBytes: number;
+  staleShare(heights: number): number;
 }
 
 @Injectable()
@@ -102,6 +103,7 @@ export class ChainMetrics {
       'Fingerprint of what was the tip 15 to 45 s ago, by the times in the headers: the same on nodes that agree, however fast blocks come.',
       () => fingerprint(settled(chain.tip, nowSeconds(this.clock))),
     );
+    this.#gauge('minichain_stale_blocks_ratio', 'Stale share at the last 100 heights.', () => chain.staleShare(100));
     this.#gauge('minichain_orphan_blocks', 'Blocks kept whose parent is unknown.', () => chain.orphanCount);
     this.#gauge('minichain_orphan_bytes', 'Bytes of the blocks kept whose parent is unknown.', () => chain.orphanBytes);
   }

@@ -193,6 +193,14 @@ export class ChainService implements BeforeApplicationShutdown {
     return this.#state.nodesAt(height);
   }
 
+  /** Of the stored blocks at so many of the newest heights, the share that is not in the active chain. */
+  staleShare(heights: number): number {
+    const active = Math.min(heights, this.tip.height);
+    let stale = 0;
+    for (let back = 0; back < active; back++) stale += this.nodesAt(this.tip.height - back).length - 1;
+    return stale / Math.max(1, active + stale);
+  }
+
   /** Blocks whose parent is unknown, oldest first. */
   get orphans(): Iterable<Orphan> {
     return this.#orphans.all;

@@ -37,27 +37,35 @@ interface PlayOptions {
  */
 export async function playScenario(scenario: Scenario, options: PlayOptions): Promise<void> {
   const { terminal, hasLogs } = options;
-  await untilStopped(async (signal) => {
-    const directory = makeTemporaryDirectory();
-    let stage: Stage | undefined;
-    const remove = (): void => rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
-    // This process may end in the middle, as when nobody reads its output any more.
-    const onExit = (): void => {
-      stage?.killAll();
-      remove();
-    };
-    process.once('exit', onExit);
-    try {
-      const { nodeIds, settings } = scenario;
-      const logs = new NodeLogs(terminal.stderr, hasLogs);
-      stage = await Stage.plan({ directory, nodeIds, settings, env: terminal.env, logs, signal });
-      await perform(scenario, stage, options);
-    } finally {
-      await stage?.close();
-      remove();
-      process.off('exit', onExit);
-    }
-  });
+  await untilStopped((signal) =>
+    onStage(scenario, { terminal, hasLogs, signal }, (stage) => perform(scenario, stage, options)),
+  );
+}
+
+/** Plans these nodes for `use`. Whatever happens, they and their data are gone afterwards. */
+export async function onStage<T>(
+  { nodeIds, settings }: Pick<Scenario, 'nodeIds' | 'settings'>,
+  { terminal, signal, hasLogs = false }: { terminal: Terminal; signal: AbortSignal; hasLogs?: boolean },
+  use: (stage: Stage) => Promise<T>,
+): Promise<T> {
+  const directory = makeTemporaryDirectory();
+  let stage: Stage | undefined;
+  const remove = (): void => rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
+  // This process may end in the middle, as when nobody reads its output any more.
+  const onExit = (): void => {
+    stage?.killAll();
+    remove();
+  };
+  process.once('exit', onExit);
+  try {
+    const logs = new NodeLogs(terminal.stderr, hasLogs);
+    stage = await Stage.plan({ directory, nodeIds, settings, env: terminal.env, logs, signal });
+    return await use(stage);
+  } finally {
+    await stage?.close();
+    remove();
+    process.off('exit', onExit);
+  }
 }
 
 async function perform(scenario: Scenario, stage: Stage, options: PlayOptions): Promise<void> {
@@ -90,7 +98,7 @@ async function perform(scenario: Scenario, stage: Stage, options: PlayOptions): 
 }
 
 /** Starts the nodes that are there from the beginning. */
-async function begin({ nodeIds, first }: Scenario, stage: Stage): Promise<string> {
+export async function begin({ nodeIds, first }: Pick<Scenario, 'nodeIds' | 'first'>, stage: Stage): Promise<string> {
   await stage.start(first);
   const read = CONDITIONS['connected']!({}, { all: nodeIds, up: first });
   if ('problems' in read) throw new Error('the nodes cannot be asked whether they are connected');

@@ -80,6 +80,7 @@ describe('page', () => {
       tip: chain.tip,
       node: (hash) => chain.node(hash),
       nodeAt: (height) => chain.nodeAt(height),
+      staleShare: () => 0,
       isActive: (each) => chain.isActive(each),
       finalBlock: null,
       isFinal: () => null,
@@ -125,7 +126,7 @@ describe('the pace of the chain', () => {
   it('has no blocks before the first, and no time between them before the second', () => {
     node.close();
     open({ params: RETARGETING });
-    const empty = { averageSeconds: null, targetSpacingSeconds: 10, nextRetarget: 4, blocks: [] };
+    const empty = { averageSeconds: null, targetSpacingSeconds: 10, nextRetarget: 4, staleShare: 0, blocks: [] };
     expect(queries.pace(50)).toEqual(empty);
     chainOf(RETARGETING);
     expect(queries.pace(50)).toMatchObject({ averageSeconds: null, blocks: [{ index: 1, seconds: null }] });
@@ -158,6 +159,7 @@ describe('the pace of the chain', () => {
     chainOf(createParams({ network: 'test', difficulty: 0 }), 5, 5, 5);
     const { chain } = node;
     accept(chain, mineOn(chain.nodeAt(2)!, [], { time: chain.nodeAt(2)!.time + 99 }));
+    expect([50, 2, 1].map((blocks) => queries.pace(blocks).staleShare)).toEqual([1 / 5, 1 / 3, 0]);
     const pace = queries.pace(2);
     expect(pace.blocks.map(({ index, seconds }) => [index, seconds])).toEqual([
       [3, 5],

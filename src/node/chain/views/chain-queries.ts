@@ -25,7 +25,8 @@ export interface LazyChainPage extends Omit<ChainPage, 'blocks'> {
 type Chain = Pick<
   ChainService,
   'params' | 'tip' | 'node' | 'nodeAt' | 'isActive' | 'finalBlock' | 'isFinal' | 'getBlockBytes' | 'getHeaderBytes'
->;
+> &
+  Pick<ChainService, 'staleShare'>;
 
 /** What every API shows of the chain. */
 export class ChainQueries {
@@ -127,6 +128,7 @@ export class ChainQueries {
       averageSeconds: averageOf(blocks.flatMap(({ seconds }) => seconds ?? [])),
       targetSpacingSeconds: isFixed ? null : targetSpacingSeconds,
       nextRetarget: isFixed ? null : (Math.floor(height / retargetInterval) + 1) * retargetInterval,
+      staleShare: this.#chain.staleShare(limit),
       blocks,
     };
   }

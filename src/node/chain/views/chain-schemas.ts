@@ -130,6 +130,7 @@ export const paceSchema = z
       .int()
       .nullable()
       .meta({ description: 'Height of the next block whose difficulty is adjusted; null where it is fixed.' }),
+    staleShare: z.number().meta({ description: 'Of the blocks that this node has at these heights: 0 to 1.' }),
     blocks: z
       .array(
         z.object({

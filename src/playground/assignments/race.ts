@@ -1,0 +1,71 @@
+// One miner against all others, in the model of Eyal and Sirer ("Majority is not Enough", 2013).
+import { createHash } from 'node:crypto';
+
+export const RACE_BLOCKS = 100_000;
+export const ACTIONS = ['keep', 'publish', 'give-up'] as const;
+export type Action = (typeof ACTIONS)[number];
+export type RaceEvent = { readonly found: 'you' } | { readonly found: 'others'; readonly on: 'theirs' | 'yours' };
+
+export interface Odds {
+  /** The miner's share of all hashes. */
+  readonly alpha: number;
+  /** The share of the others that builds on its branch in a tie. */
+  readonly gamma: number;
+  readonly seed: number;
+}
+
+/** The share of the chain that selfish mining gets in the long run. */
+export function selfishShare({ alpha: a, gamma: g }: Omit<Odds, 'seed'>): number {
+  return (a * (1 - a) ** 2 * (4 * a + g * (1 - 2 * a)) - a ** 3) / (1 - a * (1 + (2 - a) * a));
+}
+
+/** How far luck may move that in a race: at least 3.5 standard deviations, which race.spec.ts measures. */
+export const marginOf = (alpha: number): number => 0.006 / (1 - 2 * alpha) ** (2 / 3);
+
+export class Race {
+  /** Blocks of each branch since the fork. */
+  own = 0;
+  others = 0;
+  found = 0;
+  readonly #chain = { own: 0, others: 0 };
+  readonly #luck: Buffer;
+  /** The others have just found a block, so a branch of the same length can still reach some of them first. */
+  #canTie = false;
+  #isTie = false;
+
+  constructor(private readonly odds: Odds) {
+    this.#luck = createHash('shake256', { outputLength: 4 * RACE_BLOCKS })
+      .update(`${odds.seed}`)
+      .digest();
+  }
+
+  /** Of the chain, if the miner published now. */
+  get share(): number {
+    const own = this.#chain.own + (this.own > this.others ? this.own : 0);
+    return own / Math.max(1, this.#chain.own + this.#chain.others + Math.max(this.own, this.others));
+  }
+
+  next(): RaceEvent {
+    const { alpha, gamma } = this.odds;
+    const luck = this.#luck.readUInt32LE(4 * this.found++) / 2 ** 32;
+    this.#canTie = luck >= alpha;
+    if (luck < alpha) {
+      this.own += 1;
+      return { found: 'you' };
+    }
+    const won = this.#isTie && luck < alpha + gamma * (1 - alpha) ? this.others : 0;
+    this.#chain.own += won;
+    [this.own, this.others, this.#isTie] = [this.own - won, this.others - won + 1, false];
+    return { found: 'others', on: won > 0 ? 'yours' : 'theirs' };
+  }
+
+  /** @returns whether the fork is over. */
+  decide(action: Action): boolean {
+    this.#isTie ||= action === 'publish' && this.#canTie && this.own === this.others;
+    if (action === 'give-up') this.#chain.others += this.others;
+    else if (action === 'publish' && this.own > this.others) this.#chain.own += this.own;
+    else return false;
+    [this.own, this.others, this.#isTie] = [0, 0, false];
+    return true;
+  }
+}

@@ -1,0 +1,91 @@
+import { CliError, EXIT } from '../../cli/exit.js';
+import { pause } from '../../client/retry.js';
+import { count } from '../../common/words.js';
+import { begin, onStage } from '../play/play-scenario.js';
+import { ACTIONS, RACE_BLOCKS, Race, marginOf, selfishShare, type Action, type Odds, type RaceEvent } from './race.js';
+import { withSolution, type Attempt, type Mark, type Solution } from './solution.js';
+
+const nodeIds = ['selfish', 'honest-1', 'honest-2'];
+const settings = { MINICHAIN_BLOCKCHAIN_DIFFICULTY: '3', MINICHAIN_BLOCKCHAIN_AUTO_MINE: 'false' };
+/** Between blocks on real nodes, so that people can follow. */
+const PAUSE_MS = 700;
+const percent = (share: number): string => `${(100 * share).toFixed(1)} %`;
+
+export function selfishMiner(attempt: Attempt & Odds & { readonly live?: boolean }): Promise<Mark[]> {
+  if (attempt.live) return playLive(attempt);
+  const { alpha, gamma, seed } = attempt;
+  return withSolution(attempt, { ALPHA: `${alpha}`, GAMMA: `${gamma}` }, async (solution) => {
+    const race = new Race(attempt);
+    while (race.found < RACE_BLOCKS) {
+      const action = await actionOf(solution, race.next());
+      if (!action) return [{ points: 10, isEarned: false, reason: `At block ${count(race.found)} ${solution.fault}` }];
+      race.decide(action);
+    }
+    const least = selfishShare(attempt) - marginOf(alpha);
+    // A weak miner gains nothing by selfishness, and cannot be asked to.
+    const ahead = Math.min(least, alpha + marginOf(alpha));
+    const against = (points: number, who: string, share: number, needed: number): Mark => {
+      const reason = `It got ${percent(race.share)} of the chain; ${who} ${percent(share)} (needed: ${percent(needed)})`;
+      return { points, isEarned: race.share >= needed, reason };
+    };
+    return [
+      { points: 2, isEarned: true, reason: `It answered all ${count(RACE_BLOCKS)} blocks (--seed ${seed})` },
+      against(3, 'honest mining gets', alpha, ahead),
+      against(5, 'the formula gives', selfishShare(attempt), least),
+    ];
+  });
+}
+
+/** undefined after a fault. */
+async function actionOf(solution: Solution, event: RaceEvent): Promise<Action | undefined> {
+  const line = await solution.ask(JSON.stringify(event));
+  try {
+    const { action } = JSON.parse(line ?? '') as { action: Action };
+    if (ACTIONS.includes(action)) return action;
+  } catch {
+    // Said below.
+  }
+  solution.fault ??= `it printed \`${line?.slice(0, 60)}\`, not {"action": "keep"}, "publish" or "give-up"`;
+  return undefined;
+}
+
+/** The dice say which node mines. The selfish one is cut off while it has a secret, and the nodes choose their chain themselves. */
+function playLive(attempt: Attempt & Odds): Promise<Mark[]> {
+  const { stdout } = attempt.terminal;
+  return onStage({ nodeIds, settings }, attempt, async (stage) => {
+    await begin({ nodeIds, first: nodeIds }, stage);
+    stdout.write(`Watch it at ${stage.client('honest-1').url} (Ctrl-C ends it)\n`);
+    const agree = async (ids: readonly string[]): Promise<void> => {
+      if (await stage.until(30_000, async () => new Set((await stage.look(ids)).map(({ hash }) => hash)).size === 1))
+        return;
+      throw new CliError(`${ids.join(', ')} have not come to one chain`, EXIT.failed);
+    };
+    return withSolution(attempt, { ALPHA: `${attempt.alpha}`, GAMMA: '0' }, async (solution) => {
+      const race = new Race({ ...attempt, gamma: 0 });
+      const endMs = performance.now() + attempt.seconds * 1000 - PAUSE_MS;
+      while (performance.now() < endMs) {
+        const event = race.next();
+        const action = await actionOf(solution, event);
+        if (action === 'give-up' && race.own >= race.others)
+          solution.fault = 'it gave up a branch that is not shorter, which no real node does';
+        if (solution.fault !== undefined) return [{ points: 0, isEarned: false, reason: solution.fault }];
+        const [miner, score] = [
+          nodeIds[event.found === 'you' ? 0 : 1 + (race.found % 2)]!,
+          `${race.own}:${race.others}`,
+        ];
+        const [isFirst, isOver] = [race.own + race.others === 1, race.decide(action!)];
+        if (isFirst && !isOver) await stage.cut(['selfish']);
+        await stage.ask(miner, 'POST /mine', { body: { blocks: 1 } });
+        stdout.write(`${miner.padEnd(8)} found a block, ${score}  ${action}\n`);
+        await pause(PAUSE_MS, stage.signal);
+        if (isOver && !isFirst) await stage.heal();
+        await agree(nodeIds.slice(isOver ? 0 : 1));
+      }
+      const { blocks } = await stage.ask('honest-1', 'GET /chain', { query: { from: 1, limit: 1_000 } });
+      const own = blocks.filter(({ miner }) => miner === 'selfish').length;
+      return [
+        { points: 0, isEarned: true, reason: `It has ${own} of the ${blocks.length} blocks of the honest nodes` },
+      ];
+    });
+  });
+}

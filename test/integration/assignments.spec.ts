@@ -1,0 +1,110 @@
+import { execFile } from 'node:child_process';
+import { existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { run } from '../support/cli-rig.js';
+import { needOf } from '../support/programs.js';
+import { temporaryDirectory } from '../support/temp-dir.js';
+import { waitFor } from '../support/wait.js';
+
+const need = needOf('python3', 'setsid');
+
+const MINE = `head, target = bytes.fromhex(work["header"])[:76], bytes.fromhex(work["shareTarget"])[::-1]
+    for nonce in range(2**32):
+        if sha256(sha256(head + nonce.to_bytes(4, "little")).digest()).digest()[::-1] <= target:
+            answer = post("/found", {"id": guest, "work": work["work"], "nonce": nonce})
+            if answer["kind"] == "too-weak": sys.exit(answer["detail"])
+            if answer["kind"] != "share": return`;
+const SELFISH = `global own, others
+    own, others = (own + 1, others) if event["found"] == "you" else (own, others + 1)
+    action = "give-up" if own < others else "publish" if others > 0 and own - others <= 1 else "keep"
+    if action != "keep" and own != others: own = others = 0
+    return action
+own = others = 0`;
+
+/** Runs `minichain assignment`, and expects that it leaves no files behind. */
+async function assignment(cwd: string, ...args: string[]): Promise<{ code: unknown; text: string }> {
+  const env = { ...process.env, TMPDIR: temporaryDirectory() };
+  const result = await new Promise<{ code: unknown; text: string }>((done) => {
+    const command = [resolve('scripts/minichain.mjs'), 'assignment', ...args];
+    execFile(process.execPath, command, { cwd, env }, (error, out, err) =>
+      done({ code: error?.code ?? 0, text: out + err }),
+    );
+  });
+  expect(readdirSync(env.TMPDIR).filter((name) => name.startsWith('minichain'))).toEqual([]);
+  return result;
+}
+
+/** Writes the handout, and puts this code into the gap of its starter. */
+async function solve(name: string, code: string, folder = join(temporaryDirectory(), 'Meine Lösung')): Promise<string> {
+  await run(['assignment', name, '--out', folder]);
+  const file = join(folder, name === 'selfish-miner' ? 'selfish.py' : 'mine.py');
+  writeFileSync(file, readFileSync(file, 'utf8').replace(/raise NotImpl.*|return "publish".*/, code));
+  return folder;
+}
+
+it('lists the assignments, hands one out, and never writes over a solution', async () => {
+  const home = temporaryDirectory();
+  expect((await run(['assignment'])).out).toMatch(/^mine-your-name .*\nselfish-miner /);
+  await assignment(home, 'selfish-miner');
+  expect(readdirSync(join(home, 'selfish-miner')).sort()).toEqual(['README.md', 'selfish.py']);
+  expect(await assignment(home, 'selfish-miner')).toEqual({ code: 1, text: expect.stringContaining('there already') });
+});
+
+describe.skipIf(need.isMissing)(`marking${need.note}`, () => {
+  it('a class with a right miner and two wrong ones gives a table', async () => {
+    const home = temporaryDirectory();
+    await solve('mine-your-name', MINE, join(home, 'class/Müller, Ada'));
+    await solve('mine-your-name', MINE.replace('"little"', '"big"'), join(home, 'class/=big'));
+    await solve('mine-your-name', MINE.replace(/return$/, 'sys.exit()'), join(home, 'class/once'));
+    expect(await assignment(home, 'mine-your-name', '--mark-all', 'class', '--seconds', '100')).toMatchObject({
+      code: 0,
+    });
+    expect(readFileSync(join(home, 'marks.csv'), 'utf8').trim().split('\r\n')).toEqual([
+      'folder,points,passed,reasons',
+      expect.stringMatching(/^"'=big",2,no,.*its hash is too high/),
+      expect.stringMatching(/^"Müller, Ada",10,yes,"It joined as ""Your name""/),
+      expect.stringMatching(/^"once",5,no,.*took 1 block of that name, and 3 are needed/),
+    ]);
+  });
+
+  it.each([
+    ['a right selfish miner', SELFISH, 0, /got 4[78]\.\d %.*10 of 10 points, passed/s],
+    ['the honest starter', '$&', 1, /got (39|40)\.\d %.*2 of 10 points/s],
+    ['one that waits until its lead is gone', SELFISH.replace('<= 1', '<= 0'), 1, /2 of 10 points/],
+  ])('%s', async (_, code, exit, said) => {
+    const args = ['--mark', 'python3 selfish.py', '--seed', '1', '--seconds', '110'];
+    const result = await assignment(await solve('selfish-miner', code), 'selfish-miner', ...args);
+    expect(result).toEqual({ code: exit, text: expect.stringMatching(said) });
+  });
+
+  it('--live: real nodes end with the chain that the decisions give', async () => {
+    const folder = await solve('selfish-miner', SELFISH);
+    const { code, text } = await assignment(folder, 'selfish-miner', '--live', '--seed', '7', '--seconds', '10');
+    const wins = [...text.matchAll(/(\d+):(\d+) {2}publish/g)].filter(([, own, others]) => own !== others);
+    expect([code, wins.length > 0], text).toEqual([0, true]);
+    expect(text).toContain(`It has ${wins.reduce((sum, [, own]) => sum + Number(own), 0)} of the`);
+  });
+
+  it.each([
+    ['does not start', 'no-such-program', 60, /it did not start: .*no-such-program/],
+    ['never answers', 'sleep 600', 1, /its 1 seconds are over/],
+    ['prints nonsense', 'echo hello; sleep 600', 60, /it printed `hello`, not \{"action"/],
+    ['prints without end', 'cat /dev/zero', 1, /seconds are over/],
+    ['fills the disk', 'for n in 1 2 3; do head -c 70000000 /dev/zero >$n; done; sleep 600', 60, /more than 200 MB/],
+  ])('a program that %s says what happened', async (_, command, seconds, said) => {
+    const folder = temporaryDirectory();
+    const result = await assignment(folder, 'selfish-miner', '--mark', command, '--seconds', String(seconds));
+    expect([result, readdirSync(folder)]).toEqual([{ code: 1, text: expect.stringMatching(said) }, []]);
+  });
+
+  it('ends children, also one that has left the process group', async () => {
+    const file = join(temporaryDirectory(), 'pids');
+    const child = `sh -c 'echo $$ >>${file}; exec sleep 600'`;
+    const command = `${child} & setsid ${child} & until [ "$(wc -l <${file})" = 2 ]; do sleep 0.1; done`;
+    await assignment(temporaryDirectory(), 'selfish-miner', '--mark', command);
+    const pids = readFileSync(file, 'utf8').trim().split('\n');
+    expect(pids).toHaveLength(2);
+    await waitFor('they have ended', () => pids.every((pid) => !existsSync(`/proc/${pid}/exe`)));
+  });
+});
