@@ -232,7 +232,8 @@ describe('a member', () => {
     const core = ann(line(1), { lists: [['ann', 'bob', 'cyd', 'dee']] });
     core.next();
     core.take([vote('bob', 'prepare', 9, 7), vote('cyd', 'prepare', 8, 8), vote('dee', 'prepare', 6, 8)]);
-    expect(core.next(true)).toEqual([vote('ann', 'prepare', 6, 1)]);
+    // Two of four have left round 6, so it can give no quorum.
+    expect(core.next()).toEqual([vote('ann', 'prepare', 8, 1)]);
     const alone = ann(line(1));
     alone.next();
     alone.take([vote('bob', 'prepare', 4_000_000_000, 1)]);

@@ -154,6 +154,11 @@ export class Finality<V extends Vote> {
     return news;
   }
 
+  /** Notes the evidence if one of the other votes contradicts this one. */
+  compare(vote: V, others: Iterable<V>): void {
+    for (const other of others) if (convicts(vote, other)) this.evidence.set(vote.member, [vote, other]);
+  }
+
   /** Call it when blocks were stored: a certificate may have waited for one of them. */
   onBlocks(): void {
     const missing = this.#missing;
@@ -204,9 +209,10 @@ export class Finality<V extends Vote> {
     const last = this.#own('prepare')?.round ?? 0;
     const decided = Math.max(this.#certified.round, this.#forgotten);
     const reached = this.#reached();
-    const isOver = decided >= last || reached > last || (isOverdue && reached === last);
+    const open = Math.max(reached, this.#firstOpen());
+    const isOver = decided >= last || open > last || (isOverdue && reached === last);
     if (!isOver || (tip.hash === this.#certified.hash && !isOverdue)) return undefined;
-    const round = Math.max(last + 1, decided + 1, reached);
+    const round = Math.max(last + 1, decided + 1, open);
     return this.#vote('prepare', round, this.#choice(round, last > decided ? this.#behindTip() : tip));
   }
 
@@ -226,6 +232,14 @@ export class Finality<V extends Vote> {
     const votes = this.#prepared((round) => this.#isInReach(round));
     const isShared = (from: number): boolean => this.#isQuorum(votes.filter(({ round }) => round >= from));
     return Math.max(0, ...votes.map(({ round }) => round).filter(isShared));
+  }
+
+  /** So many members have left the rounds before this one that the rest are no quorum. */
+  #firstOpen(): number {
+    const { length } = this.#options.lists[0]!;
+    const rounds = this.#prepared(() => true).map(({ round }) => round);
+    const round = rounds.sort((one, other) => other - one)[length - quorumOf(length)] ?? 0;
+    return this.#isInReach(round) ? round : 0;
   }
 
   #isInReach(round: number): boolean {
@@ -292,7 +306,7 @@ export class Finality<V extends Vote> {
 
   #note(vote: V): boolean {
     const { kind, member, round } = vote;
-    for (const other of this.#last.values()) if (convicts(vote, other)) this.evidence.set(member, [vote, other]);
+    this.compare(vote, this.#last.values());
     if (round <= (this.#last.get(`${kind} ${member}`)?.round ?? 0)) return false;
     this.#last.set(`${kind} ${member}`, vote);
     return true;

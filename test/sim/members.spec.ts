@@ -118,6 +118,13 @@ it('two nodes with one key can split three members, who then name it and raise t
     await net.post(side[1]!, `for ${side.join(' ')}`);
     await final(...side);
   }
+  // One side gets rounds ahead, and all forget what they had in memory.
+  for (const text of ['one', 'two', 'three']) {
+    await net.post('bob', text);
+    await net.pass(5_000);
+  }
+  for (const name of sides.flat()) await net.kill(name);
+  for (const name of sides.flat()) await net.restart(name);
   net.heal();
   const tells = (name: string, text: string): boolean => members(name).alarms.some((alarm) => alarm.includes(text));
   for (const text of ['alice has signed two votes that contradict each other', 'contradicts the final block'])

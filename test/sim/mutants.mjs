@@ -21,7 +21,7 @@ const MUTANTS = [
     changes: [ONLY_FINAL, ['|| !this.#follows(this.#certified.hash)', '']],
   },
   { fault: 'fork choice without the certified block', changes: [ONLY_FINAL] },
-  { fault: 'prepares twice in a round', changes: [['Math.max(last + 1, decided + 1, reached)', 'decided + 1']] },
+  { fault: 'prepares twice in a round', changes: [['Math.max(last + 1, decided + 1, open)', 'decided + 1']] },
   { fault: 'prepared is final', changes: [["if (kind === 'commit')", '']] },
   { fault: 'half of the members are a quorum', changes: [[QUORUM, 'members % 2']] },
   { fault: 'more than half of 5 or 7 are a quorum', changes: [[QUORUM, '1']] },

@@ -54,15 +54,15 @@ function* faultsOf(node: Node, { member, round, hash }: Vote): Generator<string,
   const near = members.view.filter((vote) => vote.round >= round - 1);
   // New members skip the rounds in which an earlier key may have voted.
   const { forgotten } = new VoteFile(node.config.members.votesPath!).load(chain.genesis.hash) as KeptVotes;
-  if (round > forgotten + 1 && !isQuorum(members, near)) yield `runs ahead to round ${round}`;
+  const others = near.filter((vote) => vote.kind === 'prepare' && vote.round === round && vote.member !== member);
+  if (round > forgotten + 1 && others.length === 0 && !isQuorum(members, near)) yield `runs ahead to round ${round}`;
   const certified = certifiedOf(node);
   if (certified === undefined) return;
   if (!chain.contains(chain.node(hash)!, certified)) yield 'prepared a block beside the certified one';
-  const offered = near
-    .filter((vote) => vote.kind === 'prepare' && vote.round === round && vote.member !== member)
+  const offered = others
     .flatMap((vote) => chain.node(vote.hash) ?? [])
     .filter((block) => chain.isActive(block) && block.height > certified.height);
-  if (offered.length > 0 && !offered.some((block) => block.hash === hash)) yield 'did not join the others';
+  if (offered.length > 0 && !others.some((vote) => vote.hash === hash)) yield 'did not join the others';
 }
 
 function isQuorum({ voters }: MembersService, votes: readonly Vote[]): boolean {

@@ -52,7 +52,10 @@ export const votingWith = (troubles: readonly Trouble[]): Scenario => ({
       }
       if (trouble === 'twin' && (step === from || step === to)) await splitTwins(net, dice, voters);
       if (trouble === 'junk' && dice.next() < 0.3) showJunk(net, dice, first);
-      await happen({ net, dice, names: all }, step);
+      await happen({ net, dice, names: all }, step).catch((error: Error) => {
+        // A node whose clock was set back refuses to mine on its own blocks from the future.
+        if (trouble !== 'fast clock' || !error.message.includes('ahead of our clock')) throw error;
+      });
     }
   },
 });

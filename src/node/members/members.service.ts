@@ -12,6 +12,9 @@ import { Faults } from '../common/faults.js';
 import type { Logger } from '../common/logger.js';
 import { CLOCK, LOGGER, NODE_CONFIG } from '../common/tokens.js';
 import type { NodeConfig } from '../config/node-config.js';
+import { DATABASE } from '../storage/database-token.js';
+import type { Database } from '../storage/database.js';
+import { openPastVotes, type PastVotes } from './past-votes.store.js';
 import type { MemberView } from './members-schemas.js';
 import { VoteFile, type KeptVotes } from './vote-file.js';
 import { Voters } from './voters.js';
@@ -61,6 +64,7 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
   readonly #log: Logger;
   readonly #file: VoteFile | undefined;
   readonly #finality: Finality<SignedVote> | undefined;
+  readonly #past: PastVotes | undefined;
   readonly #heard = new Map<string, Heard>();
   readonly #alarms = new Set<string>();
   /** Members that have shown their votes since this node's start. */
@@ -94,6 +98,7 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     @Inject(LOGGER) logger: Logger,
     private readonly faults: Faults,
     private readonly chain: ChainService,
+    @Inject(DATABASE) database: Database,
   ) {
     this.#events = new EventHub(faults.report);
     this.#log = logger.child({ module: 'members' });
@@ -103,6 +108,7 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     if (lines === undefined) return;
     const genesis = chain.genesis.hash;
     this.voters = new Voters(lines, genesis);
+    this.#past = openPastVotes(database);
     this.#key = key && Buffer.from(key.publicKey).toString('hex');
     this.self = this.#key && this.voters.voterOf(this.#key);
     // A node that only watches keeps what is final beside its chain.
@@ -159,7 +165,9 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
 
   /** What a peer has to know. */
   get view(): readonly SignedVote[] {
-    return this.#finality?.view ?? [];
+    if (this.#finality?.contradiction === undefined) return this.#finality?.view ?? [];
+    const { view, final, evidence } = this.#finality;
+    return [...view, ...this.#past!.from(final.round), ...[...evidence.values()].flat()];
   }
 
   /** What went wrong so far, in sentences. */
@@ -251,6 +259,9 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
   take(votes: readonly SignedVote[]): readonly SignedVote[] {
     if (this.#finality === undefined || votes.length === 0) return [];
     const news = this.#finality.take(votes);
+    if (this.#finality.contradiction !== undefined) {
+      for (const vote of votes) this.#finality.compare(vote, [...votes, ...this.#past!.from(vote.round)]);
+    }
     const own = news.filter(({ member }) => member === this.self);
     if (own.some(({ key }) => key === this.#key) && this.#needed === 0) {
       this.raise(`another node votes with the key of ${this.self}, or its record of votes here is an old copy`);
@@ -323,6 +334,8 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
       while (this.#isStale) {
         this.#isStale = false;
         this.#step(isOverdue);
+        this.#past!.keep(this.#finality!.certified);
+        this.#past!.keep(this.#finality!.final);
       }
     } catch (error) {
       this.faults.report(error as Error);
