@@ -28,7 +28,11 @@ const MUTANTS = [
   { fault: 'a member that is cut off runs ahead', changes: [['isOverdue && reached === last', 'isOverdue']] },
   { fault: 'first seen wins a tie', changes: [['one.hash < other.hash', 'false']] },
   { fault: 'each votes for its own tip', changes: [['return choice.hash', 'return chain.tip.hash']] },
-  { fault: 'sends before it has saved', file: SERVICE, changes: [['if (votes.length > 0 || ', 'if (']] },
+  {
+    fault: 'sends before it has saved',
+    file: SERVICE,
+    changes: [['if (votes.length > 0) this.#save', 'if (false) this.#save']],
+  },
   {
     fault: 'votes at once without its record',
     file: SERVICE,

@@ -34,6 +34,7 @@ export function watchVotes(net: SimNetwork, isPlain: boolean): void {
       if (isPlain && votes.length === 1 && votes[0]!.kind === 'prepare') faultsOf(node, votes[0]!).forEach(blame);
     });
     members.events.on('final', ({ hash, height }) => {
+      if (recordOf(node).final.hash !== hash) blame(`called block ${height} final before that was on disk`);
       const isCommitted = agreed(members).some((vote) => vote.kind === 'commit' && vote.hash === hash);
       if (!isCommitted) blame(`made block ${height} final without a quorum of commits`);
     });
@@ -53,7 +54,7 @@ function* faultsOf(node: Node, { member, round, hash }: Vote): Generator<string,
   const members = app.get(MembersService);
   const near = members.view.filter((vote) => vote.round >= round - 1);
   // New members skip the rounds in which an earlier key may have voted.
-  const { forgotten } = new VoteFile(node.config.members.votesPath!).load(chain.genesis.hash) as KeptVotes;
+  const { forgotten } = recordOf(node);
   const others = near.filter((vote) => vote.kind === 'prepare' && vote.round === round && vote.member !== member);
   if (round > forgotten + 1 && others.length === 0 && !isQuorum(members, near)) yield `runs ahead to round ${round}`;
   const certified = certifiedOf(node);
@@ -63,6 +64,10 @@ function* faultsOf(node: Node, { member, round, hash }: Vote): Generator<string,
     .flatMap((vote) => chain.node(vote.hash) ?? [])
     .filter((block) => chain.isActive(block) && block.height > certified.height);
   if (offered.length > 0 && !others.some((vote) => vote.hash === hash)) yield 'did not join the others';
+}
+
+function recordOf({ config, chain }: Node): KeptVotes {
+  return new VoteFile(config.members.votesPath!).load(chain.genesis.hash) as KeptVotes;
 }
 
 function isQuorum({ voters }: MembersService, votes: readonly Vote[]): boolean {

@@ -84,8 +84,6 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
   #isResting = false;
   #overdue: Timer | undefined;
   #pause: Timer | undefined;
-  /** What became final since the last save is not on disk yet. */
-  #isUnsaved = false;
   readonly #startMs: number;
   /** When it last asked, and the time before: by now a member that can be reached has answered that. */
   #asks: readonly [last: number, before: number] = [0, 0];
@@ -236,7 +234,6 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
   beforeApplicationShutdown(): void {
     for (const unsubscribe of this.#unsubscribe) unsubscribe();
     this.#overdue?.cancel();
-    if (this.#isUnsaved) this.#save();
     this.#pause?.cancel();
   }
 
@@ -357,10 +354,9 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     const isNew = final.hash !== this.#finalHash;
     const isChanged = this.#lists.length > 1 && this.#isFinalByList();
     if (isChanged) this.#lists.length = 1;
-    // On disk before others see them: after a crash it must not vote otherwise.
-    this.#isUnsaved ||= isNew || isChanged;
-    const waiting = votes.length > 0 ? this.chain.tip.height - this.chain.node(this.#finalHash)!.height : 0;
-    if (votes.length > 0 || (this.#isUnsaved && this.#pause === undefined)) this.#save(waiting);
+    // On disk before others see them: after a crash it must not vote otherwise, or leave what it has called final.
+    if (votes.length > 0) this.#save(this.chain.tip.height - this.chain.node(this.#finalHash)!.height);
+    else if (isNew || isChanged) this.#write();
     if (votes.length > 0) this.#events.emit('votes', votes);
     this.#raiseAlarms();
     if (!isNew) return;
@@ -380,7 +376,7 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
   }
 
   /** @param waiting blocks that were not final when it voted. */
-  #save(waiting = 0): void {
+  #save(waiting: number): void {
     const startMs = this.clock.monotonicMs();
     this.#write();
     const diskMs = PAUSE_PER_SAVE * (this.clock.monotonicMs() - startMs);
@@ -400,7 +396,6 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
       signed: this.#signed,
       lists: this.#lists.map((list) => [...list]),
     });
-    this.#isUnsaved = false;
   }
 
   #raiseAlarms(): void {
