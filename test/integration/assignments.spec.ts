@@ -64,7 +64,7 @@ describe.skipIf(need.isMissing)(`marking${need.note}`, () => {
       'folder,points,passed,reasons',
       expect.stringMatching(/^"'=big",2,no,.*its hash is too high/),
       expect.stringMatching(/^"Müller, Ada",10,yes,"It joined as ""Your name""/),
-      expect.stringMatching(/^"once",5,no,.*took 1 block of that name, and 3 are needed/),
+      expect.stringMatching(/^"once",5,no,.*took 1 block from it, and 3 are needed/),
     ]);
   });
 
@@ -83,7 +83,7 @@ describe.skipIf(need.isMissing)(`marking${need.note}`, () => {
     const { code, text } = await assignment(folder, 'selfish-miner', '--live', '--seed', '7', '--seconds', '10');
     const wins = [...text.matchAll(/(\d+):(\d+) {2}publish/g)].filter(([, own, others]) => own !== others);
     expect([code, wins.length > 0], text).toEqual([0, true]);
-    expect(text).toContain(`It has ${wins.reduce((sum, [, own]) => sum + Number(own), 0)} of the`);
+    expect(text).toContain(`It mined ${wins.reduce((sum, [, own]) => sum + Number(own), 0)} of the`);
   });
 
   it.each([

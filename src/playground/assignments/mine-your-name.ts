@@ -38,10 +38,11 @@ export function mineYourName(attempt: Attempt & { readonly live?: boolean }): Pr
     });
     if (attempt.live && taken > 0) await stage.until(attempt.seconds * 1000, async () => false);
     const why = taken < BLOCKS ? `, and ${BLOCKS} are needed; ${fault ?? 'a node lacks some'}` : '';
+    const hint = name && shares === 0 ? ': read what POST /found answers, and check the order of bytes' : '';
     return [
       { points: 2, isEarned: name !== undefined, reason: name ? `It joined as "${name}"` : 'It did not join' },
-      { points: 3, isEarned: shares > 0, reason: `It handed in ${plural(shares, 'nonce')} that met the target` },
-      { points: 5, isEarned: taken >= BLOCKS, reason: `All nodes took ${plural(taken, 'block')} of that name${why}` },
+      { points: 3, isEarned: shares > 0, reason: `${plural(shares, 'nonce')} met the target${hint}` },
+      { points: 5, isEarned: taken >= BLOCKS, reason: `All nodes took ${plural(taken, 'block')} from it${why}` },
     ];
   });
 }

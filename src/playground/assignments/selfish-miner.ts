@@ -30,7 +30,12 @@ export function selfishMiner(attempt: Attempt & Odds & { readonly live?: boolean
     };
     return [
       { points: 2, isEarned: true, reason: `It answered all ${count(RACE_BLOCKS)} blocks (--seed ${seed})` },
-      against(3, 'honest mining gets', alpha, ahead),
+      against(
+        3,
+        ahead < alpha ? 'it need not pay at this size: honest mining gets' : 'honest mining gets',
+        alpha,
+        ahead,
+      ),
       against(5, 'the formula gives', selfishShare(attempt), least),
     ];
   });
@@ -55,6 +60,7 @@ function playLive(attempt: Attempt & Odds): Promise<Mark[]> {
   return onStage({ nodeIds, settings }, attempt, async (stage) => {
     await begin({ nodeIds, first: nodeIds }, stage);
     stdout.write(`Watch it at ${stage.client('honest-1').url} (Ctrl-C ends it)\n`);
+    stdout.write('No points are given. 2:1 means two blocks in your branch, one in theirs.\n');
     const agree = async (ids: readonly string[]): Promise<void> => {
       if (await stage.until(30_000, async () => new Set((await stage.look(ids)).map(({ hash }) => hash)).size === 1))
         return;
@@ -83,9 +89,7 @@ function playLive(attempt: Attempt & Odds): Promise<Mark[]> {
       }
       const { blocks } = await stage.ask('honest-1', 'GET /chain', { query: { from: 1, limit: 1_000 } });
       const own = blocks.filter(({ miner }) => miner === 'selfish').length;
-      return [
-        { points: 0, isEarned: true, reason: `It has ${own} of the ${blocks.length} blocks of the honest nodes` },
-      ];
+      return [{ points: 0, isEarned: true, reason: `It mined ${own} of the ${blocks.length} blocks in the chain` }];
     });
   });
 }

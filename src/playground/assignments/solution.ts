@@ -1,6 +1,6 @@
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { cpSync, lstatSync, readFileSync, readdirSync, realpathSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { makeTemporaryDirectory } from '../../cli/files/out-file.js';
 import type { Terminal } from '../../cli/output/terminal.js';
 
@@ -43,7 +43,9 @@ export async function withSolution<T>(
   const cwd = makeTemporaryDirectory();
   let [output, errors, wake] = ['', '', (): void => {}];
   const fail = (why: string): void => {
-    solution.fault ??= [why, errors.trim().split('\n').at(-1)!.slice(0, 200)].filter(Boolean).join(': ');
+    solution.fault ??= [why, errors.trim().split('\n').at(-1)!.replaceAll(cwd, resolve(folder)).slice(0, 200)]
+      .filter(Boolean)
+      .join(': ');
     wake();
   };
   const solution: Solution = {
@@ -74,7 +76,7 @@ export async function withSolution<T>(
   // Its end says more than a broken pipe.
   child.stdin.on('error', () => {});
   child.on('error', (error) => fail(`it did not start (${error.message})`));
-  child.on('exit', () => killAll(child.pid, cwd));
+  child.on('exit', () => killAll(child, cwd));
   child.on('close', (code, by) =>
     fail(code === 127 ? 'it did not start' : `it ended with ${by ?? `exit code ${code}`}`),
   );
@@ -82,11 +84,11 @@ export async function withSolution<T>(
   const watch = setInterval(() => {
     if (signal.aborted || performance.now() > endMs) fail(`its ${seconds} seconds are over`);
     if (roomLeft(cwd) < 0) fail(TOO_LARGE);
-    if (solution.fault !== undefined) killAll(child.pid, cwd);
+    if (solution.fault !== undefined) killAll(child, cwd);
   }, 200);
   const cleanUp = (): void => {
     clearInterval(watch);
-    killAll(child.pid, cwd);
+    killAll(child, cwd);
     for (const stream of child.stdio) stream?.destroy();
     quietly(() => rmSync(cwd, { recursive: true, force: true, maxRetries: 5 }));
     process.off('exit', cleanUp);
@@ -115,8 +117,9 @@ function roomLeft(folder: string, room = MOST_BYTES): number {
 }
 
 /** Its process group; on Linux also those that have left it, which are known by their environment. */
-function killAll(pid: number | undefined, folder: string): void {
-  if (pid === undefined) return;
+function killAll({ pid, exitCode }: ChildProcess, folder: string): void {
+  // Windows soon gives the id of a process that has ended to another one.
+  if (pid === undefined || (IS_WINDOWS && exitCode !== null)) return;
   if (IS_WINDOWS) return void spawnSync('taskkill', ['/pid', String(pid), '/t', '/f']);
   quietly(() => process.kill(-pid, 'SIGKILL'));
   for (const id of (quietly(() => readdirSync('/proc')) ?? []).map(Number).filter(Boolean)) {

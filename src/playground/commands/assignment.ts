@@ -19,6 +19,8 @@ const ASSIGNMENTS = {
   'mine-your-name': { about: 'an hour: find a block, see your name on it', file: 'mine.py', run: mineYourName },
   'selfish-miner': { about: 'a day: get more blocks than your share', file: 'selfish.py', run: selfishMiner },
 };
+const OF_MARKING = ['mark', 'markAll', 'live', 'seconds', 'alpha', 'gamma', 'seed'];
+const HINT = '\n`minichain assignment NAME` writes a folder with the text and a starter.\n';
 type Name = keyof typeof ASSIGNMENTS;
 type Options = Omit<Odds, 'seed'> &
   Partial<{ mark: string; markAll: string; out: string; live: boolean; json: boolean; seconds: number; seed: number }>;
@@ -37,12 +39,12 @@ export function assignmentCommand(terminal: Terminal): Command {
     .option('--seed <n>', 'selfish-miner: repeat the luck of a race', wholeNumberArgument(0, 1e9))
     .option('--json', 'print the list or the marks as JSON')
     .addHelpText('after', '\nExample:\n  minichain assignment mine-your-name --mark "python3 mine.py"')
-    .action(async (name: Name | undefined, options: Options) => {
-      const isRun = (options.mark ?? options.markAll ?? options.live) !== undefined;
+    .action(async (name: Name | undefined, options: Options, command: Command) => {
+      const isRun = OF_MARKING.some((option) => command.getOptionValueSource(option) === 'cli');
       const list = Object.entries(ASSIGNMENTS).map(([key, { about }]) => [key, about] as const);
       if (name === undefined && isRun) throw new CliError(`name ${list.map(([key]) => key).join(' or ')}`, EXIT.usage);
       if (name === undefined)
-        terminal.stdout.write(options.json ? `${JSON.stringify(Object.fromEntries(list))}\n` : pairs(list));
+        terminal.stdout.write(options.json ? `${JSON.stringify(Object.fromEntries(list))}\n` : pairs(list) + HINT);
       else if (isRun) await untilStopped((signal) => mark(name, options, terminal, signal));
       else handOut(name, options.out ?? name, terminal);
     });
@@ -81,7 +83,7 @@ async function mark(name: Name, options: Options, terminal: Terminal, signal: Ab
     const points = marks.reduce((sum, one) => sum + (one.isEarned ? one.points : 0), 0);
     const passed = marks.every(({ isEarned }) => isEarned);
     const lines = marks.map(
-      (one) => [live ? '-' : `${one.isEarned ? one.points : 0}/${one.points}`, printable(one.reason)] as const,
+      (one) => [live ? 'Result' : `${one.isEarned ? one.points : 0}/${one.points}`, printable(one.reason)] as const,
     );
     const total = live ? '' : `${points} of 10 points${passed ? ', passed' : ''}\n`;
     const text = markAll === undefined ? pairs(lines, widthOf(terminal.stdout)) : `${printable(student)}: `;
