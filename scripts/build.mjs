@@ -58,6 +58,7 @@ const TARGETS = {
     from: [
       'src/playground/class/phones',
       'src/page/styles',
+      'src/page/language',
       'src/common',
       'src/node/miner/kernel/assembly',
       'package-lock.json',

@@ -12,8 +12,8 @@ const BUDGETS = {
   client: 2_540,
   cli: 6_400,
   page: 6_510,
-  playground: 10_500,
-  common: 620,
+  playground: 10_530,
+  common: 650,
   programs: 230,
 };
 

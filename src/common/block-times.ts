@@ -1,4 +1,4 @@
-import { capital, count } from './words.js';
+import { locale, t } from './texts.js';
 
 /** What GET /chain/pace says, as far as a chart needs it. */
 export interface BlockTimes {
@@ -25,20 +25,18 @@ export function longestShown({ blocks, targetSpacingSeconds }: BlockTimes): numb
 
 /** The pace in a few sentences. @param duration says a time in milliseconds. */
 export function describePace(pace: BlockTimes, duration: (ms: number) => string): string {
-  const { averageSeconds, targetSpacingSeconds: goal, nextRetarget, blocks } = pace;
+  const { averageSeconds, targetSpacingSeconds: goal, nextRetarget, staleShare, blocks } = pace;
   const [first, last] = [blocks[0], blocks.at(-1)];
-  if (first === undefined || last === undefined) return 'Nothing mined yet.';
-  const say = (seconds: number): string => duration(Math.max(0, seconds) * 1_000).replace('.0 s', ' s');
-  const average =
-    averageSeconds === null
-      ? 'The second block will give the first time between two'
-      : `A block every ${say(averageSeconds)} on average`;
-  const share = ({ hashes }: typeof last): string => `one in ${count(Math.round(hashes))}`;
-  const before = first.hashes === last.hashes ? '' : `; at block ${count(first.index)} it was ${share(first)}`;
+  if (first === undefined || last === undefined) return t('pace.nothing');
+  const say = (seconds: number): string => duration(Math.max(0, seconds) * 1_000).replace(/[.,]0 s/, ' s');
+  const average = averageSeconds === null ? 'early' : 'average';
+  const time = say(averageSeconds ?? 0);
+  const odds = { n: Math.round(last.hashes), height: first.index, before: Math.round(first.hashes) };
+  const tenths = new Intl.NumberFormat(locale(), { minimumFractionDigits: 1, maximumFractionDigits: 1 });
   return [
-    `${average}${goal === null ? '' : `; the goal is ${say(goal)}`}.`,
-    `${capital(share(last))} hashes meets the target${before}.`,
-    nextRetarget === null ? 'The difficulty is fixed.' : `The next adjustment is at block ${count(nextRetarget)}.`,
-    ...(pace.staleShare === undefined ? [] : [`Stale blocks: ${(100 * pace.staleShare).toFixed(1)} %.`]),
+    goal === null ? t(`pace.${average}`, { time }) : t(`pace.${average}WithGoal`, { time, goal: say(goal) }),
+    t(first.hashes === last.hashes ? 'pace.odds' : 'pace.oddsChanged', odds),
+    nextRetarget === null ? t('pace.fixed') : t('pace.adjustment', { height: nextRetarget }),
+    ...(staleShare === undefined ? [] : [t('pace.stale', { percent: tenths.format(100 * staleShare) })]),
   ].join(' ');
 }

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import './english.js';
 import { sentence, type Network, type NodeTip } from './network-sentence.js';
 
 /** Hashes "a3" (height 3 of branch a) whose parent is a2; branch b leaves branch a after height 9. */

@@ -1,4 +1,4 @@
-import { capital, count, inWords, list, plural } from './words.js';
+import { count, list, t } from './texts.js';
 
 /** A node as the sentence sees it. */
 export interface NodeTip {
@@ -34,20 +34,14 @@ export interface Sentence {
 /** The state of the network in one sentence; the page and the command line both begin with it. */
 export function sentence(network: Network): Sentence {
   const [home] = network.nodes;
-  if (home === undefined || (home.tip === undefined && !home.isDown))
-    return { text: 'Looking for the node…', mood: 'wait' };
+  if (home === undefined || (home.tip === undefined && !home.isDown)) return { text: t('state.looking'), mood: 'wait' };
   const down = network.nodes.filter(({ isDown }) => isDown).map(({ nodeId }) => nodeId);
   const up = network.nodes.filter(({ isDown, tip }) => !isDown && tip !== undefined);
-  if (up.length === 0) {
-    return {
-      text: `${list(down)} ${down.length === 1 ? 'does' : 'do'} not answer. This is the last that was known.`,
-      mood: 'down',
-    };
-  }
-  const rest = down.length === 0 ? '' : ` ${list(down)} ${down.length === 1 ? 'is' : 'are'} down.`;
+  if (up.length === 0) return { text: t('state.allDown', { who: down }), mood: 'down' };
+  const rest = down.length === 0 ? '' : ` ${t('state.down', { who: down })}`;
   const { sync } = network;
   if (sync !== undefined && sync.targetHeight > sync.height) {
-    const text = `${home.nodeId} is catching up: block ${count(sync.height)} of ${count(sync.targetHeight)}.`;
+    const text = t('state.catchingUp', { node: home.nodeId, height: sync.height, target: sync.targetHeight });
     return { text: text + rest, mood: 'wait' };
   }
   const highest = up.reduce((best, node) => (node.tip!.height > best.tip!.height ? node : best));
@@ -58,11 +52,11 @@ export function sentence(network: Network): Sentence {
     joining.length,
   );
   if (network.isCut === true && said.mood !== 'split') {
-    return { text: `The network is cut. Each side builds its own chain.${rest}`, mood: 'split' };
+    return { text: t('state.cut') + rest, mood: 'split' };
   }
   if (joining.length > 0) {
     const who = joining.map(({ nodeId }) => nodeId);
-    return { text: `${said.text} ${list(who)} ${who.length === 1 ? 'is' : 'are'} joining.${rest}`, mood: 'wait' };
+    return { text: `${said.text} ${t('state.joining', { who })}${rest}`, mood: 'wait' };
   }
   return { text: said.text + rest, mood: down.length > 0 && said.mood === 'agree' ? 'down' : said.mood };
 }
@@ -89,45 +83,34 @@ function describe(up: readonly NodeTip[], network: Network, others: number): Sen
 function describeAgreement(up: readonly NodeTip[], height: number, others: number): Sentence {
   const only = up.length === 1 ? up[0]!.nodeId : undefined;
   if (height === 0) {
-    const who = only === undefined ? `${capital(inWords(up.length))} nodes, connected.` : `${only}, without peers.`;
-    return { text: `${who} Nothing mined yet.`, mood: 'agree' };
+    const text = only === undefined ? t('state.fresh', { n: up.length }) : t('state.freshAlone', { node: only });
+    return { text, mood: 'agree' };
   }
   if (only !== undefined) {
-    const alone = others === 0 ? ', without peers' : '';
-    return { text: `${only} is on block ${count(height)}${alone}.`, mood: 'wait' };
+    return { text: t(others === 0 ? 'state.alone' : 'state.on', { who: [only], height }), mood: 'wait' };
   }
-  const who = up.length === 2 ? 'Both nodes' : `All ${count(up.length)} nodes`;
-  return { text: `${who} agree on block ${count(height)}.`, mood: 'agree' };
+  return { text: t('state.agree', { n: up.length, height }), mood: 'agree' };
 }
 
 function describeDelay(groups: readonly Group[], ahead: Group, up: readonly NodeTip[]): Sentence {
   const behind = groups.filter((group) => group !== ahead);
-  const late = behind.map(({ nodeIds, height }) => {
-    const are = nodeIds.length === 1 ? 'is' : 'are';
-    return `${list(nodeIds)} ${are} ${plural(ahead.height - height, 'block')} behind`;
-  });
-  const who =
-    ahead.nodeIds.length === 1 ? ahead.nodeIds[0]! : `${count(ahead.nodeIds.length)} of ${count(up.length)} nodes`;
-  const verb = ahead.nodeIds.length === 1 ? 'is' : 'are';
-  return { text: `${who} ${verb} on block ${count(ahead.height)}; ${list(late)}.`, mood: 'wait' };
+  const late = behind.map(({ nodeIds, height }) => t('state.behind', { who: nodeIds, n: ahead.height - height }));
+  return { text: t('state.ahead', { who: ahead.nodeIds, all: up.length, height: ahead.height, late }), mood: 'wait' };
 }
 
 /** "Split: node-1 against node-2 and node-3; 3 and 5 blocks since block 9." */
 function describeSplit(groups: readonly Group[], leaves: readonly Group[], network: Network): Sentence {
-  const sides = leaves.map((leaf) => ({
-    leaf,
-    nodeIds: groups
-      .filter((group) => group === leaf || isBelow(group, leaf, network))
-      .flatMap(({ nodeIds }) => nodeIds),
-  }));
-  const text = `Split: ${sides.map(({ nodeIds }) => list(nodeIds)).join(' against ')}`;
+  const sides = leaves
+    .map((leaf) => groups.filter((group) => group === leaf || isBelow(group, leaf, network)))
+    .map((side) => list(side.flatMap(({ nodeIds }) => nodeIds)))
+    .reduce((one, other) => t('state.against', { one, other }));
   const fork = forkHeight(leaves, network);
-  if (fork === undefined) return { text: `${text}, on different blocks.`, mood: 'split' };
-  const lengths = sides.map(({ leaf }) => leaf.height - fork);
-  const [one] = lengths;
-  const areEqual = lengths.every((length) => length === one);
-  const blocks = areEqual ? `${plural(one!, 'block')} each` : `${list(lengths.map(count))} blocks`;
-  return { text: `${text}; ${blocks} since block ${count(fork)}.`, mood: 'split' };
+  if (fork === undefined) return { text: t('state.split', { sides }), mood: 'split' };
+  const lengths = leaves.map(({ height }) => height - fork);
+  const text = lengths.every((length) => length === lengths[0])
+    ? t('state.splitEven', { sides, n: lengths[0]!, fork })
+    : t('state.splitUneven', { sides, lengths: lengths.map(count), fork });
+  return { text, mood: 'split' };
 }
 
 function groupByTip(up: readonly NodeTip[]): Group[] {

@@ -1,5 +1,3 @@
-const WORDS = ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine', 'ten'];
-
 /** "1,204", of a whole number. The first toLocaleString() of a process takes 20 ms and 6 MiB for the data of languages. */
 export function count(value: number): string {
   return String(value).replaceAll(/\B(?=(\d{3})+$)/g, ',');
@@ -13,11 +11,6 @@ export function percent(share: number): string {
 /** "1 block", "2 blocks", "3 entries" */
 export function plural(value: number, one: string, many = `${one}s`): string {
   return `${count(value)} ${value === 1 ? one : many}`;
-}
-
-/** "three", and "12" where a word would be long. */
-export function inWords(value: number): string {
-  return WORDS[value] ?? count(value);
 }
 
 /** "node-1", "node-1 and node-2", "node-1, node-2 and node-3" */

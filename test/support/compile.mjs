@@ -18,7 +18,7 @@ export function compile(folder, name) {
   const ignored = IGNORED.flatMap((glob) => ['--ignore', glob]);
   execFileSync('swc', [...sources, '--out-dir', output, '--quiet', ...ignored], { stdio: 'inherit' });
   cpSync('package.json', `${output}/package.json`);
-  cpSync(KERNEL, `${output}/${KERNEL}`, { recursive: true });
+  for (const files of [KERNEL, 'src/common/languages']) cpSync(files, `${output}/${files}`, { recursive: true });
   return output;
 }
 

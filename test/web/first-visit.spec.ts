@@ -8,8 +8,8 @@ import { waitFor } from '../support/wait.js';
 import { blockNames, openBrowser, visit } from './browser.js';
 import { startThreeNodes, type ThreeNodes } from './three-nodes.js';
 
-const FIRST_BYTES = 60_000;
-const MOST_BYTES = 140_000;
+const FIRST_BYTES = 65_000;
+const MOST_BYTES = 155_000;
 const LONGEST_FIRST_VIEW_MS = 1_000;
 
 const sidesOf = (shapes: readonly Element[]): { left: number; right: number }[] =>
@@ -132,16 +132,19 @@ describe('the first visit', () => {
     await page.context().close();
   });
 
-  it('loads at most 60 kB for the first view, compressed, and 140 kB with all that it may load later', () => {
+  it('loads at most 65 kB for the first view, compressed, and 155 kB with all that it may load later', () => {
     const page = resolve('dist/page');
     const files = readdirSync(page, { recursive: true })
       .map(String)
-      .filter((name) => name.endsWith('.gz'));
+      .filter((name) => name.endsWith('.gz'))
+      // A reader loads one language.
+      .filter((name) => !/\/(first|later)-(?!fr-)/.test(name));
     const weigh = (names: readonly string[]): number =>
       names.reduce((sum, name) => sum + statSync(`${page}/${name}`).size, 0);
-    // The document names all that it needs but the worker, which the script starts.
+    // The document names all that it needs but the worker and the texts, which the script asks for.
     const html = readFileSync(`${page}/index.html`, 'utf8');
-    const isFirst = (name: string): boolean => /index[.]html|hub-worker/.test(name) || html.includes(name.slice(0, -3));
+    const isFirst = (name: string): boolean =>
+      /index[.]html|hub-worker|first-fr/.test(name) || html.includes(name.slice(0, -3));
     const first = files.filter(isFirst);
     expect(first.length).toBeGreaterThanOrEqual(5);
     expect(weigh(first)).toBeLessThanOrEqual(FIRST_BYTES);

@@ -20,8 +20,8 @@ afterAll(() => browser.close());
 
 /** What the reader does on the page itself, by what the button said before. */
 const OUTSIDE: Readonly<Record<string, (page: Page) => Promise<void>>> = {
-  'Open the old block': async (page) => {
-    await page.locator('#past-text').fill('Anna owes Ben 500 euros');
+  'Alten Block öffnen': async (page) => {
+    await page.locator('#past-text').fill('Anna schuldet Ben 500 Euro');
     await waitFor(
       'the past is rewritten',
       async () => {
@@ -73,27 +73,31 @@ describe('the chapters of the guided mode', () => {
   });
 
   it.each([
-    [1, 'A block', /node-1 had your message first, .* found block \d+ and put your message into it\./s],
-    [2, 'Work', /The computer tried [\d,]+ in .* until number [\d,]+ gave 0000/],
-    [3, 'The past', /“Anna owes Ben 500 euros” into block \d+\. That made \d+ blocks invalid/],
-    [4, 'News takes time', /node-1 found block \d+\. node-2 had it after .* and node-3 had it after 1\.\d s/],
-    [5, 'A fork', /node-\d found block (\d+) at .* found another block \1 /],
-    [6, 'Who wins?', /has lost\. Its message has not: “found by node-\d” went back|longer branch has replaced both/],
-    [7, 'A cut', /node-1 and node-2 found \d+ blocks?, node-3 found \d+ blocks?/],
-    [8, 'Cheating', /“coin 7: Eve pays \w+( \w+)?” stands first, in block \d+: it counts/],
-    [9, 'Proof', /“I will water the plants” stands in block \d+, signed with the key ssh-ed25519/],
-    [10, 'The pace', /A block took about [\d,]+ tries before, and takes [\d,]+ now/],
-  ])('%d, %s, plays on real nodes to its end, and tells what has happened', async (number, title, told) => {
+    [1, 'Ein Block', /node-1 hatte deine Nachricht zuerst, .* Block \d+ gefunden und deine Nachricht hinein/s],
+    [2, 'Arbeit', /Der Computer hat [\d.]+ in .* die Zahl [\d.]+ den Hashwert 0000/],
+    [3, 'Die Vergangenheit', /„Anna schuldet Ben 500 Euro“ in Block \d+ geschrieben\. Das hat \d+ Blöcke ungültig/],
+    [
+      4,
+      'Neues braucht Zeit',
+      /node-1 hat Block \d+ gefunden\. node-2 hatte ihn nach .* und node-3 hatte ihn nach 1,\d s/,
+    ],
+    [5, 'Eine Gabelung', /node-\d hat Block (\d+) um .* einen anderen Block \1 /],
+    [6, 'Wer gewinnt?', /verloren\. Seine Nachricht nicht: „gefunden von node-\d“ kam zurück|hat beide Blöcke ersetzt/],
+    [7, 'Eine Trennung', /node-1 und node-2 haben \d+ (Block|Blöcke) gefunden, node-3 hat \d+ (Block|Blöcke)/],
+    [8, 'Betrug', /„Münze 7: Eve zahlt an \w+( \w+)?“ steht zuerst da, in Block \d+: Das gilt/],
+    [9, 'Der Beweis', /„Ich werde die Blumen gießen“ steht in Block \d+, signiert mit dem Schlüssel ssh-ed25519/],
+    [10, 'Das Tempo', /brauchte ein Block etwa [\d.]+ Versuche, jetzt braucht er [\d.]+/],
+  ])('%d, %s, plays in German on real nodes to its end, and tells what has happened', async (number, title, told) => {
     const { page, faults } = await visit(
       browser,
       { url: cluster.url(1) },
-      { bypassCSP: true, path: `?learn=${number}` },
+      { bypassCSP: true, locale: 'de-AT', path: `?learn=${number}` },
     );
     await page.getByRole('heading', { name: `${number} ${title}` }).waitFor();
     const text = await play(page);
     expect(text).toMatch(told);
-    expect(text).not.toMatch(/undefined|NaN|Infinity|\[object/);
-    expect(text).toMatch(/You guessed /);
+    expect(text).not.toMatch(/undefined|NaN|Infinity|\[object|[{}]|\b(the|and)\b/);
+    expect(text).toMatch(/geraten/);
     expect(await seriousFaults(page)).toEqual([]);
     // The nodes start again for a new chain.
     expect(faults.filter((fault) => number !== 10 || !/503|ERR_CONNECTION/.test(fault))).toEqual([]);

@@ -1,4 +1,5 @@
 import type { FeedEvent, Forks, Peers, Status } from '../../client/answers.js';
+import '../../common/english.js';
 import { NodeLetters } from '../../common/words.js';
 import { sentence, type Sentence, type NodeTip } from '../../common/network-sentence.js';
 import { nodeName, shortHash } from '../output/format.js';

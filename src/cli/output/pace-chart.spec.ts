@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import '../../common/english.js';
 import { describePace, type BlockTimes } from '../../common/block-times.js';
 import { cellsOf } from './cells.js';
 import { duration } from './format.js';

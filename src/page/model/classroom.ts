@@ -1,6 +1,7 @@
 import { computed, signal } from '@preact/signals';
 import type { ClassView } from '../../client/answers.js';
 import { guestNumber } from '../../common/guest-label.js';
+import { t } from './format.js';
 
 export type Guest = ClassView['guests'][number];
 
@@ -14,5 +15,6 @@ const names = computed(
 
 /** What people call a miner: a guest by its name, where everybody may see it. */
 export function minerName(miner: string): string {
-  return names.value.get(guestNumber(miner) ?? 0) ?? miner;
+  const number = guestNumber(miner);
+  return number === undefined ? miner : (names.value.get(number) ?? t('both.guest', { number: String(number) }));
 }

@@ -1,9 +1,16 @@
-export { count, list, plural } from '../../common/words.js';
+import { locale } from '../../common/texts.js';
+
+export { count, list, rich, t } from '../../common/texts.js';
+
+/** "1.2", in German "1,2". */
+function decimal(value: number, digits = 1): string {
+  return value.toLocaleString(locale(), { minimumFractionDigits: digits, maximumFractionDigits: digits });
+}
 
 /** "4 ms", "1.2 s", "3 min" */
 export function duration(ms: number): string {
   if (ms < 1_000) return `${Math.max(0, Math.round(ms))} ms`;
-  if (ms < 10_000) return `${(ms / 1_000).toFixed(1)} s`;
+  if (ms < 10_000) return `${decimal(ms / 1_000)} s`;
   if (ms < 120_000) return `${Math.round(ms / 1_000)} s`;
   if (ms < 7_200_000) return `${Math.round(ms / 60_000)} min`;
   return `${Math.round(ms / 3_600_000)} h`;
@@ -11,14 +18,13 @@ export function duration(ms: number): string {
 
 /** "12:04:07.132": local time of day, to the millisecond. */
 export function clockTime(ms: number): string {
-  const at = new Date(ms);
-  const two = (value: number): string => String(value).padStart(2, '0');
-  return `${two(at.getHours())}:${two(at.getMinutes())}:${two(at.getSeconds())}.${String(at.getMilliseconds()).padStart(3, '0')}`;
+  const two = '2-digit';
+  return new Date(ms).toLocaleTimeString(locale(), { hour: two, minute: two, second: two, fractionalSecondDigits: 3 });
 }
 
 /** "740 H/s", "3.1 kH/s" */
 export function hashRate(perSecond: number): string {
   if (perSecond < 1_000) return `${Math.round(perSecond)} H/s`;
-  if (perSecond < 1e6) return `${(perSecond / 1_000).toFixed(1)} kH/s`;
-  return `${(perSecond / 1e6).toFixed(1)} MH/s`;
+  if (perSecond < 1e6) return `${decimal(perSecond / 1_000)} kH/s`;
+  return `${decimal(perSecond / 1e6)} MH/s`;
 }

@@ -1,6 +1,7 @@
 import { batch, computed, signal } from '@preact/signals';
 import type { Status } from '../../client/answers.js';
 import { BlockStore } from './block-store.js';
+import { t } from './format.js';
 import { ask } from './rest.js';
 import { DrawnSteps, STEP_MS } from './drawn-steps.js';
 import { NodeFeed, TREE_HEIGHTS } from './node-feed.js';
@@ -113,7 +114,7 @@ function lose(url: string): void {
   const state = states.value.get(url);
   if (state === undefined || state.link === 'down') return;
   change(url, { link: 'down', searchingOn: undefined });
-  if (state.nodeId !== '') announce(`${state.nodeId} does not answer.`);
+  if (state.nodeId !== '') announce(t('state.lost', { node: state.nodeId }));
 }
 
 function applySnapshot(url: string, { status, peers, mempool, forks }: Snapshot): void {
@@ -128,7 +129,7 @@ function applySnapshot(url: string, { status, peers, mempool, forks }: Snapshot)
   const before = states.value.get(url);
   // A node that is back may have been upgraded.
   if (url === HOME_URL && before?.status !== undefined) homeRestarts.value += 1;
-  if (before?.link === 'down' && before.nodeId !== '') announce(`${status.nodeId} is back.`);
+  if (before?.link === 'down' && before.nodeId !== '') announce(t('state.back', { node: status.nodeId }));
   steps.clear(url);
   const isOtherChain = url === HOME_URL && before?.status !== undefined && before.status.genesis !== status.genesis;
   batch(() => {
@@ -236,8 +237,8 @@ async function refreshTree(url: string): Promise<void> {
 }
 
 function announceTip(nodeId: string, { tip }: Extract<NodeEvent, { type: 'tip' }>): void {
-  const miner = blocks.get(tip.hash)?.miner;
-  announce(`${nodeId}: block ${tip.height}${miner ? `, mined by ${minerName(miner)}` : ''}.`);
+  const miner = minerName(blocks.get(tip.hash)?.miner ?? '');
+  announce(t(miner === '' ? 'state.tip' : 'state.tipBy', { node: nodeId, height: String(tip.height), miner }));
 }
 
 function byName(a: NodeTip, b: NodeTip): number {

@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
+import '../../common/english.js';
 import type { KnownBlock } from './block-store.js';
 import { blocksThen, describeReorg, extendReorg, recordReorg, reorgs, toldReorg } from './reorgs.js';
 import type { Reorg, TipEvent } from './wire.js';

@@ -1,7 +1,7 @@
 import { computed, signal } from '@preact/signals';
 import { announce } from './announce.js';
 import type { KnownBlock } from './block-store.js';
-import { count, list, plural } from './format.js';
+import { t } from './format.js';
 import { tell } from './news.js';
 import type { TreeBlock } from '../tree/tree-block.js';
 import type { Place, Reorg, TipEvent } from './wire.js';
@@ -71,17 +71,11 @@ function keep(record: ReorgRecord): ReorgRecord {
   return kept;
 }
 
-function connectedBlocks({ tip, fork }: ReorgRecord): number {
-  return tip.height - fork.height;
-}
-
 /** "node-1 changed branch after block 9: 2 blocks disconnected, 3 connected. 1 entry went back to the mempool." */
-export function describeReorg(record: ReorgRecord): string {
-  const { nodeIds, fork, depth, returned } = record;
-  const moved = `${plural(depth, 'block')} disconnected, ${count(connectedBlocks(record))} connected`;
-  const back =
-    returned === null || returned === 0 ? '' : ` ${plural(returned, 'entry', 'entries')} went back to the mempool.`;
-  return `${list(nodeIds.toSorted())} changed branch after block ${count(fork.height)}: ${moved}.${back}`;
+export function describeReorg({ nodeIds, fork, tip, depth, returned }: ReorgRecord): string {
+  const added = tip.height - fork.height;
+  const changed = t('reorg.changed', { who: nodeIds.toSorted(), fork: fork.height, n: depth, added });
+  return returned ? `${changed} ${t('reorg.returned', { n: returned })}` : changed;
 }
 
 /** The blocks that there were when the reorganisation was over. */

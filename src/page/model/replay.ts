@@ -1,14 +1,13 @@
 import { computed, signal } from '@preact/signals';
 import { announce } from './announce.js';
 import { blocks, finalBlock } from './network.js';
-import { count, list, plural } from './format.js';
+import { t } from './format.js';
 import { blocksThen, type ReorgRecord } from './reorgs.js';
 import type { TreeBlock } from '../tree/tree-block.js';
 
 /** A reorganisation takes at most so long to be drawn. */
 const ANIMATION_MS = 1_500;
 const LONGEST_STEP_MS = 300;
-const VOTED = 'that the members voted for';
 
 /** One state between before and after. */
 interface Step {
@@ -83,34 +82,25 @@ export function playReorg(record: ReorgRecord): void {
 
 function stepsOf(record: ReorgRecord): Step[] {
   const { previous, fork, tip, depth, returned } = record;
-  const who = list(record.nodeIds.toSorted());
-  const are = record.nodeIds.length === 1 ? 'is' : 'are';
+  const who = record.nodeIds.toSorted();
   const then = new Map(treeThen(record).map((block) => [block.hash, block]));
   const off = pathDown(then, previous.hash, fork.hash);
   const on = pathDown(then, tip.hash, fork.hash).reverse();
-  const isVoted = finalBlock.value !== undefined && on.length <= off.length;
-  const [better, best] = isVoted ? [VOTED, VOTED] : ['with more work', 'with the most work'];
-  const steps: Step[] = [
-    {
-      hash: previous.hash,
-      text: `${who} ${are} on block ${count(previous.height)}. A branch ${better} has arrived.`,
-    },
-  ];
+  const by = finalBlock.value !== undefined && on.length <= off.length ? 'votes' : 'work';
+  const start = `${t('state.on', { who, height: previous.height })} ${t(`reorg.arrived.${by}`)}`;
+  const steps: Step[] = [{ hash: previous.hash, text: start }];
   for (const [i, hash] of off.entries()) {
     const block = then.get(hash);
     const isLast = i === off.length - 1;
-    const end = isLast ? `: the branches part at block ${count(fork.height)}.` : '.';
-    const back = isLast && returned ? ` ${plural(returned, 'entry', 'entries')} went back to the mempool.` : '';
-    const text = `Block ${count(block?.height ?? previous.height - i)} is disconnected${end}${back}`;
+    const height = block?.height ?? previous.height - i;
+    const back = isLast && returned ? ` ${t('reorg.returned', { n: returned })}` : '';
+    const text = t(isLast ? 'reorg.lastOff' : 'reorg.off', { height, fork: fork.height }) + back;
     steps.push({ hash: isLast ? fork.hash : (block?.parent ?? fork.hash), text });
   }
   for (const hash of on) {
     const height = then.get(hash)?.height ?? tip.height;
-    const isLast = hash === tip.hash;
-    const end = isLast
-      ? ` ${who} ${are} on the branch ${best}: ${plural(on.length, 'block')} against ${count(depth)}.`
-      : '';
-    steps.push({ hash, text: `Block ${count(height)} of the other branch is connected.${end}` });
+    const end = hash === tip.hash ? ` ${t(`reorg.done.${by}`, { who, n: on.length, depth })}` : '';
+    steps.push({ hash, text: t('reorg.on', { height }) + end });
   }
   return steps;
 }

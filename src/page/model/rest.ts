@@ -2,6 +2,7 @@ import { Http, type Answer, type RequestOptions } from '../../client/http.js';
 import { MinichainError } from '../../client/minichain-error.js';
 import { requestOf, type AnswerOf, type InputOf, type Route } from '../../client/routes.js';
 import { shellWord } from '../../common/shell-quote.js';
+import { t } from './format.js';
 import { tokenAfterRefusal, tokenOf } from './write-token.js';
 
 export { MinichainError };
@@ -13,7 +14,7 @@ const MISSING_PART = /imported module|importing a module|preload CSS/i;
 export function reasonOf(error: unknown): string {
   if (error instanceof MinichainError) return error.detail;
   const { message } = error as Error;
-  return MISSING_PART.test(message) ? 'This part of the page could not be loaded. Reload the page.' : message;
+  return MISSING_PART.test(message) ? t('ui.missingPart') : message;
 }
 
 /**

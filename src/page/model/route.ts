@@ -37,6 +37,8 @@ export function learnHref(number: number | undefined): string {
   return hrefWith('learn', number === undefined ? undefined : String(number));
 }
 
+export const sheetHref = (): string => hrefWith('sheet', '');
+
 /** This page with another setting behind the question mark; undefined: without it. */
 function hrefWith(name: string, value: string | undefined): string {
   const query = new URLSearchParams(location.search);

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import type { TransactionView } from '../../client/answers.js';
+import { rich, t } from '../model/format.js';
 
 const SHORT = 18;
 
@@ -7,8 +8,8 @@ const SHORT = 18;
 export function Author({ entry: { author } }: { readonly entry: TransactionView }): JSX.Element | null {
   if (author === undefined) return null;
   return (
-    <span class="author" title={`Signed by the key ${author}`}>
-      signed by <code>{author.slice(0, SHORT)}…</code>
+    <span class="author" title={t('entry.author.title', { author })}>
+      {rich('entry.author', { author: <code>{author.slice(0, SHORT)}…</code> })}
     </span>
   );
 }

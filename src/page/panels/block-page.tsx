@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import type { StoredBlock } from '../../client/answers.js';
 import type { Block } from '../../consensus/block.js';
 import { loadConsensus } from '../browser/load-consensus.js';
-import { count, plural } from '../model/format.js';
+import { t } from '../model/format.js';
 import { finalBlock, home, HOME_URL, nodes } from '../model/network.js';
 import { ask, getBytes } from '../model/rest.js';
 import { hrefOf } from '../model/route.js';
@@ -29,23 +29,21 @@ export function BlockPage({ id }: { readonly id: string }): JSX.Element {
   const tip = home.value?.tip?.hash ?? '';
   const { value, error } = useAnswer(`${id} ${tip} ${finalBlock.value?.hash}`, () => findBlock(id));
   if (error !== undefined) return <p class="notice">{error}</p>;
-  if (value === undefined) return <p class="notice">Reading block {id.slice(0, 16)}…</p>;
+  if (value === undefined) return <p class="notice">{t('block.reading', { id: id.slice(0, 16) })}</p>;
   const { view, block, url } = value;
   const entries = view.transactions.filter(({ kind }) => kind !== 'coinbase');
   return (
     <div class="block-page">
-      <Panel title={`Block ${count(view.index)}`} url={url} class="wide" aside={<Standing view={view} />}>
+      <Panel title={t('block.title', { height: view.index })} url={url} class="wide" aside={<Standing view={view} />}>
         <dl class="facts">
-          <Fact name="Mined by">
-            {view.index === 0 ? 'nobody: all nodes derive it from the parameters' : <NodeName id={view.miner} />}
-          </Fact>
-          <Fact name="Time">
+          <Fact name={t('block.miner')}>{view.index === 0 ? t('block.noMiner') : <NodeName id={view.miner} />}</Fact>
+          <Fact name={t('block.time')}>
             <time>{view.timestamp.replace('T', ' ').replace('Z', ' UTC')}</time>
           </Fact>
-          <Fact name="Size">{plural(view.size, 'byte')}</Fact>
-          <Fact name="Parent">
+          <Fact name={t('block.size')}>{t('block.bytes', { n: view.size })}</Fact>
+          <Fact name={t('block.parent')}>
             {view.index === 0 ? (
-              'none'
+              t('block.noParent')
             ) : (
               <a class="hash" href={hrefOf({ name: 'block', id: view.previousHash })}>
                 {view.previousHash.slice(0, 20)}…
@@ -53,7 +51,7 @@ export function BlockPage({ id }: { readonly id: string }): JSX.Element {
             )}
           </Fact>
         </dl>
-        <h3>{entries.length === 0 ? 'No entries' : plural(entries.length, 'entry', 'entries')}</h3>
+        <h3>{t('block.entries', { n: entries.length })}</h3>
         <ol class="entries">
           {entries.slice(0, MOST_ENTRIES).map((entry) => (
             <li key={entry.id}>
@@ -61,18 +59,18 @@ export function BlockPage({ id }: { readonly id: string }): JSX.Element {
               <span class="links-row">
                 <a href={hrefOf({ name: 'entry', id: entry.id })}>{entry.id.slice(0, 12)}…</a>
                 <Author entry={entry} />
-                <a href={hrefOf({ name: 'proof', id: `${view.hash}/${entry.id}` })}>Proof…</a>
+                <a href={hrefOf({ name: 'proof', id: `${view.hash}/${entry.id}` })}>{t('block.proof')}</a>
                 {view.confirmations > 0 && (
-                  <a href={hrefOf({ name: 'past', id: `${view.index}/${entry.id}` })}>Edit the past…</a>
+                  <a href={hrefOf({ name: 'past', id: `${view.index}/${entry.id}` })}>{t('block.past')}</a>
                 )}
               </span>
             </li>
           ))}
         </ol>
-        {entries.length > MOST_ENTRIES && <p class="faint">and {count(entries.length - MOST_ENTRIES)} more</p>}
+        {entries.length > MOST_ENTRIES && <p class="faint">{t('block.more', { n: entries.length - MOST_ENTRIES })}</p>}
       </Panel>
       <Panel
-        title="Header: 80 bytes"
+        title={t('block.header')}
         url={view.confirmations > 0 ? `${HOME_URL}/headers?from=${view.index}&limit=1` : url}
         class="wide"
       >
@@ -84,11 +82,11 @@ export function BlockPage({ id }: { readonly id: string }): JSX.Element {
 }
 
 function Standing({ view: { confirmations, index, final } }: { readonly view: StoredBlock }): JSX.Element {
-  if (index === 0) return <span class="tag">genesis</span>;
-  if (confirmations === 0) return <span class="tag side">not on the active chain</span>;
+  if (index === 0) return <span class="tag">{t('block.genesis')}</span>;
+  if (confirmations === 0) return <span class="tag side">{t('block.side')}</span>;
   return (
     <>
-      <span class="tag">{plural(confirmations, 'confirmation')}</span>
+      <span class="tag">{t('block.confirmations', { n: confirmations })}</span>
       <FinalTag final={final} />
     </>
   );

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import type { TransactionStatus } from '../../client/answers.js';
-import { count } from '../model/format.js';
+import { t } from '../model/format.js';
 import { finalBlock, home, HOME_URL, labChanges, nodes } from '../model/network.js';
 import { ask } from '../model/rest.js';
 import { hrefOf } from '../model/route.js';
@@ -12,7 +12,7 @@ import { EntryText } from './entry-text.jsx';
 import { FinalTag } from './final-tag.jsx';
 
 function untimed({ kind }: TransactionStatus): string {
-  return kind === 'signed' ? 'unknown: only its block has a time' : 'by the miner of the block';
+  return t(kind === 'signed' ? 'entry.untimed' : 'entry.byMiner');
 }
 
 /** One entry, and where each node has it. */
@@ -36,27 +36,27 @@ export function EntryPage({ id }: { readonly id: string }): JSX.Element {
     ),
   );
   if (error !== undefined) return <p class="notice">{error}</p>;
-  if (value === undefined) return <p class="notice">Reading entry {id.slice(0, 16)}…</p>;
+  if (value === undefined) return <p class="notice">{t('entry.reading', { id: id.slice(0, 16) })}</p>;
   return (
     <>
-      <Panel title="Entry" url={url} class="wide" aside={<FinalTag final={value.final} />}>
+      <Panel title={t('entry.title')} url={url} class="wide" aside={<FinalTag final={value.final} />}>
         <EntryText text={value.data ?? ''} />
         <dl class="facts">
           <div>
-            <dt>Id</dt>
+            <dt>{t('entry.id')}</dt>
             <dd class="hash">{value.id}</dd>
           </div>
           <div>
-            <dt>Posted</dt>
+            <dt>{t('entry.posted')}</dt>
             <dd>{value.timestamp?.replace('T', ' ').replace('Z', ' UTC') ?? untimed(value)}</dd>
           </div>
           {value.author !== undefined && (
             <div>
-              <dt>Signed by</dt>
+              <dt>{t('entry.signedBy')}</dt>
               <dd>
                 <code>{value.author}</code>{' '}
                 <a href={`${url}?format=sig`} download={`${value.id}.sig`}>
-                  SSH signature
+                  {t('entry.signature')}
                 </a>
               </dd>
             </div>
@@ -65,9 +65,9 @@ export function EntryPage({ id }: { readonly id: string }): JSX.Element {
         <table>
           <thead>
             <tr>
-              <th scope="col">Node</th>
-              <th scope="col">Where</th>
-              <th scope="col">Confirmations</th>
+              <th scope="col">{t('entry.node')}</th>
+              <th scope="col">{t('entry.where')}</th>
+              <th scope="col">{t('entry.confirmations')}</th>
             </tr>
           </thead>
           <tbody>
@@ -78,11 +78,13 @@ export function EntryPage({ id }: { readonly id: string }): JSX.Element {
                 </th>
                 <td>
                   {status === undefined ? (
-                    'not known'
+                    t('entry.unknown')
                   ) : status.block === null ? (
-                    'mempool'
+                    t('entry.mempool')
                   ) : (
-                    <a href={hrefOf({ name: 'block', id: status.block.hash })}>block {count(status.block.index)}</a>
+                    <a href={hrefOf({ name: 'block', id: status.block.hash })}>
+                      {t('block.name', { height: status.block.index })}
+                    </a>
                   )}
                 </td>
                 <td>{status?.confirmations ?? '–'}</td>
@@ -90,8 +92,8 @@ export function EntryPage({ id }: { readonly id: string }): JSX.Element {
             ))}
           </tbody>
         </table>
-        <h3>How safe is it?</h3>
-        <p>{safety?.sentence ?? '…'}</p>
+        <h3>{t('entry.safety')}</h3>
+        <p lang="en">{safety?.sentence ?? '…'}</p>
       </Panel>
       <LazyProof id={value.id} isPending={value.block === null} />
     </>

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { JSX } from 'preact';
 import { printable } from '../model/printable.js';
-import { plural } from '../model/format.js';
+import { t } from '../model/format.js';
 
 const FOLDED = 400;
 
@@ -18,7 +18,7 @@ export function EntryText({ text }: { readonly text: string }): JSX.Element {
       </bdi>
       {isLong && (
         <button type="button" class="quiet" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
-          {isOpen ? 'fold' : `all ${plural(text.length, 'character')}`}
+          {isOpen ? t('entry.fold') : t('entry.unfold', { n: text.length })}
         </button>
       )}
     </>

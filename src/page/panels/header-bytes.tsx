@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks';
 import type { JSX } from 'preact';
 import type { Block } from '../../consensus/block.js';
 import { loadConsensus } from '../browser/load-consensus.js';
+import { t } from '../model/format.js';
 import { useAnswer } from '../ui/use-answer.js';
 
 interface Field {
@@ -18,47 +19,46 @@ function fieldsOf({ header }: Block): readonly Field[] {
   const time = new Date(header.time * 1_000).toISOString().replace('.000Z', ' UTC').replace('T', ' ');
   return [
     {
-      name: 'version',
+      name: t('header.version'),
       from: 0,
       to: 4,
       value: String(header.version),
-      about: 'A number, least byte first, as all numbers here. No rule depends on it.',
+      about: t('header.version.about'),
     },
     {
-      name: 'previous hash',
+      name: t('header.previous'),
       from: 4,
       to: 36,
       value: header.previousHash,
-      about:
-        'The hash of the parent: this is the chain. Change one letter in an old block, and its hash, and so every header after it, is another. Shown reversed, as Bitcoin does.',
+      about: t('header.previous.about'),
     },
     {
-      name: 'Merkle root',
+      name: t('header.root'),
       from: 36,
       to: 68,
       value: header.merkleRoot,
-      about: 'One hash that all entries are hashed together into, two by two. It ties the entries to these 80 bytes.',
+      about: t('header.root.about'),
     },
     {
-      name: 'time',
+      name: t('header.time'),
       from: 68,
       to: 72,
       value: `${header.time} (${time})`,
-      about: "Seconds since 1970, by the miner's clock. It must be after the median of the last 11 blocks.",
+      about: t('header.time.about'),
     },
     {
-      name: 'bits',
+      name: t('header.bits'),
       from: 72,
       to: 76,
       value: header.bits.toString(16).padStart(8, '0'),
-      about: 'The target, in short form: the first digit pair is a length, the other three are its leading digits.',
+      about: t('header.bits.about'),
     },
     {
-      name: 'nonce',
+      name: t('header.nonce'),
       from: 76,
       to: 80,
       value: String(header.nonce),
-      about: 'What miners change. They try number after number, until the hash of the 80 bytes is at most the target.',
+      about: t('header.nonce.about'),
     },
   ];
 }
@@ -70,7 +70,7 @@ export function HeaderBytes({ block }: { readonly block: Block }): JSX.Element {
   const field = fields[chosen]!;
   return (
     <div class="header-bytes">
-      <div class="bytes" role="group" aria-label="The 80 bytes of the header">
+      <div class="bytes" role="group" aria-label={t('header.bytes')}>
         {fields.map(({ name, from, to }, i) => {
           const bytes = [...block.bytes.subarray(from, to)].map((byte) => byte.toString(16).padStart(2, '0'));
           return (
@@ -79,7 +79,7 @@ export function HeaderBytes({ block }: { readonly block: Block }): JSX.Element {
               type="button"
               class={`field field-${i}`}
               aria-pressed={i === chosen}
-              aria-label={`${name}, bytes ${from} to ${to - 1}: ${bytes.join('')}`}
+              aria-label={t('header.field', { name, from, to: to - 1, hex: bytes.join('') })}
               onClick={() => setChosen(i)}
               onFocus={() => setChosen(i)}
               onPointerEnter={() => setChosen(i)}
@@ -93,10 +93,7 @@ export function HeaderBytes({ block }: { readonly block: Block }): JSX.Element {
       </div>
       <div class={`about-field field-${chosen}`}>
         <h3>
-          {field.name}{' '}
-          <span class="faint">
-            bytes {field.from} to {field.to - 1}
-          </span>
+          {field.name} <span class="faint">{t('header.range', { from: field.from, to: field.to - 1 })}</span>
         </h3>
         <p class="hash">{field.value}</p>
         <p>{field.about}</p>
@@ -120,14 +117,14 @@ export function HashAgainstTarget({ block }: { readonly block: Block }): JSX.Ele
   while (first < 63 && hash[first] === target[first]) first++;
   return (
     <figure class="against">
-      <HashLine name="hash" digits={hash} first={first} />
-      <HashLine name="target" digits={target} first={first} />
+      <HashLine name={t('header.hash')} digits={hash} first={first} />
+      <HashLine name={t('header.target')} digits={target} first={first} />
       <figcaption class={isWithin ? 'good' : isGenesis ? '' : 'bad'}>
         {isWithin
-          ? `The hash is at most the target: ${hash[first]} is less than ${target[first]} at digit ${first + 1}. That is the proof of work.`
+          ? t('header.within', { hash: hash[first]!, target: target[first]!, digit: first + 1 })
           : isGenesis
-            ? 'The genesis needs no proof of work: every node derives it from the parameters.'
-            : 'The hash is above the target (high-hash).'}
+            ? t('header.genesis')
+            : t('header.above')}
       </figcaption>
     </figure>
   );

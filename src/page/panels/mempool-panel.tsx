@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { count, plural } from '../model/format.js';
+import { count, t } from '../model/format.js';
 import { home, HOME_URL } from '../model/network.js';
 import { excerpt } from '../model/printable.js';
 import { hrefOf } from '../model/route.js';
@@ -16,15 +16,15 @@ export function MempoolPanel(): JSX.Element {
   const entries = mempool?.entries ?? [];
   return (
     <Panel
-      title="Mempool"
+      title={t('mempool.title')}
       url={`${HOME_URL}/mempool`}
       class="mempool"
       aside={<span class="figure">{count(waiting)}</span>}
     >
       <div class="next">
-        <p class="next-title">Next block: {count((tip?.height ?? 0) + 1)}</p>
+        <p class="next-title">{t('mempool.next', { height: (tip?.height ?? 0) + 1 })}</p>
         {waiting === 0 ? (
-          <p class="faint">Nothing waits. Entries stay here until a node mines them.</p>
+          <p class="faint">{t('mempool.empty')}</p>
         ) : (
           <ol class="entries">
             {entries.slice(0, MOST_SHOWN).map((entry) => (
@@ -37,7 +37,7 @@ export function MempoolPanel(): JSX.Element {
             ))}
           </ol>
         )}
-        {waiting > MOST_SHOWN && <p class="faint">and {plural(waiting - MOST_SHOWN, 'more entry', 'more entries')}</p>}
+        {waiting > MOST_SHOWN && <p class="faint">{t('mempool.more', { n: waiting - MOST_SHOWN })}</p>}
       </div>
     </Panel>
   );

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { minerName } from '../model/classroom.js';
 import { showsDetails } from '../model/details.js';
-import { count, hashRate, plural } from '../model/format.js';
+import { hashRate, t } from '../model/format.js';
 import { lastMiners } from '../model/last-miners.js';
 import { HOME_URL, nodes, triesPerBlock, type NodeState } from '../model/network.js';
 import { NodeBadge, NodeName } from '../ui/node-badge.jsx';
@@ -16,15 +16,14 @@ export function MiningPanel(): JSX.Element {
   const digits = Math.round(Math.log2(tries) / 4);
   // With retargeting the target is seldom a whole number of digits.
   const isWhole = Math.abs(tries / 16 ** digits - 1) < 0.001;
-  const wanted = isWhole ? `with ${plural(digits, 'leading zero hex digit')}` : 'below the target';
   return (
-    <Panel title="Mining" url={`${HOME_URL}/status`}>
+    <Panel title={t('mining.title')} url={`${HOME_URL}/status`}>
       <table>
         <thead>
           <tr>
-            <th scope="col">Node</th>
-            <th scope="col">Now</th>
-            {showsDetails.value && <th scope="col">Rate</th>}
+            <th scope="col">{t('ui.node')}</th>
+            <th scope="col">{t('mining.now')}</th>
+            {showsDetails.value && <th scope="col">{t('mining.rate')}</th>}
           </tr>
         </thead>
         <tbody>
@@ -37,7 +36,7 @@ export function MiningPanel(): JSX.Element {
       </table>
       <Winners />
       <p class="faint">
-        A block needs a hash {wanted}: one in {count(Math.round(tries))} tries.
+        {t(isWhole ? 'mining.needsZeros' : 'mining.needsTarget', { digits, tries: Math.round(tries) })}
       </p>
     </Panel>
   );
@@ -47,15 +46,17 @@ function Miner({ node: { nodeId, link, searchingOn, status } }: { readonly node:
   const isDown = link === 'down';
   const isSearching = searchingOn !== undefined;
   const rate = isDown || !status?.mining.hashRate ? undefined : hashRate(status.mining.hashRate);
-  const now = isSearching ? 'searching' : status?.mining.auto ? 'waits for entries' : 'off';
+  const now = isSearching ? t('ui.searching') : status?.mining.auto ? t('mining.waits') : t('mining.off');
   return (
     <tr class={isDown ? 'down' : ''}>
       <th scope="row">
         <NodeName id={nodeId} />
       </th>
-      <td>{isDown ? 'down' : now}</td>
+      <td>{isDown ? t('ui.down') : now}</td>
       {showsDetails.value && (
-        <td>{rate === undefined ? '–' : isSearching ? rate : <span class="faint">last {rate}</span>}</td>
+        <td>
+          {rate === undefined ? '–' : isSearching ? rate : <span class="faint">{t('mining.last', { rate })}</span>}
+        </td>
       )}
     </tr>
   );
@@ -67,9 +68,7 @@ function Winners(): JSX.Element | null {
   if (miners.length === 0) return null;
   return (
     <div class="winners">
-      <p class="faint">
-        {miners.length === 1 ? 'Who mined the last block:' : `Who mined the last ${miners.length} blocks, newest last:`}
-      </p>
+      <p class="faint">{t('mining.winners', { n: miners.length })}</p>
       <p role="img" aria-label={miners.map(({ miner }) => minerName(miner)).join(', ')}>
         {miners.reverse().map(({ hash, miner }) => (
           <NodeBadge key={hash} id={miner} />

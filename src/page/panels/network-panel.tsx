@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { count, duration, plural } from '../model/format.js';
+import { count, duration, t } from '../model/format.js';
 import { blocks, home, HOME_URL, nodes, nodeTips } from '../model/network.js';
 import { nodeColour, NodeName } from '../ui/node-badge.jsx';
 import { badgeOf } from '../model/letters.js';
@@ -14,16 +14,17 @@ export function NetworkPanel(): JSX.Element {
   const { peers = [], nodeId = '', link } = home.value ?? {};
   // A node that is down measures nothing.
   const latencies = new Map(link === 'down' ? [] : peers.map(({ id, latencyMs }) => [id, latencyMs]));
+  const connected = peers.filter((peer) => peer.connected).length;
   return (
-    <Panel title="Network" url={`${HOME_URL}/peers`}>
+    <Panel title={t('network.title')} url={`${HOME_URL}/peers`}>
       <div class="network">
         <Links />
         <table>
           <thead>
             <tr>
-              <th scope="col">Node</th>
-              <th scope="col">Tip</th>
-              <th scope="col">Latency</th>
+              <th scope="col">{t('ui.node')}</th>
+              <th scope="col">{t('network.tip')}</th>
+              <th scope="col">{t('network.latency')}</th>
             </tr>
           </thead>
           <tbody>
@@ -34,18 +35,15 @@ export function NetworkPanel(): JSX.Element {
                   <th scope="row">
                     <NodeName id={id} />
                   </th>
-                  <td>{isDown ? 'down' : tip === undefined ? '?' : count(tip.height)}</td>
-                  <td>{id === nodeId ? 'this node' : ms === null || ms === undefined ? '–' : duration(ms)}</td>
+                  <td>{isDown ? t('ui.down') : tip === undefined ? '?' : count(tip.height)}</td>
+                  <td>{id === nodeId ? t('network.self') : ms === null || ms === undefined ? '–' : duration(ms)}</td>
                 </tr>
               );
             })}
           </tbody>
         </table>
       </div>
-      <p class="faint">
-        {peers.filter(({ connected }) => connected).length} of {peers.length} known peers connected;{' '}
-        {plural(blocks.size, 'block')} of the tree loaded.
-      </p>
+      <p class="faint">{t('network.figures', { connected, known: peers.length, n: blocks.size })}</p>
     </Panel>
   );
 }
@@ -81,7 +79,7 @@ function Links(): JSX.Element {
               {badgeOf(nodeId).letter}
             </text>
             <text class="height" x={x} y={y + 12} text-anchor="middle">
-              {isDown ? 'down' : (tip?.height ?? '?')}
+              {isDown ? t('ui.down') : (tip?.height ?? '?')}
             </text>
           </g>
         );

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import type { Pace } from '../../client/answers.js';
 import { describePace, longestShown } from '../../common/block-times.js';
-import { count, duration } from '../model/format.js';
+import { duration, t } from '../model/format.js';
 import { home, HOME_URL } from '../model/network.js';
 import { ask } from '../model/rest.js';
 import { Panel } from '../ui/panel.jsx';
@@ -21,7 +21,7 @@ export function PacePanel(): JSX.Element {
   );
   return (
     <Panel
-      title="Pace"
+      title={t('pace.title')}
       url={`${HOME_URL}/chain/pace?blocks=${BLOCKS}`}
       class={`pace ${pace?.nextRetarget == null ? 'fixed' : ''}`}
     >
@@ -49,14 +49,14 @@ function Chart({ pace }: { readonly pace: Pace }): JSX.Element {
           <>
             <line class="goal" x1="0" x2="100%" y1={up(goal)} y2={up(goal)} />
             <text class="goal" x="0" y={up(goal)} dy="-0.5em">
-              goal: {say(goal)}
+              {t('pace.goal', { time: say(goal) })}
             </text>
           </>
         )}
         {blocks.map(({ index, seconds }, place) =>
           seconds === null ? null : (
             <circle key={index} class={seconds > top ? 'beyond' : ''} cx={across(place)} cy={up(seconds)} r={DOT}>
-              <title>{`Block ${count(index)}: ${seconds} s after the one before`}</title>
+              <title>{t('pace.dot', { index, seconds })}</title>
             </circle>
           ),
         )}
@@ -71,25 +71,23 @@ function Chart({ pace }: { readonly pace: Pace }): JSX.Element {
               width={`${100 / blocks.length}%`}
               height={`${(100 * hashes) / hardest}%`}
             >
-              <title>{`Block ${count(index)}: one in ${count(Math.round(hashes))} hashes meets the target`}</title>
+              <title>{t('pace.bar', { index, n: Math.round(hashes) })}</title>
             </rect>
           ))}
         </svg>
       )}
       <figcaption aria-hidden="true">
-        <span>block {count(blocks[0]!.index)}</span>
-        <span>
-          {isFixed ? 'time since the block before' : 'dots: time since the block before; bars: how hard the puzzle was'}
-        </span>
-        <span>block {count(blocks.at(-1)!.index)}</span>
+        <span>{t('ui.block', { height: blocks[0]!.index })}</span>
+        <span>{isFixed ? t('pace.dots') : t('pace.dotsAndBars')}</span>
+        <span>{t('ui.block', { height: blocks.at(-1)!.index })}</span>
       </figcaption>
     </figure>
   );
 }
 
-const say = (seconds: number): string => duration(seconds * 1_000).replace('.0 s', ' s');
+const say = (seconds: number): string => duration(seconds * 1_000).replace(/[.,]0 s/, ' s');
 
 function spoken({ blocks }: Pace): string {
   const times = blocks.slice(-SPOKEN).flatMap(({ seconds }) => seconds ?? []);
-  return `Time between the last blocks, the newest last: ${times.join(', ')} seconds`;
+  return t('pace.spoken', { times: times.join(', ') });
 }

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { clockTime } from '../model/format.js';
+import { clockTime, t } from '../model/format.js';
 import { finalBlock, HOME_URL } from '../model/network.js';
 import { openReplay } from '../model/replay.js';
 import { describeReorg, reorgs } from '../model/reorgs.js';
@@ -12,12 +12,13 @@ export function ReorgPanel(): JSX.Element {
   const shown = reorgs.value.slice(0, MOST_SHOWN);
   const from = Math.min(...shown.map(({ fork }) => fork.height));
   return (
-    <Panel title="Reorganisations" url={`${HOME_URL}/forks${shown.length === 0 ? '' : `?from=${from}`}`} class="reorgs">
+    <Panel
+      title={t('reorg.title')}
+      url={`${HOME_URL}/forks${shown.length === 0 ? '' : `?from=${from}`}`}
+      class="reorgs"
+    >
       {shown.length === 0 && (
-        <p class="faint">
-          None since this page was opened. A node changes branch when another one has more work than its own
-          {finalBlock.value !== undefined && ', and never leaves a final block'}.
-        </p>
+        <p class="faint">{t(finalBlock.value === undefined ? 'reorg.none' : 'reorg.noneWithMembers')}</p>
       )}
       <ol>
         {shown.map((record) => (
@@ -26,7 +27,7 @@ export function ReorgPanel(): JSX.Element {
               <time>{clockTime(record.atMs)}</time> {describeReorg(record)}
             </p>
             <button type="button" onClick={() => openReplay(record)}>
-              Replay
+              {t('reorg.replay')}
             </button>
           </li>
         ))}

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import type { BlockView, ChainPage, TransactionView } from '../../client/answers.js';
 import { fitsHash, foldText, readPastedHash, readPastedHeight, type HashPart } from '../../common/pasted.js';
-import { count, plural } from '../model/format.js';
+import { t } from '../model/format.js';
 import { HOME_URL } from '../model/network.js';
 import { excerpt } from '../model/printable.js';
 import { ask, MinichainError } from '../model/rest.js';
@@ -30,12 +30,12 @@ interface Result {
 /** What was found by height, hash, id, author, or in the texts of the newest blocks and the mempool. */
 export function SearchPage({ query }: { readonly query: string }): JSX.Element {
   const { value, error } = useAnswer(query, () => search(query));
-  const title = `Search: ${excerpt(query, 40)}`;
+  const title = t('search.title', { query: excerpt(query, 40) });
   return (
     <Panel title={title} url={`${HOME_URL}/chain`} class="wide">
       {error !== undefined && <p class="error">{error}</p>}
-      {value === undefined && error === undefined && <p class="faint">Searching…</p>}
-      {value?.hits.length === 0 && <p>Nothing found.</p>}
+      {value === undefined && error === undefined && <p class="faint">{t('search.busy')}</p>}
+      {value?.hits.length === 0 && <p>{t('search.nothing')}</p>}
       <ol class="hits">
         {value?.hits.map(({ to, title: name, about }) => (
           <li key={hrefOf(to)}>
@@ -59,7 +59,7 @@ async function search(query: string): Promise<Result> {
   const known = new Set(exact.map(({ to }) => hrefOf(to)));
   return {
     hits: [...exact, ...hits.filter(({ to }) => !known.has(hrefOf(to)))].slice(0, MOST_HITS),
-    scope: `Texts of the mempool and of the newest ${plural(blocks, 'block')} were read.`,
+    scope: t('search.scope', { n: blocks }),
   };
 }
 
@@ -68,7 +68,13 @@ async function findHash(hash: string): Promise<Hit[]> {
   const found: Hit[] =
     entry === undefined
       ? []
-      : [{ to: { name: 'entry', id: hash }, title: 'Entry', about: excerpt(entry.data ?? 'a coinbase', MOST_TEXT) }];
+      : [
+          {
+            to: { name: 'entry', id: hash },
+            title: t('entry.title'),
+            about: excerpt(entry.data ?? t('search.coinbase'), MOST_TEXT),
+          },
+        ];
   return [...(await findBlock(hash)), ...found];
 }
 
@@ -79,8 +85,8 @@ async function findBlock(id: string): Promise<Hit[]> {
 }
 
 function hitOf(block: BlockView): Hit {
-  const about = `${plural(block.transactions.length - 1, 'entry', 'entries')}, mined by ${excerpt(block.miner, 24)}`;
-  return { to: { name: 'block', id: block.hash }, title: `Block ${count(block.index)}`, about };
+  const about = t('search.block', { n: block.transactions.length - 1, miner: excerpt(block.miner, 24) });
+  return { to: { name: 'block', id: block.hash }, title: t('block.title', { height: block.index }), about };
 }
 
 /** Reads the mempool and the newest blocks. @param part of a hash or an id, if the query can be one. */
@@ -94,11 +100,11 @@ async function findText(query: string, part: HashPart | undefined): Promise<{ hi
       (data !== null && foldText(data).includes(wanted)) ||
       (author !== undefined && query.includes(author))
     ) {
-      hits.push({ to: { name: 'entry', id }, title: where, about: excerpt(data ?? 'a coinbase', MOST_TEXT) });
+      hits.push({ to: { name: 'entry', id }, title: where, about: excerpt(data ?? t('search.coinbase'), MOST_TEXT) });
     }
   };
   const mempool = await ask(HOME_URL, 'GET /mempool', { query: { limit: 1000 } });
-  for (const entry of mempool.entries) look(entry, 'Mempool');
+  for (const entry of mempool.entries) look(entry, t('search.mempool'));
   let read = 0;
   let next: number | undefined;
   while (read < TEXT_BLOCKS && hits.length < MOST_HITS && next !== -1) {
@@ -109,7 +115,7 @@ async function findText(query: string, part: HashPart | undefined): Promise<{ hi
     for (const block of page.blocks.toReversed()) {
       const { index, hash, transactions } = block;
       if (isNamed(hash)) hits.push(hitOf(block));
-      for (const entry of transactions) look(entry, `Block ${count(index)}`);
+      for (const entry of transactions) look(entry, t('block.title', { height: index }));
     }
     read += page.blocks.length;
     next = page.from - 1;

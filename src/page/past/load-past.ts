@@ -1,6 +1,7 @@
 import type { Block } from '../../consensus/block.js';
 import type { ConsensusParams } from '../../consensus/params.js';
 import { loadConsensus, loadParams, type Consensus } from '../browser/load-consensus.js';
+import { t } from '../model/format.js';
 import { home, HOME_URL } from '../model/network.js';
 import { ask, getBytes } from '../model/rest.js';
 
@@ -35,7 +36,7 @@ export async function loadPast(place: string): Promise<Past> {
     ask(HOME_URL, 'GET /blocks/:id', { params: { id: firstHeight } }),
   ]);
   const entry = first.transactions.find(({ id }) => id === entryId);
-  if (typeof entry?.data !== 'string') throw new Error(`Block ${firstHeight} has no such entry.`);
+  if (typeof entry?.data !== 'string') throw new Error(t('past.noEntry', { height: firstHeight }));
   const tip = home.peek()?.tip?.height ?? firstHeight;
   const last = Math.min(tip, firstHeight + MOST_LATER);
   const blocks: Block[] = [];

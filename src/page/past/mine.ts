@@ -1,5 +1,6 @@
 import type { Block } from '../../consensus/block.js';
 import type { Consensus } from '../browser/load-consensus.js';
+import { t } from '../model/format.js';
 import type { MineReport, MineRequest } from './mine-worker.js';
 import { withHeader } from './rewrite.js';
 
@@ -13,7 +14,7 @@ export function mineAgain(
   const worker = new Worker(new URL('./mine-worker.ts', import.meta.url), { type: 'module' });
   const { promise, resolve, reject } = Promise.withResolvers<Block>();
   signal.addEventListener('abort', () => reject(new Error('given up')), { once: true });
-  worker.addEventListener('error', () => reject(new Error('the worker could not start')));
+  worker.addEventListener('error', () => reject(new Error(t('past.noWorker'))));
   worker.addEventListener('message', ({ data }: MessageEvent<MineReport>) => {
     if (data.kind === 'tried') onTried(data.hashes);
     else resolve(withHeader(rules, block, { nonce: data.nonce }));

@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import type { Block } from '../../consensus/block.js';
 import type { RuleCode } from '../../consensus/rule-error.js';
 import { announce } from '../model/announce.js';
-import { count, plural } from '../model/format.js';
+import { count, t } from '../model/format.js';
 import { HOME_URL } from '../model/network.js';
 import { excerpt } from '../model/printable.js';
 import { hrefOf } from '../model/route.js';
@@ -13,14 +13,13 @@ import { loadPast, type Past } from './load-past.js';
 import { mineAgain } from './mine.js';
 import { pastProgress } from './progress.js';
 import { changeText, judge, repairRoot, withHeader, type Judgement } from './rewrite.js';
-import { wordsOf } from './rule-words.js';
 import { WhyRefused } from './why-refused.jsx';
 
 /** Changes an old entry in this browser only, and shows what the rules say of everything after it. */
 export function PastPage({ id }: { readonly id: string }): JSX.Element {
   const { value, error } = useAnswer(id, () => loadPast(id));
   if (error !== undefined) return <p class="notice">{error}</p>;
-  if (value === undefined) return <p class="notice">Reading the chain from this block on…</p>;
+  if (value === undefined) return <p class="notice">{t('past.reading')}</p>;
   return <Workshop key={id} past={value} />;
 }
 
@@ -58,9 +57,7 @@ function Workshop({ past }: { readonly past: Past }): JSX.Element {
         chain = chain.with(i, mined);
         setBlocks(chain);
       }
-      announce(
-        to === chain.length ? 'All blocks of your branch are valid again.' : `Block ${firstHeight} is valid again.`,
-      );
+      announce(to === chain.length ? t('past.allValid') : t('past.oneValid', { height: firstHeight }));
     } finally {
       setTried(undefined);
     }
@@ -72,20 +69,19 @@ function Workshop({ past }: { readonly past: Past }): JSX.Element {
     pastProgress.value = { firstHeight, text, broken, hashes, isDone: step === 4 };
   }, [firstHeight, text, bad, hashes, step]);
   useEffect(() => () => void (pastProgress.value = undefined), []);
-  const name = `block ${count(firstHeight)}`;
   return (
     <Panel
-      title="Edit the past"
+      title={t('past.title')}
       url={`${HOME_URL}/blocks/${firstHeight}`}
       class="wide past"
       aside={
         <>
-          <span class="tag">only in this browser: nothing is sent</span>
-          <a href={hrefOf({ name: 'block', id: String(firstHeight) })}>back to {name}</a>
+          <span class="tag">{t('past.local')}</span>
+          <a href={hrefOf({ name: 'block', id: String(firstHeight) })}>{t('past.back', { height: firstHeight })}</a>
         </>
       }
     >
-      <label for="past-text">The entry in {name}. Change it:</label>
+      <label for="past-text">{t('past.change', { height: firstHeight })}</label>
       <textarea
         id="past-text"
         rows={2}
@@ -95,56 +91,45 @@ function Workshop({ past }: { readonly past: Past }): JSX.Element {
         onInput={(event) => edit(event.currentTarget.value)}
       />
       <div class="act" aria-live="polite">
-        {step === 0 && <p>Every block is valid. Change a letter above and watch.</p>}
+        {step === 0 && <p>{t('past.start')}</p>}
         {step === 1 && (
           <>
-            <p>
-              The entries no longer hash to the Merkle root in the header, and each later header names a parent that is
-              invalid: one changed text, {plural(bad, 'bad block')}.
-            </p>
+            <p>{t('past.badRoot', { n: bad })}</p>
             <button
               type="button"
               class="primary"
               onClick={() => setBlocks(blocks.with(0, repairRoot(rules, blocks[0]!)))}
             >
-              Write the new Merkle root into the header
+              {t('past.repair')}
             </button>
           </>
         )}
         {step === 2 && (
           <>
-            <p>The header changed, so its hash is another, and no longer below the target. It must be mined again.</p>
+            <p>{t('past.badWork')}</p>
             <button type="button" class="primary" disabled={isMining} onClick={() => void mine(0, 1)}>
-              Mine {name} again
+              {t('past.mineOne', { height: firstHeight })}
             </button>
           </>
         )}
-        {step === 'forged' && (
-          <p>
-            {count(firstHeight)} has the work again, and no node will ever take it: the text is signed, and this
-            signature belongs to the old text. Only who holds the key can sign another.
-          </p>
-        )}
+        {step === 'forged' && <p>{t('past.forged', { height: firstHeight })}</p>}
         {step === 3 && (
           <>
-            <p>
-              {count(firstHeight)} is valid again, but it has a new hash, and the next header still names the old one.{' '}
-              {plural(bad, 'block')} to go.
-            </p>
+            <p>{t('past.badLink', { height: firstHeight, n: bad })}</p>
             <button type="button" class="primary" disabled={isMining} onClick={() => void mine(1, blocks.length)}>
-              Mine {bad === 1 ? 'the later block' : `all ${count(bad)} later blocks`} again
+              {t('past.mineLater', { n: bad })}
             </button>
           </>
         )}
         {step === 4 && <WhyRefused past={past} blocks={blocks} />}
-        {isMining && <p class="faint">Searching in this browser: {plural(tried, 'hash', 'hashes')} tried…</p>}
-        {!isMining && hashes > 0 && <p class="faint">It took {plural(hashes, 'hash', 'hashes')} in this browser.</p>}
+        {isMining && <p class="faint">{t('past.searching', { n: tried })}</p>}
+        {!isMining && hashes > 0 && <p class="faint">{t('past.took', { n: hashes })}</p>}
       </div>
-      <ol class="judged" aria-label="What the rules say of each block">
+      <ol class="judged" aria-label={t('past.judged')}>
         {judgements.map((judgement, i) => (
           <JudgedBlock key={i} place={i} height={firstHeight + i} block={blocks[i]!} judgement={judgement} />
         ))}
-        {more > 0 && <li class="more">and {plural(more, 'later block')}</li>}
+        {more > 0 && <li class="more">{t('past.more', { n: more })}</li>}
       </ol>
     </Panel>
   );
@@ -176,7 +161,7 @@ function JudgedBlock({ place, height, block, judgement: { code, reason } }: Judg
       <b>{count(height)}</b>
       <span class="hash">{block.hash.slice(0, 8)}</span>
       <span class="verdict">
-        {code === undefined ? 'valid' : wordsOf(code)}
+        {code === undefined ? t('past.valid') : t(`past.rule.${code}`)}
         {code !== undefined && <span class="unseen"> ({code})</span>}
       </span>
     </li>

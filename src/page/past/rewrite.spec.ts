@@ -1,3 +1,4 @@
+import '../../common/english.js';
 import { describe, expect, it } from 'vitest';
 import { signedEntry } from '../../../test/support/signing.js';
 import { createBlock, type Block } from '../../consensus/block.js';

@@ -3,6 +3,7 @@ import type { BlockHeader } from '../../consensus/header.js';
 import type { ConsensusParams } from '../../consensus/params.js';
 import type { RuleCode } from '../../consensus/rule-error.js';
 import type { Consensus } from '../browser/load-consensus.js';
+import { t } from '../model/format.js';
 
 /** What a node would say of a block of the rewritten chain. */
 export interface Judgement {
@@ -90,13 +91,10 @@ function judgeOne(
   }
   if (block.header.previousHash !== parent.hash) {
     const named = block.header.previousHash.slice(0, 12);
-    return {
-      code: 'bad-prevblk',
-      reason: `its header names ${named}… as its parent, and the block below it has another hash now`,
-    };
+    return { code: 'bad-prevblk', reason: t('past.otherParent', { named }) };
   }
-  if (!parent.isValid) return { code: 'bad-prevblk', reason: 'its parent is invalid' };
-  return { code: undefined, reason: 'breaks no rule' };
+  if (!parent.isValid) return { code: 'bad-prevblk', reason: t('past.badParent') };
+  return { code: undefined, reason: t('past.noFault') };
 }
 
 /** Expected number of hashes behind these blocks. */

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import type { Block } from '../../consensus/block.js';
-import { count, list, plural } from '../model/format.js';
+import { t } from '../model/format.js';
 import { finalBlock, home, nodeTips } from '../model/network.js';
 import type { Past } from './load-past.js';
 import { workBehind } from './rewrite.js';
@@ -14,27 +14,17 @@ export function WhyRefused({ past, blocks }: { readonly past: Past; readonly blo
   // The work of the blocks that were mined meanwhile is that of the last one that was loaded.
   const each = rules.workOf(blocks.at(-1)!.header.bits);
   const theirs = mine + BigInt(Math.max(0, theirBlocks - blocks.length)) * each;
-  const who = list(nodeTips.value.map(({ nodeId }) => nodeId));
+  const who = nodeTips.value.map(({ nodeId }) => nodeId);
   const most = Number(theirs > mine ? theirs : mine);
   const isFinal = firstHeight <= (finalBlock.value?.height ?? -1);
   return (
     <div class="why">
       <p>
-        <b>All your blocks are valid. Still, {who} would stay on their chain.</b>
+        <b>{t('past.refused', { who })}</b>
       </p>
-      <WorkBar name="your branch" work={mine} most={most} blocks={blocks.length} />
-      <WorkBar name="their chain" work={theirs} most={most} blocks={theirBlocks} />
-      {isFinal ? (
-        <p>Block {count(firstHeight)} is final: the members voted for it, and no work changes their minds.</p>
-      ) : (
-        <p>
-          {theirs > mine
-            ? 'The chain with the most work wins, and theirs has more.'
-            : 'The chain with the most work wins. Yours has only as much, and on a tie the chain that a node saw first stays.'}{' '}
-          To change their minds you must mine faster than all of them together, from block {count(firstHeight)} on,
-          until you are ahead.
-        </p>
-      )}
+      <WorkBar name={t('past.yours')} work={mine} most={most} blocks={blocks.length} />
+      <WorkBar name={t('past.theirs')} work={theirs} most={most} blocks={theirBlocks} />
+      <p>{t(isFinal ? 'past.final' : theirs > mine ? 'past.behind' : 'past.tie', { height: firstHeight })}</p>
     </div>
   );
 }
@@ -56,9 +46,7 @@ function WorkBar({
       <span class="track" aria-hidden="true">
         <span class="bar" style={{ display: 'block', width: `${(100 * Number(work)) / most}%` }} />
       </span>
-      <span>
-        {plural(blocks, 'block')}, about {count(Number(work))} hashes
-      </span>
+      <span>{t('past.work', { n: blocks, hashes: Number(work) })}</span>
     </p>
   );
 }

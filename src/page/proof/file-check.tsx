@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { ComponentChildren, JSX } from 'preact';
+import { t } from '../model/format.js';
 
 interface DropZoneProps {
   readonly onFile: (file: File) => void;
@@ -42,7 +43,7 @@ export function FilePicker({ onFile }: { readonly onFile: (file: File) => void }
   };
   return (
     <p class="file-picker">
-      <label for="proof-file">Check a proof from anywhere: drop the file here, or choose it.</label>{' '}
+      <label for="proof-file">{t('proof.pick')}</label>{' '}
       <input id="proof-file" type="file" onChange={(event) => take(event.currentTarget)} />
     </p>
   );

@@ -1,5 +1,6 @@
 import { hashToBytes } from '../../consensus/codec.js';
 import type { JsonProof } from '../../consensus/proofs/json-proof.js';
+import { t } from '../model/format.js';
 import type { MerklePath } from './merkle-path.js';
 import { hexOf, withHex, type Part } from './proof-bytes.js';
 
@@ -14,11 +15,10 @@ export interface Forgery {
 
 /** The next lie up the way from the entry to the header; undefined where there is none to tell: then the work is missing. */
 export function nextForgery(proof: JsonProof, { entryHash, id, root, headerRoot }: MerklePath): Forgery | undefined {
-  if (entryHash !== id)
-    return { label: 'Hide it: write the new id into the proof', proof: { ...proof, id: entryHash } };
+  if (entryHash !== id) return { label: t('proof.hide.id'), proof: { ...proof, id: entryHash } };
   if (headerRoot === undefined || root === headerRoot) return undefined;
   const part: Part = { name: 'headers', at: proof.block_height - proof.anchor.height - 1 };
   const header = hexOf(proof, part);
   const forged = header.slice(0, ROOT.from) + hashToBytes(root).toString('hex') + header.slice(ROOT.to);
-  return { label: 'Hide it: write the new Merkle root into the header', proof: withHex(proof, part, forged) };
+  return { label: t('proof.hide.root'), proof: withHex(proof, part, forged) };
 }

@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { hash256 } from '../../consensus/hash.js';
 import { decodeHeader } from '../../consensus/header.js';
 import type { JsonProof } from '../../consensus/proofs/json-proof.js';
-import { count, plural } from '../model/format.js';
+import { t } from '../model/format.js';
 import { headerRows } from './header-rows.js';
 import { HexField, SegmentNames } from './hex-field.jsx';
 import { HEADER_SEGMENTS } from './proof-bytes.js';
@@ -54,7 +54,7 @@ export function HeadersList({ proof, before, verdict, onChange }: HeadersListPro
           row.kind === 'run' ? (
             <li key={`run-${row.from}`}>
               <button type="button" class="run" onClick={() => unfold(row.from, row.to)}>
-                {plural(row.to - row.from + 1, 'header')} of blocks {count(row.from)} to {count(row.to)}: show some
+                {t('proof.header.run', { n: row.to - row.from + 1, from: row.from, to: row.to })}
               </button>
             </li>
           ) : (
@@ -90,21 +90,23 @@ function HeaderLine({ proof, before, verdict, height, isOpen, onToggle, onChange
   const hex = proof.headers[at]!;
   const isGood = isHeaderGood(verdict, height);
   const role =
-    height === proof.block_height ? 'the block of the entry' : height === proof.tip.height ? 'the last one' : '';
+    height === proof.block_height ? t('proof.header.own') : height === proof.tip.height ? t('proof.header.last') : '';
   return (
     <li class={isGood === undefined ? '' : isGood ? 'good-header' : 'bad-header'}>
       <p class="header-line">
         <button type="button" class="quiet" data-height={height} aria-expanded={isOpen} onClick={onToggle}>
-          header {count(height)}
+          {t('proof.header', { height })}
         </button>
         <span class="hash">{hashOf(hex).slice(0, 14)}…</span>
         <span class="faint">{role}</span>
-        <span class="verdict">{isGood === undefined ? 'not checked' : isGood ? '✓' : '✗ here'}</span>
+        <span class="verdict">
+          {isGood === undefined ? t('proof.header.unchecked') : isGood ? '✓' : t('proof.header.bad')}
+        </span>
       </p>
       {!verdict.holds && isGood === false && <p class="fault">{faultOf(proof, verdict.check, height)}</p>}
       {isOpen && (
         <HexField
-          name={`The 80 bytes of header ${height}`}
+          name={t('proof.header.bytes', { height: String(height) })}
           hex={hex}
           before={before.headers[at] ?? hex}
           segments={HEADER_SEGMENTS}
@@ -122,19 +124,19 @@ function hashOf(hex: string): string {
 /** What is wrong with this header, with the hashes that do not fit. */
 function faultOf({ headers, anchor, tip, block_hash: named }: JsonProof, check: string, height: number): string {
   const at = height - anchor.height - 1;
-  const hash = hashOf(headers[at]!);
+  const hash = hashOf(headers[at]!).slice(0, 12);
   switch (check) {
     case 'link': {
       const wanted = decodeHeader(Buffer.from(headers[at]!, 'hex')).previousHash;
       const parent = at === 0 ? anchor.hash : hashOf(headers[at - 1]!);
-      return `It follows a block ${wanted.slice(0, 12)}…, and the one before it is ${parent.slice(0, 12)}….`;
+      return t('proof.fault.link', { wanted: wanted.slice(0, 12), parent: parent.slice(0, 12) });
     }
     case 'work':
-      return `Its hash ${hash.slice(0, 12)}… is above its target.`;
+      return t('proof.fault.work', { hash });
     case 'tip':
-      return `Its hash is ${hash.slice(0, 12)}…, and the proof ends with ${tip.hash.slice(0, 12)}….`;
+      return t('proof.fault.tip', { hash, tip: tip.hash.slice(0, 12) });
     case 'block':
-      return `Its hash is ${hash.slice(0, 12)}…, and the proof names ${named.slice(0, 12)}….`;
+      return t('proof.fault.block', { hash, named: named.slice(0, 12) });
     default:
       return '';
   }

@@ -1,7 +1,7 @@
 import { useRef, useState } from 'preact/hooks';
 import type { JSX } from 'preact';
-import { count } from '../model/format.js';
-import { changedBytes, shownRanges, turned, withDigit, type Segment } from './proof-bytes.js';
+import { t } from '../model/format.js';
+import { changedBytes, marked, shownRanges, turned, withDigit, type Segment } from './proof-bytes.js';
 
 interface HexFieldProps {
   /** What these bytes are, for a screen reader. */
@@ -59,7 +59,10 @@ export function HexField({ name, hex, before, segments = [], onChange }: HexFiel
           type="button"
           tabIndex={digit === cursor ? 0 : -1}
           data-at={digit}
-          aria-label={`byte ${at}, ${digit % 2 === 0 ? 'first' : 'second'} digit: ${hex[digit]}${changed.has(at) ? ', changed' : ''}`}
+          aria-label={marked(
+            t(digit % 2 === 0 ? 'proof.digit.first' : 'proof.digit.second', { at: String(at), digit: hex[digit]! }),
+            changed.has(at),
+          )}
         >
           {hex[digit]}
         </button>
@@ -70,7 +73,7 @@ export function HexField({ name, hex, before, segments = [], onChange }: HexFiel
     <div class="hex" role="group" aria-label={name} ref={box} onClick={onClick} onKeyDown={onKeyDown}>
       {ranges.map(([from, to], i) => (
         <>
-          {i > 0 && <span class="gap"> … {count(from - ranges[i - 1]![1])} bytes … </span>}
+          {i > 0 && <span class="gap"> … {t('block.bytes', { n: from - ranges[i - 1]![1] })} … </span>}
           {cutAt(segments, from, to).map(({ tint, from: start, to: end }, n) => (
             <span key={n} class={tint === undefined ? '' : `part field-${tint}`}>
               {Array.from({ length: end - start }, (_, place) => byte(start + place))}

@@ -1,9 +1,12 @@
 import type { JSX } from 'preact';
+import { t } from '../model/format.js';
 import { hrefOf } from '../model/route.js';
 import { useAnswer } from '../ui/use-answer.js';
 import type { ProofPanelProps } from './proof-panel.jsx';
+import { loadTexts } from '../language/language.jsx';
 
 async function loadPanel(): Promise<{ ProofPanel: typeof import('./proof-panel.jsx').ProofPanel }> {
+  await loadTexts('later');
   const { ProofPanel } = await import('./proof-panel.jsx');
   return { ProofPanel };
 }
@@ -12,7 +15,7 @@ async function loadPanel(): Promise<{ ProofPanel: typeof import('./proof-panel.j
 export function LazyProof(props: ProofPanelProps): JSX.Element {
   const { value: panel, error } = useAnswer('', loadPanel);
   if (error !== undefined) return <p class="notice">{error}</p>;
-  if (panel === undefined) return <p class="notice">Loading the check of proofs…</p>;
+  if (panel === undefined) return <p class="notice">{t('opening.proof')}</p>;
   const { ProofPanel } = panel;
   return <ProofPanel key={`${props.block} ${props.id}`} {...props} />;
 }
@@ -24,7 +27,7 @@ export function ProofPage({ place }: { readonly place: string }): JSX.Element {
   return (
     <>
       <p class="back">
-        <a href={hrefOf({ name: 'block', id: block })}>back to the block</a>
+        <a href={hrefOf({ name: 'block', id: block })}>{t('opening.backToBlock')}</a>
       </p>
       <LazyProof id={id} block={block} />
     </>

@@ -1,9 +1,9 @@
 import type { JSX } from 'preact';
 import type { JsonProof } from '../../consensus/proofs/json-proof.js';
-import { count, plural } from '../model/format.js';
+import { t } from '../model/format.js';
 import { excerpt } from '../model/printable.js';
 import type { MerklePath } from './merkle-path.js';
-import { readTransaction } from './proof-bytes.js';
+import { marked, readTransaction } from './proof-bytes.js';
 import type { Verdict } from './verdict.js';
 
 const WIDTH = 360;
@@ -46,7 +46,7 @@ export function PathPicture({ proof, path, verdict, before }: PictureProps): JSX
     >
       <ChainRow proof={proof} verdict={verdict} headerRoot={headerRoot} />
       <path class={isRoot ? 'line' : 'line bad'} d={`M${WIDTH / 2} ${rootY}V${CHAIN.height}`} />
-      <Mark y={CHAIN.height + GAP / 2} isSame={isRoot} what="Merkle root" />
+      <Mark y={CHAIN.height + GAP / 2} isSame={isRoot} what="root" />
       {pairs.map(({ own, sibling, isOwnRight }, level) => {
         const y = yOf(level);
         const parentX = xOf(level + 1) + BOX.width / 2;
@@ -64,7 +64,7 @@ export function PathPicture({ proof, path, verdict, before }: PictureProps): JSX
               x={COLUMNS[Number(!isOwnRight)]!}
               y={y}
               kind="sibling"
-              label={sibling === own ? `sibling ${level + 1}: the same again` : `sibling ${level + 1}`}
+              label={t(sibling === own ? 'proof.path.twin' : 'proof.path.sibling', { n: level + 1 })}
               hash={sibling}
               isChanged={sibling !== before.pairs[level]?.sibling}
             />
@@ -77,7 +77,7 @@ export function PathPicture({ proof, path, verdict, before }: PictureProps): JSX
           x={xOf(level)}
           y={yOf(level)}
           kind="own"
-          label={level === 0 ? 'id' : level === pairs.length ? 'root' : 'hash of both'}
+          label={t(level === 0 ? 'proof.path.id' : level === pairs.length ? 'proof.path.root' : 'proof.path.both')}
           hash={hash}
           isChanged={hash !== (before.pairs[level]?.own ?? before.root)}
         />
@@ -90,8 +90,7 @@ export function PathPicture({ proof, path, verdict, before }: PictureProps): JSX
       <g class={entryHash === before.entryHash ? 'entry-box' : 'entry-box changed'}>
         <rect y={entryY} width={WIDTH} height={BOX.height} rx="9" />
         <text class="label" x="12" y={entryY + 16}>
-          the entry: {plural(proof.transaction.length / 2, 'byte')}
-          {entryHash === before.entryHash ? '' : ', changed'}
+          {marked(t('proof.path.entry', { n: proof.transaction.length / 2 }), entryHash !== before.entryHash)}
         </text>
         <text x="12" y={entryY + 33}>
           {textOf(proof)}
@@ -103,13 +102,13 @@ export function PathPicture({ proof, path, verdict, before }: PictureProps): JSX
 
 function textOf({ transaction }: JsonProof): string {
   const read = readTransaction(transaction);
-  return read === undefined || read.kind === 'coinbase' ? 'bytes that are no entry' : excerpt(read.data, MOST_TEXT);
+  return read === undefined || read.kind === 'coinbase' ? t('proof.path.noEntry') : excerpt(read.data, MOST_TEXT);
 }
 
 function inWords({ block_height: height }: JsonProof, { pairs, root, headerRoot, entryHash, id }: MerklePath): string {
-  const first = entryHash === id ? 'The hash of the entry is its id.' : 'The hash of the entry is not the id.';
-  const last = root === headerRoot ? 'which is the Merkle root' : 'which is not the Merkle root';
-  return `${first} With ${plural(pairs.length, 'sibling')} the id leads to ${root.slice(0, 12)}, ${last} in the header of block ${height}.`;
+  const first = t(entryHash === id ? 'proof.path.isId' : 'proof.path.notId');
+  const last = root === headerRoot ? 'proof.path.leads' : 'proof.path.misses';
+  return `${first} ${t(last, { n: pairs.length, root: root.slice(0, 12), height: String(height) })}`;
 }
 
 interface HashBoxProps {
@@ -126,8 +125,7 @@ function HashBox({ x, y, kind, label, hash, isChanged }: HashBoxProps): JSX.Elem
     <g class={`hash-box ${kind} ${isChanged ? 'changed' : ''}`}>
       <rect x={x} y={y} width={BOX.width} height={BOX.height} rx="9" />
       <text class="label" x={x + 12} y={y + 16}>
-        {label}
-        {isChanged ? ', changed' : ''}
+        {marked(label, isChanged)}
       </text>
       <text class="digits" x={x + 12} y={y + 33}>
         {hash.slice(0, 16)}…
@@ -146,7 +144,7 @@ function Mark({
   x?: number;
   y: number;
   isSame: boolean;
-  what: string;
+  what: 'root' | 'hash';
 }): JSX.Element {
   return (
     <g class={isSame ? 'same-mark good' : 'same-mark bad'} transform={`translate(${x} ${y})`}>
@@ -155,7 +153,7 @@ function Mark({
         {isSame ? '=' : '≠'}
       </text>
       <text class="label" x="18" y="4">
-        {isSame ? `the same ${what}` : `✗ another ${what}`}
+        {t(isSame ? `proof.path.same.${what}` : `proof.path.other.${what}`)}
       </text>
     </g>
   );
@@ -174,8 +172,10 @@ function ChainRow({
   const middleX = (WIDTH - CHAIN.middle) / 2;
   const rightX = WIDTH - CHAIN.side;
   const below =
-    height - 1 === anchor.height ? [`block ${count(anchor.height)}`] : ['blocks', `to ${count(height - 1)}`];
-  const above = onTop === 1 ? ['1 block', 'on top'] : [plural(onTop, 'block'), 'on top'];
+    height - 1 === anchor.height
+      ? [t('block.name', { height: anchor.height })]
+      : [t('proof.path.below'), t('proof.path.below.to', { height: height - 1 })];
+  const above = [t('proof.path.above', { n: onTop }), t('proof.path.above.where')];
   return (
     <g>
       <ChainBox x={0} width={CHAIN.side} lines={below} isBad={fault !== undefined && fault < height} />
@@ -183,7 +183,12 @@ function ChainRow({
       <ChainBox
         x={middleX}
         width={CHAIN.middle}
-        lines={[`header of ${count(height)}`, headerRoot === undefined ? 'missing' : `root ${headerRoot.slice(0, 8)}…`]}
+        lines={[
+          t('proof.path.header', { height }),
+          headerRoot === undefined
+            ? t('proof.path.missing')
+            : t('proof.path.headerRoot', { root: headerRoot.slice(0, 8) }),
+        ]}
         isBad={fault === height && !isCut}
       />
       {onTop > 0 && (

@@ -1,3 +1,4 @@
+import '../../common/english.js';
 import { describe, expect, it } from 'vitest';
 import { entry } from '../../../test/support/chain-builders.js';
 import { ProofChain } from '../../../test/support/proof-rig.js';

@@ -1,6 +1,7 @@
 import { varintLength } from '../../consensus/codec.js';
 import { decodeTransaction, type Transaction } from '../../consensus/transaction.js';
 import type { JsonProof } from '../../consensus/proofs/json-proof.js';
+import { t } from '../model/format.js';
 
 /** A part of a proof whose bytes the reader may change. `at` is the place in a list, and 0 where there is none. */
 export interface Part {
@@ -22,12 +23,12 @@ export interface Change {
 }
 
 export const HEADER_SEGMENTS: readonly Segment[] = [
-  { name: 'version', from: 0, to: 4 },
-  { name: 'previous hash', from: 4, to: 36 },
-  { name: 'Merkle root', from: 36, to: 68 },
-  { name: 'time', from: 68, to: 72 },
-  { name: 'bits', from: 72, to: 76 },
-  { name: 'nonce', from: 76, to: 80 },
+  { name: t('header.version'), from: 0, to: 4 },
+  { name: t('header.previous'), from: 4, to: 36 },
+  { name: t('header.root'), from: 36, to: 68 },
+  { name: t('header.time'), from: 68, to: 72 },
+  { name: t('header.bits'), from: 72, to: 76 },
+  { name: t('header.nonce'), from: 76, to: 80 },
 ];
 
 const DIGITS = '0123456789abcdef';
@@ -79,6 +80,9 @@ export function changesOf(proof: JsonProof, before: JsonProof): Change[] {
   });
 }
 
+/** A label that says so if its bytes were changed. */
+export const marked = (label: string, isChanged: boolean): string => (isChanged ? t('proof.marked', { label }) : label);
+
 /** Places of the bytes that differ in two texts of hex digits of one length. */
 export function changedBytes(hex: string, before: string): number[] {
   const places: number[] = [];
@@ -125,17 +129,17 @@ export function entrySegments(hex: string): Segment[] {
   const middle: Segment[] =
     transaction.kind === 'data'
       ? [
-          { name: 'timestamp', from: 1, to: 9 },
-          { name: 'salt', from: 9, to: length },
+          { name: t('proof.segment.timestamp'), from: 1, to: 9 },
+          { name: t('proof.segment.salt'), from: 9, to: length },
         ]
       : [
-          { name: 'public key', from: 1, to: 33 },
-          { name: 'signature', from: 33, to: length },
+          { name: t('proof.segment.key'), from: 1, to: 33 },
+          { name: t('proof.segment.signature'), from: 33, to: length },
         ];
   return [
-    { name: 'kind', from: 0, to: 1 },
+    { name: t('proof.segment.kind'), from: 0, to: 1 },
     ...middle,
-    { name: 'length', from: length, to: text },
-    { name: 'text', from: text, to: end },
+    { name: t('proof.segment.length'), from: length, to: text },
+    { name: t('proof.segment.text'), from: text, to: end },
   ];
 }

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { JSX } from 'preact';
 import { home, HOME_URL } from '../model/network.js';
-import { count } from '../model/format.js';
+import { rich, t } from '../model/format.js';
 import { ask as askNode, getBytes, MinichainError, reasonOf, send } from '../model/rest.js';
 import { hrefOf } from '../model/route.js';
 import { useAnswer } from '../ui/use-answer.js';
@@ -33,34 +33,31 @@ export function ProofOffer({ id, block, isPending, onCheck }: ProofOfferProps): 
     isPending ? Promise.resolve(false) : isAnchored(anchored),
   );
   if (error !== undefined) return <p class="notice">{error}</p>;
-  if (value === undefined) return <p class="notice">Asking for a proof…</p>;
+  if (value === undefined) return <p class="notice">{t('proof.asking')}</p>;
   if (value.kind === 'refused') return <Refused id={id} answer={value} />;
   const name = (ending: string): string => `${id}.${status?.network ?? 'minichain'}.${ending}`;
   return (
     <>
-      <p>
-        Anybody can check a proof, years later and without a node: the text, its path to a block, and the work on that
-        block.
-      </p>
+      <p>{t('proof.offer')}</p>
       <ul class="forms">
         <Form href={`${url}?format=json${of}`} name={name('proof.json')} title="JSON">
-          complete, {sizeOf(tip?.height ?? 0)}, for <code>minichain&nbsp;verify</code>
+          {rich('proof.offer.json', { size: sizeOf(tip?.height ?? 0), command: <code>minichain&nbsp;verify</code> })}
         </Form>
         <Form href={`${url}?format=ots${of}`} name={name('ots')} title="OpenTimestamps">
-          from the entry to a header, for OpenTimestamps tools
+          {t('proof.offer.ots')}
         </Form>
         <Form href={`${url}?format=merkleblock${of}`} name={name('merkleblock')} title="merkleblock">
-          from the id to a header, for Bitcoin libraries
+          {t('proof.offer.merkleblock')}
         </Form>
         {isInBitcoin && (
           <Form href={anchored} name={`${id}.bitcoin.ots`} title="Bitcoin">
-            from the entry to Bitcoin, for <code>ots&nbsp;verify</code>
+            {rich('proof.offer.bitcoin', { command: <code>ots&nbsp;verify</code> })}
           </Form>
         )}
       </ul>
       <p class="row">
         <button type="button" class="primary" onClick={onCheck}>
-          Check it here
+          {t('proof.checkHere')}
         </button>
       </p>
     </>
@@ -81,7 +78,9 @@ async function ask(url: string): Promise<Answer> {
 
 function sizeOf(headers: number): string {
   const kilobytes = Math.ceil((1_500 + headers * HEADER_JSON_BYTES) / 1_000);
-  return kilobytes < 1_000 ? `about ${kilobytes} kB` : `about ${count(Math.round(kilobytes / 1_000))} MB`;
+  return kilobytes < 1_000
+    ? t('proof.offer.kB', { n: kilobytes })
+    : t('proof.offer.MB', { n: Math.round(kilobytes / 1_000) });
 }
 
 /** Does an anchor of the node lead the entry to Bitcoin? Most nodes make none, and are not asked for what they would refuse. */
@@ -122,14 +121,18 @@ function Refused({
       return (
         <>
           <p>
-            <b>This block was undone.</b> A reorganisation has put other blocks in its place, so it no longer proves
-            anything. <a href={hrefOf({ name: 'entry', id })}>Where the entry is now</a>
+            <b>{t('proof.undone')}</b> {t('proof.undone.why')}{' '}
+            <a href={hrefOf({ name: 'entry', id })}>{t('proof.undone.where')}</a>
           </p>
-          <p class="faint reason">The node says: {detail}</p>
+          <p class="faint reason">{rich('proof.nodeSays', { detail: <span lang="en">{detail}</span> })}</p>
         </>
       );
     default:
-      return <p class="error">{detail}</p>;
+      return (
+        <p class="error" lang="en">
+          {detail}
+        </p>
+      );
   }
 }
 
@@ -143,12 +146,11 @@ function Pending(): JSX.Element {
   return (
     <>
       <p>
-        <b>Not in a block yet.</b> The entry waits in the mempool, so there is nothing to prove yet. Its proof appears
-        here once a node has mined it.
+        <b>{t('proof.pending')}</b> {t('proof.pending.why')}
       </p>
       <p class="row">
         <button type="button" onClick={() => void mine()}>
-          Mine a block at {home.value?.nodeId ?? 'this node'}
+          {t('proof.mine', { who: home.value?.nodeId ?? t('proof.thisNode') })}
         </button>
       </p>
       {error !== '' && (

@@ -3,8 +3,7 @@ import { useSignalEffect } from '@preact/signals';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { JSX } from 'preact';
 import './proof.css';
-import { FORM_NAMES } from '../../consensus/proofs/proof-form.js';
-import { count } from '../model/format.js';
+import { t } from '../model/format.js';
 import { home, HOME_URL } from '../model/network.js';
 import { excerpt } from '../model/printable.js';
 import { getBytes, reasonOf } from '../model/rest.js';
@@ -64,9 +63,7 @@ export function ProofPanel({ id, block, isPending = false }: ProofPanelProps): J
   const onFile = (file: File): void => {
     void check(file.name, false, async () => {
       if (file.size > MAX_PROOF_BYTES) {
-        throw new Error(
-          `This file has ${count(file.size)} bytes. The page checks proofs of up to ${count(MAX_PROOF_BYTES)}.`,
-        );
+        throw new Error(t('proof.tooLarge', { size: file.size, most: MAX_PROOF_BYTES }));
       }
       return new Uint8Array(await file.arrayBuffer());
     });
@@ -81,7 +78,7 @@ export function ProofPanel({ id, block, isPending = false }: ProofPanelProps): J
 
   return (
     <Panel
-      title={id === undefined ? 'Check a proof' : 'Proof'}
+      title={t(id === undefined ? 'proof.check' : 'proof.title')}
       url={id === undefined ? `${HOME_URL}/network` : url}
       class="wide proof"
     >
@@ -95,7 +92,7 @@ export function ProofPanel({ id, block, isPending = false }: ProofPanelProps): J
           />
         )}
         <FilePicker onFile={onFile} />
-        {state === 'busy' && <p role="status">Reading and checking…</p>}
+        {state === 'busy' && <p role="status">{t('proof.busy')}</p>}
         {typeof state === 'object' && (
           <p class="error" role="alert">
             {excerpt(state.error, 400)}
@@ -109,11 +106,11 @@ export function ProofPanel({ id, block, isPending = false }: ProofPanelProps): J
 
 function Outcome({ checked: { subject, name, isFromNode } }: { readonly checked: Checked }): JSX.Element {
   return (
-    <section class="outcome" aria-label="Outcome of the check">
+    <section class="outcome" aria-label={t('proof.outcome')}>
       <p class="faint">
         {isFromNode
-          ? `The proof that ${home.peek()?.nodeId ?? 'this node'} gives now, checked by your browser, with the rules alone:`
-          : `${excerpt(name, 60)}, ${FORM_NAMES[subject.form]}, checked by your browser${subject.form === 'json' ? ', with the rules alone:' : ' against the headers of this node:'}`}
+          ? t('proof.checked.node', { who: home.peek()?.nodeId ?? t('proof.thisNode') })
+          : t(`proof.checked.${subject.form}`, { name: excerpt(name, 60) })}
       </p>
       {subject.proof === undefined ? (
         <VerdictCard verdict={subject.verdict} changes="" />

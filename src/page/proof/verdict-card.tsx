@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import type { Proven } from '../../consensus/proofs/verify-proof.js';
-import { count } from '../model/format.js';
+import { rich, t } from '../model/format.js';
 import { home } from '../model/network.js';
 import { printable } from '../model/printable.js';
 import { useAnswer } from '../ui/use-answer.js';
@@ -41,34 +41,29 @@ interface HoldsProps {
 }
 
 function HoldsWords({ verdict: { words, proven }, answer }: HoldsProps): JSX.Element {
-  const who = home.value?.nodeId ?? 'this node';
-  const but = {
-    'on-chain': '',
-    'off-chain': `, but its chain is not the one of ${who}`,
-    'other-network': ', but for another network',
-  }[answer?.kind ?? 'on-chain'];
+  const who = home.value?.nodeId ?? t('proof.thisNode');
   return (
     <>
-      <h3>✓ The proof holds{but}.</h3>
+      <h3>{t(`proof.holds.${answer?.kind ?? 'on-chain'}`, { who })}</h3>
       <div class="what">
         <ul>
           {words.proven.map((sentence) => (
             <li key={sentence}>
-              <bdi>{printable(sentence)}</bdi>
+              <bdi lang="en">{printable(sentence)}</bdi>
             </li>
           ))}
           {answer !== undefined && (
-            <li class={but === '' ? 'asked' : 'asked bad'}>
+            <li class={answer.kind === 'on-chain' ? 'asked' : 'asked bad'}>
               <bdi>{printable(askedInWords(who, answer, proven))}</bdi>
             </li>
           )}
         </ul>
         <div>
-          <h4>It does not prove:</h4>
+          <h4>{t('proof.notProven')}</h4>
           <ul class="not">
             {words.notProven.map((sentence) => (
               <li key={sentence}>
-                <bdi>{printable(sentence)}</bdi>
+                <bdi lang="en">{printable(sentence)}</bdi>
               </li>
             ))}
           </ul>
@@ -80,10 +75,8 @@ function HoldsWords({ verdict: { words, proven }, answer }: HoldsProps): JSX.Ele
 
 function askedInWords(who: string, answer: ChainAnswer, { tip }: Proven): string {
   if (answer.kind === 'other-network')
-    return `✗ ${who} is on network ${answer.network}, with the genesis ${answer.genesis.slice(0, 12)}…: it does not know this chain.`;
-  const asked = `${who} was asked too: block ${count(tip.height)}`;
-  if (answer.kind === 'on-chain') return `${asked} is on its chain.`;
-  return `✗ ${asked} is not on its chain. A reorganisation has undone it, or ${who} does not have it yet.`;
+    return t('proof.asked.other-network', { who, network: answer.network, genesis: answer.genesis.slice(0, 12) });
+  return t(`proof.asked.${answer.kind}`, { who, height: tip.height });
 }
 
 function FailsWords({
@@ -95,14 +88,13 @@ function FailsWords({
 }): JSX.Element {
   return (
     <>
-      <h3 title={`The check ${check} fails.`}>
-        ✗ The proof fails: {titleOf(check)}.<span class="unseen"> (check {check})</span>
+      <h3 title={t('proof.fails.hint', { check })}>
+        {t('proof.fails', { title: titleOf(check) })}
+        <span class="unseen"> {t('proof.fails.check', { check })}</span>
       </h3>
-      {changes !== '' && <p>You changed {changes}.</p>}
+      {changes !== '' && <p>{t('proof.changed', { changes })}</p>}
       <p>{whyOf(check)}</p>
-      <p class="faint reason">
-        The check says: <bdi>{printable(reason)}</bdi>
-      </p>
+      <p class="faint reason">{rich('proof.checkSays', { reason: <bdi lang="en">{printable(reason)}</bdi> })}</p>
     </>
   );
 }

@@ -1,7 +1,7 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { JSX } from 'preact';
 import type { JsonProof } from '../../consensus/proofs/json-proof.js';
-import { count, list } from '../model/format.js';
+import { list, rich, t } from '../model/format.js';
 import { reasonOf } from '../model/rest.js';
 import { hrefOf } from '../model/route.js';
 import { EntryText } from '../panels/entry-text.jsx';
@@ -65,7 +65,7 @@ export function Workshop({ before, first, mayRewrite }: WorkshopProps): JSX.Elem
   // Bytes that are no entry cannot be hidden by other hashes.
   const hidden = forgery === undefined && changes.length > 0 && !verdict.holds && verdict.check;
   const isStale = of !== number;
-  const shortVerdict = verdict.holds ? '✓ the proof holds' : `✗ ${titleOf(verdict.check)}`;
+  const shortVerdict = verdict.holds ? t('proof.holds.short') : `✗ ${titleOf(verdict.check)}`;
   const shortClass = `short-verdict ${isStale ? '' : verdict.holds ? 'good' : 'bad'}`;
 
   const go = (to: JsonProof): void => {
@@ -86,14 +86,11 @@ export function Workshop({ before, first, mayRewrite }: WorkshopProps): JSX.Elem
   return (
     <div class="workshop">
       <VerdictCard verdict={verdict} changes={changesInWords(changes, before)} isStale={isStale} />
-      <h3>Change a byte, and see which check finds it</h3>
-      <p class="faint">
-        Click a digit below, or move to one with the arrow keys and type another. Nothing is sent: this is a copy in
-        your browser.
-      </p>
+      <h3>{t('proof.tamper')}</h3>
+      <p class="faint">{t('proof.tamper.how')}</p>
       <div class="row tools">
         <button type="button" onClick={() => go(changeAnyByte(proof, Math.random))}>
-          Change a byte at random
+          {t('proof.random')}
         </button>
         <button
           ref={undo}
@@ -101,10 +98,10 @@ export function Workshop({ before, first, mayRewrite }: WorkshopProps): JSX.Elem
           aria-disabled={!isChanged}
           onClick={() => isChanged && setStates(states.slice(0, -1))}
         >
-          Undo
+          {t('proof.undo')}
         </button>
         <button type="button" aria-disabled={!isChanged} onClick={() => setStates(states.slice(0, 1))}>
-          Undo all
+          {t('proof.undoAll')}
         </button>
         {forgery !== undefined && (
           <button type="button" class="primary" onClick={() => hide(forgery)}>
@@ -113,21 +110,18 @@ export function Workshop({ before, first, mayRewrite }: WorkshopProps): JSX.Elem
         )}
       </div>
       {error !== '' && <p class="error">{error}</p>}
-      {hidden === 'signature' && (
-        <p class="faint">
-          The entry, its siblings and the header fit together again, but the signature does not. Only the owner of the
-          key can make another one.
-        </p>
-      )}
+      {hidden === 'signature' && <p class="faint">{t('proof.hidden.signature')}</p>}
       {hidden !== false && hidden !== 'signature' && hidden !== 'transaction' && (
         <p class="faint">
-          The entry, its siblings and the header fit together again. What is still missing is the work: this block and
-          all blocks on it have to be mined again.
+          {t('proof.hidden.work')}
           {mayRewrite && (
             <>
               {' '}
-              <a href={hrefOf({ name: 'past', id: `${before.block_height}/${before.id}` })}>Edit the past</a> shows what
-              that costs.
+              {rich('proof.hidden.cost', {
+                link: (
+                  <a href={hrefOf({ name: 'past', id: `${before.block_height}/${before.id}` })}>{t('past.title')}</a>
+                ),
+              })}
             </>
           )}
         </p>
@@ -135,21 +129,18 @@ export function Workshop({ before, first, mayRewrite }: WorkshopProps): JSX.Elem
       <div class="bench">
         <figure>
           <p class={shortClass} aria-hidden="true">
-            {isStale ? 'Checking…' : shortVerdict}
+            {isStale ? t('proof.checking') : shortVerdict}
           </p>
           <PathPicture proof={proof} path={path} verdict={verdict} before={pathBefore} />
-          <figcaption class="faint">
-            Two hashes side by side are hashed together, the left one first. The dashed ones are in the proof; the
-            others are computed from those below.
-          </figcaption>
+          <figcaption class="faint">{t('proof.path.caption')}</figcaption>
         </figure>
         <div class="fields">
           <h4>
-            The entry <span class="faint">{count(proof.transaction.length / 2)} bytes</span>
+            {t('proof.entry')} <span class="faint">{t('block.bytes', { n: proof.transaction.length / 2 })}</span>
           </h4>
           <SegmentNames segments={segments} />
           <HexField
-            name="The bytes of the entry"
+            name={t('proof.entry.bytes')}
             hex={proof.transaction}
             before={before.transaction}
             segments={segments}
@@ -157,29 +148,26 @@ export function Workshop({ before, first, mayRewrite }: WorkshopProps): JSX.Elem
           />
           <div class="reads">
             {read === undefined || read.kind === 'coinbase' ? (
-              <p class="bad">These bytes are no entry.</p>
+              <p class="bad">{t('proof.entry.none')}</p>
             ) : (
               <EntryText text={read.data} />
             )}
           </div>
           <h4>
-            Its id <span class="faint">the hash of these bytes: SHA-256, twice</span>
+            {t('proof.id')} <span class="faint">{t('proof.id.about')}</span>
           </h4>
-          <HexField name="The id" hex={proof.id} before={before.id} onChange={(hex) => change(id, hex)} />
+          <HexField name={t('proof.id.bytes')} hex={proof.id} before={before.id} onChange={(hex) => change(id, hex)} />
           <h4>
-            Its siblings{' '}
-            <span class="faint">
-              transaction {count(proof.pos + 1)} of its block; these hashes stand for all others
-            </span>
+            {t('proof.siblings')} <span class="faint">{t('proof.siblings.about', { n: proof.pos + 1 })}</span>
           </h4>
           <ol class="siblings">
             {proof.merkle.map((hash, at) => (
               <li key={at}>
                 <span class="faint">
-                  sibling {at + 1}, {path.pairs[at]?.isOwnRight === true ? 'left' : 'right'}
+                  {t(path.pairs[at]?.isOwnRight === true ? 'proof.sibling.left' : 'proof.sibling.right', { n: at + 1 })}
                 </span>
                 <HexField
-                  name={`Sibling ${at + 1}`}
+                  name={t('proof.sibling', { n: at + 1 })}
                   hex={hash}
                   before={before.merkle[at]!}
                   onChange={(hex) => change({ name: 'merkle', at }, hex)}
@@ -188,7 +176,7 @@ export function Workshop({ before, first, mayRewrite }: WorkshopProps): JSX.Elem
             ))}
           </ol>
           <h4>
-            The headers <span class="faint">each has the hash of the one before it, and the proof of work</span>
+            {t('proof.headers')} <span class="faint">{t('proof.headers.about')}</span>
           </h4>
           <HeadersList
             proof={proof}
@@ -199,7 +187,7 @@ export function Workshop({ before, first, mayRewrite }: WorkshopProps): JSX.Elem
         </div>
       </div>
       <p class={`${shortClass} below`} aria-hidden="true">
-        {isStale ? 'Checking…' : shortVerdict}
+        {isStale ? t('proof.checking') : shortVerdict}
       </p>
     </div>
   );
@@ -209,9 +197,8 @@ export function Workshop({ before, first, mayRewrite }: WorkshopProps): JSX.Elem
 function changesInWords(changes: readonly Change[], { anchor }: JsonProof): string {
   const named = changes.slice(0, MOST_NAMED).map(({ part, bytes }) => {
     const { name, at } = part;
-    const what = { transaction: 'the entry', id: 'the id', merkle: `sibling ${at + 1}`, headers: '' }[name];
-    const whole = name === 'headers' ? `header ${count(anchor.height + 1 + at)}` : what;
-    return `${bytes.length === 1 ? `byte ${bytes[0]}` : `${bytes.length} bytes`} of ${whole}`;
+    const number = (name === 'headers' ? anchor.height : 0) + at + 1;
+    return t(`proof.changed.${name}`, { n: bytes.length, at: String(bytes[0]), number });
   });
-  return list(changes.length > MOST_NAMED ? [...named, 'more'] : named);
+  return list(changes.length > MOST_NAMED ? [...named, t('proof.changed.more')] : named);
 }

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { guestNumber } from '../../common/guest-label.js';
 import { minerName } from '../model/classroom.js';
-import { count, list, plural } from '../model/format.js';
+import { t } from '../model/format.js';
 import { badgeOf } from '../model/letters.js';
 import { finalBlock } from '../model/network.js';
 import { excerpt } from '../model/printable.js';
@@ -35,17 +35,15 @@ export function EdgeLine({ edge: { child, parent } }: { readonly edge: Edge }): 
 }
 
 function describe(box: Box): string {
-  if (box.kind === 'capsule') return `${plural(box.count, 'block')}, ${count(box.from)} to ${count(box.to)}, folded`;
-  if (box.kind === 'ghost') return `${list(box.nodeIds)} searching for block ${count(box.height)}`;
+  if (box.kind === 'capsule') return t('tree.folded', { n: box.count, from: box.from, to: box.to });
+  if (box.kind === 'ghost') return t('tree.searchingFor', { who: box.nodeIds, height: box.height });
   const { block, state, chips } = box;
-  const kind = { active: '', side: ', off the active chain', orphan: ', parent unknown' }[state];
-  const by =
-    block.height === 0
-      ? 'genesis'
-      : `mined by ${excerpt(minerName(block.miner), 24) || 'an unknown miner'}, ${plural(block.entries, 'entry', 'entries')}`;
-  const on = chips.length === 0 ? '' : `; ${list(chips)} ${chips.length === 1 ? 'is' : 'are'} here`;
-  const isFinal = state === 'active' && finalBlock.value && block.height <= finalBlock.value.height;
-  return `Block ${count(block.height)}, ${by}${kind}${isFinal ? ', final' : ''}${on}`;
+  const miner = excerpt(minerName(block.miner), 24);
+  const name = block.height === 0 ? 'tree.first' : miner === '' ? 'tree.minedByUnknown' : 'tree.mined';
+  const facts = [t(name, { height: block.height, miner, n: block.entries })];
+  if (state !== 'active') facts.push(t(`tree.${state}`));
+  else if (finalBlock.value && block.height <= finalBlock.value.height) facts.push(t('tree.final'));
+  return chips.length === 0 ? facts.join(', ') : t('tree.here', { block: facts.join(', '), who: chips });
 }
 
 /** Lies under the blocks that are final. @param end in columns. */
@@ -55,7 +53,7 @@ export function FinalGround({ end }: { readonly end: number }): JSX.Element {
     <g class="final">
       <rect x="2" y="-10" width={right - 4} height={BOX_HEIGHT + 20} rx="14" />
       <text style={translate(right - 14, BOX_HEIGHT + 24)} text-anchor="end">
-        final
+        {t('tree.final')}
       </text>
     </g>
   );
@@ -94,7 +92,7 @@ export function TreeItem({ box, detail, isSelected, isFocusable, isTip }: ItemPr
       {box.kind === 'block' && detail !== 'bare' && <BlockText box={box} isFull={detail === 'full'} />}
       {box.kind === 'capsule' && (
         <text aria-hidden="true" class="about" y="4" text-anchor="middle">
-          {plural(box.count, 'block')}
+          {t('tree.blocks', { n: box.count })}
         </text>
       )}
       {box.kind === 'ghost' && <GhostText box={box} />}
@@ -104,12 +102,14 @@ export function TreeItem({ box, detail, isSelected, isFocusable, isTip }: ItemPr
 
 function BlockText({ box: { block }, isFull }: { readonly box: BlockBox; readonly isFull: boolean }): JSX.Element {
   const { letter } = badgeOf(block.miner);
-  if (block.height === 0) return <Lines height="0" about={isNarrow.value ? '' : 'genesis'} isFull={isFull} />;
+  if (block.height === 0) return <Lines height="0" about={isNarrow.value ? '' : t('tree.genesis')} isFull={isFull} />;
   if (isNarrow.value) return <Lines height={block.height} about={letter} isFull={isFull} />;
   const left = -grid.value.box / 2 + 11;
   // Who is in the class looks for names.
   const isGuest = guestNumber(block.miner) !== undefined;
-  const entries = block.entries === 0 ? 'empty' : plural(block.entries, 'entry', 'entries');
+  const entries = block.entries === 0 ? t('tree.empty') : t('tree.entries', { n: block.entries });
+  // Longer words are pressed into the box.
+  const textLength = !isGuest && entries.length > 9 ? grid.value.box - 17 : undefined;
   return (
     <>
       <text aria-hidden="true" class="height" x={left} y={isFull ? -2 : 5}>
@@ -117,7 +117,14 @@ function BlockText({ box: { block }, isFull }: { readonly box: BlockBox; readonl
       </text>
       {isFull && (
         <>
-          <text aria-hidden="true" class="about" x={left} y="15">
+          <text
+            aria-hidden="true"
+            class="about"
+            x={left}
+            y="15"
+            textLength={textLength}
+            lengthAdjust="spacingAndGlyphs"
+          >
             {isGuest ? excerpt(minerName(block.miner), MOST_NAME) : entries}
           </text>
           <text aria-hidden="true" class="letter" x={grid.value.box / 2 - 10} y="-4" text-anchor="end">
@@ -132,8 +139,8 @@ function BlockText({ box: { block }, isFull }: { readonly box: BlockBox; readonl
 function GhostText({ box }: { readonly box: GhostBox }): JSX.Element {
   const { length } = box.nodeIds;
   const letters = box.nodeIds.map((id) => badgeOf(id).letter).join(isNarrow.value ? '' : ' ');
-  const who = length <= MOST_LETTERS ? letters : isNarrow.value ? length : `${length} nodes`;
-  return <Lines height={who} about={isNarrow.value ? '…' : 'searching'} isFull />;
+  const who = length <= MOST_LETTERS ? letters : isNarrow.value ? length : t('tree.nodes', { n: length });
+  return <Lines height={who} about={isNarrow.value ? '…' : t('tree.searching')} isFull />;
 }
 
 interface LinesProps {

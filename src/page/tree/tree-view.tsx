@@ -1,6 +1,7 @@
 import { effect } from '@preact/signals';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { JSX } from 'preact';
+import { t } from '../model/format.js';
 import { blocks, home } from '../model/network.js';
 import { replayed } from '../model/replay.js';
 import { goTo, route } from '../model/route.js';
@@ -134,7 +135,7 @@ export function TreeWindow(): JSX.Element {
   const chips = standing.flatMap((box) => box.chips.map((nodeId) => ({ nodeId, box })));
   const isStill = isDragging || !isFollowing.value;
   return (
-    <section id="tree" class="tree" aria-label="Blocks">
+    <section id="tree" class="tree" aria-label={t('tree.title')}>
       <div
         ref={ref}
         class={`window ${extent.value.lanes > 2 ? 'tall' : ''} ${isDragging ? 'dragging' : ''} ${isStill ? 'still' : ''}`}
@@ -156,7 +157,7 @@ export function TreeWindow(): JSX.Element {
                 <EdgeLine key={edge.key} edge={edge} />
               ))}
             </g>
-            <g role="tree" aria-label="Block tree" onKeyDown={onKeyDown}>
+            <g role="tree" aria-label={t('tree.label')} onKeyDown={onKeyDown}>
               {boxes.toSorted(inPlace).map((box) => (
                 <TreeItem
                   key={box.key}
@@ -188,13 +189,13 @@ export function TreeWindow(): JSX.Element {
       <div class="tools">
         {!isFollowing.value && (
           <button type="button" onClick={followTip}>
-            Follow the tip
+            {t('tree.follow')}
           </button>
         )}
-        <button type="button" aria-label="Zoom out" onClick={() => zoomBy(1 / ZOOM_STEP)}>
+        <button type="button" aria-label={t('tree.zoomOut')} onClick={() => zoomBy(1 / ZOOM_STEP)}>
           −
         </button>
-        <button type="button" aria-label="Zoom in" onClick={() => zoomBy(ZOOM_STEP)}>
+        <button type="button" aria-label={t('tree.zoomIn')} onClick={() => zoomBy(ZOOM_STEP)}>
           +
         </button>
       </div>

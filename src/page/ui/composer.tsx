@@ -3,18 +3,19 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import type { JSX } from 'preact';
 import { showsDetails } from '../model/details.js';
 import { followEntry } from '../model/follow.js';
+import { t } from '../model/format.js';
 import { home, HOME_URL, nodes } from '../model/network.js';
 import { curlLine, reasonOf, send } from '../model/rest.js';
 import { CurlLine } from './panel.jsx';
 
 /** Stays while the reader looks at a block. */
-const draft = signal('hello');
+const draft = signal<string | undefined>(undefined);
 /** Address of the node that gets the entry. */
 const target = signal(HOME_URL);
 
 /** Posts an entry to this node, or to another one that the page follows. */
 export function Composer(): JSX.Element {
-  const text = draft.value;
+  const text = draft.value ?? t('post.draft');
   const [error, setError] = useState('');
   const [isSending, setSending] = useState(false);
   const button = useRef<HTMLButtonElement>(null);
@@ -43,8 +44,8 @@ export function Composer(): JSX.Element {
     if (text !== '' && !isSending) void post();
   };
   return (
-    <form class="composer" onSubmit={onSubmit} aria-label="Post an entry">
-      <label for="entry">Your public entry. Nobody can delete it.</label>
+    <form class="composer" onSubmit={onSubmit} aria-label={t('post.title')}>
+      <label for="entry">{t('post.label')}</label>
       <div class="row">
         <input
           id="entry"
@@ -55,20 +56,19 @@ export function Composer(): JSX.Element {
         />
         <span class="post">
           <button type="submit" class="primary" ref={button} disabled={link !== 'live' || text === ''}>
-            Post to {nodeId || 'this node'}
+            {t(nodeId === '' ? 'post.here' : 'post.to', { node: nodeId })}
           </button>
           {named.length > 1 && (
             <span class="choice">
               <select
-                aria-label="Post to another node"
-                title="Post to another node"
+                aria-label={t('post.elsewhere')}
+                title={t('post.elsewhere')}
                 value={url}
                 onChange={(event) => (target.value = event.currentTarget.value)}
               >
                 {named.map((node) => (
                   <option key={node.url} value={node.url} disabled={node.link === 'down'}>
-                    {node.nodeId}
-                    {node.link === 'down' && ' (down)'}
+                    {node.link === 'down' ? t('post.down', { node: node.nodeId }) : node.nodeId}
                   </option>
                 ))}
               </select>

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import { showsDetails, switchDetails } from '../model/details.js';
+import { t } from '../model/format.js';
 
 /** One switch for the whole page. */
 export function DetailsSwitch(): JSX.Element {
@@ -8,10 +9,10 @@ export function DetailsSwitch(): JSX.Element {
       type="button"
       class="details"
       aria-pressed={showsDetails.value}
-      title="Show curl lines, JSON and hash rates"
+      title={t('top.detailsHint')}
       onClick={switchDetails}
     >
-      Details
+      {t('top.details')}
     </button>
   );
 }

@@ -1,6 +1,6 @@
 import { useEffect, useRef } from 'preact/hooks';
 import type { JSX } from 'preact';
-import { duration, plural, count } from '../model/format.js';
+import { duration, rich, t } from '../model/format.js';
 import { blocks, finalBlock, home, isCut, nodeTips, summary, nodes } from '../model/network.js';
 import { news } from '../model/news.js';
 import { describeReorg, toldReorg } from '../model/reorgs.js';
@@ -38,10 +38,10 @@ function Reorganisation(): JSX.Element {
   return (
     <>
       <p class="told">
-        <b>Reorganisation:</b> {describeReorg(record)}
+        <b>{t('news.reorg')}</b> {describeReorg(record)}
       </p>
       <button type="button" onClick={() => openReplay(record)}>
-        Replay
+        {t('reorg.replay')}
       </button>
     </>
   );
@@ -53,16 +53,13 @@ function Replay({ steps, at }: NonNullable<typeof replay.value>): JSX.Element {
   // The button that opened it may be far below, and one of them is gone.
   useEffect(() => next.current!.focus(), []);
   return (
-    <section class="replay" aria-label="Replay of a reorganisation">
+    <section class="replay" aria-label={t('reorg.replayTitle')}>
       <p class="told">
-        <span class="step">
-          {at + 1} of {steps.length}
-        </span>{' '}
-        {steps[at]!.text}
+        <span class="step">{t('reorg.step', { at: at + 1, all: steps.length })}</span> {steps[at]!.text}
       </p>
       <div class="row">
         <button type="button" disabled={at === 0} onClick={() => stepTo(at - 1)}>
-          ← Back
+          {t('reorg.back')}
         </button>
         <button
           type="button"
@@ -71,10 +68,10 @@ function Replay({ steps, at }: NonNullable<typeof replay.value>): JSX.Element {
           disabled={at === steps.length - 1}
           onClick={() => stepTo(at + 1)}
         >
-          Next →
+          {t('reorg.next')}
         </button>
         <button type="button" onClick={closeReplay}>
-          Back to now
+          {t('reorg.close')}
         </button>
       </div>
     </section>
@@ -82,8 +79,7 @@ function Replay({ steps, at }: NonNullable<typeof replay.value>): JSX.Element {
 }
 
 function Split(): JSX.Element {
-  const which = finalBlock.value === undefined ? 'with the most work' : 'that the members make final';
-  return <p>When they hear from each other again, the branch {which} wins.</p>;
+  return <p>{t(finalBlock.value === undefined ? 'news.workWins' : 'news.votesWin')}</p>;
 }
 
 /** Who mined the block that this node is on, and how long after the first node each other one had it. */
@@ -92,30 +88,19 @@ function NewestBlock(): JSX.Element | null {
   const { tip } = home.value ?? {};
   const block = tip === undefined ? undefined : blocks.get(tip.hash);
   if (block === undefined) return null;
-  if (block.height === 0) {
-    const many = nodeTips.value.length > 1;
-    return (
-      <p>
-        {many
-          ? 'All of them begin with the same block, the genesis. Post an entry, and they mine the next one.'
-          : 'The chain begins with the genesis block.'}
-      </p>
-    );
-  }
+  if (block.height === 0) return <p>{t(nodeTips.value.length > 1 ? 'news.genesisOfAll' : 'news.genesis')}</p>;
   const later = [...blocks.delays(block.hash)].slice(1).filter(([nodeId]) => nodeId !== block.miner);
   const rest = later.splice(MOST_ARRIVALS);
   return (
     <p class="newest">
-      Block {block.height}: {plural(block.entries, 'entry', 'entries')}, mined by <NodeName id={block.miner} />
+      {rich('news.block', { height: String(block.height), n: block.entries, miner: <NodeName id={block.miner} /> })}
       {later.map(([nodeId, ms]) => (
         <span key={nodeId} class="arrival">
-          <NodeName id={nodeId} /> after {duration(ms)}
+          {rich('news.after', { where: <NodeName id={nodeId} />, time: duration(ms) })}
         </span>
       ))}
       {rest.length > 0 && (
-        <span class="arrival">
-          {rest.length} more within {duration(rest.at(-1)![1])}
-        </span>
+        <span class="arrival">{t('news.more', { n: rest.length, time: duration(rest.at(-1)![1]) })}</span>
       )}
     </p>
   );
@@ -129,9 +114,9 @@ function Journey(): JSX.Element | null {
   const firstMs = Math.min(...[...entry.byNode.values()].map(({ pendingMs }) => pendingMs ?? Infinity));
   const where = nodes.value.filter(({ nodeId }) => nodeId !== '');
   return (
-    <section class="journey" aria-label="The way of your entry">
+    <section class="journey" aria-label={t('news.journey')}>
       <a class="what" href={hrefOf({ name: 'entry', id: entry.id })}>
-        <bdi>“{excerpt(entry.data, MOST_TEXT)}”</bdi>
+        <bdi>{t('news.quoted', { text: excerpt(entry.data, MOST_TEXT) })}</bdi>
       </a>
       <ol>
         {where.map(({ nodeId }) => (
@@ -152,7 +137,8 @@ function Waited({ stages }: { readonly stages: readonly (readonly [string, Stage
     const receivedMs = blocks.get(block?.hash ?? '')?.receivedMs.get(nodeId);
     return pendingMs === undefined || receivedMs === undefined ? [] : [receivedMs - pendingMs];
   });
-  return waits.length === 0 ? null : <span class="faint">waited {duration(Math.max(...waits))} in the mempool</span>;
+  if (waits.length === 0) return null;
+  return <span class="faint">{t('news.waited', { time: duration(Math.max(...waits)) })}</span>;
 }
 
 interface StopProps {
@@ -163,14 +149,14 @@ interface StopProps {
 }
 
 function Stop({ nodeId, stage, firstMs }: StopProps): JSX.Element {
-  if (stage === undefined) return <span class="stage waiting">not yet</span>;
+  if (stage === undefined) return <span class="stage waiting">{t('news.notYet')}</span>;
   const { pendingMs = firstMs, block } = stage;
   // Everywhere on the page, the delay of a block is that of its arrival.
   const delayMs = block === undefined ? pendingMs - firstMs : (blocks.delays(block.hash).get(nodeId) ?? 0);
+  const where = block === undefined ? t('news.mempool') : t('ui.block', { height: block.height });
   return (
     <span key={block?.hash} class={`stage ${block === undefined ? '' : 'confirmed'}`}>
-      {block === undefined ? 'mempool' : `block ${count(block.height)}`}
-      {delayMs > 0 && ` after ${duration(delayMs)}`}
+      {delayMs > 0 ? t('news.after', { where, time: duration(delayMs) }) : where}
     </span>
   );
 }

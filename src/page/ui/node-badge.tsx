@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import { minerName } from '../model/classroom.js';
+import { t } from '../model/format.js';
 import { badgeOf } from '../model/letters.js';
 import { excerpt } from '../model/printable.js';
 
@@ -25,7 +26,7 @@ export function NodeName({ id }: { readonly id: string }): JSX.Element {
   return (
     <span class="node-name">
       <NodeBadge id={id} />
-      <bdi>{id === '' ? 'unknown' : excerpt(minerName(id), MOST_NAME)}</bdi>
+      <bdi>{id === '' ? t('ui.unknown') : excerpt(minerName(id), MOST_NAME)}</bdi>
     </span>
   );
 }

@@ -2,6 +2,7 @@ import { computed, useSignalEffect } from '@preact/signals';
 import { useRef, useState } from 'preact/hooks';
 import type { ComponentChildren, JSX } from 'preact';
 import { showsDetails } from '../model/details.js';
+import { t } from '../model/format.js';
 import { home } from '../model/network.js';
 import { curlLine, getJson, reasonOf } from '../model/rest.js';
 
@@ -54,7 +55,7 @@ export function CurlLine({ line }: { readonly line: string }): JSX.Element {
       {/* Browsers give the clipboard to safe origins only: those of this machine, and HTTPS. */}
       {isSecureContext && (
         <button type="button" class="quiet" onClick={() => void copy()}>
-          {copied === line ? 'copied' : 'copy'}
+          {copied === line ? t('ui.copied') : t('ui.copy')}
         </button>
       )}
     </div>
@@ -78,7 +79,7 @@ function Json({ url }: { readonly url: string }): JSX.Element {
       current.isStale = false;
       const all = await getJson(url).then((body) => JSON.stringify(body, null, 2), reasonOf);
       current.isLong = all.length > MOST_JSON;
-      setText(current.isLong ? `${all.slice(0, MOST_JSON)}\n… ${all.length - MOST_JSON} more characters` : all);
+      setText(current.isLong ? `${all.slice(0, MOST_JSON)}\n${t('ui.jsonRest', { n: all.length - MOST_JSON })}` : all);
     }
     current.isAsking = false;
   };
@@ -87,7 +88,7 @@ function Json({ url }: { readonly url: string }): JSX.Element {
     void ask();
   });
   return (
-    <pre class="json" tabIndex={0} aria-label="The answer in JSON" dir="ltr">
+    <pre class="json" tabIndex={0} aria-label={t('ui.json')} dir="ltr">
       {text}
     </pre>
   );

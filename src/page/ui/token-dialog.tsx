@@ -1,5 +1,6 @@
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { JSX } from 'preact';
+import { rich, t } from '../model/format.js';
 import { nodes } from '../model/network.js';
 import { tokenQuestion, type TokenQuestion } from '../model/write-token.js';
 
@@ -29,32 +30,30 @@ function Question({ origin, isWrong, answer }: TokenQuestion): JSX.Element {
   return (
     <dialog ref={dialog} class="token" aria-labelledby="token-title" onCancel={cancel}>
       <form onSubmit={onSubmit}>
-        <h2 id="token-title">{name} accepts writes only with its write token</h2>
-        <label for="token">
-          The value of <code>http.write_token</code> in the configuration of {name}
-        </label>
+        <h2 id="token-title">{t('ui.token.title', { name })}</h2>
+        <label for="token">{rich('ui.token.label', { setting: <code>http.write_token</code>, name })}</label>
         <input
           id="token"
           type="password"
           required
           pattern="[!-~]+"
-          title="Visible ASCII characters, no spaces"
+          title={t('ui.token.form')}
           maxLength={512}
           autoComplete="off"
           autoFocus
         />
         {isWrong && (
           <p class="error" role="alert">
-            {name} refused this token. Type its own one.
+            {t('ui.token.wrong', { name })}
           </p>
         )}
-        <p class="faint">This tab keeps it in memory until you close or reload it.</p>
+        <p class="faint">{t('ui.token.kept')}</p>
         <div class="row">
           <button type="submit" class="primary">
-            Send
+            {t('ui.send')}
           </button>
           <button type="button" onClick={cancel}>
-            Cancel
+            {t('ui.cancel')}
           </button>
         </div>
       </form>

@@ -1,4 +1,6 @@
 import type { JSX } from 'preact';
+import { LanguageSwitch } from '../language/language.jsx';
+import { t } from '../model/format.js';
 import { finalBlock, home } from '../model/network.js';
 import { excerpt } from '../model/printable.js';
 import {
@@ -41,26 +43,26 @@ export function TopBar(): JSX.Element {
       </a>
       {nodeId !== '' && (
         <span class="whose">
-          <span class="as">as seen by</span> <NodeName id={nodeId} />
-          {status && <span class="faint">network “{excerpt(status.network, 24)}”</span>}
+          <span class="as">{t('top.seenBy')}</span> <NodeName id={nodeId} />
+          {status && <span class="faint">{t('top.network', { name: excerpt(status.network, 24) })}</span>}
         </span>
       )}
       <form class="search" role="search" onSubmit={onSubmit}>
         <input
           type="search"
           name="query"
-          placeholder="Height, hash, id or text"
-          aria-label="Search by height, hash, id or text"
+          placeholder={t('top.searchHint')}
+          aria-label={t('top.search')}
           autoComplete="off"
           spellcheck={false}
         />
       </form>
-      <nav aria-label="More">
-        {route.value.name !== 'overview' && <a href={hrefOf({ name: 'overview' })}>Overview</a>}
+      <nav aria-label={t('top.more')}>
+        {route.value.name !== 'overview' && <a href={hrefOf({ name: 'overview' })}>{t('top.overview')}</a>}
         {/* Its chapters are about work alone. The lab's new chains have no members. */}
         {chapterNumber.value === undefined && finalBlock.value === undefined && (
           <a href={learnHref(1)} onClick={(event) => here(event, () => learn(1))}>
-            Learn
+            {t('top.learn')}
           </a>
         )}
         <a
@@ -68,11 +70,12 @@ export function TopBar(): JSX.Element {
           href={presentHref(!isPresenting.value)}
           onClick={(event) => here(event, () => present(!isPresenting.value))}
         >
-          {isPresenting.value ? 'All panels' : 'Present'}
+          {isPresenting.value ? t('top.allPanels') : t('top.present')}
         </a>
-        <a href={hrefOf({ name: 'proof', id: 'file' })}>Check a proof</a>
+        <a href={hrefOf({ name: 'proof', id: 'file' })}>{t('top.proof')}</a>
         <a href="docs">API</a>
         <DetailsSwitch />
+        <LanguageSwitch />
       </nav>
     </header>
   );

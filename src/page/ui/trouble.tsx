@@ -1,6 +1,7 @@
 import { effect, signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { Http } from '../../client/http.js';
+import { t } from '../model/format.js';
 import { HOME_URL, homeRestarts } from '../model/network.js';
 
 /**
@@ -12,12 +13,6 @@ import { HOME_URL, homeRestarts } from '../model/network.js';
 type Trouble = 'outdated' | 'translated' | 'broken';
 
 const trouble = signal<Trouble | undefined>(undefined);
-
-const TEXTS: Readonly<Record<Trouble, string>> = {
-  outdated: 'The node was upgraded and has a newer page.',
-  translated: 'This page is being translated, so its numbers may stand still. Turn the translation off, then reload.',
-  broken: 'Something on this page went wrong, so it may show old facts.',
-};
 
 /** Browsers and their add-ons put translated texts into this element, which the page itself does not use. */
 const TRANSLATED = 'font';
@@ -55,9 +50,9 @@ export function Notice(): JSX.Element | null {
   if (trouble.value === undefined) return null;
   return (
     <div class="trouble" role="alert">
-      <p>{TEXTS[trouble.value]}</p>
+      <p>{t(`ui.trouble.${trouble.value}`)}</p>
       <button type="button" onClick={() => location.reload()}>
-        Reload
+        {t('ui.reload')}
       </button>
     </div>
   );

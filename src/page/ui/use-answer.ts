@@ -1,4 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
+import { t } from '../model/format.js';
 import { MinichainError, reasonOf } from '../model/rest.js';
 
 const RETRY_MS = 1_500;
@@ -27,7 +28,7 @@ export function useAnswer<T>(key: string, ask: () => Promise<T>): Answer<T> {
       } catch (error) {
         if (!isCurrent) return;
         const isUnreachable = error instanceof MinichainError && error.isTransient;
-        const message = isUnreachable ? 'The node does not answer; asking again…' : reasonOf(error);
+        const message = isUnreachable ? t('ui.askingAgain') : reasonOf(error);
         setAnswer({ key, value: undefined, error: message });
         if (isUnreachable) setTimeout(() => void (isCurrent && attempt()), RETRY_MS);
       }

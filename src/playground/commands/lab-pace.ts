@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import '../../common/english.js';
 import { describePace } from '../../common/block-times.js';
 import { clientCommand, print, wholeNumberArgument, type ClientOptions } from '../../cli/ask/client-command.js';
 import { reachNode } from '../../cli/ask/reach-node.js';

@@ -1,7 +1,10 @@
 import type { JSX } from 'preact';
+import { t } from '../../page/model/format.js';
 import { useAnswer } from '../../page/ui/use-answer.js';
+import { loadTexts } from '../../page/language/language.jsx';
 
 async function loadPanel(): Promise<{ LearnPanel: typeof import('./learn-panel.jsx').LearnPanel }> {
+  await loadTexts('later');
   const { LearnPanel } = await import('./learn-panel.jsx');
   return { LearnPanel };
 }
@@ -10,7 +13,7 @@ async function loadPanel(): Promise<{ LearnPanel: typeof import('./learn-panel.j
 export function LazyLearn({ number }: { readonly number: number }): JSX.Element {
   const { value: panel, error } = useAnswer('', loadPanel);
   if (error !== undefined) return <p class="notice">{error}</p>;
-  if (panel === undefined) return <p class="notice">Opening the chapter…</p>;
+  if (panel === undefined) return <p class="notice">{t('opening.chapter')}</p>;
   const { LearnPanel } = panel;
   return <LearnPanel number={number} />;
 }

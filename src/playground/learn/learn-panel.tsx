@@ -2,8 +2,8 @@ import { useEffect, useRef } from 'preact/hooks';
 import type { JSX } from 'preact';
 import { Action } from '../lab/page/action.jsx';
 import { chainBefore, labNodes, toChain } from '../lab/page/lab.js';
-import { learn, learnHref } from '../../page/model/route.js';
-import { list } from '../../common/words.js';
+import { learn, learnHref, sheetHref } from '../../page/model/route.js';
+import { rich, t } from '../../page/model/format.js';
 import type { Guess } from './chapter.js';
 import { CHAPTERS } from './chapters.js';
 import { begin, end, guess, lesson, press, type Lesson } from './lesson.js';
@@ -15,9 +15,14 @@ export function LearnPanel({ number }: { readonly number: number }): JSX.Element
   useEffect(() => end, []);
   const now = lesson.value;
   return (
-    <aside class="learn" aria-label="Learn">
+    <aside class="learn" aria-label={t('learn.name')}>
       <Contents number={number} />
       {now !== undefined && <Played key={now.number} now={now} />}
+      {number === 1 && (
+        <a class="faint" href={sheetHref()} target="_blank">
+          {t('sheet.link')}
+        </a>
+      )}
     </aside>
   );
 }
@@ -31,14 +36,14 @@ function open(event: MouseEvent, number: number | undefined): void {
 
 function Contents({ number }: { readonly number: number }): JSX.Element {
   return (
-    <nav aria-label="Chapters">
+    <nav aria-label={t('learn.chapters')}>
       <ol>
         {CHAPTERS.map(({ title }, i) => (
           <li key={title}>
             <a
               href={learnHref(i + 1)}
               aria-current={i + 1 === number ? 'step' : undefined}
-              aria-label={`Chapter ${i + 1}: ${title}`}
+              aria-label={t('learn.chapter', { number: i + 1, title })}
               title={title}
               onClick={(event) => open(event, i + 1)}
             >
@@ -48,7 +53,7 @@ function Contents({ number }: { readonly number: number }): JSX.Element {
         ))}
       </ol>
       <a class="leave" href={learnHref(undefined)} onClick={(event) => open(event, undefined)}>
-        Close
+        {t('learn.close')}
       </a>
     </nav>
   );
@@ -65,12 +70,9 @@ function Played({ now }: { readonly now: Lesson }): JSX.Element {
         <span class="faint">{number}</span> {chapter.title}
       </h2>
       {at === 0 && phase !== 'over' && <p>{chapter.intro}</p>}
-      {phase === 'setting-up' && <p class="faint">Getting the network ready…</p>}
+      {phase === 'setting-up' && <p class="faint">{t('learn.settingUp')}</p>}
       {phase === 'no-lab' && (
-        <p>
-          This chapter needs a network of its own. Start one with <code>npm start</code> or{' '}
-          <code>minichain cluster</code>, and open its page.
-        </p>
+        <p>{rich('learn.noLab', { start: <code>npm start</code>, cluster: <code>minichain cluster</code> })}</p>
       )}
       {at === 0 && setUp.length > 0 && phase !== 'over' && <p class="faint">{setUp.join(' ')}</p>}
       {phase === 'over' ? <Over now={now} /> : phase !== 'setting-up' && phase !== 'no-lab' && <Task now={now} />}
@@ -117,7 +119,7 @@ interface QuestionProps {
 function Question({ guess: { question, answers }, chosen, isOver }: QuestionProps): JSX.Element {
   return (
     <fieldset disabled={isOver}>
-      <legend>Guess first: {question}</legend>
+      <legend>{t('learn.guess', { question })}</legend>
       {answers.map((answer, i) => (
         <label key={answer}>
           <input type="radio" name="guess" checked={i === chosen} onChange={() => guess(i)} /> {answer}
@@ -130,7 +132,7 @@ function Question({ guess: { question, answers }, chosen, isOver }: QuestionProp
 function Over({ now: { play, chapter, guesses } }: { readonly now: Lesson }): JSX.Element {
   return (
     <div class="over">
-      <h3>What just happened</h3>
+      <h3>{t('learn.happened')}</h3>
       {play.explain().map((sentence) => (
         <p key={sentence}>{sentence}</p>
       ))}
@@ -140,17 +142,19 @@ function Over({ now: { play, chapter, guesses } }: { readonly now: Lesson }): JS
         const isRight = chosen === asked.right;
         return (
           <p key={asked.question} class={isRight ? 'good' : ''}>
-            {isRight ? 'You guessed right: ' : `You guessed “${asked.answers[chosen]!}”. It was: `}
-            {asked.answers[asked.right]}.
+            {t(isRight ? 'learn.right' : 'learn.wrong', {
+              chosen: asked.answers[chosen]!,
+              answer: asked.answers[asked.right]!,
+            })}
           </p>
         );
       })}
       <details>
-        <summary>A true story</summary>
+        <summary>{t('learn.story')}</summary>
         <p>{chapter.story.text}</p>
         <p>
           <a href={chapter.story.source} rel="noreferrer" target="_blank">
-            Source: {new URL(chapter.story.source).hostname}
+            {t('learn.source', { site: new URL(chapter.story.source).hostname })}
           </a>
         </p>
       </details>
@@ -164,11 +168,11 @@ function Next({ now: { number } }: { readonly now: Lesson }): JSX.Element {
     <p class="row">
       {next !== undefined && (
         <button type="button" class="primary" onClick={() => learn(number + 1)}>
-          Next: {next.title}
+          {t('learn.next', { title: next.title })}
         </button>
       )}
       <button type="button" onClick={() => begin(number)}>
-        Once more
+        {t('learn.again')}
       </button>
       <OldChain />
     </p>
@@ -179,8 +183,8 @@ function OldChain(): JSX.Element | null {
   const before = chainBefore.value;
   if (before === undefined) return null;
   return (
-    <Action calls={() => toChain(before.name)} done={`The nodes go back to “${before.name}”.`}>
-      Back to the old chain
+    <Action calls={() => toChain(before.name)} done={t('learn.goingBack', { chain: before.name })}>
+      {t('learn.oldChain')}
     </Action>
   );
 }
@@ -192,13 +196,10 @@ function Late({ now: { number, play, at, error } }: { readonly now: Lesson }): J
   return (
     <div class="late" role="status">
       <p>
-        {down.length > 0
-          ? `${list(down)} ${down.length === 1 ? 'does' : 'do'} not run.`
-          : 'This takes longer than usual. Perhaps somebody has changed the network on another page.'}{' '}
-        To begin again makes the network whole and starts all nodes.
+        {down.length > 0 ? t('learn.down', { nodes: down }) : t('learn.late')} {t('learn.restartHint')}
       </p>
       <button type="button" onClick={() => begin(number)}>
-        Begin this chapter again
+        {t('learn.restart')}
       </button>
     </div>
   );

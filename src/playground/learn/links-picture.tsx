@@ -1,5 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { JSX } from 'preact';
+import { t } from '../../page/model/format.js';
 import { badgeOf } from '../../page/model/letters.js';
 import { blocks, home, nodeTips } from '../../page/model/network.js';
 import { nodeColour } from '../../page/ui/node-badge.jsx';
@@ -33,14 +34,12 @@ export function LinksPicture({ slow }: LinksProps): JSX.Element {
   }, [tip]);
   const lines = names.flatMap((one, i) => names.slice(i + 1).map((other) => [one, other] as const));
   const isSlow = (one: string, other: string): boolean => slow?.nodeId === one || slow?.nodeId === other;
-  const last = slow === undefined ? '' : `; the lines of ${slow.nodeId} are slow`;
+  const label =
+    slow === undefined
+      ? t('learn.news.picture', { n: names.length })
+      : t('learn.news.pictureSlow', { n: names.length, node: slow.nodeId });
   return (
-    <svg
-      class="links"
-      viewBox={`0 0 ${SIZE.width} ${SIZE.height}`}
-      role="img"
-      aria-label={`${names.length} nodes, all connected${last}`}
-    >
+    <svg class="links" viewBox={`0 0 ${SIZE.width} ${SIZE.height}`} role="img" aria-label={label}>
       {lines.map(([one, other]) => {
         const [a, b] = [place(one), place(other)];
         return (

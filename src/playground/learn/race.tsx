@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { plural } from '../../page/model/format.js';
+import { t } from '../../page/model/format.js';
 import { nodeTips } from '../../page/model/network.js';
 
 /** More blocks than this are said as a number. */
@@ -22,18 +22,16 @@ export function Race(props: RaceProps): JSX.Element {
   const lengths = lengthsOf(props);
   return (
     <div class="race" role="status">
-      <Bar name="what the shop sees" blocks={lengths.honest} kind="honest" />
-      <Bar name="Eve’s secret branch" blocks={lengths.cheat} kind="cheat" />
+      <Bar blocks={lengths.honest} kind="honest" />
+      <Bar blocks={lengths.cheat} kind="cheat" />
     </div>
   );
 }
 
-function Bar({ name, blocks, kind }: { name: string; blocks: number; kind: 'honest' | 'cheat' }): JSX.Element {
+function Bar({ blocks, kind }: { blocks: number; kind: 'honest' | 'cheat' }): JSX.Element {
   return (
     <p>
-      <span>
-        {name}: {plural(blocks, 'block')}
-      </span>
+      <span>{t(`learn.cheating.${kind}Bar`, { blocks })}</span>
       <span class={`boxes ${kind}`} aria-hidden="true">
         {Array.from({ length: Math.min(blocks, MOST_BOXES) }, (_, i) => (
           <i key={i} />

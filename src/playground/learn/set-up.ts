@@ -1,4 +1,4 @@
-import { list } from '../../common/words.js';
+import { t } from '../../page/model/format.js';
 import { isCut, triesPerBlock } from '../../page/model/network.js';
 import { labNodes, labs, leave, perform, reset, setMining, stay, steady } from '../lab/page/lab.js';
 import type { Mining } from './chapter.js';
@@ -50,7 +50,7 @@ async function until(holds: () => boolean, signal: AbortSignal, patienceMs = Inf
   while (!signal.aborted && !holds()) {
     const tookMs = performance.now() - beganMs;
     if (tookMs > patienceMs) return false;
-    if (tookMs > GIVE_UP_MS) throw new Error('The nodes do not agree on one chain, or do not all answer.');
+    if (tookMs > GIVE_UP_MS) throw new Error(t('learn.disagree'));
     await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
   }
   return true;
@@ -60,8 +60,8 @@ function oddities(): string[] {
   const down = labNodes.peek().filter(({ state }) => state !== 'running');
   const isSlow = [...labs.peek().values()].some(({ links }) => links.length > 0);
   return [
-    ...(isCut.peek() ? ['The network was cut; it is whole again.'] : []),
-    ...(isSlow && !isCut.peek() ? ['Some links were slow; they are fast again.'] : []),
-    ...(down.length > 0 ? [`${list(down.map(({ nodeId }) => nodeId))} did not run, and was started.`] : []),
+    ...(isCut.peek() ? [t('learn.wasCut')] : []),
+    ...(isSlow && !isCut.peek() ? [t('learn.wasSlow')] : []),
+    ...(down.length > 0 ? [t('learn.wasDown', { nodes: down.map(({ nodeId }) => nodeId) })] : []),
   ];
 }

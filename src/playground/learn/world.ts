@@ -1,4 +1,3 @@
-import { list } from '../../common/words.js';
 import { home, nodes, nodeTips } from '../../page/model/network.js';
 import { watchEntry } from '../../page/model/follow.js';
 import { ask, send } from '../../page/model/rest.js';
@@ -20,9 +19,8 @@ function byName(a: Member, b: Member): number {
   return a.nodeId.localeCompare(b.nodeId, 'en', { numeric: true });
 }
 
-/** "node-1 and node-2" */
-export function namesOf(some: readonly Member[]): string {
-  return list(some.map(({ nodeId }) => nodeId));
+export function namesOf(some: readonly Member[]): string[] {
+  return some.map(({ nodeId }) => nodeId);
 }
 
 /** Posts an entry to this node, and notes how it travels. @returns its id. @throws MinichainError */

@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import type { ClassView } from '../../../client/answers.js';
 import { guestLabel } from '../../../common/guest-label.js';
 import { minerName, type Guest } from '../../../page/model/classroom.js';
-import { plural } from '../../../page/model/format.js';
+import { rich, t } from '../../../page/model/format.js';
 import { HOME_URL } from '../../../page/model/network.js';
 import { lastMiners } from '../../../page/model/last-miners.js';
 import { NodeBadge, NodeName } from '../../../page/ui/node-badge.jsx';
@@ -18,9 +18,9 @@ const MOST_FINDERS = 5;
 export function ClassBoard({ view }: { readonly view: ClassView }): JSX.Element {
   const guests = view.guests.filter(({ state }) => state === 'here' || state === 'hidden');
   return (
-    <section class={`board ${isJoining.value ? 'joining' : ''}`} aria-label="Class">
+    <section class={`board ${isJoining.value ? 'joining' : ''}`} aria-label={t('class.title')}>
       <figure>
-        <img src={`${HOME_URL}/class/qr.svg`} alt="QR code of the link with which phones join" />
+        <img src={`${HOME_URL}/class/qr.svg`} alt={t('class.qr')} />
       </figure>
       {isJoining.value ? <Joining view={view} guests={guests} /> : <Results view={view} guests={guests} />}
     </section>
@@ -32,26 +32,27 @@ interface PartProps {
   readonly guests: readonly Guest[];
 }
 
+function wayIn({ url, code }: ClassView): Record<'link' | 'code', JSX.Element> {
+  return { link: <b class="link">{new URL(url).origin}</b>, code: <b class="link">{code}</b> };
+}
+
 function Joining({ view, guests }: PartProps): JSX.Element {
   return (
     <div class="how">
-      <h2>{view.isOpen ? 'Mine with your phone' : 'The room is closed for newcomers'}</h2>
+      <h2>{view.isOpen ? t('class.open') : t('class.closed')}</h2>
       <ol class="steps">
-        <li>Join the same Wi-Fi as this computer.</li>
-        <li>
-          Scan this code. Or open <b class="link">{new URL(view.url).origin}</b>, where the code is{' '}
-          <b class="link">{view.code}</b>.
-        </li>
-        <li>Write your name, join, and press “Mine”.</li>
+        <li>{t('class.step.wifi')}</li>
+        <li>{rich('class.step.scan', wayIn(view))}</li>
+        <li>{t('class.step.name')}</li>
       </ol>
-      <p>{guests.length === 0 ? 'Nobody is here yet.' : `${plural(guests.length, 'phone')} here:`}</p>
+      <p>{guests.length === 0 ? t('class.nobody') : t('class.here', { phones: guests.length })}</p>
       <p class="names">
         {guests.slice(-MOST_NAMES).map(({ number }) => (
           <NodeName key={number} id={guestLabel(number)} />
         ))}
       </p>
       <button type="button" class="primary" onClick={() => (isJoining.value = false)}>
-        Show the blocks
+        {t('class.show.blocks')}
       </button>
     </div>
   );
@@ -65,19 +66,14 @@ function Results({ view, guests }: PartProps): JSX.Element {
   return (
     <>
       <div class="how">
-        <p>
-          Join at <b class="link">{new URL(view.url).origin}</b>, code <b class="link">{view.code}</b>
-        </p>
-        <p class="faint">
-          {plural(guests.length, 'phone')} here.{' '}
-          {view.mode === 'fastest' ? 'The fastest wins.' : 'Everybody finds blocks.'}
-        </p>
+        <p>{rich('class.join', wayIn(view))}</p>
+        <p class="faint">{t(`class.here.${view.mode}`, { phones: guests.length })}</p>
         <button type="button" onClick={() => (isJoining.value = true)}>
-          Show the code large
+          {t('class.show.code')}
         </button>
       </div>
       <div class="finders">
-        <h2>Last blocks</h2>
+        <h2>{t('class.last')}</h2>
         <ol>
           {lastMiners(MOST_FINDERS).map(({ hash, height, miner }) => (
             <li key={hash}>
@@ -88,11 +84,11 @@ function Results({ view, guests }: PartProps): JSX.Element {
         </ol>
       </div>
       <div class="score">
-        <h2>Score</h2>
-        {best.length === 0 && <p class="faint">No block yet.</p>}
+        <h2>{t('class.score')}</h2>
+        {best.length === 0 && <p class="faint">{t('class.score.none')}</p>}
         <ol>
           {best.map(({ number, blocks }) => (
-            <li key={number} aria-label={`${minerName(guestLabel(number))}: ${plural(blocks, 'block')}`}>
+            <li key={number} aria-label={t('class.score.of', { name: minerName(guestLabel(number)), blocks })}>
               <NodeBadge id={guestLabel(number)} />
               <bdi>{minerName(guestLabel(number))}</bdi>
               <b>{blocks}</b>

@@ -3,7 +3,7 @@ import type { ComponentChildren, JSX } from 'preact';
 import type { ClassView } from '../../../client/answers.js';
 import { guestLabel } from '../../../common/guest-label.js';
 import type { Guest } from '../../../page/model/classroom.js';
-import { clockTime, hashRate, plural } from '../../../page/model/format.js';
+import { clockTime, hashRate, rich, t } from '../../../page/model/format.js';
 import { HOME_URL } from '../../../page/model/network.js';
 import { excerpt } from '../../../page/model/printable.js';
 import { hrefOf } from '../../../page/model/route.js';
@@ -19,21 +19,15 @@ export function ClassPanel({ view }: { readonly view: ClassView }): JSX.Element 
   const connected = guests.filter(({ lastSeenSeconds }) => lastSeenSeconds === 0).length;
   return (
     <Panel
-      title="Class"
+      title={t('class.title')}
       url={`${HOME_URL}/class`}
       class="class"
-      aside={
-        <span class="figure">
-          {plural(connected, 'phone')} of at most {view.most}
-        </span>
-      }
+      aside={<span class="figure">{t('class.connected', { phones: connected, most: view.most })}</span>}
     >
       <div class="class-top">
         <img src={`${HOME_URL}/class/qr.svg`} alt="" width="116" height="116" />
         <div>
-          <p>
-            Phones in the same Wi-Fi scan this code, or open <b class="link">{view.url}</b>
-          </p>
+          <p>{rich('class.scan', { link: <b class="link">{view.url}</b> })}</p>
           <Settings view={view} />
         </div>
       </div>
@@ -54,28 +48,25 @@ export function ClassPanel({ view }: { readonly view: ClassView }): JSX.Element 
 function Settings({ view: { mode, approvesNames, isOpen } }: { readonly view: ClassView }): JSX.Element {
   return (
     <div class="row">
-      <Switch
-        isOn={mode === 'all'}
-        act={() => changeClass('settings', { mode: 'all' }, 'Everybody finds as many blocks.')}
-      >
-        Everybody finds blocks
+      <Switch isOn={mode === 'all'} act={() => changeClass('settings', { mode: 'all' }, t('class.all.done'))}>
+        {t('class.all')}
       </Switch>
       <Switch
         isOn={mode === 'fastest'}
-        act={() => changeClass('settings', { mode: 'fastest' }, 'The fastest phones win.')}
+        act={() => changeClass('settings', { mode: 'fastest' }, t('class.fastest.done'))}
       >
-        The fastest wins
+        {t('class.fastest')}
       </Switch>
       <span class="gap" />
       <Switch
         isOn={approvesNames}
-        act={() => changeClass('settings', { approvesNames: !approvesNames }, 'Done.')}
-        title="Whoever joins waits until you let the name in"
+        act={() => changeClass('settings', { approvesNames: !approvesNames }, t('class.done'))}
+        title={t('class.approve.hint')}
       >
-        Approve names first
+        {t('class.approve')}
       </Switch>
-      <Switch isOn={!isOpen} act={() => changeClass('settings', { isOpen: !isOpen }, 'Done.')}>
-        Nobody else may join
+      <Switch isOn={!isOpen} act={() => changeClass('settings', { isOpen: !isOpen }, t('class.done'))}>
+        {t('class.close')}
       </Switch>
     </div>
   );
@@ -98,18 +89,18 @@ function Switch({ isOn, act, title, children }: SwitchProps): JSX.Element {
 
 /** Those who wait to be let in stand first. */
 function Guests({ guests }: { readonly guests: readonly Guest[] }): JSX.Element {
-  if (guests.length === 0) return <p class="faint">Nobody is here yet.</p>;
+  if (guests.length === 0) return <p class="faint">{t('class.nobody')}</p>;
   const waiting = ({ state }: Guest): number => (state === 'waiting' ? 0 : 1);
   return (
-    <div class="scroll" tabIndex={0} role="region" aria-label="Who is here">
+    <div class="scroll" tabIndex={0} role="region" aria-label={t('class.who')}>
       <table>
         <thead>
           <tr>
-            <th scope="col">Who is here</th>
-            <th scope="col">Blocks</th>
-            <th scope="col">Speed</th>
+            <th scope="col">{t('class.who')}</th>
+            <th scope="col">{t('class.blocks')}</th>
+            <th scope="col">{t('class.speed')}</th>
             <th scope="col">
-              <span class="unseen">What you can do</span>
+              <span class="unseen">{t('class.actions')}</span>
             </th>
           </tr>
         </thead>
@@ -136,22 +127,20 @@ function GuestRow({ guest }: { readonly guest: Guest }): JSX.Element {
         </span>
       </th>
       <td>{blocks}</td>
-      <td>{lastSeenSeconds > 0 ? 'away' : hashesPerSecond === 0 ? '–' : hashRate(hashesPerSecond)}</td>
+      <td>{lastSeenSeconds > 0 ? t('class.away') : hashesPerSecond === 0 ? '–' : hashRate(hashesPerSecond)}</td>
       <td>
-        {state === 'waiting' && <Change guest={guest} to="here" text="Let in" />}
-        {state === 'here' && <Change guest={guest} to="hidden" text="Hide name" />}
-        {state === 'hidden' && <Change guest={guest} to="here" text="Show name" />}
-        <Change guest={guest} to="removed" text="Remove" />
+        {state === 'waiting' && <Change guest={guest} to="here" text={t('class.admit')} />}
+        {state === 'here' && <Change guest={guest} to="hidden" text={t('class.hide')} />}
+        {state === 'hidden' && <Change guest={guest} to="here" text={t('class.unhide')} />}
+        <Change guest={guest} to="removed" text={t('class.remove')} />
       </td>
     </tr>
   );
 }
 
-const DONE = { here: 'is here', hidden: 'is hidden', removed: 'was removed' } as const;
-
 interface ChangeProps {
   readonly guest: Pick<Guest, 'number' | 'name'>;
-  readonly to: keyof typeof DONE;
+  readonly to: Exclude<Guest['state'], 'waiting'>;
   readonly text: string;
 }
 
@@ -161,7 +150,7 @@ function Change({ guest: { number, name }, to, text }: ChangeProps): JSX.Element
       type="button"
       class="small"
       aria-label={`${text}: ${name}`}
-      onClick={() => void changeClass(`guests/${number}`, { state: to }, `${name} ${DONE[to]}.`)}
+      onClick={() => void changeClass(`guests/${number}`, { state: to }, t(`class.guest.${to}`, { name }))}
     >
       {text}
     </button>
@@ -170,11 +159,11 @@ function Change({ guest: { number, name }, to, text }: ChangeProps): JSX.Element
 
 /** What guests have written, the newest first. It is in the chain, or soon will be. */
 function Messages({ view: { messages, guests } }: { readonly view: ClassView }): JSX.Element {
-  if (messages.length === 0) return <p class="faint">What they write into the chain appears here.</p>;
+  if (messages.length === 0) return <p class="faint">{t('class.messages.none')}</p>;
   const shown = new Set(guests.flatMap(({ number, state }) => (state === 'here' ? [number] : [])));
   return (
-    <div class="scroll" tabIndex={0} role="region" aria-label="Messages">
-      <h3>What they write into the chain</h3>
+    <div class="scroll" tabIndex={0} role="region" aria-label={t('class.messages')}>
+      <h3>{t('class.messages.title')}</h3>
       <ol class="messages">
         {messages.map(({ entryId, number, name, text, atMs }) => (
           <li key={entryId}>
@@ -188,7 +177,7 @@ function Messages({ view: { messages, guests } }: { readonly view: ClassView }):
               </a>
             </span>
             <time class="faint">{clockTime(atMs).slice(0, 5)}</time>
-            {shown.has(number) && <Change guest={{ number, name }} to="hidden" text="Hide name" />}
+            {shown.has(number) && <Change guest={{ number, name }} to="hidden" text={t('class.hide')} />}
           </li>
         ))}
       </ol>
@@ -200,33 +189,31 @@ function Messages({ view: { messages, guests } }: { readonly view: ClassView }):
 function EndOfLesson(): JSX.Element {
   const [step, setStep] = useState<'idle' | 'asks' | 'keep' | 'delete'>('idle');
   const end = async (chain: 'keep' | 'delete'): Promise<void> => {
-    if (await changeClass('end', { chain }, 'The lesson is over.')) setStep(chain);
+    if (await changeClass('end', { chain }, t('class.over'))) setStep(chain);
   };
   if (step === 'idle') {
     return (
       <p class="end">
         <button type="button" onClick={() => setStep('asks')}>
-          End the lesson…
+          {t('class.end')}…
         </button>
       </p>
     );
   }
   if (step !== 'asks') {
-    return (
-      <p class="end">The lesson is over. The chain is {step === 'keep' ? 'kept' : 'deleted'}, and the nodes stop.</p>
-    );
+    return <p class="end">{t(`class.over.${step}`)}</p>;
   }
   return (
-    <div class="end row" role="group" aria-label="End the lesson">
-      <span>All phones and nodes stop. What becomes of the chain?</span>
+    <div class="end row" role="group" aria-label={t('class.end')}>
+      <span>{t('class.end.ask')}</span>
       <button type="button" onClick={() => void end('keep')}>
-        Keep it
+        {t('class.end.keep')}
       </button>
       <button type="button" onClick={() => void end('delete')}>
-        Delete this chain
+        {t('class.end.delete')}
       </button>
       <button type="button" onClick={() => setStep('idle')}>
-        Go on with the lesson
+        {t('class.end.cancel')}
       </button>
     </div>
   );

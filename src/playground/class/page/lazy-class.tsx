@@ -1,8 +1,10 @@
 import type { JSX } from 'preact';
 import { classroom } from '../../../page/model/classroom.js';
 import { useAnswer } from '../../../page/ui/use-answer.js';
+import { loadTexts } from '../../../page/language/language.jsx';
 
 async function load(): Promise<Pick<typeof import('./class-views.js'), 'ClassBoard' | 'ClassPanel'>> {
+  await loadTexts('later');
   const { ClassBoard, ClassPanel } = await import('./class-views.js');
   return { ClassBoard, ClassPanel };
 }

@@ -1,51 +1,41 @@
 import { render, type JSX } from 'preact';
 import '../../../page/styles/colours.css';
 import './app.css';
+import { t } from '../../../common/texts.js';
 import { JoinForm } from './join-form.jsx';
 import { MinePage } from './mine-page.jsx';
-import { follow, isElsewhere, isOver, leave, me } from './room.js';
+import { follow, isElsewhere, isOver, leave, me, textsLoaded } from './room.js';
+import { LanguageSwitch } from '../../../page/language/language.jsx';
 
 function App(): JSX.Element {
   const guest = me.value;
-  if (isOver.value) return <Over />;
+  if (isOver.value) {
+    return <Message title={t('phone.over.title')}>{t('phone.over', { blocks: guest?.blocks ?? 0 })}</Message>;
+  }
   if (guest === undefined) return <JoinForm />;
   if (guest.state === 'waiting') {
-    return (
-      <Message title={`One moment, ${guest.name}`}>
-        Your teacher reads the names first. This page goes on by itself when yours is approved.
-      </Message>
-    );
+    return <Message title={t('phone.waiting.title', { name: guest.name })}>{t('phone.waiting')}</Message>;
   }
   if (guest.state === 'removed') {
     return (
-      <Message title="You are not in the room any more" action="Join again">
-        Your teacher has removed this phone. Talk to your teacher, then join with a name that everybody may read.
+      <Message title={t('phone.removed.title')} action={t('phone.join.again')}>
+        {t('phone.removed')}
       </Message>
     );
   }
   if (isElsewhere.value) {
     return (
-      <Message title="You go on in another tab" action="Go on here" onAction={follow}>
-        This page is open twice in your browser. Only one of the two mines.
+      <Message title={t('phone.elsewhere.title')} action={t('phone.elsewhere.here')} onAction={follow}>
+        {t('phone.elsewhere')}
       </Message>
     );
   }
   return <MinePage guest={guest} />;
 }
 
-function Over(): JSX.Element {
-  const blocks = me.value?.blocks ?? 0;
-  const found = blocks === 0 ? 'You found no block' : `You found ${blocks === 1 ? 'one block' : `${blocks} blocks`}`;
-  return (
-    <Message title="The lesson is over">
-      {found}, and your phone has stopped mining. You can close this page. Thank you for taking part!
-    </Message>
-  );
-}
-
 interface MessageProps {
   readonly title: string;
-  readonly children: string | readonly (string | number)[];
+  readonly children: string;
   readonly action?: string;
   readonly onAction?: () => void;
 }
@@ -60,8 +50,17 @@ function Message({ title, children, action, onAction = leave }: MessageProps): J
           {action}
         </button>
       )}
+      <LanguageSwitch />
     </main>
   );
 }
 
-render(<App />, document.getElementById('app')!);
+async function start(): Promise<void> {
+  await textsLoaded;
+  document.title = t('phone.title');
+  document.addEventListener('visibilitychange', follow);
+  follow();
+  render(<App />, document.getElementById('app')!);
+}
+
+void start();

@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { JSX } from 'preact';
+import { t } from '../../../common/texts.js';
 import { tell, write } from './room.js';
 
 /** Writes a text into the chain. */
@@ -11,7 +12,7 @@ export function Composer(): JSX.Element {
     try {
       await write(text);
       setText('');
-      tell('Sent. The next block takes your text along.');
+      tell(t('phone.sent'));
     } catch (error) {
       tell((error as Error).message);
     }
@@ -23,7 +24,7 @@ export function Composer(): JSX.Element {
   };
   return (
     <form onSubmit={onSubmit}>
-      <label for="text">Write into the chain. Everybody can read it, and nobody can delete it.</label>
+      <label for="text">{t('phone.write')}</label>
       <div class="row">
         <input
           id="text"
@@ -35,7 +36,7 @@ export function Composer(): JSX.Element {
           autoComplete="off"
           enterkeyhint="send"
         />
-        <button disabled={isBusy}>Send</button>
+        <button disabled={isBusy}>{t('phone.send')}</button>
       </div>
     </form>
   );

@@ -1,5 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { JSX } from 'preact';
+import { t } from '../../../common/texts.js';
+import { LanguageSwitch } from '../../../page/language/language.jsx';
 import { Refusal } from './ask.js';
 import { triesPerSecond } from './miner.js';
 import { join, lastName, notice, roomCode } from './room.js';
@@ -30,11 +32,11 @@ export function JoinForm(): JSX.Element {
   };
   return (
     <main>
-      <h1>Mine with the class</h1>
-      <p>Together you build a blockchain. Your phone helps: it tries numbers until one fits.</p>
+      <h1>{t('phone.title')}</h1>
+      <p>{t('phone.join.intro')}</p>
       {notice.value !== '' && <p role="status">{notice.value}</p>}
       <form onSubmit={onSubmit}>
-        <label for="name">Your name, as everybody may read it</label>
+        <label for="name">{t('phone.join.name')}</label>
         <input
           id="name"
           value={name}
@@ -47,7 +49,7 @@ export function JoinForm(): JSX.Element {
         />
         {asksCode && (
           <>
-            <label for="code">The code on the wall</label>
+            <label for="code">{t('phone.join.code')}</label>
             <input
               id="code"
               class="code"
@@ -67,10 +69,11 @@ export function JoinForm(): JSX.Element {
           </p>
         )}
         <button class="large" disabled={isBusy}>
-          Join
+          {t('phone.join')}
         </button>
       </form>
-      <p class="faint">Mining takes some battery, and stops when you leave this page.</p>
+      <p class="faint">{t('phone.join.battery')}</p>
+      <LanguageSwitch />
     </main>
   );
 }

@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
-import { guestColour } from '../../../common/guest-label.js';
-import { plural } from '../../../common/words.js';
+import { guestColour, guestNumber } from '../../../common/guest-label.js';
+import { rich, t } from '../../../common/texts.js';
+import { LanguageSwitch } from '../../../page/language/language.jsx';
 import { Composer } from './composer.jsx';
 import type { Work } from './messages.js';
 import { isMining, lastTry, mine, triesPerSecond } from './miner.js';
@@ -20,12 +21,10 @@ export function MinePage({ guest }: { readonly guest: Me }): JSX.Element {
       <header>
         <Badge number={guest.number} />
         <bdi class="name">{guest.name}</bdi>
-        {guests > 0 && <span class="faint">{plural(guests, 'phone')} here</span>}
+        {guests > 0 && <span class="faint">{t('phone.here', { phones: guests })}</span>}
       </header>
       {guest.state === 'hidden' && (
-        <p class="faint">
-          Your teacher has hidden your name. The others see “guest {guest.number}”, and you can go on.
-        </p>
+        <p class="faint">{t('phone.hidden', { guest: t('both.guest', { number: String(guest.number) }) })}</p>
       )}
       {ownBlock.value !== undefined && <Found height={ownBlock.value} />}
       <Stage mode={guest.mode} />
@@ -34,9 +33,10 @@ export function MinePage({ guest }: { readonly guest: Me }): JSX.Element {
       </p>
       <Composer />
       {blocks.length > 0 && <Finders blocks={blocks} own={guest.number} />}
+      <LanguageSwitch />
       <div class="thumb">
         <button type="button" class={`large ${isOn ? 'on' : ''}`} aria-pressed={isOn} onClick={() => mine(!isOn)}>
-          {isOn ? 'Stop mining' : 'Mine'}
+          {isOn ? t('phone.stop') : t('phone.mine')}
         </button>
       </div>
     </main>
@@ -54,37 +54,33 @@ function Stage({ mode }: { readonly mode: Me['mode'] }): JSX.Element {
   if (link.value === 'lost') {
     return (
       <section class="stage">
-        <h1>The connection is lost</h1>
-        <p>Your phone tries again by itself, and then goes on. Is it still in the same Wi-Fi?</p>
+        <h1>{t('phone.lost.title')}</h1>
+        <p>{t('phone.lost')}</p>
       </section>
     );
   }
   if (job === undefined) {
     return (
       <section class="stage">
-        <h1>Waiting for work…</h1>
+        <h1>{t('phone.idle')}</h1>
       </section>
     );
   }
   if (!isMining.value) {
     return (
       <section class="stage">
-        <h1>Who finds block {job.height}?</h1>
-        <p>Press “Mine”. Your phone then tries numbers until one fits, and that makes the next block yours.</p>
+        <h1>{t('phone.ready.title', { height: String(job.height) })}</h1>
+        <p>{t('phone.ready')}</p>
       </section>
     );
   }
   return (
     <section class="stage">
-      <h1>Looking for block {job.height}</h1>
+      <h1>{t('phone.looking', { height: String(job.height) })}</h1>
       <Tries job={job} />
-      <p>
-        <b>{roughly(triesPerSecond.value)}</b> tries a second
-      </p>
-      <p>
-        Your chance of a block in the next minute: <b>{oddsInWords(triesPerSecond.value, job.tries, ODDS_SECONDS)}</b>
-      </p>
-      {mode === 'fastest' && <p class="faint">The fastest phones win now.</p>}
+      <p>{rich('phone.speed', { tries: <b>{roughly(triesPerSecond.value)}</b> })}</p>
+      <p>{rich('phone.chance', { odds: <b>{oddsInWords(triesPerSecond.value, job.tries, ODDS_SECONDS)}</b> })}</p>
+      {mode === 'fastest' && <p class="faint">{t('phone.fastest')}</p>}
     </section>
   );
 }
@@ -95,9 +91,9 @@ function Tries({ job }: { readonly job: Work }): JSX.Element {
   const limit = limitOf(job.tries).slice(0, SHOWN_DIGITS);
   return (
     <dl class="tries" aria-hidden="true">
-      <dt>This try</dt>
+      <dt>{t('phone.try')}</dt>
       <dd>{hash === '' ? '…' : <Digits text={hash} />}</dd>
-      <dt>A block is below</dt>
+      <dt>{t('phone.limit')}</dt>
       <dd>
         <Digits text={limit} />
       </dd>
@@ -119,16 +115,19 @@ function Digits({ text }: { readonly text: string }): JSX.Element {
 function Found({ height }: { readonly height: number }): JSX.Element {
   return (
     <section class="found" role="alert">
-      <h2>You found block {height}!</h2>
-      <p>
-        One of your tries fitted. The nodes have checked it and added your block to the chain, with the texts that were
-        waiting. Look at the wall: it has your colour.
-      </p>
+      <h2>{t('phone.found.title', { height: String(height) })}</h2>
+      <p>{t('phone.found')}</p>
       <button type="button" onClick={() => (ownBlock.value = undefined)}>
-        Good
+        {t('phone.found.close')}
       </button>
     </section>
   );
+}
+
+/** In place of a hidden name, the server sends what the block says: "guest 7". */
+function shownName(name: string): string {
+  const number = guestNumber(name);
+  return number === undefined ? name : t('both.guest', { number: String(number) });
 }
 
 interface FindersProps {
@@ -139,7 +138,7 @@ interface FindersProps {
 function Finders({ blocks, own }: FindersProps): JSX.Element {
   return (
     <section>
-      <h2>The last blocks</h2>
+      <h2>{t('phone.last')}</h2>
       <ol>
         {[...blocks]
           .sort((a, b) => b.height - a.height)
@@ -147,7 +146,7 @@ function Finders({ blocks, own }: FindersProps): JSX.Element {
             <li key={height}>
               <span class="height">{height}</span>
               <Badge number={number} />
-              <bdi>{number === own ? 'you' : name}</bdi>
+              <bdi>{number === own ? t('phone.you') : shownName(name)}</bdi>
             </li>
           ))}
       </ol>

@@ -1,8 +1,9 @@
 import { computed, effect, signal } from '@preact/signals';
+import { t } from '../../../common/texts.js';
 import { keepAwake, letSleep } from './keep-awake.js';
-import { keep, recall } from './kept.js';
+import { keep, recall } from '../../../page/language/kept.js';
 import type { FromMiner, ToMiner } from './messages.js';
-import { handIn, LONG_NOTICE_MS, me, tell, work } from './room.js';
+import { handIn, LONG_NOTICE_MS, me, tell, textsLoaded, work } from './room.js';
 
 const KEY = 'minichain mines';
 
@@ -20,9 +21,7 @@ worker.addEventListener('message', ({ data }: MessageEvent<FromMiner>) => {
   else void handIn(data);
 });
 // Older browsers know no modules in workers.
-worker.addEventListener('error', () =>
-  tell('This browser cannot mine: update it, or open the page in another one.', LONG_NOTICE_MS),
-);
+worker.addEventListener('error', () => void textsLoaded.then(() => tell(t('phone.old'), LONG_NOTICE_MS)));
 
 /** Call it when somebody touches the page. */
 export function mine(isOn: boolean): void {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import '../../../common/english.js';
 import { oddsInWords, roughly } from './odds.js';
 
 describe('the odds on the phone', () => {

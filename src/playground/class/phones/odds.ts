@@ -1,4 +1,4 @@
-import { count } from '../../../common/words.js';
+import { count, locale, t } from '../../../common/texts.js';
 
 /** Above this nobody should bet against it. */
 const ALMOST_CERTAIN = 0.95;
@@ -18,13 +18,13 @@ const LONGEST_ODDS = 1_000;
  */
 export function oddsInWords(triesPerSecond: number, tries: number, seconds: number): string {
   const chance = 1 - Math.exp((-triesPerSecond * seconds) / tries);
-  if (chance > ALMOST_CERTAIN) return 'almost certain';
-  if (chance < 1 / LONGEST_ODDS) return `less than 1 in ${count(LONGEST_ODDS)}`;
+  if (chance > ALMOST_CERTAIN) return t('phone.odds.certain');
+  if (chance < 1 / LONGEST_ODDS) return t('phone.odds.less', { whole: LONGEST_ODDS });
   const few = Math.round(1 / chance);
-  if (few > 2) return `about 1 in ${count(few)}`;
+  if (few > 2) return t('phone.odds.about', { part: 1, whole: few });
   const distance = ([part, whole]: (typeof FRACTIONS)[number]): number => Math.abs(part / whole - chance);
   const [part, whole] = FRACTIONS.reduce((best, each) => (distance(each) < distance(best) ? each : best));
-  return `about ${part} in ${whole}`;
+  return t('phone.odds.about', { part, whole });
 }
 
 /** A block's hash is below this: 64 hex digits. */
@@ -34,7 +34,7 @@ export function limitOf(tries: number): string {
 
 /** "1.2 million", "350,000", "48" */
 export function roughly(value: number): string {
-  if (value >= 1e6) return `${(value / 1e6).toFixed(value < 1e7 ? 1 : 0)} million`;
+  if (value >= 1e6) return value.toLocaleString(locale(), { notation: 'compact', compactDisplay: 'long' });
   const unit = 10 ** Math.max(0, Math.floor(Math.log10(Math.max(1, value))) - 1);
   return count(Math.round(value / unit) * unit);
 }

@@ -1,6 +1,8 @@
 import { batch, signal } from '@preact/signals';
-import { ask, Refusal } from './ask.js';
-import { keep, recall } from './kept.js';
+import { t } from '../../../common/texts.js';
+import { loadTexts } from '../../../page/language/language.jsx';
+import { ask, Refusal, refusalOf } from './ask.js';
+import { keep, recall } from '../../../page/language/kept.js';
 import type { Found, Work } from './messages.js';
 import { limitOf } from './odds.js';
 
@@ -39,6 +41,9 @@ const RETRY_MS = 3_000;
 const NOTICE_MS = 12_000;
 /** Whoever was sent back to the start may look at the phone much later. */
 export const LONG_NOTICE_MS = 600_000;
+
+/** Nothing can be said before this. */
+export const textsLoaded = loadTexts('first');
 
 /** The code in the link that was scanned. */
 export const roomCode = new URLSearchParams(location.search).get('r') ?? '';
@@ -165,10 +170,10 @@ async function findOut(): Promise<void> {
   try {
     const answer = await fetch(`work/${me.value?.id}`, { signal: end.signal });
     if (!answer.ok) {
-      const { detail } = (await answer.json()) as { detail: string };
+      const { message } = await refusalOf(answer);
       // The node may have been started again, and then knows nobody.
       if (answer.status === 404 || answer.status === 403) leave();
-      tell(detail, LONG_NOTICE_MS);
+      tell(message, LONG_NOTICE_MS);
     }
   } catch {
     // Still out of reach.
@@ -178,9 +183,6 @@ async function findOut(): Promise<void> {
   follow();
 }
 
-document.addEventListener('visibilitychange', follow);
-follow();
-
 /** What the phone has found goes to the teacher's node, which checks it. */
 export async function handIn({ job, nonce, hash }: Found): Promise<void> {
   const { id } = me.value ?? {};
@@ -189,7 +191,9 @@ export async function handIn({ job, nonce, hash }: Found): Promise<void> {
     const verdict = await ask<Verdict>('found', { id, work: job.work, nonce });
     // Most finds are only shares. Of those that come too late nobody has to know, nor of what comes after one's own block.
     const isLoss = hash < limitOf(job.tries) && ownBlock.value !== job.height;
-    if ('detail' in verdict && (verdict.kind !== 'late' || isLoss)) tell(verdict.detail);
+    if ('detail' in verdict && (verdict.kind !== 'late' || isLoss)) {
+      tell(t(`phone.verdict.${verdict.kind}`, { height: String(job.height), detail: verdict.detail }));
+    }
   } catch (error) {
     if (error instanceof Refusal && error.code !== 'unreachable') tell(error.message);
   }

@@ -1,17 +1,19 @@
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vite';
 import { BROWSERS } from '../../../common/browsers.js';
+import { languageFiles } from '../../../page/language/language-files.js';
 
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
 /** The server for the room has a fixed list of files, so none has a hash in its name. */
-const names = { entryFileNames: '[name].js', assetFileNames: '[name][extname]' };
+const names = { entryFileNames: '[name].js', chunkFileNames: '[name].js', assetFileNames: '[name][extname]' };
 
 /** Builds the page for phones into dist/phones. */
 export default defineConfig({
   root: here('.'),
   base: './',
   oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
+  plugins: [languageFiles({ first: /^(language|phone|both)\./ })],
   worker: { format: 'es', rolldownOptions: { output: names } },
   build: {
     outDir: here('../../../../dist/phones'),

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { showsDetails } from '../../../page/model/details.js';
-import { clockTime } from '../../../page/model/format.js';
+import { clockTime, t } from '../../../page/model/format.js';
 import { home, isCut } from '../../../page/model/network.js';
 import { CurlLine } from '../../../page/ui/panel.jsx';
 import { Action } from './action.jsx';
@@ -33,20 +33,16 @@ export function LabBar(): JSX.Element | null {
   if (lab.value === undefined) return null;
   const all = labNodes.value;
   return (
-    <section class="lab" aria-label="Lab">
+    <section class="lab" aria-label={t('lab.title')}>
       <div class="lab-top">
-        <h2>Lab</h2>
+        <h2>{t('lab.title')}</h2>
         {isCut.value ? <HealAndStop /> : <CutAndMine />}
-        <Action calls={() => heal()} done="The network is whole again." isMain={isCut.value && !isSteady.value}>
-          Heal
+        <Action calls={() => heal()} done={t('lab.heal.done')} isMain={isCut.value && !isSteady.value}>
+          {t('lab.heal')}
         </Action>
         <SteadySwitch />
-        <Action
-          name="Reset links, nodes and mining: all links whole and fast, all nodes running, mining as configured"
-          calls={() => reset()}
-          done="All links are whole, all nodes run, and they mine as configured."
-        >
-          Reset links, nodes and mining
+        <Action name={t('lab.reset.name')} calls={() => reset()} done={t('lab.reset.done')}>
+          {t('lab.reset')}
         </Action>
         <ChainSwitch />
       </div>
@@ -75,16 +71,12 @@ function ChainSwitch(): JSX.Element | null {
   if (lab.value?.chains == null) return null;
   const before = chainBefore.value;
   return before === undefined ? (
-    <Action
-      name="New chain: all nodes start again with an empty one, and the old one is kept"
-      calls={() => newChain()}
-      done="The nodes begin a new chain."
-    >
-      New chain
+    <Action name={t('lab.new.name')} calls={() => newChain()} done={t('lab.new.done')}>
+      {t('lab.new')}
     </Action>
   ) : (
-    <Action calls={() => toChain(before.name)} done={`The nodes go back to “${before.name}”.`}>
-      Back to the old chain
+    <Action calls={() => toChain(before.name)} done={t('lab.back.done', { name: before.name })}>
+      {t('lab.back')}
     </Action>
   );
 }
@@ -97,11 +89,11 @@ function CutAndMine(): JSX.Element | null {
   return (
     <Action
       calls={() => leased([...cutOff(first.nodeId), ...steady(CUT_SECONDS)])}
-      done={`${first.nodeId} is cut off; both sides mine.`}
+      done={t('lab.fork.done', { nodeId: first.nodeId })}
       // With an empty chain, an entry is what to try first; with a dead node, to start it.
       isMain={(home.value?.tip?.height ?? 0) > 0 && running.length === labNodes.value.length}
     >
-      Cut {first.nodeId} off and mine on both sides
+      {t('lab.fork', { nodeId: first.nodeId })}
     </Action>
   );
 }
@@ -110,12 +102,8 @@ function CutAndMine(): JSX.Element | null {
 function HealAndStop(): JSX.Element | null {
   if (!isSteady.value) return null;
   return (
-    <Action
-      calls={() => [...mineEntries(), ...heal()]}
-      done="Mining has stopped, and the network is whole again."
-      isMain
-    >
-      Stop mining and heal
+    <Action calls={() => [...mineEntries(), ...heal()]} done={t('lab.stop.done')} isMain>
+      {t('lab.stop')}
     </Action>
   );
 }
@@ -125,14 +113,10 @@ function SteadySwitch(): JSX.Element {
   return (
     <Action
       calls={() => (isOn ? mineEntries() : steady(STEADY_SECONDS))}
-      done={
-        isOn
-          ? 'The nodes mine only what is posted.'
-          : `All nodes mine, together a block every ${STEADY_SECONDS} seconds.`
-      }
+      done={isOn ? t('lab.steady.off') : t('lab.steady.on', { seconds: STEADY_SECONDS })}
       isPressed={isOn}
     >
-      Mine steadily
+      {t('lab.steady')}
     </Action>
   );
 }
@@ -142,11 +126,7 @@ function CallLines(): JSX.Element {
   const lines = shownCalls.value.map(curlOf);
   return (
     <div class="calls">
-      {lines.length === 0 ? (
-        <p class="faint">Each button stands for a curl line, which appears here.</p>
-      ) : (
-        <CurlLine line={lines.join('\n')} />
-      )}
+      {lines.length === 0 ? <p class="faint">{t('lab.curl')}</p> : <CurlLine line={lines.join('\n')} />}
     </div>
   );
 }
@@ -157,14 +137,21 @@ function Faults(): JSX.Element | null {
   const cut =
     groups && isCut.value
       ? [
-          `The network is cut: ${groups.map((group) => group.join(', ')).join(' / ')}.`,
-          `It heals by itself at ${timeAfter(readAtMs, groupsEndInSeconds ?? 0)}.`,
+          t('lab.fault.groups', {
+            groups: groups.map((group) => group.join(', ')).join(' / '),
+            time: timeAfter(readAtMs, groupsEndInSeconds ?? 0),
+          }),
         ]
       : [];
   const links = [...labs.value].flatMap(([nodeId, { links: those, readAtMs: then }]) =>
     those.map((link) => {
-      const what = link.cut ? 'cut' : `${link.delayMs} ms slower`;
-      return `The link of ${nodeId} with ${link.nodeId} is ${what} until ${timeAfter(then, link.endsInSeconds)}.`;
+      const values = {
+        nodeId,
+        other: link.nodeId,
+        ms: String(link.delayMs),
+        time: timeAfter(then, link.endsInSeconds),
+      };
+      return t(link.cut ? 'lab.fault.cut' : 'lab.fault.slow', values);
     }),
   );
   const all = [...cut, ...links];

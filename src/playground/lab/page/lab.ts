@@ -10,7 +10,7 @@ export interface LabNode {
   readonly nodeId: string;
   readonly url: string;
   /** `running`, or what else its process is; `down` where no cluster runs it and it does not answer. */
-  readonly state: string;
+  readonly state: NonNullable<LabView['cluster']>['nodes'][number]['state'] | 'down';
 }
 
 /** What a lab said, and when: milliseconds since the epoch, by the clock of this browser. */

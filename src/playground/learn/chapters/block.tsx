@@ -1,18 +1,17 @@
 import { signal } from '@preact/signals';
 import { followEntry, journeyOf } from '../../../page/model/follow.js';
-import { duration, list } from '../../../page/model/format.js';
+import { duration, t } from '../../../page/model/format.js';
 import { blocks } from '../../../page/model/network.js';
 import type { Chapter, Play } from '../chapter.js';
 import { MessageField } from '../message-field.jsx';
 import { isSettled, members, postTo } from '../world.js';
 
 export const block: Chapter = {
-  title: 'A block',
-  intro:
-    'Several computers keep one list of messages. Nobody is in charge of it. New messages are added in blocks, and each block is tied to the one before: a chain.',
+  title: t('learn.block.title'),
+  intro: t('learn.block.intro'),
   mining: { mode: 'entries', seconds: 6 },
   story: {
-    text: 'The first block of Bitcoin, of 3 January 2009, has a message in it too: the headline of that day’s Times, “Chancellor on brink of second bailout for banks”. It shows that the block is not older than that newspaper.',
+    text: t('learn.block.story'),
     source: 'https://en.bitcoin.it/wiki/Genesis_block',
   },
   play,
@@ -22,23 +21,23 @@ export const block: Chapter = {
 const MOST_LOOKS = 20;
 
 function play(): Play {
-  const text = signal('I was here');
+  const text = signal(t('learn.block.example'));
   const id = signal('');
   const [first] = members();
-  const name = first?.nodeId ?? 'this node';
+  const name = first?.nodeId ?? t('learn.block.thisNode');
   let looks = 0;
   const isWaiting = (): boolean => id.value !== '' && journeyOf(id.value) !== undefined;
   return {
     steps: [
       {
-        text: () => 'Write a message. Everybody in the network will be able to read it.',
+        text: () => t('learn.block.write'),
         guess: {
-          question: `You give it to ${name} alone. Who has it one second later?`,
-          answers: [`${name} alone`, 'every node', 'a server in the middle'],
+          question: t('learn.block.question', { name }),
+          answers: [t('learn.block.answer1', { name }), t('learn.block.answer2'), t('learn.block.answer3')],
           right: 1,
         },
-        view: () => <MessageField label="Your message" text={text} isOff={isWaiting()} />,
-        button: `Post it to ${name}`,
+        view: () => <MessageField label={t('learn.block.field')} text={text} isOff={isWaiting()} />,
+        button: t('learn.block.post', { name }),
         async act() {
           id.value = await postTo(members()[0]!, text.value);
           followEntry(id.value, text.value);
@@ -50,9 +49,7 @@ function play(): Play {
         },
         waiting: () => {
           const had = [...(journeyOf(id.value)?.byNode.keys() ?? [])];
-          return had.length === 0
-            ? 'On its way…'
-            : `${list(had)} ${had.length === 1 ? 'has' : 'have'} it. It waits until one of them finds a block for it.`;
+          return had.length === 0 ? t('learn.block.onItsWay') : t('learn.block.waiting', { nodes: had });
         },
       },
     ],
@@ -75,16 +72,18 @@ function explain(id: string): string[] {
   const [first, ...others] = arrivals;
   const place = [...byNode.values()].find(({ block: of }) => of !== undefined)?.block;
   const found = place === undefined ? undefined : blocks.get(place.hash);
-  if (first === undefined || found === undefined) return ['Your message is in a block of every node.'];
+  if (first === undefined || found === undefined) return [t('learn.block.everywhere')];
   const foundMs = Math.min(...found.receivedMs.values());
   const later = [...blocks.delays(found.hash)].filter(([nodeId]) => nodeId !== found.miner);
-  const told = others.map(({ nodeId, ms }) => `${nodeId} after ${duration(ms - first.ms)}`);
+  const told = others.map(({ nodeId, ms }) => t('learn.block.after', { node: nodeId, time: duration(ms - first.ms) }));
   return [
-    `${first.nodeId} had your message first${told.length > 0 ? `, ${list(told)}` : ''}.`,
-    `It waited for ${duration(foundMs - first.ms)}. Then ${found.miner} found block ${found.height} and put your message into it.`,
+    t(told.length > 0 ? 'learn.block.first' : 'learn.block.firstAlone', { node: first.nodeId, others: told }),
+    t('learn.block.found', { time: duration(foundMs - first.ms), miner: found.miner, height: found.height }),
     ...(later.length > 0
       ? [
-          `${list(later.map(([nodeId, ms]) => `${nodeId} had that block after ${duration(ms)}`))}. All of them checked it.`,
+          t('learn.block.checked', {
+            arrivals: later.map(([nodeId, ms]) => t('learn.block.arrival', { node: nodeId, time: duration(ms) })),
+          }),
         ]
       : []),
   ];

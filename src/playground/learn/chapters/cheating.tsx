@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { undoChance } from '../../../common/undo-chance.js';
-import { count, plural } from '../../../page/model/format.js';
+import { t } from '../../../page/model/format.js';
 import { cutOff, heal, perform, steady } from '../../lab/page/lab.js';
 import { reasonOf } from '../../../page/model/rest.js';
 import type { Chapter, Play } from '../chapter.js';
@@ -12,16 +12,15 @@ import { blockOf, heightOf, isSettled, members, postTo } from '../world.js';
 const SHARES = [10, 30, 50, 70];
 /** All nodes together find a block in about this time. */
 const SECONDS = 2;
-const TO_SHOP = 'coin 7: Eve pays the shop';
-const TO_EVE = 'coin 7: Eve pays Eve';
+const TO_SHOP = t('learn.cheating.toShop');
+const TO_EVE = t('learn.cheating.toEve');
 
 export const cheating: Chapter = {
-  title: 'Cheating',
-  intro:
-    'Eve has one coin, number 7. She buys a bicycle with it, and wants to keep the coin as well. Here a payment is a message about a coin. If a coin is spent twice, the payment that stands first in the chain counts.',
+  title: t('learn.cheating.title'),
+  intro: t('learn.cheating.intro'),
   mining: 'off',
   story: {
-    text: 'In June 2014 one group of miners, GHash.io, had more than half of Bitcoin’s power for twelve hours. It did not cheat, but many left it at once. Bitcoin Gold, a smaller chain, had less luck: in May 2018 somebody with more than half of its power spent coins twice, worth some 18 million dollars.',
+    text: t('learn.cheating.story'),
     source: 'http://fortune.com/2018/05/29/bitcoin-gold-hack/',
   },
   play,
@@ -67,16 +66,15 @@ function play(): Play {
   return {
     steps: [
       {
-        text: () =>
-          `Eve is ${eve}. She pays the shop, “${TO_SHOP}”, and takes the bicycle as soon as that stands in a block. In secret she works on another branch, with “${TO_EVE}”.`,
+        text: () => t('learn.cheating.plan', { node: eve, toShop: TO_SHOP, toEve: TO_EVE }),
         guess: {
-          question: 'Will she get away with it?',
-          answers: ['never', 'always', 'it depends on her share of the power, and on luck'],
+          question: t('learn.cheating.question'),
+          answers: [t('learn.cheating.answer1'), t('learn.cheating.answer2'), t('learn.cheating.answer3')],
           right: 2,
         },
         view: () => (
           <fieldset>
-            <legend>How much of all mining power does she have?</legend>
+            <legend>{t('learn.cheating.share')}</legend>
             {SHARES.map((percent) => (
               <label key={percent} class="short">
                 <input
@@ -90,7 +88,7 @@ function play(): Play {
             ))}
           </fieldset>
         ),
-        button: 'Pay, and cheat',
+        button: t('learn.cheating.pay'),
         async act() {
           forkHeight = heightOf(nodeOf(shop));
           await perform(cutOff(eve));
@@ -100,11 +98,10 @@ function play(): Play {
         },
         hasHappened: async () =>
           heightOf(nodeOf(shop)) > forkHeight && (await blockOf(nodeOf(shop), honestId)) !== undefined,
-        waiting: () => 'The shop waits until the payment stands in a block…',
+        waiting: () => t('learn.cheating.shopWaits'),
       },
       {
-        text: () =>
-          'The shop sees the payment, and Eve has the bicycle. Nobody sees her own branch yet. When it is longer than the other one, she can publish it.',
+        text: () => t('learn.cheating.paid'),
         view: () => {
           const { honest, cheat } = lengthsOf(race());
           return (
@@ -121,10 +118,10 @@ function play(): Play {
                       void finish('published');
                     }}
                   >
-                    Publish the secret branch
+                    {t('learn.cheating.publish')}
                   </button>
                   <button type="button" onClick={() => void finish('given-up')}>
-                    Give up
+                    {t('learn.cheating.giveUp')}
                   </button>
                 </p>
               )}
@@ -143,22 +140,22 @@ function play(): Play {
           return true;
         },
         isLong: true,
-        waiting: () => (!isEnding.value ? 'The race is on.' : 'All nodes compare the two branches…'),
+        waiting: () => (!isEnding.value ? t('learn.cheating.racing') : t('learn.cheating.comparing')),
       },
     ],
     explain: () => {
       const [first, second] = payments;
-      const power = `Eve had ${share.value} % of the power.`;
       const isRobbed = first!.text === TO_EVE;
-      const story = isRobbed
-        ? `${power} Her secret branch had ${plural(final.cheat, 'block')}, the other one ${count(final.honest)}. More work counts, so all nodes changed to hers.`
-        : `${power} ${end.value === 'given-up' ? `She gave up with ${plural(final.cheat, 'block')} against ${count(final.honest)}` : 'The others were faster in the end'}, so the chain of the others stayed.`;
+      const outcome = isRobbed ? 'won' : end.value === 'given-up' ? 'gaveUp' : 'tooSlow';
       return [
-        story,
-        `“${first!.text}” stands first, in block ${first!.height}: it counts. “${second!.text}” came after it, in block ${second!.height}: the coin was spent already.`,
-        isRobbed
-          ? `The shop had seen ${plural(seen, 'confirmation')}, and has lost a bicycle.`
-          : 'The shop has its coin.',
+        t(`learn.cheating.${outcome}`, { percent: share.value, ...final }),
+        t('learn.cheating.order', {
+          first: first!.text,
+          firstHeight: first!.height,
+          second: second!.text,
+          secondHeight: second!.height,
+        }),
+        isRobbed ? t('learn.cheating.robbed', { seen }) : t('learn.cheating.safe'),
         howOften(share.value),
       ];
     },
@@ -179,26 +176,24 @@ async function judge(node: Parameters<typeof blockOf>[0], honestId: string, secr
 
 function howOften(percent: number): string {
   if (percent >= 50) {
-    return 'Who has half of the power or more can undo anything, if he waits long enough. Who has less needs luck, and more of it for each block: that is why shops wait.';
+    return t('learn.cheating.majority');
   }
   const [one, three, six] = [1, 3, 6].map((blocks) => timesIn100(undoChance(percent / 100, blocks)));
-  return `How often does that work? With ${percent} % of the power, somebody undoes 1 confirmation ${one}, 3 of them ${three}, and 6 of them ${six}. That is why shops wait.`;
+  return t('learn.cheating.howOften', { percent, one: one!, three: three!, six: six! });
 }
 
 /** "13 times in 100" */
 function timesIn100(chance: number): string {
-  return chance < 0.01 ? 'less than once in 100 times' : `${Math.round(100 * chance)} times in 100`;
+  return chance < 0.01 ? t('learn.cheating.rarely') : t('learn.cheating.timesIn100', { n: Math.round(100 * chance) });
 }
 
 function Payments({ payments }: { readonly payments: readonly Payment[] }): JSX.Element {
   return (
-    <ul class="payments" aria-label="Payments with coin 7, in the order of the chain">
+    <ul class="payments" aria-label={t('learn.cheating.payments')}>
       {payments.map(({ text, height, counts }) => (
         <li key={text} class={counts ? 'counts' : 'void'}>
           <span>{text}</span>
-          <span class="tag">
-            block {count(height)}: {counts ? 'counts' : 'void'}
-          </span>
+          <span class="tag">{t(counts ? 'learn.cheating.counts' : 'learn.cheating.void', { height })}</span>
         </li>
       ))}
     </ul>

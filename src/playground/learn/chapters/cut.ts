@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals';
-import { duration, plural } from '../../../page/model/format.js';
+import { duration, t } from '../../../page/model/format.js';
 import { cutOff, heal, perform, steady } from '../../lab/page/lab.js';
 import type { Chapter, Play } from '../chapter.js';
 import { mineLike } from '../set-up.js';
@@ -9,11 +9,11 @@ import { blockOf, heightOf, isSettled, members, namesOf, postTo } from '../world
 const BLOCKS = 2;
 
 export const cut: Chapter = {
-  title: 'A cut',
-  intro: 'A digger cuts a cable. Now there are two networks, and neither knows what the other one does.',
+  title: t('learn.cut.title'),
+  intro: t('learn.cut.intro'),
   mining: 'off',
   story: {
-    text: 'On 12 March 2013 a large block was valid for the new version of the Bitcoin program and not for the old one. For some hours there were two chains. Two large miners went back to the old version, although that cost them money, and soon there was one chain again.',
+    text: t('learn.cut.story'),
     source: 'https://github.com/bitcoin/bips/blob/master/bip-0050.mediawiki',
   },
   play,
@@ -45,13 +45,16 @@ function play(): Play {
   return {
     steps: [
       {
-        text: () => `Cut the line between ${alone} and the others. Then somebody writes a message on each side.`,
-        button: 'Cut the cable',
+        text: () => t('learn.cut.first', { node: alone }),
+        button: t('learn.cut.cut'),
         async act() {
           forkHeight = heightOf(members()[0]!);
           await perform(cutOff(alone));
           cutMs = performance.now();
-          sides.value = [await post(rest[0]!.nodeId, 'Party at eight'), await post(alone, 'Party at nine')];
+          sides.value = [
+            await post(rest[0]!.nodeId, t('learn.cut.example1')),
+            await post(alone, t('learn.cut.example2')),
+          ];
           // Both sides should have blocks soon.
           await perform(steady(2, { [alone]: 45 }));
         },
@@ -61,20 +64,16 @@ function play(): Play {
           for (const [i, { id }] of sides.peek().entries()) before.set(id, found[i]?.height ?? 0);
           return isLong && found.every((block) => block !== undefined);
         },
-        waiting: () => 'Both sides go on as if nothing had happened. Each has a chain of its own.',
+        waiting: () => t('learn.cut.apart'),
       },
       {
-        text: () => 'Both messages stand in a block, but not on the same chain. Now the cable is repaired.',
+        text: () => t('learn.cut.second'),
         guess: {
-          question: 'What becomes of the two messages?',
-          answers: [
-            'The one on the losing side is gone',
-            'Both stay, perhaps in another order',
-            'There are two chains for ever',
-          ],
+          question: t('learn.cut.question'),
+          answers: [t('learn.cut.answer1'), t('learn.cut.answer2'), t('learn.cut.answer3')],
           right: 1,
         },
-        button: 'Repair the cable',
+        button: t('learn.cut.repair'),
         async act() {
           for (const { nodeId } of sides.peek()) lengths.set(nodeId, heightOf(nodeOf(nodeId)) - forkHeight);
           await perform(heal());
@@ -93,20 +92,26 @@ function play(): Play {
           );
           return true;
         },
-        waiting: () => 'The nodes compare their chains…',
+        waiting: () => t('learn.cut.comparing'),
       },
     ],
     explain: () => {
       const moved = told.filter((side) => side.after !== side.before);
-      const order = told.toSorted((a, b) => a.after - b.after).map(({ text }) => `“${text}”`);
-      const [ours, theirs] = [rest[0]!.nodeId, alone].map((nodeId) => plural(lengths.get(nodeId)!, 'block'));
+      const [first, second] = told.toSorted((a, b) => a.after - b.after);
+      const [ours, theirs] = [rest[0]!.nodeId, alone].map((nodeId) => lengths.get(nodeId)!);
       return [
-        `For ${duration(healedMs - cutMs)} there were two networks. ${namesOf(rest)} found ${ours}, ${alone} found ${theirs}.`,
-        'Then they heard of each other again, and the chain with more work counted for all.',
+        t('learn.cut.found', {
+          time: duration(healedMs - cutMs),
+          rest: namesOf(rest),
+          ours: ours!,
+          alone,
+          theirs: theirs!,
+        }),
+        t('learn.cut.together'),
         moved.length === 0
-          ? 'Both messages are in the chain.'
-          : `Nothing is lost: “${moved[0]!.text}” stood in block ${moved[0]!.before} of the losing chain, and is in block ${moved[0]!.after} now.`,
-        `The order everybody agrees on: first ${order.join(', then ')}. While the cable was cut, nobody could know it.`,
+          ? t('learn.cut.bothIn')
+          : t('learn.cut.moved', { text: moved[0]!.text, before: moved[0]!.before, after: moved[0]!.after }),
+        t('learn.cut.order', { first: first!.text, second: second!.text }),
       ];
     },
   };

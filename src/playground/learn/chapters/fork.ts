@@ -1,4 +1,4 @@
-import { clockTime, duration } from '../../../page/model/format.js';
+import { clockTime, duration, t } from '../../../page/model/format.js';
 import type { KnownBlock } from '../../../page/model/block-store.js';
 import { blocks } from '../../../page/model/network.js';
 import { labNodes, perform, slowAll } from '../../lab/page/lab.js';
@@ -11,11 +11,11 @@ const SLOW_MS = 2_500;
 const SECONDS = 2;
 
 export const fork: Chapter = {
-  title: 'A fork',
-  intro: 'Nobody cheats here, and no line is cut. The news is slow, that is all.',
+  title: t('learn.fork.title'),
+  intro: t('learn.fork.intro'),
   mining: 'off',
   story: {
-    text: 'On 4 July 2015 several large miners built on a new block without checking it first, to save time. It was not valid. They mined six blocks in a row that nobody else took, and lost more than 50,000 dollars.',
+    text: t('learn.fork.story'),
     source: 'https://en.bitcoin.it/wiki/July_2015_Forks',
   },
   play,
@@ -28,13 +28,13 @@ function play(): Play {
   return {
     steps: [
       {
-        text: () => `The lines of ${far} are slow again, and all nodes look for blocks. Watch the tree.`,
+        text: () => t('learn.fork.watch', { node: far }),
         guess: {
-          question: 'Can there be two different blocks with the same number?',
-          answers: ['No, the nodes would notice', 'Yes, by pure chance', 'Only if somebody cheats'],
+          question: t('learn.fork.question'),
+          answers: [t('learn.fork.answer1'), t('learn.fork.answer2'), t('learn.fork.answer3')],
           right: 1,
         },
-        button: 'Let all of them mine',
+        button: t('learn.fork.mine'),
         async act() {
           from = Math.max(...members().map(heightOf));
           await perform(
@@ -51,16 +51,22 @@ function play(): Play {
           await mineLike('off');
           return true;
         },
-        waiting: () => 'Blocks come in. Two at the same time are only a question of luck…',
+        waiting: () => t('learn.fork.waiting'),
       },
     ],
     explain: () => {
       const [one, other] = pair!;
       const [oneMs, otherMs] = [one, other].map(firstMs) as [number, number];
       return [
-        `${one.miner} found block ${one.height} at ${clockTime(oneMs)}. ${other.miner} had not heard of it yet, and found another block ${other.height} ${duration(otherMs - oneMs)} later.`,
-        'Both blocks are valid. The chain has forked: some nodes stand on one branch, some on the other.',
-        'Which one is right? Nobody can say yet. That is the next chapter.',
+        t('learn.fork.twins', {
+          miner: one.miner,
+          height: one.height,
+          clock: clockTime(oneMs),
+          rival: other.miner,
+          time: duration(otherMs - oneMs),
+        }),
+        t('learn.fork.bothValid'),
+        t('learn.fork.which'),
       ];
     },
   };

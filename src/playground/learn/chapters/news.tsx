@@ -1,5 +1,5 @@
 import { computed, signal } from '@preact/signals';
-import { duration, list } from '../../../page/model/format.js';
+import { duration, t } from '../../../page/model/format.js';
 import { blocks, home } from '../../../page/model/network.js';
 import { labNodes, perform, slowAll } from '../../lab/page/lab.js';
 import type { Chapter, Play } from '../chapter.js';
@@ -9,12 +9,11 @@ import { agree, heightOf, members, mineAt } from '../world.js';
 const SLOW_MS = 1_500;
 
 export const news: Chapter = {
-  title: 'News takes time',
-  intro:
-    'A node finds a block and tells the others. Usually that takes a few thousandths of a second. What if it does not?',
+  title: t('learn.news.title'),
+  intro: t('learn.news.intro'),
   mining: 'off',
   story: {
-    text: 'On 24 March 2014 half of Bitcoin’s nodes had a new block after 3.3 seconds, and nine of ten after 13.5. One in a hundred waited for longer than a minute and a half.',
+    text: t('learn.news.story'),
     source: 'http://bitcoinstats.com/network/propagation/2014/03/24',
   },
   play,
@@ -31,9 +30,8 @@ function play(): Play {
   return {
     steps: [
       {
-        text: () =>
-          `Make the lines of ${far} slow, as if it stood on the other side of the world with a bad connection.`,
-        button: `Slow down ${far}`,
+        text: () => t('learn.news.makeSlow', { node: far }),
+        button: t('learn.news.slowDown', { node: far }),
         act: () =>
           perform(
             slowAll(
@@ -45,13 +43,13 @@ function play(): Play {
         view: () => <LinksPicture slow={undefined} />,
       },
       {
-        text: () => `Now ${from} finds a block.`,
+        text: () => t('learn.news.finds', { node: from }),
         guess: {
-          question: 'Who hears of it last?',
-          answers: [...others.map(({ nodeId }) => nodeId), 'all at the same moment'],
+          question: t('learn.news.question'),
+          answers: [...others.map(({ nodeId }) => nodeId), t('learn.news.answer')],
           right: others.length - 1,
         },
-        button: `Find a block at ${from}`,
+        button: t('learn.news.find', { node: from }),
         async act() {
           heightBefore = heightOf(members()[0]!);
           await mineAt(members()[0]!);
@@ -62,16 +60,20 @@ function play(): Play {
           found.value = at.hash;
           return agree() && blocks.delays(at.hash).size === members().length;
         },
-        waiting: () => 'Watch the dots: each is the news on its way.',
+        waiting: () => t('learn.news.waiting'),
         view: () => <LinksPicture slow={{ nodeId: far, ms: SLOW_MS }} />,
       },
     ],
     explain: () => {
       const later = [...blocks.delays(found.value)].filter(([nodeId]) => nodeId !== from);
       return [
-        `${from} found block ${tip.value?.height}. ${list(later.map(([nodeId, ms]) => `${nodeId} had it after ${duration(ms)}`))}.`,
-        `For all that time ${far} was still at work on the old block. Had it found one, nobody would have needed it.`,
-        'So a network with slow news wants more time between its blocks. Bitcoin takes ten minutes.',
+        t('learn.news.found', {
+          miner: from,
+          height: tip.value?.height ?? heightBefore + 1,
+          arrivals: later.map(([nodeId, ms]) => t('learn.news.arrival', { node: nodeId, time: duration(ms) })),
+        }),
+        t('learn.news.wasted', { node: far }),
+        t('learn.news.moreTime'),
       ];
     },
   };

@@ -1,5 +1,5 @@
 import type { Pace } from '../../../client/answers.js';
-import { count } from '../../../page/model/format.js';
+import { t } from '../../../page/model/format.js';
 import { home, HOME_URL } from '../../../page/model/network.js';
 import { ask } from '../../../page/model/rest.js';
 import { labNodes, labs, newChain, perform, setMining, steady } from '../../lab/page/lab.js';
@@ -14,12 +14,11 @@ const SPACING = 2;
 const HARDER = 1.4;
 
 export const pace: Chapter = {
-  title: 'The pace',
-  intro:
-    'More miners find blocks faster. Bitcoin has a million times as many as in its first year, and still a block takes ten minutes. How?',
+  title: t('learn.pace.title'),
+  intro: t('learn.pace.intro'),
   mining: 'off',
   story: {
-    text: 'In June 2021 China closed its Bitcoin mines, about half of all. Blocks took longer and longer. On 3 July the puzzle became 28 percent easier, more than ever before, and soon the blocks came every ten minutes again.',
+    text: t('learn.pace.story'),
     source:
       'https://www.coindesk.com/markets/2021/07/03/bitcoin-mining-difficulty-records-largest-drop-in-history-price-jumps',
   },
@@ -36,37 +35,32 @@ function play(): Play {
   return {
     steps: [
       {
-        text: () =>
-          `For this you need a chain with another rule: a block every ${SPACING} seconds on average, and after ${INTERVAL} blocks the nodes look whether that was so. The old chain is kept.`,
-        button: 'New chain',
+        text: () => t('learn.pace.rule', { seconds: SPACING, blocks: INTERVAL }),
+        button: t('learn.pace.newChain'),
         act: () => perform(newChain({ retargetInterval: INTERVAL, targetSpacingSeconds: SPACING })),
         hasHappened: () =>
           home.peek()?.status?.network !== oldNetwork &&
           members().length === nodeCount &&
           agree() &&
           heightOf(first()) === 0,
-        waiting: () => 'The nodes start again, with an empty chain…',
+        waiting: () => t('learn.pace.starting'),
       },
       {
-        text: () => 'Each dot is a block: the higher, the longer it took. The line is the goal.',
-        button: 'Let the nodes mine',
+        text: () => t('learn.pace.dots'),
+        button: t('learn.pace.mine'),
         act: () => perform(steady(SPACING)),
         hasHappened: () => heightOf(first()) >= INTERVAL,
-        waiting: () => `${count(heightOf(first()))} of ${INTERVAL} blocks.`,
+        waiting: () => t('learn.pace.progress', { n: heightOf(first()), blocks: INTERVAL }),
         view: () => <PacePanel />,
       },
       {
-        text: () => 'Now twice as many miners join.',
+        text: () => t('learn.pace.join'),
         guess: {
-          question: 'What happens?',
-          answers: [
-            'Blocks come twice as fast from now on',
-            'Blocks come faster, until the puzzle gets harder',
-            'Nothing: the nodes do not notice',
-          ],
+          question: t('learn.pace.question'),
+          answers: [t('learn.pace.answer1'), t('learn.pace.answer2'), t('learn.pace.answer3')],
           right: 1,
         },
-        button: 'Double the miners',
+        button: t('learn.pace.double'),
         async act() {
           before = await read(INTERVAL);
           const running = labNodes.peek().filter(({ state }) => state === 'running');
@@ -77,14 +71,14 @@ function play(): Play {
           after = await read(INTERVAL);
           return triesOf(after) > HARDER * triesOf(before!);
         },
-        waiting: () => 'The blocks come faster. Wait for the next adjustment…',
+        waiting: () => t('learn.pace.waiting'),
         view: () => <PacePanel />,
       },
     ],
     explain: () => [
-      `The miners became twice as many, and blocks came sooner than every ${SPACING} seconds.`,
-      `After ${INTERVAL} blocks every node did the same sum: too fast, so the puzzle has to be harder. A block took about ${count(triesOf(before!))} tries before, and takes ${count(triesOf(after!))} now.`,
-      'Nobody decided that. Each node follows the same rule, and refuses blocks that were too easy to find.',
+      t('learn.pace.faster', { seconds: SPACING }),
+      t('learn.pace.harder', { blocks: INTERVAL, before: triesOf(before!), after: triesOf(after!) }),
+      t('learn.pace.nobody'),
     ],
     more: () => <PacePanel />,
   };

@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
 import type { JsonProof } from '../../../consensus/proofs/json-proof.js';
-import { count, plural } from '../../../page/model/format.js';
+import { t } from '../../../page/model/format.js';
 import { HOME_URL } from '../../../page/model/network.js';
 import { followEntry } from '../../../page/model/follow.js';
 import { ask, send } from '../../../page/model/rest.js';
@@ -9,12 +9,11 @@ import { MessageField } from '../message-field.jsx';
 import { blockOf, isSettled, members } from '../world.js';
 
 export const proof: Chapter = {
-  title: 'Proof',
-  intro:
-    'You can take a piece of the chain with you: a file that shows what was written, and by whose key. Whoever checks it has to trust nobody.',
+  title: t('learn.proof.title'),
+  intro: t('learn.proof.intro'),
   mining: { mode: 'entries', seconds: 2 },
   story: {
-    text: 'In court a man said that he had mined thousands of early Bitcoin blocks, and gave a list of them. In May 2020 somebody published a message that called him a liar, signed with the keys of 145 of these blocks. Anybody could check the signatures.',
+    text: t('learn.proof.story'),
     source:
       'https://modernconsensus.com/people/andreas-antonopoulos-confirms-btc-signed-message-calling-craig-wright-a-liar-is-legit/',
   },
@@ -22,7 +21,7 @@ export const proof: Chapter = {
 };
 
 function play(): Play {
-  const text = signal('I will water the plants');
+  const text = signal(t('learn.proof.example'));
   const forged = signal('');
   const id = signal('');
   const author = signal('');
@@ -32,10 +31,9 @@ function play(): Play {
   return {
     steps: [
       {
-        text: () =>
-          'Write a promise. Your browser makes a key, signs the promise with it, and throws the key away: nobody can ever sign with it again, you neither.',
-        view: () => <MessageField label="Your promise" text={text} isOff={id.value !== ''} />,
-        button: 'Sign it and post it',
+        text: () => t('learn.proof.write'),
+        view: () => <MessageField label={t('learn.proof.field')} text={text} isOff={id.value !== ''} />,
+        button: t('learn.proof.sign'),
         async act() {
           const [{ signOnce }, { genesis }] = await Promise.all([
             import('../sign-here.js'),
@@ -48,11 +46,11 @@ function play(): Play {
           followEntry(id.value, text.peek());
         },
         hasHappened: () => isSettled(id.value),
-        waiting: () => 'It waits for a block…',
+        waiting: () => t('learn.proof.waiting'),
       },
       {
-        text: () => 'Your promise stands in a block. Now take the proof with you.',
-        button: 'Take the proof',
+        text: () => t('learn.proof.inBlock'),
+        button: t('learn.proof.take'),
         async act() {
           taken.value = await ask(HOME_URL, 'GET /transactions/:id/proof', { params: { id: id.peek() } });
           height = (await blockOf(members()[0]!, id.peek()))?.height ?? taken.value.block_height;
@@ -61,15 +59,14 @@ function play(): Play {
         hasHappened: () => taken.value !== undefined,
       },
       {
-        text: () =>
-          'You have the file. Now cheat: one letter of the promise in it is another one. Choose it yourself, if you like.',
+        text: () => t('learn.proof.cheat'),
         guess: {
-          question: 'What will the check say?',
-          answers: ['It does not notice one letter', 'The proof is wrong', 'The promise has changed in the chain, too'],
+          question: t('learn.proof.question'),
+          answers: [t('learn.proof.answer1'), t('learn.proof.answer2'), t('learn.proof.answer3')],
           right: 1,
         },
-        view: () => <MessageField label="The promise in the file" text={forged} />,
-        button: 'Check the changed file',
+        view: () => <MessageField label={t('learn.proof.forgedField')} text={forged} />,
+        button: t('learn.proof.check'),
         isRepeated: true,
         async act() {
           const { checkForged } = await import('../forge-proof.js');
@@ -80,9 +77,9 @@ function play(): Play {
       },
     ],
     explain: () => [
-      `“${text.value}” stands in block ${count(height)}, signed with the key ${author.value.slice(0, 32)}…`,
-      `The proof has ${plural(taken.value!.headers.length, 'header')} and ${plural(taken.value!.merkle.length, 'hash', 'hashes')} that lead from your promise to the newest block. To check it, nobody has to ask a node.`,
-      `You wrote “${refused.value!.text}” into it. ${refused.value!.why}`,
+      t('learn.proof.signed', { text: text.value, height, key: author.value.slice(0, 32) }),
+      t('learn.proof.contents', { headers: taken.value!.headers.length, hashes: taken.value!.merkle.length }),
+      t('learn.proof.refused', { text: refused.value!.text, why: refused.value!.why }),
     ],
     more: () => (
       <p>
@@ -91,7 +88,7 @@ function play(): Play {
           href={`${HOME_URL}/transactions/${id.value}/proof`}
           download={`proof-${id.value.slice(0, 12)}.json`}
         >
-          Keep the true proof
+          {t('learn.proof.keep')}
         </a>
       </p>
     ),

@@ -1,4 +1,4 @@
-import { list } from '../../../page/model/format.js';
+import { t } from '../../../page/model/format.js';
 import { blocks } from '../../../page/model/network.js';
 import { cutOff, heal, perform } from '../../lab/page/lab.js';
 import type { Chapter, Play } from '../chapter.js';
@@ -6,11 +6,11 @@ import { mineLike } from '../set-up.js';
 import { blockOf, isSettled, members, mineAt, postTo } from '../world.js';
 
 export const winner: Chapter = {
-  title: 'Who wins?',
-  intro: 'Two blocks with the same number, both valid. Nobody is in charge, and still all nodes will agree soon.',
+  title: t('learn.winner.title'),
+  intro: t('learn.winner.intro'),
   mining: 'off',
   story: {
-    text: 'On 15 August 2010 somebody used a mistake in the program to give himself 184 billion bitcoins. A corrected program came out five hours later. Its branch overtook the wrong one 53 blocks after the fork, and all nodes changed to it. The coins were gone.',
+    text: t('learn.winner.story'),
     source: 'https://en.bitcoin.it/wiki/Value_overflow_incident',
   },
   play,
@@ -32,7 +32,7 @@ function play(): Play {
   let now: readonly { readonly rival: Rival; readonly height: number; readonly hash: string }[] = [];
   const rivalAt = async (nodeId: string): Promise<Rival> => {
     const node = members().find((member) => member.nodeId === nodeId)!;
-    const text = `found by ${nodeId}`;
+    const text = t('learn.winner.example', { node: nodeId });
     const id = await postTo(node, text);
     await mineAt(node);
     return { nodeId, text, id, ...(await blockOf(node, id))! };
@@ -40,9 +40,8 @@ function play(): Play {
   return {
     steps: [
       {
-        text: () =>
-          `First two nodes, ${one} and ${other}, find a block at the same moment, each with a message of its own.`,
-        button: 'Two blocks at once',
+        text: () => t('learn.winner.first', { node: one, rival: other }),
+        button: t('learn.winner.twoBlocks'),
         async act() {
           await perform(cutOff(other));
           rivals = [await rivalAt(one), await rivalAt(other)];
@@ -51,13 +50,17 @@ function play(): Play {
         hasHappened: () => rivals.every(({ hash }) => (blocks.get(hash)?.receivedMs.size ?? 0) > 0),
       },
       {
-        text: () => 'Each node stays on the block that it heard of first. Now they look for the next one.',
+        text: () => t('learn.winner.stays'),
         guess: {
-          question: 'Which block will stay?',
-          answers: [`that of ${one}`, `that of ${other}`, 'nobody knows: the next block decides'],
+          question: t('learn.winner.question'),
+          answers: [
+            t('learn.winner.answer1', { node: one }),
+            t('learn.winner.answer1', { node: other }),
+            t('learn.winner.answer2'),
+          ],
           right: 2,
         },
-        button: 'Look for the next block',
+        button: t('learn.winner.look'),
         act: () => mineLike({ mode: 'always', seconds: 3 }),
         async hasHappened() {
           if (!(await isSettled(...rivals.map(({ id }) => id)))) return false;
@@ -66,21 +69,21 @@ function play(): Play {
           await mineLike('off');
           return true;
         },
-        waiting: () => 'The next block goes on top of one of the two…',
+        waiting: () => t('learn.winner.waiting'),
       },
     ],
     explain: () => {
       const stayed = now.find(({ rival, hash }) => rival.hash === hash);
       const lost = now.find(({ rival, hash }) => rival.hash !== hash);
       if (stayed === undefined || lost === undefined) {
-        return ['A longer branch has replaced both blocks. Their messages went into new ones.'];
+        return [t('learn.winner.replaced')];
       }
       const { rival } = stayed;
       const next = blocks.all().filter(({ parent }) => parent === rival.hash);
       return [
-        `${list(next.map(({ miner }) => miner))} found the next block, on top of that of ${rival.nodeId}. That branch was longer then, so all nodes changed to it.`,
-        `The block of ${lost.rival.nodeId} has lost. Its message has not: “${lost.rival.text}” went back to those that wait, and is in block ${lost.height} now.`,
-        'The rule is short: the chain with the most work counts. Each node can apply it alone.',
+        t('learn.winner.won', { miners: next.map(({ miner }) => miner), node: rival.nodeId }),
+        t('learn.winner.lost', { node: lost.rival.nodeId, text: lost.rival.text, height: lost.height }),
+        t('learn.winner.rule'),
       ];
     },
   };

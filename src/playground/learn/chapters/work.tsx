@@ -2,7 +2,7 @@ import { signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import type { Block } from '../../../consensus/block.js';
 import { loadConsensus, type Consensus } from '../../../page/browser/load-consensus.js';
-import { count, duration } from '../../../page/model/format.js';
+import { duration, t } from '../../../page/model/format.js';
 import { home, HOME_URL } from '../../../page/model/network.js';
 import { getBytes } from '../../../page/model/rest.js';
 import { mineAgain } from '../../../page/past/mine.js';
@@ -14,11 +14,10 @@ const ZEROS = 4;
 const BY_HAND = 5;
 
 export const work: Chapter = {
-  title: 'Work',
-  intro:
-    'A computer can make a block in no time. So why does nobody flood the chain with blocks? Because a block counts only with a rare hash, and a rare hash takes work.',
+  title: t('learn.work.title'),
+  intro: t('learn.work.intro'),
   story: {
-    text: 'In its first year an ordinary computer could find Bitcoin blocks. By November 2010 it could take one weeks. So Marek Palatinus proposed to search together and to share what is found: the first mining pool.',
+    text: t('learn.work.story'),
     source: 'https://bitcointalk.org/index.php?topic=1976.0',
   },
   play,
@@ -41,15 +40,14 @@ function play(): Play {
   return {
     steps: [
       {
-        text: () =>
-          `The hash of a block has 64 digits, and nobody can say beforehand which. Here it has to begin with ${ZEROS} zeros. All you can do is change a number in the block, the nonce, and look again. Try it.`,
+        text: () => t('learn.work.byHand', { zeros: ZEROS }),
         guess: {
-          question: 'How many tries will it take?',
-          answers: ['about 16', 'about 4,000', 'about 65,000'],
+          question: t('learn.work.question'),
+          answers: [16, 4_000, 65_000].map((about) => t('learn.work.answer', { tries: about })),
           right: 2,
         },
         view: () => <Tries tries={tries.value} />,
-        button: 'Try the next number',
+        button: t('learn.work.tryNext'),
         isRepeated: true,
         async act() {
           const nonce = tries.peek().length;
@@ -58,8 +56,8 @@ function play(): Play {
         hasHappened: () => tries.value.length >= BY_HAND || isRare(tries.value.at(-1)?.hash),
       },
       {
-        text: () => 'That can go on for a while. Let the computer do it.',
-        button: 'Let the machine try',
+        text: () => t('learn.work.byMachine'),
+        button: t('learn.work.letTry'),
         view: () => <Tries tries={tries.value} />,
         async act() {
           const { rules, block } = (practice ??= await practiceBlock());
@@ -71,14 +69,14 @@ function play(): Play {
           });
         },
         hasHappened: () => machine.value.found !== undefined,
-        waiting: () => `${count(machine.value.tried)} numbers tried…`,
+        waiting: () => t('learn.work.trying', { tried: machine.value.tried }),
       },
       {
         text: () => {
           const { found } = machine.value;
-          return `The computer says that it is number ${count(found!.nonce)}. Do you believe it? Check it yourself.`;
+          return t('learn.work.believe', { nonce: found!.nonce });
         },
-        button: 'Check this one number',
+        button: t('learn.work.check'),
         async act() {
           checked.value = await hashOf(machine.peek().found!.nonce);
         },
@@ -88,9 +86,15 @@ function play(): Play {
     explain: () => {
       const { found, tried, tookMs = 0 } = machine.value;
       return [
-        `You tried ${tries.value.length} numbers. The computer tried ${count(tried)} in ${duration(tookMs)}, until number ${count(found!.nonce)} gave ${checked.value!.slice(0, 12)}…`,
-        'To check that took one try. Hard to find, easy to check: that is proof of work.',
-        `On average it takes 16 × 16 × 16 × 16 = 65,536 tries, because each digit is a zero once in 16 times. A fifth zero would make it 16 times harder.`,
+        t('learn.work.tried', {
+          own: tries.value.length,
+          tried,
+          time: duration(tookMs),
+          nonce: found!.nonce,
+          hash: checked.value!.slice(0, 12),
+        }),
+        t('learn.work.easyToCheck'),
+        t('learn.work.average'),
       ];
     },
     more: () => <Tries tries={machine.value.found === undefined ? [] : [machine.value.found]} />,
@@ -120,7 +124,7 @@ function Tries({ tries }: { readonly tries: readonly Try[] }): JSX.Element {
         const zeros = /^0*/.exec(hash)![0].length;
         return (
           <li key={nonce}>
-            <span>nonce {count(nonce)}</span>
+            <span>{t('learn.work.nonce', { nonce })}</span>
             <code>
               <b>{hash.slice(0, zeros)}</b>
               {hash.slice(zeros, 14)}…

@@ -13,6 +13,6 @@ export function keep(key: string, value: string | undefined): void {
     if (value === undefined) localStorage.removeItem(key);
     else localStorage.setItem(key, value);
   } catch {
-    // The phone has to join again.
+    // The reader has to choose or join again.
   }
 }

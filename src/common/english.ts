@@ -1,0 +1,5 @@
+// The command line shares some sentences with the page, and always says them in English.
+import { readFileSync } from 'node:fs';
+import { addTexts } from './texts.js';
+
+addTexts(JSON.parse(readFileSync(new URL('languages/en.json', import.meta.url), 'utf8')) as Record<string, string>);

@@ -1,0 +1,58 @@
+// What the pages say, in the reader's language. Each text has a name, and stands in languages/ (docs/languages.md).
+import type english from './languages/en.json';
+
+export type TextName = keyof typeof english;
+/** Numbers and lists are written as the language does it. */
+type Value = string | number | readonly string[];
+
+/** `{name}`, or `{name, plural, =0 {none} one {# block} other {# blocks}}`: a part of ICU's MessageFormat. */
+export const PLACE = /\{(\w+)(?:, plural,((?: =?\w+ \{(?:[^{}]|\{\w+\})*\})+))?\}/g;
+export const FORM = / (=?\w+) \{((?:[^{}]|\{\w+\})*)\}/g;
+
+const texts: Record<string, string> = {};
+let rules: { numbers: Intl.NumberFormat; lists: Intl.ListFormat; plurals: Intl.PluralRules } | undefined;
+
+export function addTexts(more: Readonly<Record<string, string>>): void {
+  Object.assign(texts, more);
+  rules = undefined;
+}
+
+/** For `Intl`. */
+export const locale = (): string => texts['language.locale']!;
+
+/** Made when first needed, since the data of languages takes a process 20 ms. */
+function intl(): NonNullable<typeof rules> {
+  const tag = locale();
+  return (rules ??= {
+    numbers: new Intl.NumberFormat(tag),
+    lists: new Intl.ListFormat(tag),
+    plurals: new Intl.PluralRules(tag),
+  });
+}
+
+export const count = (value: number): string => intl().numbers.format(value);
+export const list = (words: readonly string[]): string => intl().lists.format(words);
+
+/** The text of this name, with its places filled. The plural of a list goes by its length. */
+export function t(name: TextName, values: Readonly<Record<string, Value>> = {}): string {
+  return rich<never>(name, values).join('');
+}
+
+/** As t, for a sentence with links or other elements in its places. */
+export function rich<T extends object = never>(
+  name: TextName,
+  values: Readonly<Record<string, Value | T>>,
+): (string | T)[] {
+  const chosen = (texts[name] ?? name).replaceAll(PLACE, (whole, place: string, forms?: string) => {
+    if (forms === undefined) return whole;
+    const value = values[place];
+    const amount = Array.isArray(value) ? value.length : Number(value);
+    const byName = new Map([...forms.matchAll(FORM)].map(([, form, text]) => [form, text]));
+    const text = byName.get(`=${amount}`) ?? byName.get(intl().plurals.select(amount)) ?? byName.get('other')!;
+    return text.replaceAll('#', count(amount));
+  });
+  return chosen.split(/\{(\w+)\}/).map((part, at) => {
+    const value = at % 2 === 0 ? part : values[part];
+    return typeof value === 'number' ? count(value) : Array.isArray(value) ? list(value) : (value as string | T);
+  });
+}

@@ -1,0 +1,56 @@
+import { globSync, readFileSync } from 'node:fs';
+import { afterEach, expect, it } from 'vitest';
+import { addTexts, t } from '../../common/texts.js';
+import { CODES, faultOf, readLanguage, textsOf } from './language-files.js';
+
+const english = readLanguage('en');
+afterEach(() => addTexts(english));
+
+it.each(CODES)('%s.json has every text, with the places of the English one, and no other', (code) => {
+  const texts = readLanguage(code);
+  const faults = Object.keys({ ...english, ...texts }).flatMap((name) => {
+    const fault = name in english ? faultOf(texts[name], english[name]!) : 'is not in en.json';
+    return fault === undefined ? [] : `${name} ${fault}`;
+  });
+  expect(faults).toEqual([]);
+  expect(Intl.PluralRules.supportedLocalesOf(texts['language.locale'])).toHaveLength(1);
+});
+
+it('every text is used', () => {
+  const source = globSync('src/**/*.{ts,tsx}')
+    .map((path) => readFileSync(path, 'utf8'))
+    .join();
+  const built = [...source.matchAll(/`([a-z]+\.[\w.-]*)\$\{/g)].map(([, start]) => start!);
+  const isUsed = (name: string): boolean =>
+    [`'${name}'`, `"${name}"`].some((quoted) => source.includes(quoted)) ||
+    built.some((start) => name.startsWith(start));
+  expect(Object.keys(english).filter((name) => name !== 'about' && !isUsed(name))).toEqual([]);
+});
+
+it.each([
+  [undefined, 'is missing'],
+  ['{wer} hat {n}', 'has the places (n, wer), English has (n, who)'],
+  ['{who} hat {n', 'has a brace that belongs to no place'],
+  ['{who} {n, plural, one {Block}}', 'has a plural without "other"'],
+  ['{n, plural, one {einer} other {{who} hat #}}', undefined],
+])('the translation %s: %s', (text, fault) => {
+  expect(faultOf(text, '{who} has {n}')).toBe(fault);
+});
+
+it('English stands in for what is missing or wrong', () => {
+  expect(textsOf({ 'language.name': 'Italiano', 'language.choose': '{x}' }, /^language\./)).toEqual({
+    'language.name': 'Italiano',
+    'language.locale': 'en-GB',
+    'language.choose': 'Language',
+  });
+});
+
+it.each([
+  ['de', 1_204, ['A', '{n}#'], 'A und {n}# are: 1.204 many'],
+  ['fr', 0, ['A'], 'A is: 0 single'],
+  ['es', 2, ['A', 'B', 'Iris'], 'A, B e Iris are: both'],
+])('numbers, lists and plurals follow the rules of %s', (tag, n, who, said) => {
+  const text = '{who} {who, plural, one {is} other {are}}: {n, plural, =2 {both} one {# single} other {# many}}';
+  addTexts({ 'language.locale': tag, about: text });
+  expect(t('about', { n, who })).toBe(said);
+});

@@ -1,0 +1,51 @@
+import { readFileSync, readdirSync } from 'node:fs';
+import type { Plugin } from 'vite';
+import { FORM, PLACE } from '../../common/texts.js';
+
+type Texts = Record<string, string>;
+const FOLDER = new URL('../../common/languages/', import.meta.url);
+
+export const CODES = readdirSync(FOLDER).flatMap((name) => /^([a-z]{2,3})\.json$/.exec(name)?.[1] ?? []);
+/** Trimmed, since editors put a byte order mark in front. */
+export const readLanguage = (code: string): Texts =>
+  JSON.parse(readFileSync(new URL(`${code}.json`, FOLDER), 'utf8').trim()) as Texts;
+
+/** Why a translation cannot stand for this English text. */
+export function faultOf(text: string | undefined, english: string): string | undefined {
+  if (!text) return 'is missing';
+  if (/[{}]/.test(text.replaceAll(PLACE, ''))) return 'has a brace that belongs to no place';
+  const hasOther = (forms: string): boolean => [...forms.matchAll(FORM)].some(([, form]) => form === 'other');
+  if ([...text.matchAll(PLACE)].some(([, , forms]) => forms && !hasOther(forms))) return 'has a plural without "other"';
+  const [own, wanted] = [text, english].map((each) => [...new Set(placesOf(each))].sort().join(', '));
+  return own === wanted ? undefined : `has the places (${own}), English has (${wanted})`;
+}
+
+function placesOf(text: string): string[] {
+  const inForms = (forms = ''): string[] => [...forms.matchAll(FORM)].flatMap((form) => placesOf(form[2]!));
+  return [...text.matchAll(PLACE)].flatMap(([, place, forms]) => inForms(forms).concat(place!));
+}
+
+/** The texts whose names match. English stands in for what is missing or wrong. */
+export function textsOf(language: Texts, names: RegExp): Texts {
+  const wanted = Object.entries(readLanguage('en')).filter(([name]) => names.test(name));
+  return Object.fromEntries(
+    wanted.map(([name, text]) => [name, faultOf(language[name], text) ? text : language[name]!]),
+  );
+}
+
+/** Makes the module `virtual:languages`, and a small script of each part of each language file. */
+export function languageFiles(parts: Readonly<Record<string, RegExp>>): Plugin {
+  const entryOf = (code: string): string => {
+    const loads = Object.keys(parts).map((part) => `${part}: () => import('virtual:languages/${part}-${code}')`);
+    return `{ code: '${code}', name: ${JSON.stringify(readLanguage(code)['language.name'] ?? code)}, ${loads.join()} }`;
+  };
+  return {
+    name: 'languages',
+    resolveId: (id) => (id.startsWith('virtual:languages') ? `\0${id}` : undefined),
+    load(id) {
+      if (id === '\0virtual:languages') return `export default [${CODES.map(entryOf).join()}]`;
+      const [, part, code] = /virtual:languages\/(\w+)-(\w+)$/.exec(id) ?? [];
+      return code && `export default ${JSON.stringify(textsOf(readLanguage(code), parts[part!]!))}`;
+    },
+  };
+}

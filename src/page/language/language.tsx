@@ -1,0 +1,39 @@
+import type { JSX } from 'preact';
+import languages from 'virtual:languages';
+import { addTexts, t } from '../../common/texts.js';
+import { keep, recall } from './kept.js';
+
+const wishes = [new URLSearchParams(location.search).get('lang'), recall('language'), ...navigator.languages, 'en'];
+const language = wishes.flatMap(
+  (wish) => languages.find(({ code }) => code === wish?.toLowerCase().split('-')[0]) ?? [],
+)[0]!;
+
+/** Fetches the texts of the first view, or those of the parts that are loaded later. */
+export async function loadTexts(part: 'first' | 'later'): Promise<void> {
+  addTexts((await language[part]()).default);
+  document.documentElement.lang = language.code;
+}
+
+function choose(code: string): void {
+  keep('language', code);
+  const url = new URL(location.href);
+  url.searchParams.set('lang', code);
+  location.replace(url);
+}
+
+export function LanguageSwitch(): JSX.Element {
+  return (
+    <select
+      class="language"
+      aria-label={t('language.choose')}
+      value={language.code}
+      onChange={(event) => choose(event.currentTarget.value)}
+    >
+      {languages.map(({ code, name }) => (
+        <option key={code} value={code} lang={code}>
+          {name}
+        </option>
+      ))}
+    </select>
+  );
+}
