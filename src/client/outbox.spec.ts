@@ -125,6 +125,21 @@ describe('in a network with members', () => {
     await outbox.close();
   });
 
+  it('an entry has its receipt also from a node that does not know the format tlog', async () => {
+    const member = await startMember('alice');
+    const old = new MinichainClient(member.url, {
+      fetch: (url, init) => fetch(url.replace('format=tlog', 'format=unknown'), init),
+    });
+    const errors: unknown[] = [];
+    const outbox = await openOutbox(old, temporaryDirectory(), { onError: (error) => errors.push(error) });
+    await outbox.add('final');
+    await waitFor('it is sent', async () => (await member.mempool()).entries.length === 1);
+    await member.mine(1);
+    await waitFor('it has its receipt', () => outbox.waiting === 0);
+    await outbox.close();
+    expect(errors).toEqual([]);
+  });
+
   it('no number of blocks is enough while too few members vote, unless the program asks for it', async () => {
     const member = await startMember('alice', 'bob');
     const receipts: JsonProof[] = [];

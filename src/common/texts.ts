@@ -39,10 +39,7 @@ export function t(name: TextName, values: Readonly<Record<string, Value>> = {}):
 }
 
 /** As t, for a sentence with links or other elements in its places. */
-export function rich<T extends object = never>(
-  name: TextName,
-  values: Readonly<Record<string, Value | T>>,
-): (string | T)[] {
+export function rich<T extends object>(name: TextName, values: Readonly<Record<string, Value | T>>): (string | T)[] {
   const chosen = (texts[name] ?? name).replaceAll(PLACE, (whole, place: string, forms?: string) => {
     if (forms === undefined) return whole;
     const value = values[place];

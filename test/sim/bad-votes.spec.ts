@@ -27,6 +27,8 @@ beforeEach(async () => {
   await net.meshed();
   await net.post('bob', 'Hello');
   await net.final();
+  // The third vote is still on its way.
+  await net.pass(1_000);
   const { chain } = net.node('alice');
   mallory = new ScriptedPeer(net.net, 'mallory', serving(chain));
   mallory.dial(addressOf('alice'));
