@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { scaled } from '../support/scale.js';
 import { playScenario, type PlayResult, type Scenario } from './scenario.js';
 import { SCENARIOS } from './scenarios.js';
+import { members } from './voting.js';
 
 /** Nodes and seeds of the short form. The long one has as many nodes as each scenario asks for, and new seeds each time. */
 const PLAYS: Readonly<Record<string, { readonly nodes: number; readonly seeds: readonly number[] }>> = {
@@ -59,4 +60,8 @@ describe('a run is a matter of its seed alone', () => {
     expect(second.log).toHaveLength(first.log.length);
     expect(other.log.join('')).not.toBe(first.log.join(''));
   });
+});
+
+it('a member that recovers its votes moves to a final block before it calls it final', async () => {
+  await expect(playScenario(members, { seed: 471 })).resolves.toBeDefined();
 });

@@ -314,6 +314,8 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     this.#needed = 0;
     this.#log.info(`${this.self} votes: other members have shown their votes`);
     this.#events.emit('recovered', undefined);
+    // Their votes may have made a block of another branch final.
+    this.chain.follow();
     this.#update();
   }
 
