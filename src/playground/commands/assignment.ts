@@ -8,7 +8,7 @@ import { isThere } from '../../cli/files/files.js';
 import { checkOut, makeOutDirectory, writeOut } from '../../cli/files/out-file.js';
 import { untilStopped } from '../../cli/live/until-stopped.js';
 import { endWithNpm } from '../../cli/npm-parent.js';
-import { pairs, printable } from '../../cli/output/format.js';
+import { pairs, printable, wrapped } from '../../cli/output/format.js';
 import { widthOf, type Terminal } from '../../cli/output/terminal.js';
 import { mineYourName } from '../assignments/mine-your-name.js';
 import type { Odds } from '../assignments/race.js';
@@ -70,6 +70,7 @@ async function mark(name: Name, options: Options, terminal: Terminal, signal: Ab
   const { file, run } = ASSIGNMENTS[name];
   const { markAll, live, out = 'marks.csv', seconds = live ? 300 : 45, seed = randomInt(1e9) } = options;
   const command = options.mark ?? `${process.platform === 'win32' ? 'py' : 'python3'} ${file}`;
+  const show = (line: readonly string[]): string => wrapped(line.join('  '), widthOf(terminal.stdout));
   const rows = ['folder,points,passed,reasons'];
   if (markAll !== undefined) checkOut(out);
   endWithNpm(terminal);
@@ -86,7 +87,7 @@ async function mark(name: Name, options: Options, terminal: Terminal, signal: Ab
       (one) => [live ? 'Result' : `${one.isEarned ? one.points : 0}/${one.points}`, printable(one.reason)] as const,
     );
     const total = live ? '' : `${points} of 10 points${passed ? ', passed' : ''}\n`;
-    const text = markAll === undefined ? pairs(lines, widthOf(terminal.stdout)) : `${printable(student)}: `;
+    const text = markAll === undefined ? lines.map(show).join('') : `${printable(student)}: `;
     terminal.stdout.write(
       options.json ? `${JSON.stringify({ folder: student, points, passed, marks })}\n` : text + total,
     );
