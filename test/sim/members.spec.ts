@@ -178,5 +178,5 @@ it('a member that lost its votes stays on its chain until others answer, whateve
   net.partition(['alice'], ['bob', 'carol']);
   await net.restart('alice');
   await net.pass(5_000);
-  expect(net.node('alice').chain.tip.hash).toBe(hash);
+  expect([net.node('alice').chain.tip.hash, members('alice').finalBlock!.hash]).toEqual([hash, hash]);
 });

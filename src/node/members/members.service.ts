@@ -130,6 +130,8 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
       genesis,
       record,
     });
+    // Without its record it still knows what was final, and does not leave that for more work.
+    if (kept === undefined) this.#finality.take(this.#past.lastFinal());
     this.#finalHash = this.finalBlock!.hash;
     this.#firstRound = this.#finality.final.round;
     if (this.self !== undefined) {
@@ -226,7 +228,7 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
         if (this.lacksBlocks) this.#update();
       }),
     ];
-    // Without its votes it does not know yet what is final, and must not leave that for a branch with more work.
+    // Without its votes it may not know all that is final, and must not leave that for a branch with more work.
     if (this.#lack === undefined) this.chain.follow();
     this.#update();
   }
@@ -394,6 +396,8 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
   #write(): void {
     this.#file?.save({
       ...this.#finality!.record,
+      // So that it goes on recovering after a restart.
+      ...(this.#lack !== undefined && { own: [] }),
       genesis: this.chain.genesis.hash,
       signed: this.#signed,
       lists: this.#lists.map((list) => [...list]),

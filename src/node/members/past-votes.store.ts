@@ -11,6 +11,8 @@ export interface PastVotes {
   keep(certificate: Certificate<SignedVote>): void;
   /** Of the first two certificates from this round on. */
   from(round: number): SignedVote[];
+  /** The commits of the last final block. */
+  lastFinal(): SignedVote[];
 }
 
 export function openPastVotes(database: Database): PastVotes {
@@ -19,6 +21,7 @@ export function openPastVotes(database: Database): PastVotes {
   const add = database.prepare('REPLACE INTO past_votes VALUES (?, ?)');
   const drop = database.prepare('DELETE FROM past_votes WHERE id < ?');
   const read = database.prepare<[number], string>('SELECT votes FROM past_votes WHERE id >= ? ORDER BY id LIMIT 2');
+  const last = database.prepare<[], string>('SELECT votes FROM past_votes WHERE id % 2 = 1 ORDER BY id DESC LIMIT 1');
   const transact = createTransact(database);
   const seen = new WeakSet<object>();
   return {
@@ -32,6 +35,7 @@ export function openPastVotes(database: Database): PastVotes {
         drop.run(2 * (round - KEPT_ROUNDS));
       }, 'soon');
     },
+    lastFinal: () => JSON.parse(last.pluck().get() ?? '[]') as SignedVote[],
     from: (round) =>
       read
         .pluck()
