@@ -109,6 +109,9 @@ it('two nodes with one key can split three members, who then name it and raise t
   await add('twin', MEMBERS, { MEMBERS_FOLDER: memberFolder(directory, 'twin', 'alice') });
   await net.post('bob', 'for all');
   await final(...MEMBERS, 'twin');
+  // A node that sees votes of its own key is silent until the others have answered.
+  await net.pass(1_000);
+  await net.until('both vote', () => ['alice', 'twin'].every((name) => !members(name).isRecovering));
   const sides = [
     ['alice', 'bob'],
     ['twin', 'carol'],
