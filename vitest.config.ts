@@ -13,6 +13,7 @@ const APART = globSync(UNITS).filter((path) => /\bvi\.mock\(|\bneedOf\w*\(/.test
 export default defineConfig({
   test: {
     globalSetup: ['test/support/skip-summary.ts', 'test/support/hidden-tools.ts'],
+    setupFiles: ['test/support/name-seeds.ts'],
     // Many times what any test takes on an idle machine: CI machines are not.
     testTimeout: 120_000,
     hookTimeout: 120_000,

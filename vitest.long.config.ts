@@ -10,6 +10,7 @@ export default defineConfig({
     include: ['test/{fuzz,long,sim}/**/*.spec.ts', ...LONG_PROCESSES],
     env: { TEST_FORM: form },
     globalSetup: ['test/support/skip-summary.ts', 'test/support/hidden-tools.ts'],
+    setupFiles: ['test/support/name-seeds.ts'],
     testTimeout: 900_000,
     hookTimeout: 900_000,
     // The times that are promised are those of a node that has the machine to itself.

@@ -18,7 +18,6 @@ const members = (name: string): MembersService => net.node(name).app.get(Members
 
 beforeEach(async () => {
   net = new SimNetwork({ settings: { NETWORK_NAME: 'members' } });
-  console.log(`seed ${net.seed}: MINICHAIN_SIM_SEED=${net.seed} npx vitest run test/sim/bad-votes.spec.ts`);
   const MEMBERS_LIST = writeMembers(net.directory, MEMBERS);
   for (const name of MEMBERS) {
     const settings = { MEMBERS_LIST, MEMBERS_FOLDER: memberFolder(net.directory, `${name}-key`, name) };
@@ -27,7 +26,7 @@ beforeEach(async () => {
   await net.meshed();
   await net.post('bob', 'Hello');
   await net.final();
-  // The third vote is still on its way.
+  // The third vote may still be on its way.
   await net.pass(1_000);
   const { chain } = net.node('alice');
   mallory = new ScriptedPeer(net.net, 'mallory', serving(chain));
@@ -64,7 +63,9 @@ it.each<[string, Partial<SignedVote>]>([
   ['another block', { hash: 'ab'.repeat(32) }],
   ['another kind', { kind: 'prepare' }],
 ])('a known signature under a vote for %s is a forgery', async (_, change) => {
-  const known = members('alice').view.find(({ member, kind }) => member === 'bob' && kind === 'commit')!;
+  // Any two may have made the block final: a member that recovers late skips that round.
+  const known = members('alice').view.find(({ member, kind }) => member !== 'alice' && kind === 'commit')!;
+  const before = members('alice').view;
   show({ ...known, ...change });
   await net.until('mallory is banned', () => mallory.closedBecause !== undefined);
   expect(net.node('alice').peers.bans()).toMatchObject([{ code: 'wrong-proof' }]);
@@ -73,7 +74,7 @@ it.each<[string, Partial<SignedVote>]>([
       .members()
       .map(({ evidence }) => evidence),
   ).toEqual([null, null, null]);
-  expect(lastRoundOf('bob')).toBe(known.round);
+  expect(members('alice').view).toEqual(before);
 });
 
 it('votes of strangers have no effect, and are nobody’s fault', async () => {

@@ -9,7 +9,6 @@ describe.each([-5 * MINUTE_MS, DAY_MS, -DAY_MS])('when the wall clock of a node 
   let net: SimNetwork;
   beforeEach(async () => {
     net = new SimNetwork();
-    console.log(`seed ${net.seed}: MINICHAIN_SIM_SEED=${net.seed} npx vitest run test/sim/clock-jumps`);
     for (const name of ['n1', 'n2', 'n3']) await net.add(name, { bootstrap: name === 'n1' ? [] : ['n1'] });
     await net.meshed();
     await net.mine('n1', 3);
@@ -81,7 +80,6 @@ describe('when a clock was three hours ahead, and is set right', () => {
   let net: SimNetwork;
   beforeEach(async () => {
     net = new SimNetwork();
-    console.log(`seed ${net.seed}`);
     for (const name of ['n1', 'n2', 'n3']) await net.add(name, { bootstrap: name === 'n1' ? [] : ['n1'] });
     await net.meshed();
     await net.mine('n1', 3);
@@ -131,7 +129,6 @@ describe('when a machine has slept', () => {
 
   it('finds dead sessions within seconds, and dials what it had failed to reach', async () => {
     net = new SimNetwork();
-    console.log(`seed ${net.seed}`);
     const settings = { NETWORK_HEARTBEAT_SECONDS: '60' };
     await net.add('n1', { settings });
     await net.add('n2', { settings, bootstrap: ['n1'] });
@@ -151,7 +148,6 @@ describe('when a machine has slept', () => {
 describe('when the clocks of all nodes jump together', () => {
   it('goes on as if nothing had happened', async () => {
     const net = new SimNetwork();
-    console.log(`seed ${net.seed}`);
     const names = ['n1', 'n2', 'n3', 'n4'];
     for (const name of names) await net.add(name, { autoMine: true, bootstrap: name === 'n1' ? [] : ['n1'] });
     await net.meshed();

@@ -2,7 +2,7 @@ import { pino } from 'pino';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Node } from '../../src/node/node.js';
 import { MemoryNetwork } from '../support/memory-network.js';
-import { SeededRandom } from '../support/seeded-random.js';
+import { SeededRandom, drawSeed } from '../support/seeded-random.js';
 import { SettableClock } from '../support/settable-clock.js';
 import { addressOf, createSimNode } from '../support/sim-node.js';
 import { VirtualClock } from '../support/virtual-clock.js';
@@ -28,14 +28,12 @@ interface Member {
 }
 
 describe('a node whose clock is wrong', () => {
-  const seed = Number(process.env['MINICHAIN_SIM_SEED'] ?? Math.floor(Math.random() * 2 ** 32));
   let clock: VirtualClock;
   let members: Map<string, Member>;
   beforeEach(async () => {
-    console.log(`seed ${seed}: MINICHAIN_SIM_SEED=${seed} npx vitest run test/sim/clock-skew`);
     clock = new VirtualClock();
     members = new Map();
-    const random = new SeededRandom(seed);
+    const random = new SeededRandom(drawSeed());
     const net = new MemoryNetwork(clock, random.fork());
     for (const name of NAMES) {
       const own = new SettableClock(clock);

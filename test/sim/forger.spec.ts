@@ -43,7 +43,6 @@ describe('nobody who knows the members follows a forger with far more blocks', (
 
   beforeEach(async () => {
     net = new SimNetwork({ settings: { NETWORK_NAME: 'members' } });
-    console.log(`seed ${net.seed}: MINICHAIN_SIM_SEED=${net.seed} npx vitest run test/sim/forger.spec.ts`);
     list = writeMembers(net.directory, MEMBERS);
     for (const name of MEMBERS) await add(name, MEMBERS);
     await net.meshed();

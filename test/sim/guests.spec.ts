@@ -10,7 +10,6 @@ const INVARIANTS: readonly Invariant[] = [oneTip, sameHashes, eachEntryOnce, noV
 let net: SimNetwork;
 beforeEach(() => {
   net = new SimNetwork();
-  console.log(`seed ${net.seed}: MINICHAIN_SIM_SEED=${net.seed} npx vitest run test/sim/guests.spec.ts`);
 });
 afterEach(() => net.close());
 

@@ -25,7 +25,6 @@ async function add(name: string, bootstrap: readonly string[]): Promise<void> {
 beforeEach(async () => {
   directory = temporaryDirectory();
   net = new SimNetwork({ settings: { NETWORK_NAME: 'members' } });
-  console.log(`seed ${net.seed}: MINICHAIN_SIM_SEED=${net.seed} npx vitest run test/sim/member-records.spec.ts`);
   writeMembers(directory, MEMBERS);
   for (const name of MEMBERS) {
     await add(

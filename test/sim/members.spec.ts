@@ -22,7 +22,6 @@ async function add(name: string, bootstrap: readonly string[], more: Record<stri
 beforeEach(async () => {
   directory = temporaryDirectory();
   net = new SimNetwork({ settings: { NETWORK_NAME: 'members' } });
-  console.log(`seed ${net.seed}: MINICHAIN_SIM_SEED=${net.seed} npx vitest run test/sim/members.spec.ts`);
   for (const name of MEMBERS)
     await add(
       name,

@@ -45,7 +45,6 @@ describe('a new kind of transaction', () => {
   });
   beforeEach(() => {
     net = new SimNetwork();
-    console.log(`seed ${net.seed}: MINICHAIN_SIM_SEED=${net.seed} npx vitest run test/sim`);
   });
   afterEach(() => net.close());
 

@@ -11,7 +11,6 @@ describe('a network that mines until entries are settled', () => {
   let net: SimNetwork;
   beforeEach(async () => {
     net = new SimNetwork({ settings: { BLOCKCHAIN_MINE_EMPTY_BLOCKS: 'until_settled' } });
-    console.log(`seed ${net.seed}: MINICHAIN_SIM_SEED=${net.seed} npx vitest run test/sim/settling.spec.ts`);
     for (const name of NAMES) {
       await net.add(name, { autoMine: true, bootstrap: NAMES.filter((other) => other !== name) });
     }

@@ -20,7 +20,6 @@ const sql = (name: string, text: string): unknown => net.node(name).app.get<Data
 
 beforeEach(async () => {
   net = new SimNetwork({ settings: { NETWORK_NAME: 'members' } });
-  console.log(`seed ${net.seed}: MINICHAIN_SIM_SEED=${net.seed} npx vitest run test/sim/signed-log.spec.ts`);
   list = writeMembers(net.directory, MEMBERS);
   for (const name of MEMBERS) {
     const settings = { MEMBERS_LIST: list, MEMBERS_FOLDER: memberFolder(net.directory, `${name}-key`, name) };

@@ -15,7 +15,6 @@ describe('a small network', () => {
   beforeEach(() => {
     net = new SimNetwork();
     posted = [];
-    console.log(`seed ${net.seed}: MINICHAIN_SIM_SEED=${net.seed} npx vitest run test/sim`);
   });
   afterEach(() => net.close());
 

@@ -15,7 +15,6 @@ describe('nodes that speak an older and a newer protocol', () => {
   let net: SimNetwork;
   beforeEach(() => {
     net = new SimNetwork();
-    console.log(`seed ${net.seed}: MINICHAIN_SIM_SEED=${net.seed} npx vitest run test/sim/versions.spec.ts`);
   });
   afterEach(() => net.close());
 

@@ -31,7 +31,6 @@ function setKey(member: string, name: string): string {
 beforeEach(async () => {
   directory = temporaryDirectory();
   net = new SimNetwork({ settings: { NETWORK_NAME: 'members', BLOCKCHAIN_MINE_EMPTY_BLOCKS: 'until_settled' } });
-  console.log(`seed ${net.seed}: MINICHAIN_SIM_SEED=${net.seed} npx vitest run test/sim/witnesses.spec.ts`);
   for (const name of MEMBERS) {
     const bootstrap = name === 'carol' ? [] : ['carol'];
     await net.add(name, { bootstrap, autoMine: true, isDurable: true, settings: { WITNESS_KEY: setKey(name, name) } });

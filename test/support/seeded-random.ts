@@ -1,5 +1,15 @@
 import type { Random } from '../../src/node/common/random.js';
 
+/** The seeds of the running test, for its errors (name-seeds.ts). */
+export const drawnSeeds: number[] = [];
+
+/** A new seed each time, or the one in MINICHAIN_SIM_SEED. */
+export function drawSeed(): number {
+  const seed = Number(process.env['MINICHAIN_SIM_SEED'] ?? Math.floor(Math.random() * 2 ** 32));
+  drawnSeeds.push(seed);
+  return seed;
+}
+
 /** Reproducible randomness (mulberry32); not for anything secret. */
 export class SeededRandom implements Random {
   #state: number;

@@ -10,7 +10,7 @@ import type { Node } from '../../src/node/node.js';
 import type { Channel } from '../../src/node/peers/link/channel.js';
 import { DialectChannel } from './dialects.js';
 import { GOOD_LINK, MemoryNetwork, type LinkConditions } from './memory-network.js';
-import { SeededRandom } from './seeded-random.js';
+import { SeededRandom, drawSeed } from './seeded-random.js';
 import { signedEntry, testKey } from './signing.js';
 import { addressOf, createSimNode, type SimNodeOptions } from './sim-node.js';
 import { SettableClock } from './settable-clock.js';
@@ -69,7 +69,7 @@ export class SimNetwork {
   #directory: string | undefined;
 
   constructor({ seed, isRecording = false, settings = {} }: SimOptions = {}) {
-    this.seed = seed ?? Number(process.env['MINICHAIN_SIM_SEED'] ?? Math.floor(Math.random() * 2 ** 32));
+    this.seed = seed ?? drawSeed();
     this.#isRecording = isRecording;
     this.#settings = settings;
     this.random = new SeededRandom(this.seed);

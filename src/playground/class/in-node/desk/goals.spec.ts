@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { SeededRandom } from '../../../../../test/support/seeded-random.js';
+import { SeededRandom, drawSeed } from '../../../../../test/support/seeded-random.js';
 import { GoalBook, type DeskMode } from './goals.js';
 
 const MINERS = 30;
@@ -16,8 +16,7 @@ interface Miner {
 
 /** Thirty miners for an hour, 16:1 in speed; how many hashes a block takes is left to chance. */
 function play(tricks: Miner['tricks'], mode: DeskMode = 'all'): readonly Miner[] {
-  const random = new SeededRandom(Number(process.env['MINICHAIN_SIM_SEED'] ?? Math.floor(Math.random() * 2 ** 32)));
-  console.log(`MINICHAIN_SIM_SEED=${random.seed}`);
+  const random = new SeededRandom(drawSeed());
   const book = new GoalBook<Miner>(SPACING_SECONDS);
   book.mode = mode;
   const miners = Array.from({ length: MINERS }, (_, i): Miner => {

@@ -37,7 +37,7 @@ it('with thirty miners, 16:1 in speed, nobody is without a block after ten minut
   }
   await network.pass(step);
   const blocks = hands.map((hand) => hand.blocks);
-  expect(Math.min(...blocks), `${blocks.join(' ')} (seed ${network.seed})`).toBeGreaterThan(0);
+  expect(Math.min(...blocks), blocks.join(' ')).toBeGreaterThan(0);
   const total = blocks.reduce((sum, count) => sum + count, 0);
   expect(total).toBeGreaterThan(80);
   expect(total).toBeLessThan(170);
@@ -114,7 +114,9 @@ it('keeps a block that cannot be stored for now, and stores it later', async () 
     await network.pass(100);
     for (const nonce of hand.search(1000)) await network.clock.during('the verdict', hand.submit(nonce));
   }
-  expect(hand.verdicts.at(-1)).toMatchObject({ kind: 'refused', detail: expect.stringContaining('keeps yours') });
+  // The same search may have found more nonces, which are late.
+  const refusals = hand.verdicts.filter(({ kind }) => kind === 'refused');
+  expect(refusals).toMatchObject([{ detail: expect.stringContaining('keeps yours') }]);
   expect(desk.latest).toBeUndefined();
   const found: string[] = [];
   desk.events.on('block', ({ miner }) => found.push(miner.name));

@@ -1,0 +1,15 @@
+import { beforeEach } from 'vitest';
+import { drawnSeeds } from './seeded-random.js';
+
+// Puts the seed into the error of a random test. A report of failures has the errors, but not what tests have printed.
+beforeEach(({ task, onTestFailed }) => {
+  drawnSeeds.length = 0;
+  const earlier = task.result?.errors?.length ?? 0;
+  onTestFailed(() => {
+    const replay = drawnSeeds.map((seed) => `MINICHAIN_SIM_SEED=${seed} npx vitest run ${task.file.name}\n`).join('');
+    for (const error of task.result?.errors?.slice(earlier) ?? []) {
+      error.message = replay + error.message;
+      error.stack &&= replay + error.stack;
+    }
+  });
+});
