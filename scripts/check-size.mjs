@@ -8,7 +8,7 @@ import { existsSync, readFileSync } from 'node:fs';
 
 const BUDGETS = {
   consensus: 4_360,
-  node: 26_650,
+  node: 26_670,
   client: 2_540,
   cli: 6_400,
   page: 6_510,

@@ -155,3 +155,35 @@ it('a fourth member joins: it watches first, and all show when the list may chan
   await final('alice', 'carol', 'dora');
   expect(alarms()).toEqual([]);
 });
+
+it('a clock that is set back neither hides a missing member nor calls the others missing', async () => {
+  await final(...MEMBERS);
+  await net.pass(130_000);
+  await net.kill('bob');
+  net.jumpClock('alice', -3_600_000);
+  for (let step = 0; step < 13; step++) {
+    await net.pass(10_000);
+    expect(members('alice').summary).not.toMatch(/alice|carol/);
+  }
+  expect(members('alice').summary).toContain('bob cannot be reached');
+});
+
+it('members that have all lost a final block name it, and go on only when all give up their records', async () => {
+  await final(...MEMBERS);
+  const { hash } = members('alice').finalBlock!;
+  const paths = net.nodes.map(({ config }) => config.node.dataDir);
+  for (const name of MEMBERS) await net.stop(name);
+  for (const path of paths) rmSync(path, { recursive: true });
+  for (const name of MEMBERS) await net.restart(name);
+  await net.post('alice', 'waits');
+  await net.pass(60_000);
+  expect(members('alice').summary).toBe(
+    `block 1 is not final: this node lacks block ${hash}, which the members have voted for`,
+  );
+  for (const name of MEMBERS) await net.stop(name);
+  for (const name of MEMBERS) rmSync(votesOf(name));
+  for (const name of MEMBERS) await net.restart(name);
+  await final(...MEMBERS);
+  await net.signed();
+  expect(alarms()).toEqual([]);
+});

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { Inject, Injectable, type BeforeApplicationShutdown, type OnApplicationBootstrap } from '@nestjs/common';
-import { count, list } from '../../common/words.js';
+import { count } from '../../common/words.js';
 import type { BlockNode } from '../../consensus/block-tree.js';
 import { Finality, quorumOf, type Vote } from '../../consensus/finality.js';
 import { signVote, type SignedVote } from '../../consensus/vote.js';
@@ -16,6 +16,7 @@ import { DATABASE } from '../storage/database-token.js';
 import type { Database } from '../storage/database.js';
 import { openPastVotes, type PastVotes } from './past-votes.store.js';
 import type { MemberView } from './members-schemas.js';
+import { RollCall } from './roll-call.js';
 import { VoteFile, type KeptVotes } from './vote-file.js';
 import { Voters } from './voters.js';
 
@@ -42,14 +43,6 @@ export interface MembersEventMap {
   readonly alarm: string;
 }
 
-/** What a member's own node says of it. */
-interface Heard {
-  /** Wall time, since the epoch. */
-  readonly atMs: number;
-  /** See MembersService.shownList. */
-  readonly list: string;
-}
-
 /**
  * Who has a say in this network, and which block they have made final. Without a list of members nothing votes, and work alone
  * decides.
@@ -59,13 +52,13 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
   readonly voters: Voters | undefined;
   /** The name of this node's member; undefined for a node that only watches. */
   readonly self: string | undefined;
+  readonly rollCall: RollCall | undefined;
   readonly #key: string | undefined;
   readonly #events: EventHub<MembersEventMap>;
   readonly #log: Logger;
   readonly #file: VoteFile | undefined;
   readonly #finality: Finality<SignedVote> | undefined;
   readonly #past: PastVotes | undefined;
-  readonly #heard = new Map<string, Heard>();
   readonly #alarms = new Set<string>();
   /** Members that have shown their votes since this node's start. */
   readonly #answered = new Set<string>();
@@ -84,9 +77,6 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
   #isResting = false;
   #overdue: Timer | undefined;
   #pause: Timer | undefined;
-  readonly #startMs: number;
-  /** When it last asked, and the time before: by now a member that can be reached has answered that. */
-  #asks: readonly [last: number, before: number] = [0, 0];
   #patienceMs = PATIENCE_MS;
   #unsubscribe: (() => void)[] = [];
 
@@ -101,7 +91,6 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     this.#events = new EventHub(faults.report);
     this.#log = logger.child({ module: 'members' });
     this.#finalHash = chain.genesis.hash;
-    this.#startMs = clock.nowMs();
     const { list: lines, key, votesPath } = config.members;
     if (lines === undefined) return;
     const genesis = chain.genesis.hash;
@@ -109,6 +98,8 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     this.#past = openPastVotes(database);
     this.#key = key && Buffer.from(key.publicKey).toString('hex');
     this.self = this.#key && this.voters.voterOf(this.#key);
+    const isChanging = (): boolean => this.#lists.length > 1 || this.#lack !== undefined;
+    this.rollCall = new RollCall(this.voters, this.self, clock, isChanging);
     // A node that only watches keeps what is final beside its chain.
     const { dataDir } = config.node;
     const path = votesPath ?? (dataDir === ':memory:' ? undefined : join(dataDir, 'final.json'));
@@ -180,16 +171,6 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     return this.#needed > 0;
   }
 
-  /** Has no block become final yet by the list as it is now? */
-  get isChanging(): boolean {
-    return this.#lists.length > 1 || this.#lack !== undefined;
-  }
-
-  /** Its digest; then 01 while isChanging, otherwise 00. */
-  get shownList(): string {
-    return `${this.voters!.digest}${this.isChanging ? '01' : '00'}`;
-  }
-
   /** Why this node's member does not vote, and what to do. */
   get problem(): string | undefined {
     if (this.#lack === undefined) return undefined;
@@ -204,18 +185,9 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
   get summary(): string | undefined {
     if (this.voters === undefined) return undefined;
     const { tip } = this.chain;
-    const members = this.members();
-    const away = members.filter(({ missingSince }) => missingSince !== null);
-    const since = away
-      .map(({ missingSince }) => missingSince!)
-      .sort()
-      .at(-1);
-    const others = members.filter(({ hasSameList }) => hasSameList === false).map(({ name }) => name);
-    const reasons = [
-      this.problem,
-      since && `${list(away.map(({ name }) => name))} cannot be reached since ${this.#timeOf(since)}`,
-      others.length > 0 && `${list(others)} ${others.length === 1 ? 'has' : 'have'} another list of members`,
-    ].filter(Boolean);
+    const missing = this.#finality!.missing?.hash;
+    const lack = missing && `this node lacks block ${missing}, which the members have voted for`;
+    const reasons = [this.problem, lack, ...this.rollCall!.troubles()].filter(Boolean);
     const state = tip.hash === this.#finalHash ? 'final; ' : 'not final: ';
     return `block ${count(tip.height)} is ${state}${reasons.join('; ')}`.replace(/[:;] $/, '');
   }
@@ -273,31 +245,19 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     return news;
   }
 
-  /** A member has shown all that it knows. @param shown see shownList. */
+  /** A member has shown all that it knows. @param shown see RollCall.shownList. */
   heard(member: string, shown: string): void {
-    this.#heard.set(member, { atMs: this.clock.nowMs(), list: shown });
+    this.rollCall!.heard(member, shown);
     if (this.#needed === 0 || member === this.self) return;
     this.#answered.add(member);
     this.#resume();
   }
 
   members(): MemberView[] {
-    return (this.voters?.names ?? []).map((name) => {
-      const isOwn = name === this.self;
-      const heard = isOwn ? { atMs: this.clock.nowMs(), list: this.shownList } : this.#heard.get(name);
-      const seenMs = heard?.atMs ?? this.#startMs;
-      const hasSameList = heard === undefined ? null : heard.list.startsWith(this.voters!.digest);
-      return {
-        name,
-        verifierKey: this.voters!.verifierKeyOf(name),
-        isOwn,
-        lastSeen: heard === undefined ? null : new Date(seenMs).toISOString(),
-        missingSince: seenMs < this.#asks[1] ? new Date(seenMs).toISOString() : null,
-        hasSameList,
-        hasFinalBlock: hasSameList && heard!.list.endsWith('00'),
-        evidence: this.#finality?.evidence.get(name)?.slice() ?? null,
-      };
-    });
+    return (this.rollCall?.members() ?? []).map((member) => ({
+      ...member,
+      evidence: this.#finality!.evidence.get(member.name)?.slice() ?? null,
+    }));
   }
 
   /** Silent from now on, until enough others have shown what this member may have voted for: one knows its last commit. */
@@ -321,11 +281,6 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     this.#update();
   }
 
-  #timeOf(iso: string): string {
-    const today = new Date(this.clock.nowMs()).toISOString().slice(0, 11);
-    return `${iso.slice(0, 16).replace(today, '').replace('T', ' ')} UTC`;
-  }
-
   /** Votes as often as anything changes, and tells what became final. */
   #update(isOverdue = false): void {
     this.#isStale = true;
@@ -335,8 +290,9 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
       while (this.#isStale) {
         this.#isStale = false;
         this.#step(isOverdue);
-        this.#past!.keep(this.#finality!.certified);
-        this.#past!.keep(this.#finality!.final);
+        // After a restore the record may name blocks that the database lacks.
+        const { certified, final } = this.#finality!;
+        for (const known of [certified, final]) if (this.chain.node(known.hash)) this.#past!.keep(known);
       }
     } catch (error) {
       this.faults.report(error as Error);
@@ -435,7 +391,7 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     this.#overdue = this.clock.after(isResting ? MOST_PATIENCE_MS : this.#patienceMs, () => {
       this.#overdue = undefined;
       if (!isResting) this.#patienceMs = Math.min(MOST_PATIENCE_MS, this.#patienceMs * 1.5);
-      this.#asks = [this.clock.nowMs(), this.#asks[0]];
+      this.rollCall!.asked();
       const { brokenCheckpoint } = this.chain;
       if (this.lacksBlocks && brokenCheckpoint !== undefined) {
         this.raise(`a checkpoint of this node contradicts the members: ${brokenCheckpoint}`);

@@ -145,7 +145,7 @@ export class VoteGossip {
     const votes = members.view.map(encode);
     const own = { votes, checkpoints: signedLog.view, asks: 0n };
     if (key === undefined || members.self === undefined) return { ...own, answer: undefined };
-    const list = members.shownList;
+    const list = members.rollCall!.shownList;
     const signature = Buffer.from(key.sign(answerBytes(genesis, asked, list, signaturesOf(votes))));
     return { ...own, answer: { asked, key: Buffer.from(key.publicKey), list: Buffer.from(list, 'hex'), signature } };
   }
