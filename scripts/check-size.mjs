@@ -7,7 +7,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 
 const BUDGETS = {
-  consensus: 4_360,
+  consensus: 4_370,
   node: 26_670,
   client: 2_540,
   cli: 6_400,

@@ -122,6 +122,14 @@ describe('a block becomes final', () => {
     expect([core.final.hash, core.missing]).toEqual([fakeHash(2), undefined]);
   });
 
+  it('and ends the search for a block that was only prepared in an earlier round', () => {
+    const core = ann(line(1));
+    core.take([vote('bob', 'prepare', 1, 9), vote('cyd', 'prepare', 1, 9)]);
+    expect(core.missing?.hash).toBe(fakeHash(9));
+    core.take([vote('bob', 'commit', 2, 1), vote('cyd', 'commit', 2, 1)]);
+    expect([core.final.hash, core.missing]).toEqual([fakeHash(1), undefined]);
+  });
+
   it('and is missed after a start without the chain', () => {
     const core = ann(line(1));
     core.take([vote('bob', 'commit', 4, 1), vote('cyd', 'commit', 4, 1)]);

@@ -328,6 +328,8 @@ export class Finality<V extends Vote> {
     else {
       if (round > this.#certified.round) this.#certified = found;
       if (kind === 'commit') this.#final = found;
+      // The members may have left that block behind. Then no peer ever sends it.
+      if (this.#missing?.votes[0]?.kind === 'prepare' && this.#missing.round < round) this.#missing = undefined;
     }
   }
 }
