@@ -8,9 +8,9 @@ import { existsSync, readFileSync } from 'node:fs';
 
 const BUDGETS = {
   consensus: 4_370,
-  node: 26_670,
+  node: 26_770,
   client: 2_540,
-  cli: 6_400,
+  cli: 6_410,
   page: 6_510,
   playground: 10_530,
   common: 650,

@@ -1,15 +1,20 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Command } from 'commander';
 import { paramsOf } from '../../node/config/consensus-params.js';
 import type { BackupSummary } from '../../node/storage/backup-file.js';
 import { databaseCommand, locateDatabase, waitingEntries, type DatabaseOptions } from '../database-command.js';
+import { CliError, EXIT } from '../exit.js';
 import { bytes, count, percent } from '../output/format.js';
 import { regularTarget } from '../files/out-file.js';
+import { readSignersFile } from '../files/signers-file.js';
 import { ProgressLine, QUIET_MS } from '../output/progress-line.js';
 import type { Terminal } from '../output/terminal.js';
 
 interface Options extends DatabaseOptions {
   readonly force?: boolean;
   readonly json?: boolean;
+  readonly members?: string;
 }
 
 /** What --json prints: the data directory, and the backup that was made of it. */
@@ -59,7 +64,8 @@ export function restoreCommand(terminal: Terminal): Command {
         'blocks from its peers. If root runs this, the files get the owner of the directory.',
     )
     .option('--json', 'print the outcome as JSON')
-    .argument('<file>', 'a backup')
+    .argument('<file>', "a backup, or a folder with a mirror of the members' log")
+    .option('--members <file>', 'for a mirror: the list of members, who must have signed it')
     .addHelpText(
       'after',
       '\nExamples:\n  minichain restore node-1.backup --config config/node1.toml\n  docker compose run --rm node1 restore /data/node-1.backup',
@@ -71,7 +77,19 @@ export function restoreCommand(terminal: Terminal): Command {
       const { restore } = await import('../../node/storage/restore.js');
       const line = new ProgressLine(terminal, QUIET_MS);
       const onProgress = showBytes('restore', line);
-      const summary = await line.during(restore({ file, dataDir, params: paramsOf(config), onProgress }));
+      const params = paramsOf(config);
+      const fromMirror = async (spare: string): Promise<void> => {
+        const { buildFromMirror } = await import('../../node/restore-mirror.js');
+        const lines =
+          options.members === undefined ? undefined : await readSignersFile(options.members, terminal.stdin);
+        const show = (part: number): void => line.show(`restore: ${percent(part)}`);
+        await buildFromMirror(spare, { folder: file, params, lines, onProgress: show });
+      };
+      const build = existsSync(join(file, 'checkpoint')) ? fromMirror : undefined;
+      if (build === undefined && options.members !== undefined) {
+        throw new CliError('--members goes with a mirror of the log: a folder with a file "checkpoint"', EXIT.usage);
+      }
+      const summary = await line.during(restore({ file, dataDir, params, onProgress, build }));
       print(terminal, options, { dataDir, ...summary }, `Restored ${dataDir} from ${file}`);
     });
 }

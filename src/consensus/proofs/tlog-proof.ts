@@ -1,6 +1,7 @@
 // A final entry with the signatures of members: c2sp.org/tlog-proof. The line `extra` holds the entry.
 import { isValidAt, membersOf, type Member } from './allowed-signers.js';
-import { fromBase64, isCosignedBy, keyOf, keysNamedBy, readCheckpoint, tally, type Cosignature } from './checkpoint.js';
+import { fromBase64, isCosignedBy, keyOf, keysNamedBy, readCheckpoint, tally } from './checkpoint.js';
+import type { Checkpoint, Cosignature } from './checkpoint.js';
 import { rootOfPath } from './log-tree.js';
 import { plainText } from './plain-text.js';
 import { ProofError } from './proof-error.js';
@@ -50,12 +51,20 @@ export function readTlogProof(file: Uint8Array | string): ReadProof {
   return { checkpoint, index, ...readEntry(leaf, undefined, checkpoint.network.genesis) };
 }
 
-type ReadProof = Pick<TlogProven, 'index' | 'entry' | 'author'> & { checkpoint: ReturnType<typeof readCheckpoint> };
+type ReadProof = Pick<TlogProven, 'index' | 'entry' | 'author'> & { checkpoint: Checkpoint };
 
 /** @throws ProofError */
 export function checkTlogProof(file: Uint8Array | string, options: TlogOptions): TlogProven {
   const { checkpoint, ...read } = readTlogProof(file);
-  const { network, signatures, text } = checkpoint;
+  const vouched = checkCosignatures(checkpoint, options);
+  const fileSha256 = checkData(options.data, read.entry.bytes, read.entry);
+  return { id: read.entry.id, ...read, fileSha256, ...vouched };
+}
+
+type Vouched = Pick<TlogProven, 'network' | 'timeSeconds' | 'needed' | 'signed' | 'notCounted'>;
+
+/** @throws ProofError unless enough members of the list have signed the checkpoint. */
+export function checkCosignatures({ network, signatures, text }: Checkpoint, options: TlogOptions): Vouched {
   const members = membersOf(options.lines, network.genesis);
   const where = `the proof is of network ${network.name} (${network.genesis})`;
   if (![undefined, network.name, network.genesis].includes(options.network)) {
@@ -75,8 +84,7 @@ export function checkTlogProof(file: Uint8Array | string, options: TlogOptions):
   const signed = all
     .map((one) => ({ name: one.name, key: keyOf(one, members)!.fingerprint!, timeSeconds: one.time }))
     .sort((one, other) => (one.name < other.name ? -1 : 1));
-  const fileSha256 = checkData(options.data, read.entry.bytes, read.entry);
-  return { id: read.entry.id, ...read, fileSha256, network, timeSeconds: time, needed, signed, notCounted };
+  return { network, timeSeconds: time, needed, signed, notCounted };
 }
 
 /** A key that has left the list does not spoil old proofs. @throws ProofError where the proof or the list was changed. */

@@ -17,6 +17,8 @@ interface RestoreOptions {
   readonly params: ConsensusParams;
   /** Told of bytes copied. */
   readonly onProgress?: (done: number, total: number) => void;
+  /** Makes the database at this path, if `file` is none that can be copied. */
+  readonly build?: ((spare: string) => Promise<void>) | undefined;
 }
 
 const CHUNK_BYTES = 4 * 1024 * 1024;
@@ -26,8 +28,8 @@ const CHUNK_BYTES = 4 * 1024 * 1024;
  * then one rename makes it the node's database, so that a crash leaves all of it there or none.
  * @throws BackupError, DataDirInUseError, DataDirUnusableError, DatabaseTooNewError: then there is no database.
  */
-export async function restore({ file, dataDir, params, onProgress }: RestoreOptions): Promise<BackupSummary> {
-  checkSource(file);
+export async function restore({ file, dataDir, params, onProgress, build }: RestoreOptions): Promise<BackupSummary> {
+  if (build === undefined) checkSource(file);
   const handOver = keepOwner(dataDir);
   prepareFiles(dataDir);
   const lock = lockDirectory(dataDir);
@@ -38,9 +40,7 @@ export async function restore({ file, dataDir, params, onProgress }: RestoreOpti
     checkEmpty(database);
     removeDatabaseFile(spare);
     try {
-      await copy(file, spare, onProgress);
-      // The original may be there to be read only.
-      chmodSync(spare, statSync(file).mode | 0o600);
+      await (build?.(spare) ?? copy(file, spare, onProgress));
     } catch (error) {
       throw plainError(error, spare);
     }
@@ -71,6 +71,8 @@ async function copy(file: string, spare: string, onProgress: RestoreOptions['onP
     },
     target,
   );
+  // The original may be there to be read only.
+  chmodSync(spare, statSync(file).mode | 0o600);
 }
 
 function checkSource(file: string): void {

@@ -1,0 +1,32 @@
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { decodeBlock, type Block } from '../../consensus/block.js';
+import { ByteReader, encodeVarint } from '../../consensus/codec.js';
+import { HEADER_BYTES } from '../../consensus/header.js';
+import { TILE_WIDTH } from '../../consensus/proofs/log-tree.js';
+import { plainError } from '../storage/backup-file.js';
+
+/** The blocks in a copy of /log/, tile by tile. @param size leaves to read. @throws BackupError, RuleError */
+export async function* readMirror(folder: string, size: number): AsyncGenerator<Block[]> {
+  const entries: Buffer[] = [];
+  for (let first = 0; first < size; first += TILE_WIDTH) {
+    const width = Math.min(TILE_WIDTH, size - first);
+    const groups = (first / TILE_WIDTH).toString().match(/\d{1,3}(?=(\d{3})*$)/g)!;
+    const names = groups.map((digits, at) => (at < groups.length - 1 ? 'x' : '') + digits.padStart(3, '0'));
+    const full = join(folder, 'tile', 'entries', ...names);
+    // A mirror may drop a partial tile once it has the full one.
+    const path = width === TILE_WIDTH || existsSync(full) ? full : join(`${full}.p`, String(width));
+    const tile = await readFile(path).catch((error: unknown) => Promise.reject(plainError(error, path)));
+    const reader = new ByteReader(tile, 'bad-blk-encoding');
+    yield Array.from({ length: width }, () => reader.bytes(reader.bytes(2).readUInt16BE())).flatMap((leaf) => {
+      // Only a coinbase begins with 0. Its leaf ends the block, and has the header too.
+      if (leaf[0] === 0) {
+        const head = [leaf.subarray(-HEADER_BYTES), encodeVarint(entries.length + 1), leaf.subarray(0, -HEADER_BYTES)];
+        return decodeBlock(Buffer.concat([...head, ...entries.splice(0)]));
+      }
+      entries.push(leaf);
+      return [];
+    });
+  }
+}

@@ -1,0 +1,62 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { count } from '../common/words.js';
+import type { ConsensusParams } from '../consensus/params.js';
+import type { SignerLine } from '../consensus/proofs/allowed-signers.js';
+import { readCheckpoint } from '../consensus/proofs/checkpoint.js';
+import { ProofError } from '../consensus/proofs/proof-error.js';
+import { checkCosignatures } from '../consensus/proofs/tlog-proof.js';
+import { RuleError } from '../consensus/rule-error.js';
+import { createLogger } from './common/logger.js';
+import { ChainLog } from './log/chain-log.js';
+import { openLogStore } from './log/log.store.js';
+import { readMirror } from './log/read-mirror.js';
+import { offlineChain } from './reindex.js';
+import { BackupError } from './storage/backup-file.js';
+import { openSpareDatabase } from './storage/database.js';
+
+interface MirrorOptions {
+  /** A copy of /log/. */
+  readonly folder: string;
+  readonly params: ConsensusParams;
+  readonly lines: readonly SignerLine[] | undefined;
+  /** Told of the part that is done, from 0 to 1. */
+  readonly onProgress: (part: number) => void;
+}
+
+/**
+ * Makes a database of a mirror of the log, which need not be trusted: each block has to keep the rules, and together they have to
+ * give the checkpoint that the members signed. @throws BackupError, faults of storage.
+ */
+export async function buildFromMirror(
+  file: string,
+  { folder, params, lines, onProgress }: MirrorOptions,
+): Promise<void> {
+  if (lines === undefined) throw new BackupError(`${folder} is a mirror of a log: add --members members.txt`);
+  const { logger } = createLogger({ logLevel: 'silent', logFormat: 'json' });
+  const database = openSpareDatabase(file, logger);
+  try {
+    const checkpoint = readCheckpoint(readFileSync(join(folder, 'checkpoint'), 'utf8'));
+    const { timeSeconds } = checkCosignatures(checkpoint, { lines, network: params.genesis.hash });
+    const { size, text, signatures } = checkpoint;
+    const chain = offlineChain(database, params, logger);
+    const log = new ChainLog(chain, openLogStore(database));
+    for await (const blocks of readMirror(folder, size)) {
+      const mined = blocks.filter(({ hash }) => hash !== params.genesis.hash);
+      const { error } = chain.acceptBatch(mined.map((block) => chain.verify(block)));
+      if (error !== undefined) throw error;
+      while (log.height < chain.tip.height) log.grow(chain.tip.height);
+      onProgress(log.size / size);
+    }
+    if (log.size !== size || log.textAt(size) !== text) {
+      throw new ProofError('merkle', `its tiles are not the ${count(size)} leaves that the members signed`);
+    }
+    log.store.saveSigned({ size, lines: signatures.map(({ line }) => line).join('') }, timeSeconds);
+    chain.finishIndex();
+  } catch (error) {
+    if (!(error instanceof ProofError || error instanceof RuleError)) throw error;
+    throw new BackupError(`${folder} is no sound mirror of this network's log: ${error.message}`, { cause: error });
+  } finally {
+    database.close();
+  }
+}
