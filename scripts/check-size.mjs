@@ -11,7 +11,7 @@ const BUDGETS = {
   node: 26_770,
   client: 2_540,
   cli: 6_410,
-  page: 6_510,
+  page: 6_520,
   playground: 10_530,
   common: 650,
   programs: 230,

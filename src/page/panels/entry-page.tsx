@@ -10,6 +10,7 @@ import { Panel } from '../ui/panel.jsx';
 import { useAnswer } from '../ui/use-answer.js';
 import { EntryText } from './entry-text.jsx';
 import { FinalTag } from './final-tag.jsx';
+import { safetyText } from './safety-text.js';
 
 function untimed({ kind }: TransactionStatus): string {
   return t(kind === 'signed' ? 'entry.untimed' : 'entry.byMiner');
@@ -93,7 +94,7 @@ export function EntryPage({ id }: { readonly id: string }): JSX.Element {
           </tbody>
         </table>
         <h3>{t('entry.safety')}</h3>
-        <p lang="en">{safety?.sentence ?? '…'}</p>
+        <p>{safety === undefined ? '…' : safetyText(safety, value.final === true)}</p>
       </Panel>
       <LazyProof id={value.id} isPending={value.block === null} />
     </>

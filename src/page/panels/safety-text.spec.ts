@@ -1,0 +1,30 @@
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import type { EntrySafety } from '../../client/answers.js';
+import { addTexts } from '../../common/texts.js';
+import { readLanguage } from '../language/language-files.js';
+import { safetyText } from './safety-text.js';
+
+const SAFETY: EntrySafety = {
+  id: 'ab'.repeat(32),
+  status: 'confirmed',
+  block: { index: 4, hash: 'cd'.repeat(32) },
+  confirmations: 6,
+  hashes: 393_216,
+  hashesPerSecond: 262_144,
+  secondsToRedo: 1.5,
+  minesAlways: false,
+  chances: [1e-30, 0.1564, 1].map((chance, at) => ({ powerPercent: 10 + 20 * at, chance })),
+  sentence: 'in English',
+};
+
+beforeEach(() => addTexts(readLanguage('de')));
+afterEach(() => addTexts(readLanguage('en')));
+
+it.each<[string, Partial<EntrySafety>, boolean, RegExp]>([
+  ['in a resting network', {}, false, /^6 Blöcke schützen .* 393\.216 Versuchen.* 1,5 s\.$/],
+  ['while all mine', { minesAlways: true }, false, /etwa 0\s% mit 10\s%.*, 16\s% mit 30\s%.* und 100\s% mit 50/],
+  ['that waits', { block: null }, false, /^Kein Block/],
+  ['that is final', {}, true, /^Dieser Eintrag ist endgültig/],
+])('says in German how safe an entry is %s', (_, change, isFinal, text) => {
+  expect(safetyText({ ...SAFETY, ...change }, isFinal)).toMatch(text);
+});

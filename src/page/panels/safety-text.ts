@@ -1,0 +1,24 @@
+import type { EntrySafety } from '../../client/answers.js';
+import { locale } from '../../common/texts.js';
+import { duration, t } from '../model/format.js';
+
+/** A smaller chance is none, for people. */
+const RAREST = 1e-9;
+
+/** What it takes to undo an entry, in the reader's language. The node's own sentence is always English. */
+export function safetyText(safety: EntrySafety, isFinal: boolean): string {
+  const { block, confirmations, hashes, chances, minesAlways, secondsToRedo } = safety;
+  if (block === null) return t('entry.safety.none');
+  if (isFinal) return t('entry.safety.final');
+  const odds = chances.map(({ powerPercent: power, chance }) => {
+    const share = (chance < RAREST ? 0 : chance).toLocaleString(locale(), {
+      style: 'percent',
+      maximumSignificantDigits: 2,
+    });
+    return t('entry.safety.chance', { power, share });
+  });
+  const rest = minesAlways
+    ? t('entry.safety.race', { odds })
+    : t('entry.safety.rest', { hashes, time: duration(Math.max(1, secondsToRedo * 1_000)) });
+  return `${t('entry.safety.blocks', { n: confirmations })} ${rest}`;
+}
