@@ -90,6 +90,22 @@ describe('members.txt', () => {
     expect(readFileSync(list, 'utf8')).toMatch(/^acme valid-after="\d{14}Z" ssh-\S+ \S+\n$/);
   });
 
+  it('remove --stolen drops the line of a member, also of one that has left before', async () => {
+    const acme = await lineOf('acme');
+    const bolt = await lineOf('bolt');
+    // A node without a list waits for no earlier change.
+    rest = await startRestApp();
+    writeFileSync(list, acme + bolt);
+    expect(await change('remove', 'bolt', '--stolen')).toMatchObject({ code: 0 });
+    expect(readFileSync(list, 'utf8')).toBe(acme);
+    writeFileSync(list, acme + bolt);
+    expect(await change('remove', 'bolt')).toMatchObject({ code: 0 });
+    expect(readFileSync(list, 'utf8')).toContain('bolt valid-before=');
+    expect(await change('remove', 'bolt')).toMatchObject({ code: 2, err: expect.stringContaining('no vote of bolt') });
+    expect(await change('remove', 'bolt', '--stolen')).toMatchObject({ code: 0 });
+    expect(readFileSync(list, 'utf8')).toBe(acme);
+  });
+
   it.each([
     [['remove', 'acme'], 'the only member'],
     [['remove', 'dora'], 'no vote of dora'],

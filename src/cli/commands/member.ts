@@ -1,4 +1,5 @@
 import { hostname } from 'node:os';
+import { isDeepStrictEqual } from 'node:util';
 import { Command, InvalidArgumentError } from 'commander';
 import type { Members } from '../../client/answers.js';
 import { list } from '../../common/words.js';
@@ -156,10 +157,11 @@ async function change(
   const { members: path, stolen } = options;
   const before = await readSignersFile(path, terminal.stdin);
   const text = (await readInput({ path, what: 'the list of members', most: MAX_LIST_BYTES })).toString('utf8');
-  const isOld = (line: string): boolean => {
-    const read = readLine(line);
-    return read?.validBefore === Infinity && read.names.includes(name);
-  };
+  const own = before.filter(({ names }) => names.includes(name));
+  const voting = own.filter(({ validBefore }) => validBefore === Infinity);
+  // A thief can also sign with the key of a member that has left, and an old date.
+  const ending = stolen && voting.length === 0 ? own : voting;
+  const isOld = (line: string): boolean => ending.some((old) => isDeepStrictEqual(old, readLine(line)));
   const lines = text.trimEnd().split(/\r?\n/);
   const kept = lines.flatMap((line) => (!isOld(line) ? line : stolen ? [] : withOption(line, 'valid-before')));
   const after = edit(kept, lines.some(isOld));
