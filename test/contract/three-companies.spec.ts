@@ -1,6 +1,6 @@
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse as parseYaml } from 'yaml';
@@ -97,6 +97,13 @@ describe(`${PAGE}, played with folders and addresses of this machine`, { timeout
       },
       PATIENCE_MS,
     );
+  /** Nobody is taken for a liar. */
+  const areHonest = async (companies: readonly Company[]): Promise<void> => {
+    for (const company of companies) {
+      const { members } = await ask<Members>(company, '/members');
+      expect([company, members.flatMap(({ evidence }) => evidence ?? [])]).toEqual([company, []]);
+    }
+  };
   const submit = (company: Company, text: string): string =>
     runAs(company, line('minichain submit').replace('it works', text));
 
@@ -211,6 +218,35 @@ describe(`${PAGE}, played with folders and addresses of this machine`, { timeout
     submit('corp', 'and honest again');
   });
 
+  it('a company that is cut off and killed starts on an empty disk, with its key alone', async () => {
+    const bolt = nodes.get('bolt')!;
+    // Its connections stay open and silent, as behind a broken line.
+    bolt.kill('SIGSTOP');
+    try {
+      submit('acme', 'while bolt is cut off');
+    } finally {
+      bolt.kill('SIGKILL');
+      await once(bolt, 'exit');
+    }
+    const { final } = await ask<Members>('acme', '/members');
+    for (const lost of ['data', 'member/votes.json']) rmSync(machine('bolt', lost), { recursive: true });
+    start('bolt');
+    await waitFor(
+      'bolt has the final block and votes',
+      async () => {
+        const view = await ask<Members>('bolt', '/members');
+        return view.final?.hash === final!.hash && view.problem === null;
+      },
+      PATIENCE_MS,
+    );
+    expect(run('bolt', 'minichain search "it works"')).toContain('it works');
+    await stop('corp');
+    submit('bolt', 'with the vote of bolt');
+    start('corp');
+    await sees('corp', 2);
+    await areHonest(FOUNDERS);
+  });
+
   it('each upgrades when it likes, while the others go on', async () => {
     for (const [index, company] of FOUNDERS.entries()) {
       run(company, line('minichain backup'));
@@ -231,14 +267,6 @@ describe(`${PAGE}, played with folders and addresses of this machine`, { timeout
     for (const company of companies) await sees(company, companies.length - 1);
     submit('acme', 'by the new list');
     await areSettled(companies);
-  };
-
-  /** Nobody is taken for a liar. */
-  const areHonest = async (companies: readonly Company[]): Promise<void> => {
-    for (const company of companies) {
-      const { members } = await ask<Members>(company, '/members');
-      expect([company, members.flatMap(({ evidence }) => evidence ?? [])]).toEqual([company, []]);
-    }
   };
 
   it('a fourth company joins, and votes once the others have added it', async () => {
