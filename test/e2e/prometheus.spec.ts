@@ -108,7 +108,7 @@ describeWithEngine('promtool', () => {
       .withEntrypoint(['promtool'])
       .withCommand(command)
       .withBindMounts([{ source: resolve('deploy/prometheus'), target: '/p', mode: 'ro' }]);
-    const { exitCode, stdout, stderr } = await runToEnd(promtool, 3 * LIMIT_MS);
+    const { exitCode, stdout, stderr } = await runToEnd(promtool, 8 * LIMIT_MS);
     expect(exitCode, stdout + stderr).toBe(0);
   });
 });

@@ -8,6 +8,8 @@ import { waitFor } from '../support/wait.js';
 
 const LAUNCHER = resolve('scripts/minichain.mjs');
 const LIMIT_MS = 12_000;
+/** It takes thousands of blocks to fill the log's buffer, and miners wait for all other work of the machine. */
+const FILL_MS = 600_000;
 const terminal = needOf('script');
 const fullDevice = need(existsSync('/dev/full'), 'there is no /dev/full');
 
@@ -141,7 +143,7 @@ describe('a node whose log cannot be written', () => {
         await mine(node, 500);
         return (await dropped(node)) > 0;
       },
-      60_000,
+      FILL_MS,
     );
     let log = '';
     await waitFor('it says how many', () => {

@@ -1,5 +1,5 @@
 import type { DockerCluster } from './docker-cluster.js';
-import type { DockerNode } from './docker-node.js';
+import { WORK_MS, type DockerNode } from './docker-node.js';
 import { waitFor } from './wait.js';
 
 export interface SettleOptions {
@@ -28,7 +28,7 @@ export async function checkClusterInvariants(cluster: DockerCluster, options: Se
     if (height >= 0) broken.push(`${nodeId} has another block than ${nodes[0]!.nodeId} at height ${height}`);
   }
   for (const node of nodes) {
-    const { bans } = await node.get<{ bans: { subject: string; code: string }[] }>('/peers/bans');
+    const { bans } = await node.get<{ bans: { subject: string; code: string }[] }>('/peers/bans', WORK_MS);
     broken.push(...bans.map(({ subject, code }) => `${node.nodeId} has banned ${subject} for ${code}`));
   }
   if (broken.length > 0) throw new Error(`broken promises:\n${broken.slice(0, 20).join('\n')}`);

@@ -6,6 +6,9 @@ import { waitFor } from './wait.js';
 const HTTP_PORT = 8091;
 /** A node that is stopped or cut off just does not answer. */
 const REQUEST_MS = 5_000;
+const POST_MS = 30_000;
+/** For much work of a node that is known to run. CI shares two cores with a browser. */
+export const WORK_MS = 180_000;
 const PAGE = 1_000;
 /** As `docker stop -t 10`. */
 const STOP_SECONDS = 10;
@@ -158,15 +161,15 @@ export class DockerNode {
     return fetch(this.#url + path, { signal: AbortSignal.timeout(REQUEST_MS), ...init });
   }
 
-  async get<T>(path: string): Promise<T> {
-    const response = await this.fetch(path);
+  async get<T>(path: string, limitMs = REQUEST_MS): Promise<T> {
+    const response = await this.fetch(path, { signal: AbortSignal.timeout(limitMs) });
     if (!response.ok) throw new Error(`GET ${path} of ${this.nodeId}: ${response.status} ${await response.text()}`);
     return (await response.json()) as T;
   }
 
-  async post<T>(path: string, body: unknown, headers: Record<string, string> = {}): Promise<T> {
+  async post<T>(path: string, body: unknown, headers: Record<string, string> = {}, limitMs = POST_MS): Promise<T> {
     const init = { method: 'POST', body: JSON.stringify(body), headers };
-    const response = await this.fetch(path, { ...init, signal: AbortSignal.timeout(30_000) });
+    const response = await this.fetch(path, { ...init, signal: AbortSignal.timeout(limitMs) });
     if (!response.ok) throw new Error(`POST ${path} of ${this.nodeId}: ${response.status} ${await response.text()}`);
     return (await response.json()) as T;
   }
@@ -181,14 +184,14 @@ export class DockerNode {
   }
 
   mine(blocks = 1): Promise<unknown> {
-    return this.post('/mine', { blocks });
+    return this.post('/mine', { blocks }, {}, WORK_MS);
   }
 
   /** The whole active chain. */
   async chain(): Promise<Block[]> {
     const blocks: Block[] = [];
     for (;;) {
-      const page = await this.get<{ blocks: Block[] }>(`/chain?from=${blocks.length}&limit=${PAGE}`);
+      const page = await this.get<{ blocks: Block[] }>(`/chain?from=${blocks.length}&limit=${PAGE}`, WORK_MS);
       blocks.push(...page.blocks);
       if (page.blocks.length < PAGE) return blocks;
     }

@@ -160,16 +160,21 @@ export class NodeProcess {
     await waitFor(`${this.nodeId} says "${text}"`, () => this.output.includes(text));
   }
 
-  async get<T>(path: string): Promise<T> {
-    const response = await fetch(this.url + path, { headers: ONCE });
-    if (!response.ok) throw new Error(`GET ${path} of ${this.nodeId}: ${response.status} ${await response.text()}`);
-    return (await response.json()) as T;
+  get<T>(path: string): Promise<T> {
+    return this.#ask(path, { method: 'GET' });
   }
 
-  async post<T>(path: string, body: unknown): Promise<T> {
-    const response = await fetch(this.url + path, { method: 'POST', headers: ONCE, body: JSON.stringify(body) });
-    if (!response.ok) throw new Error(`POST ${path} of ${this.nodeId}: ${response.status} ${await response.text()}`);
-    return (await response.json()) as T;
+  post<T>(path: string, body: unknown): Promise<T> {
+    return this.#ask(path, { method: 'POST', body: JSON.stringify(body) });
+  }
+
+  async #ask<T>(path: string, init: RequestInit): Promise<T> {
+    const send = (): Promise<Response> => fetch(this.url + path, { ...init, headers: ONCE });
+    let response = await send();
+    // A test that is busy with thousands of sockets may connect, and send its request too late. The node has not read it.
+    if (response.status === 408) response = await send();
+    if (response.ok) return (await response.json()) as T;
+    throw new Error(`${init.method} ${path} of ${this.nodeId}: ${response.status} ${await response.text()}`);
   }
 
   /** Posts an entry; resolves with its id once the node has acknowledged it. */
