@@ -54,6 +54,15 @@ describe('a nonce', () => {
     expect(node.mempool.size).toBe(0);
   });
 
+  it('that made a block ends that work at once, before the next one is ready', async () => {
+    const offered: unknown[] = [];
+    desk.events.on('block', () => offered.push(desk.latest));
+    await findBlock(new Hand(desk, 'guest 7', 5_000));
+    expect(offered).toEqual([undefined]);
+    await network.pass(100);
+    expect(desk.latest!.parent).toBe(node.chain.tip);
+  });
+
   it('is refused if it is wrong, was handed in before, or belongs to somebody else', async () => {
     const [one, other] = [new Hand(desk, 'guest 1', 5_000), new Hand(desk, 'guest 2', 5_000)];
     await network.pass(100);

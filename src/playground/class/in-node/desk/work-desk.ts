@@ -107,7 +107,7 @@ export class WorkDesk implements OnApplicationBootstrap, BeforeApplicationShutdo
       outdated: () => ([this.#seenLate, this.#seen] = [this.#seen, new Set()]),
       made: (work) => {
         this.#goals.refresh();
-        this.#events.emit('work', work);
+        if (work === this.latest) this.#events.emit('work', work);
       },
       onFault: faults.report,
     });
@@ -149,9 +149,10 @@ export class WorkDesk implements OnApplicationBootstrap, BeforeApplicationShutdo
     await this.#taking;
   }
 
-  /** What miners should work on; undefined while there is nothing, as during a sync. */
+  /** What miners should work on; undefined during a sync, and between a new tip and the work on it. */
   get latest(): Work | undefined {
-    return this.#source.latest;
+    const { latest } = this.#source;
+    return latest?.parent === this.chain.tip ? latest : undefined;
   }
 
   get miners(): readonly Miner[] {
