@@ -7,7 +7,9 @@ from urllib.error import HTTPError
 from urllib.request import ProxyHandler, Request, build_opener
 
 NAME = "Your name"
-SERVER, CODE = os.environ["ROOM"].split("/?r=")
+SERVER, _, CODE = os.environ.get("ROOM", "").partition("/?r=")
+if not CODE:
+    sys.exit("ROOM must be a link such as http://127.0.0.1:8080/?r=K7QX; marking sets it (see README.md)")
 web = build_opener(ProxyHandler({}))  # the room is never behind a proxy
 
 
