@@ -5,7 +5,7 @@ import { loadConfig } from '../../node/config/load-config.js';
 import { checkPorts } from './check-ports.js';
 
 const checked = (env: Record<string, string>): Promise<void> =>
-  checkPorts([loadConfig({ env: { MINICHAIN_NODE_P2P_PORT: '0', MINICHAIN_NODE_NODE_ID: 'n1', ...env } })]);
+  checkPorts([loadConfig({ env: { MINICHAIN_NODE_P2P_PORT: '0', MINICHAIN_NODE_NODE_ID: 'n1', ...env } })], 'node');
 
 it('a port that a connection of another program has: says so, and what to do', async () => {
   const server = createServer();

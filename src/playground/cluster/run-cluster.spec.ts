@@ -224,9 +224,12 @@ describe('runCluster', () => {
     const { p2pPort } = nodes[2]!.config.node;
     const holders = await Promise.all([listen(httpPort), listen(p2pPort)]);
     for (const holder of holders) holder.on('connection', (socket) => socket.destroy());
-    await expect(runCluster({ nodes, ...common() }, terminal())).rejects.toThrow(
+    const run = runCluster({ nodes, ...common() }, terminal());
+    await expect(run).rejects.toThrow(
       `ports are taken: ${httpPort} (REST of n1), ${p2pPort} (gRPC of n3); stop what holds them (\`lsof -i :${httpPort}\``,
     );
+    // Not by a variable, which a cluster refuses.
+    await expect(run).rejects.toThrow('node.http_port (in config/node1.toml and so on)');
     expect(out + err).toBe('');
     for (const holder of holders) holder.close();
   });
