@@ -21,7 +21,7 @@ beforeEach(() => addTexts(readLanguage('de')));
 afterEach(() => addTexts(readLanguage('en')));
 
 it.each<[string, Partial<EntrySafety>, boolean, RegExp]>([
-  ['in a resting network', {}, false, /^6 Blöcke schützen .* 393\.216 Versuchen.* 1,5 s\.$/],
+  ['in a resting network', {}, false, /^6 Blöcke schützen .* 390\.000 Versuchen.* 1,5 s\.$/],
   ['while all mine', { minesAlways: true }, false, /etwa 0\s% mit 10\s%.*, 16\s% mit 30\s%.* und 100\s% mit 50/],
   ['that waits', { block: null }, false, /^Kein Block/],
   ['that is final', {}, true, /^Dieser Eintrag ist endgültig/],

@@ -17,8 +17,7 @@ export function safetyText(safety: EntrySafety, isFinal: boolean): string {
     });
     return t('entry.safety.chance', { power, share });
   });
-  const rest = minesAlways
-    ? t('entry.safety.race', { odds })
-    : t('entry.safety.rest', { hashes, time: duration(Math.max(1, secondsToRedo * 1_000)) });
+  const work = { hashes: Number(hashes.toPrecision(2)), time: duration(Math.max(1, secondsToRedo * 1_000)) };
+  const rest = minesAlways ? t('entry.safety.race', { odds }) : t('entry.safety.rest', work);
   return `${t('entry.safety.blocks', { n: confirmations })} ${rest}`;
 }
