@@ -10,7 +10,7 @@ const BUDGETS = {
   consensus: 4_370,
   node: 26_770,
   client: 2_540,
-  cli: 6_410,
+  cli: 6_420,
   page: 6_520,
   playground: 10_530,
   common: 650,

@@ -172,6 +172,7 @@ describe(`${PAGE}, played with folders and addresses of this machine`, { timeout
       await waitFor(`${company} has it`, () => run(company, search).includes('it works'));
       expect(run(company, line('minichain member list'))).toContain('Four members are better than three');
     }
+    expect(run('acme', 'minichain status')).toContain('acme, bolt and corp; a final block needs 2');
     const { code, text } = await runCommand(
       urls.get('bolt')!,
       'submit',

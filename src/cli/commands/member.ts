@@ -13,6 +13,7 @@ import { readInput } from '../files/files.js';
 import { memberLine } from '../files/member-folder.js';
 import { writeOut } from '../files/out-file.js';
 import { readSignersFile } from '../files/signers-file.js';
+import { THREE_MEMBERS } from '../output/describe-members.js';
 import { moment, printable, table, wrapped } from '../output/format.js';
 import { widthOf, type Terminal } from '../output/terminal.js';
 
@@ -96,11 +97,7 @@ function listCommand(terminal: Terminal): Command {
       terminal.stdout.write(table([['member', 'key', 'node'], ...rows], { width, cuts: { key: 'middle' } }));
       const notes =
         typeof view === 'string' ? [view] : [view.summary ?? 'the node has no list of members', ...view.alarms];
-      if (lines.filter(({ validBefore }) => validBefore === Infinity).length === 3) {
-        notes.push(
-          'Four members are better than three: then no liar can make two blocks final that contradict each other',
-        );
-      }
+      if (lines.filter(({ validBefore }) => validBefore === Infinity).length === 3) notes.push(THREE_MEMBERS);
       terminal.stdout.write(notes.map((note) => wrapped(printable(note), width)).join(''));
     });
 }

@@ -32,6 +32,16 @@ describe('status --wait', () => {
   });
 });
 
+it.each([
+  [['acme', 'bolt', 'corp'], /members +acme, bolt and corp; a final block needs 2\n/, true],
+  [['acme', 'bolt', 'corp', 'dora'], /members +acme, bolt, corp and dora; a final block needs 3\n/, false],
+])('status names the members %j, and recommends a fourth to three', async (voters, row, isAdvised) => {
+  const url = await serve({ 'GET /status': () => ({ body: { ...STATUS, voters } }) });
+  const { out } = await run(['status', '--url', url]);
+  expect(out).toMatch(row);
+  expect(out.includes('Four members are better than three')).toBe(isAdvised);
+});
+
 it('status says what is final in a network with members, and nothing of it elsewhere', async () => {
   const members = 'block 12 is not final: bolt cannot be reached since 14:02 UTC';
   const final = { height: 9, hash: HASH };

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import type { Status } from '../../client/answers.js';
 import { clientCommand, clientOf } from '../ask/client-command.js';
+import { THREE_MEMBERS, describeVoters } from '../output/describe-members.js';
 import { describeSync } from '../output/describe-sync.js';
 import { bytes, count, duration, hashRate, pairs, plural, printable, wrapped } from '../output/format.js';
 import { showAnswer, withWatch, type WatchOptions } from '../live/watch-answer.js';
@@ -33,7 +34,7 @@ export function statusCommand(terminal: Terminal): Command {
 }
 
 function showStatus(status: Status, width: number): string {
-  const { peers, mempool, mining } = status;
+  const { peers, mempool, mining, voters } = status;
   const upFor = `version ${printable(status.version, 20)}, up ${duration(status.uptimeSeconds * 1000)}`;
   const table = pairs(
     [
@@ -41,6 +42,7 @@ function showStatus(status: Status, width: number): string {
       ['chain', `${plural(status.length, 'block')}, tip at height ${count(status.height)}`],
       ['tip', printable(status.tip)],
       ...(status.members === undefined ? [] : [['final', finalText(status)] as const]),
+      ...(voters === undefined ? [] : [['members', describeVoters(voters)] as const]),
       ['difficulty', String(status.difficulty)],
       ['peers', `${count(peers.connected)} connected, ${count(peers.known)} known`],
       ['mempool', `${plural(mempool.transactions, 'entry', 'entries')}, ${bytes(mempool.bytes)}`],
@@ -51,6 +53,7 @@ function showStatus(status: Status, width: number): string {
   );
   const problems = (status.problems ?? []).map((problem) => `Problem: ${printable(problem, MAX_PROBLEM)}`);
   if (peers.problem) problems.push(`No peers. ${printable(peers.problem, MAX_PROBLEM)}`);
+  if (voters?.length === 3) problems.push(THREE_MEMBERS);
   return [table, ...problems.map((problem) => wrapped(problem, width))].join('\n');
 }
 

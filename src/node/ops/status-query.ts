@@ -20,7 +20,7 @@ export interface StatusSources {
   readonly clock: Clock;
   readonly chain: Pick<ChainService, 'tip' | 'genesis' | 'finalBlock'>;
   readonly health: Pick<HealthService, 'problems'>;
-  readonly members: Pick<MembersService, 'summary'>;
+  readonly members: Pick<MembersService, 'summary' | 'voters'>;
   readonly mempool: Pick<MempoolService, 'size' | 'bytes'>;
   readonly miner: Pick<MinerService, 'status'>;
   readonly peers: Pick<PeersService, 'key' | 'summary' | 'syncStatus'>;
@@ -56,7 +56,7 @@ export class StatusQuery {
       mining: miner.status,
       sync: peers.syncStatus(),
       problems: health.problems(),
-      ...(members.summary === undefined ? {} : { members: members.summary }),
+      ...(members.summary === undefined ? {} : { members: members.summary, voters: [...members.voters!.names] }),
       class: config.class.port !== undefined,
       version: VERSION,
       uptimeSeconds: Math.floor((clock.monotonicMs() - this.#startedMs) / 1000),

@@ -46,6 +46,7 @@ export const statusSchema = z
     members: z.string().optional().meta({
       description: 'In a network with members: what is final, and who is missing. GET /members has the details.',
     }),
+    voters: z.array(z.string()).optional().meta({ description: 'In a network with members: their names.' }),
     class: z.boolean().optional().meta({ description: 'Is there a class, so that GET /class answers?' }),
     version: z.string(),
     uptimeSeconds: z.int(),
