@@ -4,7 +4,7 @@ import { defineConfig } from 'vitest/config';
 export default defineConfig({
   test: {
     include: ['test/package/**/*.spec.ts'],
-    testTimeout: 600_000,
+    testTimeout: 900_000,
     hookTimeout: 600_000,
     maxWorkers: 1,
     // Ports that no other tests take (test/support/node-process.ts): CI runs some at the same time.

@@ -12,6 +12,8 @@ const RUNNER = process.env['WINDOWS_RUNNER'];
 const runner = need(RUNNER !== undefined, 'WINDOWS_RUNNER names no program that runs minichain on Windows');
 const tools = needOf('curl', 'nsenter', 'python3');
 const START_MS = 240_000;
+/** The error level 9009 of cmd, as an exit code of Linux. */
+const NOT_STARTED = 9009 % 256;
 
 interface Result {
   readonly code: number;
@@ -47,13 +49,18 @@ describe.skipIf(runner.isMissing || tools.isMissing)(`on Windows${runner.note}${
     rmSync(home, { recursive: true });
   });
 
-  const inside = (command: string, ...args: string[]): Promise<Result> =>
+  const runInside = (command: string, args: string[]): Promise<Result> =>
     new Promise((done) => {
       const enter = ['-t', String(keeper.pid), '-U', '-n', '--preserve-credentials', command, ...args];
       execFile('nsenter', enter, { env }, (error, out, err) => {
         done({ code: error === null ? 0 : Number(error.code), text: out + err });
       });
     });
+  /** Very seldom Wine fails to start a program that is there. Nothing has run then, so it gets a second try. */
+  const inside = async (command: string, ...args: string[]): Promise<Result> => {
+    const result = await runInside(command, args);
+    return result.code === NOT_STARTED ? runInside(command, args) : result;
+  };
   const areConnected = (): Promise<unknown> =>
     waitFor(
       'three nodes are connected',
