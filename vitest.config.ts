@@ -15,8 +15,8 @@ export default defineConfig({
     globalSetup: ['test/support/skip-summary.ts', 'test/support/hidden-tools.ts'],
     setupFiles: ['test/support/name-seeds.ts'],
     // Many times what any test takes on an idle machine: CI machines are not.
-    testTimeout: 120_000,
-    hookTimeout: 120_000,
+    testTimeout: 300_000,
+    hookTimeout: 300_000,
     // More than cores: most of the longer tests wait for processes of their own.
     maxWorkers: 4,
     projects: [
