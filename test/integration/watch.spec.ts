@@ -17,8 +17,10 @@ beforeAll(async () => {
   cluster = await ClusterProcess.start(directory.path, { settings: 'auto_mine = false' });
 });
 
-afterEach(() => {
+afterEach(async ({ task }) => {
   for (const screen of screens.splice(0)) screen.close();
+  // A failed test must not leave its cut to the next.
+  if (task.result?.state === 'fail') await cluster.post(2, '/lab/heal');
 });
 
 afterAll(async () => {
@@ -67,22 +69,22 @@ describe.skipIf(tmux.isMissing)(`minichain watch in a terminal${tmux.note}`, () 
     expect((await cluster.post(2, '/lab/partition', { groups: [['node-1'], ['node-2', 'node-3']] })).status).toBe(200);
     await cluster.mine(1, 1);
     await cluster.agree(await cluster.mine(3, 2), 2, 3);
-    const split = await screen.shows(
+    await screen.shows(
       'Split: node-1 against node-2 and node-3; 1 and 2 blocks since block 2.',
       'after 2: 2 blocks to 4',
       'on it: B C',
       'Network cut for',
       /A {2}node-1 +3 .* none /,
+      /^ +4 .* - B C$/m,
+      /^ +3 .* A - -$/m,
     );
-    expect(split).toMatch(/^ +4 .* - B C$/m);
-    expect(split).toMatch(/^ +3 .* A - -$/m);
     await cluster.post(1, '/lab/heal');
     await screen.shows(
       'All 3 nodes agree on block 4.',
       'no node is on it',
       'reorganisation after block 2: 1 block disconnected',
+      /^ +3 .* side block$/m,
     );
-    expect(screen.text).toMatch(/^ +3 .* side block$/m);
     screen.keys('q');
     await screen.shows('code 0');
     await isAsBefore(screen);

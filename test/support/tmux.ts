@@ -51,16 +51,16 @@ export class Tmux {
     this.#run('resize-window', '-x', String(columns), '-y', String(rows));
   }
 
-  /** Waits until the screen shows all of this. @returns the screen. */
-  async shows(...parts: readonly (string | RegExp)[]): Promise<string> {
+  /** Waits until the screen shows all of this at once. What else it shows then may still change. */
+  async shows(...parts: readonly (string | RegExp)[]): Promise<void> {
     const isThere = (text: string, part: string | RegExp): boolean =>
       typeof part === 'string' ? text.includes(part) : part.test(text);
     try {
-      return await waitFor(
+      await waitFor(
         `the screen shows ${parts.join(' and ')}`,
         () => {
           const { text } = this;
-          return parts.every((part) => isThere(text, part)) && text;
+          return parts.every((part) => isThere(text, part));
         },
         60_000,
       );
