@@ -79,7 +79,7 @@ export function useHonestPairs(): (options: PairOptions) => Promise<HonestPair> 
 async function startPair({ create }: NodeProcesses, { own, prefix, others }: PairOptions): Promise<HonestPair> {
   const victim = await create('victim', own, prefix);
   const other = await create('other', others);
-  await Promise.all([victim.spawn().ready(LIMIT_MS), other.spawn([victim]).ready(LIMIT_MS)]);
+  await Promise.all([victim.spawn().ready(), other.spawn([victim]).ready()]);
   await other.connectedTo(victim);
   return new HonestPair(victim, other);
 }
