@@ -41,7 +41,8 @@ const MUTANTS = [
   },
 ];
 
-const output = compile('test/sim', '.sim');
+// Not that of `npm run sim`: a run at the same time would load the faults.
+const output = compile('test/sim', '.mutants');
 const programOf = (trouble, first, last) => `
   import '${import.meta.resolve('./verify-once.mjs')}';
   import { playScenario } from '${pathToFileURL(output).href}/test/sim/scenario.js';
