@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { resolve } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { ClusterProcess, runCommand } from '../support/cluster-process.js';
 import { freePort, temporaryDirectory } from '../support/node-process.js';
 import { needOf } from '../support/programs.js';
@@ -163,6 +163,7 @@ function piped(...args: readonly string[]) {
     env: { PATH: process.env['PATH'], MINICHAIN_URL: cluster.url(1) },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
+  onTestFinished(() => void child.kill('SIGKILL'));
   const written = { out: '', err: '' };
   child.stdout.on('data', (chunk: Buffer) => (written.out += String(chunk)));
   child.stderr.on('data', (chunk: Buffer) => (written.err += String(chunk)));
