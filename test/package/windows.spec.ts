@@ -61,6 +61,8 @@ describe.skipIf(runner.isMissing || tools.isMissing)(`on Windows${runner.note}${
     const result = await runInside(command, args);
     return result.code === NOT_STARTED ? runInside(command, args) : result;
   };
+  const headersOf = async (port: number): Promise<string> =>
+    (await inside('curl', '-s', `http://127.0.0.1:${port}/headers?from=0`)).text;
   const areConnected = (): Promise<unknown> =>
     waitFor(
       'three nodes are connected',
@@ -99,7 +101,9 @@ describe.skipIf(runner.isMissing || tools.isMissing)(`on Windows${runner.note}${
     expect(await minichain('lab', 'pause', 'node-3')).toEqual({ code: 1, text: refused });
 
     writeFileSync(join(two!, 'Mein Vertrag.txt'), 'eins\r\n');
-    expect(await minichain('stamp', 'Mein Vertrag.txt')).toMatchObject({ code: 0 });
+    // A slow node may have mined the entry too: two more blocks end that tie.
+    expect(await minichain('stamp', 'Mein Vertrag.txt', '--wait', '3', '--mine')).toMatchObject({ code: 0 });
+    await waitFor('node 3 has the blocks of node 1', async () => (await headersOf(8093)) === (await headersOf(8091)));
     const proof = ['Mein Vertrag.txt.minichain.ots', '--headers', 'http://127.0.0.1:8093'];
     expect((await minichain('verify', ...proof)).text).toContain('The proof holds');
     const backup = ['backup', 'a.backup', '--config', 'config/node1.toml'];
