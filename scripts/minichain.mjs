@@ -3,7 +3,6 @@
 import './check-node.mjs';
 import { existsSync } from 'node:fs';
 import module from 'node:module';
-import v8 from 'node:v8';
 
 const entry = new URL('../dist/bundle/main.js', import.meta.url);
 /** A node under load makes little that lasts: more room for new objects takes 100 MiB and makes it hardly faster. */
@@ -27,8 +26,6 @@ if (!existsSync(entry)) {
 } else {
   if (process.argv[2] === 'start') saveMemory();
   module.enableCompileCache();
-  // By default the heap may grow to several times of what is in use.
-  v8.setFlagsFromString('--heap-growing-percent=30');
   import(entry.href).catch((error) => {
     const isPackageMissing = error.code === 'ERR_MODULE_NOT_FOUND' && /Cannot find package/.test(error.message);
     stop(isPackageMissing ? 'lacks packages: run `npm ci`, or install it again' : `failed: ${error.stack || error}`);

@@ -1,4 +1,5 @@
 import 'reflect-metadata';
+import { limitHeapGrowth } from './common/heap-growth.js';
 import { leave } from './common/leave.js';
 import { EXIT } from './cli/exit.js';
 import { runCli } from './run-cli.js';
@@ -23,6 +24,9 @@ process.on('uncaughtException', (error: unknown) => {
   const report = error instanceof Error ? sourceStack(error) : String(error);
   void stderr.end(`minichain: crashed: ${report}\n`, EXIT.failed);
 });
+
+// A node has more to load first.
+if (process.argv[2] !== 'start') limitHeapGrowth();
 
 const { env, stdin, stdout } = process;
 const code = await runCli(process.argv.slice(2), { env, stdin, stdout, stderr });
