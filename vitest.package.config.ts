@@ -7,7 +7,5 @@ export default defineConfig({
     testTimeout: 900_000,
     hookTimeout: 600_000,
     maxWorkers: 1,
-    // Ports that no other tests take (test/support/node-process.ts): CI runs some at the same time.
-    env: { VITEST_POOL_ID: '15' },
   },
 });
