@@ -30,7 +30,7 @@ function block(text: string): string[] {
 /** The line of the page's commands that has this text, as it stands there. */
 const line = (text: string): string => block(text).find((one) => one.includes(text))!;
 
-describe(`${PAGE}, played with folders and addresses of this machine`, { timeout: 300_000 }, () => {
+describe(`${PAGE}, played with folders and addresses of this machine`, () => {
   const directory = temporaryDirectory();
   const nodes = new Map<Company, ChildProcess>();
   const urls = new Map<Company, string>();

@@ -42,7 +42,7 @@ async function run(
   });
   cleanUp.push(() => void child.kill('SIGKILL'));
   const url = `http://127.0.0.1:${port}`;
-  await waitFor('it is ready', async () => (await fetch(`${url}/health/ready`)).ok, 30_000);
+  await waitFor('it is ready', async () => (await fetch(`${url}/health/ready`)).ok);
   return { url, child };
 }
 
@@ -200,7 +200,7 @@ describe('a node that crashes', () => {
   }
 
   const isUp = ({ MINICHAIN_NODE_HTTP_PORT: port }: NodeJS.ProcessEnv): Promise<true> =>
-    waitFor('it is up', async () => (await fetch(`http://127.0.0.1:${port}/health/live`)).ok, 30_000);
+    waitFor('it is up', async () => (await fetch(`http://127.0.0.1:${port}/health/live`)).ok);
 
   it.each(['pipe', 'unread pipe'])('ends with code 1, whether or not anybody reads its report (%s)', async (kind) => {
     const { command, env } = await crashing();

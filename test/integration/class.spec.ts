@@ -17,7 +17,7 @@ beforeAll(async () => {
   data = join(directory.path, 'class');
   const options = ['--class-host', '127.0.0.1', '--class-port', String(await freePort()), '--data-dir', data];
   cluster = await ClusterProcess.start(join(directory.path, 'config'), { options });
-}, 90_000);
+});
 
 afterAll(() => directory.remove());
 
@@ -60,7 +60,7 @@ it('when the first node is killed the others mine again, and it comes back with 
     return (await cluster.lab(3)).mining.mode === 'off';
   });
   phone.disconnect();
-}, 60_000);
+});
 
 it('the page ends the lesson: phones hear of it, the cluster stops, and its chain is gone', async () => {
   const phone = await Phone.join((await cluster.get<ClassView>(1, '/class')).url, 'Ben');
@@ -69,4 +69,4 @@ it('the page ends the lesson: phones hear of it, the cluster stops, and its chai
   expect(await cluster.ended()).toBe(0);
   expect(existsSync(data)).toBe(false);
   expect(cluster.output).toContain('the chain of the class is deleted');
-}, 60_000);
+});

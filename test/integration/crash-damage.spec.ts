@@ -9,7 +9,7 @@ import { waitFor } from '../support/wait.js';
 const SETTINGS = { BLOCKCHAIN_DIFFICULTY: '2', BLOCKCHAIN_AUTO_MINE: 'false' };
 const STACK_TRACE = /^\s+at /m;
 
-describe('a data directory', { timeout: 120_000 }, () => {
+describe('a data directory', () => {
   const processes = useNodeProcesses(SETTINGS);
   const { create } = processes;
   const endsWith1 = async (node: NodeProcess): Promise<string> => {

@@ -25,7 +25,7 @@ async function smallDisk(mountPoint: string, size: string): Promise<{ path: stri
   return { path: `/proc/${keeper.pid}/root${mountPoint}`, prefix: ['nsenter', `--mount=/proc/${keeper.pid}/ns/mnt`] };
 }
 
-describe.skipIf(mounts.isMissing)(`a disk that is full${mounts.note}`, { timeout: 120_000 }, () => {
+describe.skipIf(mounts.isMissing)(`a disk that is full${mounts.note}`, () => {
   it('is told, stores nothing by halves, and all goes on by itself when there is room', async () => {
     const dataDir = join(temporaryDirectory(), 'disk');
     const disk = await smallDisk(dataDir, '16m');

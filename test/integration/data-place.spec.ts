@@ -12,7 +12,7 @@ import { temporaryDirectory } from '../support/temp-dir.js';
 const LAUNCHER = resolve('scripts/minichain.mjs');
 
 /** Commands work on the data of a node that was started in another directory, by a service for example. */
-describe('which data directory a command works on', { timeout: 60_000 }, () => {
+describe('which data directory a command works on', () => {
   let root: string;
 
   beforeEach(() => {

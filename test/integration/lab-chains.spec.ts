@@ -20,13 +20,13 @@ beforeAll(async () => {
   cluster = await ClusterProcess.start(directory.path);
   first = await cluster.mine(1, 3);
   await cluster.agree(first, ...ALL);
-}, 90_000);
+});
 
 afterAll(async () => {
   const code = await cluster.stop();
   directory.remove();
   if (code !== 0) throw new Error(`the cluster did not end well:\n${cluster.output}`);
-}, 60_000);
+});
 
 async function current(n: number): Promise<string> {
   return (await cluster.lab(n)).chains!.find(({ isCurrent }) => isCurrent)!.name;

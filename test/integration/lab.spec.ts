@@ -11,18 +11,18 @@ let cluster: ClusterProcess;
 beforeAll(async () => {
   directory = temporaryDirectory();
   cluster = await ClusterProcess.start(directory.path);
-}, 90_000);
+});
 
 beforeEach(async () => {
   const answering = await Promise.any([1, 2, 3].map(async (n) => ((await cluster.lab(n)) ? n : n)));
   await cluster.post(answering, '/lab/reset');
   for (const n of [1, 2, 3]) await cluster.connected(n, 2);
-}, 60_000);
+});
 
 afterAll(async () => {
   if ((await cluster.stop()) !== 0) throw new Error(`the cluster did not end well:\n${cluster.output}`);
   directory.remove();
-}, 60_000);
+});
 
 async function code(response: Response): Promise<[number, string]> {
   return [response.status, ((await response.json()) as { code: string }).code];
@@ -155,7 +155,7 @@ describe('the lab of a real cluster', () => {
     expect(text).toContain('node-1 mines: always, at most 90 hashes/s, 35 % of the hash rate');
     expect(await shares()).toEqual([35, 35, 30]);
     const { height } = await cluster.get<Status>(1, '/status');
-    await waitFor('blocks come', async () => (await cluster.get<Status>(1, '/status')).height > height + 1, 30_000);
+    await waitFor('blocks come', async () => (await cluster.get<Status>(1, '/status')).height > height + 1);
     await cluster.post(1, '/lab/nodes/node-2/kill');
     await waitFor('node-1 has the share of node-2', async () => (await cluster.lab(1)).mining.share === 70);
     await cluster.post(1, '/lab/nodes/node-2/start');
@@ -205,7 +205,7 @@ it('nodes that no cluster runs are each asked by the command, and each says that
   } finally {
     await Promise.all(nodes.map((node) => node.kill('SIGKILL')));
   }
-}, 120_000);
+});
 
 it('minichain cluster --no-lab leaves the lab off', async () => {
   const plain = await ClusterProcess.start(`${directory.path}/plain`, { options: ['--no-lab'] });
@@ -213,4 +213,4 @@ it('minichain cluster --no-lab leaves the lab off', async () => {
   expect((await plain.post(1, '/lab/heal')).status).toBe(404);
   const { code: exit, text } = await plain.command(1, 'lab');
   expect([exit, text]).toEqual([1, expect.stringContaining('not-found, HTTP 404')]);
-}, 90_000);
+});

@@ -8,7 +8,7 @@ const CONFIG = '/etc/minichain/node.toml';
 const DATA = '/var/lib/minichain/data';
 const OPEN_TO_OTHERS = '[node]\nhttp_host = "0.0.0.0"\np2p_host = "0.0.0.0"';
 
-describe.skipIf(isMissing)(`the service of deploy/systemd, run by systemd${note}`, { timeout: 180_000 }, () => {
+describe.skipIf(isMissing)(`the service of deploy/systemd, run by systemd${note}`, () => {
   let machine: SystemdMachine;
 
   beforeEach(async () => {

@@ -61,5 +61,5 @@ describe('nodes that speak an older and a newer protocol', () => {
     expect([...older.strangers].sort()).toEqual(['new-1', 'new-2']);
     expect(Object.values(newer.sent).every((count) => count > 10)).toBe(true);
     expect(newer.refusals).toBeGreaterThan(newer.sent.requests / 2);
-  }, 120_000);
+  });
 });

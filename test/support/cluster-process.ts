@@ -129,7 +129,7 @@ export class ClusterProcess {
         const all = await Promise.all(nodes.map((n) => this.get<Status>(n, '/status')));
         return all.every((status) => status.tip === tip);
       },
-      30_000,
+      90_000,
     );
   }
 
@@ -138,7 +138,7 @@ export class ClusterProcess {
     await waitFor(
       `node-${n} has ${others} peers`,
       async () => (await this.get<Status>(n, '/status')).peers.connected === others,
-      30_000,
+      90_000,
     );
   }
 

@@ -35,7 +35,7 @@ describe('a page whose node dies', () => {
     expect(names.some((name) => name.startsWith('Block 1, ') && name.endsWith('node-1 is here'))).toBe(true);
 
     await one.spawn([two, three]).ready();
-    await page.getByText('All 3 nodes agree on block 2.').waitFor({ timeout: 30_000 });
+    await page.getByText('All 3 nodes agree on block 2.').waitFor();
     await one.submit('after');
     await one.post('/mine', {});
     await page.getByText('All 3 nodes agree on block 3.').waitFor();
@@ -51,7 +51,7 @@ describe('a page whose node dies', () => {
     await page.getByText('node-3 does not answer. This is the last that was known.').waitFor();
     expect((await blockNames(page)).length).toBeGreaterThan(1);
     await three.spawn([network.nodes[0]]).ready();
-    await page.getByText('All 3 nodes agree').waitFor({ timeout: 30_000 });
+    await page.getByText('All 3 nodes agree').waitFor();
     await page.context().close();
   });
 });

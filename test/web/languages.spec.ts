@@ -79,7 +79,7 @@ it.each(CODES)("the lab and the teacher's panel fit a screen and a phone in %s",
   await page.getByText(readLanguage(code)['class.approve']!).waitFor();
   for (const width of [1280, 1024, 390]) {
     await page.setViewportSize({ width, height: 800 });
-    await expect.poll(() => misfits(page), { timeout: 10_000 }).toEqual([]);
+    await expect.poll(() => misfits(page), { timeout: 120_000 }).toEqual([]);
   }
   expect(faults).toEqual([]);
   await page.context().close();

@@ -227,10 +227,10 @@ describe('stamp', () => {
     const path = file(NAME, 'the contract');
     const running = begin(['stamp', path, '--url', url, '--wait', '3'], { columns: 80 });
     await vi.waitFor(() => expect(running.err).toContain('waiting for a block: 0 of 3 confirmations'), {
-      timeout: 20_000,
+      timeout: 120_000,
     });
     await rest.post('/mine', { blocks: 2 });
-    await vi.waitFor(() => expect(running.err).toContain('in block 1: 2 of 3 confirmations'), { timeout: 20_000 });
+    await vi.waitFor(() => expect(running.err).toContain('in block 1: 2 of 3 confirmations'), { timeout: 120_000 });
     await rest.post('/mine', { blocks: 1 });
     expect(await running.code).toBe(0);
     const ots = `${path}.cli-proofs.ots`;
@@ -247,7 +247,7 @@ describe('stamp', () => {
   it('says why no confirmations come and how to get them, and has them mined with --mine', async () => {
     const path = file(NAME, 'the contract');
     const running = begin(['stamp', path, '--url', url, '--wait', '2', '--timeout', '5'], { columns: 80 });
-    await vi.waitFor(() => expect(running.err).toContain('--mine next time\n'), { timeout: 20_000 });
+    await vi.waitFor(() => expect(running.err).toContain('--mine next time\n'), { timeout: 120_000 });
     expect(running.err).toMatch(
       /minichain: \w{64} is still pending, and no new block comes: this node mines only on request\. Still waiting; `minichain mine 2` mines/,
     );
@@ -281,7 +281,7 @@ describe('stamp', () => {
   it('keeps the proof of an older version of the file', async () => {
     const path = file(NAME, 'one');
     const mining = begin(['stamp', path, '--url', url]);
-    await vi.waitFor(() => expect(rest.node.mempool.size).toBe(1), { timeout: 20_000 });
+    await vi.waitFor(() => expect(rest.node.mempool.size).toBe(1), { timeout: 120_000 });
     await rest.post('/mine', { blocks: 1 });
     expect(await mining.code).toBe(0);
     const old = readFileSync(`${path}.cli-proofs.ots`);

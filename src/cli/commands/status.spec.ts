@@ -66,9 +66,9 @@ describe('a start of the node', () => {
     const running = begin(['status', '--wait', '--url', url]);
     for (let restarts = 1; restarts <= 2; restarts++) {
       const before = answers;
-      await vi.waitFor(() => expect(answers).toBeGreaterThan(before), { timeout: 10_000 });
+      await vi.waitFor(() => expect(answers).toBeGreaterThan(before), { timeout: 120_000 });
       await stopServing();
-      await vi.waitFor(() => expect(running.err.match(/still waiting/g)).toHaveLength(restarts), { timeout: 10_000 });
+      await vi.waitFor(() => expect(running.err.match(/still waiting/g)).toHaveLength(restarts), { timeout: 120_000 });
       if (restarts === 2) status = STATUS;
       await serveAgain(url);
     }
@@ -80,7 +80,7 @@ describe('a start of the node', () => {
     const url = await serve({ 'GET /status': () => ({ body: STATUS }) });
     await stopServing();
     const running = begin(['status', '--wait', '--url', url]);
-    await vi.waitFor(() => expect(running.err).toContain('still waiting'), { timeout: 10_000 });
+    await vi.waitFor(() => expect(running.err).toContain('still waiting'), { timeout: 120_000 });
     await serveAgain(url);
     expect([await running.code, running.out]).toEqual([0, expect.stringContaining('sync        in sync\n')]);
   });

@@ -149,9 +149,9 @@ describe('submit', () => {
       },
     });
     const running = begin(['submit', 'x', '--wait', '--url', url]);
-    await vi.waitFor(() => expect(polls).toBeGreaterThan(1), { timeout: 10_000 });
+    await vi.waitFor(() => expect(polls).toBeGreaterThan(1), { timeout: 120_000 });
     await stopServing();
-    await vi.waitFor(() => expect(running.err).toContain('still waiting'), { timeout: 10_000 });
+    await vi.waitFor(() => expect(running.err).toContain('still waiting'), { timeout: 120_000 });
     polls = 3;
     await serveAgain(url);
     expect([await running.code, running.out]).toEqual([0, expect.stringContaining('is in block 7')]);

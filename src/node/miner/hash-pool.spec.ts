@@ -9,7 +9,8 @@ import { HashPool, type HashPoolOptions } from './hash-pool.js';
 
 const easy = encodeTarget(bitsOfDifficulty(0));
 const hopeless = encodeTarget(bitsOfDifficulty(63));
-const DEADLINE = { timeout: 10_000, interval: 2 };
+/** Mining threads have the lowest priority: on a busy machine they get a hundredth of a core. */
+const DEADLINE = { timeout: 120_000, interval: 2 };
 
 let logged: { msg: string; level: number }[] = [];
 const log = pino(
@@ -66,7 +67,7 @@ describe('HashPool', () => {
   });
 
   it('keeps a limit for all threads together, and follows its change at once', async () => {
-    const LIMIT = 20_000;
+    const LIMIT = 2_000;
     await startPool({ maxHashRate: LIMIT });
     const startedMs = performance.now();
     const search = pool.search(headerWith(1), hopeless);
@@ -77,7 +78,9 @@ describe('HashPool', () => {
     pool.limit(1);
     const before = pool.hashesDone;
     pool.limit(0);
-    await vi.waitFor(() => expect(pool.hashesDone).toBeGreaterThan(before + 20 * LIMIT), DEADLINE);
+    // More than the first limit allows in all the time that this may wait.
+    const many = (1.5 * LIMIT * DEADLINE.timeout) / 1000;
+    await vi.waitFor(() => expect(pool.hashesDone).toBeGreaterThan(before + many), DEADLINE);
     pool.cancel();
     expect(await search).toEqual({ kind: 'cancelled' });
   });

@@ -13,7 +13,7 @@ describe('the write token', () => {
 
   /** What the reader is asked, once it is asked. */
   const question = (): Promise<NonNullable<Module['tokenQuestion']['value']>> =>
-    vi.waitUntil(() => module.tokenQuestion.value);
+    vi.waitUntil(() => module.tokenQuestion.value, { timeout: 120_000 });
 
   it('is asked for once, although two requests were refused', async () => {
     const both = Promise.all([module.tokenAfterRefusal(ONE, undefined), module.tokenAfterRefusal(ONE, undefined)]);

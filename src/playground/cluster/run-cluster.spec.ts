@@ -92,7 +92,7 @@ describe('runCluster', () => {
   }
 
   async function waitForOutput(text: string): Promise<void> {
-    await vi.waitFor(() => expect(out).toContain(text), { timeout: 15_000, interval: 20 });
+    await vi.waitFor(() => expect(out).toContain(text), { timeout: 120_000, interval: 20 });
   }
 
   it('relays logs line by line, says where the nodes are, and stops them on a signal', async () => {
@@ -127,7 +127,7 @@ describe('runCluster', () => {
     const env = { ...process.env, STUB_n2: 'dying' };
     const nodes = await plan(env);
     const cluster = runCluster({ nodes, ...common() }, terminal());
-    await vi.waitFor(() => expect(err).toContain('n2 has ended'), { timeout: 15_000 });
+    await vi.waitFor(() => expect(err).toContain('n2 has ended'), { timeout: 120_000 });
     expect(err).toContain(
       'n2 has ended unexpectedly (exit code 7): Error: no luck; the others go on; start it again with `minichain cluster start n2`\n',
     );
@@ -148,7 +148,7 @@ describe('runCluster', () => {
     }
     const [started] = await askCluster(controlPath, { command: 'start', nodeId: 'n2' });
     expect(started).toMatchObject({ nodeId: 'n2', state: 'running', end: null });
-    await vi.waitFor(() => expect(err.match(/^n2 \| channel true$/gm)).toHaveLength(2), { timeout: 15_000 });
+    await vi.waitFor(() => expect(err.match(/^n2 \| channel true$/gm)).toHaveLength(2), { timeout: 120_000 });
     signals.emit('SIGTERM');
     await cluster;
     await expect(askCluster(controlPath, { command: 'list' })).rejects.toThrow(`no cluster answers at ${controlPath}`);

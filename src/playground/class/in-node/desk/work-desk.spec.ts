@@ -42,7 +42,7 @@ it('with thirty miners, 16:1 in speed, nobody is without a block after ten minut
   expect(total).toBeGreaterThan(80);
   expect(total).toBeLessThan(170);
   expect(node.chain.tip.height).toBe(total);
-}, 60_000);
+});
 
 describe('a nonce', () => {
   it('that solves the work is a block with the name of its miner, on the tip', async () => {
