@@ -147,7 +147,7 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
       start(company);
     }
     for (const company of FOUNDERS) await sees(company, 2);
-  }, 300_000);
+  });
 
   afterAll(async () => {
     for (const company of nodes.keys()) await stop(company);

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { NodeProcess } from '../support/node-process.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
 
-/** Tells of each flag that V8 gets, and whether the built-in modules of REST and gRPC are there by then. */
+/** Prints each flag that is set for V8, and whether the built-in modules for REST and gRPC were loaded before. */
 const WATCH = `
 const v8 = require('node:v8');
 const { setFlagsFromString } = v8;
