@@ -32,12 +32,7 @@ beforeEach(async () => {
 
 afterEach(() => net.close());
 
-/** Until the newest block is final on all of these nodes. */
-async function final(...names: readonly string[]): Promise<void> {
-  await net.until('all is final', () =>
-    names.every((name) => members(name).finalBlock!.hash === net.node(name).chain.tip.hash && finalHeight(name) > 0),
-  );
-}
+const final = (...names: readonly string[]): Promise<void> => net.final(names);
 
 it('a posted entry is final on all nodes, without further blocks', async () => {
   await net.post('alice', 'Hello');

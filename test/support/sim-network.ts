@@ -219,11 +219,14 @@ export class SimNetwork {
     await this.until('one tip and one mempool', isConverged, limitMs);
   }
 
-  /** Waits until the newest block is final on these nodes, by default on all. */
+  /** Waits until these nodes (by default all) have one tip, which is final, and no entry waits for a block. */
   async final(names?: readonly string[], limitMs?: number): Promise<void> {
     const nodes = names === undefined ? this.nodes : names.map((name) => this.node(name));
-    const isFinal = ({ app, chain }: Node): boolean => app.get(MembersService).finalBlock === chain.tip;
-    await this.until('the newest block is final', () => nodes.every(isFinal), limitMs);
+    const isFinal = ({ app, chain, mempool }: Node): boolean =>
+      chain.tip.hash === nodes[0]!.chain.tip.hash &&
+      mempool.size === 0 &&
+      app.get(MembersService).finalBlock === chain.tip;
+    await this.until('all entries are final', () => nodes.every(isFinal), limitMs);
   }
 
   /** Until each node has a checkpoint of its whole chain that a quorum has signed. */
