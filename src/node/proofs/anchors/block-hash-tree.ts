@@ -2,7 +2,7 @@ import type { ChainService } from '../../chain/chain.service.js';
 import { Slice, type Turns } from '../../common/turns.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import { hashToBytes, type Hash } from '../../../consensus/codec.js';
-import { joinHashes, leafHashes } from '../../../consensus/proofs/log-tree.js';
+import { sha256 } from '../../../consensus/hash.js';
 import type { OtsStep } from '../../../consensus/proofs/ots-file.js';
 
 /** Blocks whose common root is kept. Any power of two does. */
@@ -98,7 +98,7 @@ function leavesOf(line: Line, place: number): Buffer[] {
 }
 
 export function leafOf(data: Uint8Array): Buffer {
-  return leafHashes([data]);
+  return sha256(Buffer.concat([LEAF, data]));
 }
 
 /** @param row of one height of a tree: leaves, or the roots of subtrees of one size, of which the last may be smaller. */
@@ -127,6 +127,6 @@ export function stepsInRow(row: readonly Buffer[], place: number): OtsStep[] {
 function rowAbove(row: readonly Buffer[]): Buffer[] {
   return Array.from({ length: Math.ceil(row.length / 2) }, (_, at) => {
     const [left, right] = [row[2 * at]!, row[2 * at + 1]];
-    return right === undefined ? left : joinHashes(left, right);
+    return right === undefined ? left : sha256(Buffer.concat([NODE, left, right]));
   });
 }
