@@ -149,7 +149,9 @@ describe('minichain, installed in an empty folder', () => {
     const folder = installed(tarball);
     // The types of Node.js are not needed, and add to what there is.
     run(folder, 'npm', 'install', '--no-audit', '--no-fund', `@types/node@${versionOf('@types/node')}`);
-    const strict = { strict: true, skipLibCheck: false, declaration: true, target: 'es2024', outDir: 'out' };
+    // The declarations of the package are checked, and not those that TypeScript brings itself.
+    const checks = { strict: true, skipLibCheck: false, skipDefaultLibCheck: true };
+    const strict = { ...checks, declaration: true, target: 'es2024', outDir: 'out' };
     const browser = { ...strict, types: [], lib: ['es2024', 'dom', 'dom.iterable'] };
     const server = { ...strict, types: ['node'], lib: ['es2024'] };
     writeFileSync(join(folder, 'module.mts'), TYPED);
