@@ -23,7 +23,7 @@ export function leafHashes(leaves: readonly Uint8Array[]): Buffer {
 }
 
 /** The root over hashes of one height, whose number is a power of two. */
-export function joinHashes(...parts: readonly Buffer[]): Buffer {
+function joinHashes(...parts: readonly Buffer[]): Buffer {
   const row = Buffer.concat(parts);
   for (let length = row.length; length > HASH; length /= 2) {
     for (let at = 0; at < length; at += 2 * HASH) {
