@@ -36,9 +36,10 @@ const given = new Set<number>();
 export async function freePort(): Promise<number> {
   for (;;) {
     const port = PORTS.least + PARTS * Math.floor((Math.random() * PORTS.count) / PARTS) + OWN_PART;
-    if (given.has(port) || !(await isFree(port))) continue;
+    if (given.has(port)) continue;
+    // Before it waits: other calls draw meanwhile.
     given.add(port);
-    return port;
+    if (await isFree(port)) return port;
   }
 }
 
