@@ -32,7 +32,11 @@ beforeEach(async () => {
 
 afterEach(() => net.close());
 
-const final = (...names: readonly string[]): Promise<void> => net.final(names);
+/** Until all entries are final on these nodes. The genesis is final from the start, and does not count. */
+async function final(...names: readonly string[]): Promise<void> {
+  await net.final(names);
+  for (const name of names) expect(finalHeight(name)).toBeGreaterThan(0);
+}
 
 it('a posted entry is final on all nodes, without further blocks', async () => {
   await net.post('alice', 'Hello');
