@@ -1,32 +1,10 @@
-import { setInterval } from 'node:timers';
 import { Inject, Injectable } from '@nestjs/common';
-import { Counter, Gauge, Histogram, Registry, collectDefaultMetrics } from 'prom-client';
+import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { LogOutput } from '../common/logger.js';
 import { mirrorCounter, mirrorGauge } from '../common/mirror-metrics.js';
 import { LOG_OUTPUT, REGISTRY } from '../common/tokens.js';
 import { VERSION } from '../../common/version.js';
-
-/**
- * Of what prom-client can tell of a process: what a dashboard or an alert looks at. Some are here because it reads others
- * off them at a scrape (the lag's quantiles off the lag, the heap in use off its size).
- */
-const PROCESS_METRICS = [
-  'process_start_time_seconds',
-  'process_cpu_user_seconds_total',
-  'process_cpu_system_seconds_total',
-  'process_cpu_seconds_total',
-  'process_resident_memory_bytes',
-  'process_open_fds',
-  'process_max_fds',
-  'nodejs_heap_size_total_bytes',
-  'nodejs_heap_size_used_bytes',
-  'nodejs_external_memory_bytes',
-  'nodejs_eventloop_lag_seconds',
-  'nodejs_eventloop_lag_p50_seconds',
-  'nodejs_eventloop_lag_p99_seconds',
-  'nodejs_eventloop_lag_max_seconds',
-  'nodejs_gc_duration_seconds',
-];
+import { registerProcessMetrics } from './process-metrics.js';
 
 /** What the metrics read at each scrape of something with a bounded number of places: connections, or long answers. */
 export interface PlaceReadings {
@@ -45,13 +23,7 @@ export class OpsMetrics {
   readonly #requestSeconds: Histogram<'method' | 'route' | 'status'>;
 
   constructor(@Inject(REGISTRY) registry: Registry, @Inject(LOG_OUTPUT) log: LogOutput) {
-    const everything = new Registry();
-    collectDefaultMetrics({ register: everything });
-    for (const name of PROCESS_METRICS) {
-      // Not all systems can tell all of it: open files are known on Linux alone.
-      const metric = everything.getSingleMetric(name);
-      if (metric !== undefined) registry.registerMetric(metric);
-    }
+    registerProcessMetrics(registry);
     new Gauge({
       name: 'minichain_build_info',
       help: 'Always 1; the labels say which minichain runs on which Node.js.',
@@ -63,12 +35,6 @@ export class OpsMetrics {
       'minichain_log_lines_dropped_total',
       'Log lines dropped because standard output did not take them.',
       () => log.linesDropped,
-    );
-    mirrorCounter(
-      registry,
-      'minichain_event_loop_stalled_seconds_total',
-      'Time lost in turns of the event loop that took longer than 0.1 s; the node answers nobody meanwhile.',
-      stalledSeconds,
     );
     this.#registerConnections(registry);
     this.#registerLongAnswers(registry);
@@ -150,33 +116,4 @@ export class OpsMetrics {
   observeRequest(method: string, route: string, status: number, seconds: number): void {
     this.#requestSeconds.observe({ method, route, status: String(status) }, seconds);
   }
-}
-
-const LOOK_EVERY_MS = 50;
-/** Shorter delays are ordinary work, and trouble nobody. */
-const STALL_MS = 100;
-
-let stalledMs = 0;
-let hasBegun = false;
-
-/**
- * How long this process could do nothing else because single turns of its event loop took longer than 0.1 s, since the first
- * call. A quantile of turns hides this time: a turn of a second counts as much there as one of the hundred short ones after it.
- * Each stall counts up to 0.05 s too little. It is the process that stalls, so all nodes in it share one timer.
- */
-function stalledSeconds(): number {
-  if (!hasBegun) watch();
-  return stalledMs / 1000;
-}
-
-function watch(): void {
-  hasBegun = true;
-  let lookedMs = performance.now();
-  const look = (): void => {
-    const nowMs = performance.now();
-    const lateMs = nowMs - lookedMs - LOOK_EVERY_MS;
-    lookedMs = nowMs;
-    if (lateMs > STALL_MS) stalledMs += lateMs;
-  };
-  setInterval(look, LOOK_EVERY_MS).unref();
 }

@@ -1,5 +1,6 @@
+import perfHooks from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { startRestApp, type RestApp } from '../../../test/support/rest-app.js';
 
 const STALL_MS = 600;
@@ -29,4 +30,14 @@ it('the time of long stalls is counted whole, also where short turns outnumber t
   // Each may count a little too little.
   const least = (3 * (STALL_MS - 100)) / 1000;
   expect((await stalled()) - before).toBeGreaterThanOrEqual(least);
+});
+
+it('a second node of a process has its metrics too, and starts no monitor that would outlive it', async () => {
+  const monitor = vi.spyOn(perfHooks, 'monitorEventLoopDelay');
+  onTestFinished(() => monitor.mockRestore());
+  const second = await startRestApp({ MINICHAIN_NODE_NODE_ID: 'second' });
+  onTestFinished(() => second.close());
+  expect(monitor).not.toHaveBeenCalled();
+  expect((await second.get('/metrics')).text).toContain('nodejs_eventloop_lag_p99_seconds{node="second"}');
+  expect((await rest.get('/metrics')).text).toContain('nodejs_eventloop_lag_p99_seconds{node="rest"}');
 });
