@@ -3,8 +3,8 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /** These measure how fast the page is, so no other test may run meanwhile. */
 const ALONE = ['test/web/{first-visit,large-tree}.spec.ts'];
-/** Takes longest by far, and would otherwise run on when all others are over. */
-const FIRST = /learn\.spec\.ts$/;
+/** These take longest, and would otherwise run on when all others are over. */
+const FIRST = /(learn|learn-network|lab)\.spec\.ts$/;
 
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -27,7 +27,7 @@ export default defineConfig({
           include: ['test/web/**/*.spec.ts'],
           exclude: ALONE,
           // More than cores: pages and nodes wait for each other much of the time.
-          maxWorkers: 3,
+          maxWorkers: 4,
           // Loading Playwright anew for each file takes seconds.
           isolate: false,
         },

@@ -305,6 +305,25 @@ describe('a first visit to a cluster', () => {
     expect(faults).toEqual([]);
     await page.context().close();
   });
+
+  it('follows a new chain, and forgets the old one until the cluster goes back to it', async () => {
+    const tip = await cluster.mine(1, 3);
+    await cluster.agree(tip, ...ALL);
+    const { height } = await cluster.get<Status>(1, '/status');
+    const { page } = await visit(browser, { url: cluster.url(1) });
+    await page.getByText(`All 3 nodes agree on block ${height}.`).waitFor();
+    const first = (await cluster.lab(1)).chains!.find(({ isFirst }) => isFirst)!;
+    await cluster.post(1, '/lab/new-chain', {});
+    await page.getByText('Three nodes, connected. Nothing mined yet.').waitFor();
+    await waitFor('only the genesis is drawn', async () => {
+      const names = await blockNames(page);
+      return names.length === 1 && names[0] === 'Block 0, genesis; node-1, node-2 and node-3 are here';
+    });
+    await cluster.post(1, `/lab/chains/${first.name}`);
+    await page.getByText(`All 3 nodes agree on block ${height}.`).waitFor();
+    await page.locator(`[data-key="${tip}"]`).waitFor();
+    await page.context().close();
+  });
 });
 
 describe('a cluster with members', () => {
@@ -340,30 +359,6 @@ describe('a cluster with members', () => {
     await page.getByRole('region', { name: 'Entry' }).getByText('final', { exact: true }).waitFor();
     await page.locator('.doubt').waitFor({ state: 'detached' });
     expect(faults.filter((fault) => !fault.includes('ERR_CONNECTION_REFUSED'))).toEqual([]);
-    await page.context().close();
-    await cluster.stop();
-    directory.remove();
-  });
-});
-
-describe('a new chain', () => {
-  it('is followed by the page, which forgets the old one until the cluster goes back to it', async () => {
-    const directory = temporaryDirectory();
-    const cluster = await ClusterProcess.start(directory.path);
-    const tip = await cluster.mine(1, 3);
-    await cluster.agree(tip, ...ALL);
-    const { page } = await visit(browser, { url: cluster.url(1) });
-    await page.getByText('All 3 nodes agree on block 3.').waitFor();
-    const first = (await cluster.lab(1)).chains!.find(({ isFirst }) => isFirst)!;
-    await cluster.post(1, '/lab/new-chain', {});
-    await page.getByText('Three nodes, connected. Nothing mined yet.').waitFor();
-    await waitFor('only the genesis is drawn', async () => {
-      const names = await blockNames(page);
-      return names.length === 1 && names[0] === 'Block 0, genesis; node-1, node-2 and node-3 are here';
-    });
-    await cluster.post(1, `/lab/chains/${first.name}`);
-    await page.getByText('All 3 nodes agree on block 3.').waitFor();
-    await page.locator(`[data-key="${tip}"]`).waitFor();
     await page.context().close();
     await cluster.stop();
     directory.remove();

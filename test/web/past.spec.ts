@@ -1,10 +1,13 @@
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { fingerprintOf } from '../../src/consensus/ssh-signature.js';
 import { converged } from '../support/node-process.js';
+import { armourOf, testKey } from '../support/signing.js';
 import { openBrowser, verdicts, visit } from './browser.js';
 import { startThreeNodes, type ThreeNodes } from './three-nodes.js';
 
 const BLOCKS = 5;
+const SIGNED = 'I owe you 5';
 
 describe('editing the past', () => {
   let browser: Browser;
@@ -77,6 +80,35 @@ describe('editing the past', () => {
       'bits bytes 72 to 75',
       'nonce bytes 76 to 79',
     ]);
+    expect(faults).toEqual([]);
+    await page.context().close();
+  });
+
+  it('cannot rewrite a signed entry, which shows its author in the mempool, its block and by itself', async () => {
+    const [one] = network.nodes;
+    const author = fingerprintOf(testKey('alice').publicKey);
+    const { blocks, length: height } = await one.chain();
+    await one.post('/blocks', { data: SIGNED, signature: armourOf(SIGNED, blocks[0]!.hash) });
+    const { page, faults } = await visit(browser, one);
+    await page.getByText(`signed by ${author.slice(0, 18)}…`).waitFor();
+    await page.getByRole('link', { name: SIGNED }).click();
+    await page.getByText(author, { exact: true }).waitFor();
+    await page.getByRole('link', { name: 'SSH signature' }).waitFor();
+
+    await one.post('/mine', {});
+    await page.goto(`${one.url}/#/block/${height}`);
+    await page.getByText(`signed by ${author.slice(0, 18)}…`).waitFor();
+    await page.getByRole('link', { name: 'Edit the past' }).click();
+    await page.getByText('Every block is valid.').waitFor();
+    // One text in 256 meets the target by chance once its root is written; this one is tried until it does not.
+    for (let i = 0; ; i++) {
+      await page.fill('#past-text', `I owe you ${i}00`);
+      await page.getByRole('button', { name: 'Write the new Merkle root' }).click();
+      if ((await verdicts(page))[0] === 'high-hash') break;
+    }
+    await page.getByRole('button', { name: `Mine block ${height} again` }).click();
+    await page.getByText('no node will ever take it: the text is signed').waitFor();
+    expect(await verdicts(page)).toEqual(['bad-sig']);
     expect(faults).toEqual([]);
     await page.context().close();
   });

@@ -1,0 +1,48 @@
+import type { Page } from 'playwright-core';
+import { expect } from 'vitest';
+import { waitFor } from '../support/wait.js';
+
+/** Some chapters wait for luck. */
+const CHAPTER_MS = 110_000;
+
+/** What the reader does on the page itself, by what the button said before. */
+const OUTSIDE: Readonly<Record<string, (page: Page) => Promise<void>>> = {
+  'Alten Block öffnen': async (page) => {
+    await page.locator('#past-text').fill('Anna schuldet Ben 500 Euro');
+    await waitFor(
+      'the past is rewritten',
+      async () => {
+        if (await isOver(page)) return true;
+        const next = page.locator('.past .act .primary:enabled');
+        if ((await next.count()) > 0) await next.first().click();
+        return false;
+      },
+      CHAPTER_MS,
+    );
+  },
+};
+
+const isOver = async (page: Page): Promise<boolean> => (await page.locator('.learn .over').count()) > 0;
+
+/** Does what the chapter says: guesses, and presses its one button, until it tells what happened. @returns that text. */
+export async function play(page: Page, answer = 0): Promise<string> {
+  const learn = page.locator('.learn');
+  await waitFor(
+    'the chapter is over',
+    async () => {
+      if (await isOver(page)) return true;
+      expect(await learn.locator('.error').allInnerTexts()).toEqual([]);
+      const answers = learn.locator('fieldset:enabled input[name=guess]');
+      const isAsked = (await answers.count()) > 0 && (await learn.locator('input[name=guess]:checked').count()) === 0;
+      if (isAsked) await answers.nth(answer).check();
+      const button = learn.locator('.task button.primary:enabled').first();
+      if ((await button.count()) === 0) return false;
+      const label = await button.innerText();
+      await button.click();
+      await OUTSIDE[label]?.(page);
+      return false;
+    },
+    CHAPTER_MS,
+  );
+  return learn.locator('.over').innerText();
+}

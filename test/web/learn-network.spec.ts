@@ -1,0 +1,88 @@
+import type { Browser } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { ClusterProcess } from '../support/cluster-process.js';
+import { temporaryDirectory } from '../support/node-process.js';
+import { waitFor } from '../support/wait.js';
+import { openBrowser, visit } from './browser.js';
+import { play } from './chapters.js';
+import { startThreeNodes } from './three-nodes.js';
+
+/** What a page has set ends by then. */
+const GONE_MS = 40_000;
+
+let browser: Browser;
+beforeAll(async () => {
+  browser = await openBrowser();
+});
+afterAll(() => browser.close());
+
+describe('the chapters that use the lab', () => {
+  let directory: ReturnType<typeof temporaryDirectory>;
+  let cluster: ClusterProcess;
+  beforeAll(async () => {
+    directory = temporaryDirectory();
+    cluster = await ClusterProcess.start(directory.path);
+  });
+  afterAll(async () => {
+    await cluster.stop();
+    directory.remove();
+  });
+
+  it('begin with a whole network, whatever was done to it, and say so', async () => {
+    await cluster.post(1, '/lab/partition', { groups: [['node-1'], ['node-2', 'node-3']] });
+    await cluster.post(1, '/lab/nodes/node-3/kill');
+    const { page } = await visit(browser, { url: cluster.url(1) }, { path: '?learn=1' });
+    await page.getByText('The network was cut; it is whole again. node-3 did not run, and was started.').waitFor();
+    expect(await play(page, 1)).toMatch(/You guessed right: every node\./);
+    await page.getByRole('link', { name: 'Close' }).click();
+    await page.getByRole('heading', { name: 'Lab' }).waitFor();
+    await waitFor('the nodes mine as configured', async () => (await cluster.lab(2)).mining.hashRate === 0);
+    await page.context().close();
+  });
+
+  it('can be left in the middle, and say what to do when a node has died', async () => {
+    const { page } = await visit(browser, { url: cluster.url(1) }, { path: '?learn=7' });
+    await page.getByRole('button', { name: 'Cut the cable' }).click();
+    await cluster.post(1, '/lab/nodes/node-3/kill');
+    await page.getByText('node-3 does not run.').waitFor();
+    await page.getByRole('button', { name: 'Begin this chapter again' }).click();
+    await page.getByRole('button', { name: 'Cut the cable' }).waitFor();
+    expect((await cluster.lab(1)).groups).toBeNull();
+    await page.context().close();
+  });
+
+  it('hold while their tab is open, and leave nothing behind when it is closed', async () => {
+    const { page } = await visit(browser, { url: cluster.url(1) }, { path: '?learn=7' });
+    await page.getByRole('button', { name: 'Cut the cable' }).click();
+    await waitFor('the network is cut', async () => (await cluster.lab(1)).groups !== null);
+    await cluster.post(2, '/lab/mining', { hashRate: 77 });
+    // Longer than that holds without news of the page.
+    const isOld = async (): Promise<boolean> => ((await cluster.lab(3)).groupsEndInSeconds ?? 0) < 565;
+    await waitFor('the cut is old', isOld, GONE_MS);
+    for (const n of [1, 2, 3]) expect((await cluster.lab(n)).groups).toHaveLength(2);
+    await page.context().close();
+    const { id } = (await (await cluster.post(3, '/blocks', { data: 'after the lesson' })).json()) as { id: string };
+    for (const n of [1, 2, 3]) {
+      await waitFor(
+        `node-${n} has it in a block, and mines as before`,
+        async () => {
+          const { mining } = await cluster.lab(n);
+          const isAsBefore = mining.mode === 'entries' && mining.hashRate === (n === 2 ? 77 : 0);
+          const entry = await cluster.get<{ confirmations: number }>(n, `/transactions/${id}`).catch(() => undefined);
+          return isAsBefore && (entry?.confirmations ?? 0) > 0;
+        },
+        GONE_MS,
+      );
+    }
+  });
+});
+
+it('chapters that need the lab say so where there is none, and the others play', async () => {
+  const network = await startThreeNodes();
+  const { page } = await visit(browser, network.nodes[0], { path: '?learn=5' });
+  await page.getByText('This chapter needs a network of its own.').waitFor();
+  await page.getByRole('link', { name: 'Chapter 2: Work' }).click();
+  expect(await play(page)).toMatch(/To check that took one try/);
+  await page.context().close();
+  await network.stop();
+});
