@@ -6,6 +6,7 @@ export default defineConfig({
     include: ['test/package/**/*.spec.ts'],
     testTimeout: 900_000,
     hookTimeout: 600_000,
-    maxWorkers: 1,
+    // The script builds first, so that no two files do.
+    maxWorkers: 2,
   },
 });

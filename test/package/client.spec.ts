@@ -1,4 +1,4 @@
-import { execFile, execFileSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
@@ -31,7 +31,6 @@ describe('the package minichain/client', () => {
 
   beforeAll(async () => {
     directory = temporaryDirectory();
-    execFileSync('npm', ['run', '--silent', 'build:client'], { stdio: 'pipe' });
     mkdirSync(`${directory.path}/node_modules`);
     symlinkSync(ROOT, `${directory.path}/node_modules/minichain`);
     rest = await startRestApp();

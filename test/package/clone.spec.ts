@@ -9,7 +9,7 @@ import { temporaryDirectory } from '../support/temp-dir.js';
 it('in a fresh clone the commands of the manual work after `npm ci` and `npm start`', async () => {
   const clone = join(temporaryDirectory(), 'minichain');
   execFileSync('git', ['clone', '--quiet', '--depth=1', `file://${resolve('.')}`, clone]);
-  execFileSync('npm', ['ci', '--no-audit', '--no-fund'], { cwd: clone, stdio: 'ignore' });
+  execFileSync('npm', ['ci', '--no-audit', '--no-fund', '--prefer-offline'], { cwd: clone, stdio: 'ignore' });
   const started = await ClusterProcess.start(temporaryDirectory(), { program: [join(clone, 'scripts/start.mjs')] });
   expect(await started.stop()).toBe(0);
   const options = ['--class-host', '127.0.0.1', '--class-port', String(await freePort())];

@@ -53,7 +53,8 @@ function run(cwd: string, command: string, ...args: string[]): string {
   const path = `${join(process.execPath, '..')}:${process.env['PATH']}`;
   return execFileSync(command, args, {
     cwd,
-    env: { ...env, PATH: path },
+    // `npm ci` has just asked the registry about the same packages.
+    env: { ...env, PATH: path, npm_config_prefer_offline: 'true' },
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'pipe'],
   });
@@ -72,7 +73,6 @@ describe('minichain, installed in an empty folder', () => {
   let tarball: string;
 
   beforeAll(() => {
-    execFileSync('node', ['scripts/build.mjs', 'all']);
     const name = execFileSync('npm', ['pack', '--silent', '--ignore-scripts', '--pack-destination', packed]);
     tarball = join(packed, name.toString().trim());
   });
