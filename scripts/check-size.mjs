@@ -8,7 +8,7 @@ import { existsSync, readFileSync } from 'node:fs';
 
 const BUDGETS = {
   consensus: 4_370,
-  node: 26_780,
+  node: 26_790,
   client: 2_540,
   cli: 6_420,
   page: 6_520,

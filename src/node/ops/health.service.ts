@@ -79,8 +79,12 @@ export class HealthService implements OnApplicationBootstrap, BeforeApplicationS
 
   /** Why the node is not ready, as "reason: detail"; empty when it is. Probes the database, at most every 5 s. */
   reasons(): string[] {
-    this.#checkSync();
     this.watch.look();
+    return this.#knownReasons();
+  }
+
+  #knownReasons(): string[] {
+    this.#checkSync();
     this.#checkStorage();
     return [...this.#objections].map(([reason, detail]) => `${reason}: ${detail}`);
   }
@@ -95,9 +99,9 @@ export class HealthService implements OnApplicationBootstrap, BeforeApplicationS
     return this.#warnings.flatMap((problem) => problem() ?? []);
   }
 
-  /** All that is wrong, except a sync: its progress is told elsewhere. */
+  /** All that is wrong, except a sync: its progress is told elsewhere. Of the files it tells what the watch saw last. */
   problems(): string[] {
-    return [...this.reasons().filter((reason) => !reason.startsWith('sync:')), ...this.warnings()];
+    return [...this.#knownReasons().filter((reason) => !reason.startsWith('sync:')), ...this.warnings()];
   }
 
   /** Calls `listener` with the present state and on every change of it. */

@@ -39,6 +39,7 @@ export class StatusQuery {
   status(): Status {
     const { config, clock, chain, health, members, mempool, miner, peers } = this.#sources;
     const { tip, genesis, finalBlock } = chain;
+    const { summary, voters } = members;
     const { connected, known, problem } = peers.summary();
     return {
       nodeId: config.node.nodeId,
@@ -56,7 +57,7 @@ export class StatusQuery {
       mining: miner.status,
       sync: peers.syncStatus(),
       problems: health.problems(),
-      ...(members.summary === undefined ? {} : { members: members.summary, voters: [...members.voters!.names] }),
+      ...(summary === undefined ? {} : { members: summary, voters: [...voters!.names] }),
       class: config.class.port !== undefined,
       version: VERSION,
       uptimeSeconds: Math.floor((clock.monotonicMs() - this.#startedMs) / 1000),

@@ -1,5 +1,9 @@
+import { renameSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { startRestApp, type RestApp } from '../../../test/support/rest-app.js';
+import { temporaryDirectory } from '../../../test/support/temp-dir.js';
+import { VirtualClock } from '../../../test/support/virtual-clock.js';
 
 let rest: RestApp;
 
@@ -47,5 +51,17 @@ describe('GET /status', () => {
       problems: [],
       uptimeSeconds: expect.any(Number),
     });
+  });
+
+  it('reads no files, and names a lost data directory within a second', async () => {
+    const clock = new VirtualClock();
+    const directory = temporaryDirectory();
+    rest = await startRestApp({ MINICHAIN_NODE_DATA_DIR: join(directory, 'data') }, { clock });
+    const problems = async (): Promise<unknown> => (await rest.get('/status')).json.problems;
+    expect(await problems()).toEqual([]);
+    renameSync(join(directory, 'data'), join(directory, 'moved'));
+    expect(await problems()).toEqual([]);
+    await clock.advance(1_000);
+    expect(await problems()).toEqual([expect.stringMatching(/^data_dir: /)]);
   });
 });
