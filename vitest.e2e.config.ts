@@ -7,7 +7,7 @@ export default defineConfig({
     globalSetup: 'test/e2e/global-setup.ts',
     testTimeout: 600_000,
     hookTimeout: 240_000,
-    // One more than cores: some tests wait half a minute for a health check or an alert.
-    maxWorkers: 3,
+    // Two clusters at a time are what a machine with two cores carries.
+    maxWorkers: 2,
   },
 });

@@ -72,7 +72,11 @@ describeWithEngine('Prometheus, by the configuration of this project', () => {
       LIMIT_MS,
     );
     await isAllThere.catch(() => expect(empty).toEqual(expectedEmpty));
-    await waitFor('no alert is left', async () => (await prometheus.alerts()).length === 0, LIMIT_MS);
+    const isQuiet = async (): Promise<boolean> => {
+      expect((await prometheus.alerts()).map(({ labels }) => labels['alertname']).join()).toBe('');
+      return true;
+    };
+    await waitFor('no alert is left', isQuiet, LIMIT_MS);
   });
 
   it('alerts of a node that is down, and stops when it is back', async () => {
