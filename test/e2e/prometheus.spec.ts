@@ -73,7 +73,7 @@ describeWithEngine('Prometheus, by the configuration of this project', () => {
     );
     await isAllThere.catch(() => expect(empty).toEqual(expectedEmpty));
     const isQuiet = async (): Promise<boolean> => {
-      expect((await prometheus.alerts()).map(({ labels }) => labels['alertname']).join()).toBe('');
+      expect((await prometheus.alerts()).map(({ labels }) => labels['alertname'])).toEqual([]);
       return true;
     };
     await waitFor('no alert is left', isQuiet, LIMIT_MS);
