@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { LabView } from '../../src/playground/lab/in-node/lab-schemas.js';
 import type { Status } from '../../src/node/ops/status-schemas.js';
-import { freePort } from './node-process.js';
+import { freePort, temporaryDirectory } from './node-process.js';
 import { waitFor } from './wait.js';
 
 const LAUNCHER = resolve('scripts/minichain.mjs');
@@ -30,6 +30,7 @@ export async function runCommand(url: string, ...args: readonly string[]): Promi
 export class ClusterProcess {
   readonly #output: string[] = [];
   readonly #child: ChildProcess;
+  #temporary: ReturnType<typeof temporaryDirectory> | undefined;
 
   private constructor(
     private readonly directory: string,
@@ -82,6 +83,14 @@ export class ClusterProcess {
       await cluster.stop();
       throw error;
     }
+    return cluster;
+  }
+
+  /** As start, in a directory of its own, which stop() removes. */
+  static async startTemporary(options: readonly string[] = []): Promise<ClusterProcess> {
+    const directory = temporaryDirectory();
+    const cluster = await ClusterProcess.start(directory.path, { options });
+    cluster.#temporary = directory;
     return cluster;
   }
 
@@ -145,7 +154,9 @@ export class ClusterProcess {
   /** Ctrl-C. @returns the exit code. */
   async stop(): Promise<number | NodeJS.Signals> {
     this.#child.kill('SIGINT');
-    return this.ended();
+    const exit = await this.ended();
+    this.#temporary?.remove();
+    return exit;
   }
 
   /** It ends by itself. @returns the exit code. */

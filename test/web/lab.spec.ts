@@ -5,7 +5,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from
 import type { Forks } from '../../src/node/chain/views/fork-schemas.js';
 import type { Status } from '../../src/node/ops/status-schemas.js';
 import { ClusterProcess } from '../support/cluster-process.js';
-import { type NodeProcess, temporaryDirectory } from '../support/node-process.js';
+import type { NodeProcess } from '../support/node-process.js';
 import { waitFor } from '../support/wait.js';
 import { seriousFaults } from './axe.js';
 import { blockNames, openBrowser, visit, type Visit } from './browser.js';
@@ -31,12 +31,10 @@ const runInShell = (lines: string): Promise<unknown> => promisify(execFile)('sh'
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
 
 describe('the lab bar of a cluster', () => {
-  let directory: ReturnType<typeof temporaryDirectory>;
   let cluster: ClusterProcess;
   let visited: Visit;
   beforeAll(async () => {
-    directory = temporaryDirectory();
-    cluster = await ClusterProcess.start(directory.path);
+    cluster = await ClusterProcess.startTemporary();
   });
   beforeEach(async () => {
     await cluster.post(1, '/lab/reset');
@@ -45,10 +43,7 @@ describe('the lab bar of a cluster', () => {
     await visited.page.getByRole('heading', { name: 'Lab' }).waitFor();
   });
   afterEach(() => visited.page.context().close());
-  afterAll(async () => {
-    await cluster.stop();
-    directory.remove();
-  });
+  afterAll(() => cluster.stop());
 
   it('makes a fork by one click and a reorganisation by the second, and all nodes agree about the tree', async () => {
     const { page, faults } = visited;
@@ -253,16 +248,11 @@ describe('the lab bar of a cluster', () => {
 });
 
 describe('a first visit to a cluster', () => {
-  let directory: ReturnType<typeof temporaryDirectory>;
   let cluster: ClusterProcess;
   beforeAll(async () => {
-    directory = temporaryDirectory();
-    cluster = await ClusterProcess.start(directory.path);
+    cluster = await ClusterProcess.startTemporary();
   });
-  afterAll(async () => {
-    await cluster.stop();
-    directory.remove();
-  });
+  afterAll(() => cluster.stop());
 
   it('shows no curl line, JSON or hash rate before somebody asks for details, which the browser remembers', async () => {
     const { page, faults } = await visit(browser, { url: cluster.url(1) });
@@ -328,8 +318,7 @@ describe('a first visit to a cluster', () => {
 
 describe('a cluster with members', () => {
   it('shows what is final, and who is missing while nothing becomes final', async () => {
-    const directory = temporaryDirectory();
-    const cluster = await ClusterProcess.start(directory.path, { options: ['--members'] });
+    const cluster = await ClusterProcess.startTemporary(['--members']);
     const { page, faults } = await visit(browser, { url: cluster.url(1) }, { bypassCSP: true });
     const block = (name: RegExp) => page.getByRole('treeitem', { name });
     const post = async (text: string): Promise<void> => {
@@ -361,7 +350,6 @@ describe('a cluster with members', () => {
     expect(faults.filter((fault) => !fault.includes('ERR_CONNECTION_REFUSED'))).toEqual([]);
     await page.context().close();
     await cluster.stop();
-    directory.remove();
   });
 });
 

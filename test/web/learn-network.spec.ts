@@ -1,7 +1,6 @@
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ClusterProcess } from '../support/cluster-process.js';
-import { temporaryDirectory } from '../support/node-process.js';
 import { waitFor } from '../support/wait.js';
 import { openBrowser, visit } from './browser.js';
 import { play } from './chapters.js';
@@ -17,16 +16,11 @@ beforeAll(async () => {
 afterAll(() => browser.close());
 
 describe('the chapters that use the lab', () => {
-  let directory: ReturnType<typeof temporaryDirectory>;
   let cluster: ClusterProcess;
   beforeAll(async () => {
-    directory = temporaryDirectory();
-    cluster = await ClusterProcess.start(directory.path);
+    cluster = await ClusterProcess.startTemporary();
   });
-  afterAll(async () => {
-    await cluster.stop();
-    directory.remove();
-  });
+  afterAll(() => cluster.stop());
 
   it('begin with a whole network, whatever was done to it, and say so', async () => {
     await cluster.post(1, '/lab/partition', { groups: [['node-1'], ['node-2', 'node-3']] });

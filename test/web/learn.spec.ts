@@ -1,7 +1,6 @@
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ClusterProcess } from '../support/cluster-process.js';
-import { temporaryDirectory } from '../support/node-process.js';
 import { seriousFaults } from './axe.js';
 import { openBrowser, visit } from './browser.js';
 import { play } from './chapters.js';
@@ -13,16 +12,11 @@ beforeAll(async () => {
 afterAll(() => browser.close());
 
 describe('the chapters of the guided mode', () => {
-  let directory: ReturnType<typeof temporaryDirectory>;
   let cluster: ClusterProcess;
   beforeAll(async () => {
-    directory = temporaryDirectory();
-    cluster = await ClusterProcess.start(directory.path);
+    cluster = await ClusterProcess.startTemporary();
   });
-  afterAll(async () => {
-    await cluster.stop();
-    directory.remove();
-  });
+  afterAll(() => cluster.stop());
 
   it.each([
     [1, 'Ein Block', /node-1 hatte deine Nachricht zuerst, .* Block \d+ gefunden und deine Nachricht hinein/s],

@@ -1,5 +1,5 @@
 // A new test has nodes of its own, once per file (`beforeAll`), since other files run at the same time: three by
-// startThreeNodes, one by NodeProcess.create, and by ClusterProcess.start those that the lab can stop, start and give a new chain.
+// startThreeNodes, one by NodeProcess.create, and by ClusterProcess.startTemporary those that the lab can stop, start and give a new chain.
 import { join } from 'node:path';
 import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
 
