@@ -2,7 +2,9 @@ import { execFile, type ExecFileException } from 'node:child_process';
 import { globSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { shellQuote } from '../../src/common/shell-quote.js';
 import { ClusterProcess } from '../support/cluster-process.js';
+import { MINICHAIN } from '../support/launcher.js';
 import { fencesOf } from '../support/manual.js';
 import { temporaryDirectory } from '../support/node-process.js';
 import { needOf } from '../support/programs.js';
@@ -53,7 +55,7 @@ describe.skipIf(need.isMissing)(`the commands in the manual${need.note}`, () => 
     mkdirSync(join(home, '.ssh'), { recursive: true });
     makeKey(join(home, '.ssh'));
     mkdirSync(join(home, 'bin'));
-    const launcher = `exec ${process.execPath} ${resolve('scripts/minichain.mjs')} "$@"\n`;
+    const launcher = `exec ${MINICHAIN} "$@"\n`;
     writeFileSync(join(home, 'bin/minichain'), `#!/bin/sh\n${launcher}`, { mode: 0o755 });
     writeFileSync(join(home, 'bin/npx'), `#!/bin/sh\n[ "$1" = minichain ] && shift && ${launcher}`, { mode: 0o755 });
   });
@@ -87,7 +89,7 @@ describe.skipIf(need.isMissing)(`the commands in the manual${need.note}`, () => 
     const inPlace = text.replace("'outbox'", JSON.stringify(join(directory.path, 'outbox')));
     const end = 'console.log(proven!.data, confirmations > 0, outbox.waiting);\nawait outbox.close();';
     // From the project's root, so that it finds the package of this name.
-    const command = `${process.execPath} --input-type=module-typescript - <<'END'\n${inPlace}${end}\nEND`;
+    const command = `${shellQuote(process.execPath)} --input-type=module-typescript - <<'END'\n${inPlace}${end}\nEND`;
     const result = await run(command, resolve('.'));
     expect(result, result.text).toMatchObject({ code: 0 });
     expect(result.text).toMatch(/^measured 4\.2 bar true 1$/m);

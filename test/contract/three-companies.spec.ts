@@ -1,12 +1,13 @@
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { copyFileSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse as parseYaml } from 'yaml';
 import type { Members } from '../../src/node/members/members-schemas.js';
 import type { Status } from '../../src/node/ops/status-schemas.js';
 import { runCommand } from '../support/cluster-process.js';
+import { MINICHAIN, LAUNCHER } from '../support/launcher.js';
 import { fencesOf } from '../support/manual.js';
 import { freePort, temporaryDirectory } from '../support/node-process.js';
 import { waitFor } from '../support/wait.js';
@@ -46,7 +47,7 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
 
   /** Runs commands of the page on a company's machine, as they stand there. */
   const run = (company: Company, commands: string): string => {
-    const minichain = `minichain() { ${process.execPath} ${resolve('scripts/minichain.mjs')} "$@"; }`;
+    const minichain = `minichain() { ${MINICHAIN} "$@"; }`;
     return execFileSync('sh', ['-ec', `${minichain}\n${onMachine(company, commands).replaceAll('/root', '.')}`], {
       cwd: machine(company),
       env: { ...process.env, MINICHAIN_URL: urls.get(company) },
@@ -57,7 +58,7 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
   const runAs = (company: Company, commands: string): string => run(company, commands.replaceAll('acme', company));
 
   const start = (company: Company, config = 'etc/node.toml'): void => {
-    const args = [resolve('scripts/minichain.mjs'), 'start', '--config', machine(company, config)];
+    const args = [LAUNCHER, 'start', '--config', machine(company, config)];
     const child = spawn(process.execPath, args, { cwd: machine(company), env: { PATH: process.env['PATH'] } });
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (output += String(chunk)));
     nodes.set(company, child);

@@ -1,14 +1,15 @@
 import * as fc from 'fast-check';
 import { describe, it } from 'vitest';
 import { scaled } from '../support/scale.js';
+import { chooseSeed } from '../support/seeded-random.js';
 import { fuzz, runOne } from './fuzz.js';
 import { TARGETS, shareOut } from './targets.js';
 
 const MUTATIONS = scaled(12_000, 500_000);
 const STRUCTURED = scaled(3_000, 50_000);
 
-const seed = Number(process.env['MINICHAIN_FUZZ_SEED'] ?? Math.floor(Math.random() * 2 ** 31));
-console.log(`seed ${seed}: MINICHAIN_FUZZ_SEED=${seed} npx vitest run test/fuzz`);
+const seed = chooseSeed();
+console.log(`seed ${seed}: MINICHAIN_SIM_SEED=${seed} npx vitest run test/fuzz`);
 
 const mutations = shareOut(MUTATIONS);
 const structured = shareOut(STRUCTURED);

@@ -1,8 +1,9 @@
 import { execFile } from 'node:child_process';
 import { existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { run } from '../support/cli-rig.js';
+import { LAUNCHER } from '../support/launcher.js';
 import { needOf } from '../support/programs.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
 import { waitFor } from '../support/wait.js';
@@ -26,7 +27,7 @@ own = others = 0`;
 async function assignment(cwd: string, ...args: string[]): Promise<{ code: unknown; text: string }> {
   const env = { ...process.env, TMPDIR: temporaryDirectory() };
   const result = await new Promise<{ code: unknown; text: string }>((done) => {
-    const command = [resolve('scripts/minichain.mjs'), 'assignment', ...args];
+    const command = [LAUNCHER, 'assignment', ...args];
     execFile(process.execPath, command, { cwd, env }, (error, out, err) =>
       done({ code: error?.code ?? 0, text: out + err }),
     );

@@ -1,8 +1,9 @@
 import { execFile } from 'node:child_process';
 import { chmodSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import Sqlite from 'better-sqlite3';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { LAUNCHER } from '../support/launcher.js';
 import { NodeProcess, converged, temporaryDirectory, type ChainBody } from '../support/node-process.js';
 import { scaled } from '../support/scale.js';
 import { waitFor } from '../support/wait.js';
@@ -33,7 +34,7 @@ async function minichain(dataDir: string, ...args: string[]): Promise<Outcome> {
   const settings = Object.fromEntries(Object.entries(SETTINGS).map(([key, value]) => [`MINICHAIN_${key}`, value]));
   return new Promise((done) => {
     const options = { env: { ...env, ...settings } };
-    const [command, ...rest] = [...WITHOUT_OVERRIDE, process.execPath, resolve('scripts/minichain.mjs'), ...args];
+    const [command, ...rest] = [...WITHOUT_OVERRIDE, process.execPath, LAUNCHER, ...args];
     execFile(command!, rest, options, (error, out, err) => {
       done({ code: error === null ? 0 : Number(error.code), out, err });
     });

@@ -1,12 +1,12 @@
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { closeSync, constants, existsSync, openSync, readFileSync, readSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
+import { MINICHAIN, LAUNCHER } from '../support/launcher.js';
 import { freePort, temporaryDirectory } from '../support/node-process.js';
 import { need, needOf } from '../support/programs.js';
 import { waitFor } from '../support/wait.js';
 
-const LAUNCHER = resolve('scripts/minichain.mjs');
 const LIMIT_MS = 12_000;
 /** It takes thousands of blocks to fill the log's buffer, and miners wait for all other work of the machine. */
 const FILL_MS = 600_000;
@@ -234,10 +234,9 @@ describe('a node that crashes', () => {
 describe('a command whose output cannot be written', () => {
   const shell = (command: string): { status: number | null; stderr: string } =>
     spawnSync('bash', ['--norc', '-c', command], { encoding: 'utf8', timeout: 60_000 });
-  const minichain = `"${process.execPath}" "${LAUNCHER}"`;
 
   it.skipIf(fullDevice.isMissing)(`because the disk is full says so in one line${fullDevice.note}`, () => {
-    const { status, stderr } = shell(`${minichain} start --help >/dev/full`);
+    const { status, stderr } = shell(`${MINICHAIN} start --help >/dev/full`);
     expect([status, stderr]).toEqual([
       1,
       'minichain: cannot write to standard output: ENOSPC: no space left on device, write\n',
@@ -245,7 +244,7 @@ describe('a command whose output cannot be written', () => {
   });
 
   it('because its reader has gone ends without a word', () => {
-    const { status, stderr } = shell(`${minichain} start --help | true; exit $((PIPESTATUS[0]))`);
+    const { status, stderr } = shell(`${MINICHAIN} start --help | true; exit $((PIPESTATUS[0]))`);
     expect(stderr).toBe('');
     expect([0, 141]).toContain(status);
   });

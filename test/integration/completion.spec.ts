@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { shellQuote } from '../../src/common/shell-quote.js';
 import { run } from '../support/cli-rig.js';
 import { temporaryDirectory } from '../support/node-process.js';
 import { needOf } from '../support/programs.js';
@@ -16,6 +17,8 @@ beforeAll(async () => {
     writeFileSync(scriptOf(shell), (await run(['completion', shell])).out);
   }
   mkdirSync(join(directory.path, 'files', 'contracts'), { recursive: true });
+  // Without this folder, fish starts a background job that fills it and outlives the shell.
+  mkdirSync(join(directory.path, '.local/share/fish/generated_completions'), { recursive: true });
   writeFileSync(join(directory.path, 'files', 'contract one.pdf'), '');
 });
 
@@ -63,14 +66,14 @@ describe('completion of bash', () => {
   it.each(CASES)('%s', (line, offered) => {
     // As readline does, which parts words at blanks.
     const script =
-      `source ${scriptOf('bash')}; line=$1; COMP_WORDS=($line); [[ $line == *' ' ]] && COMP_WORDS+=('')\n` +
+      `source ${shellQuote(scriptOf('bash'))}; line=$1; COMP_WORDS=($line); [[ $line == *' ' ]] && COMP_WORDS+=('')\n` +
       'COMP_CWORD=$((${#COMP_WORDS[@]} - 1)); _minichain; printf "%s\\n" "${COMPREPLY[@]}"';
     const answers = inShell('bash', '--norc', '-c', script, 'bash', line).split('\n').filter(Boolean);
     expect(answers.sort()).toEqual([...offered].sort());
   });
 
   it('the value after --option=', () => {
-    const script = `source ${scriptOf('bash')}; COMP_WORDS=(minichain proof --format = o); COMP_CWORD=4; _minichain; echo "\${COMPREPLY[@]}"`;
+    const script = `source ${shellQuote(scriptOf('bash'))}; COMP_WORDS=(minichain proof --format = o); COMP_CWORD=4; _minichain; echo "\${COMPREPLY[@]}"`;
     expect(inShell('bash', '--norc', '-c', script)).toBe('ots\n');
     // As bash 3.2 parts them.
     const whole = script.replace('--format = o', '--format=o').replace('COMP_CWORD=4', 'COMP_CWORD=2');
@@ -80,7 +83,7 @@ describe('completion of bash', () => {
 
 describe.skipIf(fish.isMissing)(`completion of fish${fish.note}`, () => {
   it.each(CASES)('%s', (line, offered) => {
-    const script = `source ${scriptOf('fish')}; complete -C '${line}'`;
+    const script = `source ${shellQuote(scriptOf('fish'))}; complete -C '${line}'`;
     const answers = inShell('fish', '--no-config', '-c', script).split('\n').filter(Boolean);
     const words = answers.map((answer) => answer.split('\t')[0]!.replace(/\/$/, ''));
     expect(words.sort()).toEqual([...offered].sort());
@@ -91,7 +94,7 @@ describe.each(TERMINALS)('%s in a terminal, by `%s` and `%s`', (shell, command, 
   it.skipIf(isMissing)(`completes commands, options, values and files with Tab${note}`, async () => {
     const screen = new Tmux(command, { columns: 120, env: { HOME: directory.path } });
     screens.push(screen);
-    const prepare = `cd ${join(directory.path, 'files')}; ${load.replace('SCRIPT', scriptOf(shell))}; clear; echo ready`;
+    const prepare = `cd ${shellQuote(join(directory.path, 'files'))}; ${load.replace('SCRIPT', shellQuote(scriptOf(shell)))}; clear; echo ready`;
     screen.keys(prepare, 'Enter');
     await screen.shows(/^ready/m);
     screen.keys('minichain statu', 'Tab');

@@ -1,7 +1,8 @@
 import { execFile } from 'node:child_process';
 import { closeSync, openSync, statSync, writeFileSync, writeSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { LAUNCHER } from '../support/launcher.js';
 import { converged, entriesOf, type NodeProcess } from '../support/node-process.js';
 import { useNodeProcesses } from '../support/node-processes.js';
 import { waitFor } from '../support/wait.js';
@@ -22,7 +23,7 @@ describe('a data directory', () => {
     const file = join(processes.path, 'reindex.toml');
     const toml = `[node]\nnode_id = "${node.nodeId}"\nhttp_port = ${node.httpPort}\np2p_port = ${node.p2pPort}\n[blockchain]\ndifficulty = 2\n`;
     writeFileSync(file, toml);
-    const args = [resolve('scripts/minichain.mjs'), 'reindex', '--config', file, '--data-dir', node.dataDir];
+    const args = [LAUNCHER, 'reindex', '--config', file, '--data-dir', node.dataDir];
     return new Promise((done) => {
       execFile(process.execPath, args, (error, out, err) => {
         done({ code: error === null ? 0 : Number(error.code), out, err });

@@ -1,8 +1,9 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, renameSync, rmSync, statSync, symlinkSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import Sqlite from 'better-sqlite3';
 import { describe, expect, it } from 'vitest';
+import { LAUNCHER } from '../support/launcher.js';
 import { entriesOf, type NodeProcess } from '../support/node-process.js';
 import { useNodeProcesses } from '../support/node-processes.js';
 import { waitFor } from '../support/wait.js';
@@ -164,7 +165,7 @@ describe("another program's lock on the database", () => {
 
 describe('a start ends with one line that says what to do', () => {
   const start = (env: Record<string, string>, cwd = processes.path): { status: number | null; output: string } => {
-    const script = resolve('scripts/minichain.mjs');
+    const script = LAUNCHER;
     const { status, stdout, stderr } = spawnSync(
       'sh',
       [

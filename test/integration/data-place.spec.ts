@@ -1,15 +1,14 @@
 import { execFile } from 'node:child_process';
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { loadChain } from '../../src/node/chain/store/load-chain.js';
 import { createLogger } from '../../src/node/common/logger.js';
 import { paramsOf } from '../../src/node/config/consensus-params.js';
 import { parseConfig } from '../../src/node/config/load-config.js';
 import { openDatabase } from '../../src/node/storage/database.js';
+import { LAUNCHER } from '../support/launcher.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
-
-const LAUNCHER = resolve('scripts/minichain.mjs');
 
 /** Commands work on the data of a node that was started in another directory, by a service for example. */
 describe('which data directory a command works on', () => {

@@ -1,13 +1,13 @@
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readdirSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { MINICHAIN, LAUNCHER } from '../support/launcher.js';
 import { freePort, temporaryDirectory } from '../support/node-process.js';
 import { need } from '../support/programs.js';
 import { waitFor } from '../support/wait.js';
 
-const LAUNCHER = resolve('scripts/minichain.mjs');
 /** Runs a command on a loopback of its own: the ports of a cluster without files are fixed, and may be in use here. */
 const ALONE = ['unshare', '-rn', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'] as const;
 const canBeAlone = need(
@@ -73,7 +73,7 @@ class Machine {
   }
 
   #spawn(commandLine: string, env: Readonly<Record<string, string>>): ChildProcess {
-    const script = `minichain() { exec "${process.execPath}" "${LAUNCHER}" "$@"; }\n${commandLine}`;
+    const script = `minichain() { exec ${MINICHAIN} "$@"; }\n${commandLine}`;
     return spawn('sh', ['-c', script], { cwd: this.folder, env: { ...this.#env, ...env } });
   }
 }

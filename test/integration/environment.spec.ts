@@ -1,11 +1,9 @@
 import { execFile } from 'node:child_process';
 import { createServer, type Server } from 'node:net';
-import { resolve } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { LAUNCHER } from '../support/launcher.js';
 import { NodeProcess, freePort, temporaryDirectory } from '../support/node-process.js';
 import { linux } from '../support/programs.js';
-
-const LAUNCHER = resolve('scripts/minichain.mjs');
 
 /** Variables that containers and shells set for other programs, and that libraries of ours look at. */
 describe('whatever the environment says', () => {

@@ -1,12 +1,10 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { existsSync, readFileSync, readlinkSync, readdirSync } from 'node:fs';
-import { resolve } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { MINICHAIN, LAUNCHER } from '../support/launcher.js';
 import { freePort, temporaryDirectory } from '../support/node-process.js';
 import { linux } from '../support/programs.js';
 import { waitFor } from '../support/wait.js';
-
-const LAUNCHER = resolve('scripts/minichain.mjs');
 
 /** How people and their tools start and stop nodes. Linux alone shows the processes of others in /proc. */
 describe.skipIf(linux.isMissing)(`a node that is started by${linux.note}`, () => {
@@ -57,7 +55,7 @@ describe.skipIf(linux.isMissing)(`a node that is started by${linux.note}`, () =>
 
   it('a shell outlives the shell, also with variables that npm has left there', async () => {
     Object.assign(env, { npm_lifecycle_event: 'code', npm_execpath: '/usr/lib/npm-cli.js' });
-    const pid = await start('/bin/sh', ['-c', `"${process.execPath}" "${LAUNCHER}" start & wait`]);
+    const pid = await start('/bin/sh', ['-c', `${MINICHAIN} start & wait`]);
     await kill('SIGKILL');
     await waitFor('it has another parent', () => parentOf(pid) !== parent.pid);
     // Longer than it takes to notice.

@@ -1,12 +1,10 @@
 import { execFile } from 'node:child_process';
-import { resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
+import { LAUNCHER } from '../support/launcher.js';
 import type { NodeProcess } from '../support/node-process.js';
 import { useNodeProcesses } from '../support/node-processes.js';
 import { waitFor } from '../support/wait.js';
-
-const LAUNCHER = resolve('scripts/minichain.mjs');
 
 interface PeersBody {
   readonly peers: readonly { readonly id: string; readonly connected: boolean; readonly refused: boolean }[];

@@ -3,12 +3,12 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
+import { LAUNCHER } from '../support/launcher.js';
 import { freePort, type NodeProcess } from '../support/node-process.js';
 import { useNodeProcesses } from '../support/node-processes.js';
 import { needOf } from '../support/programs.js';
 import { waitFor } from '../support/wait.js';
 
-const LAUNCHER = resolve('scripts/minichain.mjs');
 const SCRIPT = resolve('test/support/verify-ots.py');
 /** Debian's, whatever other Python there is: its packages are for this one. */
 const PYTHON = '/usr/bin/python3';

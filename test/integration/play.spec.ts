@@ -1,14 +1,15 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { globSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { basename, join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { shellQuote } from '../../src/common/shell-quote.js';
+import { MINICHAIN, LAUNCHER } from '../support/launcher.js';
 import { needOf } from '../support/programs.js';
 import { scaled } from '../support/scale.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
 import { Tmux } from '../support/tmux.js';
 import { waitFor } from '../support/wait.js';
 
-const LAUNCHER = resolve('scripts/minichain.mjs');
 const tmux = needOf('tmux');
 const BUILT_IN = globSync('src/playground/play/scenarios/*.toml').map((path) => basename(path, '.toml'));
 /** Each starts nodes of its own. */
@@ -118,7 +119,7 @@ describe('minichain play', () => {
 
   it.skipIf(tmux.isMissing)(`--step: goes on after a text when Enter is pressed${tmux.note}`, async () => {
     const path = fileWith('{ say = "Who finds the block?" },\n{ mine = 1 },\n{ expect = "block", number = 1 }');
-    const screen = new Tmux(`${process.execPath} ${LAUNCHER} play ${path} --step; read -r end`);
+    const screen = new Tmux(`${MINICHAIN} play ${shellQuote(path)} --step; read -r end`);
     onTestFinished(() => screen.close());
     await screen.shows(/^Who finds the block\?\n\[Enter\]$/m);
     screen.keys('Enter');

@@ -10,9 +10,10 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { encodeArmour } from '../../src/consensus/ssh-signature.js';
+import { MINICHAIN, shellCommand, LAUNCHER } from '../support/launcher.js';
 import { needOf } from '../support/programs.js';
 import { run } from '../support/cli-rig.js';
 import { startRestApp, type RestApp } from '../support/rest-app.js';
@@ -23,7 +24,6 @@ import { Tmux } from '../support/tmux.js';
 import { waitFor } from '../support/wait.js';
 
 const DATA = 'Grüße, signed\n';
-const LAUNCHER = resolve('scripts/minichain.mjs');
 const openssh = needOf('ssh-keygen');
 const tmux = needOf('tmux');
 const setsid = needOf('setsid');
@@ -152,7 +152,7 @@ describe.skipIf(openssh.isMissing)(`signed entries and OpenSSH${openssh.note}`, 
       const screen = new Tmux('bash --norc', { columns: 200, env: { DISPLAY: ':0', WAYLAND_DISPLAY: 'wayland-0' } });
       onTestFinished(() => screen.close());
       // The data comes by a pipe, so only /dev/tty leads to the terminal.
-      const sign = `${process.execPath} ${LAUNCHER} sign - --key ${key} --genesis ${genesis} --out ${directory}/sig`;
+      const sign = `${MINICHAIN} sign - ${shellCommand('--key', key, '--genesis', genesis, '--out', `${directory}/sig`)}`;
       screen.keys(`echo locked | ${sign}; echo code $?`, 'Enter');
       await screen.shows(/Enter passphrase/);
       screen.keys('open sesame', 'Enter');

@@ -1,13 +1,12 @@
 import { spawn } from 'node:child_process';
-import { resolve } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { ClusterProcess, runCommand } from '../support/cluster-process.js';
+import { MINICHAIN, LAUNCHER } from '../support/launcher.js';
 import { freePort, temporaryDirectory } from '../support/node-process.js';
 import { needOf } from '../support/programs.js';
 import { Tmux, type TmuxOptions } from '../support/tmux.js';
 import { waitFor } from '../support/wait.js';
 
-const LAUNCHER = resolve('scripts/minichain.mjs');
 const tmux = needOf('tmux');
 const directory = temporaryDirectory();
 const screens: Tmux[] = [];
@@ -35,7 +34,7 @@ async function shell(options: TmuxOptions = {}): Promise<Tmux> {
     env: { PS1: '$ ', MINICHAIN_URL: cluster.url(1), ...options.env },
   });
   screens.push(screen);
-  screen.keys(`minichain() { ${process.execPath} ${LAUNCHER} "$@"; }; clear; echo before`, 'Enter');
+  screen.keys(`minichain() { ${MINICHAIN} "$@"; }; clear; echo before`, 'Enter');
   await screen.shows(/^before$/m);
   return screen;
 }

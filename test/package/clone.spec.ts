@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { expect, it } from 'vitest';
 import type { ClassView } from '../../src/playground/class/in-node/class-schemas.js';
 import { ClusterProcess } from '../support/cluster-process.js';
@@ -7,8 +8,8 @@ import { freePort } from '../support/node-process.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
 
 it('in a fresh clone the commands of the manual work after `npm ci` and `npm start`', async () => {
-  const clone = join(temporaryDirectory(), 'minichain');
-  execFileSync('git', ['clone', '--quiet', '--depth=1', `file://${resolve('.')}`, clone]);
+  const clone = join(temporaryDirectory(), 'Meine Projekte', 'minichain');
+  execFileSync('git', ['clone', '--quiet', '--depth=1', pathToFileURL('.').href, clone]);
   execFileSync('npm', ['ci', '--no-audit', '--no-fund', '--prefer-offline'], { cwd: clone, stdio: 'ignore' });
   const started = await ClusterProcess.start(temporaryDirectory(), { program: [join(clone, 'scripts/start.mjs')] });
   expect(await started.stop()).toBe(0);

@@ -2,6 +2,7 @@ import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { freePort } from '../support/node-process.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
@@ -179,7 +180,7 @@ describe('minichain, installed in an empty folder', () => {
 
   it('from a git URL runs nodes and the client', async () => {
     const clone = join(temporaryDirectory(), 'minichain');
-    run(ROOT, 'git', 'clone', '--quiet', '--depth=1', `file://${ROOT}`, clone);
+    run(ROOT, 'git', 'clone', '--quiet', '--depth=1', pathToFileURL(ROOT).href, clone);
     await exchanges(installed(`git+file://${clone}`));
   });
 });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { scaled } from '../support/scale.js';
+import { chooseSeed } from '../support/seeded-random.js';
 import { playScenario, type PlayResult, type Scenario } from './scenario.js';
 import { SCENARIOS } from './scenarios.js';
 import { members } from './voting.js';
@@ -27,7 +28,7 @@ const PLAYS: Readonly<Record<string, { readonly nodes: number; readonly seeds: r
   random: { nodes: 6, seeds: [18] },
   members: { nodes: 5, seeds: [27, 28, 29] },
 };
-const NEW_SEEDS = [0, 1].map((n) => (Date.now() + n) % 2 ** 31);
+const NEW_SEEDS = [chooseSeed(), chooseSeed()];
 
 function scenarioOf(name: string): Scenario {
   return SCENARIOS.find((scenario) => scenario.name === name)!;

@@ -1,12 +1,11 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import type { LabView } from '../../src/playground/lab/in-node/lab-schemas.js';
 import type { Status } from '../../src/node/ops/status-schemas.js';
+import { LAUNCHER } from './launcher.js';
 import { freePort, temporaryDirectory } from './node-process.js';
 import { waitFor } from './wait.js';
-
-const LAUNCHER = resolve('scripts/minichain.mjs');
 
 /** The exit code of a command, and all that it wrote. */
 export interface CommandResult {

@@ -1,5 +1,9 @@
+import * as fc from 'fast-check';
 import { beforeEach } from 'vitest';
-import { drawnSeeds } from './seeded-random.js';
+import { chooseSeed, drawnSeeds } from './seeded-random.js';
+
+// fast-check prints its seed when a property fails.
+fc.configureGlobal({ seed: chooseSeed() });
 
 // Puts the seed into the error of a random test. A report of failures has the errors, but not what tests have printed.
 beforeEach(({ task, onTestFailed }) => {

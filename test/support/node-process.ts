@@ -2,12 +2,12 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { NODE_FLAGS } from '../../src/playground/cluster/child-node.js';
+import { LAUNCHER } from './launcher.js';
 import { waitFor } from './wait.js';
 
 /** Tests and benchmarks run from the project's root. */
-const LAUNCHER = resolve('scripts/minichain.mjs');
 
 export interface ChainBody {
   readonly length: number;

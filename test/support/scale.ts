@@ -1,6 +1,6 @@
 /**
- * `npm run test:long` (vitest.long.config.ts) runs attacks, random runs and crashes in their whole size, one file at a time,
- * and judges what attacks do to the API in milliseconds. CI runs a short form of them, and `npm test` that of the simulations.
+ * `npm run test:long` runs attacks, simulations and crashes at full size, with new seeds and one file at a time, and checks
+ * response times under attack. All other runs use a short form with fixed seeds.
  */
 export const IS_LONG = process.env['TEST_FORM'] === 'long';
 

@@ -1,11 +1,20 @@
+import { randomInt } from 'node:crypto';
 import type { Random } from '../../src/node/common/random.js';
+import { scaled } from './scale.js';
 
 /** The seeds of the running test, for its errors (name-seeds.ts). */
 export const drawnSeeds: number[] = [];
 
-/** A new seed each time, or the one in MINICHAIN_SIM_SEED. */
+const FIXED_SEED = 20_261_226;
+
+/** The seed in MINICHAIN_SIM_SEED; otherwise a new one in `npm run test:long`, and a fixed one in every other run. */
+export function chooseSeed(): number {
+  return Number(process.env['MINICHAIN_SIM_SEED'] ?? scaled(FIXED_SEED, randomInt(2 ** 31)));
+}
+
+/** Chooses a seed for the running test. If the test fails, its error has the command that replays it. */
 export function drawSeed(): number {
-  const seed = Number(process.env['MINICHAIN_SIM_SEED'] ?? Math.floor(Math.random() * 2 ** 32));
+  const seed = chooseSeed();
   drawnSeeds.push(seed);
   return seed;
 }

@@ -18,7 +18,7 @@ import { VirtualClock } from './virtual-clock.js';
 import { LogService } from '../../src/node/log/log.service.js';
 
 export interface SimOptions {
-  /** By default a new one each time, or what MINICHAIN_SIM_SEED says. */
+  /** By default that of `drawSeed()`. */
   readonly seed?: number;
   /** Keeps every log line of every node, for comparing runs. */
   readonly isRecording?: boolean;

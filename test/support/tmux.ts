@@ -71,9 +71,11 @@ export class Tmux {
 
   close(): void {
     try {
+      // A shell that is only hung up on goes on to write its history, while the test removes its home directory.
+      process.kill(Number(this.#run('display-message', '-p', '#{pane_pid}')), 'SIGKILL');
       this.#run('kill-server');
     } catch {
-      // Its shell has ended, and it with it.
+      // The server ends with its shell.
     }
   }
 

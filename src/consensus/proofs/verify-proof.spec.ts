@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { ProofChain, failedCheck } from '../../../test/support/proof-rig.js';
 import { entry } from '../../../test/support/chain-builders.js';
-import { SeededRandom } from '../../../test/support/seeded-random.js';
+import { SeededRandom, chooseSeed } from '../../../test/support/seeded-random.js';
 import { signedEntry, testKey } from '../../../test/support/signing.js';
 import { encodeDataTransaction } from '../data-transaction.js';
 import { hashToBytes } from '../codec.js';
@@ -31,7 +31,7 @@ import {
 import { describeProof } from './words.js';
 
 const FILE = Buffer.from('the contract, as signed\n');
-const SEED = Date.now() % 1_000_000;
+const SEED = chooseSeed();
 const LENGTH = 30;
 const HEIGHT = 12;
 

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startRestApp, type Answer, type RestApp } from '../../../test/support/rest-app.js';
 import { armourOf } from '../../../test/support/signing.js';
-import { SeededRandom } from '../../../test/support/seeded-random.js';
+import { SeededRandom, chooseSeed } from '../../../test/support/seeded-random.js';
 
 // What follows shares no code with the node: it knows src/consensus/README.md and the JSON of REST alone.
 
@@ -92,7 +92,7 @@ let posted: { readonly id: string; readonly data: string }[];
 
 beforeAll(async () => {
   rest = await startRestApp();
-  seed = Math.floor(Math.random() * 2 ** 32);
+  seed = chooseSeed();
   const random = new SeededRandom(seed);
   posted = [];
   for (let count = 0; count < ENTRIES; count++) {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { SeededRandom } from '../../../test/support/seeded-random.js';
+import { SeededRandom, chooseSeed } from '../../../test/support/seeded-random.js';
 import { BoundedMap } from './bounded-map.js';
 
 describe('BoundedMap', () => {
@@ -12,7 +12,7 @@ describe('BoundedMap', () => {
     expect([map.get('a'), map.has('b'), map.get('c'), map.size]).toEqual([3, false, 4, 2]);
   });
 
-  const seed = Math.floor(Math.random() * 2 ** 31);
+  const seed = chooseSeed();
   it(`holds what a plain list of the same operations holds (seed ${seed})`, () => {
     const random = new SeededRandom(seed);
     for (const capacity of [1, 2, 7, 50]) {

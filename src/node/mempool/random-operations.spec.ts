@@ -11,7 +11,7 @@ import {
   type TestChain,
 } from '../../../test/support/chain-builders.js';
 import { signedEntry } from '../../../test/support/signing.js';
-import { SeededRandom } from '../../../test/support/seeded-random.js';
+import { SeededRandom, chooseSeed } from '../../../test/support/seeded-random.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
 import { VirtualClock } from '../../../test/support/virtual-clock.js';
 import type { Block } from '../../consensus/block.js';
@@ -227,7 +227,7 @@ class Run {
 }
 
 describe('random operations: most work first seen is active, and every entry stands once in chain or mempool', () => {
-  const seeds = [1, 2, 3, Math.floor(Math.random() * 2 ** 31)];
+  const seeds = [1, 2, 3, chooseSeed()];
 
   it.each(seeds)('seed %d', async (seed) => {
     const run = new Run(seed, temporaryDirectory());

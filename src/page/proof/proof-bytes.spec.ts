@@ -2,7 +2,7 @@ import '../../common/english.js';
 import { describe, expect, it } from 'vitest';
 import { entry } from '../../../test/support/chain-builders.js';
 import { ProofChain } from '../../../test/support/proof-rig.js';
-import { SeededRandom } from '../../../test/support/seeded-random.js';
+import { SeededRandom, chooseSeed } from '../../../test/support/seeded-random.js';
 import { signedEntry } from '../../../test/support/signing.js';
 import {
   changeAnyByte,
@@ -16,7 +16,7 @@ import {
   withHex,
 } from './proof-bytes.js';
 
-const SEED = Date.now() % 1_000_000;
+const SEED = chooseSeed();
 const chain = ProofChain.mine(6, (height) => (height === 3 ? [entry('one'), entry('two'), entry('hällo')] : []));
 const proof = chain.json(3, 3);
 

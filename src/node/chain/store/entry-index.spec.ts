@@ -10,7 +10,7 @@ import {
   openChain,
   type TestChain,
 } from '../../../../test/support/chain-builders.js';
-import { SeededRandom } from '../../../../test/support/seeded-random.js';
+import { SeededRandom, chooseSeed } from '../../../../test/support/seeded-random.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { VirtualClock } from '../../../../test/support/virtual-clock.js';
 import type { Timer } from '../../common/clock.js';
@@ -230,7 +230,7 @@ describe('the index of entries', () => {
     });
   });
 
-  const seed = Math.floor(Math.random() * 2 ** 31);
+  const seed = chooseSeed();
   it(`finds what a plain list finds, as blocks and steps come in any order (seed ${seed})`, () => {
     const random = new SeededRandom(seed);
     const known: { readonly id: string; readonly isActive: () => boolean }[] = [];

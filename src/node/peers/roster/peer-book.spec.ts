@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { silentLog } from '../../../../test/support/chain-builders.js';
-import { SeededRandom } from '../../../../test/support/seeded-random.js';
+import { SeededRandom, drawSeed } from '../../../../test/support/seeded-random.js';
 import { VirtualClock } from '../../../../test/support/virtual-clock.js';
 import { openDatabase, type Database } from '../../storage/database.js';
 import { HostRanges } from './host-ranges.js';
@@ -65,7 +65,7 @@ describe('PeerBook', () => {
     });
 
     it('spreads the pauses by half of them either way', async () => {
-      const seed = Math.floor(Math.random() * 2 ** 32);
+      const seed = drawSeed();
       const seeded = new SeededRandom(seed);
       for (let round = 0; round < 200; round++) {
         random.next = () => seeded.next();
