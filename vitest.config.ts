@@ -1,43 +1,101 @@
 import { globSync, readFileSync } from 'node:fs';
-import { defineConfig } from 'vitest/config';
+import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { IS_LONG } from './test/support/scale.js';
 
+type ProjectOptions = NonNullable<TestProjectInlineConfiguration['test']>;
+
+const MINUTE_MS = 60_000;
+
+/** Tests that run in the worker's own process. */
 const UNITS = ['src/**/*.spec.ts', 'test/{bench,compat,contract,fuzz,sim}/**/*.spec.ts'];
-/** Real processes that are attacked, killed, or under load for long: for `npm run test:long` and CI. */
-export const LONG_PROCESSES = [
+/** Unit tests that replace a module or change the PATH. They need a worker of their own. */
+const ISOLATED_UNITS = globSync(UNITS).filter((path) => /\bvi\.mock\(|\bneedOf\w*\(/.test(readFileSync(path, 'utf8')));
+/** The process tests in `npm test`. They include clusters of three nodes, with and without members. */
+const FAST_PROCESSES = ['test/integration/{anchors,class,cluster,completion,environment,ssh-keygen,tlog}.spec.ts'];
+const SLOW_SIMULATIONS = ['test/sim/{bad-votes,scenarios,small-network,versions}.spec.ts'];
+const EXECUTED_MANUALS = ['test/contract/{commands,three-companies}.spec.ts'];
+/** Processes that are attacked, killed or put under load. */
+const STRESS = [
   'test/attack/**/*.spec.ts',
   'test/integration/{audit-log,backup,blocked-log,clock-jumps,crash-*,events,lab-chains,lingering-*,play}.spec.ts',
 ];
-/** These put something in place of a module, or change the PATH: tests of other files must not get that too. */
-const APART = globSync(UNITS).filter((path) => /\bvi\.mock\(|\bneedOf\w*\(/.test(readFileSync(path, 'utf8')));
+/** These measure the speed of the page, so no other test may run at the same time. */
+const PAGE_SPEED = ['test/web/{first-visit,large-tree}.spec.ts'];
+
+/** Starts the longest files first, so that they do not run on alone at the end. */
+class LongestFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const longest = /(web\/(learn|learn-network|lab)|three-companies|sim\/scenarios)\.spec\.ts$/;
+    const rank = ({ moduleId }: TestSpecification): number => Number(longest.test(moduleId));
+    return (await super.sort(files)).toSorted((a, b) => rank(b) - rank(a));
+  }
+}
+
+/** Projects of one group share their workers. The groups run one after the other. */
+const GROUPS = {
+  // More workers than cores: most of the longer tests wait for processes of their own.
+  ordinary: { maxWorkers: 4, sequence: { groupOrder: 1 } },
+  // The long form checks response times, which requires an otherwise idle machine.
+  stress: { maxWorkers: IS_LONG ? 1 : 3, sequence: { groupOrder: 2 } },
+  twoAtATime: { maxWorkers: 2, sequence: { groupOrder: 3 } },
+  alone: { maxWorkers: 1, sequence: { groupOrder: 4 } },
+} satisfies Record<string, ProjectOptions>;
+
+/** For tests that need only Node.js. They have fixed seeds, and find only the tools that they declare. */
+const SELF_CONTAINED = {
+  globalSetup: ['test/support/skip-summary.ts', 'test/support/hidden-tools.ts'],
+  setupFiles: ['test/support/name-seeds.ts'],
+} satisfies ProjectOptions;
+
+/** @param timeoutMinutes many times what a test takes on an idle machine, because CI machines are not idle. */
+function project(name: string, timeoutMinutes: number, options: ProjectOptions): TestProjectInlineConfiguration {
+  const timeoutMs = timeoutMinutes * MINUTE_MS;
+  return { test: { name, testTimeout: timeoutMs, hookTimeout: timeoutMs, ...options } };
+}
+
+const ordinary = (name: string, options: ProjectOptions): TestProjectInlineConfiguration =>
+  project(name, IS_LONG ? 15 : 5, { ...SELF_CONTAINED, ...GROUPS.ordinary, ...options });
 
 export default defineConfig({
   test: {
-    globalSetup: ['test/support/skip-summary.ts', 'test/support/hidden-tools.ts'],
-    setupFiles: ['test/support/name-seeds.ts'],
-    // Many times what any test takes on an idle machine: CI machines are not.
-    testTimeout: 300_000,
-    hookTimeout: 300_000,
-    // More than cores: most of the longer tests wait for processes of their own.
-    maxWorkers: 4,
+    sequence: { sequencer: LongestFirst },
     projects: [
-      {
-        extends: true,
-        // Loading the modules anew for each file takes longer than most of these tests.
-        test: {
-          name: 'units',
-          include: UNITS,
-          exclude: APART,
-          isolate: false,
-        },
-      },
-      {
-        extends: true,
-        test: {
-          name: 'processes',
-          include: [...APART, 'test/integration/**/*.spec.ts'],
-          exclude: LONG_PROCESSES,
-        },
-      },
+      // `npm test`. Loading the modules again for each file would take longer than most unit tests.
+      ordinary('fast-units', {
+        include: UNITS,
+        exclude: [...ISOLATED_UNITS, ...SLOW_SIMULATIONS, ...EXECUTED_MANUALS],
+        isolate: false,
+      }),
+      ordinary('fast-processes', { include: [...ISOLATED_UNITS, ...FAST_PROCESSES], exclude: EXECUTED_MANUALS }),
+
+      // `npm run test:all` adds these.
+      ordinary('slow-simulations', { include: SLOW_SIMULATIONS, isolate: false }),
+      ordinary('slow-processes', {
+        include: [...EXECUTED_MANUALS, 'test/integration/**/*.spec.ts'],
+        exclude: [...FAST_PROCESSES, ...STRESS],
+      }),
+      project('slow-stress', 15, { ...SELF_CONTAINED, ...GROUPS.stress, include: STRESS }),
+
+      // `npm run test:long` adds this. It builds released versions from the git history.
+      project('releases', 15, { ...SELF_CONTAINED, ...GROUPS.alone, include: ['test/long/**/*.spec.ts'] }),
+
+      // `npm run test:web`. Loading Playwright again for each file would take seconds.
+      project('web', 4, {
+        ...GROUPS.ordinary,
+        include: ['test/web/**/*.spec.ts'],
+        exclude: PAGE_SPEED,
+        isolate: false,
+      }),
+      project('web-speed', 4, { ...GROUPS.alone, include: PAGE_SPEED }),
+
+      // `npm run test:e2e` needs a Docker engine, `npm run test:package` needs npm's registry.
+      project('containers', 10, {
+        ...GROUPS.twoAtATime,
+        include: ['test/e2e/**/*.spec.ts'],
+        globalSetup: 'test/e2e/global-setup.ts',
+      }),
+      project('package', 15, { ...GROUPS.twoAtATime, include: ['test/package/**/*.spec.ts'] }),
     ],
   },
 });

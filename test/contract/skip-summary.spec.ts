@@ -2,7 +2,6 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import config from '../../vitest.config.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
 
 const SPEC = `
@@ -14,7 +13,7 @@ const SPEC = `
 
 it('a run with the reporters of .ci/run ends with what was skipped, and why', () => {
   const root = temporaryDirectory();
-  const globalSetup = [config.test!.globalSetup!].flat().map((file) => resolve(file));
+  const globalSetup = [resolve('test/support/skip-summary.ts')];
   writeFileSync(join(root, 'some.spec.js'), SPEC);
   writeFileSync(
     join(root, 'vitest.config.mjs'),
