@@ -56,7 +56,8 @@ windows)
 notes) sed -n "/^## $version\$/,/^## /{/^## /d;p;}" CHANGELOG.md ;;
 image)
   [ -n "${2:-}" ] || fail 'which name shall the image have?'
-  name=$2
+  # The name of a GitHub repository may have capital letters, that of an image may not.
+  name=$(printf %s "$2" | tr '[:upper:]' '[:lower:]')
   shift 2
   docker build --tag "$name:$version" --build-arg "VERSION=$version" --build-arg "REVISION=$(git rev-parse HEAD)" "$@" .
   ;;

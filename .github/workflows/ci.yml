@@ -6,8 +6,10 @@ permissions: { contents: read }
 jobs:
   all:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
         with: { fetch-depth: 0 }
+      - uses: actions/setup-node@v5
+        with: { node-version: 24 }
       - run: sudo --preserve-env=PATH .ci/run

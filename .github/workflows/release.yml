@@ -6,7 +6,7 @@ permissions: { contents: write, packages: write }
 jobs:
   release:
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    timeout-minutes: 240
     env:
       IMAGE: ghcr.io/${{ github.repository }}
     steps:
@@ -16,6 +16,7 @@ jobs:
         with: { node-version: 24 }
       - run: scripts/release.sh check "$GITHUB_REF_NAME"
       - run: sudo --preserve-env=PATH .ci/run
+      - run: npm ci
       - run: npm run test:long
       - run: scripts/release.sh package
       - run: scripts/release.sh windows

@@ -1,7 +1,9 @@
 import { spawnSync } from 'node:child_process';
-import { accessSync, constants, globSync, readFileSync } from 'node:fs';
+import { accessSync, constants, globSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { temporaryDirectory } from '../support/temp-dir.js';
 
 interface Workflow {
   readonly jobs: Readonly<Record<string, { readonly steps: readonly { readonly run?: string }[] }>>;
@@ -21,12 +23,26 @@ describe('a release', () => {
     const { jobs } = parse(readFileSync(path, 'utf8')) as Workflow;
     const commands = Object.values(jobs).flatMap(({ steps }) => steps.flatMap(({ run }) => run ?? []));
     expect(commands.length).toBeGreaterThan(0);
-    for (const command of commands) {
+    for (const command of commands.filter((text) => text !== 'npm ci')) {
       const [, script] = /(?:^|\s)((?:scripts\/|\.ci\/)[\w.-]+)/.exec(command) ?? [];
       const [, name] = /^npm run ([\w:]+)/.exec(command) ?? [];
       if (script === undefined) expect(scripts[name!], command).toBeDefined();
       else accessSync(script, constants.X_OK);
     }
+  });
+
+  it('installs the packages before the first step that builds', () => {
+    const { jobs } = parse(readFileSync('.github/workflows/release.yml', 'utf8')) as Workflow;
+    const commands = jobs['release']!.steps.flatMap(({ run }) => run ?? []);
+    expect(commands.find((command) => /^npm |release\.sh (package|windows)/.test(command))).toBe('npm ci');
+  });
+
+  it('names the image in lower case, whatever the repository is called', () => {
+    const bin = temporaryDirectory();
+    for (const tool of ['docker', 'git']) writeFileSync(join(bin, tool), '#!/bin/sh\necho "$@"\n', { mode: 0o755 });
+    const env = { PATH: `${bin}:${process.env['PATH']}` };
+    const { stdout } = spawnSync('scripts/release.sh', ['image', 'ghcr.io/Acme/MiniChain'], { env, encoding: 'utf8' });
+    expect(stdout).toContain(`build --tag ghcr.io/acme/minichain:${version} `);
   });
 
   it('has one version: the tag and the changelog have to agree with package.json', () => {
