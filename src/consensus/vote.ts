@@ -25,12 +25,30 @@ function bytesOf({ kind, round, source, hash }: Omit<Vote, 'member'>, genesis: H
   return Buffer.concat([DOMAIN, hashToBytes(genesis), numbers, hashToBytes(hash)]);
 }
 
-/** What a member's node signs with all the votes that it keeps. @param asked the number of the question. */
-export function answerBytes(genesis: Hash, asked: bigint, list: string, signatures: readonly Uint8Array[]): Buffer {
+/** What a member reports about its member list when it responds to a request for votes. */
+export interface ListStatus {
+  /** Identifies the list: 64 hex digits. */
+  readonly digest: string;
+  /** Is a block final by this list? */
+  readonly hasFinalBlock: boolean;
+}
+
+/** The digest, then 0 if a block is final by the list and 1 if not. */
+export function encodeListStatus({ digest, hasFinalBlock }: ListStatus): Buffer {
+  return Buffer.concat([Buffer.from(digest, 'hex'), Buffer.of(hasFinalBlock ? 0 : 1)]);
+}
+
+export function decodeListStatus(bytes: Uint8Array): ListStatus | undefined {
+  if (bytes.length !== 33) return undefined;
+  return { digest: Buffer.from(bytes.subarray(0, 32)).toString('hex'), hasFinalBlock: bytes[32] === 0 };
+}
+
+/** What a member signs in a response. @param asked the nonce of the request. @param signatures of the votes in the response. */
+export function answerBytes(genesis: Hash, asked: bigint, list: Uint8Array, signatures: readonly Uint8Array[]): Buffer {
   const number = Buffer.alloc(8);
   number.writeBigUInt64LE(asked);
   const votes = sha256(Buffer.concat(signatures));
-  return Buffer.concat([ANSWER, hashToBytes(genesis), number, Buffer.from(list, 'hex'), votes]);
+  return Buffer.concat([ANSWER, hashToBytes(genesis), number, list, votes]);
 }
 
 export function signVote(vote: Vote, key: OwnKey, genesis: Hash): SignedVote {

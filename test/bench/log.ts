@@ -45,7 +45,7 @@ export async function run(): Promise<Report> {
       if (error !== undefined) throw error;
       ids.push(blocks[0]!.transactions[7]!.id);
     }
-    const log = app.get(LogService).log!;
+    const log = app.get(LogService).signedLog!.log;
     const bytes = Buffer.alloc(128);
     const steps: number[] = [];
     let baseline = 0;
@@ -58,7 +58,7 @@ export async function run(): Promise<Report> {
     }
     const cpu = steps.reduce((sum, step) => sum + step);
     await node.start();
-    await waitFor('the log is signed', () => app.get(LogService).signedNote(log.size));
+    await waitFor('the log is signed', () => app.get(LogService).signedLog!.signedNote(log.size));
     let proof = '';
     const proofsMs = ids.map((id) => {
       const startMs = performance.now();

@@ -2,12 +2,11 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { hashToBytes } from '../../src/consensus/codec.js';
 import { signVote, type SignedVote } from '../../src/consensus/vote.js';
 import { MembersService } from '../../src/node/members/members.service.js';
-import { memberFolder, writeMembers } from '../support/members.js';
+import { memberFolder, writeMembers, partsOf, signedLogOf } from '../support/members.js';
 import { ScriptedPeer, serving } from '../support/scripted-peer.js';
 import { SimNetwork } from '../support/sim-network.js';
 import { addressOf } from '../support/sim-node.js';
 import { checkpointText, cosign, readCheckpoint } from '../../src/consensus/proofs/checkpoint.js';
-import { LogService } from '../../src/node/log/log.service.js';
 import { ownKey } from '../support/tlog.js';
 
 const MEMBERS = ['alice', 'bob', 'carol'];
@@ -56,7 +55,7 @@ const signed = (name: string, round: number, key = ownKey(name)): SignedVote => 
   return signVote({ member: name, kind: 'prepare', round, source: 0, hash: tip.hash }, key, genesis.hash);
 };
 const lastRoundOf = (name: string): number =>
-  Math.max(...members('alice').view.flatMap(({ member, round }) => (member === name ? round : [])));
+  Math.max(...partsOf(net.node('alice')).voting.view.flatMap(({ member, round }) => (member === name ? round : [])));
 
 it.each<[string, Partial<SignedVote>]>([
   ['another round', { round: 9 }],
@@ -64,8 +63,10 @@ it.each<[string, Partial<SignedVote>]>([
   ['another kind', { kind: 'prepare' }],
 ])('a known signature under a vote for %s is a forgery', async (_, change) => {
   // Any two may have made the block final: a member that recovers late skips that round.
-  const known = members('alice').view.find(({ member, kind }) => member !== 'alice' && kind === 'commit')!;
-  const before = members('alice').view;
+  const known = partsOf(net.node('alice')).voting.view.find(
+    ({ member, kind }) => member !== 'alice' && kind === 'commit',
+  )!;
+  const before = partsOf(net.node('alice')).voting.view;
   show({ ...known, ...change });
   await net.until('mallory is banned', () => mallory.closedBecause !== undefined);
   expect(net.node('alice').peers.bans()).toMatchObject([{ code: 'wrong-proof' }]);
@@ -74,14 +75,14 @@ it.each<[string, Partial<SignedVote>]>([
       .members()
       .map(({ evidence }) => evidence),
   ).toEqual([null, null, null]);
-  expect(members('alice').view).toEqual(before);
+  expect(partsOf(net.node('alice')).voting.view).toEqual(before);
 });
 
 it('votes of strangers have no effect, and are nobody’s fault', async () => {
-  const before = members('alice').view;
+  const before = partsOf(net.node('alice')).voting.view;
   show(...['mallory', 'trudy', 'eve'].map((name) => signed(name, 7)));
   await net.pass(10_000);
-  expect(members('alice').view).toEqual(before);
+  expect(partsOf(net.node('alice')).voting.view).toEqual(before);
   expect(mallory.closedBecause).toBeUndefined();
 });
 
@@ -101,7 +102,7 @@ it('a flood of votes, and one of round four billion, keep no block of the others
 
 it('checkpoints of strangers and of another log have no effect, and a damaged one ends the session', async () => {
   await net.pass(1_000);
-  const log = net.node('alice').app.get(LogService);
+  const log = signedLogOf(net.node('alice'));
   const before = log.signedNote()!;
   const { network, size } = readCheckpoint(before);
   const send = (...checkpoints: string[]): void =>

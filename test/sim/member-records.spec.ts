@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
 import { MembersService } from '../../src/node/members/members.service.js';
-import { memberFolder, writeMembers } from '../support/members.js';
+import { memberFolder, writeMembers, partsOf } from '../support/members.js';
 import { testKey } from '../support/signing.js';
 import { SimNetwork } from '../support/sim-network.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
@@ -130,7 +130,7 @@ it('a fourth member joins: it watches first, and all show when the list may chan
   await add('dora', MEMBERS);
   await net.meshed();
   await final(...MEMBERS, 'dora');
-  expect([members('dora').self, members('dora').problem]).toEqual([undefined, undefined]);
+  expect([partsOf(net.node('dora')).gate.member, members('dora').problem]).toEqual([undefined, undefined]);
   const list = join(directory, 'members.txt');
   writeFileSync(list, readFileSync(list, 'utf8') + lineOf('dora'));
   const all = [...MEMBERS, 'dora'];

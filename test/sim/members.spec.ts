@@ -2,7 +2,7 @@ import { copyFileSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { MembersService } from '../../src/node/members/members.service.js';
-import { memberFolder, writeMembers } from '../support/members.js';
+import { memberFolder, writeMembers, partsOf } from '../support/members.js';
 import { SimNetwork } from '../support/sim-network.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
 
@@ -78,7 +78,7 @@ it('votes are on disk before they leave the node, and a member that lost them as
   await net.restart('alice');
   await net.post('bob', 'more');
   await net.pass(60_000);
-  expect([members('alice').isRecovering, finalHeight('bob')]).toEqual([true, 1]);
+  expect([!partsOf(net.node('alice')).recovery.isComplete, finalHeight('bob')]).toEqual([true, 1]);
   net.heal();
   await final(...MEMBERS);
   expect(finalHeight('bob')).toBe(2);
@@ -109,7 +109,7 @@ it('two nodes with one key can split three members, who then name it and raise t
   await final(...MEMBERS, 'twin');
   // A node that sees votes of its own key is silent until the others have answered.
   await net.pass(1_000);
-  await net.until('both vote', () => ['alice', 'twin'].every((name) => !members(name).isRecovering));
+  await net.until('both vote', () => ['alice', 'twin'].every((name) => partsOf(net.node(name)).recovery.isComplete));
   const sides = [
     ['alice', 'bob'],
     ['twin', 'carol'],

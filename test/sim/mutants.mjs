@@ -7,7 +7,7 @@ import { compile } from '../support/compile.mjs';
 
 const MOST_RUNS = 200;
 const CORE = 'src/consensus/finality.js';
-const SERVICE = 'src/node/members/members.service.js';
+const MEMBERS = 'src/node/members';
 const ONLY_FINAL = [/this.#final,\s+this.#certified\s+\]/, 'this.#final]'];
 const QUORUM = /members > 3 && .* \? 2 : 1/;
 
@@ -30,14 +30,14 @@ const MUTANTS = [
   { fault: 'each votes for its own tip', changes: [['return choice.hash', 'return chain.tip.hash']] },
   {
     fault: 'sends before it has saved',
-    file: SERVICE,
+    file: `${MEMBERS}/voting.js`,
     changes: [['if (votes.length > 0) this.#save', 'if (false) this.#save']],
   },
   {
     fault: 'votes at once without its record',
-    file: SERVICE,
+    file: `${MEMBERS}/recovery.js`,
     trouble: 'lost votes',
-    changes: [['#recover(lack) {', '#recover(lack) { return;']],
+    changes: [['start(gap) {', 'start(gap) { return;']],
   },
 ];
 

@@ -3,11 +3,11 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { verifyTlogProof, type TlogProven } from '../../src/client/client.js';
 import { readCheckpoint } from '../../src/consensus/proofs/checkpoint.js';
 import { LogQueries } from '../../src/node/log/log-queries.js';
-import { LogService } from '../../src/node/log/log.service.js';
+import type { SignedLog } from '../../src/node/log/signed-log.js';
 import { MembersService } from '../../src/node/members/members.service.js';
 import { DATABASE } from '../../src/node/storage/database-token.js';
 import type { Database } from '../../src/node/storage/database.js';
-import { memberFolder, writeMembers } from '../support/members.js';
+import { memberFolder, writeMembers, signedLogOf } from '../support/members.js';
 import { SimNetwork } from '../support/sim-network.js';
 
 const MEMBERS = ['acme', 'bolt', 'corp'];
@@ -15,7 +15,7 @@ const WEEK_MS = 7 * 86_400_000;
 let net: SimNetwork;
 let list: string;
 
-const logOf = (name: string): LogService => net.node(name).app.get(LogService);
+const logOf = (name: string): SignedLog => signedLogOf(net.node(name));
 const sql = (name: string, text: string): unknown => net.node(name).app.get<Database>(DATABASE).exec(text);
 
 beforeEach(async () => {
@@ -94,10 +94,10 @@ it('a chain without a log is taken in over several turns, and signed without a n
   for (const name of MEMBERS) await net.kill(name);
   await net.restart('acme');
   const { height } = net.node('acme').chain.tip;
-  expect(logOf('acme').log!.height).toBeLessThan(height);
+  expect(logOf('acme').log.height).toBeLessThan(height);
   await net.restart('bolt');
   expect((await proven('acme', id)).signed).toHaveLength(2);
-  expect(logOf('acme').log!.height).toBe(height);
+  expect(logOf('acme').log.height).toBe(height);
 });
 
 it('a member whose log was changed on disk signs nothing more, and raises the alarm', async () => {

@@ -18,7 +18,7 @@ export function watchVotes(net: SimNetwork, isPlain: boolean): void {
   const history = new Map<string, Vote[]>();
   net.onStart = (node) => {
     const members = node.app.get(MembersService);
-    const name = members.self!;
+    const name = members.parts!.gate.member!;
     if (net.liars.has(name)) return;
     const blame = (what: string): void => void net.violations.push(`${name} ${what}`);
     // It recovers the votes that others know. Those that never arrived bind nobody.
@@ -52,7 +52,7 @@ export function watchVotes(net: SimNetwork, isPlain: boolean): void {
 function* faultsOf(node: Node, { member, round, hash }: Vote): Generator<string, undefined> {
   const { app, chain } = node;
   const members = app.get(MembersService);
-  const near = members.view.filter((vote) => vote.round >= round - 1);
+  const near = members.parts!.voting.view.filter((vote) => vote.round >= round - 1);
   // New members skip the rounds in which an earlier key may have voted.
   const { forgotten } = recordOf(node);
   const others = near.filter((vote) => vote.kind === 'prepare' && vote.round === round && vote.member !== member);
@@ -76,7 +76,7 @@ function isQuorum({ voters }: MembersService, votes: readonly Vote[]): boolean {
 
 /** One vote of each quorum that the node knows, the highest round first. */
 function agreed(members: MembersService): Vote[] {
-  const groups = Map.groupBy(members.view, ({ kind, round, hash }) => `${kind} ${round} ${hash}`);
+  const groups = Map.groupBy(members.parts!.voting.view, ({ kind, round, hash }) => `${kind} ${round} ${hash}`);
   const quorums = [...groups.values()].filter((votes) => isQuorum(members, votes));
   return quorums.map(([vote]) => vote!).sort((one, other) => other.round - one.round);
 }

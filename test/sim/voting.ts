@@ -2,8 +2,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { readOwnKey, type OwnKey } from '../../src/consensus/private-key.js';
 import { signVote } from '../../src/consensus/vote.js';
-import { MembersService } from '../../src/node/members/members.service.js';
-import { memberFolder, writeMembers } from '../support/members.js';
+import { memberFolder, writeMembers, partsOf } from '../support/members.js';
 import { keyFileOf, testKey } from '../support/signing.js';
 import { happen } from './random.js';
 import { deal, type Scenario, type Stage } from './scenario.js';
@@ -84,11 +83,12 @@ async function splitTwins(
 /** Each node hears another vote of this member: for any block, in any round. */
 function showJunk(net: Stage['net'], dice: Stage['dice'], member: string): void {
   const key = readOwnKey(keyFileOf(testKey(member))) as OwnKey;
-  for (const { app, chain } of net.nodes) {
+  for (const node of net.nodes) {
+    const { chain } = node;
     const { hash } = chain.nodeAt(dice.below(chain.tip.height + 1))!;
     const kind = dice.pick(['prepare', 'commit'] as const);
     const round = dice.pick([dice.below(40), dice.below(40), 0xffff_ffff]);
     const source = kind === 'commit' ? round : dice.below(round + 1);
-    app.get(MembersService).take([signVote({ member, kind, round, source, hash }, key, chain.genesis.hash)]);
+    partsOf(node).voting.take([signVote({ member, kind, round, source, hash }, key, chain.genesis.hash)]);
   }
 }

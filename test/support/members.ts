@@ -2,6 +2,11 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
 import { EMPTY_VOTES, MEMBER_VOTES } from '../../src/node/config/member-files.js';
+import type { SignedLog } from '../../src/node/log/signed-log.js';
+import { LogService } from '../../src/node/log/log.service.js';
+import type { MemberParts } from '../../src/node/members/assemble-members.js';
+import { MembersService } from '../../src/node/members/members.service.js';
+import type { Node } from '../../src/node/node.js';
 import { keyFileOf, testKey } from './signing.js';
 
 /** Writes `members.txt` in this directory. @returns its path. */
@@ -21,3 +26,7 @@ export function memberFolder(directory: string, name: string, key = name): strin
   if (!existsSync(votes)) writeFileSync(votes, EMPTY_VOTES);
   return folder;
 }
+
+/** Of a node that has a member list. */
+export const partsOf = ({ app }: Node): MemberParts => app.get(MembersService).parts!;
+export const signedLogOf = ({ app }: Node): SignedLog => app.get(LogService).signedLog!;

@@ -75,7 +75,7 @@ export function openHost(net: MemoryNetwork, name: string, options: HostOptions 
     chain,
     mempool,
     members,
-    new LogService(config, database, net.clock, test.faults, chain, members),
+    new LogService(database, net.clock, test.faults, chain, members),
     test.faults,
     metrics,
   );

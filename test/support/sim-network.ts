@@ -9,13 +9,13 @@ import { MembersService } from '../../src/node/members/members.service.js';
 import type { Node } from '../../src/node/node.js';
 import type { Channel } from '../../src/node/peers/link/channel.js';
 import { DialectChannel } from './dialects.js';
+import { signedLogOf } from './members.js';
 import { GOOD_LINK, MemoryNetwork, type LinkConditions } from './memory-network.js';
 import { SeededRandom, drawSeed } from './seeded-random.js';
 import { signedEntry, testKey } from './signing.js';
 import { addressOf, createSimNode, type SimNodeOptions } from './sim-node.js';
 import { SettableClock } from './settable-clock.js';
 import { VirtualClock } from './virtual-clock.js';
-import { LogService } from '../../src/node/log/log.service.js';
 
 export interface SimOptions {
   /** By default that of `drawSeed()`. */
@@ -231,8 +231,8 @@ export class SimNetwork {
 
   /** Until each node has a checkpoint of its whole chain that a quorum has signed. */
   async signed(limitMs?: number): Promise<void> {
-    const isSigned = ({ app, chain: { tip } }: Node): boolean => {
-      const log = app.get(LogService).log!;
+    const isSigned = (node: Node): boolean => {
+      const [{ log }, { tip }] = [signedLogOf(node), node.chain];
       return tip.height === 0 || (log.height === tip.height && log.store.signedFrom(log.size).length > 0);
     };
     await this.until('the newest block is signed', () => this.nodes.every(isSigned), limitMs);
@@ -356,8 +356,8 @@ export class SimNetwork {
 
 function stateOf({ app, chain, mempool, peers }: Node): string {
   const { height, hash } = chain.tip;
-  const { finalBlock, isRecovering } = app.get(MembersService);
-  const final = finalBlock === undefined ? '' : `final ${finalBlock.height}${isRecovering ? ', recovering' : ''}, `;
+  const { finalBlock, summary } = app.get(MembersService);
+  const final = finalBlock === undefined ? '' : `final ${finalBlock.height} (${summary}), `;
   const connected = peers.list().flatMap((peer) => (peer.connected ? peer.id : []));
   return `height ${height}, tip ${hash.slice(-8)}, ${final}${mempool.size} pending, sync ${peers.syncStatus().state}, peers ${connected.join(' ')}`;
 }

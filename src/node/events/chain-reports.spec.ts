@@ -11,7 +11,7 @@ import {
 } from '../../../test/support/chain-builders.js';
 import { VirtualClock } from '../../../test/support/virtual-clock.js';
 import { EventHub } from '../common/event-hub.js';
-import type { MembersEventMap } from '../members/members.service.js';
+import type { MembersEventMap } from '../members/members.events.js';
 import { ForkQueries } from '../chain/views/fork-queries.js';
 import { ChainReports } from './chain-reports.js';
 import type { ToldEvent } from './event-feed.js';

@@ -5,8 +5,8 @@ import type { FoundTransaction } from '../chain/store/block-reader.js';
 import { HttpProblem } from '../common/http-problem.js';
 import { longAnswerTurns } from '../common/write-json.js';
 import { MembersService } from '../members/members.service.js';
-import type { ChainLog } from './chain-log.js';
 import { LogService } from './log.service.js';
+import type { SignedLog } from './signed-log.js';
 
 /** Level, number in groups of three digits, and the width of a tile that is not full: 0/x001/234.p/56. */
 const TILE = /^(entries|[0-7])\/(?!x000)((?:x\d{3}\/){0,4}\d{3})(?:\.p\/([1-9]\d{0,2}))?$/;
@@ -21,8 +21,9 @@ export class LogQueries {
 
   /** The newest, or the first with the block at this height. @throws HttpProblem 409 `block-unsigned` */
   checkpoint(height?: number): string {
-    const log = this.#log;
-    const note = (height ?? 0) > log.height ? undefined : this.service.signedNote(height && log.store.sizeAt(height));
+    const { log } = this.#signedLog;
+    const note =
+      (height ?? 0) > log.height ? undefined : this.#signedLog.signedNote(height && log.store.sizeAt(height));
     if (note !== undefined) return note;
     const what = height === undefined ? 'a block' : `block ${height}`;
     throw new HttpProblem(409, 'block-unsigned', `too few members have signed ${what} yet; ${this.members.summary}`);
@@ -30,7 +31,7 @@ export class LogQueries {
 
   /** @throws as checkpoint. */
   proof({ node: { height }, transaction: { bytes } }: FoundTransaction): string {
-    const [log, note] = [this.#log, this.checkpoint(height)];
+    const [log, note] = [this.#signedLog.log, this.checkpoint(height)];
     const index = log.store.sizeAt(height - 1) + log.leavesAt(height).findIndex((leaf) => leaf.equals(bytes));
     const proof = writeTlogProof(bytes, index, pathOf(log.store, index, Number(note.split('\n')[1])), note);
     // A damaged tile is a fault now, and no surprise for an auditor in years.
@@ -40,7 +41,7 @@ export class LogQueries {
 
   /** Hashes, or leaves with two bytes of length before each. @throws HttpProblem 404 `tile-not-found` */
   async tile(path: string, caller?: AbortSignal): Promise<Buffer> {
-    const log = this.#log;
+    const { log } = this.#signedLog;
     const [, level, digits = '', part] = TILE.exec(path) ?? [];
     const [number, width] = [Number(digits.replaceAll(/\D/g, '')), Number(part ?? TILE_WIDTH)];
     const [first, end] = [number * TILE_WIDTH, number * TILE_WIDTH + width];
@@ -58,8 +59,8 @@ export class LogQueries {
     return Buffer.concat(leaves.flatMap((leaf) => [Buffer.from([leaf.length >> 8, leaf.length & 0xff]), leaf]));
   }
 
-  get #log(): ChainLog {
-    if (this.service.log !== undefined) return this.service.log;
+  get #signedLog(): SignedLog {
+    if (this.service.signedLog !== undefined) return this.service.signedLog;
     throw new HttpProblem(
       409,
       'no-members',

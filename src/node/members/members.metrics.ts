@@ -15,11 +15,12 @@ export class MembersMetrics {
     chain: ChainService,
     members: MembersService,
   ) {
-    if (members.voters === undefined) return;
+    if (members.parts === undefined) return;
+    const { voting } = members.parts;
     const gauge = (name: string, help: string, read: () => number): void => mirrorGauge(registry, name, help, read);
-    gauge('minichain_final_height', 'Height of the highest final block.', () => members.finalBlock!.height);
+    gauge('minichain_final_height', 'Height of the highest final block.', () => voting.finalBlock.height);
     gauge('minichain_not_final_seconds', 'Time since the oldest block came that is not final; 0 if all are.', () => {
-      const oldest = chain.nodeAt(members.finalBlock!.height + 1);
+      const oldest = chain.nodeAt(voting.finalBlock.height + 1);
       const receivedMs = oldest && chain.receivedMs(oldest);
       return receivedMs === undefined ? 0 : Math.max(0, clock.nowMs() - receivedMs) / 1000;
     });

@@ -1,63 +1,62 @@
 import { list } from '../../common/words.js';
+import type { ListStatus } from '../../consensus/vote.js';
 import type { Clock } from '../common/clock.js';
 import type { MemberView } from './members-schemas.js';
 import type { Voters } from './voters.js';
 
-interface Answer {
+interface Response extends ListStatus {
   /** Wall time, since the epoch. */
   readonly atMs: number;
-  /** How many questions the node had asked by then. */
-  readonly questions: number;
-  readonly shown: string;
+  /** How many requests this node had sent by then. */
+  readonly requests: number;
 }
 
-/** Which members answer this node's questions, and which list each of them has. */
+/** Tracks which members respond to this node's requests for votes, and which list each of them has. */
 export class RollCall {
-  readonly #heard = new Map<string, Answer>();
+  readonly #responses = new Map<string, Response>();
   readonly #startMs: number;
-  /** Questions are counted, not timed: somebody may set the clock between two of them. */
-  #questions = 0;
+  /** Requests are counted, not timed, because the clock may be set between two of them. */
+  #requests = 0;
 
-  /** @param isChanging true until a block is final by this node's present list. */
+  /** @param hasFinalBlock whether a block is final by this node's present list. */
   constructor(
     private readonly voters: Voters,
     private readonly self: string | undefined,
     private readonly clock: Clock,
-    private readonly isChanging: () => boolean,
+    private readonly hasFinalBlock: () => boolean,
   ) {
     this.#startMs = clock.nowMs();
   }
 
-  /** For this node's answers: the digest of its list; then 01 while that is changing, otherwise 00. */
-  get shownList(): string {
-    return `${this.voters.digest}${this.isChanging() ? '01' : '00'}`;
+  /** What this node reports in its own responses. */
+  get ownStatus(): ListStatus {
+    return { digest: this.voters.digest, hasFinalBlock: this.hasFinalBlock() };
   }
 
-  asked(): void {
-    this.#questions++;
+  noteRequest(): void {
+    this.#requests++;
   }
 
-  /** @param shown the shownList of that member. */
-  heard(member: string, shown: string): void {
-    this.#heard.set(member, { atMs: this.clock.nowMs(), questions: this.#questions, shown });
+  noteResponse(member: string, status: ListStatus): void {
+    this.#responses.set(member, { ...status, atMs: this.clock.nowMs(), requests: this.#requests });
   }
 
   members(): Omit<MemberView, 'evidence'>[] {
-    if (this.self !== undefined) this.heard(this.self, this.shownList);
+    if (this.self !== undefined) this.noteResponse(this.self, this.ownStatus);
     return this.voters.names.map((name) => {
-      const heard = this.#heard.get(name);
-      const seen = new Date(heard?.atMs ?? this.#startMs).toISOString();
-      // The answer to the last question may still be on its way.
-      const isMissing = this.#questions - (heard?.questions ?? 0) > 1;
-      const hasSameList = heard === undefined ? null : heard.shown.startsWith(this.voters.digest);
+      const response = this.#responses.get(name);
+      const seen = new Date(response?.atMs ?? this.#startMs).toISOString();
+      // The response to the last request may still be on its way.
+      const isMissing = this.#requests - (response?.requests ?? 0) > 1;
+      const hasSameList = response === undefined ? null : response.digest === this.voters.digest;
       return {
         name,
         verifierKey: this.voters.verifierKeyOf(name),
         isOwn: name === this.self,
-        lastSeen: heard === undefined ? null : seen,
+        lastSeen: response === undefined ? null : seen,
         missingSince: isMissing ? seen : null,
         hasSameList,
-        hasFinalBlock: hasSameList && heard!.shown.endsWith('00'),
+        hasFinalBlock: response === undefined ? null : hasSameList && response.hasFinalBlock,
       };
     });
   }
@@ -66,10 +65,13 @@ export class RollCall {
   troubles(): string[] {
     const members = this.members();
     const away = members.filter(({ missingSince }) => missingSince !== null);
-    const times = away.map(({ missingSince }) => missingSince!).sort();
+    const since = away
+      .flatMap(({ missingSince }) => missingSince ?? [])
+      .sort()
+      .at(-1);
     const others = members.filter(({ hasSameList }) => hasSameList === false).map(({ name }) => name);
     return [
-      away.length > 0 && `${list(away.map(({ name }) => name))} cannot be reached since ${this.#timeOf(times.at(-1)!)}`,
+      since !== undefined && `${list(away.map(({ name }) => name))} cannot be reached since ${this.#timeOf(since)}`,
       others.length > 0 && `${list(others)} ${others.length === 1 ? 'has' : 'have'} another list of members`,
     ].filter((text) => text !== false);
   }

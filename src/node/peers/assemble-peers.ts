@@ -55,7 +55,7 @@ export interface PeersAssemblyInit {
   readonly chain: ChainService;
   readonly mempool: MempoolService;
   readonly members: MembersService;
-  readonly signedLog: LogService;
+  readonly logService: LogService;
   readonly faults: Faults;
   readonly metrics: PeersMetrics;
   readonly events: EventHub<PeersEventMap>;
@@ -71,7 +71,8 @@ export interface PeersParts {
   readonly entries: EntryGossip;
   readonly announcer: BlockAnnouncer;
   readonly repair: BlockRepair;
-  readonly votes: VoteGossip;
+  /** Undefined in a network without members. */
+  readonly votes: VoteGossip | undefined;
   readonly connections: Connections;
   readonly clockWatch: ClockWatch;
   readonly wakeWatch: WakeWatch;
@@ -96,7 +97,7 @@ export function assemblePeers(given: PeersAssemblyInit): PeersParts {
     events,
     wrapChannel,
     members,
-    signedLog,
+    logService,
   } = given;
   const { bootstrapNodes, banSeconds, heartbeatSeconds, maxPeers, tls, trustedRanges } = config.network;
   const key = openNodeKey(config.node.dataDir, random, log);
@@ -158,12 +159,18 @@ export function assemblePeers(given: PeersAssemblyInit): PeersParts {
       isCatchingUp: () => sync.isCatchingUp,
     },
   });
-  const votes = new VoteGossip({
-    ...{ members, signedLog, peers, random },
-    genesis: chain.genesis.hash,
-    key: config.members.key,
-    considerSync: (peer) => sync.consider(peer),
-  });
+  const votes =
+    members.parts &&
+    logService.signedLog &&
+    new VoteGossip({
+      members: members.parts,
+      events: members.events,
+      signedLog: logService.signedLog,
+      peers,
+      random,
+      genesis: chain.genesis.hash,
+      considerSync: (peer) => sync.consider(peer),
+    });
   const repair = new BlockRepair({ chain, clock, log, turns, peers, blame });
   const firstExchange = new FirstExchange({ discovery, entries, clock, log, blame });
 
@@ -191,7 +198,7 @@ export function assemblePeers(given: PeersAssemblyInit): PeersParts {
         peer.tipChanged = () => events.emit('tip', { nodeId, tip: peer.tip });
         events.emit('connected', { nodeId, direction, address, tip: peer.tip });
         sync.consider(peer);
-        votes.connected(peer);
+        votes?.connected(peer);
         firstExchange.begin(peer);
         repair.connected();
       },

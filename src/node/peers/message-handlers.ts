@@ -7,7 +7,7 @@ import type { EntryGossip } from './relay/entry-gossip.js';
 import type { BlockReceiver } from './relay/block-receiver.js';
 import { serveHeaders } from './sync/header-sync.js';
 import type { Serving } from './link/budget.js';
-import type { Body, BodyOf } from './link/messages.js';
+import { WireError, type Body, type BodyOf } from './link/messages.js';
 import type { Peer } from './link/peer.js';
 import { serveBlocks } from './relay/serve-blocks.js';
 import type { VoteGossip } from './relay/votes.js';
@@ -23,7 +23,7 @@ export interface MessageHandlersInit {
   readonly receiver: BlockReceiver;
   readonly entries: EntryGossip;
   readonly compactBlocks: CompactBlocks;
-  readonly votes: VoteGossip;
+  readonly votes: VoteGossip | undefined;
 }
 
 /** What only ever answers a request, or belongs to the handshake. */
@@ -66,7 +66,10 @@ export function messageHandlers(peer: Peer, init: MessageHandlersInit): Handlers
       const late = (): Body => ({ $case: 'blockEntries', value: { entries: [] } });
       return peer.budget.answer(() => blockEntriesFor(compactBlocks, message), late);
     },
-    votes: (message) => votes.receive(peer, message),
+    votes: (message) => {
+      if (votes !== undefined && peer.supports('finality')) return votes.receive(peer, message);
+      throw new WireError('unexpected-message', 'Votes between nodes that do not both name the feature');
+    },
     newTransactions: (message) => entries.receiveTransactions(peer, message),
     getTransactions: (message) => peer.budget.answer(() => entriesFor(peer, entries, message), none),
     getMempool: async () => {

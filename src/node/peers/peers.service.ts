@@ -59,7 +59,7 @@ export class PeersService implements OnApplicationBootstrap, BeforeApplicationSh
     private readonly chain: ChainService,
     mempool: MempoolService,
     members: MembersService,
-    signedLog: LogService,
+    logService: LogService,
     faults: Faults,
     metrics: PeersMetrics,
     @Optional() @Inject(CHANNEL_WRAPPER) wrapChannel?: ChannelWrapper,
@@ -80,7 +80,7 @@ export class PeersService implements OnApplicationBootstrap, BeforeApplicationSh
       events,
       wrapChannel,
       members,
-      signedLog,
+      logService,
     };
     this.#parts = assemblePeers(given);
   }
@@ -88,7 +88,7 @@ export class PeersService implements OnApplicationBootstrap, BeforeApplicationSh
   onApplicationBootstrap(): void {
     const { aloneReport, connections, entries, announcer, repair, store, votes, wakeWatch } = this.#parts;
     announcer.start();
-    votes.start();
+    votes?.start();
     entries.start();
     repair.start();
     connections.start();
@@ -107,7 +107,7 @@ export class PeersService implements OnApplicationBootstrap, BeforeApplicationSh
   /** Before the servers close: gRPC's waits for open streams, so the sessions must end first. */
   beforeApplicationShutdown(): void {
     const { aloneReport, connections, entries, announcer, repair, store, sync, votes, wakeWatch } = this.#parts;
-    votes.stop();
+    votes?.stop();
     aloneReport.stop();
     wakeWatch.stop();
     sync.stop();

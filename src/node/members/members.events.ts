@@ -1,0 +1,18 @@
+import type { BlockNode } from '../../consensus/block-tree.js';
+import type { SignedVote } from '../../consensus/vote.js';
+import type { EventHub } from '../common/event-hub.js';
+
+export interface MembersEventMap {
+  /** New votes of this node's member. They are on disk. */
+  readonly votes: readonly SignedVote[];
+  /** The tip has not become final in time, or it is time for the periodic roll call. */
+  readonly overdue: undefined;
+  /** This block and all its ancestors are now final. */
+  readonly final: BlockNode;
+  /** This node's member may vote and sign again. */
+  readonly recovered: undefined;
+  /** The text of a new alarm. */
+  readonly alarm: string;
+}
+
+export type MembersEvents = EventHub<MembersEventMap>;
