@@ -9,7 +9,7 @@ const MUTATIONS = scaled(12_000, 500_000);
 const STRUCTURED = scaled(3_000, 50_000);
 
 const seed = chooseSeed();
-console.log(`seed ${seed}: MINICHAIN_SIM_SEED=${seed} npx vitest run test/fuzz`);
+console.log(`seed ${seed}: TEST_SEED=${seed} npx vitest run test/fuzz`);
 
 const mutations = shareOut(MUTATIONS);
 const structured = shareOut(STRUCTURED);

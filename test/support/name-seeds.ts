@@ -10,7 +10,7 @@ beforeEach(({ task, onTestFailed }) => {
   drawnSeeds.length = 0;
   const earlier = task.result?.errors?.length ?? 0;
   onTestFailed(() => {
-    const replay = drawnSeeds.map((seed) => `MINICHAIN_SIM_SEED=${seed} npx vitest run ${task.file.name}\n`).join('');
+    const replay = drawnSeeds.map((seed) => `TEST_SEED=${seed} npx vitest run ${task.file.name}\n`).join('');
     for (const error of task.result?.errors?.slice(earlier) ?? []) {
       error.message = replay + error.message;
       error.stack &&= replay + error.stack;

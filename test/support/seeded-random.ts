@@ -7,9 +7,9 @@ export const drawnSeeds: number[] = [];
 
 const FIXED_SEED = 20_261_226;
 
-/** The seed in MINICHAIN_SIM_SEED; otherwise a new one in `npm run test:long`, and a fixed one in every other run. */
+/** The seed in TEST_SEED; otherwise a new one in `npm run test:long`, and a fixed one in every other run. */
 export function chooseSeed(): number {
-  return Number(process.env['MINICHAIN_SIM_SEED'] ?? scaled(FIXED_SEED, randomInt(2 ** 31)));
+  return Number(process.env['TEST_SEED'] ?? scaled(FIXED_SEED, randomInt(2 ** 31)));
 }
 
 /** Chooses a seed for the running test. If the test fails, its error has the command that replays it. */
