@@ -495,6 +495,47 @@ tests:
               description: Another member has had no answer from its node for more than 5 minutes. If more go missing, no block becomes final.
               runbook: docs/alerts.md#minichainmembermissing
 
+  - name: a split log on one node, and a full disk on another
+    interval: 5s
+    input_series:
+      - series: minichain_finality_obstacle{job="minichain",instance="node-1:8091",node="node-1",reason="contradiction"}
+        values: 0x20 1x60
+      - series: minichain_finality_obstacle{job="minichain",instance="node-2:8091",node="node-2",reason="disk"}
+        values: 0x20 1x60
+    alert_rule_test:
+      - eval_time: 90s
+        alertname: MinichainLogSplit
+        exp_alerts: []
+      - eval_time: 3m
+        alertname: MinichainLogSplit
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              job: minichain
+              instance: node-1:8091
+              node: node-1
+              reason: contradiction
+            exp_annotations:
+              summary: node-1 knows two final blocks that contradict each other
+              description: The node casts no votes and serves no proofs until the members have chosen one branch.
+              runbook: docs/alerts.md#minichainlogsplit
+      - eval_time: 3m
+        alertname: MinichainFinalityObstacle
+        exp_alerts: []
+      - eval_time: 5m
+        alertname: MinichainFinalityObstacle
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: minichain
+              instance: node-2:8091
+              node: node-2
+              reason: disk
+            exp_annotations:
+              summary: 'Finality on node-2 is held up: disk'
+              description: For 2 minutes, this has kept blocks from becoming final on the node, or its member from voting.
+              runbook: docs/alerts.md#minichainfinalityobstacle
+
   - name: a member that signed two votes which contradict each other
     interval: 5s
     input_series:

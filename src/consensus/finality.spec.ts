@@ -39,12 +39,13 @@ const vote = (
   ...{ member, kind, round, source },
   hash: fakeHash(block),
 });
+const sign = (own: Vote): Vote => own;
+const OVERDUE = { isOverdue: true };
 const THREE = ['ann', 'bob', 'cyd'];
 
 /** A member's view: Ann's, if nobody else is named. */
 function ann(chain: Tree, options: Partial<FinalityOptions<Vote>> = {}): Finality<Vote> {
-  const self = { name: 'ann', sign: (own: Vote) => own };
-  return new Finality({ lists: [THREE], self, chain, genesis: fakeHash(0), ...options });
+  return new Finality({ lists: [THREE], self: 'ann', chain, genesis: fakeHash(0), ...options });
 }
 
 /** Blocks 1 to `height`, one after the other. */
@@ -75,14 +76,14 @@ describe('quorumOf', () => {
 describe('a block becomes final', () => {
   it('after a quorum has prepared it and committed to it', () => {
     const core = ann(line(1));
-    expect(core.next()).toEqual([vote('ann', 'prepare', 1, 1)]);
+    expect(core.next(sign)).toEqual([vote('ann', 'prepare', 1, 1)]);
     core.take([vote('bob', 'prepare', 1, 1)]);
     expect(core.certified.hash).toBe(fakeHash(1));
-    expect(core.next()).toEqual([vote('ann', 'commit', 1, 1)]);
+    expect(core.next(sign)).toEqual([vote('ann', 'commit', 1, 1)]);
     expect(core.final.hash).toBe(fakeHash(0));
     core.take([vote('bob', 'commit', 1, 1)]);
     expect(core.final.hash).toBe(fakeHash(1));
-    expect(core.next(true)).toEqual([]);
+    expect(core.next(sign, OVERDUE)).toEqual([]);
   });
 
   it('never by prepares alone, not even of all members', () => {
@@ -201,83 +202,115 @@ describe('a member', () => {
     chain.add(11, 0);
     const core = ann(chain);
     core.take([vote('bob', 'prepare', 1, 1), vote('cyd', 'prepare', 1, 1)]);
-    expect(core.next(true)).toEqual([]);
+    expect(core.next(sign, OVERDUE)).toEqual([]);
   });
 
   it('does not join others who prepare a block before the certified one', () => {
     const core = ann(line(3));
     core.take([vote('bob', 'prepare', 1, 2), vote('cyd', 'prepare', 1, 2)]);
     core.take([vote('bob', 'prepare', 2, 1), vote('cyd', 'prepare', 2, 1)]);
-    expect(core.next().at(-1)).toEqual(vote('ann', 'prepare', 3, 3, 2));
+    expect(core.next(sign).at(-1)).toEqual(vote('ann', 'prepare', 3, 3, 2));
     const other = ann(line(3));
     other.take([vote('bob', 'prepare', 1, 2), vote('cyd', 'prepare', 1, 2)]);
     other.take([vote('bob', 'prepare', 2, 1)]);
-    expect(other.next()).toEqual([vote('ann', 'commit', 1, 2), vote('ann', 'prepare', 2, 3, 1)]);
+    expect(other.next(sign)).toEqual([vote('ann', 'commit', 1, 2), vote('ann', 'prepare', 2, 3, 1)]);
   });
 
   it('does not commit to a certificate after it has prepared in a later round', () => {
     const core = ann(line(1));
-    const [first] = core.next();
+    const [first] = core.next(sign);
     core.take([vote('cyd', 'prepare', 1, 7)]);
-    expect(core.next(true)).toEqual([vote('ann', 'prepare', 2, 1)]);
+    expect(core.next(sign, OVERDUE)).toEqual([vote('ann', 'prepare', 2, 1)]);
     core.take([first!, vote('bob', 'prepare', 1, 1)]);
     expect(core.certified.round).toBe(1);
-    expect(core.next()).toEqual([]);
+    expect(core.next(sign)).toEqual([]);
     expect(core.evidence.size).toBe(0);
   });
 
   it('goes on when its round has failed, and not alone', () => {
     const core = ann(line(1));
-    core.next();
-    expect([core.next(), core.next(true)]).toEqual([[], []]);
+    core.next(sign);
+    expect([core.next(sign), core.next(sign, OVERDUE)]).toEqual([[], []]);
     core.take([vote('bob', 'prepare', 1, 8)]);
-    expect(core.next()).toEqual([]);
-    expect(core.next(true)).toEqual([vote('ann', 'prepare', 2, 1)]);
-    expect(core.next(true)).toEqual([]);
+    expect(core.next(sign)).toEqual([]);
+    expect(core.next(sign, OVERDUE)).toEqual([vote('ann', 'prepare', 2, 1)]);
+    expect(core.next(sign, OVERDUE)).toEqual([]);
   });
 
   it('catches up at once with a quorum that is rounds ahead, and not with one vote of a round that nobody can have reached', () => {
     const core = ann(line(1), { lists: [['ann', 'bob', 'cyd', 'dee']] });
-    core.next();
+    core.next(sign);
     core.take([vote('bob', 'prepare', 9, 7), vote('cyd', 'prepare', 8, 8), vote('dee', 'prepare', 6, 8)]);
     // Two of four have left round 6, so it can give no quorum.
-    expect(core.next()).toEqual([vote('ann', 'prepare', 8, 1)]);
+    expect(core.next(sign)).toEqual([vote('ann', 'prepare', 8, 1)]);
     const alone = ann(line(1));
-    alone.next();
+    alone.next(sign);
     alone.take([vote('bob', 'prepare', 4_000_000_000, 1)]);
-    expect(alone.next(true)).toEqual([]);
+    expect(alone.next(sign, OVERDUE)).toEqual([]);
     alone.recover();
     expect(alone.record.forgotten).toBe(2);
+  });
+
+  it('agrees with another member after 3,000 failed rounds, also across a restart', () => {
+    const [annChain, bobChain] = [line(1), line(0)];
+    bobChain.add(2, 0);
+    let cores = [ann(annChain), ann(bobChain, { self: 'bob' })];
+    const playRound = (): void => {
+      let votes = cores.flatMap((core) => [...core.next(sign, OVERDUE), ...core.view]);
+      while (votes.length > 0) {
+        for (const core of cores) core.take(votes);
+        votes = cores.flatMap((core) => core.next(sign));
+      }
+    };
+    for (let round = 0; round < 3_000; round++) playRound();
+    expect(cores.map(({ record }) => record.own[0]!.round)).toEqual([3_000, 3_000]);
+    bobChain.add(1, 0);
+    cores = [ann(annChain, { record: cores[0]!.record }), ann(bobChain, { self: 'bob', record: cores[1]!.record })];
+    playRound();
+    playRound();
+    expect(cores.map(({ final }) => final.hash)).toEqual([fakeHash(1), fakeHash(1)]);
+  });
+
+  it('forgets undone votes, and the certificates that needed them', () => {
+    const core = ann(line(1));
+    core.take([vote('bob', 'prepare', 1, 1), vote('bob', 'commit', 1, 1)]);
+    const [record, view] = [core.record, core.view];
+    const undo = core.savepoint();
+    const votes = core.next(sign);
+    expect(core.final.hash).toBe(fakeHash(1));
+    undo();
+    expect([core.record, core.view]).toEqual([record, view]);
+    expect(core.next(sign)).toEqual(votes);
   });
 
   it('joins the block that others have prepared, if that is on its own chain', () => {
     const chain = line(3);
     const core = ann(chain);
     core.take([vote('bob', 'prepare', 1, 2)]);
-    expect(core.next()[0]).toEqual(vote('ann', 'prepare', 1, 2));
+    expect(core.next(sign)[0]).toEqual(vote('ann', 'prepare', 1, 2));
     chain.add(11, 0);
-    expect(ann(chain).next()).toEqual([vote('ann', 'prepare', 1, 11)]);
+    expect(ann(chain).next(sign)).toEqual([vote('ann', 'prepare', 1, 11)]);
     const elsewhere = ann(chain);
     elsewhere.take([vote('bob', 'prepare', 1, 2)]);
-    expect(elsewhere.next()).toEqual([vote('ann', 'prepare', 1, 11)]);
+    expect(elsewhere.next(sign)).toEqual([vote('ann', 'prepare', 1, 11)]);
   });
 
   it('says nothing else in a round after a restart', () => {
     const chain = line(1);
     const before = ann(chain);
-    before.next();
+    before.next(sign);
     chain.add(2, 0);
     const after = ann(chain, { record: before.record });
-    expect(after.next()).toEqual([]);
+    expect(after.next(sign)).toEqual([]);
     after.take([vote('bob', 'prepare', 1, 2)]);
-    expect(after.next(true)).toEqual([vote('ann', 'prepare', 2, 2)]);
+    expect(after.next(sign, OVERDUE)).toEqual([vote('ann', 'prepare', 2, 2)]);
   });
 
   it('skips the rounds in which it may have voted, when it has lost its record', () => {
     const core = ann(line(2));
     core.take([vote('bob', 'prepare', 5, 1), vote('cyd', 'prepare', 5, 1)]);
     core.recover();
-    expect(core.next()).toEqual([vote('ann', 'prepare', 7, 2, 5)]);
+    expect(core.next(sign)).toEqual([vote('ann', 'prepare', 7, 2, 5)]);
   });
 
   it('keeps to a commit of its own that others remember, when it has lost its record and the certificate', () => {
@@ -285,25 +318,25 @@ describe('a member', () => {
     const core = ann(chain);
     core.take([vote('ann', 'commit', 5, 1)]);
     core.recover();
-    expect(core.next()).toEqual([vote('ann', 'prepare', 7, 1, 5)]);
+    expect(core.next(sign)).toEqual([vote('ann', 'prepare', 7, 1, 5)]);
     expect(core.evidence.size).toBe(0);
     chain.add(11, 0);
     const elsewhere = ann(chain);
     elsewhere.take([vote('ann', 'commit', 5, 1)]);
     elsewhere.recover();
-    expect(elsewhere.next()).toEqual([]);
+    expect(elsewhere.next(sign)).toEqual([]);
   });
 
   it('ends its round while it is paused, and begins no other', () => {
     const core = ann(line(2));
-    expect(core.next(false, true)).toEqual([]);
+    expect(core.next(sign, { isPaused: true })).toEqual([]);
     core.take([vote('bob', 'prepare', 1, 1), vote('cyd', 'prepare', 1, 1)]);
-    expect(core.next(false, true)).toEqual([vote('ann', 'commit', 1, 1)]);
-    expect(core.next()).toEqual([vote('ann', 'prepare', 2, 2, 1)]);
+    expect(core.next(sign, { isPaused: true })).toEqual([vote('ann', 'commit', 1, 1)]);
+    expect(core.next(sign)).toEqual([vote('ann', 'prepare', 2, 2, 1)]);
   });
 
   it('votes only while the list names it', () => {
-    expect(ann(line(1), { lists: [['bob', 'cyd', 'dee'], THREE] }).next()).toEqual([]);
+    expect(ann(line(1), { lists: [['bob', 'cyd', 'dee'], THREE] }).next(sign)).toEqual([]);
   });
 });
 

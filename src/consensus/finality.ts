@@ -33,30 +33,37 @@ export interface VoteRecord<V extends Vote> {
   readonly final: Certificate<V>;
   /** The member may have voted up to this round, and no longer knows how (see recover). */
   readonly forgotten: number;
+  /** What a quorum has voted for against the final block. */
+  readonly contradiction?: Certificate<V> | undefined;
 }
 
 /** The node's blocks. */
 export interface VotedChain {
-  /** Of the active chain. */
+  /** The highest block of the active chain that members may vote for. */
   readonly tip: BlockNode;
   node(hash: Hash): BlockNode | undefined;
   /** Is `ancestor` the block itself, or one before it? */
   contains(block: BlockNode, ancestor: BlockNode): boolean;
 }
 
+export interface RoundTiming {
+  readonly isOverdue?: boolean;
+  readonly isPaused?: boolean;
+}
+
 export interface FinalityOptions<V extends Vote> {
   /** The members; then, after a change by one member, the list before it, until a block is final by the new one. */
   readonly lists: readonly (readonly string[])[];
-  /** Undefined for a node that only watches. */
-  readonly self: { readonly name: string; readonly sign: (vote: Vote) => V } | undefined;
+  /** The name of this node's member; undefined for a node that only follows. */
+  readonly self: string | undefined;
   readonly chain: VotedChain;
   readonly genesis: Hash;
   readonly record?: VoteRecord<V> | undefined;
 }
 
 /**
- * The fewest members of whom any two groups share two: then one liar cannot make two contradicting blocks final. Of three
- * members that would be all; there it is two, and a contradiction convicts the liar.
+ * The fewest members of whom any two groups share two: then one faulty member cannot make two contradicting blocks final. Of three
+ * members that would be all; there it is two, and a contradiction proves who equivocated.
  */
 export function quorumOf(members: number): number {
   return Math.floor(members / 2) + (members > 3 && members % 2 === 1 ? 2 : 1);
@@ -70,13 +77,13 @@ export function convicts(one: Vote, other: Vote): boolean {
   return prepare.source < commit.round && commit.round < prepare.round;
 }
 
-/** Each round that fails takes seconds, so nobody honest is so far ahead of the last certificate. */
-const MOST_FAILED_ROUNDS = 1_000;
+/** Each failed round takes seconds, so no honest member is this far ahead of the others. */
+const MAX_ROUNDS_AHEAD = 1_000;
 
 export class Finality<V extends Vote> {
   readonly #options: FinalityOptions<V>;
   /** The last vote of each member and kind: besides the certificates, all that is kept of votes. */
-  readonly #last = new Map<string, V>();
+  #last = new Map<string, V>();
   #certified: Certificate<V>;
   #final: Certificate<V>;
   #forgotten: number;
@@ -94,6 +101,7 @@ export class Finality<V extends Vote> {
     this.#certified = record?.certified ?? start;
     this.#final = record?.final ?? start;
     this.#forgotten = record?.forgotten ?? 0;
+    this.contradiction = record?.contradiction;
     for (const vote of [...(record?.own ?? []), ...this.#certified.votes, ...this.#final.votes]) this.#note(vote);
     // The chain may be older than the record, or gone.
     if (options.chain.node(this.#certified.hash) === undefined) this.#missing = this.#certified;
@@ -101,7 +109,8 @@ export class Finality<V extends Vote> {
 
   get record(): VoteRecord<V> {
     const own = [this.#own('prepare'), this.#own('commit')].filter((vote) => vote !== undefined);
-    return { own, certified: this.#certified, final: this.#final, forgotten: this.#forgotten };
+    const { certified, final, contradiction } = this;
+    return { own, certified, final, forgotten: this.#forgotten, contradiction };
   }
 
   get final(): Certificate<V> {
@@ -144,7 +153,7 @@ export class Finality<V extends Vote> {
 
   /**
    * Takes votes. Afterwards the node chooses its tip again, and then calls next().
-   * @returns those that were news, to be passed on.
+   * @returns those that were new, to be relayed.
    */
   take(votes: readonly V[]): V[] {
     const members = new Set(this.#options.lists.flat());
@@ -159,7 +168,7 @@ export class Finality<V extends Vote> {
     for (const other of others) if (convicts(vote, other)) this.evidence.set(vote.member, [vote, other]);
   }
 
-  /** Call it when blocks were stored: a certificate may have waited for one of them. */
+  /** Call this when blocks were stored: a certificate may have waited for one of them. */
   onBlocks(): void {
     const missing = this.#missing;
     if (missing === undefined || this.#options.chain.node(missing.hash) === undefined) return;
@@ -177,18 +186,31 @@ export class Finality<V extends Vote> {
   }
 
   /**
-   * This member's votes, after any change. `record` has to be on disk before they leave the node.
-   * @param isOverdue the tip has not become final for a while. @param isPaused it begins no round now, and ends the present one.
+   * Casts and counts this member's votes; call it after any change. `record` must be on disk before they leave the node.
+   * @param timing `isOverdue`: the round has timed out. `isPaused`: finish the present round, but begin no new one.
    */
-  next(isOverdue = false, isPaused = false): V[] {
-    const vote = this.#commit() ?? (isPaused ? undefined : this.#prepare(isOverdue));
-    if (vote === undefined) return [];
+  next(sign: (vote: Vote) => V, { isOverdue = false, isPaused = false }: RoundTiming = {}): V[] {
+    const unsigned = this.#commit() ?? (isPaused ? undefined : this.#prepare(isOverdue));
+    if (unsigned === undefined) return [];
+    const vote = sign(unsigned);
     this.take([vote]);
-    return [vote, ...this.next(false, isPaused)];
+    return [vote, ...this.next(sign, { isPaused })];
+  }
+
+  /** @returns a function that restores the present state, to undo votes that could not be saved. */
+  savepoint(): () => void {
+    const last = new Map(this.#last);
+    const { certified, final, missing } = this;
+    return () => {
+      this.#last = last;
+      this.#certified = certified;
+      this.#final = final;
+      this.#missing = missing;
+    };
   }
 
   /** Commits to the certified block, unless this member has prepared in a later round. */
-  #commit(): V | undefined {
+  #commit(): Vote | undefined {
     const { round, hash } = this.#certified;
     if (round <= Math.max(this.#own('commit')?.round ?? 0, this.#forgotten)) return undefined;
     if (round < (this.#own('prepare')?.round ?? 0) || !this.#follows(hash)) return undefined;
@@ -200,7 +222,7 @@ export class Finality<V extends Vote> {
    * member go on alone, one after the other. When overdue, a quorum in its own round is enough; without one, a member that is
    * cut off would run ahead, and could not vote with the others later.
    */
-  #prepare(isOverdue: boolean): V | undefined {
+  #prepare(isOverdue: boolean): Vote | undefined {
     const { tip } = this.#options.chain;
     if (tip.hash === this.#final.hash || !this.#follows(this.#certified.hash)) return undefined;
     // A member that lost its record may have known a certificate that nobody else has seen.
@@ -234,16 +256,24 @@ export class Finality<V extends Vote> {
     return Math.max(0, ...votes.map(({ round }) => round).filter(isShared));
   }
 
-  /** So many members have left the rounds before this one that the rest are no quorum. */
+  /** The first round that can still succeed: too many members have left the earlier ones. */
   #firstOpen(): number {
     const { length } = this.#options.lists[0]!;
-    const rounds = this.#prepared(() => true).map(({ round }) => round);
-    const round = rounds.sort((one, other) => other - one)[length - quorumOf(length)] ?? 0;
+    const round = this.#preparedRounds()[length - quorumOf(length)] ?? 0;
     return this.#isInReach(round) ? round : 0;
   }
 
   #isInReach(round: number): boolean {
-    return round <= Math.max(this.#certified.round, this.#missing?.round ?? 0) + MOST_FAILED_ROUNDS;
+    // One faulty member cannot raise the second highest round. Honest members raise it with each failed round.
+    const [, secondHighest = 0] = this.#preparedRounds();
+    return round <= Math.max(this.#certified.round, this.#missing?.round ?? 0, secondHighest) + MAX_ROUNDS_AHEAD;
+  }
+
+  /** The round of each member's last prepare, the highest first. */
+  #preparedRounds(): number[] {
+    return this.#prepared(() => true)
+      .map(({ round }) => round)
+      .sort((one, other) => other - one);
   }
 
   /** What most others have prepared in this round, if the node's own chain goes through it; otherwise `own`. */
@@ -273,19 +303,19 @@ export class Finality<V extends Vote> {
   }
 
   #own(kind: Vote['kind']): V | undefined {
-    return this.#last.get(`${kind} ${this.#options.self?.name}`);
+    return this.#last.get(`${kind} ${this.#options.self}`);
   }
 
-  #vote(kind: Vote['kind'], round: number, hash: Hash): V | undefined {
+  #vote(kind: Vote['kind'], round: number, hash: Hash): Vote | undefined {
     const { lists, self } = this.#options;
-    if (self === undefined || !lists[0]!.includes(self.name)) return undefined;
-    return self.sign({
-      member: self.name,
+    if (self === undefined || !lists[0]!.includes(self)) return undefined;
+    return {
+      member: self,
       kind,
       round,
       hash,
       source: Math.max(this.#certified.round, this.#own('commit')?.round ?? 0),
-    });
+    };
   }
 
   #follows(hash: Hash): boolean {

@@ -15,7 +15,7 @@ export function isBetterTip(candidate: BlockNode, tip: BlockNode): boolean {
 /** Chooses between the ends of two branches. */
 export interface ForkRule {
   isBetter(candidate: BlockNode, tip: BlockNode): boolean;
-  /** Did the members of the network agree on a block that only `candidate` has? Then no other limit keeps it aside. */
+  /** Did the members of the network agree on a block that only `candidate` has? Then its time does not matter. */
   isDecided(candidate: BlockNode, tip: BlockNode): boolean;
   /** The highest block that the members made final; undefined in a network without members. */
   final(): BlockNode | undefined;

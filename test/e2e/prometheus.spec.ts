@@ -18,6 +18,7 @@ const OF_PARTS_THAT_ARE_OFF = [
   'minichain_rpc_calls_total',
   'minichain_desk_',
   'minichain_final_height',
+  'minichain_finality_obstacle',
   'minichain_member',
   'minichain_not_final_seconds',
 ];

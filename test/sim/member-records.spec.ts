@@ -70,7 +70,9 @@ it('a member without its record is silent until both others have shown its votes
     'carol does not vote: the record of its votes is missing or old. It votes once 2 of the 2 others have answered',
   );
   expect(members('alice').finalBlock!.height).toBe(1);
-  expect(members('alice').summary).toMatch(/^block 2 is not final: bob cannot be reached since \d\d:\d\d UTC$/);
+  expect(members('alice').summary).toMatch(
+    /^block 2 is not final: bob cannot be reached since \d\d:\d\d UTC; carol has not voted$/,
+  );
   await net.restart('bob');
   await final(...MEMBERS);
   expect([members('carol').problem, ...alarms()]).toEqual([undefined]);

@@ -11,8 +11,8 @@ import { CliError, EXIT } from '../exit.js';
 import { NodeBusyError, type NodeClient } from '../ask/node-client.js';
 import { ProgressLine } from '../output/progress-line.js';
 
-/** An address and a sentence. */
-const MAX_PROBLEM = 400;
+/** A path and a few sentences. */
+const MAX_PROBLEM = 1_000;
 
 const POLL_MS = 250;
 /** A node that has just started needs a moment to reach its peers. */
@@ -51,7 +51,11 @@ function showStatus(status: Status, width: number): string {
     ],
     width,
   );
-  const problems = (status.problems ?? []).map((problem) => `Problem: ${printable(problem, MAX_PROBLEM)}`);
+  const isInFinalRow = (problem: string): boolean =>
+    status.members?.includes(problem.replace(/^members: /, '')) === true;
+  const problems = (status.problems ?? [])
+    .filter((problem) => !isInFinalRow(problem))
+    .map((problem) => `Problem: ${printable(problem, MAX_PROBLEM)}`);
   if (peers.problem) problems.push(`No peers. ${printable(peers.problem, MAX_PROBLEM)}`);
   if (voters?.length === 3) problems.push(THREE_MEMBERS);
   return [table, ...problems.map((problem) => wrapped(problem, width))].join('\n');

@@ -158,7 +158,8 @@ export class ChainWriter {
 
   #isPreferred(node: BlockNode, tip: BlockNode): boolean {
     if (!this.forkRule.isBetter(node, tip)) return false;
-    return this.forkRule.isDecided(node, tip) || this.#options.guard.admit(node, tip);
+    // With members, the final block limits reorganisations. A second limit could keep them from ever agreeing.
+    return this.forkRule.final() !== undefined || this.#options.guard.admit(node, tip);
   }
 
   /** Writes what `place` does and the new tip, in one transaction; then memory follows. @returns how the tip moved. */

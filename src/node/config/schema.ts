@@ -149,7 +149,9 @@ export const SECTIONS = {
       doc: 'Block hashes that the chain must have at given heights.',
     }),
     maxReorgDepth: optional(
-      wholeNumber(1, 0xffff_ffff, { doc: 'A reorganisation that would undo more blocks is refused.' }),
+      wholeNumber(1, 0xffff_ffff, {
+        doc: 'A reorganisation that would undo more blocks is refused. Ignored with members.',
+      }),
     ),
   },
   mempool: {

@@ -100,7 +100,7 @@ export class SignedLog {
     const { alarms, gate, voting } = this.members;
     const { member, lastCheckpoint: last } = gate;
     const { size } = log;
-    if (member === undefined || !gate.isOpen || size === this.#signedSize || size < (last?.size ?? 0)) return;
+    if (member === undefined || size === this.#signedSize || size < (last?.size ?? 0)) return;
     if (last !== undefined && log.textAt(last.size) !== last.text) {
       return alarms.raise(
         `${member} signs no proofs: its log is not the one that it signed. Run \`minichain reindex\``,

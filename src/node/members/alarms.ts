@@ -5,20 +5,21 @@ import type { MembersEvents } from './members.events.js';
 /** Conditions that need an operator. Each is logged and emitted once, and stays listed until the node stops. */
 export class Alarms {
   readonly #texts = new Set<string>();
+  #contradiction: string | undefined;
 
   constructor(
     private readonly log: Logger,
     private readonly events: MembersEvents,
   ) {}
 
+  /** A contradiction first, then in the order in which they were raised. */
   get all(): readonly string[] {
-    return [...this.#texts];
+    return [...new Set([this.#contradiction ?? [], ...this.#texts].flat())];
   }
 
   raiseContradiction(block: Hash): void {
-    this.raise(
-      `other members made block ${block} final, which contradicts the final block of this node: people have to decide`,
-    );
+    this.#contradiction = `other members made block ${block} final, which contradicts the final block of this node: people have to decide`;
+    this.raise(this.#contradiction);
   }
 
   raiseEquivocation(member: string): void {

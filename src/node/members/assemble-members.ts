@@ -8,9 +8,12 @@ import type { NodeConfig } from '../config/node-config.js';
 import type { Database } from '../storage/database.js';
 import { Alarms } from './alarms.js';
 import type { MembersEvents } from './members.events.js';
-import { openPastVotes } from './past-votes.store.js';
+import { Obstacles } from './obstacles.js';
+import { openPastVotes, type PastVotes } from './past-votes.store.js';
+import { RecordKeeper } from './record-keeper.js';
 import { Recovery, type RecordGap } from './recovery.js';
 import { RollCall } from './roll-call.js';
+import { openSaveCounter, type SaveCounter } from './save-counter.store.js';
 import { SigningGate, type OwnMember } from './signing-gate.js';
 import { VoteFile, type KeptVotes } from './vote-file.js';
 import { Voters } from './voters.js';
@@ -30,6 +33,7 @@ export interface MemberDeps {
 export interface MemberParts {
   readonly alarms: Alarms;
   readonly gate: SigningGate;
+  readonly obstacles: Obstacles;
   readonly recovery: Recovery;
   readonly rollCall: RollCall;
   readonly voters: Voters;
@@ -44,18 +48,22 @@ export function assembleMembers(lines: readonly SignerLine[], deps: MemberDeps):
   const member = ownMember(config, voters);
   const file = voteFileOf(config);
   const kept = file?.load(genesis);
+  const record = kept === 'new' ? undefined : kept;
+  const counter = openSaveCounter(database);
+  const pastVotes = openPastVotes(database);
   const recovery = new Recovery(voters);
   if (member !== undefined) {
-    recovery.start(gapOf(kept));
+    recovery.start(gapOf(kept, counter, pastVotes));
     if (recovery.hasGap) log.warn(recovery.problemOf(member.name));
   }
-  const lastCheckpoint = kept === 'new' ? undefined : kept?.signed;
-  const gate = new SigningGate({ member, genesis, file, lastCheckpoint, recovery });
+  const keeper = new RecordKeeper({ chain, counter, file, log }, record?.saves ?? 0);
+  const gate = new SigningGate({ member, genesis, keeper, lastCheckpoint: record?.signed, recovery });
   const alarms = new Alarms(log, events);
-  const voting = new Voting({ ...deps, alarms, gate, pastVotes: openPastVotes(database), recovery, voters }, kept);
+  const voting = new Voting({ ...deps, alarms, gate, pastVotes, recovery, voters }, record);
   const rollCall = new RollCall(voters, member?.name, clock, () => !voting.isChangingList && !recovery.hasGap);
   events.on('overdue', () => rollCall.noteRequest());
-  return { alarms, gate, recovery, rollCall, voters, voting };
+  const obstacles = new Obstacles({ chain, clock, gate, recovery, rollCall, voting });
+  return { alarms, gate, obstacles, recovery, rollCall, voters, voting };
 }
 
 function ownMember({ members: { key } }: NodeConfig, voters: Voters): OwnMember | undefined {
@@ -70,7 +78,11 @@ function voteFileOf({ members: { votesPath }, node: { dataDir } }: NodeConfig): 
   return dataDir === ':memory:' ? undefined : new VoteFile(join(dataDir, 'final.json'));
 }
 
-function gapOf(kept: KeptVotes | 'new' | undefined): RecordGap | undefined {
+function gapOf(kept: KeptVotes | 'new' | undefined, counter: SaveCounter, pastVotes: PastVotes): RecordGap | undefined {
   if (kept === 'new') return 'new';
-  return kept === undefined || kept.own.length === 0 ? 'missing or old' : undefined;
+  if (kept === undefined || kept.own.length === 0) return 'missing or old';
+  // Version 0.2 wrote no counter, but its database has the last final block.
+  const isOld =
+    (kept.saves ?? 0) < counter.load() || pastVotes.lastFinal().some(({ round }) => round > kept.final.round);
+  return isOld ? 'missing or old' : undefined;
 }

@@ -77,7 +77,7 @@ it('a network without members does not know final', async () => {
 /** Of members and what is final, by name and label. */
 async function metrics(rest: RestApp): Promise<Record<string, number>> {
   const { text } = await rest.get('/metrics');
-  const samples = text.matchAll(/^minichain_((?:final|not_final|member)\w+)\{(?:member="(\w+)",)?.*\} (.*)$/gm);
+  const samples = text.matchAll(/^minichain_((?:final_|not_final|member)\w+)\{(?:member="(\w+)",)?.*\} (.*)$/gm);
   return Object.fromEntries(Array.from(samples, ([, name, member = '', value]) => [name + member, Number(value)]));
 }
 
@@ -90,6 +90,7 @@ it('metrics say what is final, how long a block has waited, and who is missing',
   const { not_final_seconds: seconds, ...others } = await metrics(rest);
   expect(others).toEqual({ final_height: 0, members_alarms: 0, member_missingalice: 0, member_missingbob: 1 });
   expect(seconds).toBeGreaterThanOrEqual(600);
+  expect((await rest.get('/metrics')).text).toMatch(/^minichain_finality_obstacle\{reason="unreachable".* 1$/m);
 });
 
 it('a network without members has none of these metrics', async () => {

@@ -27,6 +27,19 @@ const memberSchema = z.object({
     .meta({ description: 'Two votes that no honest member signs both, with their signatures.' }),
 });
 
+export const OBSTACLE_REASONS = [
+  'contradiction',
+  'disk',
+  'record',
+  'future-block',
+  'missing-block',
+  'unreachable',
+  'other-list',
+  'votes',
+] as const;
+
+const obstacleSchema = z.object({ reason: z.enum(OBSTACLE_REASONS), text: z.string() });
+
 /** GET /members */
 export const membersSchema = z
   .object({
@@ -41,11 +54,16 @@ export const membersSchema = z
       .string()
       .nullable()
       .meta({ description: 'Why the member of this node does not vote, and what it waits for.' }),
+    obstacles: z.array(obstacleSchema).optional().meta({
+      description:
+        'What keeps blocks from becoming final on this node, or its member from voting; the most serious first.',
+    }),
     alarms: z
       .array(z.string())
-      .meta({ description: 'Members that cannot be trusted, and final blocks that contradict.' }),
+      .meta({ description: 'Final blocks that contradict each other, first; then members that cannot be trusted.' }),
   })
   .meta({ id: 'Members' });
 
 export type Members = z.infer<typeof membersSchema>;
+export type Obstacle = z.infer<typeof obstacleSchema>;
 export type MemberView = Members['members'][number];

@@ -25,6 +25,7 @@ export class MembersController {
       list: voters?.digest ?? null,
       members: this.members.members(),
       problem,
+      obstacles: this.members.parts?.obstacles.all ?? [],
       alarms: [...alarms],
     };
   }

@@ -4,9 +4,10 @@ import { ChainService } from '../chain/chain.service.js';
 import type { Clock } from '../common/clock.js';
 import { mirrorGauge } from '../common/mirror-metrics.js';
 import { CLOCK, REGISTRY } from '../common/tokens.js';
+import { OBSTACLE_REASONS } from './members-schemas.js';
 import { MembersService } from './members.service.js';
 
-/** There are no such series in a network without members. */
+/** A network without members has none of these series. */
 @Injectable()
 export class MembersMetrics {
   constructor(
@@ -16,10 +17,10 @@ export class MembersMetrics {
     members: MembersService,
   ) {
     if (members.parts === undefined) return;
-    const { voting } = members.parts;
+    const { obstacles, voting } = members.parts;
     const gauge = (name: string, help: string, read: () => number): void => mirrorGauge(registry, name, help, read);
     gauge('minichain_final_height', 'Height of the highest final block.', () => voting.finalBlock.height);
-    gauge('minichain_not_final_seconds', 'Time since the oldest block came that is not final; 0 if all are.', () => {
+    gauge('minichain_not_final_seconds', 'Age of the oldest block that is not final; 0 if all are.', () => {
       const oldest = chain.nodeAt(voting.finalBlock.height + 1);
       const receivedMs = oldest && chain.receivedMs(oldest);
       return receivedMs === undefined ? 0 : Math.max(0, clock.nowMs() - receivedMs) / 1000;
@@ -28,12 +29,24 @@ export class MembersMetrics {
     gauge('minichain_members_alarms', alarms, () => members.alarms.length);
     new Gauge({
       name: 'minichain_member_missing',
-      help: '1 while this node gets no answer from the member.',
+      help: '1 while this node gets no response from the member.',
       labelNames: ['member'],
       registers: [registry],
       collect() {
-        for (const { name, missingSince } of members.members())
+        this.reset();
+        for (const { name, missingSince } of members.members()) {
           this.set({ member: name }, Number(missingSince !== null));
+        }
+      },
+    });
+    new Gauge({
+      name: 'minichain_finality_obstacle',
+      help: '1 while this reason keeps blocks from becoming final here, or the member of this node from voting.',
+      labelNames: ['reason'],
+      registers: [registry],
+      collect() {
+        const present = new Set(obstacles.all.map(({ reason }) => reason));
+        for (const reason of OBSTACLE_REASONS) this.set({ reason }, Number(present.has(reason)));
       },
     });
   }

@@ -1,10 +1,10 @@
 import { Inject, Injectable, type BeforeApplicationShutdown, type OnApplicationBootstrap } from '@nestjs/common';
-import { count } from '../../common/words.js';
 import type { BlockNode } from '../../consensus/block-tree.js';
 import { ChainService } from '../chain/chain.service.js';
 import type { Clock } from '../common/clock.js';
 import { EventHub, type EventSource } from '../common/event-hub.js';
 import { Faults } from '../common/faults.js';
+import { HttpProblem } from '../common/http-problem.js';
 import type { Logger } from '../common/logger.js';
 import { CLOCK, LOGGER, NODE_CONFIG } from '../common/tokens.js';
 import type { NodeConfig } from '../config/node-config.js';
@@ -27,7 +27,7 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     @Inject(CLOCK) clock: Clock,
     @Inject(LOGGER) logger: Logger,
     faults: Faults,
-    private readonly chain: ChainService,
+    chain: ChainService,
     @Inject(DATABASE) database: Database,
   ) {
     const events = new EventHub<MembersEventMap>(faults.report);
@@ -57,19 +57,26 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
 
   /** Why this node's member does not vote, and what to do. */
   get problem(): string | undefined {
-    const member = this.parts?.gate.member;
-    return member && this.parts?.recovery.problemOf(member);
+    return this.parts?.obstacles.problem;
   }
 
   /** One sentence on whether the tip is final, and who is missing. */
   get summary(): string | undefined {
-    if (this.parts === undefined) return undefined;
-    const { rollCall, voting } = this.parts;
-    const lack =
-      voting.missingBlock && `this node lacks block ${voting.missingBlock}, which the members have voted for`;
-    const reasons = [this.problem, lack, ...rollCall.troubles()].filter(Boolean);
-    const state = voting.isTipFinal ? 'final; ' : 'not final: ';
-    return `block ${count(this.chain.tip.height)} is ${state}${reasons.join('; ')}`.replace(/[:;] $/, '');
+    return this.parts?.obstacles.summary;
+  }
+
+  /** All alarms and obstacles, for health checks. */
+  get warnings(): string[] {
+    const obstacles = this.parts?.obstacles.all.map(({ text }) => text) ?? [];
+    return [...this.alarms, ...obstacles].map((text) => `members: ${text}`);
+  }
+
+  /** @throws HttpProblem 409 `log-split` after a contradiction, because this node may be on the losing branch. */
+  checkNotSplit(): void {
+    if (this.parts?.voting.contradiction === undefined) return;
+    const detail =
+      'two final blocks contradict each other, so this node serves no proofs until the members have decided';
+    throw new HttpProblem(409, 'log-split', detail);
   }
 
   members(): MemberView[] {

@@ -1,7 +1,7 @@
 import { list } from '../../common/words.js';
 import type { ListStatus } from '../../consensus/vote.js';
 import type { Clock } from '../common/clock.js';
-import type { MemberView } from './members-schemas.js';
+import type { MemberView, Obstacle } from './members-schemas.js';
 import type { Voters } from './voters.js';
 
 interface Response extends ListStatus {
@@ -61,8 +61,8 @@ export class RollCall {
     });
   }
 
-  /** Who is missing and whose list differs, in words. */
-  troubles(): string[] {
+  /** Who is missing and whose list differs. */
+  troubles(): Obstacle[] {
     const members = this.members();
     const away = members.filter(({ missingSince }) => missingSince !== null);
     const since = away
@@ -70,10 +70,16 @@ export class RollCall {
       .sort()
       .at(-1);
     const others = members.filter(({ hasSameList }) => hasSameList === false).map(({ name }) => name);
-    return [
-      since !== undefined && `${list(away.map(({ name }) => name))} cannot be reached since ${this.#timeOf(since)}`,
-      others.length > 0 && `${list(others)} ${others.length === 1 ? 'has' : 'have'} another list of members`,
-    ].filter((text) => text !== false);
+    const troubles: Obstacle[] = [];
+    if (since !== undefined) {
+      const text = `${list(away.map(({ name }) => name))} cannot be reached since ${this.#timeOf(since)}`;
+      troubles.push({ reason: 'unreachable', text });
+    }
+    if (others.length > 0) {
+      const text = `${list(others)} ${others.length === 1 ? 'has' : 'have'} another list of members`;
+      troubles.push({ reason: 'other-list', text });
+    }
+    return troubles;
   }
 
   #timeOf(iso: string): string {

@@ -1,6 +1,6 @@
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { z } from 'zod';
-import { renameForGood } from '../../common/sync-file.js';
+import { renameForGood, syncFile } from '../../common/sync-file.js';
 import type { Hash } from '../../consensus/codec.js';
 import type { VoteRecord } from '../../consensus/finality.js';
 import type { SignedVote } from '../../consensus/vote.js';
@@ -28,22 +28,26 @@ const schema = z.object({
   certified: certificate,
   final: certificate,
   forgotten: round,
+  contradiction: certificate.optional(),
+  /** Counts the saves. Records of version 0.2 have no counter. */
+  saves: z.int().min(0).optional(),
   /** The last checkpoint of the log that this member has signed. */
   signed: z.object({ size: z.int(), text: z.string() }).optional(),
 });
 
-export type KeptVotes = VoteRecord<SignedVote> & Pick<z.output<typeof schema>, 'genesis' | 'lists' | 'signed'>;
+export type KeptVotes = VoteRecord<SignedVote> &
+  Pick<z.output<typeof schema>, 'genesis' | 'lists' | 'signed' | 'saves'>;
 
-/** After so many lines the file begins anew. */
-const MOST_LINES = 200;
+/** The file is replaced when it has this many lines. */
+const MAX_LINES = 200;
 
 /**
- * The record of this member's votes. It lies beside the member's key, and in no backup: an old one would make it a liar.
+ * The record of this member's votes. It is stored beside the key and belongs in no backup: with an old record, a member could contradict itself.
  * Each line is a whole record, and the last one counts: to add a line takes one sync of the disk, to replace a file three.
  */
 export class VoteFile {
   /** Lines that may still be added. None after a start or a failure, since the last line may be cut off. */
-  #room = 0;
+  #linesLeft = 0;
 
   constructor(readonly path: string) {}
 
@@ -65,22 +69,26 @@ export class VoteFile {
       const record = schema.parse(JSON.parse(text.split('\n').at(-2) ?? text));
       if (record.genesis === genesis) return record;
     } catch {
-      // Said below.
+      // Reported below.
     }
     const advice = 'give each network a folder of its own, or move this file away: the member then asks the others';
     throw new ConfigError([`${this.path} is damaged, or the record of another network: ${advice}`]);
   }
 
-  /** Returns once it is on disk. */
+  sync(): void {
+    syncFile(this.path);
+  }
+
+  /** Returns once the record is on disk. */
   save(record: KeptVotes): void {
-    const [line, room] = [`${JSON.stringify(record)}\n`, this.#room];
-    this.#room = 0;
-    if (room > 0) appendFileSync(this.path, line, { mode: 0o600, flush: true });
+    const [line, linesLeft] = [`${JSON.stringify(record)}\n`, this.#linesLeft];
+    this.#linesLeft = 0;
+    if (linesLeft > 0) appendFileSync(this.path, line, { mode: 0o600, flush: true });
     else {
       const spare = `${this.path}.new`;
       writeFileSync(spare, line, { mode: 0o600 });
       renameForGood(spare, this.path);
     }
-    this.#room = (room || MOST_LINES) - 1;
+    this.#linesLeft = (linesLeft || MAX_LINES) - 1;
   }
 }

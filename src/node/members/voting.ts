@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { BlockNode } from '../../consensus/block-tree.js';
-import { Finality, quorumOf, type Vote } from '../../consensus/finality.js';
+import type { Hash } from '../../consensus/codec.js';
+import { Finality, quorumOf, type Vote, type VotedChain } from '../../consensus/finality.js';
 import type { SignedVote } from '../../consensus/vote.js';
 import type { ChainService } from '../chain/chain.service.js';
 import type { Clock } from '../common/clock.js';
@@ -37,21 +38,30 @@ export class Voting {
   readonly #lists: (readonly string[])[];
   /** The round of the final block at start-up, which says nothing about a list that was read at start-up. */
   readonly #firstRound: number;
-  #announcedFinal: BlockNode;
+  /** The final block of the record on disk. `Finality` is ahead of it while the disk fails. */
+  #savedFinal: BlockNode;
+  #isContradictionSaved: boolean;
+  #isOverdue = false;
   #update: 'idle' | 'running' | 'run again' = 'idle';
   #unsubscribe: (() => void)[] = [];
 
-  constructor(deps: VotingDeps, kept: KeptVotes | 'new' | undefined) {
+  constructor(deps: VotingDeps, record: KeptVotes | undefined) {
     this.#deps = deps;
     const { chain, gate, pastVotes, voters } = deps;
-    const record = kept === 'new' ? undefined : kept;
     this.#lists = listsOf(voters.names, record);
-    const genesis = chain.genesis.hash;
-    const finality = new Finality<SignedVote>({ lists: this.#lists, self: gate.voter, chain, genesis, record });
+    const finality = new Finality<SignedVote>({
+      lists: this.#lists,
+      self: gate.member,
+      chain: timelyPartOf(chain),
+      genesis: chain.genesis.hash,
+      // Members resolve a contradiction by agreeing on a new list.
+      record: record && this.isChangingList ? { ...record, contradiction: undefined } : record,
+    });
     this.#finality = finality;
-    // Without its record the node still knows what was final, and does not leave that block for more work.
-    if (kept === undefined) finality.take(pastVotes.lastFinal());
-    this.#announcedFinal = this.finalBlock;
+    // With a lost or old record, the database still knows what was final.
+    finality.take(pastVotes.lastFinal().filter(({ round }) => round > finality.final.round));
+    this.#savedFinal = this.#latestFinal;
+    this.#isContradictionSaved = finality.contradiction !== undefined;
     this.#firstRound = finality.final.round;
     this.#timers = new RoundTimers(deps.clock, { onTimeout: () => this.#onTimeout(), onPauseEnd: () => this.#run() });
     chain.forkRule = {
@@ -62,12 +72,21 @@ export class Voting {
   }
 
   get finalBlock(): BlockNode {
-    const { chain } = this.#deps;
-    return chain.node(this.#finality.final.hash) ?? chain.genesis;
+    return this.#savedFinal;
+  }
+
+  /** A block that a quorum has voted for, although it conflicts with this node's final block. */
+  get contradiction(): Hash | undefined {
+    return this.#finality.contradiction?.hash;
+  }
+
+  /** Has a round timed out since the last block became final? */
+  get isOverdue(): boolean {
+    return this.#isOverdue && (!this.isTipFinal || this.missingBlock !== undefined);
   }
 
   get isTipFinal(): boolean {
-    return this.#deps.chain.tip.hash === this.#announcedFinal.hash;
+    return this.#deps.chain.tip.hash === this.#savedFinal.hash;
   }
 
   /** The hash of a block that the members follow and this node still has to fetch, whatever its work. */
@@ -88,7 +107,12 @@ export class Voting {
   get view(): readonly SignedVote[] {
     const { contradiction, view, final, evidence } = this.#finality;
     if (contradiction === undefined) return view;
-    return [...view, ...this.#deps.pastVotes.from(final.round), ...[...evidence.values()].flat()];
+    const past = this.#deps.pastVotes.from(final.round);
+    return [...view, ...past, ...[...evidence.values()].flat(), ...contradiction.votes];
+  }
+
+  hasVotedSinceFinal(member: string): boolean {
+    return this.#finality.votesOf(member).some(({ round }) => round > this.#finality.final.round);
   }
 
   /** Two votes that prove that the member equivocated. */
@@ -110,7 +134,7 @@ export class Voting {
       }),
     ];
     // Without its votes the node may not know all final blocks, and must not leave them for a branch with more work.
-    if (!recovery.hasGap) chain.follow();
+    if (!recovery.hasGap || !chain.isActive(this.finalBlock)) chain.follow();
     this.#run();
   }
 
@@ -143,6 +167,11 @@ export class Voting {
     this.#tryToRecover();
   }
 
+  get #latestFinal(): BlockNode {
+    const { chain } = this.#deps;
+    return chain.node(this.#finality.final.hash) ?? chain.genesis;
+  }
+
   #onUnknownOwnVote(): void {
     const { alarms, gate, recovery } = this.#deps;
     if (recovery.isComplete) {
@@ -169,13 +198,14 @@ export class Voting {
     if (this.missingBlock !== undefined && chain.brokenCheckpoint !== undefined) {
       alarms.raise(`a checkpoint of this node contradicts the members: ${chain.brokenCheckpoint}`);
     }
+    this.#isOverdue = !this.isTipFinal || this.missingBlock !== undefined;
     events.emit('overdue', undefined);
     this.#run(true);
   }
 
   /** Repeats `#step` until nothing changes. A step moves the tip, whose event calls this method again. */
   #run(isOverdue = false): void {
-    const { chain, faults, recovery } = this.#deps;
+    const { faults, gate, recovery } = this.#deps;
     const isNested = this.#update !== 'idle';
     this.#update = 'run again';
     if (isNested) return;
@@ -183,14 +213,16 @@ export class Voting {
       while (this.#update === 'run again') {
         this.#update = 'running';
         this.#step(isOverdue);
-        this.#keepCertificates();
       }
     } catch (error) {
       faults.report(error as Error);
     } finally {
       this.#update = 'idle';
     }
-    this.#timers.watch(chain.tip.hash === this.#finality.final.hash && recovery.isComplete);
+    // A failing disk is tried again at the shortest timeout.
+    if (gate.diskFailure !== undefined) this.#timers.resetTimeout();
+    const isDone = this.isTipFinal && this.missingBlock === undefined;
+    this.#timers.watch(isDone && recovery.isComplete && gate.diskFailure === undefined);
   }
 
   #step(isOverdue: boolean): void {
@@ -200,27 +232,49 @@ export class Voting {
       chain.follow();
       this.#tryToRecover();
     }
-    const votes = gate.isOpen ? this.#finality.next(isOverdue, this.#timers.isPaused) : [];
-    const final = this.finalBlock;
-    const isNewFinal = final.hash !== this.#announcedFinal.hash;
+    this.#raiseAlarms();
+    const votes = this.#vote(isOverdue);
+    if (votes.length > 0) events.emit('votes', votes);
     const isListFinal = this.isChangingList && this.#isFinalByNewList();
     if (isListFinal) this.#lists.length = 1;
-    // After a crash the member must not vote differently, and the node must not leave a block that it called final.
-    if (votes.length > 0) this.#saveVotes();
-    else if (isNewFinal || isListFinal) gate.save(this.state);
-    if (votes.length > 0) events.emit('votes', votes);
-    this.#raiseAlarms();
-    if (!isNewFinal) return;
-    this.#announcedFinal = final;
-    this.#timers.resetTimeout();
-    events.emit('final', final);
+    const isSaved = !isListFinal && (votes.length > 0 || !this.#hasUnsavedState());
+    // After a crash the node must not leave a block that it has called final, or forget a contradiction.
+    if (!isSaved && !gate.save(this.state)) return;
+    this.#isContradictionSaved = this.contradiction !== undefined;
+    this.#announceFinal();
+    this.#keepCertificates();
   }
 
-  #saveVotes(): void {
+  #vote(isOverdue: boolean): readonly SignedVote[] {
     const { chain, clock, gate } = this.#deps;
     const startMs = clock.monotonicMs();
-    gate.save(this.state);
-    this.#timers.pauseAfterVote(clock.monotonicMs() - startMs, chain.tip.height - this.#announcedFinal.height);
+    const votes = gate.vote({
+      state: () => this.state,
+      cast: (sign) => {
+        const undo = this.#finality.savepoint();
+        return { undo, votes: this.#finality.next(sign, { isOverdue, isPaused: this.#timers.isPaused }) };
+      },
+    });
+    const waitingBlocks = chain.tip.height - this.#savedFinal.height;
+    if (votes.length > 0) this.#timers.pauseAfterVote(clock.monotonicMs() - startMs, waitingBlocks);
+    return votes;
+  }
+
+  #hasUnsavedState(): boolean {
+    return (
+      this.#latestFinal.height > this.#savedFinal.height ||
+      (this.contradiction !== undefined && !this.#isContradictionSaved) ||
+      !this.#deps.gate.isLastSaveComplete
+    );
+  }
+
+  #announceFinal(): void {
+    const final = this.#latestFinal;
+    if (final.height <= this.#savedFinal.height) return;
+    this.#savedFinal = final;
+    this.#isOverdue = false;
+    this.#timers.resetTimeout();
+    this.#deps.events.emit('final', final);
   }
 
   #keepCertificates(): void {
@@ -246,6 +300,17 @@ export class Voting {
     for (const member of evidence.keys()) this.#deps.alarms.raiseEquivocation(member);
     if (contradiction !== undefined) this.#deps.alarms.raiseContradiction(contradiction.hash);
   }
+}
+
+/** The chain without its blocks from the future. A member must not prepare a block that it would refuse as too new. */
+function timelyPartOf(chain: ChainService): VotedChain {
+  return {
+    get tip() {
+      return chain.fromFuture?.parent ?? chain.tip;
+    },
+    node: (hash) => chain.node(hash),
+    contains: (block, ancestor) => chain.contains(block, ancestor),
+  };
 }
 
 /** The present list, followed by the previous one if the change has not become final yet. */

@@ -26,7 +26,7 @@ const MAX_BLOCKS_BEHIND = 24;
 export class HealthService implements OnApplicationBootstrap, BeforeApplicationShutdown {
   readonly #objections = new Map<string, string>([['listening', 'the servers do not listen yet']]);
   readonly #listeners = new Set<(ready: boolean) => void>();
-  readonly #warnings: (() => string | undefined)[] = [
+  readonly #warnings: (() => string | readonly string[] | undefined)[] = [
     () => this.peers.clockProblem,
     () => this.chain.refusedBranch && `branch: ${this.chain.refusedBranch}`,
   ];
@@ -89,8 +89,8 @@ export class HealthService implements OnApplicationBootstrap, BeforeApplicationS
     return [...this.#objections].map(([reason, detail]) => `${reason}: ${detail}`);
   }
 
-  /** Adds a warning that lasts as long as `problem` gives a text. */
-  warnOf(problem: () => string | undefined): void {
+  /** Adds warnings that last as long as `problem` returns them. */
+  warnOf(problem: () => string | readonly string[] | undefined): void {
     this.#warnings.push(problem);
   }
 

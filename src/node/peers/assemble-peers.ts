@@ -105,8 +105,11 @@ export function assemblePeers(given: PeersAssemblyInit): PeersParts {
   const peers = (): readonly Peer[] => connections.peers.all;
 
   const clockWatch = new ClockWatch(log, new LogLimiter(log, clock), peers);
-  const tooNew = (peer: Peer, { data }: RuleError): void =>
-    clockWatch.tooNew(peer, Number(data['time']) - nowSeconds(clock));
+  const tooNew = (peer: Peer, { data }: RuleError): void => {
+    const time = Number(data['time']);
+    clockWatch.tooNew(peer, time - nowSeconds(clock));
+    members.parts?.obstacles.noteFutureBlock(time);
+  };
   const blame = (peer: Peer, error: RuleError | WireError): void => {
     if (error instanceof RuleError && error.code === 'time-too-new') tooNew(peer, error);
     else connections.blame(peer, error);

@@ -6,6 +6,7 @@ import { Reads } from '../common/operation.js';
 import { answerJson, textWithList, textsOf } from '../common/write-json.js';
 import { answerText } from '../common/raw-format.js';
 import { LogQueries } from '../log/log-queries.js';
+import { MembersService } from '../members/members.service.js';
 import { ProofQueries } from './proof-queries.js';
 import { jsonProofSchema, proofQuerySchema, type ProofQuery } from './proof-schemas.js';
 
@@ -15,6 +16,7 @@ export class ProofsController {
   constructor(
     private readonly queries: ProofQueries,
     private readonly log: LogQueries,
+    private readonly members: MembersService,
   ) {}
 
   @Get('transactions/:id/proof')
@@ -22,7 +24,7 @@ export class ProofsController {
   @ApiOperation({
     summary: 'A proof that an entry is in the chain, for anybody to check without a node',
     description:
-      '404 for an unknown id. 409 `entry-pending` while the entry is in no block, 409 `block-undone` when a reorganisation has taken its block out of the active chain; both say where the entry is now. 409 `block-unsigned` with `headers=signed` while no witness has signed, and with `format=tlog` while too few members have; 409 `no-members` where there are none. 409 `block-unanchored` with `anchor=bitcoin` while no anchor reaches the block. Docs: docs/proofs.md.',
+      '404 for an unknown id. 409 `entry-pending` while the entry is in no block, 409 `block-undone` when a reorganisation has taken its block out of the active chain; both say where the entry is now. 409 `block-unsigned` with `headers=signed` while no witness has signed, and with `format=tlog` while too few members have; 409 `no-members` where there are none. 409 `block-unanchored` with `anchor=bitcoin` while no anchor reaches the block. 409 `log-split` after two final blocks have contradicted each other. Docs: docs/proofs.md.',
   })
   @ApiOkResponse({ description: 'The proof as JSON', standardSchema: jsonProofSchema })
   @ApiOkResponse({
@@ -37,6 +39,7 @@ export class ProofsController {
     @Query({ schema: proofQuerySchema }) { format = 'json', headers, signers, stamped, anchor, block }: ProofQuery,
     @Caller() caller: AbortSignal,
   ): Promise<StreamableFile> {
+    this.members.checkNotSplit();
     if (format === 'tlog') return answerText(this.log.proof(this.queries.find(id, block)));
     const request = { id, block, caller };
     if (format === 'json') {

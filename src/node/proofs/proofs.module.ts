@@ -3,6 +3,7 @@ import { ChainModule } from '../chain/chain.module.js';
 import { ChainService } from '../chain/chain.service.js';
 import { longAnswerTurns } from '../common/write-json.js';
 import { LogModule } from '../log/log.module.js';
+import { MembersModule } from '../members/members.module.js';
 import { MempoolModule } from '../mempool/mempool.module.js';
 import { MempoolService } from '../mempool/mempool.service.js';
 import { AnchorQueries } from './anchors/anchor-queries.js';
@@ -21,7 +22,7 @@ const queries = {
 
 /** Proofs of entries for others to check; the check itself is in consensus/proofs and needs no node. */
 @Module({
-  imports: [ChainModule, LogModule, MempoolModule, WitnessModule, AnchorsModule],
+  imports: [ChainModule, LogModule, MembersModule, MempoolModule, WitnessModule, AnchorsModule],
   providers: [queries],
   controllers: [ProofsController],
 })

@@ -72,8 +72,11 @@ export const finalBlock = computed(() => home.value?.status?.final ?? undefined)
 /** Why the newest block does not become final, in a sentence; undefined while nothing keeps it from that. */
 export const doubt = computed(() => {
   const { status, tip } = home.value ?? {};
+  const summary = status?.members;
+  if (summary === undefined) return undefined;
   const isLate = finalBlock.value !== undefined && tip !== undefined && tip.height > finalBlock.value.height;
-  return isLate && status?.members?.includes('not final: ') ? `${capital(status.members)}.` : undefined;
+  const hasProblem = status?.problems?.some((problem) => problem.startsWith('members: ')) === true;
+  return hasProblem || (isLate && summary.includes('not final: ')) ? `${capital(summary)}.` : undefined;
 });
 
 /** How many hashes a block like the newest one takes on average: what its chain has more work than that of its parent. */

@@ -34,8 +34,8 @@ export async function refreshFigures(): Promise<void> {
         const state = states.value.get(url)!;
         // Height and tip are what the page has drawn.
         if (status !== undefined && state.status !== undefined) {
-          const { mining, mempool, sync, uptimeSeconds, members } = status;
-          change(url, { status: { ...state.status, mining, mempool, sync, uptimeSeconds, members } });
+          const { mining, mempool, sync, uptimeSeconds, members, problems } = status;
+          change(url, { status: { ...state.status, mining, mempool, sync, uptimeSeconds, members, problems } });
         }
         await refresh(url, 'peers');
       }),

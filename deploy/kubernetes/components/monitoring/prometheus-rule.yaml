@@ -142,6 +142,25 @@ spec:
             description: A block has waited for more than 2 minutes for the votes of enough members. Until they vote, its entries can still move.
             runbook: docs/alerts.md#minichainnotfinal
 
+        - alert: MinichainLogSplit
+          expr: minichain_finality_obstacle{reason="contradiction"} == 1
+          labels:
+            severity: critical
+          annotations:
+            summary: '{{ $labels.node }} knows two final blocks that contradict each other'
+            description: The node casts no votes and serves no proofs until the members have chosen one branch.
+            runbook: docs/alerts.md#minichainlogsplit
+
+        - alert: MinichainFinalityObstacle
+          expr: minichain_finality_obstacle{reason!="contradiction"} == 1 unless on (job, instance) minichain_sync_active == 1
+          for: 2m
+          labels:
+            severity: warning
+          annotations:
+            summary: 'Finality on {{ $labels.node }} is held up: {{ $labels.reason }}'
+            description: For 2 minutes, this has kept blocks from becoming final on the node, or its member from voting.
+            runbook: docs/alerts.md#minichainfinalityobstacle
+
         - alert: MinichainMemberMissing
           expr: max by (job, member) (minichain_member_missing) == 1
           for: 5m

@@ -73,8 +73,7 @@ export class VoteGossip {
   /** @throws WireError for what no honest node sends. */
   receive(peer: Peer, message: BodyOf<'votes'>): void {
     const { members, considerSync } = this.#deps;
-    // After a change of the list, a peer may know one member more.
-    checkCount(message.votes.length, VOTES_PER_MEMBER * (members.voters.names.length + 1) * 2, 'votes');
+    checkCount(message.votes.length, this.#maxVotes, 'votes');
     checkCount(message.checkpoints.length, MAX_SIGNATURES, 'checkpoints');
     const votes = message.votes.flatMap((vote) => this.#read(peer, vote) ?? []);
     const unseen = members.voting.take(votes);
@@ -126,6 +125,16 @@ export class VoteGossip {
     });
   }
 
+  /** A peer may know one member more during a change of the list, and adds evidence after a contradiction. */
+  get #maxVotes(): number {
+    return VOTES_PER_MEMBER * (this.#deps.members.voters.names.length + 1) * 2;
+  }
+
+  get #view(): Vote[] {
+    const distinct = new Map(this.#deps.members.voting.view.map((vote) => [vote.signature, vote]));
+    return [...distinct.values()].slice(0, this.#maxVotes).map(encode);
+  }
+
   #partners(): Peer[] {
     return [...this.#deps.peers()].filter((peer) => peer.supports('finality'));
   }
@@ -139,13 +148,13 @@ export class VoteGossip {
     const asks = Buffer.from(this.#deps.random.bytes(8)).readBigUInt64LE() | 1n;
     this.#nonces.push(asks);
     if (this.#nonces.length > MAX_OPEN_REQUESTS) this.#nonces.shift();
-    const value = { votes: this.#deps.members.voting.view.map(encode), checkpoints: [], asks, answer: undefined };
+    const value = { votes: this.#view, checkpoints: [], asks, answer: undefined };
     for (const peer of peers) peer.session.notify({ $case: 'votes', value });
   }
 
   #respond(asked: bigint): BodyOf<'votes'> {
     const { members, signedLog } = this.#deps;
-    const votes = members.voting.view.map(encode);
+    const votes = this.#view;
     const own = { votes, checkpoints: signedLog.view, asks: 0n };
     const list = encodeListStatus(members.rollCall.ownStatus);
     const signed = members.gate.signResponse(asked, list, signaturesOf(votes));

@@ -1,0 +1,79 @@
+import type { ChainService } from '../chain/chain.service.js';
+import type { Logger } from '../common/logger.js';
+import type { SaveCounter } from './save-counter.store.js';
+import type { KeptVotes, VoteFile } from './vote-file.js';
+
+export interface RecordKeeperDeps {
+  readonly chain: Pick<ChainService, 'tip'>;
+  readonly counter: SaveCounter;
+  /** Undefined on a follower without a data directory. */
+  readonly file: VoteFile | undefined;
+  readonly log: Logger;
+}
+
+/** Makes the vote record durable, together with the blocks that it refers to. */
+export class RecordKeeper {
+  readonly #deps: RecordKeeperDeps;
+  #saves: number;
+  /** Blocks are numbered in order of arrival. All up to this one are on disk. */
+  #syncedBlockId = -1;
+  #failure: string | undefined;
+  #isLastSaveComplete: boolean;
+
+  /** @param recordSaves the save counter of the record that was loaded. */
+  constructor(deps: RecordKeeperDeps, recordSaves: number) {
+    this.#deps = deps;
+    const databaseSaves = deps.counter.load();
+    // Either the record or the database may have been restored from a backup.
+    this.#saves = Math.max(recordSaves, databaseSaves);
+    // The last process may have ended between writing the record and syncing it. Its votes are about to be relayed.
+    if (recordSaves > databaseSaves) deps.file?.sync();
+    this.#isLastSaveComplete = recordSaves <= databaseSaves;
+  }
+
+  /** Why the last save failed; undefined if it succeeded. */
+  get failure(): string | undefined {
+    return this.#failure;
+  }
+
+  get isLastSaveComplete(): boolean {
+    return this.#isLastSaveComplete;
+  }
+
+  /** @returns whether the record and its blocks are on disk. */
+  save(record: Omit<KeptVotes, 'saves'>): boolean {
+    const { counter, file } = this.#deps;
+    const saves = ++this.#saves;
+    // The counter goes last. If it were ahead of the record after a crash, the record would look like an old copy.
+    const isSaved =
+      this.#attempt('the database', () => this.#syncBlocks()) &&
+      this.#attempt(file?.path, () => file?.save({ ...record, saves })) &&
+      this.#attempt('the database', () => counter.save(saves));
+    this.#isLastSaveComplete = isSaved;
+    if (isSaved && this.#failure !== undefined) {
+      this.#failure = undefined;
+      this.#deps.log.info('The record of votes can be written again');
+    }
+    return isSaved;
+  }
+
+  /** Votes are only for blocks of the active chain, and those arrived no later than its tip. */
+  #syncBlocks(): void {
+    const { chain, counter } = this.#deps;
+    if (chain.tip.id <= this.#syncedBlockId) return;
+    counter.syncDatabase();
+    this.#syncedBlockId = chain.tip.id;
+  }
+
+  #attempt(target: string | undefined, write: () => void): boolean {
+    try {
+      write();
+      return true;
+    } catch (error) {
+      const failure = `${target} cannot be written (${(error as Error).message})`;
+      if (this.#failure === undefined) this.#deps.log.error({ err: error }, `Votes are not saved: ${failure}`);
+      this.#failure = failure;
+      return false;
+    }
+  }
+}

@@ -1,0 +1,22 @@
+import type { Database } from '../storage/database.js';
+import { createTransact } from '../storage/transact.js';
+
+/** The database's copy of the vote record's save counter. A record with a lower count is an old copy. */
+export interface SaveCounter {
+  load(): number;
+  /** Returns once the count, and everything written to the database before it, is on disk. */
+  save(count: number): void;
+  /** Returns once everything written to the database so far is on disk. */
+  syncDatabase(): void;
+}
+
+export function openSaveCounter(database: Database): SaveCounter {
+  const select = database.prepare<[], number>("SELECT value FROM meta WHERE key = 'member_saves'").pluck();
+  const replace = database.prepare<[number]>("REPLACE INTO meta (key, value) VALUES ('member_saves', ?)");
+  const transact = createTransact(database);
+  return {
+    load: () => select.get() ?? 0,
+    save: (count) => transact(() => replace.run(count), 'at once'),
+    syncDatabase: () => transact(() => {}, 'at once'),
+  };
+}
