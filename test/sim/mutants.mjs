@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { compile } from '../support/compile.mjs';
 
-const MOST_RUNS = 200;
+const MAX_RUNS = 200;
 const CORE = 'src/consensus/finality.js';
 const MEMBERS = 'src/node/members';
 const ONLY_FINAL = [/this.#final,\s+this.#certified\s+\]/, 'this.#final]'];
@@ -30,8 +30,48 @@ const MUTANTS = [
   { fault: 'each votes for its own tip', changes: [['return choice.hash', 'return chain.tip.hash']] },
   {
     fault: 'sends before it has saved',
-    file: `${MEMBERS}/voting.js`,
-    changes: [['if (votes.length > 0) this.#save', 'if (false) this.#save']],
+    file: `${MEMBERS}/signing-gate.js`,
+    changes: [['votes.length === 0 || this.save(source.state())', 'true']],
+  },
+  {
+    fault: 'gate 1: votes for a block that is not synced',
+    file: `${MEMBERS}/record-keeper.js`,
+    trouble: 'bad disk',
+    // Saving the counter syncs the database too, but only after the record.
+    changes: [
+      ['counter.syncDatabase();', ''],
+      ['counter.save(saves)', 'undefined'],
+    ],
+  },
+  {
+    fault: 'gate 2: keeps votes that it could not save',
+    file: `${MEMBERS}/signing-gate.js`,
+    trouble: 'bad disk',
+    changes: [['undo();', '']],
+  },
+  {
+    fault: 'gate 2: cosigns although it could not save',
+    file: `${MEMBERS}/signing-gate.js`,
+    trouble: 'bad disk',
+    changes: [['!this.#save(state, checkpoint)', 'false']],
+  },
+  {
+    fault: 'gate 2: does not sync the record',
+    file: `${MEMBERS}/vote-file.js`,
+    trouble: 'bad disk',
+    changes: [['flush: true', 'flush: false']],
+  },
+  {
+    fault: 'gate 3: trusts a record that is older than the database',
+    file: `${MEMBERS}/assemble-members.js`,
+    trouble: 'old record',
+    changes: [['return isOld ?', 'return false ?']],
+  },
+  {
+    fault: 'gate 4: votes after a contradiction',
+    file: `${MEMBERS}/signing-gate.js`,
+    trouble: 'twin',
+    changes: [[' && contradiction === undefined', '']],
   },
   {
     fault: 'votes at once without its record',
@@ -71,9 +111,9 @@ for (const [number, { fault, changes, file = CORE, trouble = 'none' }] of MUTANT
     text = text.replace(from, to);
   }
   writeFileSync(path, text);
-  const found = play(trouble, 1, MOST_RUNS);
+  const found = play(trouble, 1, MAX_RUNS);
   writeFileSync(path, source);
-  console.log(`${number} ${fault}: ${found || `NOT FOUND in ${MOST_RUNS} runs`}`);
+  console.log(`${number} ${fault}: ${found || `NOT FOUND in ${MAX_RUNS} runs`}`);
   const seed = /^seed (\d+)/.exec(found)?.[1];
   if (seed === undefined) process.exitCode = 1;
   else if (play(trouble, seed, seed) !== '') throw new Error(`seed ${seed} fails without the fault, too`);

@@ -3,7 +3,7 @@ import { scaled } from '../support/scale.js';
 import { chooseSeed } from '../support/seeded-random.js';
 import { playScenario, type PlayResult, type Scenario } from './scenario.js';
 import { SCENARIOS } from './scenarios.js';
-import { members } from './voting.js';
+import { votingWith } from './voting.js';
 
 /** Nodes and seeds of the short form. The long one has as many nodes as each scenario asks for, and new seeds each time. */
 const PLAYS: Readonly<Record<string, { readonly nodes: number; readonly seeds: readonly number[] }>> = {
@@ -64,5 +64,6 @@ describe('a run is a matter of its seed alone', () => {
 });
 
 it('a member that recovers its votes moves to a final block before it calls it final', async () => {
-  await expect(playScenario(members, { seed: 471 })).resolves.toBeDefined();
+  const scenario = votingWith(['none', 'twin', 'twin', 'junk', 'lost votes', 'fast clock']);
+  await expect(playScenario(scenario, { seed: 471 })).resolves.toBeDefined();
 });

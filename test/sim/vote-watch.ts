@@ -27,6 +27,7 @@ export function watchVotes(net: SimNetwork, isPlain: boolean): void {
     members.events.on('votes', (votes) => {
       const kept = readFileSync(node.config.members.votesPath!, 'utf8');
       if (!kept.includes(votes.at(-1)!.signature)) blame('sent a vote that is not on disk');
+      if (members.parts!.voting.contradiction !== undefined) blame('voted after a contradiction');
       for (const vote of votes) {
         if (cast.some((old) => convicts(vote, old))) blame(`contradicts itself in round ${vote.round}`);
         cast.push(vote);

@@ -60,7 +60,7 @@ export function* noViolations({ violations }: SimNetwork): Iterable<string> {
   yield* violations;
 }
 
-/** Final blocks contradict each other only where a liar is convicted, and nobody else ever is. */
+/** Only one of three members can split the log, and then there is evidence against it. There is none against others. */
 function* honestMembers({ nodes, liars, contradictions }: SimNetwork): Iterable<string> {
   const convicted = new Set<string>();
   for (const node of nodes) {
@@ -70,7 +70,8 @@ function* honestMembers({ nodes, liars, contradictions }: SimNetwork): Iterable<
       if (!liars.has(name)) yield `${nameOf(node)} has convicted ${name}: ${JSON.stringify(evidence)}`;
     }
   }
-  if (convicted.size === 0) yield* contradictions;
+  const canBeSplit = nodes[0]?.app.get(MembersService).voters?.names.length === 3;
+  if (convicted.size === 0 || !canBeSplit) yield* contradictions;
 }
 
 /** Nobody is banned but those who may be. */

@@ -13,6 +13,7 @@ import { signedLogOf } from './members.js';
 import { GOOD_LINK, MemoryNetwork, type LinkConditions } from './memory-network.js';
 import { SeededRandom, drawSeed } from './seeded-random.js';
 import { signedEntry, testKey } from './signing.js';
+import { SimDisk } from './sim-disk.js';
 import { addressOf, createSimNode, type SimNodeOptions } from './sim-node.js';
 import { SettableClock } from './settable-clock.js';
 import { VirtualClock } from './virtual-clock.js';
@@ -56,7 +57,7 @@ export class SimNetwork {
   readonly violations: string[] = [];
   /** Names of members with whose keys several nodes vote. */
   readonly liars = new Set<string>();
-  /** Where two nodes hold different blocks for final. Only a liar can bring that about. */
+  /** Conflicting final blocks, and quorums that voted against a final block. Only an equivocating member can cause them. */
   readonly contradictions: string[] = [];
   readonly #finals = new Map<number, string>();
   /** Called with each verb and the virtual time, to follow a run. */
@@ -67,6 +68,7 @@ export class SimNetwork {
   readonly #isRecording: boolean;
   readonly #settings: Readonly<Record<string, string>>;
   #directory: string | undefined;
+  #disk: SimDisk | undefined;
 
   constructor({ seed, isRecording = false, settings = {} }: SimOptions = {}) {
     this.seed = seed ?? drawSeed();
@@ -125,6 +127,11 @@ export class SimNetwork {
   /** Starts a killed or stopped node again, with what is in its directory. */
   restart(name: string): Promise<Node> {
     return this.#start(name, this.#members.get(name)!);
+  }
+
+  /** Puts a disk that can fail below one durable member. Call it before the member is added. */
+  simulateDisk(name: string, memberFolder: string): SimDisk {
+    return (this.#disk = new SimDisk(memberFolder, join(this.directory, name)));
   }
 
   /** Of a dead node. */
@@ -252,6 +259,7 @@ export class SimNetwork {
 
   async close(): Promise<void> {
     for (const member of this.#members.values()) await this.#end(member);
+    this.#disk?.close();
     if (this.#directory !== undefined) rmSync(this.#directory, { recursive: true, force: true });
   }
 
@@ -335,6 +343,9 @@ export class SimNetwork {
     if (member.options.isDurable !== true) member.final = undefined;
     check();
     members.events.on('final', note);
+    members.events.on('alarm', (text) => {
+      if (text.includes('contradicts the final block')) this.contradictions.push(`${name}: ${text}`);
+    });
     chain.events.on('tip', check);
   }
 

@@ -1,0 +1,47 @@
+import { hashFromBytes } from '../../src/consensus/codec.js';
+import { readCheckpoint } from '../../src/consensus/proofs/checkpoint.js';
+import type { KeptVotes } from '../../src/node/members/vote-file.js';
+import { decodeMessage, type BodyOf } from '../../src/node/peers/link/messages.js';
+import type { Dialect } from '../support/dialects.js';
+import { testKey } from '../support/signing.js';
+import type { SimDisk } from '../support/sim-disk.js';
+import type { SimNetwork } from '../support/sim-network.js';
+
+/**
+ * Reads everything that a member sends, responses included, and reports each of its signatures that a power cut could make
+ * it forget, or whose block a power cut could take. It changes no message.
+ */
+export function watchDisk(net: SimNetwork, name: string, disk: SimDisk): Dialect {
+  const ownKey = Buffer.from(testKey(name).publicKey);
+  const checked = new Set<string>();
+  const isFirstTime = (signature: string): boolean => !checked.has(signature) && Boolean(checked.add(signature));
+  const isSynced = (text: string): boolean => [...disk.syncedRecords].some((record) => record.includes(text));
+  // The record has only the last vote of each kind, which also rules out other votes in earlier rounds.
+  const isSuperseded = ({ commit, round }: BodyOf<'votes'>['votes'][number]): boolean => {
+    const { own = [] } = JSON.parse([...disk.syncedRecords].at(-1) || '{}') as Partial<KeptVotes>;
+    return own.some((later) => (later.kind === 'commit') === commit && later.round > round);
+  };
+  const blame = (what: string): void => void net.violations.push(`${name} sent ${what}`);
+
+  const check = ({ votes, checkpoints }: BodyOf<'votes'>): void => {
+    for (const vote of votes.filter(({ key }) => ownKey.equals(key))) {
+      const signature = Buffer.from(vote.signature).toString('hex');
+      if (!isFirstTime(signature)) continue;
+      if (!isSynced(signature) && !isSuperseded(vote)) blame('a vote that is not synced to its record');
+      const block = net.node(name).chain.node(hashFromBytes(vote.hash));
+      if (block === undefined || block.id > disk.syncedBlockId) blame('a vote for a block that is not synced');
+    }
+    for (const { text, signatures } of checkpoints.map(readCheckpoint)) {
+      const isNew = signatures.some((signature) => signature.name === name && isFirstTime(signature.line));
+      if (isNew && !isSynced(JSON.stringify(text))) blame('a cosignature that is not synced to its record');
+    }
+  };
+  return {
+    incoming: (bytes) => bytes,
+    outgoing(bytes) {
+      const { body } = decodeMessage(bytes);
+      if (body?.$case === 'votes' && !net.dead.includes(name)) check(body.value);
+      return [bytes];
+    },
+  };
+}

@@ -1,0 +1,168 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { MembersService } from '../../src/node/members/members.service.js';
+import { HealthService } from '../../src/node/ops/health.service.js';
+import { memberFolder, partsOf, writeMembers } from '../support/members.js';
+import { DISK_FAULTS, type SimDisk } from '../support/sim-disk.js';
+import { SimNetwork } from '../support/sim-network.js';
+import { watchDisk } from './disk-watch.js';
+
+const MEMBERS = ['acme', 'bolt', 'corp'];
+const MONTH_MS = 30 * 86_400_000;
+let net: SimNetwork;
+/** Of Bolt. */
+let disk: SimDisk;
+
+const members = (name: string): MembersService => net.node(name).app.get(MembersService);
+const finalHeight = (name: string): number => members(name).finalBlock!.height;
+const reasons = (name: string): string[] => partsOf(net.node(name)).obstacles.all.map(({ reason }) => reason);
+const warnings = (name: string): string => net.node(name).app.get(HealthService).warnings().join('\n');
+const folderOf = (name: string, key = name): string => memberFolder(join(net.directory, 'keys'), name, key);
+
+async function add(name: string, key = name): Promise<void> {
+  const settings = { MEMBERS_LIST: writeMembers(net.directory, MEMBERS), MEMBERS_FOLDER: folderOf(name, key) };
+  const watch = name === 'bolt' && { dialect: watchDisk(net, name, disk) };
+  await net.add(name, { bootstrap: MEMBERS, autoMine: true, isDurable: true, settings, ...watch });
+}
+
+beforeEach(async () => {
+  net = new SimNetwork({ settings: { NETWORK_NAME: 'members', BLOCKCHAIN_MAX_REORG_DEPTH: '6' } });
+  disk = net.simulateDisk('bolt', folderOf('bolt'));
+  for (const name of MEMBERS) await add(name);
+  await net.meshed();
+  await net.post('acme', 'first');
+  await net.final();
+  await net.signed();
+});
+
+afterEach(() => net.close());
+
+it.each(DISK_FAULTS)('with the fault "%s" a member is silent, says why, and resumes by itself', async (fault) => {
+  await net.stop('corp');
+  const stop = net.node('bolt').chain.events.on('committed', () => (disk.fault = fault));
+  await net.post('acme', 'pay 100 to X');
+  await net.pass(200_000);
+  stop();
+  expect([finalHeight('acme'), finalHeight('bolt')]).toEqual([1, 1]);
+  expect(warnings('bolt')).toMatch(/^members: bolt does not vote: .* cannot be written \(.*simulated disk fault\)/);
+  expect(members('acme').summary).toMatch(/^block 2 is not final: corp cannot be reached .*; bolt has not voted$/);
+  disk.fault = undefined;
+  await net.final(undefined, 5_000);
+  await net.signed();
+  expect([reasons('bolt'), net.violations]).toEqual([[], []]);
+});
+
+it('a member that restarts after a failed sync makes its record durable before it relays the votes in it', async () => {
+  disk.fault = 'record: sync fails';
+  await net.post('acme', 'pay 100 to X');
+  await net.until('bolt has tried to vote', () => reasons('bolt').includes('disk'));
+  await net.pass(5_000);
+  await net.kill('bolt');
+  disk.fault = undefined;
+  await net.restart('bolt');
+  await net.final();
+  expect(net.violations).toEqual([]);
+});
+
+it('a final block survives a power cut at a member that only voted for it', async () => {
+  await net.stop('corp');
+  const id = await net.post('acme', 'pay 100 to X');
+  await net.until('it is final', () => finalHeight('acme') === 2);
+  const loseUnsynced = disk.cutPower();
+  for (const name of ['acme', 'bolt']) await net.kill(name);
+  loseUnsynced();
+  await net.restart('bolt');
+  expect([net.node('bolt').chain.hasTransaction(id), net.violations]).toEqual([true, []]);
+});
+
+it.each([
+  ['a save counter', (record: string) => record],
+  ['no save counter', (record: string) => record.replaceAll(/,"saves":\d+/g, '')],
+])('a member with an old record that has %s keeps the final block of its database', async (_, edit) => {
+  await net.stop('corp');
+  const path = join(folderOf('bolt'), 'votes.json');
+  const record = readFileSync(path, 'utf8');
+  await net.post('acme', 'pay 100 to X');
+  await net.final();
+  const { hash } = members('bolt').finalBlock!;
+  for (const name of ['acme', 'bolt']) await net.stop(name);
+  writeFileSync(path, edit(record));
+  await net.restart('corp');
+  await net.mine('corp', 3);
+  await net.restart('bolt');
+  await net.pass(60_000);
+  expect([members('bolt').finalBlock!.hash, reasons('bolt')]).toEqual([hash, ['record']]);
+  await net.restart('acme');
+  await net.post('corp', 'later');
+  await net.final();
+  expect([net.contradictions, net.violations]).toEqual([[], []]);
+});
+
+it('max_reorg_depth does not keep members from agreeing', async () => {
+  await net.stop('corp');
+  net.partition(['acme'], ['bolt']);
+  await net.mine('acme', 8);
+  await net.mine('bolt', 10);
+  net.heal();
+  await net.final();
+  expect(finalHeight('acme')).toBe(11);
+});
+
+it('members do not prepare blocks that are too far ahead of their clocks', async () => {
+  net.partition(['acme'], ['bolt'], ['corp']);
+  net.jumpClock('acme', MONTH_MS);
+  await net.stop('bolt');
+  await net.mine('acme', 1);
+  net.jumpClock('acme', -MONTH_MS);
+  const { voting } = partsOf(net.node('acme'));
+  const future = net.node('acme').chain.tip.hash;
+  const cast: string[] = [];
+  members('acme').events.on('votes', (votes) => cast.push(...votes.map(({ hash }) => hash)));
+  expect(reasons('acme')).toEqual(['future-block']);
+  await net.mine('corp', 1);
+  net.heal();
+  await net.until('a block is final', () => voting.finalBlock.height > 1);
+  expect(cast).not.toEqual([]);
+  expect(cast).not.toContain(future);
+});
+
+it('every node names final blocks from the future as the reason why the chain stops', async () => {
+  for (const name of ['acme', 'bolt']) net.jumpClock(name, MONTH_MS);
+  await net.mine('acme', 7);
+  await net.final(['acme', 'bolt']);
+  for (const name of ['acme', 'bolt']) net.jumpClock(name, -MONTH_MS);
+  await net.pass(10_000);
+  expect(warnings('acme')).toMatch(/members: final block 2 is from the future \(\d{4}-/);
+  expect(members('corp').summary).toContain('a block that the other members follow is from the future');
+});
+
+it('after a contradiction a member casts no votes and serves no proofs, also after a restart', async () => {
+  net.partition(['acme', 'bolt'], ['corp', 'twin']);
+  for (const name of ['acme', 'bolt']) await net.stop(name);
+  writeFileSync(join(folderOf('twin', 'acme'), 'votes.json'), readFileSync(join(folderOf('acme'), 'votes.json')));
+  for (const name of ['acme', 'bolt']) await net.restart(name);
+  await add('twin', 'acme');
+  const id = await net.post('bolt', 'one');
+  await net.post('corp', 'other');
+  await net.final(['acme', 'bolt']);
+  await net.final(['corp', 'twin']);
+  net.heal();
+  await net.until('bolt knows', () => reasons('bolt').includes('contradiction'));
+  net.partition(['acme'], ['bolt'], ['corp', 'twin']);
+  await net.kill('bolt');
+  const { app } = await net.restart('bolt');
+  const cast: unknown[] = [];
+  members('bolt').events.on('votes', (votes) => cast.push(...votes));
+  expect(members('bolt').alarms[0]).toContain('contradicts the final block');
+  net.heal();
+  await net.mine('bolt', 1);
+  await net.pass(60_000);
+  expect(cast).toEqual([]);
+  expect(members('bolt').summary).toMatch(/^the log is split/);
+  expect(warnings('bolt')).toMatch(/^members: other members made block .*\nmembers: acme has signed two votes/);
+  for (const format of ['tlog', 'json']) {
+    const response = await app.inject(`/transactions/${id}/proof?format=${format}`);
+    expect([response.statusCode, response.json()]).toMatchObject([409, { code: 'log-split' }]);
+  }
+});

@@ -1,0 +1,124 @@
+import fs from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import { join } from 'node:path';
+import Sqlite from 'better-sqlite3';
+import { MEMBER_VOTES } from '../../src/node/config/member-files.js';
+import { DATABASE_FILE } from '../../src/node/storage/data-files.js';
+import { Connection, removeDatabaseFile } from '../../src/node/storage/database-file.js';
+import type { Database } from '../../src/node/storage/database.js';
+
+export const DISK_FAULTS = ['record: no space', 'record: sync fails', 'database: no space'] as const;
+export type DiskFault = (typeof DISK_FAULTS)[number];
+
+const SYNCHRONOUS_FULL = 2;
+const inodeOf = (path: string): number | undefined => fs.statSync(path, { throwIfNoEntry: false })?.ino;
+const systemError = (code: string): Error => Object.assign(new Error(`${code}: simulated disk fault`), { code });
+
+/**
+ * The disk of one member, below the node's own storage code: it intercepts writes, syncs and commits. It can fail, and it
+ * knows what a power cut would leave. One can exist at a time; close it after use.
+ */
+export class SimDisk {
+  fault: DiskFault | undefined;
+  /** Every line of the vote record that was ever safe from a power cut. */
+  readonly syncedRecords = new Set<string>();
+  /** The id of the last block that is safe from a power cut. */
+  syncedBlockId = 0;
+  readonly #folder: string;
+  readonly #recordPath: string;
+  readonly #databasePath: string;
+  readonly #real = { fsyncSync: fs.fsyncSync, writeFileSync: fs.writeFileSync };
+  /** Synced content by inode, and the inode that the synced directory has under the record's name. */
+  readonly #contents = new Map<number | undefined, string>();
+  #recordInode: number | undefined;
+  #database: Database | undefined;
+  #databaseImage: Buffer | undefined;
+
+  constructor(memberFolder: string, dataDir: string) {
+    this.#folder = memberFolder;
+    this.#recordPath = join(memberFolder, MEMBER_VOTES);
+    this.#databasePath = join(dataDir, DATABASE_FILE);
+    this.#takeRecordAsSynced();
+    this.#interceptFiles();
+    this.#interceptCommits();
+  }
+
+  /** @returns a function that resets the files to what is synced now. Call it once the node is dead. */
+  cutPower(): () => void {
+    const [record, image] = [this.#contents.get(this.#recordInode) ?? '', this.#databaseImage];
+    const { syncedBlockId } = this;
+    return () => {
+      this.#real.writeFileSync(this.#recordPath, record);
+      this.#takeRecordAsSynced();
+      removeDatabaseFile(this.#databasePath);
+      if (image !== undefined) this.#real.writeFileSync(this.#databasePath, image);
+      [this.#databaseImage, this.syncedBlockId] = [image, syncedBlockId];
+    };
+  }
+
+  close(): void {
+    Object.assign(fs, this.#real);
+    syncBuiltinESMExports();
+    Reflect.deleteProperty(Connection.prototype, 'transaction');
+  }
+
+  #takeRecordAsSynced(): void {
+    this.#recordInode = inodeOf(this.#recordPath);
+    this.#contents.set(this.#recordInode, fs.readFileSync(this.#recordPath, 'utf8'));
+  }
+
+  #interceptFiles(): void {
+    fs.writeFileSync = (path, data, options) => {
+      const isFull = this.fault === 'record: no space' && String(path).startsWith(this.#recordPath);
+      if (!isFull) return this.#real.writeFileSync(path, data, options);
+      this.#real.writeFileSync(path, (data as string).slice(0, 100), { ...(options as object), flush: false });
+      throw systemError('ENOSPC');
+    };
+    fs.fsyncSync = (handle) => {
+      const { ino } = fs.fstatSync(handle);
+      const record = [this.#recordPath, `${this.#recordPath}.new`].find((path) => inodeOf(path) === ino);
+      if (record !== undefined && this.fault === 'record: sync fails') throw systemError('EIO');
+      this.#real.fsyncSync(handle);
+      if (record !== undefined) this.#contents.set(ino, fs.readFileSync(record, 'utf8'));
+      else if (ino === inodeOf(this.#folder)) this.#recordInode = inodeOf(this.#recordPath);
+      else if (ino === inodeOf(`${this.#databasePath}-wal`)) this.#takeDatabaseAsSynced();
+      this.syncedRecords.add(this.#contents.get(this.#recordInode)?.split('\n').at(-2) ?? '');
+    };
+    syncBuiltinESMExports();
+  }
+
+  #interceptCommits(): void {
+    const wrap = (database: Database, work: (...args: unknown[]) => unknown): unknown => {
+      const transaction = (body: typeof work): Sqlite.Transaction => Sqlite.prototype.transaction.call(database, body);
+      if (database.name !== this.#databasePath) return transaction(work);
+      this.#database = database;
+      const changes = database.prepare<[], number>('SELECT total_changes()').pluck();
+      const failing = transaction((...args) => {
+        const before = changes.get();
+        const result = work(...args);
+        if (this.fault !== 'database: no space' || changes.get() === before) return result;
+        throw new Sqlite.SqliteError('simulated disk fault', 'SQLITE_FULL');
+      });
+      const immediate = (...args: unknown[]): unknown => {
+        const before = changes.get();
+        const result = failing.immediate(...args);
+        const isCommitted = !database.inTransaction && changes.get() !== before;
+        if (isCommitted && database.pragma('synchronous', { simple: true }) === SYNCHRONOUS_FULL) {
+          this.#takeDatabaseAsSynced();
+        }
+        return result;
+      };
+      const deferred = (...args: unknown[]): unknown => failing.deferred(...args);
+      return Object.assign((...args: unknown[]) => failing(...args), { immediate, deferred });
+    };
+    Connection.prototype.transaction = function (this: Database, work: (...args: unknown[]) => unknown) {
+      return wrap(this, work);
+    } as Database['transaction'];
+  }
+
+  #takeDatabaseAsSynced(): void {
+    if (this.#database?.open !== true) return;
+    this.#databaseImage = this.#database.serialize();
+    this.syncedBlockId = this.#database.prepare<[], number>('SELECT max(id) FROM blocks').pluck().get() ?? 0;
+  }
+}
