@@ -41,6 +41,19 @@ export function readSigners(text: string): SignerLine[] {
   });
 }
 
+/** The content of members.txt. */
+export interface SignerFile {
+  readonly lines: readonly SignerLine[];
+  /** The lines that begin with `# stolen`. Other programs take them for comments. */
+  readonly stolen: readonly SignerLine[];
+}
+
+/** @throws ProofError `signers`, as readSigners. */
+export function readSignerFile(text: string): SignerFile {
+  const marked = text.split(/\r?\n/).flatMap((line) => /^# stolen (.* ssh-ed25519 .*)/.exec(line)?.[1] ?? []);
+  return { lines: readSigners(text), stolen: readSigners(marked.join('\n')) };
+}
+
 /** @returns undefined for an authority, which signs no entries; or what is wrong. */
 function readLine(line: string): SignerLine | string | undefined {
   if (/[\v\f]/.test(line)) return 'has a control character';

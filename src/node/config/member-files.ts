@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { OwnKey } from '../../consensus/private-key.js';
-import { readSigners, type SignerLine } from '../../consensus/proofs/allowed-signers.js';
+import { readSignerFile, type SignerFile } from '../../consensus/proofs/allowed-signers.js';
 import { plainText } from '../../consensus/proofs/plain-text.js';
 import { readWitnessKey } from './key-files.js';
 import type { MembersSection } from './node-config.js';
@@ -37,44 +37,45 @@ export function readMembers(
     const reason = `needs a network with a name of its own: set network.name (is "${network}", as in all tests)`;
     problems.push(`${place('list')}: ${reason}`);
   }
-  const lines = readList(list, place('list'), problems);
-  if (folder === undefined) return { list: lines, key: undefined, votesPath: undefined };
+  const file = readMemberList(list);
+  if (typeof file === 'string') problems.push(`${place('list')}: ${JSON.stringify(list)} ${file}`);
+  const loaded = typeof file === 'string' ? undefined : { path: list, file };
+  if (folder === undefined) return { list: loaded, key: undefined, votesPath: undefined };
   return {
-    list: lines,
+    list: loaded,
     key: readKey(folder, network, place('folder'), problems),
     votesPath: join(folder, MEMBER_VOTES),
   };
 }
 
-function readList(path: string, place: string | undefined, problems: string[]): readonly SignerLine[] {
-  const refuse = (reason: string): [] => (problems.push(`${place}: ${JSON.stringify(path)} ${reason}`), []);
+/** @returns what is wrong with the file, as the rest of a sentence that begins with its name. */
+export function readMemberList(path: string): SignerFile | string {
   let text: string;
   try {
     text = plainText(readFileSync(path)).toString('utf8');
   } catch (error) {
-    return refuse(whyUnreadable(error));
+    return whyUnreadable(error);
   }
   try {
-    const lines = readSigners(text);
+    const file = readSignerFile(text);
+    const { lines } = file;
     const other = lines.find(({ fingerprint, validBefore }) => fingerprint === undefined && validBefore === Infinity);
     if (other !== undefined)
-      return refuse(
-        `has a key of ${other.names[0]} that cannot vote: make one of Ed25519 with \`minichain member key\``,
-      );
+      return `has a key of ${other.names[0]} that cannot vote: make one of Ed25519 with \`minichain member key\``;
     const keys = lines.flatMap(({ fingerprint }) => fingerprint ?? []);
     const twice = keys.find((key, at) => keys.indexOf(key) !== at);
-    if (twice !== undefined) return refuse(`has the key ${twice} twice: each member needs a key of its own`);
+    if (twice !== undefined) return `has the key ${twice} twice: each member needs a key of its own`;
     if (!lines.some(({ fingerprint, validBefore }) => fingerprint !== undefined && validBefore === Infinity)) {
-      return refuse('names no member that can vote: it needs a line such as "acme ssh-ed25519 AAAA..." for each');
+      return 'names no member that can vote: it needs a line such as "acme ssh-ed25519 AAAA..." for each';
     }
     const names = lines.flatMap((line) =>
       line.validBefore === Infinity && line.namespaces === undefined ? line.names : [],
     );
     const double = names.find((name, at) => names.indexOf(name) !== at);
-    if (double === undefined) return lines;
-    return refuse(`has two keys of ${double} that vote: remove the old line, or give it valid-before="YYYYMMDDZ"`);
+    if (double === undefined) return file;
+    return `has two keys of ${double} that vote: remove the old line, or give it valid-before="YYYYMMDDZ"`;
   } catch (error) {
-    return refuse(`cannot be used: ${(error as Error).message}`);
+    return `cannot be used: ${(error as Error).message}`;
   }
 }
 

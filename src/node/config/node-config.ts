@@ -1,7 +1,7 @@
 import type { KeyObject } from 'node:crypto';
 import type { Hash } from '../../consensus/codec.js';
 import type { OwnKey } from '../../consensus/private-key.js';
-import type { SignerLine } from '../../consensus/proofs/allowed-signers.js';
+import type { SignerFile } from '../../consensus/proofs/allowed-signers.js';
 
 type LogLevel = 'debug' | 'info' | 'warn' | 'error' | 'silent';
 type LogFormat = 'pretty' | 'json';
@@ -127,8 +127,8 @@ interface WitnessSection {
 
 /** Who has a say in the network. */
 export interface MembersSection {
-  /** The lines of members.txt; undefined = nobody votes, and work alone decides. */
-  readonly list: readonly SignerLine[] | undefined;
+  /** members.txt as it was at start-up; undefined = nobody votes, and work alone decides. */
+  readonly list: { readonly path: string; readonly file: SignerFile } | undefined;
   /** Of this node's member; undefined = the node only watches. */
   readonly key: OwnKey | undefined;
   /** The record of its votes. */

@@ -40,6 +40,42 @@ export const OBSTACLE_REASONS = [
 
 const obstacleSchema = z.object({ reason: z.enum(OBSTACLE_REASONS), text: z.string() });
 
+const listedSchema = z.object({
+  name: z.string(),
+  key: z.string().meta({ description: 'The fingerprint of its key, as `ssh-keygen -l` prints it.' }),
+});
+
+const versionSchema = z.object({
+  number: z.int().meta({ description: '0: the list is not in the log yet.' }),
+  id: hashSchema.meta({ description: 'What votes sign. The id of version 0 is the genesis.' }),
+  fingerprint: z.string().meta({
+    description: "Of the export that ends with this version. For version 0: of this node's members.txt.",
+  }),
+  block: hashSchema.meta({ description: 'The block at which it took effect.' }),
+  since: z.iso.datetime().nullable().meta({ description: 'The time of that block; null for version 0.' }),
+  members: z.array(listedSchema),
+  isRecovery: z.boolean().meta({ description: 'Was it installed with `minichain member recover`?' }),
+});
+
+const changeSchema = z.object({
+  version: z.int().meta({ description: 'The number that it will have.' }),
+  added: z.array(listedSchema),
+  removed: z.array(listedSchema),
+  stolen: z.array(z.string()).meta({ description: 'Fingerprints of the keys that it declares stolen.' }),
+  approved: z.array(listedSchema),
+  notApproved: z.array(listedSchema).meta({ description: 'Of the old and the new list.' }),
+  required: z.array(listedSchema).meta({ description: 'Those in `notApproved` whose approval is indispensable.' }),
+  isOwn: z.boolean().meta({ description: "Is it what this node's members.txt asks for?" }),
+  summary: z.string().meta({ description: 'The change and whose approval is missing, in words.' }),
+});
+
+const fileSchema = z.object({
+  state: z.enum(['same', 'change', 'stale', 'broken']).meta({
+    description: 'Compared with the list in force. A stale or broken file approves nothing.',
+  }),
+  problem: z.string().nullable().meta({ description: 'Why it is stale or broken.' }),
+});
+
 /** GET /members */
 export const membersSchema = z
   .object({
@@ -50,6 +86,17 @@ export const membersSchema = z
     final: finalBlockSchema,
     list: z.string().nullable().meta({ description: 'SHA-256 over the names and keys that vote.' }),
     members: z.array(memberSchema),
+    versions: z.array(versionSchema).optional().meta({
+      description: 'All versions of the member list that this node knows. The last one is in force.',
+    }),
+    pending: z.array(changeSchema).optional().meta({
+      description:
+        "Changes that have approvals or that this node's file asks for; the one with the most approvals first.",
+    }),
+    file: fileSchema.optional().meta({ description: "This node's members.txt." }),
+    notes: z.array(z.string()).optional().meta({
+      description: 'What an operator should know about the list: a stale file, a key without a vote, the migration.',
+    }),
     problem: z
       .string()
       .nullable()
@@ -66,4 +113,6 @@ export const membersSchema = z
 
 export type Members = z.infer<typeof membersSchema>;
 export type Obstacle = z.infer<typeof obstacleSchema>;
+export type VersionView = z.infer<typeof versionSchema>;
+export type ChangeView = z.infer<typeof changeSchema>;
 export type MemberView = Members['members'][number];

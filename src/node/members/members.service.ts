@@ -34,7 +34,7 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     const log = logger.child({ module: 'members' });
     const { list } = config.members;
     this.events = events;
-    this.parts = list && assembleMembers(list, { chain, clock, config, database, events, faults, log });
+    this.parts = list && assembleMembers(list.file.lines, { chain, clock, config, database, events, faults, log });
   }
 
   get voters(): Voters | undefined {

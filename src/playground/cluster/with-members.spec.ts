@@ -13,7 +13,7 @@ it('withMembers: makes a network, a list and keys once; a node that comes later 
   const first = plan(3).map(({ config }) => config);
   expect(first.map(({ node }) => node.dataDir)).toEqual([1, 2, 3].map((n) => join(dataDir, `members/node${n}`)));
   expect(first[0]!.network.name).toMatch(/^members-[0-9a-f]{8}$/);
-  expect(first[0]!.members.list!.map(({ names }) => names[0])).toEqual(['node-1', 'node-2', 'node-3']);
+  expect(first[0]!.members.list!.file.lines.map(({ names }) => names[0])).toEqual(['node-1', 'node-2', 'node-3']);
   const keysOf = (configs: typeof first) =>
     configs.map(({ members }) => members.key && Buffer.from(members.key.publicKey));
   expect(new Set(keysOf(first).map(String)).size).toBe(3);

@@ -1,0 +1,108 @@
+// From approvals in the chain to the block at which the member list changes.
+import { quorumOf } from '../finality.js';
+import { hasKey, hasSameMembers, inForce, isRetired, isWellFormed, proposalText, readProposal } from './version.js';
+import type { History, ListedMember, MemberKey, Proposal } from './version.js';
+
+/** A signed entry by which a key approves a successor of the list in force. */
+export interface Approval {
+  readonly key: MemberKey;
+  readonly proposal: Proposal;
+  /** The text of the proposal. */
+  readonly text: string;
+  /** Of the approvals of one key, the one with the highest serial counts. */
+  readonly serial: number;
+}
+
+/** A proposal that members have approved, and the keys whose approval it still needs. */
+export interface PendingChange {
+  readonly proposal: Proposal;
+  readonly approved: readonly ListedMember[];
+  /** All members of the old and the new list that have not approved. Not all of them are needed. */
+  readonly notApproved: readonly ListedMember[];
+  /** Those of them without whom the change cannot take effect: keys that are new to the log. */
+  readonly required: readonly ListedMember[];
+  readonly isAccepted: boolean;
+}
+
+const APPROVAL = /^([^]*\n)serial ([1-9]\d{0,8})\n$/;
+
+export function approvalText(proposal: Proposal, serial: number): string {
+  return `${proposalText(proposal)}serial ${serial}\n`;
+}
+
+/** @param data of a signed entry. @returns undefined for any text that is not exactly an approval. */
+export function readApproval(key: MemberKey, data: string): Approval | undefined {
+  const [, text = '', serial] = APPROVAL.exec(data) ?? [];
+  const proposal = readProposal(text);
+  return proposal && { key, proposal, text, serial: Number(serial) };
+}
+
+/**
+ * The approvals that count after one more block. A key outside the list counts only while a member's approval names it, so
+ * unknown keys cannot make the result grow.
+ * @param standing those that counted before the block. @param added those in the block, in their order.
+ */
+export function standingAfter(
+  history: History,
+  standing: readonly Approval[],
+  added: readonly Approval[],
+): readonly Approval[] {
+  if (added.length === 0) return standing;
+  const { id, number, members } = inForce(history);
+  const byKey = new Map(standing.map((approval) => [approval.key, approval]));
+  const isNamed = (key: MemberKey): boolean =>
+    members.some((member) => hasKey(byKey.get(member.key)?.proposal.members ?? [], key));
+  const note = (approval: Approval): void => {
+    const { key, proposal, serial } = approval;
+    const isForNext = proposal.after === id && proposal.number === number + 1;
+    if (isForNext && serial > (byKey.get(key)?.serial ?? 0)) byKey.set(key, approval);
+  };
+  for (const approval of added) if (hasKey(members, approval.key)) note(approval);
+  for (const approval of added) if (!hasKey(members, approval.key) && isNamed(approval.key)) note(approval);
+  return [...byKey.values()].filter(({ key }) => hasKey(members, key) || isNamed(key));
+}
+
+/** The valid successors that have approvals, the one with the most first. */
+export function pendingChanges(history: History, standing: readonly Approval[]): PendingChange[] {
+  const byText = new Map<string, { proposal: Proposal; keys: MemberKey[] }>();
+  for (const { text, proposal, key } of standing) {
+    byText.set(text, { proposal, keys: [...(byText.get(text)?.keys ?? []), key] });
+  }
+  return [...byText.values()]
+    .filter(({ proposal }) => isSuccessor(history, proposal))
+    .map(({ proposal, keys }) => changeOf(history, proposal, keys))
+    .sort((one, other) => other.approved.length - one.approved.length);
+}
+
+/** The successor that has enough approvals, if any. Two cannot have, because quorums of the old list overlap. */
+export function acceptedBy(history: History, standing: readonly Approval[]): Proposal | undefined {
+  return pendingChanges(history, standing).find(({ isAccepted }) => isAccepted)?.proposal;
+}
+
+/** It takes a quorum of the old list, a quorum of the new list, and every new key. In version 1 all keys are new. */
+export function changeOf(history: History, proposal: Proposal, keys: readonly MemberKey[]): PendingChange {
+  const now = inForce(history);
+  const hasApproved = ({ key }: ListedMember): boolean => keys.includes(key);
+  const hasQuorum = (list: readonly ListedMember[]): boolean =>
+    list.filter(hasApproved).length >= quorumOf(list.length);
+  const added = proposal.members.filter(({ key }) => !hasKey(now.members, key));
+  const everyone = [...now.members, ...added];
+  const required = (now.number === 0 ? proposal.members : added).filter((member) => !hasApproved(member));
+  return {
+    proposal,
+    approved: everyone.filter(hasApproved),
+    notApproved: everyone.filter((member) => !hasApproved(member)),
+    required,
+    isAccepted: hasQuorum(now.members) && hasQuorum(proposal.members) && required.length === 0,
+  };
+}
+
+function isSuccessor(history: History, { number, members, stolen, dated, past, recovery }: Proposal): boolean {
+  const now = inForce(history);
+  if (recovery !== undefined || !isWellFormed(members)) return false;
+  if (members.some(({ key }) => isRetired(history, key) || stolen.includes(key))) return false;
+  if (members.some(({ name, key }) => now.members.some((old) => old.key === key && old.name !== name))) return false;
+  if (number === 1) return true;
+  // An approval of the list in force only withdraws an earlier one.
+  return dated.length === 0 && past.length === 0 && (stolen.length > 0 || !hasSameMembers(members, now.members));
+}

@@ -1,0 +1,35 @@
+// What members.txt says, reduced to the keys that matter for one network.
+import type { Hash } from '../codec.js';
+import { membersOf, type SignerFile, type SignerLine } from '../proofs/allowed-signers.js';
+import type { DatedMember, ListedMember } from './version.js';
+
+export interface FileKey extends DatedMember {
+  /** Its line begins with `# stolen`. */
+  readonly isStolen: boolean;
+}
+
+/** The Ed25519 keys of the file whose namespaces include this network. */
+export function fileKeysOf({ lines, stolen }: SignerFile, genesis: Hash): FileKey[] {
+  const keysOf = (some: readonly SignerLine[], isStolen: boolean): FileKey[] =>
+    membersOf(
+      some.filter(({ fingerprint }) => fingerprint !== undefined),
+      genesis,
+    ).flatMap(({ name, keys }) =>
+      keys.map(({ publicKey, validAfter, validBefore }) => ({
+        name,
+        key: Buffer.from(publicKey).toString('hex'),
+        validAfter: validAfter > 0 ? validAfter : undefined,
+        validBefore: validBefore === Infinity ? undefined : Math.max(0, validBefore),
+        isStolen,
+      })),
+    );
+  return [...keysOf(lines, false), ...keysOf(stolen, true)];
+}
+
+/** Only `valid-before` or `# stolen` takes a vote away, whatever the date. */
+export function votersIn(file: readonly FileKey[]): ListedMember[] {
+  const stolen = new Set(file.flatMap(({ key, isStolen }) => (isStolen ? key : [])));
+  return file
+    .filter(({ key, validBefore }) => validBefore === undefined && !stolen.has(key))
+    .map(({ name, key }) => ({ name, key }));
+}
