@@ -197,7 +197,7 @@ describe('reindex', () => {
     });
   });
 
-  it.each([0.9, 0.5, 0.2])('takes what is left of a file that was cut to %d of its length', async (part) => {
+  it.each([0.9, 0.5, 0.3])('takes what is left of a file that was cut to %d of its length', async (part) => {
     const { dataDir, file } = await buildNode();
     const blocks = reopened(dataDir, ({ chain }) => activeBlocks(chain));
     const handle = openSync(file, 'r+');

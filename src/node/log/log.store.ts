@@ -1,6 +1,7 @@
 import type { Hash } from '../../consensus/codec.js';
 import type { Tiles } from '../../consensus/proofs/log-tree.js';
 import type { Database } from '../storage/database.js';
+import type { MetaKey } from '../storage/tables.js';
 import { createTransact, type Transact } from '../storage/transact.js';
 
 /** The signature lines of the checkpoint of this size. */
@@ -9,14 +10,11 @@ export interface Signed {
   readonly lines: string;
 }
 
-/** Not part of the schema: older programs pass them over, and the blocks give all but the signatures again. */
-export function makeLogTables(database: Database): void {
-  database.exec(`
-    CREATE TABLE IF NOT EXISTS log_tiles (id INTEGER PRIMARY KEY, hashes BLOB NOT NULL) STRICT;
-    CREATE TABLE IF NOT EXISTS log_sizes (height INTEGER PRIMARY KEY, size INTEGER NOT NULL) STRICT;
-    CREATE TABLE IF NOT EXISTS log_signed (size INTEGER PRIMARY KEY, time INTEGER NOT NULL, lines TEXT NOT NULL) STRICT;
-  `);
-}
+/** The hash of the last block in the log. */
+const READ_TO_KEY: MetaKey = 'log_read_to';
+/** Part of the stored format. A level covers 8 bits of a leaf index, so 8 levels suffice for any log. */
+const TILE_LEVELS = 8;
+const MAX_SIGNED_ROWS = 8;
 
 /** The hashes of the log, its size after each block, and the checkpoints that a quorum has signed. */
 export interface LogStore extends Tiles {
@@ -26,48 +24,75 @@ export interface LogStore extends Tiles {
   sizeAt(height: number): number;
   setSize(height: number, size: number): void;
   setLastBlock(hash: Hash): void;
-  /** The first few from this size on. */
+  /** The first few checkpoints of at least this size. */
   signedFrom(size: number): Signed[];
-  /** The last one up to this size. */
+  /** The last checkpoint of at most this size, if there is one. */
   signedUpTo(size: number): Signed[];
-  /** Of neighbours that prove the same time, the greater one is enough. */
+  /** Also deletes a neighbouring checkpoint if the next larger one proves the same time or an earlier one. */
   saveSigned(signed: Signed, time: number): void;
   dropSignedAbove(size: number): void;
 }
 
 export function openLogStore(database: Database): LogStore {
-  makeLogTables(database);
-  // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- LogStore says what each query gives
-  const one = <T>(sql: string): ((...values: unknown[]) => T) => {
-    const statement = database.prepare(sql).pluck();
-    return (...values) => statement.get(...values) as T;
-  };
-  const write = (sql: string): ((...values: unknown[]) => void) => {
-    const statement = database.prepare(sql);
-    return (...values) => void statement.run(...values);
-  };
-  const signed = (where: string): ((size: number) => Signed[]) => {
-    const statement = database.prepare<[number], Signed>(`SELECT size, lines FROM log_signed WHERE ${where}`);
-    return (size) => statement.all(size);
-  };
-  const save = write('REPLACE INTO log_signed VALUES (?, ?, ?)');
-  const thinOut = write(`
-    DELETE FROM log_signed AS old WHERE size IN (SELECT size FROM log_signed WHERE size <= ? ORDER BY size DESC LIMIT 2)
-    AND time >= (SELECT time FROM log_signed WHERE size > old.size ORDER BY size LIMIT 1)`);
+  const statements = prepareStatements(database);
   return {
     transact: createTransact(database),
-    readTile: one('SELECT hashes FROM log_tiles WHERE id = ? + ? * 8'),
-    writeTile: write('REPLACE INTO log_tiles VALUES (? + ? * 8, ?)'),
-    lastBlock: one("SELECT value FROM meta WHERE key = 'log_read_to'"),
-    setLastBlock: write("REPLACE INTO meta VALUES ('log_read_to', ?)"),
-    sizeAt: one('SELECT total(size) FROM log_sizes WHERE height = ?'),
-    setSize: write('REPLACE INTO log_sizes VALUES (?, ?)'),
-    signedFrom: signed('size >= ? ORDER BY size LIMIT 8'),
-    signedUpTo: signed('size <= ? ORDER BY size DESC LIMIT 1'),
-    saveSigned({ size, lines }, time) {
-      save(size, time, lines);
-      thinOut(size);
+    readTile(level, number) {
+      const hashes = statements.readTile.get(tileId(level, number));
+      if (hashes === undefined) throw new Error(`tile ${number} of level ${level} is missing from the log`);
+      return hashes;
     },
-    dropSignedAbove: write('DELETE FROM log_signed WHERE size > ?'),
+    writeTile(level, number, hashes) {
+      statements.writeTile.run(tileId(level, number), hashes);
+    },
+    lastBlock: () => statements.lastBlock.get(READ_TO_KEY),
+    setLastBlock(hash) {
+      statements.setLastBlock.run(READ_TO_KEY, hash);
+    },
+    sizeAt: (height) => statements.sizeAt.get(height) ?? 0,
+    setSize(height, size) {
+      statements.setSize.run(height, size);
+    },
+    signedFrom: (size) => statements.signedFrom.all(size, MAX_SIGNED_ROWS),
+    signedUpTo: (size) => statements.signedUpTo.all(size),
+    saveSigned({ size, lines }, time) {
+      statements.saveSigned.run(size, time, lines);
+      statements.dropRedundantSigned.run(size);
+    },
+    dropSignedAbove(size) {
+      statements.dropSignedAbove.run(size);
+    },
+  };
+}
+
+/** The key of a tile in `log_tiles`. */
+function tileId(level: number, number: number): number {
+  return number * TILE_LEVELS + level;
+}
+
+function prepareStatements(database: Database) {
+  return {
+    readTile: database.prepare<[id: number], Buffer>('SELECT hashes FROM log_tiles WHERE id = ?').pluck(),
+    writeTile: database.prepare<[id: number, hashes: Buffer]>('REPLACE INTO log_tiles (id, hashes) VALUES (?, ?)'),
+    lastBlock: database.prepare<[MetaKey], Hash>('SELECT value FROM meta WHERE key = ?').pluck(),
+    setLastBlock: database.prepare<[MetaKey, Hash]>('REPLACE INTO meta (key, value) VALUES (?, ?)'),
+    sizeAt: database.prepare<[height: number], number>('SELECT size FROM log_sizes WHERE height = ?').pluck(),
+    setSize: database.prepare<[height: number, size: number]>('REPLACE INTO log_sizes (height, size) VALUES (?, ?)'),
+    signedFrom: database.prepare<[size: number, limit: number], Signed>(
+      'SELECT size, lines FROM log_signed WHERE size >= ? ORDER BY size LIMIT ?',
+    ),
+    signedUpTo: database.prepare<[size: number], Signed>(
+      'SELECT size, lines FROM log_signed WHERE size <= ? ORDER BY size DESC LIMIT 1',
+    ),
+    saveSigned: database.prepare<[size: number, time: number, lines: string]>(
+      'REPLACE INTO log_signed (size, time, lines) VALUES (?, ?, ?)',
+    ),
+    // Only the checkpoint just saved and its predecessor can have become redundant.
+    dropRedundantSigned: database.prepare<[size: number]>(`
+      DELETE FROM log_signed AS old
+      WHERE size IN (SELECT size FROM log_signed WHERE size <= ? ORDER BY size DESC LIMIT 2)
+        AND time >= (SELECT time FROM log_signed WHERE size > old.size ORDER BY size LIMIT 1)
+    `),
+    dropSignedAbove: database.prepare<[size: number]>('DELETE FROM log_signed WHERE size > ?'),
   };
 }

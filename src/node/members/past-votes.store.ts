@@ -6,40 +6,72 @@ import { createTransact } from '../storage/transact.js';
 /** About 15 MB with three members. */
 const KEPT_ROUNDS = 10_000;
 
-/** Certificates of earlier rounds. When a liar has split the network, one side is rounds ahead, and the evidence lies here. */
+/** The stored format: each round has two consecutive ids, the first for its prepares and the second for its commits. */
+const IDS_PER_ROUND = 2;
+const ID_OFFSETS: Readonly<Record<SignedVote['kind'], number>> = { prepare: 0, commit: 1 };
+
+/**
+ * Certificates of earlier rounds. When an equivocating member has split the network, one side is several rounds ahead, and these
+ * certificates contain the evidence.
+ */
 export interface PastVotes {
   keep(certificate: Certificate<SignedVote>): void;
-  /** Of the first two certificates from this round on. */
+  /** The votes of the first two certificates from this round on. */
   from(round: number): SignedVote[];
   /** The commits of the last final block. */
   lastFinal(): SignedVote[];
 }
 
 export function openPastVotes(database: Database): PastVotes {
-  // Not part of the schema: older programs pass it over. The id is twice the round, and one more for commits.
-  database.exec('CREATE TABLE IF NOT EXISTS past_votes (id INTEGER PRIMARY KEY, votes TEXT NOT NULL) STRICT');
-  const add = database.prepare('REPLACE INTO past_votes VALUES (?, ?)');
-  const drop = database.prepare('DELETE FROM past_votes WHERE id < ?');
-  const read = database.prepare<[number], string>('SELECT votes FROM past_votes WHERE id >= ? ORDER BY id LIMIT 2');
-  const last = database.prepare<[], string>('SELECT votes FROM past_votes WHERE id % 2 = 1 ORDER BY id DESC LIMIT 1');
+  const statements = prepareStatements(database);
   const transact = createTransact(database);
-  const seen = new WeakSet<object>();
+  const seen = new WeakSet<Certificate<SignedVote>>();
   return {
     keep(certificate) {
       const { round, votes } = certificate;
-      if (seen.has(certificate) || round === 0) return;
-      // Tried once: a database that cannot be written must not stop the votes.
+      const [vote] = votes;
+      if (seen.has(certificate) || round === 0 || vote === undefined) return;
+      // Each certificate is tried only once, so that an unwritable database does not stop the voting.
       seen.add(certificate);
       transact(() => {
-        add.run(2 * round + Number(votes[0]!.kind === 'commit'), JSON.stringify(votes));
-        drop.run(2 * (round - KEPT_ROUNDS));
+        statements.save.run(certificateId(round, vote.kind), JSON.stringify(votes));
+        statements.dropBefore.run(firstIdOf(round - KEPT_ROUNDS));
       }, 'soon');
     },
-    lastFinal: () => JSON.parse(last.pluck().get() ?? '[]') as SignedVote[],
-    from: (round) =>
-      read
-        .pluck()
-        .all(2 * round)
-        .flatMap((text) => JSON.parse(text) as SignedVote[]),
+    lastFinal() {
+      const json = statements.lastCommits.get();
+      return json === undefined ? [] : parseVotes(json);
+    },
+    from: (round) => statements.firstTwoFrom.all(firstIdOf(round)).flatMap(parseVotes),
+  };
+}
+
+function firstIdOf(round: number): number {
+  return round * IDS_PER_ROUND;
+}
+
+function certificateId(round: number, kind: SignedVote['kind']): number {
+  return firstIdOf(round) + ID_OFFSETS[kind];
+}
+
+/** The SQL condition that selects the certificates of one kind. */
+function whereKindIs(kind: SignedVote['kind']): string {
+  return `id % ${IDS_PER_ROUND} = ${ID_OFFSETS[kind]}`;
+}
+
+function parseVotes(json: string): SignedVote[] {
+  return JSON.parse(json) as SignedVote[];
+}
+
+function prepareStatements(database: Database) {
+  return {
+    save: database.prepare<[id: number, votes: string]>('REPLACE INTO past_votes (id, votes) VALUES (?, ?)'),
+    dropBefore: database.prepare<[id: number]>('DELETE FROM past_votes WHERE id < ?'),
+    firstTwoFrom: database
+      .prepare<[id: number], string>('SELECT votes FROM past_votes WHERE id >= ? ORDER BY id LIMIT 2')
+      .pluck(),
+    lastCommits: database
+      .prepare<[], string>(`SELECT votes FROM past_votes WHERE ${whereKindIs('commit')} ORDER BY id DESC LIMIT 1`)
+      .pluck(),
   };
 }

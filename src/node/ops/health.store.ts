@@ -1,8 +1,11 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { Statement } from 'better-sqlite3';
 import type { Database } from '../storage/database.js';
+import type { MetaKey } from '../storage/tables.js';
 import { DATABASE } from '../storage/database-token.js';
 import { createTransact, type Transact } from '../storage/transact.js';
+
+const PROBE_KEY: MetaKey = 'health_probe_ms';
 
 @Injectable()
 export class HealthStore {
@@ -12,7 +15,7 @@ export class HealthStore {
   constructor(@Inject(DATABASE) database: Database) {
     this.#transact = createTransact(database);
     this.#probe = database.prepare(`
-      INSERT INTO meta (key, value) VALUES ('health_probe_ms', ?)
+      INSERT INTO meta (key, value) VALUES ('${PROBE_KEY}', ?)
       ON CONFLICT (key) DO UPDATE SET value = excluded.value
     `);
   }

@@ -16,6 +16,7 @@ import {
   namingDamage,
   namingObstacle,
 } from './storage-errors.js';
+import { createOptionalTables } from './table-schema.js';
 
 interface Identity {
   readonly path: string;
@@ -148,6 +149,7 @@ function prepare(database: Database, file: string, log: Logger): Database {
   if (!inMemory) checkDamage(database, file);
   database.pragma(`cache_size = -${PAGE_CACHE_KIB}`);
   migrate(database, file, log);
+  createOptionalTables(database);
   // From now on the event loop runs: it must not wait for a lock of another program. Callers try again.
   database.pragma('busy_timeout = 0');
   return database;

@@ -1,9 +1,10 @@
 import { statSync } from 'node:fs';
-import Sqlite from 'better-sqlite3';
 import { hashFromBytes, type Hash } from '../../consensus/codec.js';
 import { hash256 } from '../../consensus/hash.js';
 import { HEADER_BYTES } from '../../consensus/header.js';
+import { copyTables, type CopyReport } from './copy-tables.js';
 import { Connection } from './database-file.js';
+import { isCorruption, tryRead } from './read-corrupt.js';
 import { checkSchema } from './storage-errors.js';
 import type { Database } from './database.js';
 
@@ -60,14 +61,14 @@ export class Salvage {
     try {
       // Else SQLite reads nothing at all of a file that is shorter than it says itself.
       this.#database.unsafeMode(true);
-      this.#attempt(() => this.#database.pragma('writable_schema = ON'));
+      tryRead(() => this.#database.pragma('writable_schema = ON'));
       // So that the file stands for itself, without a -wal beside it, when another takes its place.
-      this.#attempt(() => this.#database.pragma('wal_checkpoint(TRUNCATE)'));
-      const version = this.#attempt(() => this.#database.pragma('user_version', { simple: true }) as number) ?? 0;
+      tryRead(() => this.#database.pragma('wal_checkpoint(TRUNCATE)'));
+      const version = tryRead(() => this.#database.pragma('user_version', { simple: true }) as number) ?? 0;
       checkSchema(file, version);
       this.#fileBytes = this.#sizeOf();
       // Else each row that is read takes the lock on the file, and gives it back.
-      this.#attempt(() => this.#database.exec('BEGIN'));
+      tryRead(() => this.#database.exec('BEGIN'));
     } catch (error) {
       this.#database.close();
       throw error;
@@ -92,7 +93,7 @@ export class Salvage {
   async activeBlockIds(onProgress: (done: number) => Promise<void>): Promise<number[]> {
     const links = new Map<Hash, { readonly id: number; readonly previousHash: Hash }>();
     let next: Hash | undefined;
-    this.#attempt(() => {
+    tryRead(() => {
       const tip = this.#database.prepare<[], Buffer>('SELECT hash FROM chain_tip').pluck().get();
       if (tip !== undefined) next = hashFromBytes(tip);
     });
@@ -113,26 +114,30 @@ export class Salvage {
 
   /** Hashes of the blocks whose entries the mempool has still to look at. */
   unsettledBlocks(): Hash[] {
-    const headers =
-      this.#attempt(() =>
-        this.#database
-          .prepare<[], Buffer | null>('SELECT header FROM unsettled_blocks JOIN blocks ON blocks.id = block_id')
-          .pluck()
-          .all(),
-      ) ?? [];
+    const headers = tryRead(() =>
+      this.#database
+        .prepare<[], Buffer | null>('SELECT header FROM unsettled_blocks JOIN blocks ON blocks.id = block_id')
+        .pluck()
+        .all(),
+    );
+    if (headers === undefined) {
+      this.#unreadable++;
+      return [];
+    }
     return headers.flatMap((header) => (Buffer.isBuffer(header) ? hash256(header) : []));
   }
 
   block(id: number): FoundBlock | undefined {
     this.#blockById ??= this.#blockRows('id = ?');
-    return this.#attempt(() => toBlock(this.#blockById!.get(id)));
+    return tryRead(() => toBlock(this.#blockById!.get(id)));
   }
 
   /** All but those with these ids, in order of arrival, so parents before their children. */
   *blocks(except: ReadonlySet<number>): Generator<FoundBlock> {
     for (const row of this.#scan('blocks', 'id', SMALLEST_BLOCK_ROW_BYTES, this.#blockRows('id > ?'), except)) {
       const block = toBlock(row);
-      if (block !== undefined) yield block;
+      if (block === undefined) this.#unreadable++;
+      else yield block;
     }
   }
 
@@ -143,18 +148,15 @@ export class Salvage {
     );
     for (const entry of this.#scan('mempool', 'sequence', SMALLEST_ENTRY_ROW_BYTES, next)) {
       if (Buffer.isBuffer(entry.bytes)) yield entry;
+      else this.#unreadable++;
     }
   }
 
-  /** Copies the rows that can be read of a table which nothing else depends on. */
-  copyTable(table: 'peers' | 'bans' | 'anchors' | 'log_signed', target: Database): void {
-    this.#attempt(() => {
-      for (const row of this.#database.prepare<[], Record<string, unknown>>(`SELECT * FROM ${table}`).iterate()) {
-        const columns = Object.keys(row);
-        const sql = `INSERT OR IGNORE INTO ${table} (${columns.join()}) VALUES (${columns.map(() => '?').join()})`;
-        this.#attempt(() => target.prepare(sql).run(...Object.values(row)));
-      }
-    });
+  /** Copies the tables and `meta` keys that the registry marks as `copy`, and reports what it left behind. */
+  copyTables(target: Database): Omit<CopyReport, 'unreadable'> {
+    const { unreadable, ...report } = copyTables(this.#database, target);
+    this.#unreadable += unreadable;
+    return report;
   }
 
   close(): void {
@@ -169,7 +171,7 @@ export class Salvage {
 
   /** Answers for a table that cannot even be found as if it were empty. */
   #prepare<Row>(sql: string): Statement<Row> {
-    const statement = this.#attempt(() => this.#database.prepare<[number], Row>(sql));
+    const statement = tryRead(() => this.#database.prepare<[number], Row>(sql));
     if (statement !== undefined) return statement;
     this.#unreadable++;
     return { get: () => undefined };
@@ -198,7 +200,7 @@ export class Salvage {
         // In a damaged tree the search may end anywhere: going back there would never end.
         isDamaged = row !== undefined && row.id <= after;
       } catch (error) {
-        if (!isDamage(error)) throw error;
+        if (!isCorruption(error)) throw error;
         isDamaged = true;
       }
       if (isDamaged) {
@@ -215,7 +217,7 @@ export class Salvage {
   }
 
   #lowestKey(table: string, key: string): number {
-    return this.#attempt(() => this.#pluck(`SELECT min(${key}) FROM ${table} NOT INDEXED`)) ?? 0;
+    return tryRead(() => this.#pluck(`SELECT min(${key}) FROM ${table} NOT INDEXED`)) ?? 0;
   }
 
   /** The highest key of a table; where it cannot be read, no more rows than the file has room for. */
@@ -224,7 +226,7 @@ export class Salvage {
     try {
       return this.#pluck(`SELECT max(${key}) FROM ${table} NOT INDEXED`) ?? 0;
     } catch (error) {
-      if (!isDamage(error)) throw error;
+      if (!isCorruption(error)) throw error;
       return room;
     }
   }
@@ -234,28 +236,13 @@ export class Salvage {
   }
 
   #sizeOf(): number {
-    const count = this.#attempt(() => this.#database.pragma('page_count', { simple: true }) as number) ?? 0;
-    const size = this.#attempt(() => this.#database.pragma('page_size', { simple: true }) as number) ?? 0;
+    const count = tryRead(() => this.#database.pragma('page_count', { simple: true }) as number) ?? 0;
+    const size = tryRead(() => this.#database.pragma('page_size', { simple: true }) as number) ?? 0;
     return Math.max(count * size, statSync(this.file).size);
-  }
-
-  #attempt<T>(read: () => T): T | undefined {
-    try {
-      return read();
-    } catch (error) {
-      if (!isDamage(error)) throw error;
-      return undefined;
-    }
   }
 }
 
 function toBlock(row: BlockRow | undefined): FoundBlock | undefined {
   if (!Buffer.isBuffer(row?.header) || !Buffer.isBuffer(row.body)) return undefined;
   return { id: row.id, receivedMs: row.received_ms, bytes: Buffer.concat([row.header, row.body]) };
-}
-
-/** Pages that make no sense, that the disk does not give, or a schema that has lost a table. */
-function isDamage(error: unknown): boolean {
-  if (!(error instanceof Sqlite.SqliteError)) return false;
-  return /^SQLITE_(CORRUPT|NOTADB|IOERR)/.test(error.code) || error.message.startsWith('no such table');
 }

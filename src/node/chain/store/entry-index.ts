@@ -1,6 +1,7 @@
 import type { Hash } from '../../../consensus/codec.js';
 import type { Transaction } from '../../../consensus/transaction.js';
 import type { Database } from '../../storage/database.js';
+import type { MetaKey } from '../../storage/tables.js';
 import { createReadTogether, type ReadTogether } from '../../storage/transact.js';
 import {
   OFFSETS,
@@ -33,7 +34,7 @@ const STEP_ROWS = 2_000;
 /** Rows that one statement writes. */
 const BULK = 250;
 /** Row of `meta`: the last block of those whose rows are all in the table. */
-const INDEXED_KEY = 'entries_indexed_to';
+const INDEXED_KEY: MetaKey = 'entries_indexed_to';
 
 /**
  * Which blocks hold which entries. Ids are random, so the rows of a block change as many pages of the table as it has entries.

@@ -1,9 +1,10 @@
 import { hashToBytes, type Hash } from '../../../consensus/codec.js';
 import type { RuleCode } from '../../../consensus/rule-error.js';
 import type { Database } from '../../storage/database.js';
+import type { MetaKey } from '../../storage/tables.js';
 
 /** Row of `meta`: the program whose verdicts are stored. */
-const JUDGE_KEY = 'verdicts_of';
+const JUDGE_KEY: MetaKey = 'verdicts_of';
 
 /** Hashes of blocks that break a rule for good, in SQLite, so that none is judged twice. Writes belong into a transaction. */
 export class VerdictStore {

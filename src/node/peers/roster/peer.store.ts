@@ -2,6 +2,7 @@ import type { Database } from 'better-sqlite3';
 import { PassingFault } from '../../common/faults.js';
 import { createTransact, type Transact } from '../../storage/transact.js';
 import type { KeyId } from '../link/node-key.js';
+import type { MetaKey } from '../../storage/tables.js';
 
 export interface AddressRow {
   readonly address: string;
@@ -20,7 +21,7 @@ export interface BanRow {
 }
 
 /** Row of `meta`: addresses separated by spaces, which they cannot contain. */
-const ANCHORS_KEY = 'peer_anchors';
+const ANCHORS_KEY: MetaKey = 'peer_anchors';
 
 /** Rows that wait to be written; more than the address book and the list of bans hold. */
 const MAX_UNWRITTEN = 20_000;

@@ -23,28 +23,11 @@ interface Row {
 
 const COLUMNS = 'hash, height, submitted_ms, proof';
 
-/** Not part of the schema, so that older programs open the database too: they pass it over. */
-export function makeAnchorTable(database: Database): void {
-  database.exec(`
-    CREATE TABLE IF NOT EXISTS anchors (
-      hash BLOB PRIMARY KEY, -- of the last block
-      height INTEGER NOT NULL,
-      submitted_ms INTEGER NOT NULL, -- since the epoch
-      bitcoin_height INTEGER, -- the lowest that a calendar has named
-      is_open INTEGER NOT NULL, -- does a calendar still owe an answer?
-      proof BLOB NOT NULL -- an .ots file of the root
-    ) STRICT;
-    CREATE INDEX IF NOT EXISTS anchors_by_height ON anchors (height);
-    CREATE INDEX IF NOT EXISTS anchors_by_time ON anchors (submitted_ms);
-  `);
-}
-
 export class AnchorStore {
   readonly #transact: Transact;
   readonly #statements: ReturnType<typeof prepareStatements>;
 
   constructor(database: Database) {
-    makeAnchorTable(database);
     this.#transact = createTransact(database);
     this.#statements = prepareStatements(database);
   }

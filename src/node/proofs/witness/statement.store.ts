@@ -1,5 +1,6 @@
 import { hashFromBytes, hashToBytes, type Hash } from '../../../consensus/codec.js';
 import type { Database } from '../../storage/database.js';
+import type { MetaKey } from '../../storage/tables.js';
 import { createTransact, type Transact } from '../../storage/transact.js';
 import type { BlockPlace } from '../../../consensus/proofs/header-tree.js';
 
@@ -24,7 +25,7 @@ interface Row {
 }
 
 /** Row of `meta`: the block up to which all statements are in the table. */
-const READ_TO = 'statements_read_to';
+const READ_TO: MetaKey = 'statements_read_to';
 const COLUMNS = 'author, height, hash, entry';
 
 /** Statements of witnesses in the active chain. */
@@ -33,20 +34,6 @@ export class StatementStore {
   readonly #statements: ReturnType<typeof prepareStatements>;
 
   constructor(database: Database) {
-    // Not part of the schema: it is made anew from the blocks where it is missing, and older programs pass it over.
-    database.exec(`
-      CREATE TABLE IF NOT EXISTS statements (
-        author TEXT NOT NULL,
-        fits INTEGER NOT NULL,
-        height INTEGER NOT NULL, -- of the block that was signed
-        hash BLOB NOT NULL,
-        entry BLOB NOT NULL,
-        stands_at INTEGER NOT NULL, -- height of the block with the entry
-        PRIMARY KEY (author, fits, height, hash)
-      ) STRICT, WITHOUT ROWID;
-      CREATE INDEX IF NOT EXISTS statements_by_height ON statements (height) WHERE fits = 1;
-      CREATE INDEX IF NOT EXISTS statements_by_place ON statements (stands_at);
-    `);
     this.#transact = createTransact(database);
     this.#statements = prepareStatements(database);
   }

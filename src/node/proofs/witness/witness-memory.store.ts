@@ -1,4 +1,5 @@
 import type { Database } from '../../storage/database.js';
+import type { MetaKey } from '../../storage/tables.js';
 import { createTransact } from '../../storage/transact.js';
 import type { BlockPlace } from '../../../consensus/proofs/header-tree.js';
 import type { WitnessMemory } from '../../../consensus/proofs/witness.js';
@@ -10,7 +11,7 @@ export function witnessMemory(database: Database, author: string): WitnessMemory
   const replace = database.prepare<[string, string]>(
     'INSERT INTO meta (key, value) VALUES (?, ?) ON CONFLICT (key) DO UPDATE SET value = excluded.value',
   );
-  const key = `witness:${author}`;
+  const key: MetaKey = `witness:${author}`;
   return {
     load: () => {
       const text = select.get(key);

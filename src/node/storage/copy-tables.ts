@@ -1,0 +1,101 @@
+import Sqlite from 'better-sqlite3';
+import type { Database } from './database.js';
+import { scanTable, tryRead, type Row } from './read-corrupt.js';
+import { columnsOf, tableNames } from './table-schema.js';
+import { TABLES, maintenanceOfKey, type Table } from './tables.js';
+
+/** Rows of one table that should have been copied, but were unreadable or invalid. */
+export interface LostRows {
+  readonly table: string;
+  readonly rows: number;
+  /** False if rows on corrupt pages could not be counted. `rows` is then a lower bound, and may be 0. */
+  readonly isExact: boolean;
+}
+
+/**
+ * Something that the registry does not declare, usually written by a newer release. It is not copied: it may be derived data that
+ * refers to block ids, which change in a reindex.
+ */
+export interface UnknownData {
+  readonly kind: 'table' | 'column' | 'meta key';
+  readonly name: string;
+}
+
+export interface CopyReport {
+  readonly lostRows: readonly LostRows[];
+  readonly unknown: readonly UnknownData[];
+  /** Places in the source that could not be read. */
+  readonly unreadable: number;
+}
+
+/**
+ * Copies the tables and `meta` keys that the registry marks as `copy` from a database that may be corrupt, and reports what it
+ * left behind. @throws SqliteError if the target cannot be written.
+ */
+export function copyTables(source: Database, target: Database): CopyReport {
+  // If the list of tables is unreadable, every table is tried, and those that fail are reported.
+  const present = tryRead(() => tableNames(source));
+  const unknownTables = (present ?? []).filter((name) => !TABLES.some((table) => table.name === name));
+  const copied = TABLES.filter(({ maintenance }) => maintenance === 'copy' || maintenance === 'by-key').filter(
+    ({ name, isRequired }) => isRequired || present === undefined || present.includes(name),
+  );
+  const reports = target.transaction(() => copied.map((table) => copyTable(source, target, table)))();
+  return {
+    lostRows: reports.flatMap(({ lostRows }) => lostRows),
+    unknown: [
+      ...unknownTables.map((name): UnknownData => ({ kind: 'table', name })),
+      ...reports.flatMap(({ unknown }) => unknown),
+    ],
+    unreadable: reports.reduce((sum, { unreadable }) => sum + unreadable, present === undefined ? 1 : 0),
+  };
+}
+
+function copyTable(source: Database, target: Database, { name: table, maintenance }: Table): CopyReport {
+  const columns = columnsOf(target, table).map(({ name }) => name);
+  const unknown = (tryRead(() => columnsOf(source, table)) ?? [])
+    .filter(({ name }) => !columns.includes(name))
+    .map(({ name }): UnknownData => ({ kind: 'column', name: `${table}.${name}` }));
+  const insert = prepareInsert(target, table, columns);
+  const counts = { readRows: 0, invalidRows: 0, unreadableRows: 0, unreadableRanges: 0 };
+  for (const item of scanTable(source, table)) {
+    if (item.kind === 'unreadable-range') counts.unreadableRanges++;
+    else if (item.kind === 'unreadable-row') counts.unreadableRows++;
+    else {
+      counts.readRows++;
+      const key = String(item.row.key);
+      const action = maintenance === 'by-key' ? maintenanceOfKey(key) : maintenance;
+      if (action === undefined) unknown.push({ kind: 'meta key', name: key });
+      else if (action === 'copy' && insert(item.row) === 'invalid') counts.invalidRows++;
+    }
+  }
+  // SQLite counts in an index where there is one, so this often succeeds although pages of the table are corrupt.
+  const total = tryRead(() => source.prepare<[], number>(`SELECT count(*) FROM ${table}`).pluck().get());
+  const rows = counts.invalidRows + Math.max(counts.unreadableRows, (total ?? 0) - counts.readRows);
+  const isExact = counts.unreadableRanges === 0 || total !== undefined;
+  return {
+    lostRows: rows > 0 || !isExact ? [{ table, rows, isExact }] : [],
+    unknown,
+    unreadable: counts.unreadableRows + counts.unreadableRanges,
+  };
+}
+
+/** A row is invalid if it lacks a column or violates a constraint. */
+function prepareInsert(
+  target: Database,
+  table: string,
+  columns: readonly string[],
+): (row: Row) => 'inserted' | 'invalid' {
+  const names = columns.map((name) => `"${name}"`).join();
+  const statement = target.prepare(`INSERT INTO ${table} (${names}) VALUES (${columns.map(() => '?').join()})`);
+  return (row) => {
+    const values = columns.map((name) => row[name]);
+    if (values.includes(undefined)) return 'invalid';
+    try {
+      statement.run(...values);
+      return 'inserted';
+    } catch (error) {
+      if (error instanceof Sqlite.SqliteError && /^SQLITE_(CONSTRAINT|MISMATCH)/.test(error.code)) return 'invalid';
+      throw error;
+    }
+  };
+}

@@ -1,0 +1,261 @@
+/**
+ * What `reindex` does with a table:
+ * - `copy`: the rows cannot be derived, so they are copied as they are. The table must have a rowid.
+ * - `rebuild`: the rows are derived from the blocks, so they are dropped. The code that owns the table fills it again.
+ * - `revalidate`: `reindex` has its own code for the table, which validates each row and stores it again.
+ * - `by-key`: META_KEYS decides for each row.
+ */
+type Maintenance = 'copy' | 'rebuild' | 'revalidate' | 'by-key';
+
+interface TableDeclaration {
+  readonly maintenance: Maintenance;
+  /**
+   * Required tables make up schema 6 and never change. All others are optional: a database or backup of an earlier release may
+   * lack them, and an earlier release ignores them, so adding one needs no new schema version.
+   */
+  readonly isRequired: boolean;
+  /** The table and its indexes. The DDL of an optional table runs at every start, so it needs IF NOT EXISTS. */
+  readonly ddl: string;
+}
+
+/** Every table of a node's database. Hashes are BLOBs of 32 bytes in internal order, and times count from the epoch. */
+const DECLARATIONS: Readonly<Record<string, TableDeclaration>> = {
+  // Every stored block, including side blocks. The hash has no index because the tree in memory serves as one.
+  blocks: {
+    maintenance: 'revalidate',
+    isRequired: true,
+    ddl: `
+      CREATE TABLE blocks (
+        id INTEGER PRIMARY KEY, -- order of arrival
+        height INTEGER NOT NULL,
+        received_ms INTEGER NOT NULL, -- by this node's clock
+        body_crc INTEGER NOT NULL, -- CRC-32 of the body
+        header BLOB NOT NULL, -- 80 bytes
+        body BLOB NOT NULL -- transaction count and transactions; last, so that the other columns can be read without it
+      ) STRICT;`,
+  },
+
+  // The block tree in pages of 512 blocks, so that a start need not read all headers.
+  tree_pages: {
+    maintenance: 'rebuild',
+    isRequired: true,
+    ddl: `
+      CREATE TABLE tree_pages (
+        number INTEGER PRIMARY KEY,
+        crc INTEGER NOT NULL, -- CRC-32 of hashes and links
+        hashes BLOB NOT NULL,
+        links BLOB NOT NULL -- parent's id, time and bits of each block
+      ) STRICT;`,
+  },
+
+  // The active chain consists of this block and its ancestors.
+  chain_tip: {
+    maintenance: 'rebuild',
+    isRequired: true,
+    ddl: `
+      CREATE TABLE chain_tip (
+        one INTEGER PRIMARY KEY CHECK (one = 1),
+        block_id INTEGER NOT NULL REFERENCES blocks (id),
+        hash BLOB NOT NULL -- stored because no later block commits to this header
+      ) STRICT;`,
+  },
+
+  // The position of each entry in every stored block, including side blocks. Complete up to `entries_indexed_to` in `meta`.
+  entries: {
+    maintenance: 'rebuild',
+    isRequired: true,
+    ddl: `
+      CREATE TABLE entries (
+        prefix INTEGER NOT NULL, -- the last 48 bits of the id as it is displayed
+        place INTEGER NOT NULL, -- block id * 2^20 + byte offset in the body
+        PRIMARY KEY (prefix, place)
+      ) STRICT, WITHOUT ROWID;`,
+  },
+
+  // A cache of failed validations. A block that is not listed is validated again when a peer sends it.
+  invalid_blocks: {
+    maintenance: 'rebuild',
+    isRequired: true,
+    ddl: `
+      CREATE TABLE invalid_blocks (
+        hash BLOB PRIMARY KEY,
+        code TEXT NOT NULL
+      ) STRICT, WITHOUT ROWID;`,
+  },
+
+  // The id has no index because all ids are in memory.
+  mempool: {
+    maintenance: 'revalidate',
+    isRequired: true,
+    ddl: `
+      CREATE TABLE mempool (
+        sequence INTEGER PRIMARY KEY, -- the order in which entries are mined
+        id BLOB NOT NULL,
+        acknowledged INTEGER NOT NULL,
+        bytes BLOB NOT NULL
+      ) STRICT;`,
+  },
+
+  // Blocks that entered or left the active chain in a reorganisation, and whose entries the mempool has not processed yet.
+  unsettled_blocks: {
+    maintenance: 'revalidate',
+    isRequired: true,
+    ddl: `
+      CREATE TABLE unsettled_blocks (
+        block_id INTEGER PRIMARY KEY REFERENCES blocks (id)
+      ) STRICT;`,
+  },
+
+  peers: {
+    maintenance: 'copy',
+    isRequired: true,
+    ddl: `
+      CREATE TABLE peers (
+        address TEXT PRIMARY KEY,
+        key TEXT, -- of the node last seen at this address, 64 hex digits
+        node_id TEXT, -- that node's label
+        source TEXT NOT NULL,
+        last_seen_ms INTEGER
+      ) STRICT;`,
+  },
+
+  bans: {
+    maintenance: 'copy',
+    isRequired: true,
+    ddl: `
+      CREATE TABLE bans (
+        subject TEXT PRIMARY KEY,
+        until_ms INTEGER NOT NULL,
+        code TEXT NOT NULL
+      ) STRICT;`,
+  },
+
+  meta: {
+    maintenance: 'by-key',
+    isRequired: true,
+    ddl: `
+      CREATE TABLE meta (
+        key TEXT PRIMARY KEY,
+        value ANY
+      ) STRICT;`,
+  },
+
+  // The Merkle tree of the log. Complete up to `log_read_to` in `meta`.
+  log_tiles: {
+    maintenance: 'rebuild',
+    isRequired: false,
+    ddl: `
+      CREATE TABLE IF NOT EXISTS log_tiles (
+        id INTEGER PRIMARY KEY, -- tile number * 8 + level
+        hashes BLOB NOT NULL
+      ) STRICT;`,
+  },
+
+  // The size of the log after each block.
+  log_sizes: {
+    maintenance: 'rebuild',
+    isRequired: false,
+    ddl: `
+      CREATE TABLE IF NOT EXISTS log_sizes (
+        height INTEGER PRIMARY KEY,
+        size INTEGER NOT NULL
+      ) STRICT;`,
+  },
+
+  // The cosignatures of checkpoints that a quorum has signed.
+  log_signed: {
+    maintenance: 'copy',
+    isRequired: false,
+    ddl: `
+      CREATE TABLE IF NOT EXISTS log_signed (
+        size INTEGER PRIMARY KEY,
+        time INTEGER NOT NULL, -- in seconds
+        lines TEXT NOT NULL
+      ) STRICT;`,
+  },
+
+  // The certificates of recent voting rounds.
+  past_votes: {
+    maintenance: 'copy',
+    isRequired: false,
+    ddl: `
+      CREATE TABLE IF NOT EXISTS past_votes (
+        id INTEGER PRIMARY KEY, -- round * 2, plus 1 for commits
+        votes TEXT NOT NULL -- JSON
+      ) STRICT;`,
+  },
+
+  // OpenTimestamps proofs of the chain.
+  anchors: {
+    maintenance: 'copy',
+    isRequired: false,
+    ddl: `
+      CREATE TABLE IF NOT EXISTS anchors (
+        hash BLOB PRIMARY KEY, -- of the last block
+        height INTEGER NOT NULL,
+        submitted_ms INTEGER NOT NULL,
+        bitcoin_height INTEGER, -- the lowest that a calendar has reported
+        is_open INTEGER NOT NULL, -- 1 while a calendar's attestation is pending
+        proof BLOB NOT NULL -- an .ots file of the root
+      ) STRICT;
+      CREATE INDEX IF NOT EXISTS anchors_by_height ON anchors (height);
+      CREATE INDEX IF NOT EXISTS anchors_by_time ON anchors (submitted_ms);`,
+  },
+
+  // The statements of witnesses in the active chain. Complete up to `statements_read_to` in `meta`.
+  statements: {
+    maintenance: 'rebuild',
+    isRequired: false,
+    ddl: `
+      CREATE TABLE IF NOT EXISTS statements (
+        author TEXT NOT NULL,
+        fits INTEGER NOT NULL, -- 1 if the signed block is an ancestor of the block with the entry
+        height INTEGER NOT NULL, -- of the signed block
+        hash BLOB NOT NULL,
+        entry BLOB NOT NULL,
+        stands_at INTEGER NOT NULL, -- height of the block with the entry
+        PRIMARY KEY (author, fits, height, hash)
+      ) STRICT, WITHOUT ROWID;
+      CREATE INDEX IF NOT EXISTS statements_by_height ON statements (height) WHERE fits = 1;
+      CREATE INDEX IF NOT EXISTS statements_by_place ON statements (stands_at);`,
+  },
+};
+
+export interface Table extends TableDeclaration {
+  readonly name: string;
+}
+
+export const TABLES: readonly Table[] = Object.entries(DECLARATIONS).map(([name, table]) => ({ name, ...table }));
+
+type KeyMaintenance = Extract<Maintenance, 'copy' | 'rebuild'>;
+
+/** The keys of `meta`. A cursor into a rebuilt table must be rebuilt too, or the table would never be filled again. */
+const META_KEYS = {
+  entries_indexed_to: 'rebuild',
+  log_read_to: 'rebuild',
+  statements_read_to: 'rebuild',
+  // The program version that filled `invalid_blocks`.
+  verdicts_of: 'rebuild',
+  health_probe_ms: 'rebuild',
+  // The peers to dial first after a start.
+  peer_anchors: 'copy',
+} as const satisfies Record<string, KeyMaintenance>;
+
+/** Families of keys of `meta`, by their common prefix. */
+const META_KEY_PREFIXES = {
+  // The last block that a witness has signed, by the fingerprint of its key.
+  'witness:': 'copy',
+  // The state of this node's member.
+  member_: 'copy',
+} as const satisfies Record<string, KeyMaintenance>;
+
+/** A registered key of `meta`. Stores declare their keys with this type. */
+export type MetaKey = keyof typeof META_KEYS | `${keyof typeof META_KEY_PREFIXES}${string}`;
+
+/** Returns undefined for a key that is not registered. */
+export function maintenanceOfKey(key: string): KeyMaintenance | undefined {
+  const match =
+    Object.entries(META_KEYS).find(([name]) => key === name) ??
+    Object.entries(META_KEY_PREFIXES).find(([prefix]) => key.startsWith(prefix));
+  return match?.[1];
+}
