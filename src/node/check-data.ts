@@ -12,6 +12,7 @@ import { openToRead } from './storage/backup.js';
 import { DATABASE_FILE } from './storage/data-files.js';
 import { checkPages } from './storage/database.js';
 import { DatabaseDamagedError, checkSchema } from './storage/storage-errors.js';
+import { findTableProblem } from './storage/table-schema.js';
 
 const PROGRESS_BLOCKS = 256;
 
@@ -36,6 +37,8 @@ export async function checkData(
   try {
     checkSchema(file, database.pragma('user_version', { simple: true }) as number);
     checkPages(database, file);
+    const tableProblem = findTableProblem(database);
+    if (tableProblem !== undefined) throw new DatabaseDamagedError(file, tableProblem);
     new MempoolStore(database).load();
     const store = new ChainStore(database);
     const [tip, { indexedTo, lastId }] = [store.loadTip(), store];

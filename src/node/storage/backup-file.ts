@@ -5,6 +5,8 @@ import { hash256 } from '../../consensus/hash.js';
 import { Connection } from './database-file.js';
 import type { Database } from './database.js';
 import { checkSchema } from './storage-errors.js';
+import { findTableProblem, tableNames } from './table-schema.js';
+import { TABLES } from './tables.js';
 
 /** A backup cannot be made or restored, for a reason that the user can see to; nothing was changed. One line. */
 export class BackupError extends Error {
@@ -50,9 +52,12 @@ interface BlockRow {
 function inspect(database: Database, name: string): Omit<BackupSummary, 'bytes'> {
   const version = database.pragma('user_version', { simple: true }) as number;
   checkSchema(name, version);
-  if (version === 0) throw new BackupError(`${name} is no backup of a minichain node`);
+  const hasOwnTable = tableNames(database).some((found) => TABLES.some((table) => table.name === found));
+  if (version === 0 || !hasOwnTable) throw new BackupError(`${name} is no backup of a minichain node`);
   const damage = database.pragma('integrity_check(1)', { simple: true });
   if (damage !== 'ok') throw new BackupError(`${name} is damaged: ${String(damage).replaceAll(/\s+/g, ' ')}`);
+  const tableProblem = findTableProblem(database);
+  if (tableProblem !== undefined) throw new BackupError(`${name} is damaged: ${tableProblem}`);
   const genesis = database.prepare<[], BlockRow>('SELECT height, header FROM blocks ORDER BY id LIMIT 1').get();
   const tip = database
     .prepare<[], BlockRow>('SELECT height, header FROM chain_tip JOIN blocks ON blocks.id = block_id')
