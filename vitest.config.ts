@@ -8,7 +8,7 @@ type ProjectOptions = NonNullable<TestProjectInlineConfiguration['test']>;
 const MINUTE_MS = 60_000;
 
 /** Tests that run in the worker's own process. */
-const UNITS = ['src/**/*.spec.ts', 'test/{bench,compat,contract,fuzz,sim}/**/*.spec.ts'];
+const UNITS = ['src/**/*.spec.ts', 'test/{bench,compat,contract,fuzz,sim}/**/*.spec.ts', 'test/history/checks.spec.ts'];
 /** Unit tests that replace a module or change the PATH. They need a worker of their own. */
 const ISOLATED_UNITS = globSync(UNITS).filter((path) => /\bvi\.mock\(|\bneedOf\w*\(/.test(readFileSync(path, 'utf8')));
 /** The process tests in `npm test`. They include clusters of three nodes, with and without members. */
@@ -18,6 +18,7 @@ const EXECUTED_MANUALS = ['test/contract/{commands,three-companies}.spec.ts'];
 /** Processes that are attacked, killed or put under load. */
 const STRESS = [
   'test/attack/**/*.spec.ts',
+  'test/history/history.spec.ts',
   'test/integration/{audit-log,backup,blocked-log,clock-jumps,crash-*,events,lab-chains,lingering-*,play}.spec.ts',
 ];
 /** These measure the speed of the page, so no other test may run at the same time. */

@@ -1,0 +1,175 @@
+import { sign } from 'node:crypto';
+import { describe, expect, it } from 'vitest';
+import { encodeDataTransaction } from '../../src/consensus/data-transaction.js';
+import { checkpointText, cosign } from '../../src/consensus/proofs/checkpoint.js';
+import { writeTlogProof } from '../../src/consensus/proofs/tlog-proof.js';
+import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
+import { testKey } from '../support/signing.js';
+import { findViolations, idOf, type Violations } from './checks.js';
+import { emptyHistory, type Block, type EndState, type FinalClaim, type History } from './history.js';
+import { prefixRoots } from './merkle-root.js';
+
+const MEMBERS = ['acme', 'bolt', 'corp'];
+const OTHER_HASH = 'f'.repeat(64);
+
+const entryLeaf = (data: string): Buffer => Buffer.from(encodeDataTransaction(data, 0, Buffer.of(1)).bytes);
+const entryId = (data: string): string => idOf(entryLeaf(data));
+const header = (height: number): Buffer => Buffer.alloc(80, height);
+const blockLeaf = (height: number): Buffer => Buffer.concat([Buffer.from('coinbase'), header(height)]);
+
+/** The genesis, then one block for each entry. */
+function chainOf(...entries: readonly string[]): { blocks: Block[]; leaves: Buffer[] } {
+  const contents = [[], ...entries.map((data) => [data])];
+  return {
+    blocks: contents.map((texts, height) => ({
+      height,
+      hash: idOf(header(height)),
+      entries: texts.map((data) => ({ id: entryId(data), data })),
+    })),
+    leaves: contents.flatMap((texts, height) => [...texts.map(entryLeaf), blockLeaf(height)]),
+  };
+}
+
+function checkpointOf(leaves: readonly Buffer[], signers = ['acme', 'bolt']): string {
+  const network = { name: 'test', genesis: idOf(header(0)) };
+  const text = checkpointText(network, leaves.length, prefixRoots(leaves)(leaves.length));
+  const signatures = signers.map((name) => {
+    const { publicKey, privateKey } = testKey(name);
+    return cosign(text, name, { publicKey, sign: (message) => sign(null, message, privateKey) }, 1_800_000_000);
+  });
+  return `${text}\n${signatures.join('')}`;
+}
+
+/** A proof of `data` in the log of a chain that has only this entry. */
+function proofOf(data: string, signers?: string[]): string {
+  const path = [blockLeaf(0), blockLeaf(1)].map((leaf) => prefixRoots([leaf])(1));
+  return writeTlogProof(entryLeaf(data), 1, path, checkpointOf(chainOf(data).leaves, signers));
+}
+
+function endStateOf(node: string, ...entries: readonly string[]): EndState {
+  const { blocks, leaves } = chainOf(...entries);
+  return { node, blocks, leaves, finalHeight: entries.length, checkpoint: checkpointOf(leaves) };
+}
+
+function claim(node: string, source: 'status' | 'event' | 'block', height: number): FinalClaim {
+  return { node, source, height, hash: idOf(header(height)) };
+}
+
+/** Entries "a" and "b" are final on all nodes. The post of "unanswered" failed, and that entry was never stored. */
+function correctHistory(): History {
+  return {
+    ...emptyHistory(),
+    memberList: MEMBERS.map((name) => `${name} ${publicKeyLine(testKey(name).publicKey)}\n`).join(''),
+    posted: ['a', 'b', 'unanswered'],
+    acknowledged: ['a', 'b'].map((data) => ({ node: 'acme', id: entryId(data), data })),
+    finals: [
+      { ...claim('acme', 'block', 1), source: 'entry', id: entryId('a') },
+      claim('acme', 'status', 2),
+      // None of these is a regression: a late event, an old block, and another node that lags.
+      claim('acme', 'event', 1),
+      claim('acme', 'block', 0),
+      claim('bolt', 'status', 1),
+    ],
+    checkpoints: [{ node: 'acme', note: checkpointOf(chainOf('a').leaves) }],
+    proofs: [{ node: 'bolt', id: entryId('a'), text: proofOf('a') }],
+    outages: [{ cause: 'all links were cut', postedBefore: 1, finalsAtEnd: 1 }],
+    endStates: MEMBERS.map((node) => endStateOf(node, 'a', 'b')),
+  };
+}
+
+const addCheckpoint = (note: string) => (history: History) => history.checkpoints.push({ node: 'corp', note });
+const addProof = (data: string, text: string) => (history: History) =>
+  history.proofs.push({ node: 'corp', id: entryId(data), text });
+const changeEndState = (change: Partial<EndState>) => (history: History) =>
+  history.endStates.splice(2, 1, { ...endStateOf('corp', 'a', 'b'), ...change });
+
+type Case = [title: string, check: keyof Violations, message: string, doctor: (history: History) => unknown];
+
+const CASES: Case[] = [
+  [
+    'a lost entry',
+    'lostEntries',
+    'bolt acknowledged "unanswered"',
+    ({ acknowledged }) => acknowledged.push({ node: 'bolt', id: entryId('unanswered'), data: 'unanswered' }),
+  ],
+  ['a duplicate', 'duplicatedEntries', '"a" more than once', changeEndState(endStateOf('corp', 'a', 'b', 'a'))],
+  ['an invented entry', 'inventedEntries', '"c", which nobody', changeEndState(endStateOf('corp', 'a', 'b', 'c'))],
+  [
+    'two nodes with different final blocks',
+    'conflictingFinalBlocks',
+    `at height 2, acme called ${idOf(header(2))} final and corp called ${OTHER_HASH}`,
+    ({ finals }) => finals.push({ ...claim('corp', 'event', 2), hash: OTHER_HASH }),
+  ],
+  [
+    'a final block that all nodes replaced later',
+    'conflictingFinalBlocks',
+    'at height 2',
+    ({ finals }) => finals.splice(0, Infinity, { ...claim('acme', 'status', 2), hash: OTHER_HASH }),
+  ],
+  [
+    'a final entry that moved to another block',
+    'misplacedFinalEntries',
+    'final in block 1',
+    ({ finals }) => finals.push({ ...claim('corp', 'block', 1), source: 'entry', id: entryId('b') }),
+  ],
+  [
+    'a status below an earlier event',
+    'finalHeightRegressions',
+    'corp went back from 2 to 1',
+    ({ finals }) => finals.push(claim('corp', 'event', 2), claim('corp', 'status', 1)),
+  ],
+  [
+    'events that go back',
+    'finalHeightRegressions',
+    'events of corp went back',
+    ({ finals }) => finals.push(claim('corp', 'event', 2), claim('corp', 'event', 1)),
+  ],
+  [
+    'a final block that is gone at the end',
+    'finalHeightRegressions',
+    'corp went back from 3 to 2',
+    ({ finals }) => finals.push(claim('corp', 'status', 3)),
+  ],
+  [
+    'finality during an outage',
+    'finalityWithoutQuorum',
+    'block 2 final while two disks were full',
+    ({ outages }) => outages.push({ cause: 'two disks were full', postedBefore: 1, finalsAtEnd: 2 }),
+  ],
+  ['a wrong leaf', 'logsThatDifferFromTheChain', 'leaf 3', changeEndState({ leaves: chainOf('a', 'c').leaves })],
+  ['a short log', 'logsThatDifferFromTheChain', 'has 3 leaves', changeEndState({ leaves: chainOf('a').leaves })],
+  ['a checkpoint of a fork', 'invalidCheckpoints', 'not a prefix', addCheckpoint(checkpointOf(chainOf('b').leaves))],
+  [
+    'a checkpoint beyond the final log',
+    'invalidCheckpoints',
+    'not a prefix',
+    addCheckpoint(checkpointOf(chainOf('a', 'b', 'c').leaves)),
+  ],
+  [
+    'a checkpoint that one member signed twice',
+    'invalidCheckpoints',
+    'too few',
+    addCheckpoint(checkpointOf(chainOf('a').leaves, ['acme', 'acme'])),
+  ],
+  ['a proof without a quorum', 'invalidProofs', 'too few', addProof('a', proofOf('a', ['acme', 'outsider']))],
+  ['a proof of another entry', 'invalidProofs', 'it proves entry', addProof('b', proofOf('a'))],
+  ['a well-signed proof from a fork', 'invalidProofs', 'not a prefix', addProof('b', proofOf('b'))],
+  ['an alarm', 'alarms', 'bolt lied', ({ alarms }) => alarms.push({ node: 'acme', text: 'bolt lied' })],
+  ['a run that timed out', 'stalls', 'timed out', ({ errors }) => errors.push('timed out')],
+  ['a run without end states', 'stalls', 'no node reported', ({ endStates }) => endStates.splice(0)],
+  ['a node that stays behind', 'stalls', 'corp ends on a different tip', changeEndState(endStateOf('corp', 'a'))],
+  ['a tip that is not final', 'stalls', 'tip of corp is not final', changeEndState({ finalHeight: 1 })],
+  ['an unsigned log', 'stalls', 'corp has no checkpoint', changeEndState({ checkpoint: undefined })],
+];
+
+describe('the checks of a history', () => {
+  it('accept a correct history', () => {
+    expect(findViolations(correctHistory())).toEqual({});
+  });
+
+  it.each(CASES)('detect %s', (_title, check, message, doctor) => {
+    const history = correctHistory();
+    doctor(history);
+    expect(findViolations(history)[check]).toContainEqual(expect.stringContaining(message));
+  });
+});

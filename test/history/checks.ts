@@ -1,0 +1,215 @@
+// Pure functions over the record of a run. Each returns one sentence per violation.
+import { verifyTlogProof } from '../../src/client/verify.js';
+import { readSigners } from '../../src/consensus/proofs/allowed-signers.js';
+import { readCheckpoint, type Checkpoint } from '../../src/consensus/proofs/checkpoint.js';
+import { ProofError } from '../../src/consensus/proofs/proof-error.js';
+import { checkCosignatures, readTlogProof } from '../../src/consensus/proofs/tlog-proof.js';
+import type { Block, BlockId, From, History } from './history.js';
+import { prefixRoots, sha256 } from './merkle-root.js';
+
+const HEADER_BYTES = 80;
+const MAX_REPORTED_PER_CHECK = 5;
+
+const CHECKS = {
+  lostEntries,
+  duplicatedEntries,
+  inventedEntries,
+  conflictingFinalBlocks,
+  misplacedFinalEntries,
+  finalHeightRegressions,
+  finalityWithoutQuorum,
+  logsThatDifferFromTheChain,
+  invalidCheckpoints,
+  invalidProofs,
+  alarms,
+  stalls,
+} satisfies Record<string, (history: History) => Iterable<string>>;
+
+export type Violations = Partial<Record<keyof typeof CHECKS, string[]>>;
+
+/** Returns the first few violations of each check that fails. The result is empty for a correct history. */
+export function findViolations(history: History): Violations {
+  const results = Object.entries(CHECKS).map(([name, check]) => {
+    return [name, [...new Set(check(history))].slice(0, MAX_REPORTED_PER_CHECK)] as const;
+  });
+  return Object.fromEntries(results.filter(([, violations]) => violations.length > 0));
+}
+
+function* lostEntries({ acknowledged, endStates }: History): Iterable<string> {
+  for (const end of endStates) {
+    const stored = new Map(end.blocks.flatMap(({ entries }) => entries).map(({ id, data }) => [id, data]));
+    for (const { node, id, data } of acknowledged) {
+      if (stored.get(id) !== data) yield `${node} acknowledged "${data}", but the chain of ${end.node} lacks it`;
+    }
+  }
+}
+
+function* duplicatedEntries({ endStates }: History): Iterable<string> {
+  for (const { node, blocks } of endStates) {
+    const seen = new Set<string>();
+    for (const { data } of blocks.flatMap(({ entries }) => entries)) {
+      if (seen.has(data)) yield `the chain of ${node} contains "${data}" more than once`;
+      seen.add(data);
+    }
+  }
+}
+
+function* inventedEntries({ posted, endStates }: History): Iterable<string> {
+  const known = new Set(posted);
+  for (const { node, blocks } of endStates) {
+    for (const { data } of blocks.flatMap(({ entries }) => entries)) {
+      if (!known.has(data)) yield `the chain of ${node} contains "${data}", which nobody posted`;
+    }
+  }
+}
+
+function* conflictingFinalBlocks({ finals, endStates }: History): Iterable<string> {
+  const atEnd = endStates.flatMap(({ node, blocks, finalHeight }) =>
+    blocks.slice(0, finalHeight + 1).map(({ height, hash }) => ({ node, height, hash })),
+  );
+  const firstByHeight = new Map<number, From<BlockId>>();
+  for (const claim of [...finals, ...atEnd]) {
+    const first = firstByHeight.get(claim.height) ?? claim;
+    firstByHeight.set(claim.height, first);
+    if (first.hash !== claim.hash) {
+      yield `at height ${claim.height}, ${first.node} called ${first.hash} final and ${claim.node} called ${claim.hash} final`;
+    }
+  }
+}
+
+function* misplacedFinalEntries(history: History): Iterable<string> {
+  const { blocks } = referenceOf(history);
+  for (const claim of history.finals) {
+    if (claim.source === 'entry' && !blocks[claim.height]?.entries.some(({ id }) => id === claim.id)) {
+      yield `${claim.node} called entry ${claim.id} final in block ${claim.height}, which does not contain it at the end`;
+    }
+  }
+}
+
+function* finalHeightRegressions({ finals, endStates }: History): Iterable<string> {
+  const atEnd = endStates.map(({ node, finalHeight }) => ({ node, height: finalHeight, source: 'status' }));
+  const highest = new Map<string, number>();
+  const highestEvent = new Map<string, number>();
+  for (const { node, height, source } of [...finals, ...atEnd]) {
+    const [before, eventBefore] = [highest.get(node) ?? 0, highestEvent.get(node) ?? 0];
+    if (source === 'status' && height < before) {
+      yield `the final height of ${node} went back from ${before} to ${height}`;
+    }
+    // A response can overtake an event, so events are compared only with each other.
+    if (source === 'event' && height < eventBefore) {
+      yield `the final events of ${node} went back from ${eventBefore} to ${height}`;
+    }
+    highest.set(node, Math.max(before, height));
+    if (source === 'event') highestEvent.set(node, Math.max(eventBefore, height));
+  }
+}
+
+/** An entry that was first posted during an outage must not become final before the outage ends. */
+function* finalityWithoutQuorum(history: History): Iterable<string> {
+  const { blocks } = referenceOf(history);
+  for (const { cause, postedBefore, finalsAtEnd } of history.outages) {
+    const postedLater = new Set(history.posted.slice(postedBefore));
+    const firstNew = blocks.find(({ entries }) => entries.some(({ data }) => postedLater.has(data)));
+    if (firstNew === undefined) continue;
+    const claim = history.finals.slice(0, finalsAtEnd).find(({ height }) => height >= firstNew.height);
+    if (claim !== undefined) yield `${claim.node} called the new block ${claim.height} final while ${cause}`;
+  }
+}
+
+/** The log has the entries of each final block, followed by a leaf that ends with the block's header. */
+function* logsThatDifferFromTheChain({ endStates }: History): Iterable<string> {
+  for (const { node, blocks, finalHeight, leaves } of endStates) {
+    const expected = blocks
+      .slice(0, finalHeight + 1)
+      .flatMap(({ entries, hash }) => [
+        ...entries.map(({ id }) => ({ hash: id, hashedFrom: 0 })),
+        { hash, hashedFrom: -HEADER_BYTES },
+      ]);
+    if (leaves.length !== expected.length) {
+      yield `the log of ${node} has ${leaves.length} leaves, but its final blocks make ${expected.length}`;
+    }
+    for (const [index, { hash, hashedFrom }] of expected.entries()) {
+      const leaf = leaves[index];
+      if (leaf !== undefined && idOf(leaf.subarray(hashedFrom)) !== hash) {
+        yield `leaf ${index} of ${node} does not match its chain`;
+      }
+    }
+  }
+}
+
+function* invalidCheckpoints(history: History): Iterable<string> {
+  const lines = readSigners(history.memberList);
+  const checkPrefix = prefixChecker(history);
+  const atEnd = history.endStates.flatMap(({ node, checkpoint }) => (checkpoint ? [{ node, note: checkpoint }] : []));
+  for (const { node, note } of [...history.checkpoints, ...atEnd]) {
+    yield* rejectionOf(`a checkpoint of ${node}`, () => {
+      const checkpoint = readCheckpoint(note);
+      checkCosignatures(checkpoint, { lines });
+      checkPrefix(checkpoint);
+    });
+  }
+}
+
+function* invalidProofs(history: History): Iterable<string> {
+  const checkPrefix = prefixChecker(history);
+  for (const { node, id, text } of history.proofs) {
+    yield* rejectionOf(`the proof of ${id} from ${node}`, () => {
+      const proven = verifyTlogProof(text, history.memberList);
+      if (proven.id !== id) throw new ProofError('transaction', `it proves entry ${proven.id}`);
+      checkPrefix(readTlogProof(text).checkpoint);
+    });
+  }
+}
+
+/** All members are honest, so every alarm is a violation. */
+function alarms(history: History): Iterable<string> {
+  return history.alarms.map(({ node, text }) => `${node} raised an alarm: ${text}`);
+}
+
+/** After the last fault, all nodes must reach the same tip, make it final and serve a checkpoint of the whole log. */
+function* stalls(history: History): Iterable<string> {
+  yield* history.errors;
+  if (history.endStates.length === 0) yield 'no node reported its state at the end';
+  const tip = referenceOf(history).blocks.at(-1);
+  for (const { node, blocks, finalHeight, leaves, checkpoint } of history.endStates) {
+    if (blocks.at(-1)?.hash !== tip?.hash) yield `${node} ends on a different tip`;
+    if (finalHeight !== blocks.length - 1) yield `the tip of ${node} is not final`;
+    if (signedSizeOf(checkpoint) !== leaves.length) yield `${node} has no checkpoint of its whole log`;
+  }
+}
+
+/** The size that a checkpoint claims, without verifying it; 0 if there is no checkpoint. */
+export function signedSizeOf(note: string | undefined): number {
+  return Number(note?.split('\n')[1] ?? 0);
+}
+
+/** The end state with the most final blocks. Other checks ensure that the remaining nodes agree with it. */
+function referenceOf({ endStates }: History): { blocks: readonly Block[]; leaves: readonly Buffer[] } {
+  return endStates.toSorted((a, b) => b.finalHeight - a.finalHeight)[0] ?? { blocks: [], leaves: [] };
+}
+
+/** Returns a function that throws ProofError unless a checkpoint describes a prefix of the final log. */
+function prefixChecker(history: History): (checkpoint: Checkpoint) => void {
+  const { leaves } = referenceOf(history);
+  const rootAt = prefixRoots(leaves);
+  return ({ size, root }) => {
+    if (size > leaves.length || !rootAt(size).equals(root)) {
+      throw new ProofError('merkle', `the signed log of size ${size} is not a prefix of the final log`);
+    }
+  };
+}
+
+function rejectionOf(subject: string, check: () => void): string[] {
+  try {
+    check();
+    return [];
+  } catch (error) {
+    if (error instanceof ProofError) return [`${subject} is invalid: ${error.message}`];
+    throw error;
+  }
+}
+
+/** The id of an entry or the hash of a header, as REST shows it. */
+export function idOf(bytes: Uint8Array): string {
+  return sha256(sha256(bytes)).reverse().toString('hex');
+}

@@ -1,0 +1,170 @@
+// The faults that the nemesis causes. To add one, write a Fault and put it into one of the two lists at the end.
+import type { Member } from './member.js';
+import type { Fault, Nemesis } from './nemesis.js';
+
+const DISK_FULL_STATUS = 507;
+/** Matches a reason or a warning of GET /health/ready. */
+const FAILED_WRITE = /ENOSPC|disk is full|votes\.json/;
+/** Members ask each other for missing votes only after seconds. An outage must last longer, to include those responses. */
+const MIN_POSTS_UNTIL_VOTES_ARE_REQUESTED = 120;
+
+const killOne: Fault = {
+  kind: 'kill',
+  run: (nemesis) => killAndRestart(nemesis, [nemesis.random.pick(nemesis.cluster.members)]),
+};
+
+const killAll: Fault = {
+  kind: 'kill-all',
+  run: (nemesis) => killAndRestart(nemesis, nemesis.cluster.members),
+};
+
+const pause: Fault = {
+  kind: 'pause',
+  async run(nemesis) {
+    const victim = nemesis.random.pick(nemesis.cluster.members);
+    victim.signal('SIGSTOP');
+    try {
+      await nemesis.hold(1);
+      let hasAnswered = false;
+      void victim.request('/health/live').then((reply) => (hasAnswered = reply !== undefined));
+      await nemesis.hold();
+      if (hasAnswered) throw new Error(`${victim.name} answered while it was paused`);
+    } finally {
+      victim.signal('SIGCONT');
+    }
+    return `${victim.name} did not answer`;
+  },
+};
+
+const partition: Fault = {
+  kind: 'partition',
+  async run(nemesis) {
+    const { members, quorum } = nemesis.cluster;
+    const side = nemesis.shuffled(members).slice(0, 1 + nemesis.random.below(Math.floor(members.length / 2)));
+    const effect = `${namesOf(side)} had no link to the others`;
+    const hasQuorum = members.length - side.length >= quorum;
+    await whileSeparated(nemesis, side, () => (hasQuorum ? nemesis.hold() : nemesis.holdWithoutQuorum(effect)));
+    return effect;
+  },
+};
+
+const fullDataDirectory: Fault = {
+  kind: 'full-data-directory',
+  async run(nemesis) {
+    const victim = nemesis.random.pick(nemesis.cluster.members);
+    const { refusals } = nemesis.workload;
+    const seen = refusals.length;
+    const hasRefusedPost = (): boolean =>
+      refusals.slice(seen).some(({ member, status }) => member === victim && status === DISK_FULL_STATUS);
+    await whileFull(nemesis, victim, victim.node.dataDir, hasRefusedPost, () => nemesis.hold());
+    return `${victim.name} refused a post with ${DISK_FULL_STATUS}`;
+  },
+};
+
+/** The node keeps running, and has to resume voting by itself. */
+const fullMemberFolder: Fault = {
+  kind: 'full-member-folder',
+  async run(nemesis) {
+    const victim = nemesis.random.pick(nemesis.cluster.members);
+    await whileVotesCannotBeSaved(nemesis, victim, () => nemesis.hold());
+    // Without the spare members, finality shows that the victim votes again.
+    await whileSeparated(nemesis, spareMembers(nemesis, victim), () => awaitNewFinalBlock(nemesis, victim));
+    return `${victim.name} could not save its votes, and voted again without a restart`;
+  },
+};
+
+/** A member that cannot save its votes is needed for the quorum. Then it is killed, and forgets all unsaved votes. */
+const fullMemberFolderInQuorum: Fault = {
+  kind: 'full-member-folder-in-quorum',
+  async run(nemesis) {
+    const victim = nemesis.random.pick(nemesis.cluster.members);
+    const spare = spareMembers(nemesis, victim);
+    const effect = `${victim.name} could not save its votes and ${namesOf(spare)} had no link to the others`;
+    await whileVotesCannotBeSaved(nemesis, victim, async () => {
+      await whileSeparated(nemesis, spare, async () => {
+        await nemesis.holdWithoutQuorum(effect, MIN_POSTS_UNTIL_VOTES_ARE_REQUESTED);
+        await victim.kill();
+      });
+    });
+    await nemesis.cluster.start(victim);
+    return effect;
+  },
+};
+
+async function killAndRestart(nemesis: Nemesis, victims: readonly Member[]): Promise<string> {
+  await Promise.all(victims.map((victim) => victim.kill()));
+  try {
+    await nemesis.hold();
+  } finally {
+    await Promise.all(victims.map((victim) => nemesis.cluster.start(victim)));
+  }
+  return `${namesOf(victims)} exited on SIGKILL`;
+}
+
+/** Runs `action` once the nodes of `side` confirm that they have no session with any other node. */
+async function whileSeparated(nemesis: Nemesis, side: readonly Member[], action: () => Promise<void>): Promise<void> {
+  const { cluster } = nemesis;
+  const others = new Set(cluster.except(...side).map(({ name }) => name));
+  cluster.network.separate(side.map(({ name }) => name));
+  try {
+    for (const member of side) {
+      await nemesis.until(`${member.name} is cut off`, async () => {
+        const reply = await member.getJson<{ peers: { id: string; connected: boolean }[] }>('/peers');
+        return reply !== undefined && !reply.peers.some(({ id, connected }) => connected && others.has(id));
+      });
+    }
+    await action();
+  } finally {
+    cluster.network.heal();
+  }
+}
+
+/** Fills the disk at `directory`, and runs `action` once a write of the node has failed. */
+async function whileFull(
+  nemesis: Nemesis,
+  victim: Member,
+  directory: string,
+  hasWriteFailed: () => boolean | Promise<boolean>,
+  action: () => Promise<void>,
+): Promise<void> {
+  try {
+    await nemesis.until(`a write of ${victim.name} to ${directory} fails`, () => {
+      victim.disks.fill(directory);
+      return hasWriteFailed();
+    });
+    await action();
+  } finally {
+    victim.disks.free(directory);
+  }
+}
+
+async function whileVotesCannotBeSaved(nemesis: Nemesis, victim: Member, action: () => Promise<void>): Promise<void> {
+  // The node's report of an earlier full disk must not be taken for the effect of this one.
+  const readHealth = async (): Promise<string> => String((await victim.request('/health/ready'))?.body);
+  await nemesis.until(`${victim.name} reports no full disk`, async () => !FAILED_WRITE.test(await readHealth()));
+  const hasWriteFailed = async (): Promise<boolean> => FAILED_WRITE.test(await readHealth());
+  await whileFull(nemesis, victim, victim.memberFolder, hasWriteFailed, action);
+}
+
+/** Chooses members without whom the rest, including `needed`, is exactly a quorum. */
+function spareMembers(nemesis: Nemesis, needed: Member): Member[] {
+  const { cluster } = nemesis;
+  return nemesis.shuffled(cluster.except(needed)).slice(0, cluster.members.length - cluster.quorum);
+}
+
+/** Waits until `member` has a final block that it did not have in its chain before. */
+async function awaitNewFinalBlock(nemesis: Nemesis, member: Member): Promise<void> {
+  const { length } = await member.node.get<{ length: number }>('/chain?limit=1');
+  await nemesis.until(`${member.name} votes again`, async () => {
+    const status = await member.getJson<{ final: { height: number } }>('/members');
+    return status !== undefined && status.final.height >= length;
+  });
+}
+
+function namesOf(members: readonly Member[]): string {
+  return members.map(({ name }) => name).join(' and ');
+}
+
+export const PORTABLE_FAULTS: readonly Fault[] = [killOne, killAll, pause, partition];
+/** These need `smallDisks` of disks.ts. */
+export const DISK_FAULTS: readonly Fault[] = [fullDataDirectory, fullMemberFolder, fullMemberFolderInQuorum];

@@ -1,0 +1,80 @@
+// The record of a run. It is plain data: the workload, the recorder and the nemesis append to it, and checks.ts reads it.
+
+export interface BlockId {
+  readonly height: number;
+  readonly hash: string;
+}
+
+export interface Entry {
+  readonly id: string;
+  /** Unique within a run. */
+  readonly data: string;
+}
+
+export interface Block extends BlockId {
+  readonly entries: readonly Entry[];
+}
+
+/** Something that a node said. */
+export type From<T> = T & { readonly node: string };
+
+/**
+ * A node called a block final. `status` and `event` name its highest final block; `block` and `entry` name any final block.
+ * A `status` claim was requested after all earlier claims of the same node had arrived. Events can arrive late.
+ */
+export type FinalClaim = From<BlockId> &
+  ({ readonly source: 'status' | 'event' | 'block' } | { readonly source: 'entry'; readonly id: string });
+
+/** A period in which no quorum of members could both reach each other and save their votes. */
+export interface Outage {
+  readonly cause: string;
+  /** Length of `History.posted` when the outage began. */
+  readonly postedBefore: number;
+  /** Length of `History.finals` when the outage ended. */
+  readonly finalsAtEnd: number;
+}
+
+/** What a node serves at the end of the run. */
+export interface EndState {
+  readonly node: string;
+  /** The active chain, indexed by height. */
+  readonly blocks: readonly Block[];
+  readonly finalHeight: number;
+  /** The leaves of the transparency log for all final blocks. */
+  readonly leaves: readonly Buffer[];
+  readonly checkpoint: string | undefined;
+}
+
+export interface History {
+  /** The text of members.txt at the end of the run. */
+  memberList: string;
+  /** The data of every entry that was sent, acknowledged or not, in the order of the first attempts. */
+  readonly posted: string[];
+  readonly acknowledged: From<Entry>[];
+  readonly finals: FinalClaim[];
+  readonly checkpoints: From<{ readonly note: string }>[];
+  readonly proofs: From<{ readonly id: string; readonly text: string }>[];
+  readonly alarms: From<{ readonly text: string }>[];
+  /** Faults whose effect was observed, in order. */
+  readonly faults: { readonly kind: string; readonly effect: string }[];
+  readonly outages: Outage[];
+  readonly endStates: EndState[];
+  /** Reasons why the run could not finish, such as a wait that timed out. */
+  readonly errors: string[];
+}
+
+export function emptyHistory(): History {
+  return {
+    memberList: '',
+    posted: [],
+    acknowledged: [],
+    finals: [],
+    checkpoints: [],
+    proofs: [],
+    alarms: [],
+    faults: [],
+    outages: [],
+    endStates: [],
+    errors: [],
+  };
+}

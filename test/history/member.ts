@@ -1,0 +1,113 @@
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { LAUNCHER } from '../support/launcher.js';
+import { freePort, NodeProcess } from '../support/node-process.js';
+import { waitFor } from '../support/wait.js';
+import { createDisks, type Disks } from './disks.js';
+import type { Network } from './network.js';
+
+/** Upper bound for every wait and request. It only ends a run that is stuck; it is not an assertion about speed. */
+export const TIMEOUT_MS = 120_000;
+
+export interface Reply {
+  readonly status: number;
+  readonly body: Buffer;
+}
+
+/** One member's machine: a node process, a disk for its data directory and a disk for its member folder. */
+export class Member {
+  private constructor(
+    readonly node: NodeProcess,
+    /** The address of its proxy. */
+    readonly p2pAddress: string,
+    readonly memberFolder: string,
+    readonly disks: Disks,
+  ) {}
+
+  static async create(name: string, directory: string, listPath: string, network: Network): Promise<Member> {
+    const [dataDir, memberFolder] = [join(directory, 'data'), join(directory, 'member')];
+    const disks = await createDisks([dataDir, memberFolder]);
+    const p2pPort = await freePort();
+    const p2pAddress = await network.addProxy(name, p2pPort);
+    const settings = {
+      NODE_P2P_PORT: String(p2pPort),
+      NODE_ADVERTISED_ADDRESS: p2pAddress,
+      NETWORK_NAME: 'history',
+      BLOCKCHAIN_DIFFICULTY: '2',
+      MEMBERS_LIST: listPath,
+      MEMBERS_FOLDER: memberFolder,
+    };
+    return new Member(await NodeProcess.create(name, dataDir, settings, disks.prefix), p2pAddress, memberFolder, disks);
+  }
+
+  get name(): string {
+    return this.node.nodeId;
+  }
+
+  /** Runs `minichain` on this member's machine and returns its standard output. */
+  async cli(...args: readonly string[]): Promise<string> {
+    const [command = process.execPath, ...rest] = [...this.disks.prefix, process.execPath, LAUNCHER, ...args];
+    const { stdout } = await promisify(execFile)(command, rest, { env: { PATH: process.env['PATH'] } });
+    return stdout;
+  }
+
+  /** Creates the member's key and returns its line for members.txt. */
+  createKey(): Promise<string> {
+    return this.cli('member', 'key', this.name, '--folder', this.memberFolder);
+  }
+
+  /** Starts the node and waits until it answers. */
+  async start(peers: readonly Member[]): Promise<void> {
+    this.node.spawn(peers);
+    const hasStartedOrExited = async (): Promise<boolean> =>
+      this.node.exit !== null || (await this.get('/health/live')) !== undefined;
+    await waitFor(`${this.name} answers`, hasStartedOrExited, TIMEOUT_MS);
+    this.checkRunning();
+  }
+
+  checkRunning(): void {
+    const { exit, output } = this.node;
+    if (exit !== null) throw new Error(`${this.name} exited with ${exit}:\n${output.slice(-2000)}`);
+  }
+
+  async kill(): Promise<void> {
+    this.checkRunning();
+    await this.node.kill('SIGKILL', TIMEOUT_MS);
+  }
+
+  signal(signal: 'SIGSTOP' | 'SIGCONT'): void {
+    this.checkRunning();
+    if (this.node.pid !== undefined) process.kill(this.node.pid, signal);
+  }
+
+  /** Returns undefined if the connection fails, which is normal during a fault. */
+  async request(path: string, init: RequestInit = {}): Promise<Reply | undefined> {
+    try {
+      const response = await fetch(this.node.url + path, { ...init, signal: AbortSignal.timeout(TIMEOUT_MS) });
+      return { status: response.status, body: Buffer.from(await response.arrayBuffer()) };
+    } catch {
+      return undefined;
+    }
+  }
+
+  /** Returns the body of a 200 response, and undefined for any other outcome. */
+  async get(path: string): Promise<Buffer | undefined> {
+    const reply = await this.request(path);
+    return reply?.status === 200 ? reply.body : undefined;
+  }
+
+  async getText(path: string): Promise<string | undefined> {
+    return (await this.get(path))?.toString();
+  }
+
+  async getJson<T>(path: string): Promise<T | undefined> {
+    const text = await this.getText(path);
+    return text === undefined ? undefined : (JSON.parse(text) as T);
+  }
+
+  async close(): Promise<void> {
+    if (this.node.pid !== undefined && this.node.exit === null) await this.kill();
+    this.disks.close();
+  }
+}

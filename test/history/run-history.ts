@@ -1,0 +1,69 @@
+import { SeededRandom } from '../support/seeded-random.js';
+import { waitFor } from '../support/wait.js';
+import { signedSizeOf } from './checks.js';
+import type { Cluster } from './cluster.js';
+import { readEndState } from './end-state.js';
+import { emptyHistory, type History } from './history.js';
+import { TIMEOUT_MS, type Member } from './member.js';
+import { Nemesis, type Fault } from './nemesis.js';
+import { Recorder } from './recorder.js';
+import { Workload } from './workload.js';
+
+export interface Plan {
+  readonly seed: number;
+  readonly faults: readonly Fault[];
+  /** How often each fault occurs. */
+  readonly rounds: number;
+}
+
+/** Puts a running cluster under load and through the faults of the plan, lets it settle, and returns the record. */
+export async function runHistory(cluster: Cluster, { seed, faults, rounds }: Plan): Promise<History> {
+  const history = emptyHistory();
+  const random = new SeededRandom(seed);
+  const workload = new Workload(cluster, history, random.fork());
+  const recorder = new Recorder(cluster, history, random.fork());
+  const nemesis = new Nemesis(cluster, workload, random.fork(), history);
+  // A run that gets stuck is still checked, because a violation in its record may be the cause.
+  const recordError = (error: Error): void => {
+    history.errors.push(error.cause instanceof Error ? `${error.message}: ${error.cause.message}` : error.message);
+  };
+
+  recorder.start();
+  workload.start();
+  await nemesis.run(faults, rounds).catch(recordError);
+  await workload.stop();
+  await waitFor('all is final and signed', () => isSettled(cluster), TIMEOUT_MS).catch(recordError);
+  await recorder.stop();
+
+  history.memberList = cluster.memberList;
+  for (const member of cluster.members) {
+    await readEndState(member).then((state) => history.endStates.push(state), recordError);
+  }
+  await recordAllProofs(cluster.members, history, random).catch(recordError);
+  return history;
+}
+
+async function isSettled({ members }: Cluster): Promise<boolean> {
+  const tips = new Set<string | undefined>();
+  // Mempools first: once all are empty, no entry is left that could extend a chain that was already read.
+  for (const member of members) {
+    const mempool = await member.getJson<{ entries: unknown[] }>('/mempool?limit=1');
+    if (mempool?.entries.length !== 0) return false;
+  }
+  for (const member of members) {
+    const { blocks, finalHeight, leaves, checkpoint } = await readEndState(member);
+    if (finalHeight !== blocks.length - 1 || signedSizeOf(checkpoint) !== leaves.length) return false;
+    tips.add(blocks.at(-1)?.hash);
+  }
+  return tips.size === 1;
+}
+
+/** Requests a proof of every acknowledged entry from a random member. */
+async function recordAllProofs(members: readonly Member[], history: History, random: SeededRandom): Promise<void> {
+  for (const { id, data } of history.acknowledged) {
+    const member = random.pick(members);
+    const text = await member.getText(`/transactions/${id}/proof?format=tlog`);
+    if (text === undefined) throw new Error(`${member.name} serves no proof of "${data}"`);
+    history.proofs.push({ node: member.name, id, text });
+  }
+}
