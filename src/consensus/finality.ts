@@ -57,6 +57,7 @@ export interface FinalityOptions<V extends Vote> {
   /** The name of this node's member; undefined for a node that only follows. */
   readonly self: string | undefined;
   readonly chain: VotedChain;
+  /** The block at which this list of members starts. It is final. */
   readonly genesis: Hash;
   readonly record?: VoteRecord<V> | undefined;
 }

@@ -17,12 +17,12 @@ const DOMAIN = Buffer.from('minichain vote');
 const ANSWER = Buffer.from('minichain answer');
 
 /** What the member signs: 87 bytes. */
-function bytesOf({ kind, round, source, hash }: Omit<Vote, 'member'>, genesis: Hash): Buffer {
+function bytesOf({ kind, round, source, hash }: Omit<Vote, 'member'>, versionId: string): Buffer {
   const numbers = Buffer.alloc(9);
   numbers.writeUInt8(Number(kind === 'commit'));
   numbers.writeUInt32LE(round, 1);
   numbers.writeUInt32LE(source, 5);
-  return Buffer.concat([DOMAIN, hashToBytes(genesis), numbers, hashToBytes(hash)]);
+  return Buffer.concat([DOMAIN, hashToBytes(versionId), numbers, hashToBytes(hash)]);
 }
 
 /** What a member reports about its member list when it responds to a request for votes. */
@@ -51,12 +51,12 @@ export function answerBytes(genesis: Hash, asked: bigint, list: Uint8Array, sign
   return Buffer.concat([ANSWER, hashToBytes(genesis), number, list, votes]);
 }
 
-export function signVote(vote: Vote, key: OwnKey, genesis: Hash): SignedVote {
-  const signature = Buffer.from(key.sign(bytesOf(vote, genesis))).toString('hex');
+export function signVote(vote: Vote, key: OwnKey, versionId: string): SignedVote {
+  const signature = Buffer.from(key.sign(bytesOf(vote, versionId))).toString('hex');
   return { ...vote, key: Buffer.from(key.publicKey).toString('hex'), signature };
 }
 
-/** Has the member with this key cast the vote, in this network? It takes about 0.1 ms. */
-export function isGenuine(vote: SignedVote, genesis: Hash): boolean {
-  return isSignedBy(bytesOf(vote, genesis), Buffer.from(vote.key, 'hex'), Buffer.from(vote.signature, 'hex'));
+/** Has the member with this key cast the vote, in this version of the member list? It takes about 0.1 ms. */
+export function isGenuine(vote: SignedVote, versionId: string): boolean {
+  return isSignedBy(bytesOf(vote, versionId), Buffer.from(vote.key, 'hex'), Buffer.from(vote.signature, 'hex'));
 }

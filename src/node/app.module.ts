@@ -13,9 +13,9 @@ import { StorageModule } from './storage/storage.module.js';
 const modules = [
   StorageModule,
   ChainModule,
+  MempoolModule,
   MembersModule,
   LogModule,
-  MempoolModule,
   MinerModule,
   PeersModule,
   ProofsModule,

@@ -46,8 +46,8 @@ async function withNode<T>(settings: Settings, use: (rest: RestApp) => Promise<T
 function checkpointOf(rest: RestApp): Promise<string> {
   return waitFor('the whole chain is signed', async () => {
     const { status, text } = await rest.get('/log/checkpoint');
-    // The log has a leaf for each block, and the tests mine two entries.
-    const size = rest.node.chain.tip.height + 1 + 2;
+    // The log has a leaf for each block, and three entries: the approval of the list, a text and a statement.
+    const size = rest.node.chain.tip.height + 1 + 3;
     return status === 200 && text.includes(`\n${size}\n`) && text;
   });
 }

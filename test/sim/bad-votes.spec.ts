@@ -2,6 +2,8 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { hashToBytes } from '../../src/consensus/codec.js';
 import { signVote, type SignedVote } from '../../src/consensus/vote.js';
 import { MembersService } from '../../src/node/members/members.service.js';
+import type { BodyOf } from '../../src/node/peers/link/messages.js';
+import { encodeVote } from '../../src/node/peers/relay/vote-codec.js';
 import { memberFolder, writeMembers, partsOf, signedLogOf } from '../support/members.js';
 import { ScriptedPeer, serving } from '../support/scripted-peer.js';
 import { SimNetwork } from '../support/sim-network.js';
@@ -9,6 +11,7 @@ import { addressOf } from '../support/sim-node.js';
 import { checkpointText, cosign, readCheckpoint } from '../../src/consensus/proofs/checkpoint.js';
 import { ownKey } from '../support/tlog.js';
 
+const EMPTY = { votes: [], checkpoints: [], asks: 0n, answer: undefined, history: [], endorsements: [] };
 const MEMBERS = ['alice', 'bob', 'carol'];
 let net: SimNetwork;
 let mallory: ScriptedPeer;
@@ -22,7 +25,7 @@ beforeEach(async () => {
     const settings = { MEMBERS_LIST, MEMBERS_FOLDER: memberFolder(net.directory, `${name}-key`, name) };
     await net.add(name, { bootstrap: MEMBERS, autoMine: true, settings });
   }
-  await net.meshed();
+  await net.inVersion(1);
   await net.post('bob', 'Hello');
   await net.final();
   // The third vote may still be on its way.
@@ -30,29 +33,19 @@ beforeEach(async () => {
   const { chain } = net.node('alice');
   mallory = new ScriptedPeer(net.net, 'mallory', serving(chain));
   mallory.dial(addressOf('alice'));
-  mallory.sayHello(chain.genesis, chain.tip, { features: ['finality'] });
+  mallory.sayHello(chain.genesis, chain.tip, { features: ['finality', 'member-versions'] });
   await net.until('mallory is connected', () => mallory.count('votes') > 0);
 });
 afterEach(() => net.close());
 
-const show = (...votes: readonly SignedVote[]): void =>
-  mallory.session.notify({
-    $case: 'votes',
-    value: {
-      votes: votes.map((vote) => ({
-        ...{ commit: vote.kind === 'commit', round: vote.round, source: vote.source },
-        ...{ hash: hashToBytes(vote.hash), key: Buffer.from(vote.key, 'hex') },
-        signature: Buffer.from(vote.signature, 'hex'),
-      })),
-      checkpoints: [],
-      asks: 0n,
-      answer: undefined,
-    },
-  });
+const versionId = (): string => partsOf(net.node('alice')).voters.version.id;
+const send = (value: Partial<BodyOf<'votes'>>): void =>
+  mallory.session.notify({ $case: 'votes', value: { ...EMPTY, version: hashToBytes(versionId()), ...value } });
+const show = (...votes: readonly SignedVote[]): void => send({ votes: votes.map(encodeVote) });
 /** What anybody signs who has the key of this name. */
 const signed = (name: string, round: number, key = ownKey(name)): SignedVote => {
-  const { genesis, tip } = net.node('alice').chain;
-  return signVote({ member: name, kind: 'prepare', round, source: 0, hash: tip.hash }, key, genesis.hash);
+  const { tip } = net.node('alice').chain;
+  return signVote({ member: name, kind: 'prepare', round, source: 0, hash: tip.hash }, key, versionId());
 };
 const lastRoundOf = (name: string): number =>
   Math.max(...partsOf(net.node('alice')).voting.view.flatMap(({ member, round }) => (member === name ? round : [])));
@@ -97,7 +90,7 @@ it('a flood of votes, and one of round four billion, keep no block of the others
   await net.final(['alice', 'bob']);
   await net.until('all of it is read', () => lastRoundOf('carol') === 0xffff_ffff);
   await net.post('bob', 'still more');
-  await net.until('it is final', () => members('alice').finalBlock!.height === 3);
+  await net.final(['alice', 'bob']);
 });
 
 it('checkpoints of strangers and of another log have no effect, and a damaged one ends the session', async () => {
@@ -105,14 +98,12 @@ it('checkpoints of strangers and of another log have no effect, and a damaged on
   const log = signedLogOf(net.node('alice'));
   const before = log.signedNote()!;
   const { network, size } = readCheckpoint(before);
-  const send = (...checkpoints: string[]): void =>
-    mallory.session.notify({ $case: 'votes', value: { votes: [], checkpoints, asks: 0n, answer: undefined } });
   for (const other of [size - 1, size, 2 ** 48]) {
     const text = checkpointText(network, other, Buffer.alloc(32));
-    send(...['bob', 'carol', 'eve'].map((name) => `${text}\n${cosign(text, name, ownKey(name), 1)}`));
+    send({ checkpoints: ['bob', 'carol', 'eve'].map((name) => `${text}\n${cosign(text, name, ownKey(name), 1)}`) });
   }
   await net.pass(1_000);
   expect([log.signedNote(), log.signedNote(1), mallory.closedBecause]).toEqual([before, before, undefined]);
-  send(before.slice(1));
+  send({ checkpoints: [before.slice(1)] });
   await net.until('mallory is gone', () => mallory.closedBecause !== undefined);
 });

@@ -1,20 +1,19 @@
-import { copyFileSync, cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
 import { MembersService } from '../../src/node/members/members.service.js';
-import { memberFolder, writeMembers, partsOf } from '../support/members.js';
-import { testKey } from '../support/signing.js';
+import { memberFolder, writeMembers } from '../support/members.js';
 import { SimNetwork } from '../support/sim-network.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
 
 const MEMBERS = ['alice', 'bob', 'carol'];
 let net: SimNetwork;
+/** The height after the founders' approvals. */
+let start: number;
 let directory: string;
 
 const members = (name: string): MembersService => net.node(name).app.get(MembersService);
 const votesOf = (name: string): string => join(directory, name, 'votes.json');
-const lineOf = (name: string, key = name): string => `${name} ${publicKeyLine(testKey(key).publicKey)}\n`;
 const alarms = (): string[] => net.nodes.flatMap(({ app }) => app.get(MembersService).alarms);
 
 async function add(name: string, bootstrap: readonly string[]): Promise<void> {
@@ -33,6 +32,8 @@ beforeEach(async () => {
     );
   }
   await net.meshed();
+  await net.inVersion(1);
+  start = net.nodes[0]!.chain.tip.height;
 });
 
 afterEach(() => net.close());
@@ -49,15 +50,6 @@ async function final(...names: readonly string[]): Promise<void> {
   );
 }
 
-/** Starts all of these nodes again, one after the other, so that they read the list. */
-async function restart(...names: readonly string[]): Promise<void> {
-  for (const name of names) {
-    await net.stop(name);
-    await net.restart(name);
-    await net.meshed();
-  }
-}
-
 it('a member without its record is silent until both others have shown its votes', async () => {
   await final(...MEMBERS);
   await net.kill('carol');
@@ -69,9 +61,9 @@ it('a member without its record is silent until both others have shown its votes
   expect(members('carol').problem).toBe(
     'carol does not vote: the record of its votes is missing or old. It votes once 2 of the 2 others have answered',
   );
-  expect(members('alice').finalBlock!.height).toBe(1);
+  expect(members('alice').finalBlock!.height).toBe(start + 1);
   expect(members('alice').summary).toMatch(
-    /^block 2 is not final: bob cannot be reached since \d\d:\d\d UTC; carol has not voted$/,
+    /^block \d is not final: bob cannot be reached since \d\d:\d\d UTC; carol has not voted$/,
   );
   await net.restart('bob');
   await final(...MEMBERS);
@@ -101,63 +93,6 @@ it('a member that comes back from an old snapshot does not contradict itself, ev
   expect(alarms()).toEqual([]);
 });
 
-it('a member with a new key asks the others what it has voted for, and nobody calls it a liar', async () => {
-  await final(...MEMBERS);
-  // Carol is away, so the certificate has the vote of the key that is lost.
-  await net.kill('carol');
-  await final('alice', 'bob');
-  await net.kill('bob');
-  // Its chain lacks a block for whose certificate the others have voted since.
-  await net.restart('carol');
-  await final('alice', 'carol');
-  rmSync(join(directory, 'bob'), { recursive: true });
-  copyFileSync(join(memberFolder(directory, 'new-bob'), 'key'), join(memberFolder(directory, 'bob'), 'key'));
-  const retired = lineOf('bob').replace(' ', ' valid-before="20261221Z" ');
-  writeFileSync(join(directory, 'members.txt'), lineOf('alice') + retired + lineOf('carol') + lineOf('bob', 'new-bob'));
-  await net.restart('bob');
-  await restart('carol', 'alice');
-  await final(...MEMBERS);
-  expect(alarms()).toEqual([]);
-  // They ask each other once a minute.
-  await net.pass(61_000);
-  expect(
-    members('alice')
-      .members()
-      .every(({ hasFinalBlock }) => hasFinalBlock),
-  ).toBe(true);
-});
-
-it('a fourth member joins: it watches first, and all show when the list may change again', async () => {
-  await final(...MEMBERS);
-  await add('dora', MEMBERS);
-  await net.meshed();
-  await final(...MEMBERS, 'dora');
-  expect([partsOf(net.node('dora')).gate.member, members('dora').problem]).toEqual([undefined, undefined]);
-  const list = join(directory, 'members.txt');
-  writeFileSync(list, readFileSync(list, 'utf8') + lineOf('dora'));
-  const all = [...MEMBERS, 'dora'];
-  await restart('alice');
-  expect(members('alice').members()).toMatchObject([
-    { hasFinalBlock: false },
-    { hasSameList: false },
-    { hasSameList: false },
-    // It has not read yet that it is a member.
-    { hasSameList: null },
-  ]);
-  await restart('bob', 'carol', 'dora');
-  await final(...all);
-  await net.pass(61_000);
-  for (const name of all)
-    expect(
-      members(name)
-        .members()
-        .map(({ hasFinalBlock }) => hasFinalBlock),
-    ).toEqual([true, true, true, true]);
-  await net.kill('bob');
-  await final('alice', 'carol', 'dora');
-  expect(alarms()).toEqual([]);
-});
-
 it('a clock that is set back neither hides a missing member nor calls the others missing', async () => {
   await final(...MEMBERS);
   await net.pass(130_000);
@@ -171,16 +106,22 @@ it('a clock that is set back neither hides a missing member nor calls the others
 });
 
 it('members that have all lost a final block name it, and go on only when all give up their records', async () => {
-  await final(...MEMBERS);
-  const { hash } = members('alice').finalBlock!;
   const paths = net.nodes.map(({ config }) => config.node.dataDir);
   for (const name of MEMBERS) await net.stop(name);
-  for (const path of paths) rmSync(path, { recursive: true });
+  for (const path of paths) cpSync(path, `${path}.old`, { recursive: true });
+  for (const name of MEMBERS) await net.restart(name);
+  await final(...MEMBERS);
+  const { hash } = members('alice').finalBlock!;
+  for (const name of MEMBERS) await net.stop(name);
+  for (const path of paths) {
+    rmSync(path, { recursive: true });
+    cpSync(`${path}.old`, path, { recursive: true });
+  }
   for (const name of MEMBERS) await net.restart(name);
   await net.post('alice', 'waits');
   await net.pass(60_000);
   expect(members('alice').summary).toBe(
-    `block 1 is not final: this node lacks block ${hash}, which the members have voted for`,
+    `block ${start + 1} is not final: this node lacks block ${hash}, which the members have voted for`,
   );
   for (const name of MEMBERS) await net.stop(name);
   for (const name of MEMBERS) rmSync(votesOf(name));

@@ -1,4 +1,4 @@
-import { copyFileSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { MembersService } from '../../src/node/members/members.service.js';
@@ -8,10 +8,13 @@ import { temporaryDirectory } from '../support/temp-dir.js';
 
 const MEMBERS = ['alice', 'bob', 'carol'];
 let net: SimNetwork;
+/** The height after the founders' approvals. */
+let start: number;
 let directory: string;
 
 const members = (name: string): MembersService => net.node(name).app.get(MembersService);
-const finalHeight = (name: string): number => members(name).finalBlock!.height;
+/** Counted from `start`. */
+const finalHeight = (name: string): number => members(name).finalBlock!.height - start;
 
 async function add(name: string, bootstrap: readonly string[], more: Record<string, string> = {}): Promise<void> {
   const folder = MEMBERS.includes(name) ? { MEMBERS_FOLDER: memberFolder(directory, name) } : {};
@@ -28,11 +31,13 @@ beforeEach(async () => {
       MEMBERS.filter((other) => other !== name),
     );
   await net.meshed();
+  await net.inVersion(1);
+  start = net.nodes[0]!.chain.tip.height;
 });
 
 afterEach(() => net.close());
 
-/** Until all entries are final on these nodes. The genesis is final from the start, and does not count. */
+/** Until all entries are final on these nodes.  */
 async function final(...names: readonly string[]): Promise<void> {
   await net.final(names);
   for (const name of names) expect(finalHeight(name)).toBeGreaterThan(0);
@@ -41,7 +46,7 @@ async function final(...names: readonly string[]): Promise<void> {
 it('a posted entry is final on all nodes, without further blocks', async () => {
   await net.post('alice', 'Hello');
   await final(...MEMBERS);
-  expect(net.nodes.map(({ chain }) => chain.tip.height)).toEqual([1, 1, 1]);
+  expect(net.nodes.map(({ chain }) => chain.tip.height - start)).toEqual([1, 1, 1]);
 });
 
 it('nobody follows a member that rewrites the log with more work, and the forger comes back', async () => {
@@ -91,7 +96,7 @@ it('a tie ends without another block', async () => {
   net.heal();
   await final(...MEMBERS);
   await net.pass(60_000);
-  expect(net.nodes.map(({ chain }) => chain.tip.height)).toEqual([1, 1, 1]);
+  expect(net.nodes.map(({ chain }) => chain.tip.height - start)).toEqual([1, 1, 1]);
 });
 
 it('a checkpoint that contradicts what is final raises an alarm', async () => {
@@ -103,7 +108,7 @@ it('a checkpoint that contradicts what is final raises an alarm', async () => {
   expect(members('dave').alarms[0]).toMatch(/^a checkpoint of this node contradicts the members: /);
 });
 
-it('two nodes with one key can split three members, who then name it and raise the alarm, and stay apart until people decide', async () => {
+it('two nodes with one key can split three members, who then name it and raise the alarm', async () => {
   await add('twin', MEMBERS, { MEMBERS_FOLDER: memberFolder(directory, 'twin', 'alice') });
   await net.post('bob', 'for all');
   await final(...MEMBERS, 'twin');
@@ -133,23 +138,6 @@ it('two nodes with one key can split three members, who then name it and raise t
   await net.pass(60_000);
   expect(net.contradictions).not.toEqual([]);
   expect(net.violations).toEqual([]);
-
-  // The way back of docs/alerts.md: to the branch of bob, although that of carol has more work.
-  await net.mine('carol', 5);
-  const kept = members('bob').finalBlock!;
-  for (const name of [...MEMBERS, 'twin']) await net.stop(name);
-  rmSync(join(directory, 'carol'), { recursive: true });
-  memberFolder(directory, 'carol', 'carol-new');
-  writeMembers(directory, ['bob', 'carol-new']);
-  copyFileSync(join(directory, 'bob/votes.json'), join(directory, 'carol/votes.json'));
-  for (const name of ['bob', 'carol']) await net.restart(name);
-  await net.until('the entries of both branches are in one chain', () =>
-    net.nodes.every(({ chain }) => [...net.acknowledged.keys()].every((id) => chain.hasTransaction(id))),
-  );
-  await final('bob', 'carol');
-  expect(net.node('carol').chain.nodeAt(kept.height)!.hash).toBe(kept.hash);
-  await net.signed();
-  expect([...members('bob').alarms, ...members('carol').alarms]).toEqual([]);
 });
 
 it('a clock that was hours fast takes no member back to blocks from the future', async () => {

@@ -25,7 +25,8 @@ beforeEach(async () => {
     const settings = { MEMBERS_LIST: list, MEMBERS_FOLDER: memberFolder(net.directory, `${name}-key`, name) };
     await net.add(name, { bootstrap: MEMBERS, autoMine: true, isDurable: true, settings });
   }
-  await net.meshed();
+  await net.inVersion(1);
+  await net.signed();
 });
 afterEach(() => net.close());
 

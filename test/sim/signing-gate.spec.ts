@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { MembersService } from '../../src/node/members/members.service.js';
@@ -11,11 +11,14 @@ import { watchDisk } from './disk-watch.js';
 const MEMBERS = ['acme', 'bolt', 'corp'];
 const MONTH_MS = 30 * 86_400_000;
 let net: SimNetwork;
+/** The height after the founders' approvals. */
+let start: number;
 /** Of Bolt. */
 let disk: SimDisk;
 
 const members = (name: string): MembersService => net.node(name).app.get(MembersService);
-const finalHeight = (name: string): number => members(name).finalBlock!.height;
+/** Counted from `start`. */
+const finalHeight = (name: string): number => members(name).finalBlock!.height - start;
 const reasons = (name: string): string[] => partsOf(net.node(name)).obstacles.all.map(({ reason }) => reason);
 const warnings = (name: string): string => net.node(name).app.get(HealthService).warnings().join('\n');
 const folderOf = (name: string, key = name): string => memberFolder(join(net.directory, 'keys'), name, key);
@@ -31,6 +34,8 @@ beforeEach(async () => {
   disk = net.simulateDisk('bolt', folderOf('bolt'));
   for (const name of MEMBERS) await add(name);
   await net.meshed();
+  await net.inVersion(1);
+  start = net.nodes[0]!.chain.tip.height;
   await net.post('acme', 'first');
   await net.final();
   await net.signed();
@@ -46,7 +51,7 @@ it.each(DISK_FAULTS)('with the fault "%s" a member is silent, says why, and resu
   stop();
   expect([finalHeight('acme'), finalHeight('bolt')]).toEqual([1, 1]);
   expect(warnings('bolt')).toMatch(/^members: bolt does not vote: .* cannot be written \(.*simulated disk fault\)/);
-  expect(members('acme').summary).toMatch(/^block 2 is not final: corp cannot be reached .*; bolt has not voted$/);
+  expect(members('acme').summary).toMatch(/^block \d is not final: corp cannot be reached .*; bolt has not voted$/);
   disk.fault = undefined;
   await net.final(undefined, 5_000);
   await net.signed();
@@ -115,14 +120,13 @@ it('members do not prepare blocks that are too far ahead of their clocks', async
   await net.stop('bolt');
   await net.mine('acme', 1);
   net.jumpClock('acme', -MONTH_MS);
-  const { voting } = partsOf(net.node('acme'));
   const future = net.node('acme').chain.tip.hash;
   const cast: string[] = [];
   members('acme').events.on('votes', (votes) => cast.push(...votes.map(({ hash }) => hash)));
   expect(reasons('acme')).toEqual(['future-block']);
   await net.mine('corp', 1);
   net.heal();
-  await net.until('a block is final', () => voting.finalBlock.height > 1);
+  await net.until('a block is final', () => finalHeight('acme') > 1);
   expect(cast).not.toEqual([]);
   expect(cast).not.toContain(future);
 });
@@ -133,14 +137,14 @@ it('every node names final blocks from the future as the reason why the chain st
   await net.final(['acme', 'bolt']);
   for (const name of ['acme', 'bolt']) net.jumpClock(name, -MONTH_MS);
   await net.pass(10_000);
-  expect(warnings('acme')).toMatch(/members: final block 2 is from the future \(\d{4}-/);
+  expect(warnings('acme')).toMatch(/members: final block \d is from the future \(\d{4}-/);
   expect(members('corp').summary).toContain('a block that the other members follow is from the future');
 });
 
 it('after a contradiction a member casts no votes and serves no proofs, also after a restart', async () => {
   net.partition(['acme', 'bolt'], ['corp', 'twin']);
   for (const name of ['acme', 'bolt']) await net.stop(name);
-  writeFileSync(join(folderOf('twin', 'acme'), 'votes.json'), readFileSync(join(folderOf('acme'), 'votes.json')));
+  cpSync(folderOf('acme'), folderOf('twin', 'acme'), { recursive: true });
   for (const name of ['acme', 'bolt']) await net.restart(name);
   await add('twin', 'acme');
   const id = await net.post('bolt', 'one');

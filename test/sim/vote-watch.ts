@@ -18,7 +18,7 @@ export function watchVotes(net: SimNetwork, isPlain: boolean): void {
   const history = new Map<string, Vote[]>();
   net.onStart = (node) => {
     const members = node.app.get(MembersService);
-    const name = members.parts!.gate.member!;
+    const name = members.membership!.parts.gate.member!;
     if (net.liars.has(name)) return;
     const blame = (what: string): void => void net.violations.push(`${name} ${what}`);
     // It recovers the votes that others know. Those that never arrived bind nobody.
@@ -27,7 +27,7 @@ export function watchVotes(net: SimNetwork, isPlain: boolean): void {
     members.events.on('votes', (votes) => {
       const kept = readFileSync(node.config.members.votesPath!, 'utf8');
       if (!kept.includes(votes.at(-1)!.signature)) blame('sent a vote that is not on disk');
-      if (members.parts!.voting.contradiction !== undefined) blame('voted after a contradiction');
+      if (members.membership!.parts.voting.contradiction !== undefined) blame('voted after a contradiction');
       for (const vote of votes) {
         if (cast.some((old) => convicts(vote, old))) blame(`contradicts itself in round ${vote.round}`);
         cast.push(vote);
@@ -53,7 +53,7 @@ export function watchVotes(net: SimNetwork, isPlain: boolean): void {
 function* faultsOf(node: Node, { member, round, hash }: Vote): Generator<string, undefined> {
   const { app, chain } = node;
   const members = app.get(MembersService);
-  const near = members.parts!.voting.view.filter((vote) => vote.round >= round - 1);
+  const near = members.membership!.parts.voting.view.filter((vote) => vote.round >= round - 1);
   // New members skip the rounds in which an earlier key may have voted.
   const { forgotten } = recordOf(node);
   const others = near.filter((vote) => vote.kind === 'prepare' && vote.round === round && vote.member !== member);
@@ -77,7 +77,10 @@ function isQuorum({ voters }: MembersService, votes: readonly Vote[]): boolean {
 
 /** One vote of each quorum that the node knows, the highest round first. */
 function agreed(members: MembersService): Vote[] {
-  const groups = Map.groupBy(members.parts!.voting.view, ({ kind, round, hash }) => `${kind} ${round} ${hash}`);
+  const groups = Map.groupBy(
+    members.membership!.parts.voting.view,
+    ({ kind, round, hash }) => `${kind} ${round} ${hash}`,
+  );
   const quorums = [...groups.values()].filter((votes) => isQuorum(members, votes));
   return quorums.map(([vote]) => vote!).sort((one, other) => other.round - one.round);
 }

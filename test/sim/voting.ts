@@ -135,6 +135,6 @@ function showJunk(net: Stage['net'], dice: Stage['dice'], member: string): void 
     const kind = dice.pick(['prepare', 'commit'] as const);
     const round = dice.pick([dice.below(40), dice.below(40), 0xffff_ffff]);
     const source = kind === 'commit' ? round : dice.below(round + 1);
-    partsOf(node).voting.take([signVote({ member, kind, round, source, hash }, key, chain.genesis.hash)]);
+    partsOf(node).voting.take([signVote({ member, kind, round, source, hash }, key, partsOf(node).voters.version.id)]);
   }
 }

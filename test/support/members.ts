@@ -28,5 +28,5 @@ export function memberFolder(directory: string, name: string, key = name): strin
 }
 
 /** Of a node that has a member list. */
-export const partsOf = ({ app }: Node): MemberParts => app.get(MembersService).parts!;
+export const partsOf = ({ app }: Node): MemberParts => app.get(MembersService).membership!.parts;
 export const signedLogOf = ({ app }: Node): SignedLog => app.get(LogService).signedLog!;

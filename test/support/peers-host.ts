@@ -64,7 +64,7 @@ export function openHost(net: MemoryNetwork, name: string, options: HostOptions 
   const { database, chain, mempool } = test;
   const metrics = new PeersMetrics(test.registry);
   const dialer = net.dialerOf(name);
-  const members = new MembersService(config, net.clock, log, test.faults, chain, database);
+  const members = new MembersService(config, net.clock, log, test.faults, chain, database, mempool);
   const peers = new PeersService(
     config,
     database,

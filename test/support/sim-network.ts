@@ -9,7 +9,7 @@ import { MembersService } from '../../src/node/members/members.service.js';
 import type { Node } from '../../src/node/node.js';
 import type { Channel } from '../../src/node/peers/link/channel.js';
 import { DialectChannel } from './dialects.js';
-import { signedLogOf } from './members.js';
+import { signedLogOf, partsOf } from './members.js';
 import { GOOD_LINK, MemoryNetwork, type LinkConditions } from './memory-network.js';
 import { SeededRandom, drawSeed } from './seeded-random.js';
 import { signedEntry, testKey } from './signing.js';
@@ -137,7 +137,9 @@ export class SimNetwork {
   /** Of a dead node. */
   eraseDisk(name: string): void {
     this.#verb(`erase disk ${name}`);
-    rmSync(this.#dataDirOf(name, this.#members.get(name)!), { recursive: true });
+    const member = this.#members.get(name)!;
+    rmSync(this.#dataDirOf(name, member), { recursive: true });
+    member.final = undefined;
   }
 
   /** Cuts the network into these groups of nodes; whoever is in none stands alone. */
@@ -234,6 +236,14 @@ export class SimNetwork {
       mempool.size === 0 &&
       app.get(MembersService).finalBlock === chain.tip;
     await this.until('all entries are final', () => nodes.every(isFinal), limitMs);
+  }
+
+  /** Waits until these nodes (by default all) are in this version of the member list, and everything is final. */
+  async inVersion(number: number, names?: readonly string[], limitMs?: number): Promise<void> {
+    const nodes = names === undefined ? this.nodes : names.map((name) => this.node(name));
+    const isThere = (node: Node): boolean => partsOf(node).voters.version.number === number;
+    await this.until(`version ${number} of the member list is in force`, () => nodes.every(isThere), limitMs);
+    await this.final(names, limitMs);
   }
 
   /** Until each node has a checkpoint of its whole chain that a quorum has signed. */
@@ -367,8 +377,9 @@ export class SimNetwork {
 
 function stateOf({ app, chain, mempool, peers }: Node): string {
   const { height, hash } = chain.tip;
-  const { finalBlock, summary } = app.get(MembersService);
-  const final = finalBlock === undefined ? '' : `final ${finalBlock.height} (${summary}), `;
+  const { finalBlock, listSummary, summary } = app.get(MembersService);
+  const final =
+    finalBlock === undefined ? '' : `final ${finalBlock.height} (${summary}), list ${JSON.stringify(listSummary)}, `;
   const connected = peers.list().flatMap((peer) => (peer.connected ? peer.id : []));
   return `height ${height}, tip ${hash.slice(-8)}, ${final}${mempool.size} pending, sync ${peers.syncStatus().state}, peers ${connected.join(' ')}`;
 }

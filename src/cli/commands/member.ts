@@ -3,9 +3,10 @@ import { isDeepStrictEqual } from 'node:util';
 import { Command, InvalidArgumentError } from 'commander';
 import type { Members } from '../../client/answers.js';
 import { list } from '../../common/words.js';
+import { fileKeysOf, votersIn } from '../../consensus/membership/member-file.js';
 import { readSigners, type SignerLine } from '../../consensus/proofs/allowed-signers.js';
 import { isName } from '../../node/config/schema.js';
-import { Voters } from '../../node/members/voters.js';
+import { digestOf } from '../../node/members/voters.js';
 import { clientCommand, clientOf, print, type ClientOptions } from '../ask/client-command.js';
 import type { NodeClient } from '../ask/node-client.js';
 import { CliError, EXIT } from '../exit.js';
@@ -193,7 +194,7 @@ async function checkSettled(
   const { list: digest, members } = (await client.ask('GET /members', {})).body;
   // The network has no members yet.
   if (digest === null) return;
-  if (new Voters(signers, genesis).digest !== digest) {
+  if (digestOf(votersIn(fileKeysOf({ lines: signers, stolen: [] }, genesis))) !== digest) {
     throw new CliError(
       `the node has another list than ${printable(path)}: restart it, and change one member at a time`,
       EXIT.failed,

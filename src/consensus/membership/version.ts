@@ -80,10 +80,11 @@ export function stolenIn(versions: readonly Proposal[]): MemberKey[] {
   return versions.flatMap(({ stolen }) => stolen);
 }
 
-/** A key that has left the list never returns. */
+/** A key that has left the list never returns. Version 0 plays no part, because it can differ between nodes. */
 export function isRetired(history: History, key: MemberKey): boolean {
   return (
-    !hasKey(inForce(history).members, key) && (hasKey(everyoneIn(history), key) || stolenIn(history).includes(key))
+    !hasKey(inForce(history).members, key) &&
+    (hasKey(everyoneIn(history.slice(1)), key) || stolenIn(history).includes(key))
   );
 }
 

@@ -125,11 +125,11 @@ export class ChainWriter {
   }
 
   /** Ends the active chain before `first`, and takes the best other branch. @param latest the last time that is not too new. */
-  leave(first: BlockNode, latest: number): void {
+  leave(first: BlockNode, latest: number, reason: string): void {
     const { log, state } = this.#options;
     const others = state.tree.tips.filter((other) => findForkPoint(other, first) !== first);
     const tip = this.#best(first.parent!, latest, others);
-    log.warn({ height: first.height }, `Blocks from ${first.height} on are from the future: they leave the chain`);
+    log.warn({ height: first.height }, `Blocks from ${first.height} on ${reason}: they leave the chain`);
     this.#moveTo(tip);
   }
 

@@ -122,7 +122,12 @@ export class ChainService implements BeforeApplicationShutdown {
   /** Takes `fromFuture` and what follows it off the active chain. Their entries wait again. */
   leaveFuture(): void {
     const first = this.fromFuture;
-    if (first !== undefined && this.isFinal(first) !== true) this.#writer.leave(first, this.#latest);
+    if (first !== undefined && this.isFinal(first) !== true) this.leaveBranch(first, 'are from the future');
+  }
+
+  /** Takes a block and its descendants off the active chain, if they are on it. @param reason for the log. */
+  leaveBranch(first: BlockNode, reason: string): void {
+    if (this.isActive(first)) this.#writer.leave(first, this.#latest, reason);
   }
 
   get #latest(): number {

@@ -23,8 +23,9 @@ export class LogService implements OnApplicationBootstrap, BeforeApplicationShut
     chain: ChainService,
     private readonly members: MembersService,
   ) {
-    const { parts } = members;
-    this.signedLog = parts && new SignedLog(new ChainLog(chain, openLogStore(database)), clock, faults, chain, parts);
+    const { membership } = members;
+    this.signedLog =
+      membership && new SignedLog(new ChainLog(chain, openLogStore(database)), clock, faults, chain, membership);
   }
 
   onApplicationBootstrap(): void {
@@ -32,7 +33,8 @@ export class LogService implements OnApplicationBootstrap, BeforeApplicationShut
     if (signedLog === undefined) return;
     for (const event of ['final', 'overdue', 'recovered'] as const)
       this.members.events.on(event, () => signedLog.wake());
-    signedLog.wake();
+    this.members.events.on('version', () => signedLog.onVersion());
+    signedLog.onVersion();
   }
 
   beforeApplicationShutdown(): void {

@@ -1,19 +1,28 @@
-import { isValidAt } from '../../consensus/proofs/allowed-signers.js';
-import { isCosignedBy, keyOf, readCheckpoint, tally } from '../../consensus/proofs/checkpoint.js';
-import type { Checkpoint, Cosignature } from '../../consensus/proofs/checkpoint.js';
+import { quorumOf } from '../../consensus/finality.js';
+import { gradeSignatures, timeOfQuorum, type Roster } from '../../consensus/membership/roster.js';
+import { readCheckpoint, type Checkpoint, type Cosignature } from '../../consensus/proofs/checkpoint.js';
 import type { ChainService } from '../chain/chain.service.js';
 import { nowSeconds, type Clock } from '../common/clock.js';
 import type { Faults } from '../common/faults.js';
 import { SteppedJob } from '../common/stepped-job.js';
-import type { MemberParts } from '../members/assemble-members.js';
+import type { Membership } from '../members/membership.js';
 import type { ChainLog } from './chain-log.js';
+import { Cosigners, type CheckedCosignature } from './cosigners.js';
 import type { Signed } from './log.store.js';
 
 /** Signatures kept in memory for each member, while they wait for those of others or for their blocks. */
 const RECENT = 16;
 const RETRY_MS = 5_000;
 
-type Received = Cosignature & Pick<Checkpoint, 'text' | 'size'> & { isStored: boolean };
+type Received = CheckedCosignature & Pick<Checkpoint, 'text' | 'size'> & { isStored: boolean };
+
+interface Keys {
+  readonly roster: Roster;
+  /** The version in force, which signs new checkpoints. */
+  readonly current: Cosigners;
+  /** With the earlier lists, which signed stored checkpoints. */
+  readonly all: Cosigners;
+}
 
 /**
  * Keeps the log of final blocks up to date, signs it, and collects the signatures of the other members. All members sign
@@ -25,6 +34,7 @@ export class SignedLog {
   /** By key, the newest first. */
   readonly #recent = new Map<string, Received[]>();
   readonly #job: SteppedJob;
+  #keys: Keys;
   #signedSize = 0;
   #isDue = false;
   #isStopped = false;
@@ -34,8 +44,9 @@ export class SignedLog {
     private readonly clock: Clock,
     faults: Faults,
     private readonly chain: ChainService,
-    private readonly members: MemberParts,
+    private readonly membership: Membership,
   ) {
+    this.#keys = keysOf(membership);
     const isDue = (): boolean => this.#isDue && !this.#isStopped;
     this.#job = new SteppedJob({ clock, isDue, step: () => this.#step(), fault: faults.report, retryMs: RETRY_MS });
   }
@@ -47,30 +58,31 @@ export class SignedLog {
 
   /** What a peer needs: the newest checkpoint with a quorum, and the last signature of each member. */
   get view(): string[] {
-    const last = [...this.#recent.values()].map(([received]) => `${received!.text}\n${received!.line}`);
+    const last = [...this.#recent.values()].flatMap(([newest]) => (newest ? `${newest.text}\n${newest.line}` : []));
     return [this.signedNote() ?? [], last].flat();
   }
 
-  /** A checkpoint that a quorum of today's list has signed: the newest, or the first with at least `from` leaves. */
+  /** A checkpoint whose signatures are not weak today: the newest, or the first with at least `from` leaves. */
   signedNote(from?: number): string | undefined {
-    const { store, size: end } = this.log;
-    for (const row of [...(from === undefined ? [] : store.signedFrom(from)), ...store.signedUpTo(end)]) {
-      if (row.size > end || row.size < (from ?? 0)) continue;
+    for (const row of this.#candidates(from)) {
+      if (row.size > this.log.size || row.size < (from ?? 0)) continue;
       const text = this.log.textAt(row.size);
-      const { signed, time } = tally(this.#stored(row, text), this.members.voters.members);
-      if (time !== undefined) return `${text}\n${linesOf(signed)}`;
+      const signed = earliestOfEachKey(this.#stored(row, text));
+      const isStrong = (): boolean => (gradeSignatures(this.#keys.roster, signed)?.grade ?? 'weak') !== 'weak';
+      if (this.#timeOfQuorum(signed) !== undefined || isStrong()) return `${text}\n${linesOf(signed)}`;
     }
     return undefined;
   }
 
-  /** Takes the signatures of members. @returns those that were new, as a note to relay. */
+  /** Takes the signatures of the members in force. @returns those that were new, as a note to relay. */
   take({ text, size, signatures, network }: Checkpoint): string | undefined {
     if (network.genesis !== this.chain.genesis.hash) return undefined;
     const unseen = signatures.filter((signature) => {
       const known = this.#recent.get(signerOf(signature)) ?? [];
       const isOld = known.some((received) => received.size === size) || size < (known[RECENT - 1]?.size ?? 0);
-      if (isOld || !this.#isValid(signature, text)) return false;
-      const all = [{ ...signature, text, size, isStored: false }, ...known].sort((one, other) => other.size - one.size);
+      const checked = isOld ? undefined : this.#keys.current.check(signature, text);
+      if (checked === undefined) return false;
+      const all = [{ ...checked, text, size, isStored: false }, ...known].sort((one, other) => other.size - one.size);
       this.#recent.set(signerOf(signature), all.slice(0, RECENT));
       return true;
     });
@@ -85,68 +97,108 @@ export class SignedLog {
     this.#job.soon();
   }
 
+  /** Another list is in force, which signs the log again. */
+  onVersion(): void {
+    this.#keys = keysOf(this.membership);
+    this.#recent.clear();
+    this.#signedSize = 0;
+    this.wake();
+  }
+
+  /** If the signers of an early checkpoint have left, the first checkpoint of a later version proves the earliest time. */
+  *#candidates(from: number | undefined): Generator<Signed> {
+    const { store } = this.log;
+    if (from !== undefined) {
+      yield* store.signedFrom(from);
+      for (const { block } of this.membership.history.slice(1)) {
+        const size = store.sizeAt(this.chain.node(block)?.height ?? -1);
+        if (size > from) yield* store.signedFrom(size);
+      }
+    }
+    yield* store.signedUpTo(this.log.size);
+  }
+
   #step(): void {
-    const [log, final] = [this.log, this.members.voting.finalBlock];
+    const { log } = this;
+    const final = this.membership.parts.voting.finalBlock;
     if (this.chain.isActive(final)) {
       if (log.isAstray || log.height < final.height) log.grow(final.height);
       if (log.height < final.height) return;
-      if (log.height === final.height && final.height > 0) this.#sign(log);
-      this.#storeQuorums(log);
+      if (log.height === final.height && final.height > 0) this.#sign();
+      this.#storeQuorums();
     }
     this.#isDue = false;
   }
 
-  #sign(log: ChainLog): void {
-    const { alarms, gate, voting } = this.members;
+  #sign(): void {
+    const { log, membership } = this;
+    const { gate, voting } = membership.parts;
     const { member, lastCheckpoint: last } = gate;
     const { size } = log;
     if (member === undefined || size === this.#signedSize || size < (last?.size ?? 0)) return;
     if (last !== undefined && log.textAt(last.size) !== last.text) {
-      return alarms.raise(
+      membership.alarms.raise(
         `${member} signs no proofs: its log is not the one that it signed. Run \`minichain reindex\``,
       );
+      return;
     }
     const text = log.textAt(size);
     const signature = gate.cosign({ size, text }, voting.state, nowSeconds(this.clock));
     if (signature === undefined) return;
     const note = `${text}\n${signature}`;
-    // Not taken, for example, while this clock is before the key's `valid-after`. It then signs again later.
-    if (this.take(readCheckpoint(note)) === undefined) return;
+    this.take(readCheckpoint(note));
     this.#signedSize = size;
     this.onSigned?.(note);
   }
 
   /** Stores the checkpoints of this log that have a quorum now, or one more signature. */
-  #storeQuorums(log: ChainLog): void {
-    const { store, size: end } = log;
+  #storeQuorums(): void {
+    const { store, size: end } = this.log;
     for (const [text, received] of Map.groupBy([...this.#recent.values()].flat(), (one) => one.text)) {
-      const { size } = received[0]!;
+      const size = received[0]?.size ?? Infinity;
       if (size > end || received.every(({ isStored }) => isStored)) continue;
       const old = store.signedUpTo(size).flatMap((row) => (row.size === size ? this.#stored(row, text) : []));
-      const { signed, time } = tally([...old, ...received], this.members.voters.members);
-      if (time !== undefined && text === log.textAt(size)) {
+      const signed = earliestOfEachKey([...old, ...received]);
+      const time = this.#timeOfQuorum(signed);
+      if (time !== undefined && text === this.log.textAt(size)) {
         store.transact(() => store.saveSigned({ size, lines: linesOf(signed) }, time), 'soon');
       }
       for (const one of received) one.isStored = true;
     }
   }
 
-  /** Checked again, since the list may have changed, or the stored row may be corrupt. */
-  #stored({ lines }: Signed, text: string): Cosignature[] {
+  /** When a quorum of the list in force had signed. */
+  #timeOfQuorum(sorted: readonly CheckedCosignature[]): number | undefined {
+    const { members } = this.membership.version;
+    return timeOfQuorum(members, quorumOf(members.length), sorted);
+  }
+
+  /** Checked again, because a key may have been declared stolen, or the row may be corrupt. */
+  #stored({ lines }: Signed, text: string): CheckedCosignature[] {
     try {
-      return readCheckpoint(`${text}\n${lines}`).signatures.filter((signature) => this.#isValid(signature, text));
+      return readCheckpoint(`${text}\n${lines}`).signatures.flatMap((signature) => {
+        const known = this.#recent
+          .get(signerOf(signature))
+          ?.find((one) => one.line === signature.line && one.text === text);
+        return known ?? this.#keys.all.check(signature, text) ?? [];
+      });
     } catch {
       // A later checkpoint serves instead of a corrupt one.
       return [];
     }
   }
+}
 
-  #isValid(signature: Cosignature, text: string): boolean {
-    const known = this.#recent.get(signerOf(signature));
-    if (known?.some((old) => old.line === signature.line && old.text === text)) return true;
-    const key = keyOf(signature, this.members.voters.members);
-    return key !== undefined && isValidAt(key, signature.time) && isCosignedBy(signature, text, key);
-  }
+function keysOf({ roster, version }: Membership): Keys {
+  const everyone = [...roster.lists.flat(), ...roster.dated].filter(({ key }) => !roster.stolen.includes(key));
+  const distinct = new Map([...everyone, ...version.members].map((member) => [member.key, member]));
+  return { roster, current: new Cosigners(version.members), all: new Cosigners([...distinct.values()]) };
+}
+
+/** In the order of their times. */
+function earliestOfEachKey(signatures: readonly CheckedCosignature[]): CheckedCosignature[] {
+  const sorted = signatures.toSorted((one, other) => one.time - other.time);
+  return sorted.filter(({ key }, at) => sorted.findIndex((other) => other.key === key) === at);
 }
 
 const signerOf = ({ name, bytes }: Cosignature): string => `${name} ${bytes.readUInt32BE()}`;

@@ -76,6 +76,13 @@ const fileSchema = z.object({
   problem: z.string().nullable().meta({ description: 'Why it is stale or broken.' }),
 });
 
+export const listSummarySchema = z.object({
+  version: z.int().meta({ description: 'The version in force; 0 while the list is not in the log.' }),
+  fingerprint: z.string(),
+  pending: z.array(z.string()).meta({ description: 'Each pending change and whose approval it lacks, in words.' }),
+  notes: z.array(z.string()).meta({ description: 'As in GET /members.' }),
+});
+
 /** GET /members */
 export const membersSchema = z
   .object({
@@ -113,6 +120,7 @@ export const membersSchema = z
 
 export type Members = z.infer<typeof membersSchema>;
 export type Obstacle = z.infer<typeof obstacleSchema>;
+export type ListSummary = z.infer<typeof listSummarySchema>;
 export type VersionView = z.infer<typeof versionSchema>;
 export type ChangeView = z.infer<typeof changeSchema>;
 export type MemberView = Members['members'][number];

@@ -1,32 +1,49 @@
-import { Controller, Get } from '@nestjs/common';
+import { Controller, Get, Header, HttpCode, Post, type StreamableFile } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
-import { placeOf } from '../chain/views/block-view.js';
-import { Reads } from '../common/operation.js';
+import { Reads, Writes } from '../common/operation.js';
+import { answerText } from '../common/raw-format.js';
 import { membersSchema, type Members } from './members-schemas.js';
 import { MembersService } from './members.service.js';
 
 @ApiTags('chain')
-@Controller()
+@Controller('members')
 export class MembersController {
   constructor(private readonly members: MembersService) {}
 
-  @Get('members')
+  @Get()
   @Reads()
   @ApiOperation({
     summary: 'Members of the network, whose votes make blocks final',
-    description: 'Who votes, who is missing since when, and whose list differs. Docs: docs/three-companies.md.',
+    description:
+      'Who votes, who is missing, the versions of the list and pending changes. Docs: docs/three-companies.md.',
   })
   @ApiOkResponse({ description: 'The members; none in a network without a list', standardSchema: membersSchema })
   getMembers(): Members {
-    const { alarms, finalBlock, problem = null, summary = null, voters } = this.members;
-    return {
-      summary,
-      final: finalBlock === undefined ? null : placeOf(finalBlock),
-      list: voters?.digest ?? null,
-      members: this.members.members(),
-      problem,
-      obstacles: this.members.parts?.obstacles.all ?? [],
-      alarms: [...alarms],
-    };
+    return this.members.view();
+  }
+
+  @Get('export')
+  @Reads()
+  @Header('Cache-Control', 'no-cache')
+  @ApiOperation({
+    summary: 'All versions of the member list, for auditors',
+    description: 'The same on all nodes. 409 `not-migrated` before version 1, `no-members` without a list.',
+  })
+  @ApiOkResponse({ description: 'An allowed_signers file', content: { 'text/plain': { schema: { type: 'string' } } } })
+  getExport(): StreamableFile {
+    return answerText(this.members.export());
+  }
+
+  @Post('migrate')
+  @HttpCode(200)
+  @Writes({ isGuarded: true })
+  @ApiOperation({
+    summary: 'Approve version 1 of the member list without waiting for old peers',
+    description: 'Version 1 cannot be undone, and nodes of minichain 0.2 get no finality after it.',
+  })
+  @ApiOkResponse({ description: 'The members', standardSchema: membersSchema })
+  migrate(): Members {
+    this.members.migrate();
+    return this.members.view();
   }
 }

@@ -1,4 +1,5 @@
 import type { BlockNode } from '../../consensus/block-tree.js';
+import type { Version } from '../../consensus/membership/version.js';
 import type { SignedVote } from '../../consensus/vote.js';
 import type { EventHub } from '../common/event-hub.js';
 
@@ -11,6 +12,8 @@ export interface MembersEventMap {
   readonly final: BlockNode;
   /** This node's member may vote and sign again. */
   readonly recovered: undefined;
+  /** This version is in force now, or the node has another reason to request the votes of its peers again. */
+  readonly version: Version;
   /** The text of a new alarm. */
   readonly alarm: string;
 }

@@ -16,12 +16,13 @@ export class MembersMetrics {
     chain: ChainService,
     members: MembersService,
   ) {
-    if (members.parts === undefined) return;
-    const { obstacles, voting } = members.parts;
+    const { membership } = members;
+    if (membership === undefined) return;
+    const finalHeight = (): number => membership.parts.voting.finalBlock.height;
     const gauge = (name: string, help: string, read: () => number): void => mirrorGauge(registry, name, help, read);
-    gauge('minichain_final_height', 'Height of the highest final block.', () => voting.finalBlock.height);
+    gauge('minichain_final_height', 'Height of the highest final block.', finalHeight);
     gauge('minichain_not_final_seconds', 'Age of the oldest block that is not final; 0 if all are.', () => {
-      const oldest = chain.nodeAt(voting.finalBlock.height + 1);
+      const oldest = chain.nodeAt(finalHeight() + 1);
       const receivedMs = oldest && chain.receivedMs(oldest);
       return receivedMs === undefined ? 0 : Math.max(0, clock.nowMs() - receivedMs) / 1000;
     });
@@ -45,7 +46,7 @@ export class MembersMetrics {
       labelNames: ['reason'],
       registers: [registry],
       collect() {
-        const present = new Set(obstacles.all.map(({ reason }) => reason));
+        const present = new Set(membership.parts.obstacles.all.map(({ reason }) => reason));
         for (const reason of OBSTACLE_REASONS) this.set({ reason }, Number(present.has(reason)));
       },
     });

@@ -1,12 +1,13 @@
 import { Module } from '@nestjs/common';
 import { ChainModule } from '../chain/chain.module.js';
+import { MempoolModule } from '../mempool/mempool.module.js';
 import { MembersController } from './members.controller.js';
 import { MembersMetrics } from './members.metrics.js';
 import { MembersService } from './members.service.js';
 
 /** The members of the network, and their votes. */
 @Module({
-  imports: [ChainModule],
+  imports: [ChainModule, MempoolModule],
   controllers: [MembersController],
   providers: [MembersMetrics, MembersService],
   exports: [MembersService],

@@ -1,6 +1,8 @@
 import { Inject, Injectable, type BeforeApplicationShutdown, type OnApplicationBootstrap } from '@nestjs/common';
 import type { BlockNode } from '../../consensus/block-tree.js';
+import { writeExport } from '../../consensus/membership/export.js';
 import { ChainService } from '../chain/chain.service.js';
+import { placeOf } from '../chain/views/block-view.js';
 import type { Clock } from '../common/clock.js';
 import { EventHub, type EventSource } from '../common/event-hub.js';
 import { Faults } from '../common/faults.js';
@@ -8,19 +10,20 @@ import { HttpProblem } from '../common/http-problem.js';
 import type { Logger } from '../common/logger.js';
 import { CLOCK, LOGGER, NODE_CONFIG } from '../common/tokens.js';
 import type { NodeConfig } from '../config/node-config.js';
+import { MempoolService } from '../mempool/mempool.service.js';
 import { DATABASE } from '../storage/database-token.js';
 import type { Database } from '../storage/database.js';
-import { assembleMembers, type MemberParts } from './assemble-members.js';
-import type { MemberView } from './members-schemas.js';
+import { ListWatch } from './list-watch.js';
+import type { ListSummary, MemberView, Members } from './members-schemas.js';
 import type { MembersEventMap } from './members.events.js';
+import type { Membership } from './membership.js';
 import type { Voters } from './voters.js';
 
 /** The members of the network as other modules see them. Without a member list nothing votes, and work alone decides. */
 @Injectable()
 export class MembersService implements OnApplicationBootstrap, BeforeApplicationShutdown {
   readonly events: EventSource<MembersEventMap>;
-  /** Undefined in a network without members. */
-  readonly parts: MemberParts | undefined;
+  readonly #watch: ListWatch | undefined;
 
   constructor(
     @Inject(NODE_CONFIG) config: NodeConfig,
@@ -29,70 +32,122 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     faults: Faults,
     chain: ChainService,
     @Inject(DATABASE) database: Database,
+    mempool: MempoolService,
   ) {
     const events = new EventHub<MembersEventMap>(faults.report);
     const log = logger.child({ module: 'members' });
     const { list } = config.members;
     this.events = events;
-    this.parts = list && assembleMembers(list.file.lines, { chain, clock, config, database, events, faults, log });
+    this.#watch = list && new ListWatch(list, { chain, clock, config, database, events, faults, log }, mempool);
+  }
+
+  /** Undefined in a network without members, like the following. */
+  get membership(): Membership | undefined {
+    return this.#watch?.membership;
   }
 
   get voters(): Voters | undefined {
-    return this.parts?.voters;
+    return this.membership?.parts.voters;
   }
 
   /** The highest final block. */
   get finalBlock(): BlockNode | undefined {
-    return this.parts?.voting.finalBlock;
-  }
-
-  /** Do the members follow a block that this node still has to fetch? */
-  get lacksBlocks(): boolean {
-    return this.parts?.voting.missingBlock !== undefined;
-  }
-
-  get alarms(): readonly string[] {
-    return this.parts?.alarms.all ?? [];
+    return this.membership?.parts.voting.finalBlock;
   }
 
   /** Why this node's member does not vote, and what to do. */
   get problem(): string | undefined {
-    return this.parts?.obstacles.problem;
+    return this.membership?.parts.obstacles.problem;
   }
 
   /** One sentence on whether the tip is final, and who is missing. */
   get summary(): string | undefined {
-    return this.parts?.obstacles.summary;
+    return this.membership?.parts.obstacles.summary;
   }
 
-  /** All alarms and obstacles, for health checks. */
+  get listSummary(): ListSummary | undefined {
+    if (this.#watch === undefined) return undefined;
+    const { membership, report } = this.#watch;
+    return {
+      version: membership.version.number,
+      fingerprint: report.fingerprintOf(membership.version),
+      pending: report.pending.map(({ summary }) => summary),
+      notes: report.notes,
+    };
+  }
+
+  /** Do the members follow a block that this node still has to fetch? */
+  get lacksBlocks(): boolean {
+    return this.membership?.parts.voting.missingBlock !== undefined;
+  }
+
+  get alarms(): readonly string[] {
+    return this.membership?.alarms.all ?? [];
+  }
+
+  /** All alarms, obstacles and problems with the list, for health checks. */
   get warnings(): string[] {
-    const obstacles = this.parts?.obstacles.all.map(({ text }) => text) ?? [];
-    return [...this.alarms, ...obstacles].map((text) => `members: ${text}`);
-  }
-
-  /** @throws HttpProblem 409 `log-split` after a contradiction, because this node may be on the losing branch. */
-  checkNotSplit(): void {
-    if (this.parts?.voting.contradiction === undefined) return;
-    const detail =
-      'two final blocks contradict each other, so this node serves no proofs until the members have decided';
-    throw new HttpProblem(409, 'log-split', detail);
+    const obstacles = this.membership?.parts.obstacles.all.map(({ text }) => text) ?? [];
+    return [...this.alarms, ...obstacles, ...(this.#watch?.report.warnings ?? [])].map((text) => `members: ${text}`);
   }
 
   members(): MemberView[] {
-    if (this.parts === undefined) return [];
-    const { rollCall, voting } = this.parts;
+    if (this.membership === undefined) return [];
+    const { rollCall, voting } = this.membership.parts;
     return rollCall.members().map((member) => ({
       ...member,
       evidence: voting.evidenceAgainst(member.name)?.slice() ?? null,
     }));
   }
 
+  /** For GET /members. */
+  view(): Members {
+    const { finalBlock, problem = null, summary = null } = this;
+    const report = this.#watch?.report;
+    return {
+      summary,
+      final: finalBlock === undefined ? null : placeOf(finalBlock),
+      list: this.voters?.digest ?? null,
+      members: this.members(),
+      ...(report && { versions: report.versions, pending: report.pending, file: report.file, notes: report.notes }),
+      problem,
+      obstacles: this.membership?.parts.obstacles.all ?? [],
+      alarms: [...this.alarms],
+    };
+  }
+
+  /** The auditor's file. @throws HttpProblem 409 `no-members`, `not-migrated` */
+  export(): string {
+    const { history } = this.#required;
+    if (history.length > 1) return writeExport(history);
+    const detail = 'the member list is not in the log yet (`minichain status` says why); until then, use members.txt';
+    throw new HttpProblem(409, 'not-migrated', detail);
+  }
+
+  /** Approves version 1 without waiting for old peers. @throws HttpProblem 409 `no-members` */
+  migrate(): void {
+    this.#required.migration.force();
+    this.#watch?.update();
+  }
+
+  /** @throws HttpProblem 409 `log-split` after a contradiction, because this node may be on the losing branch. */
+  checkNotSplit(): void {
+    if (this.membership?.parts.voting.contradiction === undefined) return;
+    const detail =
+      'two final blocks contradict each other, so this node serves no proofs until the members have decided';
+    throw new HttpProblem(409, 'log-split', detail);
+  }
+
   onApplicationBootstrap(): void {
-    this.parts?.voting.start();
+    this.#watch?.start();
   }
 
   beforeApplicationShutdown(): void {
-    this.parts?.voting.stop();
+    this.#watch?.stop();
+  }
+
+  get #required(): Membership {
+    if (this.membership !== undefined) return this.membership;
+    throw new HttpProblem(409, 'no-members', 'this node has no list of members (members.list)');
   }
 }

@@ -68,7 +68,7 @@ export class Obstacles {
       const effect = member === undefined ? 'this node cannot record final blocks' : `${member} does not vote`;
       obstacles.push({ reason: 'disk', text: `${effect}: ${diskFailure}. It resumes when the disk works again` });
     }
-    const gap = member && recovery.problemOf(member);
+    const gap = recovery.problem;
     if (gap !== undefined) obstacles.push({ reason: 'record', text: gap });
     return obstacles;
   }
@@ -107,7 +107,7 @@ export class Obstacles {
     const missing = this.#missingBlock();
     const obstacles = [...missing, ...rollCall.troubles()];
     if (isExplained || missing.length > 0) return obstacles;
-    if (!recovery.isComplete) {
+    if (!recovery.isComplete && gate.member !== undefined) {
       return [{ reason: 'record', text: `${gate.member} votes once another member has answered` }, ...obstacles];
     }
     const silent = rollCall

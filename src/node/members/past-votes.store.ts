@@ -1,3 +1,4 @@
+import type { Hash } from '../../consensus/codec.js';
 import type { Certificate } from '../../consensus/finality.js';
 import type { SignedVote } from '../../consensus/vote.js';
 import type { Database } from '../storage/database.js';
@@ -22,10 +23,12 @@ export interface PastVotes {
   lastFinal(): SignedVote[];
 }
 
-export function openPastVotes(database: Database): PastVotes {
+/** Rounds start again with each version of the member list, so the table holds the certificates of one version only. */
+export function openPastVotes(database: Database, versionId: string, genesis: Hash): PastVotes {
   const statements = prepareStatements(database);
   const transact = createTransact(database);
   const seen = new WeakSet<Certificate<SignedVote>>();
+  const isOfThisVersion = (): boolean => (statements.version.get() ?? genesis) === versionId;
   return {
     keep(certificate) {
       const { round, votes } = certificate;
@@ -34,15 +37,19 @@ export function openPastVotes(database: Database): PastVotes {
       // Each certificate is tried only once, so that an unwritable database does not stop the voting.
       seen.add(certificate);
       transact(() => {
+        if (!isOfThisVersion()) {
+          statements.dropAll.run();
+          statements.saveVersion.run(versionId);
+        }
         statements.save.run(certificateId(round, vote.kind), JSON.stringify(votes));
         statements.dropBefore.run(firstIdOf(round - KEPT_ROUNDS));
       }, 'soon');
     },
     lastFinal() {
-      const json = statements.lastCommits.get();
+      const json = isOfThisVersion() ? statements.lastCommits.get() : undefined;
       return json === undefined ? [] : parseVotes(json);
     },
-    from: (round) => statements.firstTwoFrom.all(firstIdOf(round)).flatMap(parseVotes),
+    from: (round) => (isOfThisVersion() ? statements.firstTwoFrom.all(firstIdOf(round)).flatMap(parseVotes) : []),
   };
 }
 
@@ -66,6 +73,9 @@ function parseVotes(json: string): SignedVote[] {
 function prepareStatements(database: Database) {
   return {
     save: database.prepare<[id: number, votes: string]>('REPLACE INTO past_votes (id, votes) VALUES (?, ?)'),
+    version: database.prepare<[], string>("SELECT value FROM meta WHERE key = 'member_votes_of'").pluck(),
+    saveVersion: database.prepare<[id: string]>("REPLACE INTO meta (key, value) VALUES ('member_votes_of', ?)"),
+    dropAll: database.prepare('DELETE FROM past_votes'),
     dropBefore: database.prepare<[id: number]>('DELETE FROM past_votes WHERE id < ?'),
     firstTwoFrom: database
       .prepare<[id: number], string>('SELECT votes FROM past_votes WHERE id >= ? ORDER BY id LIMIT 2')

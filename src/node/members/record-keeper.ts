@@ -14,21 +14,28 @@ export interface RecordKeeperDeps {
 /** Makes the vote record durable, together with the blocks that it refers to. */
 export class RecordKeeper {
   readonly #deps: RecordKeeperDeps;
+  #record: KeptVotes | undefined;
   #saves: number;
   /** Blocks are numbered in order of arrival. All up to this one are on disk. */
   #syncedBlockId = -1;
   #failure: string | undefined;
   #isLastSaveComplete: boolean;
 
-  /** @param recordSaves the save counter of the record that was loaded. */
-  constructor(deps: RecordKeeperDeps, recordSaves: number) {
+  constructor(deps: RecordKeeperDeps, loaded: KeptVotes | undefined) {
     this.#deps = deps;
+    this.#record = loaded;
+    const recordSaves = loaded?.saves ?? 0;
     const databaseSaves = deps.counter.load();
     // Either the record or the database may have been restored from a backup.
     this.#saves = Math.max(recordSaves, databaseSaves);
     // The last process may have ended between writing the record and syncing it. Its votes are about to be relayed.
     if (recordSaves > databaseSaves) deps.file?.sync();
-    this.#isLastSaveComplete = recordSaves <= databaseSaves;
+    this.#isLastSaveComplete = loaded === undefined || (loaded.saves !== undefined && recordSaves <= databaseSaves);
+  }
+
+  /** The last record that is known to be on disk. */
+  get record(): KeptVotes | undefined {
+    return this.#record;
   }
 
   /** Why the last save failed; undefined if it succeeded. */
@@ -50,6 +57,7 @@ export class RecordKeeper {
       this.#attempt(file?.path, () => file?.save({ ...record, saves })) &&
       this.#attempt('the database', () => counter.save(saves));
     this.#isLastSaveComplete = isSaved;
+    if (isSaved) this.#record = { ...record, saves };
     if (isSaved && this.#failure !== undefined) {
       this.#failure = undefined;
       this.#deps.log.info('The record of votes can be written again');

@@ -14,11 +14,22 @@ export type RecoveryState =
 
 /** Decides when a member knows all its earlier votes. Until then a new vote could contradict one of them. */
 export class Recovery {
-  #state: RecoveryState = { name: 'complete' };
-  /** Members that have sent their votes since this node started. */
+  #state: RecoveryState;
+  /** Members that have sent their votes of this version since this node started. */
   readonly #responded = new Set<string>();
 
-  constructor(private readonly voters: Voters) {}
+  /** @param member undefined if this node's key is not in the list. */
+  constructor(
+    private readonly voters: Voters,
+    private readonly member: string | undefined,
+    state: RecoveryState,
+  ) {
+    this.#state = state;
+  }
+
+  get state(): RecoveryState {
+    return this.#state;
+  }
 
   get isComplete(): boolean {
     return this.#state.name === 'complete';
@@ -29,21 +40,13 @@ export class Recovery {
     return this.#state.name === 'recovering';
   }
 
-  /** Why `member` does not vote, and what it waits for. */
-  problemOf(member: string): string | undefined {
-    if (this.#state.name !== 'recovering') return undefined;
-    const what = `${member} does not vote: the record of its votes is ${this.#state.gap}`;
+  /** Why the member does not vote, and what it waits for. */
+  get problem(): string | undefined {
+    if (this.#state.name !== 'recovering' || this.member === undefined) return undefined;
+    const what = `${this.member} does not vote: the record of its votes is ${this.#state.gap}`;
     const others = this.voters.names.length - 1;
-    const advice = 'move members.folder away, then give the line of `minichain member key` to `minichain member add`';
-    if (others === 0) return `${what}, and no other member knows them. It needs a new key: ${advice}`;
+    if (others === 0) return `${what}, and no other member knows them: run \`minichain member recover\``;
     return `${what}. It votes once ${this.#responsesNeeded} of the ${others} others have answered`;
-  }
-
-  /** Sets the state in which a member starts. */
-  start(gap: RecordGap | undefined): void {
-    const isAlone = this.voters.names.length === 1;
-    if (gap === 'missing or old' || (gap === 'new' && !isAlone)) this.#state = { name: 'recovering', gap };
-    else if (!isAlone) this.#state = { name: 'confirming' };
   }
 
   /** A peer has sent a vote of this member that the record lacks. */
@@ -71,6 +74,9 @@ export class Recovery {
   /** While recovering: enough that one of them is in every quorum, and therefore knows this member's last commit. */
   get #responsesNeeded(): number {
     const members = this.voters.names.length;
+    const isAlone = members === 1 && this.member !== undefined;
+    const mayHaveVoted = this.#state.name === 'recovering' && this.#state.gap === 'missing or old';
+    if (isAlone && !mayHaveVoted) return 0;
     return this.hasGap ? members - quorumOf(members) + 1 : 1;
   }
 }

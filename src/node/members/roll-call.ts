@@ -2,9 +2,14 @@ import { list } from '../../common/words.js';
 import type { ListStatus } from '../../consensus/vote.js';
 import type { Clock } from '../common/clock.js';
 import type { MemberView, Obstacle } from './members-schemas.js';
-import type { Voters } from './voters.js';
+import { Voters } from './voters.js';
 
-interface Response extends ListStatus {
+interface Reported extends ListStatus {
+  /** Of the member's members.txt. */
+  readonly fileFingerprint?: string | undefined;
+}
+
+interface Response extends Reported {
   /** Wall time, since the epoch. */
   readonly atMs: number;
   /** How many requests this node had sent by then. */
@@ -37,13 +42,14 @@ export class RollCall {
     this.#requests++;
   }
 
-  noteResponse(member: string, status: ListStatus): void {
+  noteResponse(member: string, status: Reported): void {
     this.#responses.set(member, { ...status, atMs: this.clock.nowMs(), requests: this.#requests });
   }
 
   members(): Omit<MemberView, 'evidence'>[] {
     if (this.self !== undefined) this.noteResponse(this.self, this.ownStatus);
-    return this.voters.names.map((name) => {
+    return this.voters.version.members.map((member) => {
+      const { name } = member;
       const response = this.#responses.get(name);
       const seen = new Date(response?.atMs ?? this.#startMs).toISOString();
       // The response to the last request may still be on its way.
@@ -51,7 +57,7 @@ export class RollCall {
       const hasSameList = response === undefined ? null : response.digest === this.voters.digest;
       return {
         name,
-        verifierKey: this.voters.verifierKeyOf(name),
+        verifierKey: Voters.verifierKeyOf(member),
         isOwn: name === this.self,
         lastSeen: response === undefined ? null : seen,
         missingSince: isMissing ? seen : null,
@@ -59,6 +65,12 @@ export class RollCall {
         hasFinalBlock: response === undefined ? null : hasSameList && response.hasFinalBlock,
       };
     });
+  }
+
+  withOtherFile(fingerprint: string): string[] {
+    return this.voters.names.filter(
+      (name) => (this.#responses.get(name)?.fileFingerprint ?? fingerprint) !== fingerprint,
+    );
   }
 
   /** Who is missing and whose list differs. */

@@ -1,20 +1,19 @@
 import type { Hash } from '../../consensus/codec.js';
+import type { Vote, VoteRecord } from '../../consensus/finality.js';
+import { endorsementBytes, type Endorsement } from '../../consensus/membership/endorsement.js';
+import type { MemberKey } from '../../consensus/membership/version.js';
 import type { OwnKey } from '../../consensus/private-key.js';
 import { cosign } from '../../consensus/proofs/checkpoint.js';
+import { bytesToSign, signatureNamespace, type KeyAndSignature } from '../../consensus/ssh-signature.js';
 import { answerBytes, signVote, type SignedVote } from '../../consensus/vote.js';
-import type { Vote } from '../../consensus/finality.js';
 import type { RecordKeeper } from './record-keeper.js';
 import type { Recovery } from './recovery.js';
+import { isPinned, type PinnedList } from './version-zero.js';
 import type { KeptVotes } from './vote-file.js';
 
 /** The part of the record that voting decides. */
-export type VotingState = Omit<KeptVotes, 'genesis' | 'signed' | 'saves'>;
+export type VotingState = VoteRecord<SignedVote> & Pick<KeptVotes, 'lists'>;
 export type SignedCheckpoint = NonNullable<KeptVotes['signed']>;
-
-export interface OwnMember {
-  readonly name: string;
-  readonly key: OwnKey;
-}
 
 /** What the gate needs of voting. */
 export interface VoteSource {
@@ -25,36 +24,37 @@ export interface VoteSource {
 
 export interface SigningGateOptions {
   /** Undefined on a node that only follows. */
-  readonly member: OwnMember | undefined;
-  readonly genesis: Hash;
+  readonly key: OwnKey | undefined;
+  /** Undefined if the key is not in this version of the list. */
+  readonly member: string | undefined;
+  readonly network: Hash;
+  readonly versionId: string;
+  readonly zero: PinnedList | undefined;
   readonly keeper: RecordKeeper;
-  readonly lastCheckpoint: SignedCheckpoint | undefined;
   readonly recovery: Recovery;
 }
 
 /**
- * Owns the member's key. A new vote or cosignature comes out of this class only if:
+ * Owns the member's key. A new vote, cosignature or approval comes out of this class only if:
  * 1. its block is synced to disk;
  * 2. the record that contains it is synced to disk;
  * 3. the record has all earlier votes of this member;
  * 4. no contradicting final block is known.
  */
 export class SigningGate {
+  readonly key: MemberKey | undefined;
+  /** The name of this node's member in the version in force. */
+  readonly member: string | undefined;
   readonly #options: SigningGateOptions;
-  #lastCheckpoint: SignedCheckpoint | undefined;
 
   constructor(options: SigningGateOptions) {
     this.#options = options;
-    this.#lastCheckpoint = options.lastCheckpoint;
-  }
-
-  /** The name of this node's member. */
-  get member(): string | undefined {
-    return this.#options.member?.name;
+    this.key = options.key && Buffer.from(options.key.publicKey).toString('hex');
+    this.member = options.member;
   }
 
   get lastCheckpoint(): SignedCheckpoint | undefined {
-    return this.#lastCheckpoint;
+    return this.#options.keeper.record?.signed;
   }
 
   /** Why the last save failed; undefined if it succeeded. */
@@ -62,21 +62,17 @@ export class SigningGate {
     return this.#options.keeper.failure;
   }
 
-  get isLastSaveComplete(): boolean {
-    return this.#options.keeper.isLastSaveComplete;
-  }
-
-  /** @param key 64 hex digits. */
-  isOwnKey(key: string): boolean {
-    const { member } = this.#options;
-    return member !== undefined && key === Buffer.from(member.key.publicKey).toString('hex');
+  /** Did the last save succeed, and does the record name the version in force? */
+  get isRecordUpToDate(): boolean {
+    const { keeper, network, versionId } = this.#options;
+    return keeper.isLastSaveComplete && (versionId === network || keeper.record?.genesis === versionId);
   }
 
   /** @returns the new votes. Those that could not be saved are undone, so no response or certificate contains them. */
   vote(source: VoteSource): readonly SignedVote[] {
-    const member = this.#signer(source.state());
-    if (member === undefined) return [];
-    const { votes, undo } = source.cast((vote) => signVote(vote, member.key, this.#options.genesis));
+    const key = this.#usableKey(source.state());
+    if (key === undefined || this.member === undefined) return [];
+    const { votes, undo } = source.cast((vote) => signVote(vote, key, this.#options.versionId));
     if (votes.length === 0 || this.save(source.state())) return votes;
     undo();
     return [];
@@ -84,40 +80,61 @@ export class SigningGate {
 
   /** @returns the signature line; undefined if the member may not sign now. */
   cosign(checkpoint: SignedCheckpoint, state: VotingState, timeSeconds: number): string | undefined {
-    const member = this.#signer(state);
-    if (member === undefined || !this.#save(state, checkpoint)) return undefined;
-    this.#lastCheckpoint = checkpoint;
-    return cosign(checkpoint.text, member.name, member.key, timeSeconds);
+    const key = this.#usableKey(state);
+    if (key === undefined || this.member === undefined || !this.#save(state, checkpoint)) return undefined;
+    return cosign(checkpoint.text, this.member, key, timeSeconds);
   }
 
-  /** A response is exempt from the conditions. Otherwise two recovering members would wait for each other. */
-  signResponse(nonce: bigint, list: Uint8Array, votes: readonly Uint8Array[]): SignedResponse | undefined {
-    const { member, genesis } = this.#options;
-    if (member === undefined) return undefined;
-    const signature = member.key.sign(answerBytes(genesis, nonce, list, votes));
-    return { key: Buffer.from(member.key.publicKey), signature: Buffer.from(signature) };
+  /** @returns undefined if the key may not sign now. */
+  approve(text: string, state: VotingState): KeyAndSignature | undefined {
+    return this.#usableKey(state) !== undefined && this.save(state) ? this.approveAsNewcomer(text) : undefined;
+  }
+
+  /** Exempt from the conditions: a key that joins with version 1 may never be able to recover in version 0. */
+  approveAsNewcomer(text: string): KeyAndSignature | undefined {
+    return this.#sign(bytesToSign(Buffer.from(text), signatureNamespace(this.#options.network)));
+  }
+
+  /** Exempt, because two recovering members would otherwise wait for each other. */
+  signResponse(nonce: bigint, list: Uint8Array, votes: readonly Uint8Array[]): KeyAndSignature | undefined {
+    return this.member === undefined ? undefined : this.#sign(answerBytes(this.#options.network, nonce, list, votes));
+  }
+
+  /** Exempt, because the version is on disk before it is in force. */
+  endorse(): Endorsement | undefined {
+    const signed = this.member === undefined ? undefined : this.#sign(endorsementBytes(this.#options.versionId));
+    if (signed === undefined || this.key === undefined) return undefined;
+    return { key: this.key, signature: Buffer.from(signed.signature).toString('hex') };
   }
 
   /** @returns whether the record is on disk. */
   save(state: VotingState): boolean {
-    return this.#save(state, this.#lastCheckpoint);
+    return this.#save(state, this.lastCheckpoint);
   }
 
   /** Conditions 3 and 4. */
-  #signer({ contradiction }: VotingState): OwnMember | undefined {
-    const { member, recovery } = this.#options;
-    return recovery.isComplete && contradiction === undefined ? member : undefined;
+  #usableKey({ contradiction }: VotingState): OwnKey | undefined {
+    const { key, recovery } = this.#options;
+    return recovery.isComplete && contradiction === undefined ? key : undefined;
   }
 
   /** Conditions 1 and 2. */
   #save(state: VotingState, signed: SignedCheckpoint | undefined): boolean {
-    const { genesis, keeper, recovery } = this.#options;
-    // A record without own votes makes the member continue its recovery after a restart.
-    return keeper.save({ ...state, own: recovery.hasGap ? [] : state.own, genesis, signed });
+    const { keeper, network, recovery, versionId, zero } = this.#options;
+    return keeper.save({
+      ...state,
+      genesis: versionId,
+      network,
+      signed,
+      isRecovering: recovery.hasGap,
+      // Minichain 0.2 takes a record without own votes as the sign to continue its recovery.
+      own: recovery.hasGap ? [] : state.own,
+      zero: recovery.isComplete || isPinned(keeper.record) ? zero : undefined,
+    });
   }
-}
 
-interface SignedResponse {
-  readonly key: Buffer;
-  readonly signature: Buffer;
+  #sign(bytes: Uint8Array): KeyAndSignature | undefined {
+    const { key } = this.#options;
+    return key && { publicKey: key.publicKey, signature: key.sign(bytes) };
+  }
 }

@@ -10,7 +10,7 @@ import { whyUnreadable } from '../config/wording.js';
 
 const hex = (digits: number): z.ZodString => z.string().regex(new RegExp(`^[0-9a-f]{${digits}}$`));
 const round = z.int().min(0).max(0xffff_ffff);
-const vote = z.object({
+export const voteSchema = z.object({
   member: z.string(),
   kind: z.enum(['prepare', 'commit']),
   round,
@@ -19,24 +19,32 @@ const vote = z.object({
   key: hex(64),
   signature: hex(128),
 });
-const certificate = z.object({ round, hash: hex(64), votes: z.array(vote) });
+const certificate = z.object({ round, hash: hex(64), votes: z.array(voteSchema) });
 const schema = z.object({
+  /** The id of the list version that the votes belong to. The name makes minichain 0.2 refuse all but version 0. */
   genesis: hex(64),
-  /** The lists by which it votes: two while a change of members is not final yet. */
+  /** The genesis. Absent from records of minichain 0.2, like the other optional fields. */
+  network: hex(64).optional(),
+  /** May `own` lack votes? */
+  isRecovering: z.boolean().optional(),
+  /** Version 0 of the list, and whether minichain 0.2 has run with it. */
+  zero: z
+    .object({ members: z.array(z.object({ name: z.string(), key: hex(64) })), isReleased: z.boolean() })
+    .optional(),
+  /** The lists by which it votes: two in version 0, while a change of one member is not final yet. */
   lists: z.array(z.array(z.string())),
-  own: z.array(vote),
+  own: z.array(voteSchema),
   certified: certificate,
   final: certificate,
   forgotten: round,
   contradiction: certificate.optional(),
-  /** Counts the saves. Records of version 0.2 have no counter. */
+  /** Counts the saves. */
   saves: z.int().min(0).optional(),
   /** The last checkpoint of the log that this member has signed. */
   signed: z.object({ size: z.int(), text: z.string() }).optional(),
 });
 
-export type KeptVotes = VoteRecord<SignedVote> &
-  Pick<z.output<typeof schema>, 'genesis' | 'lists' | 'signed' | 'saves'>;
+export type KeptVotes = VoteRecord<SignedVote> & Omit<z.output<typeof schema>, keyof VoteRecord<SignedVote>>;
 
 /** The file is replaced when it has this many lines. */
 const MAX_LINES = 200;
@@ -67,7 +75,7 @@ export class VoteFile {
     try {
       // A crash cut off what follows the last line break, so those votes never left the node.
       const record = schema.parse(JSON.parse(text.split('\n').at(-2) ?? text));
-      if (record.genesis === genesis) return record;
+      if ((record.network ?? record.genesis) === genesis) return record;
     } catch {
       // Reported below.
     }

@@ -1,49 +1,47 @@
 import { createHash } from 'node:crypto';
-import type { Hash } from '../../consensus/codec.js';
-import { membersOf, type Member, type SignerLine } from '../../consensus/proofs/allowed-signers.js';
+import type { FileKey } from '../../consensus/membership/member-file.js';
+import type { ListedMember, MemberKey, Version } from '../../consensus/membership/version.js';
 import { verifierKey } from '../../consensus/proofs/checkpoint.js';
 import { fingerprintOf } from '../../consensus/ssh-signature.js';
 
-/**
- * Who has a say in a network, by the lines of `members.txt`. A line with `valid-before` serves old proofs and certificates, and its
- * key has no new vote.
- */
+export const fingerprintOfKey = (key: MemberKey): string => fingerprintOf(Buffer.from(key, 'hex'));
+
+/** Identifies a list in version 0, as minichain 0.2 does: SHA-256 over names and keys, as hex digits. */
+export function digestOf(members: readonly ListedMember[]): string {
+  const rows = members.map(({ name, key }) => `${name} ${fingerprintOfKey(key)}\n`);
+  return createHash('sha256').update(rows.sort().join('')).digest('hex');
+}
+
+/** Who votes in one version of the member list. */
 export class Voters {
-  /** In the order of the list. */
   readonly names: readonly string[];
-  /** With those of the past, whose signatures of the log still count. */
-  readonly members: readonly Member[];
-  /** Tells whether two nodes have the same list: SHA-256 over names and voting keys, as hex digits. */
+  /** Equal on two nodes that have the same list. From version 1 on it is the id of the version. */
   readonly digest: string;
-  /** Names by the fingerprints of their keys, and of those that have only old votes. */
-  readonly #byKey: ReadonlyMap<string, string>;
-  readonly #voting: ReadonlySet<string>;
+  readonly #counted: readonly ListedMember[];
 
-  constructor(lines: readonly SignerLine[], genesis: Hash) {
-    const able = lines.filter((line) => line.fingerprint !== undefined);
-    const voting = able.filter((line) => line.validBefore === Infinity);
-    this.#voting = new Set(voting.map((line) => line.fingerprint!));
-    const members = (this.members = membersOf(able, genesis));
-    this.#byKey = new Map(members.flatMap(({ name, keys }) => keys.map((key) => [key.fingerprint!, name])));
-    const rows = [...this.#byKey].filter(([key]) => this.#voting.has(key));
-    this.names = [...new Set(rows.map(([, name]) => name))];
-    const text = rows.map(([key, name]) => `${name} ${key}\n`).sort();
-    this.digest = createHash('sha256').update(text.join('')).digest('hex');
+  constructor(
+    readonly version: Version,
+    file: readonly FileKey[],
+  ) {
+    const { id, members, number } = version;
+    this.names = members.map(({ name }) => name);
+    this.digest = number === 0 ? digestOf(members) : id;
+    // Nodes of minichain 0.2 count the votes of replaced keys, so version 0 needs them to read their certificates.
+    this.#counted = number === 0 ? [...members, ...file.filter(({ isStolen }) => !isStolen)] : members;
   }
 
-  /** Whose key signed a vote, perhaps before it was replaced? @param key 64 hex digits. */
-  nameOf(key: string): string | undefined {
-    return this.#byKey.get(fingerprintOf(Buffer.from(key, 'hex')));
+  /** The member for which a vote by this key counts. */
+  nameOf(key: MemberKey): string | undefined {
+    return this.#counted.find((member) => member.key === key)?.name;
   }
 
-  /** The voting key of a member, for monitors of the log. */
-  verifierKeyOf(name: string): string {
-    const { keys } = this.members.find((member) => member.name === name)!;
-    return verifierKey(name, keys.find((key) => this.#voting.has(key.fingerprint!))!.publicKey);
+  /** The member that votes with this key now. */
+  voterOf(key: MemberKey): string | undefined {
+    return this.version.members.find((member) => member.key === key)?.name;
   }
 
-  /** Who votes with this key now? */
-  voterOf(key: string): string | undefined {
-    return this.#voting.has(fingerprintOf(Buffer.from(key, 'hex'))) ? this.nameOf(key) : undefined;
+  /** The key of a member in the form that monitors of the log take. */
+  static verifierKeyOf({ name, key }: ListedMember): string {
+    return verifierKey(name, Buffer.from(key, 'hex'));
   }
 }

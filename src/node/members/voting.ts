@@ -1,13 +1,16 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { BlockNode } from '../../consensus/block-tree.js';
 import type { Hash } from '../../consensus/codec.js';
-import { Finality, quorumOf, type Vote, type VotedChain } from '../../consensus/finality.js';
+import { Finality, quorumOf, type Vote } from '../../consensus/finality.js';
+import type { History } from '../../consensus/membership/version.js';
 import type { SignedVote } from '../../consensus/vote.js';
 import type { ChainService } from '../chain/chain.service.js';
-import type { Clock } from '../common/clock.js';
+import type { Clock, Timer } from '../common/clock.js';
 import type { Faults } from '../common/faults.js';
 import type { Logger } from '../common/logger.js';
 import type { Alarms } from './alarms.js';
+import type { ApprovalScan } from './approval-scan.js';
+import { barredBlocks, forkRuleOf, votablePartOf } from './fork-rule.js';
 import type { MembersEvents } from './members.events.js';
 import type { PastVotes } from './past-votes.store.js';
 import type { Recovery } from './recovery.js';
@@ -23,18 +26,22 @@ export interface VotingDeps {
   readonly events: MembersEvents;
   readonly faults: Pick<Faults, 'report'>;
   readonly gate: SigningGate;
+  readonly history: History;
   readonly log: Logger;
+  /** Called when all changes are processed. */
+  readonly onIdle: () => void;
   readonly pastVotes: PastVotes;
   readonly recovery: Recovery;
+  readonly scan: ApprovalScan;
   readonly voters: Voters;
 }
 
-/** Runs `Finality` in a node: passes it blocks, votes and timeouts, and emits the resulting votes and final blocks. */
+/** Runs `Finality` for one version of the member list: passes it blocks, votes and timeouts, and emits the resulting votes and final blocks. */
 export class Voting {
   readonly #deps: VotingDeps;
   readonly #finality: Finality<SignedVote>;
   readonly #timers: RoundTimers;
-  /** Two lists while a change of members is not final yet. `Finality` sees each change of this array. */
+  /** Two lists in version 0, while a change of one member is not final yet. `Finality` sees each change of this array. */
   readonly #lists: (readonly string[])[];
   /** The round of the final block at start-up, which says nothing about a list that was read at start-up. */
   readonly #firstRound: number;
@@ -43,19 +50,20 @@ export class Voting {
   #isContradictionSaved: boolean;
   #isOverdue = false;
   #update: 'idle' | 'running' | 'run again' = 'idle';
+  #isStopped = false;
+  #scanTimer: Timer | undefined;
   #unsubscribe: (() => void)[] = [];
 
   constructor(deps: VotingDeps, record: KeptVotes | undefined) {
     this.#deps = deps;
-    const { chain, gate, pastVotes, voters } = deps;
+    const { chain, gate, history, pastVotes, scan, voters } = deps;
     this.#lists = listsOf(voters.names, record);
     const finality = new Finality<SignedVote>({
       lists: this.#lists,
       self: gate.member,
-      chain: timelyPartOf(chain),
-      genesis: chain.genesis.hash,
-      // Members resolve a contradiction by agreeing on a new list.
-      record: record && this.isChangingList ? { ...record, contradiction: undefined } : record,
+      chain: votablePartOf(chain, scan),
+      genesis: voters.version.block,
+      record,
     });
     this.#finality = finality;
     // With a lost or old record, the database still knows what was final.
@@ -64,15 +72,16 @@ export class Voting {
     this.#isContradictionSaved = finality.contradiction !== undefined;
     this.#firstRound = finality.final.round;
     this.#timers = new RoundTimers(deps.clock, { onTimeout: () => this.#onTimeout(), onPauseEnd: () => this.#run() });
-    chain.forkRule = {
-      isBetter: (candidate, tip) => finality.isBetter(candidate, tip),
-      isDecided: (candidate, tip) => finality.decides(candidate, tip) === 'one',
-      final: () => this.finalBlock,
-    };
+    chain.forkRule = forkRuleOf(chain, history, finality, () => this.finalBlock);
   }
 
   get finalBlock(): BlockNode {
     return this.#savedFinal;
+  }
+
+  /** The commits that made the highest block final. */
+  get finalCommits(): readonly SignedVote[] {
+    return this.#finality.final.votes;
   }
 
   /** A block that a quorum has voted for, although it conflicts with this node's final block. */
@@ -135,10 +144,13 @@ export class Voting {
     ];
     // Without its votes the node may not know all final blocks, and must not leave them for a branch with more work.
     if (!recovery.hasGap || !chain.isActive(this.finalBlock)) chain.follow();
+    this.#tryToRecover();
     this.#run();
   }
 
   stop(): void {
+    this.#isStopped = true;
+    this.#scanTimer?.cancel();
     for (const unsubscribe of this.#unsubscribe) unsubscribe();
     this.#timers.stop();
   }
@@ -152,7 +164,7 @@ export class Voting {
       for (const vote of votes) this.#finality.compare(vote, [...votes, ...pastVotes.from(vote.round)]);
     }
     const own = unseen.filter(({ member }) => member === gate.member);
-    if (own.some(({ key }) => gate.isOwnKey(key))) this.#onUnknownOwnVote();
+    if (own.some(({ key }) => key === gate.key)) this.#onUnknownOwnVote();
     // They are votes of the key that this one has replaced.
     else if (own.length > 0) this.#finality.recover();
     chain.follow();
@@ -162,7 +174,6 @@ export class Voting {
 
   /** Another member has sent all the votes that it knows. */
   noteResponse(member: string): void {
-    if (member === this.#deps.gate.member) return;
     this.#deps.recovery.noteResponse(member);
     this.#tryToRecover();
   }
@@ -184,9 +195,9 @@ export class Voting {
   #tryToRecover(): void {
     const { chain, events, gate, log, recovery } = this.#deps;
     const left = recovery.tryToComplete(this.missingBlock !== undefined);
-    if (left === undefined) return;
+    if (left === undefined || this.#isStopped) return;
     if (left.name === 'recovering') this.#finality.recover();
-    log.info(`${gate.member} votes: other members have shown their votes`);
+    if (gate.member !== undefined) log.info(`${gate.member} votes: its record of votes is complete`);
     events.emit('recovered', undefined);
     // Their votes may have made a block of another branch final.
     chain.follow();
@@ -205,7 +216,8 @@ export class Voting {
 
   /** Repeats `#step` until nothing changes. A step moves the tip, whose event calls this method again. */
   #run(isOverdue = false): void {
-    const { faults, gate, recovery } = this.#deps;
+    const { clock, faults, gate, onIdle, recovery, scan } = this.#deps;
+    if (this.#isStopped) return;
     const isNested = this.#update !== 'idle';
     this.#update = 'run again';
     if (isNested) return;
@@ -214,6 +226,8 @@ export class Voting {
         this.#update = 'running';
         this.#step(isOverdue);
       }
+      this.#scanTimer?.cancel();
+      if (scan.isBehind) this.#scanTimer = clock.after(0, () => this.#run());
     } catch (error) {
       faults.report(error as Error);
     } finally {
@@ -223,16 +237,20 @@ export class Voting {
     if (gate.diskFailure !== undefined) this.#timers.resetTimeout();
     const isDone = this.isTipFinal && this.missingBlock === undefined;
     this.#timers.watch(isDone && recovery.isComplete && gate.diskFailure === undefined);
+    onIdle();
   }
 
   #step(isOverdue: boolean): void {
-    const { chain, events, gate } = this.#deps;
+    const { chain, events, gate, history, scan } = this.#deps;
+    for (const block of barredBlocks(chain, history))
+      chain.leaveBranch(block, 'were dropped by `minichain member recover`');
     if (this.missingBlock !== undefined) {
       this.#finality.onBlocks();
       chain.follow();
       this.#tryToRecover();
     }
     this.#raiseAlarms();
+    scan.step();
     const votes = this.#vote(isOverdue);
     if (votes.length > 0) events.emit('votes', votes);
     const isListFinal = this.isChangingList && this.#isFinalByNewList();
@@ -243,6 +261,7 @@ export class Voting {
     this.#isContradictionSaved = this.contradiction !== undefined;
     this.#announceFinal();
     this.#keepCertificates();
+    scan.noteFinal(this.finalBlock);
   }
 
   #vote(isOverdue: boolean): readonly SignedVote[] {
@@ -264,7 +283,7 @@ export class Voting {
     return (
       this.#latestFinal.height > this.#savedFinal.height ||
       (this.contradiction !== undefined && !this.#isContradictionSaved) ||
-      !this.#deps.gate.isLastSaveComplete
+      !this.#deps.gate.isRecordUpToDate
     );
   }
 
@@ -300,17 +319,6 @@ export class Voting {
     for (const member of evidence.keys()) this.#deps.alarms.raiseEquivocation(member);
     if (contradiction !== undefined) this.#deps.alarms.raiseContradiction(contradiction.hash);
   }
-}
-
-/** The chain without its blocks from the future. A member must not prepare a block that it would refuse as too new. */
-function timelyPartOf(chain: ChainService): VotedChain {
-  return {
-    get tip() {
-      return chain.fromFuture?.parent ?? chain.tip;
-    },
-    node: (hash) => chain.node(hash),
-    contains: (block, ancestor) => chain.contains(block, ancestor),
-  };
 }
 
 /** The present list, followed by the previous one if the change has not become final yet. */

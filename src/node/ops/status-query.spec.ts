@@ -34,7 +34,7 @@ it('puts together what the parts of a node say, and counts its uptime in whole s
     chain,
     mempool,
     miner: idle,
-    members: { summary: undefined, voters: undefined },
+    members: { listSummary: undefined, summary: undefined, voters: undefined },
     peers: alone,
     health: { problems: () => ['clock: ahead'] },
   });

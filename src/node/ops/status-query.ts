@@ -20,7 +20,7 @@ export interface StatusSources {
   readonly clock: Clock;
   readonly chain: Pick<ChainService, 'tip' | 'genesis' | 'finalBlock'>;
   readonly health: Pick<HealthService, 'problems'>;
-  readonly members: Pick<MembersService, 'summary' | 'voters'>;
+  readonly members: Pick<MembersService, 'listSummary' | 'summary' | 'voters'>;
   readonly mempool: Pick<MempoolService, 'size' | 'bytes'>;
   readonly miner: Pick<MinerService, 'status'>;
   readonly peers: Pick<PeersService, 'key' | 'summary' | 'syncStatus'>;
@@ -39,7 +39,7 @@ export class StatusQuery {
   status(): Status {
     const { config, clock, chain, health, members, mempool, miner, peers } = this.#sources;
     const { tip, genesis, finalBlock } = chain;
-    const { summary, voters } = members;
+    const { listSummary, summary, voters } = members;
     const { connected, known, problem } = peers.summary();
     return {
       nodeId: config.node.nodeId,
@@ -58,6 +58,7 @@ export class StatusQuery {
       sync: peers.syncStatus(),
       problems: health.problems(),
       ...(summary === undefined ? {} : { members: summary, voters: [...voters!.names] }),
+      ...(listSummary && { memberList: listSummary }),
       class: config.class.port !== undefined,
       version: VERSION,
       uptimeSeconds: Math.floor((clock.monotonicMs() - this.#startedMs) / 1000),

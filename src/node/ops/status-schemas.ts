@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { finalBlockSchema, hashSchema } from '../chain/views/chain-schemas.js';
+import { listSummarySchema } from '../members/members-schemas.js';
 import { syncSchema } from '../peers/peers-schemas.js';
 
 /** GET /status */
@@ -47,17 +48,7 @@ export const statusSchema = z
       description: 'In a network with members: what is final, and who is missing. GET /members has the details.',
     }),
     voters: z.array(z.string()).optional().meta({ description: 'In a network with members: their names.' }),
-    memberList: z
-      .object({
-        version: z.int().meta({ description: 'The version in force; 0 while the list is not in the log.' }),
-        fingerprint: z.string(),
-        pending: z
-          .array(z.string())
-          .meta({ description: 'Each pending change and whose approval it lacks, in words.' }),
-        notes: z.array(z.string()).meta({ description: 'As in GET /members.' }),
-      })
-      .optional()
-      .meta({ description: 'Absent in a network without members.' }),
+    memberList: listSummarySchema.optional().meta({ description: 'Absent in a network without members.' }),
     class: z.boolean().optional().meta({ description: 'Is there a class, so that GET /class answers?' }),
     version: z.string(),
     uptimeSeconds: z.int(),

@@ -41,7 +41,7 @@ import { Sync } from './sync/sync.js';
 import { VoteGossip } from './relay/votes.js';
 import { WakeWatch } from './roster/wake-watch.js';
 import type { MembersService } from '../members/members.service.js';
-import { FEATURE_NAMES } from './link/features.js';
+import { FEATURE_NAMES, MEMBER_FEATURE_NAMES } from './link/features.js';
 import type { LogService } from '../log/log.service.js';
 
 export interface PeersAssemblyInit {
@@ -108,7 +108,7 @@ export function assemblePeers(given: PeersAssemblyInit): PeersParts {
   const tooNew = (peer: Peer, { data }: RuleError): void => {
     const time = Number(data['time']);
     clockWatch.tooNew(peer, time - nowSeconds(clock));
-    members.parts?.obstacles.noteFutureBlock(time);
+    members.membership?.parts.obstacles.noteFutureBlock(time);
   };
   const blame = (peer: Peer, error: RuleError | WireError): void => {
     if (error instanceof RuleError && error.code === 'time-too-new') tooNew(peer, error);
@@ -163,10 +163,10 @@ export function assemblePeers(given: PeersAssemblyInit): PeersParts {
     },
   });
   const votes =
-    members.parts &&
+    members.membership &&
     logService.signedLog &&
     new VoteGossip({
-      members: members.parts,
+      membership: members.membership,
       events: members.events,
       signedLog: logService.signedLog,
       peers,
@@ -186,7 +186,7 @@ export function assemblePeers(given: PeersAssemblyInit): PeersParts {
       instanceNonce: Buffer.from(random.bytes(8)).readBigUInt64LE(),
       advertisedAddress,
       userAgent: `minichain/${VERSION}`,
-      features: members.voters === undefined ? FEATURE_NAMES : [...FEATURE_NAMES, 'finality'],
+      features: members.voters === undefined ? FEATURE_NAMES : [...FEATURE_NAMES, ...MEMBER_FEATURE_NAMES],
     },
     heartbeatMs: heartbeatSeconds * 1000,
     areCertificatesRequired: tls !== undefined,

@@ -4,8 +4,13 @@
  */
 export const FEATURE_NAMES = ['unsupported', 'compact-blocks'] as const;
 
-/** `finality`: knows the members of the network, and follows what their votes made final. Only such nodes name it. */
-export type Feature = (typeof FEATURE_NAMES)[number] | 'finality';
+/**
+ * Named only by nodes that have a member list. `finality`: follows what the members' votes made final. `member-versions`:
+ * follows the versions of the list in the log.
+ */
+export const MEMBER_FEATURE_NAMES = ['finality', 'member-versions'] as const;
+
+export type Feature = (typeof FEATURE_NAMES | typeof MEMBER_FEATURE_NAMES)[number];
 
 const MAX_FEATURES = 64;
 const FEATURE_PATTERN = /^[a-z0-9.-]{1,32}$/;

@@ -194,10 +194,13 @@ describe('messages', () => {
     {
       $case: 'votes',
       value: {
+        version: Buffer.alloc(32, 5),
+        history: ['a version'],
+        endorsements: [{ key: Buffer.alloc(32, 1), signature: Buffer.alloc(64, 2) }],
         votes: [{ key: raw, commit: true, round: 0xffff_ffff, source: 2, hash: raw, signature: raw }],
         checkpoints: ['— acme'],
         asks: 2n ** 64n - 1n,
-        answer: { asked: 1n, key: raw, list: raw, signature: raw },
+        answer: { fileFingerprint: 'ab12', asked: 1n, key: raw, list: raw, signature: raw },
       },
     },
   ];

@@ -1,5 +1,8 @@
 import { Buffer } from 'node:buffer';
 import { isSignedBy } from '../../../consensus/ed25519.js';
+import { readCheckpoint } from '../../../consensus/proofs/checkpoint.js';
+import { ProofError } from '../../../consensus/proofs/proof-error.js';
+import { versionText } from '../../../consensus/membership/version.js';
 import {
   answerBytes,
   decodeListStatus,
@@ -7,19 +10,27 @@ import {
   isGenuine,
   type SignedVote,
 } from '../../../consensus/vote.js';
-import { hashToBytes } from '../../../consensus/codec.js';
-import { readCheckpoint } from '../../../consensus/proofs/checkpoint.js';
-import { ProofError } from '../../../consensus/proofs/proof-error.js';
-import type { SignedLog } from '../../log/signed-log.js';
-import type { Random } from '../../common/random.js';
 import type { EventSource } from '../../common/event-hub.js';
-import type { MemberParts } from '../../members/assemble-members.js';
+import type { Random } from '../../common/random.js';
+import type { SignedLog } from '../../log/signed-log.js';
 import type { MembersEventMap } from '../../members/members.events.js';
+import type { Membership } from '../../members/membership.js';
 import type { MemberAnswer, Vote } from '../generated/minichain/v1/peer.js';
 import { costOf } from '../link/budget.js';
 import { WireError, type BodyOf } from '../link/messages.js';
 import type { Peer } from '../link/peer.js';
-import { checkCount, decodeHash } from '../link/wire.js';
+import { checkCount } from '../link/wire.js';
+import {
+  decodeSigned,
+  decodeVersionId,
+  decodeVote,
+  encodeSigned,
+  encodeVersionId,
+  encodeVote,
+  hexOf,
+} from './vote-codec.js';
+
+type Message = BodyOf<'votes'>;
 
 /** For each member: its last vote of each kind, and its votes in two certificates. */
 const VOTES_PER_MEMBER = 4;
@@ -27,12 +38,14 @@ const VOTES_PER_MEMBER = 4;
 const COST = costOf(0, 16);
 /** Requests whose responses are still accepted. */
 const MAX_OPEN_REQUESTS = 8;
-/** Cosignatures in one message. They are all checked in one event-loop iteration. */
+/** Cosignatures or endorsements in one message. They are all checked in one event-loop iteration. */
 const MAX_SIGNATURES = 200;
 const MAX_NOTE_CHARS = 32_768;
+/** Of all versions in one message: about 2,000 versions of a list of five. */
+const MAX_HISTORY_CHARS = 1_500_000;
 
 export interface VoteGossipDeps {
-  readonly members: MemberParts;
+  readonly membership: Membership;
   readonly events: EventSource<MembersEventMap>;
   readonly signedLog: SignedLog;
   readonly genesis: string;
@@ -42,10 +55,12 @@ export interface VoteGossipDeps {
   readonly considerSync: (peer: Peer) => void;
 }
 
-/** Carries the votes of members, and their signatures of the log, between the nodes that know them. */
+/** Carries the members' votes, their signatures of the log and the versions of their list between nodes. */
 export class VoteGossip {
   readonly #deps: VoteGossipDeps;
   readonly #nonces: bigint[] = [];
+  /** The unknown version of each peer that has already caused a request. */
+  readonly #requestedFor = new WeakMap<Peer, string>();
   #unsubscribe: (() => void)[] = [];
 
   constructor(deps: VoteGossipDeps) {
@@ -53,11 +68,17 @@ export class VoteGossip {
   }
 
   start(): void {
-    const { events } = this.#deps;
-    this.#deps.signedLog.onSigned = (note) => this.#relay([], [note]);
+    const { events, membership, peers, signedLog } = this.#deps;
+    signedLog.onSigned = (note) => this.#relay(membership.version.id, [], [note]);
+    membership.migration.oldPeers = () => [...peers()].filter(isOld).map(({ nodeId }) => nodeId);
     this.#unsubscribe = [
-      events.on('votes', (votes) => this.#relay(votes, [])),
-      events.on('overdue', () => this.#request(this.#partners())),
+      events.on('votes', (votes) => this.#relay(membership.version.id, votes, [])),
+      events.on('overdue', () => this.#request(peers())),
+      events.on('version', ({ after }) => {
+        const commits = membership.commitsThatEnded(after);
+        if (commits.length > 0) this.#relay(after, commits, []);
+        this.#request(peers());
+      }),
     ];
   }
 
@@ -67,51 +88,65 @@ export class VoteGossip {
 
   /** Both sides of a new session send the votes that they know, and request the other side's. */
   connected(peer: Peer): void {
-    if (peer.supports('finality')) this.#request([peer]);
+    if (isOld(peer)) this.#deps.membership.migration.look();
+    this.#request([peer]);
   }
 
   /** @throws WireError for what no honest node sends. */
-  receive(peer: Peer, message: BodyOf<'votes'>): void {
-    const { members, considerSync } = this.#deps;
-    checkCount(message.votes.length, this.#maxVotes, 'votes');
-    checkCount(message.checkpoints.length, MAX_SIGNATURES, 'checkpoints');
-    const votes = message.votes.flatMap((vote) => this.#read(peer, vote) ?? []);
-    const unseen = members.voting.take(votes);
+  receive(peer: Peer, message: Message): void {
+    const { considerSync, genesis, membership } = this.#deps;
+    if (!this.#isPartner(peer)) return;
+    const versionId = decodeVersionId(message.version, genesis);
+    this.#takeOffer(peer, versionId, message);
+    const unseen = versionId === membership.version.id ? this.#takeVotes(peer, message.votes) : [];
     const notes = this.#takeSignatures(peer, message.checkpoints);
-    if (unseen.length + notes.length > 0) this.#relay(unseen, notes, peer);
-    if (message.answer !== undefined) this.#takeResponse(message.answer, message.votes);
-    if (members.voting.missingBlock !== undefined) considerSync(peer);
-    if (message.asks === 0n) return;
-    const value = this.#respond(message.asks);
-    peer.budget.charge(COST * (1 + value.checkpoints.length));
-    peer.session.notify({ $case: 'votes', value });
+    if (unseen.length + notes.length > 0) this.#relay(versionId, unseen, notes, peer);
+    if (message.answer !== undefined) this.#takeResponse(message.answer, versionId, message.votes);
+    if (membership.parts.voting.missingBlock !== undefined) considerSync(peer);
+    if (message.asks !== 0n) this.#respond(peer, versionId, message.asks);
+    // The peer may be ahead. Its response would have the commits that ended this node's version.
+    const isUnknown = !membership.history.some(({ id }) => id === versionId);
+    if (!isUnknown || this.#requestedFor.get(peer) === versionId) return;
+    this.#requestedFor.set(peer, versionId);
+    peer.budget.charge(COST);
+    this.#request([peer]);
+  }
+
+  #takeOffer(peer: Peer, versionId: string, { endorsements, history }: Message): void {
+    if (endorsements.length === 0) return;
+    checkCount(endorsements.length, MAX_SIGNATURES, 'endorsements');
+    checkCount(charsOf(history), MAX_HISTORY_CHARS, 'characters of the member list');
+    peer.budget.charge(COST * history.length);
+    this.#deps.membership.takeOffer(versionId, history, endorsements.map(decodeSigned), () => peer.budget.charge(COST));
+  }
+
+  /** @returns the new ones. @throws WireError */
+  #takeVotes(peer: Peer, votes: readonly Vote[]): readonly SignedVote[] {
+    const { membership } = this.#deps;
+    if (membership.needsConfirmation) return [];
+    // In version 0 the peer may have a longer list than this node.
+    const isExcess = membership.version.number === 0 && !isOld(peer) && votes.length > this.#maxVotes;
+    if (isExcess) return [];
+    checkCount(votes.length, this.#maxVotes, 'votes');
+    return membership.parts.voting.take(votes.flatMap((vote) => this.#check(peer, vote) ?? []));
   }
 
   /** @returns undefined for a vote by an unknown key. @throws WireError */
-  #read(peer: Peer, { key, commit, round, source, hash, signature }: Vote): SignedVote | undefined {
-    const { genesis, members } = this.#deps;
-    if (key.length !== 32 || signature.length !== 64)
-      throw new WireError('malformed-message', 'a vote without its key');
-    const keyText = Buffer.from(key).toString('hex');
-    const member = members.voters.nameOf(keyText);
+  #check(peer: Peer, encoded: Vote): SignedVote | undefined {
+    const { parts, version } = this.#deps.membership;
+    const decoded = decodeVote(encoded);
+    const member = parts.voters.nameOf(decoded.key);
     if (member === undefined) return undefined;
-    const vote: SignedVote = {
-      member,
-      kind: commit ? 'commit' : 'prepare',
-      round,
-      source,
-      hash: decodeHash(hash),
-      key: keyText,
-      signature: Buffer.from(signature).toString('hex'),
-    };
-    if (members.voting.isKnown(vote)) return vote;
+    const vote = { member, ...decoded };
+    if (parts.voting.isKnown(vote)) return vote;
     peer.budget.charge(COST);
-    if (isGenuine(vote, genesis)) return vote;
+    if (isGenuine(vote, version.id)) return vote;
     throw new WireError('wrong-proof', `a vote that ${member} has not signed`);
   }
 
   /** @returns the new ones. @throws WireError */
   #takeSignatures(peer: Peer, notes: readonly string[]): string[] {
+    checkCount(notes.length, MAX_SIGNATURES, 'checkpoints');
     let count = 0;
     return notes.flatMap((note) => {
       try {
@@ -125,64 +160,95 @@ export class VoteGossip {
     });
   }
 
-  /** A peer may know one member more during a change of the list, and adds evidence after a contradiction. */
-  get #maxVotes(): number {
-    return VOTES_PER_MEMBER * (this.#deps.members.voters.names.length + 1) * 2;
+  /** @param votes that came with the response. */
+  #takeResponse(answer: MemberAnswer, versionId: string, votes: readonly Vote[]): void {
+    const { genesis, membership } = this.#deps;
+    const { asked, key, list, signature } = answer;
+    const status = decodeListStatus(list);
+    if (!this.#nonces.includes(asked) || status === undefined || key.length !== 32 || signature.length !== 64) return;
+    if (membership.parts.voters.voterOf(hexOf(key)) === undefined) return;
+    if (!isSignedBy(answerBytes(genesis, asked, list, signaturesOf(votes)), key, signature)) return;
+    membership.takeResponse({
+      ...status,
+      key: hexOf(key),
+      versionId,
+      fileFingerprint: answer.fileFingerprint || undefined,
+    });
   }
 
-  get #view(): Vote[] {
-    const distinct = new Map(this.#deps.members.voting.view.map((vote) => [vote.signature, vote]));
-    return [...distinct.values()].slice(0, this.#maxVotes).map(encode);
-  }
-
-  #partners(): Peer[] {
-    return [...this.#deps.peers()].filter((peer) => peer.supports('finality'));
-  }
-
-  #relay(votes: readonly SignedVote[], checkpoints: string[], from?: Peer): void {
-    const value = { votes: votes.map(encode), checkpoints, asks: 0n, answer: undefined };
-    for (const peer of this.#partners()) if (peer !== from) peer.session.notify({ $case: 'votes', value });
-  }
-
-  #request(peers: readonly Peer[]): void {
+  #request(peers: Iterable<Peer>): void {
     const asks = Buffer.from(this.#deps.random.bytes(8)).readBigUInt64LE() | 1n;
     this.#nonces.push(asks);
     if (this.#nonces.length > MAX_OPEN_REQUESTS) this.#nonces.shift();
-    const value = { votes: this.#view, checkpoints: [], asks, answer: undefined };
-    for (const peer of peers) peer.session.notify({ $case: 'votes', value });
+    const message = { ...this.#messageOf(this.#deps.membership.version.id, this.#view), asks };
+    for (const peer of peers) this.#send(peer, message);
   }
 
-  #respond(asked: bigint): BodyOf<'votes'> {
-    const { members, signedLog } = this.#deps;
-    const votes = this.#view;
-    const own = { votes, checkpoints: signedLog.view, asks: 0n };
-    const list = encodeListStatus(members.rollCall.ownStatus);
-    const signed = members.gate.signResponse(asked, list, signaturesOf(votes));
-    return { ...own, answer: signed && { asked, list, ...signed } };
+  #respond(peer: Peer, peerVersionId: string, asked: bigint): void {
+    const { genesis, membership, signedLog } = this.#deps;
+    const { gate, rollCall } = membership.parts;
+    const own = this.#messageOf(membership.version.id, this.#view);
+    const list = encodeListStatus(rollCall.ownStatus);
+    const signed = gate.signResponse(asked, list, signaturesOf(own.votes));
+    const response: Message = {
+      ...own,
+      checkpoints: signedLog.view,
+      history: peerVersionId === membership.version.id ? [] : membership.history.slice(1).map(versionText),
+      endorsements: membership.endorsements.map(encodeSigned),
+      answer: signed && {
+        asked,
+        list,
+        key: Buffer.from(signed.publicKey),
+        signature: Buffer.from(signed.signature),
+        fileFingerprint: membership.file.fingerprint,
+      },
+    };
+    peer.budget.charge(COST * (1 + response.checkpoints.length) + costOf(charsOf(response.history)));
+    const commits = membership.commitsThatEnded(peerVersionId);
+    const handover = commits.length === 0 ? [] : [this.#messageOf(peerVersionId, commits)];
+    // A peer in version 0 may be a newcomer, which should take today's list rather than start from the founders.
+    const messages = peerVersionId === genesis ? [response, ...handover] : [...handover, response];
+    for (const message of messages) this.#send(peer, message);
   }
 
-  /** @param votes that came with the answer. */
-  #takeResponse({ asked, key, list, signature }: MemberAnswer, votes: readonly Vote[]): void {
-    const { genesis, members } = this.#deps;
-    if (!this.#nonces.includes(asked) || key.length !== 32 || signature.length !== 64) return;
-    const member = members.voters.voterOf(Buffer.from(key).toString('hex'));
-    const status = decodeListStatus(list);
-    if (member === undefined || status === undefined) return;
-    if (!isSignedBy(answerBytes(genesis, asked, list, signaturesOf(votes)), key, signature)) return;
-    members.rollCall.noteResponse(member, status);
-    members.voting.noteResponse(member);
+  #relay(versionId: string, votes: readonly SignedVote[], checkpoints: string[], from?: Peer): void {
+    const message = { ...this.#messageOf(versionId, votes), checkpoints };
+    for (const peer of this.#deps.peers()) if (peer !== from) this.#send(peer, message);
+  }
+
+  #send(peer: Peer, value: Message): void {
+    if (this.#isPartner(peer)) peer.session.notify({ $case: 'votes', value });
+  }
+
+  /** A node of minichain 0.2 would take the votes of a later version for forgeries. */
+  #isPartner(peer: Peer): boolean {
+    return peer.supports('finality') && (this.#deps.membership.version.number === 0 || !isOld(peer));
+  }
+
+  #messageOf(versionId: string, votes: readonly SignedVote[]): Message {
+    const version = encodeVersionId(versionId, this.#deps.genesis);
+    return {
+      version,
+      votes: votes.map(encodeVote),
+      checkpoints: [],
+      asks: 0n,
+      answer: undefined,
+      history: [],
+      endorsements: [],
+    };
+  }
+
+  /** A peer may know one member more during a change in version 0, and adds evidence after a contradiction. */
+  get #maxVotes(): number {
+    return VOTES_PER_MEMBER * (this.#deps.membership.version.members.length + 1) * 2;
+  }
+
+  get #view(): SignedVote[] {
+    const distinct = new Map(this.#deps.membership.parts.voting.view.map((vote) => [vote.signature, vote]));
+    return [...distinct.values()].slice(0, this.#maxVotes);
   }
 }
 
-function encode({ key, kind, round, source, hash, signature }: SignedVote): Vote {
-  return {
-    key: Buffer.from(key, 'hex'),
-    commit: kind === 'commit',
-    round,
-    source,
-    hash: hashToBytes(hash),
-    signature: Buffer.from(signature, 'hex'),
-  };
-}
-
+const isOld = (peer: Peer): boolean => peer.supports('finality') && !peer.supports('member-versions');
 const signaturesOf = (votes: readonly Vote[]): Uint8Array[] => votes.map(({ signature }) => signature);
+const charsOf = (texts: readonly string[]): number => texts.reduce((sum, { length }) => sum + length, 0);

@@ -1,0 +1,144 @@
+import type { BlockNode } from '../../consensus/block-tree.js';
+import { decodeBlock } from '../../consensus/block.js';
+import {
+  acceptedBy,
+  approvalText,
+  readApproval,
+  standingAfter,
+  type Approval,
+} from '../../consensus/membership/approvals.js';
+import { PROPOSAL_PREFIX, inForce, type History, type Proposal } from '../../consensus/membership/version.js';
+import type { ChainService } from '../chain/chain.service.js';
+import type { StoredText } from './member-state.store.js';
+
+/** The work of one event-loop iteration. */
+const STEP_BLOCKS = 128;
+const STEP_BYTES = 2 * 1024 * 1024;
+/** The position is saved after this many final blocks, so a restart reads no more than that again. */
+const SAVE_EVERY_BLOCKS = 500;
+
+/** The approvals that count from this block on. */
+interface Mark {
+  readonly block: BlockNode;
+  readonly standing: readonly Approval[];
+}
+
+interface SavedPosition {
+  readonly list: string;
+  readonly block: string;
+  readonly approvals: readonly { readonly key: string; readonly data: string }[];
+}
+
+/** The first block of the active chain with enough approvals of one successor. */
+export interface Handover {
+  readonly block: BlockNode;
+  readonly proposal: Proposal;
+}
+
+/** Reads the approvals in the active chain, from the start of the version in force to the tip or the handover block. */
+export class ApprovalScan {
+  /** In the order of the chain. Empty while the block at which the version starts is not in the active chain. */
+  #marks: Mark[] = [];
+  #position: BlockNode | undefined;
+  #handover: Handover | undefined;
+  #savedHeight = 0;
+
+  /** @param list identifies the list in force. Version 0 can change without a new id. */
+  constructor(
+    private readonly chain: ChainService,
+    private readonly history: History,
+    private readonly list: string,
+    private readonly saved: StoredText,
+  ) {}
+
+  /** The last block that was read. Members must not vote past it, because a later one may be past the handover. */
+  get position(): BlockNode | undefined {
+    return this.#position;
+  }
+
+  get handover(): Handover | undefined {
+    return this.#handover;
+  }
+
+  get standing(): readonly Approval[] {
+    return this.#marks.at(-1)?.standing ?? [];
+  }
+
+  /** Are there blocks left to read? */
+  get isBehind(): boolean {
+    return (
+      this.#position !== undefined && this.#handover === undefined && this.#position.height < this.chain.tip.height
+    );
+  }
+
+  /** Follows the active chain by one bounded step. @throws BlockDamagedError */
+  step(): void {
+    this.#leaveInactiveBlocks();
+    if (this.#position === undefined) this.#begin();
+    for (let blocks = 0, bytes = 0; blocks < STEP_BLOCKS && bytes < STEP_BYTES; blocks++) {
+      const next = this.#position && this.chain.nodeAt(this.#position.height + 1);
+      if (next === undefined || this.#handover !== undefined) return;
+      bytes += this.#read(next);
+    }
+  }
+
+  /** Saves the position now and then, and forgets what no reorganisation can bring back. */
+  noteFinal(final: BlockNode): void {
+    const isRead = this.#position !== undefined && this.#position.height >= final.height;
+    if (!isRead || final.height < this.#savedHeight + SAVE_EVERY_BLOCKS || this.#handover !== undefined) return;
+    const standing = this.#marks.findLast(({ block }) => block.height <= final.height)?.standing;
+    if (standing === undefined) return;
+    this.#savedHeight = final.height;
+    this.#marks = [{ block: final, standing }, ...this.#marks.filter(({ block }) => block.height > final.height)];
+    const approvals = standing.map(({ key, proposal, serial }) => ({ key, data: approvalText(proposal, serial) }));
+    this.saved.save(JSON.stringify({ list: this.list, block: final.hash, approvals } satisfies SavedPosition), 'soon');
+  }
+
+  #leaveInactiveBlocks(): void {
+    if (this.#position === undefined || this.chain.isActive(this.#position)) return;
+    this.#handover = undefined;
+    this.#marks = this.#marks.filter(({ block }) => this.chain.isActive(block));
+    if (this.#marks.length === 0) this.#position = undefined;
+    while (this.#position !== undefined && !this.chain.isActive(this.#position)) this.#position = this.#position.parent;
+  }
+
+  #begin(): void {
+    const start = this.chain.node(inForce(this.history).block);
+    if (start === undefined || !this.chain.isActive(start)) return;
+    const first = this.#savedMark() ?? { block: start, standing: [] };
+    this.#marks = [first];
+    this.#position = first.block;
+    this.#savedHeight = first.block.height;
+  }
+
+  #savedMark(): Mark | undefined {
+    const saved = JSON.parse(this.saved.load() ?? 'null') as SavedPosition | null;
+    const block = saved?.list === this.list ? this.chain.node(saved.block) : undefined;
+    if (saved === null || block === undefined || !this.chain.isActive(block)) return undefined;
+    return { block, standing: saved.approvals.flatMap(({ key, data }) => readApproval(key, data) ?? []) };
+  }
+
+  /** @returns the size of the block. */
+  #read(block: BlockNode): number {
+    const bytes = this.chain.getBlockBytes(block.hash) ?? Buffer.alloc(0);
+    const added = bytes.includes(PROPOSAL_PREFIX) ? approvalsIn(bytes) : [];
+    this.#position = block;
+    if (added.length === 0) return bytes.length;
+    const standing = standingAfter(this.history, this.standing, added);
+    const isUnchanged =
+      standing.length === this.standing.length && standing.every((one) => this.standing.includes(one));
+    if (isUnchanged) return bytes.length;
+    this.#marks.push({ block, standing });
+    const proposal = acceptedBy(this.history, standing);
+    this.#handover = proposal && { block, proposal };
+    return bytes.length;
+  }
+}
+
+/** The signatures were checked when the block was stored. */
+function approvalsIn(block: Buffer): Approval[] {
+  return decodeBlock(block).transactions.flatMap((entry) => {
+    if (entry.kind !== 'signed' || !entry.data.startsWith(PROPOSAL_PREFIX)) return [];
+    return readApproval(entry.publicKey.toString('hex'), entry.data) ?? [];
+  });
+}

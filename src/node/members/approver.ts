@@ -1,0 +1,105 @@
+import { approvalText, pendingChanges, type Approval } from '../../consensus/membership/approvals.js';
+import { votersIn } from '../../consensus/membership/member-file.js';
+import {
+  hasKey,
+  hasSameMembers,
+  inForce,
+  proposalText,
+  type MemberKey,
+  type Proposal,
+} from '../../consensus/membership/version.js';
+import { encodeSignedTransaction } from '../../consensus/signed-entry.js';
+import type { ChainService } from '../chain/chain.service.js';
+import type { Clock } from '../common/clock.js';
+import type { Logger } from '../common/logger.js';
+import type { MempoolService } from '../mempool/mempool.service.js';
+import type { Membership } from './membership.js';
+
+const RETRY_MS = 5_000;
+
+export interface ApproverDeps {
+  readonly chain: ChainService;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly membership: Membership;
+  readonly mempool: MempoolService;
+}
+
+/** Posts this node's approval of what its members.txt asks for. */
+export class Approver {
+  readonly #deps: ApproverDeps;
+  #posted: { readonly id: string; readonly text: string } | undefined;
+  #isPosting = false;
+  #retryAtMs = -Infinity;
+  #failure: string | undefined;
+
+  constructor(deps: ApproverDeps) {
+    this.#deps = deps;
+  }
+
+  /** Why the last approval could not be posted. */
+  get failure(): string | undefined {
+    return this.#failure;
+  }
+
+  /** Call this after any change of the file, the chain or the gate. */
+  update(): void {
+    const { clock, membership, mempool } = this.#deps;
+    const { gate, scan } = membership.parts;
+    if (gate.key === undefined || this.#isPosting || clock.monotonicMs() < this.#retryAtMs) return;
+    if (scan.position === undefined || scan.isBehind || scan.handover !== undefined) return;
+    const own = scan.standing.find(({ key }) => key === gate.key);
+    const proposal = this.#due(gate.key, own);
+    if (proposal === undefined) return;
+    const text = proposalText(proposal);
+    const isWaitingForBlock = this.#posted?.text === text && mempool.has(this.#posted.id);
+    if (own?.text !== text && !isWaitingForBlock) void this.#post(proposal, (own?.serial ?? 0) + 1);
+  }
+
+  #due(key: MemberKey, own: Approval | undefined): Proposal | undefined {
+    const { membership } = this.#deps;
+    const { history, wish } = membership;
+    if (wish.kind === 'stale') return undefined;
+    const { members, number } = inForce(history);
+    if (!hasKey(members, key) || membership.isNewcomer) return this.#invitation(key, wish.proposal);
+    const isMigration = number === 0 && !membership.isMigrationWaiting;
+    // Approving the list in force withdraws an earlier approval, which could otherwise be completed months later.
+    return wish.kind === 'change' || isMigration || own !== undefined ? wish.proposal : undefined;
+  }
+
+  /** A new key joins an approval by a member that names it. It may not know the lists that version 1 has to record. */
+  #invitation(key: MemberKey, wished: Proposal): Proposal | undefined {
+    const { file, history, parts } = this.#deps.membership;
+    if (!hasKey(wished.members, key)) return undefined;
+    const byOthers = parts.scan.standing.filter((approval) => approval.key !== key);
+    return pendingChanges(history, byOthers)
+      .filter(({ approved }) => approved.some((member) => hasKey(file.keys, member.key)))
+      .find(({ proposal }) => hasSameMembers(proposal.members, votersIn(file.keys)))?.proposal;
+  }
+
+  async #post(proposal: Proposal, firstSerial: number): Promise<void> {
+    const { chain, clock, log, membership, mempool } = this.#deps;
+    const { gate, voting } = membership.parts;
+    this.#isPosting = true;
+    try {
+      // The chain may have the same entry from a time when it did not count. An entry is never accepted twice.
+      for (let serial = firstSerial; ; serial++) {
+        const data = approvalText(proposal, serial);
+        const signed = membership.isNewcomer ? gate.approveAsNewcomer(data) : gate.approve(data, voting.state);
+        if (signed === undefined) return;
+        const { id } = encodeSignedTransaction(data, signed);
+        if (chain.hasTransaction(id)) continue;
+        await mempool.submitSigned(data, signed);
+        this.#posted = { id, text: proposalText(proposal) };
+        this.#failure = undefined;
+        log.info(`Posted the approval of version ${proposal.number} of the member list`);
+        return;
+      }
+    } catch (error) {
+      this.#failure = `this node cannot post its approval of the member list: ${(error as Error).message}`;
+      this.#retryAtMs = clock.monotonicMs() + RETRY_MS;
+    } finally {
+      this.#isPosting = false;
+    }
+  }
+}

@@ -1,0 +1,42 @@
+import type { BlockNode } from '../../consensus/block-tree.js';
+import type { Finality, VotedChain } from '../../consensus/finality.js';
+import type { ForkRule } from '../../consensus/fork-choice.js';
+import type { History } from '../../consensus/membership/version.js';
+import type { SignedVote } from '../../consensus/vote.js';
+import type { ChainService } from '../chain/chain.service.js';
+import type { ApprovalScan } from './approval-scan.js';
+
+/** The stored blocks whose branches a recovery has barred. */
+export function barredBlocks(chain: ChainService, history: History): BlockNode[] {
+  const hashes = history.flatMap(({ recovery }) => recovery?.droppedChild ?? []);
+  return hashes.flatMap((hash) => chain.node(hash) ?? []);
+}
+
+/** Fork choice with members: never a barred branch, then what the votes decide, then work. */
+export function forkRuleOf(
+  chain: ChainService,
+  history: History,
+  finality: Finality<SignedVote>,
+  final: () => BlockNode,
+): ForkRule {
+  const isBarred = (tip: BlockNode): boolean =>
+    barredBlocks(chain, history).some((block) => chain.contains(tip, block));
+  return {
+    isBetter: (candidate, tip) => !isBarred(candidate) && (isBarred(tip) || finality.isBetter(candidate, tip)),
+    isDecided: (candidate, tip) => finality.decides(candidate, tip) === 'one',
+    final,
+  };
+}
+
+/** The part of the chain that a member may vote for: nothing past the handover block, and nothing from the future. */
+export function votablePartOf(chain: ChainService, scan: ApprovalScan): VotedChain {
+  return {
+    get tip() {
+      const timely = chain.fromFuture?.parent ?? chain.tip;
+      const read = scan.position ?? chain.genesis;
+      return read.height < timely.height ? read : timely;
+    },
+    node: (hash) => chain.node(hash),
+    contains: (block, ancestor) => chain.contains(block, ancestor),
+  };
+}

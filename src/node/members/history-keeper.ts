@@ -1,0 +1,86 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { z } from 'zod';
+import { renameForGood } from '../../common/sync-file.js';
+import type { Hash } from '../../consensus/codec.js';
+import { readHistory, versionText, versionZero, type History } from '../../consensus/membership/version.js';
+import type { SignedVote } from '../../consensus/vote.js';
+import { ConfigError } from '../config/node-config.js';
+import { whyUnreadable } from '../config/wording.js';
+import type { Database } from '../storage/database.js';
+import { openStoredText, type StoredText } from './member-state.store.js';
+import { voteSchema } from './vote-file.js';
+
+const HISTORY_FILE = 'versions.json';
+
+const schema = z.object({
+  /** The texts of version 1 and its successors. */
+  versions: z.array(z.string()),
+  commits: z.record(z.string(), z.array(voteSchema)),
+});
+
+export interface KeptHistory {
+  readonly history: History;
+  /** By the id of a version: the commits that made its handover block final, for peers that are still in it. */
+  readonly commits: Readonly<Record<string, readonly SignedVote[]>>;
+}
+
+/**
+ * Stores the versions of the member list in the database, and for a member also beside its key. Then neither a restored
+ * backup nor a new key takes the node back to an earlier version.
+ */
+export class HistoryKeeper {
+  readonly #stored: StoredText;
+  readonly #path: string | undefined;
+
+  /** @param votesPath the vote record of this node's member. */
+  constructor(
+    database: Database,
+    private readonly genesis: Hash,
+    votesPath: string | undefined,
+  ) {
+    this.#stored = openStoredText(database, 'member_history');
+    this.#path = votesPath && join(dirname(votesPath), HISTORY_FILE);
+  }
+
+  /** @returns the longer of the two copies; undefined in version 0. @throws ConfigError if one is corrupt. */
+  load(): KeptHistory | undefined {
+    const inDatabase = this.#parse(this.#stored.load(), 'the member list in the database', 'restore a backup');
+    const inFile = this.#parse(
+      this.#readFile(),
+      this.#path,
+      'give each network a folder of its own, or move this file away',
+    );
+    return (inFile?.history.length ?? 0) > (inDatabase?.history.length ?? 0) ? inFile : inDatabase;
+  }
+
+  /** Returns once both copies are on disk. */
+  save({ history, commits }: KeptHistory): void {
+    const text = JSON.stringify({ versions: history.slice(1).map(versionText), commits });
+    this.#stored.save(text, 'at once');
+    if (this.#path === undefined) return;
+    writeFileSync(`${this.#path}.new`, text, { mode: 0o600 });
+    renameForGood(`${this.#path}.new`, this.#path);
+  }
+
+  #readFile(): string | undefined {
+    try {
+      return this.#path && readFileSync(this.#path, 'utf8');
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+      throw new ConfigError([`${this.#path} ${whyUnreadable(error)}`]);
+    }
+  }
+
+  #parse(text: string | undefined, name: string | undefined, advice: string): KeptHistory | undefined {
+    if (text === undefined) return undefined;
+    try {
+      const { versions, commits } = schema.parse(JSON.parse(text));
+      const history = readHistory(versionZero(this.genesis, []), versions);
+      if (history !== undefined) return { history, commits };
+    } catch {
+      // Reported below.
+    }
+    throw new ConfigError([`${name} is corrupt, or belongs to another network: ${advice}`]);
+  }
+}

@@ -1,0 +1,78 @@
+import { statSync } from 'node:fs';
+import type { Hash } from '../../consensus/codec.js';
+import { fingerprintOfFile } from '../../consensus/membership/export.js';
+import { fileKeysOf, votersIn, type FileKey } from '../../consensus/membership/member-file.js';
+import { isWellFormed } from '../../consensus/membership/version.js';
+import type { SignerFile } from '../../consensus/proofs/allowed-signers.js';
+import { readMemberList } from '../config/member-files.js';
+import { ConfigError } from '../config/node-config.js';
+
+const NO_LIST = 'needs exactly one voting key for each member of this network: check the names and `namespaces`';
+
+interface Content {
+  readonly keys: readonly FileKey[];
+  readonly fingerprint: string;
+}
+
+/** Watches members.txt. It polls, because editors and Kubernetes replace the file or a link to it. */
+export class ListFile {
+  #content: Content;
+  #problem: string | undefined;
+  #readStamp: string | undefined;
+  #lastStamp: string | undefined;
+
+  /** @throws ConfigError if the file names no members of this network. */
+  constructor(
+    readonly path: string,
+    atStart: SignerFile,
+    private readonly genesis: Hash,
+  ) {
+    const content = this.#contentOf(atStart);
+    if (typeof content === 'string') throw new ConfigError([`${path} ${content}`]);
+    this.#content = content;
+  }
+
+  /** Of the last version of the file that was usable. */
+  get keys(): readonly FileKey[] {
+    return this.#content.keys;
+  }
+
+  get fingerprint(): string {
+    return this.#content.fingerprint;
+  }
+
+  /** Why the file is unusable now. */
+  get problem(): string | undefined {
+    return this.#problem;
+  }
+
+  /** @returns whether the keys have changed. */
+  poll(): boolean {
+    const stamp = this.#stamp();
+    // A file that is still being written could ask for half of a change, so it has to be unchanged for one interval.
+    const isSettled = stamp === this.#lastStamp;
+    this.#lastStamp = stamp;
+    if (!isSettled || stamp === this.#readStamp) return false;
+    this.#readStamp = stamp;
+    const file = readMemberList(this.path);
+    const content = typeof file === 'string' ? file : this.#contentOf(file);
+    this.#problem = typeof content === 'string' ? `${this.path} ${content}` : undefined;
+    if (typeof content === 'string' || content.fingerprint === this.fingerprint) return false;
+    this.#content = content;
+    return true;
+  }
+
+  #contentOf(file: SignerFile): Content | string {
+    const keys = fileKeysOf(file, this.genesis);
+    return isWellFormed(votersIn(keys)) ? { keys, fingerprint: fingerprintOfFile(keys) } : NO_LIST;
+  }
+
+  #stamp(): string {
+    try {
+      const { ino, size, mtimeNs, ctimeNs } = statSync(this.path, { bigint: true });
+      return [ino, size, mtimeNs, ctimeNs].join();
+    } catch (error) {
+      return String((error as NodeJS.ErrnoException).code);
+    }
+  }
+}

@@ -1,0 +1,253 @@
+import { confirmersOf, type Endorsement } from '../../consensus/membership/endorsement.js';
+import { votersIn } from '../../consensus/membership/member-file.js';
+import { rosterOfFile, rosterOfHistory, type Roster } from '../../consensus/membership/roster.js';
+import { hasKey, inForce, readHistory, versionOf, versionZero } from '../../consensus/membership/version.js';
+import type { History, MemberKey, Version } from '../../consensus/membership/version.js';
+import { wishOf, type Wish } from '../../consensus/membership/wish.js';
+import type { ListStatus, SignedVote } from '../../consensus/vote.js';
+import { Alarms } from './alarms.js';
+import { assembleMembers, type MemberDeps, type MemberParts } from './assemble-members.js';
+import { Endorsements } from './endorsements.js';
+import { HistoryKeeper, type KeptHistory } from './history-keeper.js';
+import type { ListFile } from './list-file.js';
+import { Migration } from './migration.js';
+import { openRecord } from './open-record.js';
+import type { RecordKeeper } from './record-keeper.js';
+import type { RecoveryState } from './recovery.js';
+import { differsByOneMember, isPinned, pinnedListOf, type PinnedList } from './version-zero.js';
+import { digestOf } from './voters.js';
+
+/** A member's signed response to this node's request for votes. */
+export interface MemberResponse extends ListStatus {
+  readonly key: MemberKey;
+  /** The id of the version that the member is in. */
+  readonly versionId: string;
+  /** Of its members.txt. Undefined from minichain 0.2. */
+  readonly fileFingerprint: string | undefined;
+}
+
+/** Decides which version of the member list is in force on this node, and replaces the voting parts when that changes. */
+export class Membership {
+  readonly alarms: Alarms;
+  readonly migration: Migration;
+  readonly #deps: MemberDeps;
+  readonly #histories: HistoryKeeper;
+  readonly #keeper: RecordKeeper;
+  readonly #endorsements = new Endorsements();
+  /** In version 0: the keys whose nodes have responded with the same list. */
+  readonly #confirmers = new Set<MemberKey>();
+  #kept: KeptHistory;
+  #isReleased = false;
+  #parts: MemberParts;
+  #wish: Wish;
+  #uninstalledRecovery: number | undefined;
+
+  /** @throws ConfigError if the vote record or the stored versions are corrupt. */
+  constructor(
+    deps: MemberDeps,
+    readonly file: ListFile,
+  ) {
+    this.#deps = deps;
+    const { chain, clock, config, database, events, log } = deps;
+    this.alarms = new Alarms(log, events);
+    this.migration = new Migration(clock);
+    this.#histories = new HistoryKeeper(database, chain.genesis.hash, config.members.votesPath);
+    const stored = this.#histories.load();
+    const { keeper, state } = openRecord(deps, stored?.history);
+    this.#keeper = keeper;
+    const pinned = pinnedListOf(keeper.record, file.keys);
+    this.#isReleased = pinned?.isReleased ?? false;
+    this.#kept = stored ?? this.#versionZero(pinned?.members ?? votersIn(file.keys));
+    this.#wish = wishOf(this.history, file.keys);
+    this.#parts = this.#assemble(state);
+    events.on('overdue', () => this.#parts.rollCall.noteRequest());
+  }
+
+  get parts(): MemberParts {
+    return this.#parts;
+  }
+
+  get history(): History {
+    return this.#kept.history;
+  }
+
+  get version(): Version {
+    return inForce(this.history);
+  }
+
+  /** What members.txt asks for. */
+  get wish(): Wish {
+    return this.#wish;
+  }
+
+  /** All lists whose signatures of the log count. */
+  get roster(): Roster {
+    if (this.version.number > 0) return rosterOfHistory(this.history);
+    const dated = rosterOfFile(this.file.keys);
+    return { ...dated, lists: [...dated.lists.slice(0, -1), this.version.members] };
+  }
+
+  get isMigrationWaiting(): boolean {
+    return this.version.number === 0 && this.#isReleased && this.migration.isWaiting;
+  }
+
+  /** Does the node have only its file to go by? Then version 0 follows that file. */
+  get isProvisional(): boolean {
+    return this.version.number === 0 && !isPinned(this.#keeper.record);
+  }
+
+  /** Is this a new key that cannot take part in version 0, because the other members have another list? */
+  get isNewcomer(): boolean {
+    return this.isProvisional && !this.#parts.recovery.isComplete;
+  }
+
+  /** Does the node ignore votes until members confirm its list? A file with retired keys is not that of a new network. */
+  get needsConfirmation(): boolean {
+    if (!this.isProvisional || votersIn(this.file.keys).length === this.file.keys.length) return false;
+    return this.#confirmers.size < confirmersOf(this.file.keys, this.#parts.gate.key).needed;
+  }
+
+  /** The number of a version that other members have installed with `member recover`, and this node has not. */
+  get uninstalledRecovery(): number | undefined {
+    return this.#uninstalledRecovery;
+  }
+
+  /** The endorsements of the version in force, with that of this node's member. */
+  get endorsements(): Endorsement[] {
+    const { gate } = this.#parts;
+    if (this.version.number === 0) return [];
+    const isKnown = this.#endorsements.of(this.version.id).some(({ key }) => key === gate.key);
+    const own = isKnown ? undefined : gate.endorse();
+    if (own !== undefined) this.#endorsements.take(this.version.id, [own], () => {});
+    return this.#endorsements.of(this.version.id);
+  }
+
+  /** The commits that ended an earlier version. */
+  commitsThatEnded(versionId: string): readonly SignedVote[] {
+    return this.#kept.commits[versionId] ?? [];
+  }
+
+  start(): void {
+    this.#parts.voting.start();
+  }
+
+  stop(): void {
+    this.#parts.voting.stop();
+  }
+
+  /** Looks at the file, and repeats a handover that could not be saved. */
+  poll(): void {
+    if (this.version.number === 0) this.migration.look();
+    if (this.file.poll()) {
+      this.#deps.log.info(`${this.file.path} has changed`);
+      this.#wish = wishOf(this.history, this.file.keys);
+      if (this.isProvisional) this.#enter(this.#versionZero(votersIn(this.file.keys)));
+      // The responses show whether members of minichain 0.2 have changed their list already.
+      else if (this.version.number === 0) this.#deps.events.emit('version', this.version);
+    }
+    this.#handOver();
+  }
+
+  takeResponse(response: MemberResponse): void {
+    const { rollCall, voters, voting } = this.#parts;
+    const member = voters.voterOf(response.key);
+    if (member === undefined) return;
+    rollCall.noteResponse(member, response);
+    if (response.versionId !== this.version.id || response.key === this.#parts.gate.key) return;
+    const hasSameList = response.digest === voters.digest;
+    if (this.needsConfirmation) {
+      if (hasSameList) this.#confirmers.add(response.key);
+      if (!this.needsConfirmation) this.#deps.events.emit('version', this.version);
+    } else if (!hasSameList && this.#isOvertakenBy(response)) {
+      this.#enter(this.#versionZero(votersIn(this.file.keys)));
+    } else if (hasSameList || (this.version.number === 0 && !this.isProvisional)) voting.noteResponse(member);
+  }
+
+  /**
+   * Takes a peer's endorsements, and its history if enough of them vouch for it.
+   * @param texts of the peer's versions; empty if it is in the same version. @param onCheck called before each signature check.
+   */
+  takeOffer(
+    versionId: string,
+    texts: readonly string[],
+    endorsements: readonly Endorsement[],
+    onCheck: () => void,
+  ): void {
+    const isTrusted = ({ key }: Endorsement): boolean =>
+      hasKey(this.version.members, key) || hasKey(votersIn(this.file.keys), key);
+    const isPast = this.history.slice(0, -1).some(({ id }) => id === versionId);
+    if (!isPast) this.#endorsements.take(versionId, endorsements.filter(isTrusted), onCheck);
+    if (texts.length < this.history.length || this.#endorsements.of(versionId).length === 0) return;
+    const offered = readHistory(this.history[0], texts);
+    if (offered === undefined || inForce(offered).id !== versionId) return;
+    const recovery = offered.slice(this.history.length).find((version) => version.recovery !== undefined);
+    // A recovery may undo final blocks, so only the operator can install it.
+    if (recovery !== undefined && !this.isProvisional) this.#uninstalledRecovery = recovery.number;
+    else if (this.#endorsements.vouchFor(offered, this.history, this.file.keys, this.#parts.gate.key)) {
+      this.#saveAndEnter({ history: offered, commits: this.#kept.commits });
+    }
+  }
+
+  /** A member of minichain 0.2 changes its list at a restart. Staying behind could lock both on different certificates. */
+  #isOvertakenBy({ digest }: MemberResponse): boolean {
+    if (this.version.number > 0 || this.#parts.voting.isChangingList) return false;
+    const wished = votersIn(this.file.keys);
+    return digest === digestOf(wished) && differsByOneMember(this.version.members, wished);
+  }
+
+  /** Moves to the next version once the handover block is final. */
+  #handOver(): void {
+    const { scan, voting } = this.#parts;
+    const { handover } = scan;
+    if (handover?.block.hash !== voting.finalBlock.hash || voting.contradiction !== undefined) return;
+    this.#saveAndEnter({
+      history: [...this.history, versionOf(handover.proposal, handover.block.hash, handover.block.time)],
+      commits: { ...this.#kept.commits, [this.version.id]: voting.finalCommits },
+    });
+  }
+
+  #saveAndEnter(kept: KeptHistory): void {
+    try {
+      this.#histories.save(kept);
+    } catch (error) {
+      this.#deps.faults.report(error as Error);
+      return;
+    }
+    this.#enter(kept);
+  }
+
+  #enter(kept: KeptHistory): void {
+    const { events, log } = this.#deps;
+    const { recovery, voting } = this.#parts;
+    voting.stop();
+    this.#kept = kept;
+    this.#confirmers.clear();
+    this.#uninstalledRecovery = undefined;
+    this.#wish = wishOf(this.history, this.file.keys);
+    this.#parts = this.#assemble(recovery.state);
+    const { voters, voting: next } = this.#parts;
+    log.info(`Version ${this.version.number} of the member list is in force: ${voters.names.join(', ')}`);
+    events.emit('version', this.version);
+    if (next.finalBlock.height > voting.finalBlock.height) events.emit('final', next.finalBlock);
+    next.start();
+  }
+
+  #assemble(recoveryState: RecoveryState): MemberParts {
+    const { members, number } = this.version;
+    const zero: PinnedList | undefined =
+      number === 0 ? { members: [...members], isReleased: this.#isReleased } : undefined;
+    return assembleMembers(this.#deps, {
+      alarms: this.alarms,
+      file: this.file.keys,
+      history: this.history,
+      keeper: this.#keeper,
+      onIdle: () => this.#handOver(),
+      recoveryState,
+      zero,
+    });
+  }
+
+  #versionZero(members: Version['members']): KeptHistory {
+    return { history: [versionZero(this.#deps.chain.genesis.hash, members)], commits: {} };
+  }
+}

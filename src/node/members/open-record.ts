@@ -1,0 +1,49 @@
+import { join } from 'node:path';
+import type { History } from '../../consensus/membership/version.js';
+import type { NodeConfig } from '../config/node-config.js';
+import type { MemberDeps } from './assemble-members.js';
+import { openPastVotes } from './past-votes.store.js';
+import { RecordKeeper } from './record-keeper.js';
+import type { RecoveryState } from './recovery.js';
+import { openSaveCounter } from './save-counter.store.js';
+import { VoteFile, type KeptVotes } from './vote-file.js';
+
+/** A follower keeps its record in the data directory. */
+export function voteFileOf({ members: { votesPath }, node: { dataDir } }: NodeConfig): VoteFile | undefined {
+  if (votesPath !== undefined) return new VoteFile(votesPath);
+  return dataDir === ':memory:' ? undefined : new VoteFile(join(dataDir, 'final.json'));
+}
+
+/**
+ * Loads the vote record, and decides whether the member can rely on it.
+ * @param history undefined in version 0. @throws ConfigError if the record is corrupt.
+ */
+export function openRecord(
+  deps: MemberDeps,
+  history: History | undefined,
+): { keeper: RecordKeeper; state: RecoveryState } {
+  const { chain, config, database, log } = deps;
+  const network = chain.genesis.hash;
+  const file = voteFileOf(config);
+  const kept = file?.load(network);
+  const counter = openSaveCounter(database);
+  const isCurrent = (record: KeptVotes): boolean => {
+    const isOfKnownVersion = record.genesis === network || history?.some(({ id }) => id === record.genesis) === true;
+    if (!isOfKnownVersion || (record.isRecovering ?? record.own.length === 0)) return false;
+    // Minichain 0.2 wrote no counter, but its database has the last final block.
+    const lastFinal = openPastVotes(database, record.genesis, network).lastFinal();
+    const isOld = (record.saves ?? 0) < counter.load() || lastFinal.some(({ round }) => round > record.final.round);
+    return !isOld;
+  };
+  const stateOf = (): RecoveryState => {
+    if (config.members.key === undefined) return { name: 'complete' };
+    if (kept === 'new') return { name: 'recovering', gap: 'new' };
+    return kept !== undefined && isCurrent(kept)
+      ? { name: 'confirming' }
+      : { name: 'recovering', gap: 'missing or old' };
+  };
+  return {
+    keeper: new RecordKeeper({ chain, counter, file, log }, kept === 'new' ? undefined : kept),
+    state: stateOf(),
+  };
+}

@@ -1,0 +1,225 @@
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, expect, it } from 'vitest';
+import { approvalText } from '../../src/consensus/membership/approvals.js';
+import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
+import { MembersService } from '../../src/node/members/members.service.js';
+import { memberFolder, partsOf } from '../support/members.js';
+import { signedEntry, testKey } from '../support/signing.js';
+import { SimNetwork } from '../support/sim-network.js';
+
+const THREE = ['acme', 'bolt', 'corp'];
+let net: SimNetwork;
+
+/** The key `bolt-2` is the second key of the member `bolt`. */
+const line = (key: string, options = ''): string =>
+  `${key.split('-')[0]} ${options}${publicKeyLine(testKey(key).publicKey)}\n`;
+const lines = (...keys: readonly string[]): string => keys.map((key) => line(key)).join('');
+const ended = (key: string): string => line(key, 'valid-before="20260101Z" ');
+const fileOf = (node: string): string => join(net.directory, `${node}.txt`);
+const members = (node: string): MembersService => net.node(node).app.get(MembersService);
+const versionOf = (node: string): number => members(node).listSummary!.version;
+const give = (text: string, ...nodes: readonly string[]): void =>
+  nodes.forEach((node) => writeFileSync(fileOf(node), text));
+
+async function add(node: string, file: string, bootstrap: readonly string[], hasKey = true): Promise<void> {
+  give(file, node);
+  const folder = hasKey && { MEMBERS_FOLDER: memberFolder(join(net.directory, 'keys'), node) };
+  await net.add(node, {
+    bootstrap,
+    autoMine: true,
+    isDurable: true,
+    settings: { MEMBERS_LIST: fileOf(node), ...folder },
+  });
+}
+
+async function found(keys: readonly string[]): Promise<void> {
+  net = new SimNetwork({ settings: { NETWORK_NAME: 'members' } });
+  for (const key of keys) await add(key, lines(...keys), keys);
+  await net.inVersion(1);
+}
+
+async function postUntilFinal(...nodes: readonly string[]): Promise<void> {
+  await net.post(nodes[0]!, 'an entry');
+  await net.final(nodes);
+}
+
+afterEach(async () => {
+  const problems = [
+    ...net.violations,
+    ...net.contradictions,
+    ...net.nodes.flatMap(({ app }) => app.get(MembersService).alarms),
+  ];
+  await net.close();
+  if (problems.length > 0) throw new Error(problems.join('\n'));
+});
+
+it.each([[['acme']], [['acme', 'bolt']], [THREE]])(
+  '%j add a member without a restart, and all export the same file',
+  async (keys) => {
+    await found(keys);
+    await add('dora', lines(...keys, 'dora'), keys);
+    await net.inVersion(1);
+    expect(members('dora').warnings.join()).toContain('has no vote until the members have approved it');
+    give(lines(...keys, 'dora'), ...keys);
+    await net.inVersion(2);
+    await postUntilFinal('dora', ...keys);
+    await net.signed();
+    expect(members('acme').voters!.names).toEqual([...keys, 'dora']);
+    expect(new Set([...keys, 'dora'].map((node) => members(node).export())).size).toBe(1);
+    expect(members('dora').view()).toMatchObject({ pending: [], notes: [], file: { state: 'same' } });
+  },
+);
+
+it('a change waits for a quorum and for every new key, names who is missing, and can be withdrawn', async () => {
+  await found(THREE);
+  give(lines(...THREE, 'dora'), 'acme', 'bolt');
+  await net.pass(10_000);
+  expect(members('corp').listSummary!.pending).toEqual([
+    'version 2 adds dora; approved by acme and bolt, not yet by corp and dora',
+  ]);
+  await postUntilFinal(...THREE);
+  give(lines(...THREE), 'acme', 'bolt');
+  await net.pass(10_000);
+  await add('dora', lines(...THREE, 'dora'), THREE);
+  give(lines(...THREE, 'dora'), 'corp');
+  await net.pass(30_000);
+  expect(THREE.map(versionOf)).toEqual([1, 1, 1]);
+  give(lines(...THREE, 'dora'), 'acme');
+  await net.inVersion(2);
+});
+
+it('a new key approves again after the members have withdrawn a change and asked for it once more', async () => {
+  await found(THREE);
+  await add('dora', lines(...THREE, 'dora'), THREE);
+  for (const keys of [[...THREE, 'dora'], THREE]) {
+    give(lines(...keys), 'acme');
+    await net.pass(10_000);
+  }
+  give(lines(...THREE, 'dora'), 'acme', 'bolt');
+  await net.inVersion(2);
+});
+
+it('one change swaps a member, replaces a key and declares the old one stolen; the old keys then count for nothing', async () => {
+  await found([...THREE, 'erin']);
+  const file = lines('acme', 'bolt-2', 'dora', 'erin') + `# stolen ${ended('bolt')}` + ended('corp');
+  for (const node of ['bolt-2', 'dora']) await add(node, file, ['acme']);
+  give(file, 'acme', 'corp', 'erin');
+  await net.inVersion(2);
+  expect(members('acme').export()).toMatch(/^# stolen bolt /m);
+  for (const node of ['bolt-2', 'dora']) await net.stop(node);
+  const { height } = members('acme').finalBlock!;
+  await net.post('acme', 'only two members and two retired keys');
+  await net.pass(60_000);
+  expect(members('acme').finalBlock!.height).toBe(height);
+  expect(members('bolt').warnings.join()).toContain('it is not in the list');
+});
+
+it('members that are gone, or never started, are removed together', async () => {
+  net = new SimNetwork({ settings: { NETWORK_NAME: 'members' } });
+  const five = [...THREE, 'dora', 'erin'];
+  for (const key of five) await add(key, lines(...five, 'fink', 'gale'), five);
+  await postUntilFinal(...five);
+  expect(members('acme').listSummary).toMatchObject({
+    version: 0,
+    pending: [expect.stringContaining('not yet by fink and gale')],
+  });
+  give(lines(...five) + ended('fink') + ended('gale'), ...five);
+  await net.inVersion(1);
+  expect(members('acme').voters!.names).toEqual(five);
+});
+
+it('a stale file undoes nothing, and a broken one leaves the list as it is', async () => {
+  await found([...THREE, 'dora']);
+  give(lines(...THREE) + ended('dora'), ...THREE);
+  await net.inVersion(2);
+  give(lines(...THREE, 'dora'), 'acme', 'bolt');
+  give(lines('acme', 'corp'), 'corp');
+  await net.pass(30_000);
+  expect(members('acme').view().file).toEqual({ state: 'stale', problem: 'it gives a vote to a retired key of dora' });
+  expect(members('corp').view().file).toEqual({
+    state: 'stale',
+    problem: 'it lacks the key of bolt, which is in force',
+  });
+  give(`${line('acme')}bolt\n`, 'acme');
+  await net.pass(3_000);
+  expect(members('acme').warnings).toEqual([expect.stringMatching(/acme\.txt .*line 2 .*keeps its current list$/)]);
+  await postUntilFinal(...THREE);
+  expect(THREE.map(versionOf)).toEqual([2, 2, 2]);
+});
+
+it('a member that was away follows several handovers with its old file, and votes again', async () => {
+  const four = [...THREE, 'dora'];
+  await found(four);
+  await net.stop('dora');
+  await add('erin', lines(...four, 'erin'), THREE);
+  give(lines(...four, 'erin'), ...THREE);
+  await net.inVersion(2);
+  give(lines('acme', 'bolt', 'dora', 'erin') + ended('corp'), ...THREE, 'erin');
+  await net.inVersion(3);
+  for (const node of ['bolt', 'corp']) await net.stop(node);
+  await net.restart('dora');
+  await net.inVersion(3);
+  await postUntilFinal('acme', 'dora', 'erin');
+});
+
+it('a follower that reaches only one node takes the list on the endorsements that it relays', async () => {
+  await found([...THREE, 'dora']);
+  give(lines(...THREE) + ended('dora'), ...THREE);
+  await net.inVersion(2);
+  await net.pass(61_000);
+  net.partition(['acme', 'watcher']);
+  await add('watcher', members('acme').export(), ['acme'], false);
+  await net.inVersion(2, ['acme', 'watcher']);
+  expect(members('watcher').export()).toBe(members('acme').export());
+});
+
+it('a member keeps the version in force when it loses its database, or its folder', async () => {
+  await found(THREE);
+  await postUntilFinal(...THREE);
+  for (const node of ['bolt', 'corp']) await net.stop(node);
+  rmSync(join(net.directory, 'keys/corp/versions.json'));
+  rmSync(join(net.directory, 'keys/corp/votes.json'));
+  net.eraseDisk('bolt');
+  net.partition();
+  for (const node of ['bolt', 'corp']) await net.restart(node);
+  expect(THREE.map(versionOf)).toEqual([1, 1, 1]);
+  net.heal();
+  await postUntilFinal(...THREE);
+});
+
+it('approvals by unknown keys and malformed approvals have no effect', async () => {
+  await found(THREE);
+  const { chain, mempool } = net.node('acme');
+  const { wish } = members('acme').membership!;
+  if (wish.kind === 'stale') throw new Error(wish.reason);
+  const post = (data: string, key: string): Promise<unknown> =>
+    net.clock.during('a post', mempool.submitSigned(data, signedEntry(data, chain.genesis.hash, testKey(key))));
+  for (let n = 0; n < 50; n++) {
+    const own = { name: 'mallory', key: Buffer.from(testKey(`mallory-${n}`).publicKey).toString('hex') };
+    await post(approvalText({ ...wish.proposal, members: [own] }, 1), `mallory-${n}`);
+  }
+  const removal = approvalText({ ...wish.proposal, members: wish.proposal.members.slice(1) }, 1);
+  for (const key of THREE) await post(removal.replace('serial 1', 'serial 01'), key);
+  await net.final();
+  expect([partsOf(net.node('bolt')).scan.standing, versionOf('bolt')]).toEqual([[], 1]);
+});
+
+it('approvals are remembered across a restart and a long chain', async () => {
+  await found(THREE);
+  const file = lines('acme', 'bolt') + ended('corp');
+  give(file, 'acme');
+  await net.pass(5_000);
+  await net.mine('acme', 700);
+  await net.final();
+  for (const node of THREE) await net.stop(node);
+  give(file, 'bolt');
+  for (const node of THREE) await net.restart(node);
+  await net.inVersion(2);
+});
+
+it('the record names the version in force, so that minichain 0.2 refuses it', async () => {
+  await found(THREE);
+  const record = readFileSync(join(net.directory, 'keys/acme/votes.json'), 'utf8').split('\n').at(-2)!;
+  expect(JSON.parse(record)).toMatchObject({ genesis: members('acme').view().versions![0]!.id });
+});
