@@ -1,18 +1,20 @@
 import type { Readable } from 'node:stream';
-import { readSigners, type SignerLine } from '../../consensus/proofs/allowed-signers.js';
-import { plainText } from '../../consensus/proofs/plain-text.js';
+import { MAX_SIGNERS_BYTES, readSigners, type SignerLine } from '../../consensus/proofs/allowed-signers.js';
 import { ProofError } from '../../consensus/proofs/proof-error.js';
 import { CliError, EXIT } from '../exit.js';
 import { printable } from '../output/format.js';
 import { readInput } from './files.js';
 
-const MAX_SIGNERS_BYTES = 1_048_576;
-
-/** @throws CliError (usage) for what is no list of signers. */
+/** @throws CliError (usage) if the file is not a list of signers. */
 export async function readSignersFile(path: string, stdin: Readable): Promise<SignerLine[]> {
+  return (await readListFile(path, stdin)).lines;
+}
+
+/** Also returns the bytes, because an export is checked as a whole. @throws CliError (usage) as readSignersFile. */
+export async function readListFile(path: string, stdin: Readable): Promise<{ bytes: Buffer; lines: SignerLine[] }> {
   const bytes = await readInput({ path, stdin, what: 'the list of signers', most: MAX_SIGNERS_BYTES });
   try {
-    return readSigners(plainText(bytes).toString('utf8'));
+    return { bytes, lines: readSigners(bytes) };
   } catch (error) {
     if (!(error instanceof ProofError)) throw error;
     throw new CliError(`${printable(path)}: ${printable(error.message)}`, EXIT.usage);

@@ -162,6 +162,11 @@ export function isWellFormed(members: readonly ListedMember[]): boolean {
   return members.length > 0 && distinct(members.map(({ name }) => name)) && distinct(members.map(({ key }) => key));
 }
 
+/** Other names could not be written to members.txt. */
+export function isMemberName(name: string): boolean {
+  return /^[^\p{Cc}",]+$/u.test(name);
+}
+
 /** OpenSSH's base64, as in members.txt. */
 export function keyText(key: MemberKey): string {
   return publicKeyLine(Buffer.from(key, 'hex')).replace('ssh-ed25519 ', '');
@@ -180,8 +185,7 @@ function memberText({ name, key }: ListedMember): string {
 function readName(word: string): string | undefined {
   try {
     const name = decodeURIComponent(word);
-    // Such a name could not be written to members.txt.
-    return /^[^\p{Cc}",]+$/u.test(name) ? name : undefined;
+    return isMemberName(name) ? name : undefined;
   } catch {
     return undefined;
   }

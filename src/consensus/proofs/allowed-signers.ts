@@ -1,5 +1,7 @@
+// The reader of members.txt, which has OpenSSH's allowed_signers format ("ALLOWED SIGNERS" in the manual of ssh-keygen).
 import type { Hash } from '../codec.js';
 import { fingerprintOf, publicKeyLine, signatureNamespace } from '../ssh-signature.js';
+import { plainText } from './plain-text.js';
 import { ProofError } from './proof-error.js';
 
 /** A line of a list of signers. Times are seconds since the epoch, both included. */
@@ -22,54 +24,99 @@ export interface Member {
   readonly keys: readonly SignerLine[];
 }
 
-/** Words of a line; white space between quotes does not part them. */
-const FIELD = /(?:[^\s"]|"(?:\\"|\\(?!")|[^"\\])*")+/g;
-const KEY_TYPE = /^(sk-)?(ssh|ecdsa)-/;
-const OPTION = /^(?:(cert-authority)|(namespaces|valid-after|valid-before)="([^"]*)")(?:,(?!$)|$)/i;
-const TIME = /^(\d{4})(\d\d)(\d\d)(?:(\d\d)(\d\d)(\d\d)?)?(Z|UTC)?$/i;
-
-/**
- * Reads a list of signers as `ssh-keygen -Y verify -f` takes it ("ALLOWED SIGNERS" in its manual).
- * @throws ProofError `signers` for a line that ssh-keygen would not take.
- */
-export function readSigners(text: string): SignerLine[] {
-  return text.split(/\r?\n/).flatMap((line, index) => {
-    if (/^\s*(#|$)/.test(line)) return [];
-    const read = readLine(line);
-    if (typeof read === 'string') throw new ProofError('signers', `line ${index + 1} of the list of signers ${read}`);
-    return read ?? [];
-  });
+export interface NumberedLine extends SignerLine {
+  /** The first line of the file is 1. */
+  readonly lineNumber: number;
 }
 
 /** The content of members.txt. */
 export interface SignerFile {
-  readonly lines: readonly SignerLine[];
+  readonly lines: readonly NumberedLine[];
   /** The lines that begin with `# stolen`. Other programs take them for comments. */
-  readonly stolen: readonly SignerLine[];
+  readonly stolen: readonly NumberedLine[];
 }
 
-/** @throws ProofError `signers`, as readSigners. */
-export function readSignerFile(text: string): SignerFile {
-  const marked = text.split(/\r?\n/).flatMap((line) => /^# stolen (.* ssh-ed25519 .*)/.exec(line)?.[1] ?? []);
-  return { lines: readSigners(text), stolen: readSigners(marked.join('\n')) };
+export const MAX_SIGNERS_BYTES = 1_048_576;
+
+/** As in ssh-keygen, the names end at the first blank or closing quote, and a backslash escapes nothing. */
+const NAMES = /^[ \t]*(?=[^ \t])([^ \t"]*)(?:"([^"]*)"|(?=[ \t]))[ \t]*/;
+/** Blanks between quotes do not end the options. */
+const OPTIONS = /^(?:[^ \t"]|"(?:\\"|\\(?!")|[^"\\])*")+[ \t]+/;
+const OPTION = /^(?:(cert-authority)|(namespaces|valid-after|valid-before)="((?:\\"|\\(?!")|[^"\\])*)")?(?:,(?!$)|$)/i;
+const KEY = /^((?:sk-)?(?:ssh|ecdsa)-[^ \t]+)[ \t]+([^ \t]+)/;
+const ANY_KEY = /(?:ssh|ecdsa)-[\w@.-]{1,60}\s+AAAA[\w+/]{20}/g;
+const STOLEN = /^[ \t]*#[ \t]*stolen[ \t]/;
+const TIME = /^(\d{4})(\d\d)(\d\d)(?:(\d\d)(\d\d)(\d\d)?)?(Z|UTC)?$/i;
+
+/** Decodes UTF-8 or UTF-16, removes byte order marks, and converts all line ends to LF. */
+export function decodeSignerText(file: Uint8Array | string): string {
+  const text = typeof file === 'string' ? file : plainText(file).toString('utf8');
+  // Concatenated files have a byte order mark at the start of each part.
+  return text.replaceAll(/\r\n?/g, '\n').replaceAll(/^\ufeff/gm, '');
 }
 
-/** @returns undefined for an authority, which signs no entries; or what is wrong. */
+/**
+ * Reads members.txt. Where ssh-keygen skips an invalid line, this function refuses the file, because a skipped member would lower
+ * the quorum.
+ * @throws ProofError `signers`, with the number of the line.
+ */
+export function readSignerFile(file: Uint8Array | string): SignerFile {
+  const lines: NumberedLine[] = [];
+  const stolen: NumberedLine[] = [];
+  for (const { line, lineNumber, isStolen } of keyLinesOf(file))
+    (isStolen ? stolen : lines).push({ ...line, lineNumber });
+  return { lines, stolen };
+}
+
+/** The lines that ssh-keygen sees, which excludes those marked as stolen. @throws ProofError as readSignerFile. */
+export function readSigners(file: Uint8Array | string): SignerLine[] {
+  return keyLinesOf(file).flatMap(({ line, isStolen }) => (isStolen ? [] : line));
+}
+
+function keyLinesOf(file: Uint8Array | string): { line: SignerLine; lineNumber: number; isStolen: boolean }[] {
+  if ((typeof file === 'string' ? Buffer.byteLength(file) : file.length) > MAX_SIGNERS_BYTES) {
+    throw new ProofError('signers', 'the list of signers is larger than 1 MiB');
+  }
+  return decodeSignerText(file)
+    .split('\n')
+    .flatMap((text, index) => {
+      // Without a key, "# stolen ..." is an ordinary comment.
+      const isStolen = STOLEN.test(text) && keyCountOf(text) > 0;
+      if (!isStolen && /^\s*(#|$)/.test(text)) return [];
+      const line = readLine(isStolen ? text.replace(STOLEN, '') : text);
+      const lineNumber = index + 1;
+      if (typeof line === 'string')
+        throw new ProofError('signers', `line ${lineNumber} of the list of signers ${line}`);
+      return line === undefined ? [] : { line, lineNumber, isStolen };
+    });
+}
+
+function keyCountOf(text: string): number {
+  return text.match(ANY_KEY)?.length ?? 0;
+}
+
+/** @returns undefined for a certificate authority, which signs no entries; a string says what is wrong. */
 function readLine(line: string): SignerLine | string | undefined {
   if (/[\v\f]/.test(line)) return 'has a control character';
-  const [principals = '', ...rest] = line.match(FIELD) ?? [];
-  const given = KEY_TYPE.test(rest[0] ?? '') ? '' : (rest.shift() ?? '');
-  const [type = '', base64 = ''] = rest;
-  if (!KEY_TYPE.test(type) || base64 === '') return 'is not "name key" or "name options key"';
-  const options = readOptions(given);
+  const [head = '', unquoted = '', quoted = ''] = NAMES.exec(line) ?? [];
+  if (/\s/.test(unquoted)) return 'has a character that only looks like a blank: type the line again';
+  const rest = line.slice(head.length);
+  // ssh-keygen takes the second key for a comment, and a member would silently be missing.
+  if (keyCountOf(rest) > 1) return 'has several keys: put each on a line of its own';
+  const given = KEY.test(rest) ? '' : (OPTIONS.exec(rest)?.[0] ?? '');
+  const [, type, base64 = ''] = KEY.exec(rest.slice(given.length)) ?? [];
+  if (head === '' || type === undefined) return 'is not "name key" or "name options key"';
+  const options = readOptions(given.trimEnd());
   if (typeof options === 'string') return options;
   const { isAuthority, namespaces, validAfter = 0, validBefore = Infinity } = options;
+  if (validBefore <= validAfter) return 'has a valid-before that is not later than its valid-after';
   if (isAuthority) return undefined;
   const key = Buffer.from(base64, 'base64').subarray(-32);
-  if (type === 'ssh-ed25519' && publicKeyLine(key) !== `${type} ${base64}`) return 'holds a damaged key';
-  const names = principals.replaceAll('"', '').split(',').filter(Boolean);
+  const isEd25519 = type === 'ssh-ed25519';
+  if (isEd25519 && (key.length !== 32 || publicKeyLine(key) !== `${type} ${base64}`)) return 'has a corrupt key';
+  const names = (unquoted + quoted).split(',').filter(Boolean);
   if (names.length === 0) return 'names nobody';
-  const fingerprint = type === 'ssh-ed25519' ? fingerprintOf(key) : undefined;
+  const fingerprint = isEd25519 ? fingerprintOf(key) : undefined;
   return { names, fingerprint, publicKey: key, namespaces, validAfter, validBefore };
 }
 
@@ -82,36 +129,43 @@ interface Options {
 
 function readOptions(text: string): Options | string {
   const options: Options = {};
+  const seen = new Set<string>();
   for (let rest = text; rest !== '';) {
-    const [whole, authority, name = '', value = ''] = OPTION.exec(rest) ?? [];
+    const [whole, authority, givenName, value = ''] = OPTION.exec(rest) ?? [];
     if (whole === undefined) return `has an option that is unknown or not in quotes: ${rest.slice(0, 60)}`;
     rest = rest.slice(whole.length);
     if (authority !== undefined) options.isAuthority = true;
-    else if (name.toLowerCase() === 'namespaces') options.namespaces = value;
+    const name = givenName?.toLowerCase();
+    if (name === undefined) continue;
+    if (seen.has(name)) return `has the option ${name} twice`;
+    seen.add(name);
+    if (name === 'namespaces') options.namespaces = value.replaceAll('\\"', '"');
     else {
       const time = readTime(value);
-      if (time === undefined) return `has a time that is not YYYYMMDD[HHMM[SS]][Z]: ${value.slice(0, 60)}`;
-      options[name.toLowerCase() === 'valid-after' ? 'validAfter' : 'validBefore'] = time;
+      if (time === undefined) return `has a time that is not YYYYMMDD[HHMM[SS]][Z] after 1970: ${value.slice(0, 60)}`;
+      options[name === 'valid-after' ? 'validAfter' : 'validBefore'] = time;
     }
   }
   return options;
 }
 
-/** By the clock of this place unless it ends with Z, as ssh-keygen reads it. */
+/** Local time unless it ends with Z or UTC, as in ssh-keygen. */
 function readTime(text: string): number | undefined {
   const [whole, ...parts] = TIME.exec(text) ?? [];
   if (whole === undefined) return undefined;
-  const [year, month, day, hours, minutes, seconds] = parts.slice(0, 6).map((part) => Number(part ?? 0)) as [
-    ...[number, number, number, number, number, number],
-  ];
-  if (month < 1 || month > 12 || day < 1 || day > 31 || hours > 23 || minutes > 59 || seconds > 60) return undefined;
+  const [year = 0, month = 0, day = 0, hours = 0, minutes = 0, seconds = 0] = parts
+    .slice(0, 6)
+    .map((part) => Number(part ?? 0));
+  if (year < 1969 || month < 1 || month > 12 || day < 1 || day > 31) return undefined;
+  if (hours > 23 || minutes > 59 || seconds > 61) return undefined;
   const fields = [year, month - 1, day, hours, minutes, seconds] as const;
-  return (parts[6] === undefined ? new Date(...fields).getTime() : Date.UTC(...fields)) / 1000;
+  const time = (parts[6] === undefined ? new Date(...fields).getTime() : Date.UTC(...fields)) / 1000;
+  return time > 0 ? time : undefined;
 }
 
 /**
- * Who may sign for the network with this genesis. Lines that share a name or a key are one member: who has two keys must not
- * count as two.
+ * Who may sign for the network with this genesis. Lines that share a name or a key are one member, so that a member with
+ * two keys does not count twice.
  */
 export function membersOf(lines: readonly SignerLine[], genesis: Hash): Member[] {
   const namespace = signatureNamespace(genesis);
@@ -134,7 +188,7 @@ function isOneMember(line: SignerLine, other: SignerLine): boolean {
   return line.names.some((name) => other.names.includes(name));
 }
 
-/** PATTERNS of ssh_config(5): `*`, `?`, and `!` before one that excludes. */
+/** PATTERNS of ssh_config(5): `*`, `?`, and `!` before one that excludes. Blanks are part of a pattern. */
 function isInPatterns(text: string, patterns: string): boolean {
   const matches = (pattern: string): boolean => {
     const source = pattern
@@ -143,7 +197,7 @@ function isInPatterns(text: string, patterns: string): boolean {
       .replaceAll('?', '.');
     return new RegExp(`^${source}$`, 's').test(text);
   };
-  const list = patterns.split(',').map((pattern) => pattern.trim());
+  const list = patterns.split(',');
   if (list.some((pattern) => pattern.startsWith('!') && matches(pattern.slice(1)))) return false;
   return list.some((pattern) => !pattern.startsWith('!') && matches(pattern));
 }

@@ -25,7 +25,14 @@ describe('the statement of a witness', () => {
     expect(whyNotToSign(changed)).toContain('`minichain witness` does that');
   });
 
-  it('is the only kind of text that is not signed', () => {
+  it.each(['minichain members: version 2 after ab', ' \n MiniChain  MEMBERS : hello'])(
+    'is refused like the approval %j',
+    (approval) => {
+      expect(whyNotToSign(approval)).toContain('could approve a change of members');
+    },
+  );
+
+  it('does not keep similar texts from being signed', () => {
     expect(whyNotToSign('A minichain witness: what is that?')).toBeUndefined();
     expect(whyNotToSign('minichain witness')).toBeUndefined();
     expect(whyNotToSign(text)).toBeDefined();

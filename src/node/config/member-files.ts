@@ -1,8 +1,9 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { closeSync, constants, existsSync, fstatSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { isMemberName } from '../../consensus/membership/version.js';
 import type { OwnKey } from '../../consensus/private-key.js';
-import { readSignerFile, type SignerFile } from '../../consensus/proofs/allowed-signers.js';
-import { plainText } from '../../consensus/proofs/plain-text.js';
+import { MAX_SIGNERS_BYTES, readSignerFile, type SignerFile } from '../../consensus/proofs/allowed-signers.js';
+import { ProofError } from '../../consensus/proofs/proof-error.js';
 import { readWitnessKey } from './key-files.js';
 import type { MembersSection } from './node-config.js';
 import { DEFAULT_NETWORK } from './schema.js';
@@ -50,33 +51,65 @@ export function readMembers(
 
 /** @returns what is wrong with the file, as the rest of a sentence that begins with its name. */
 export function readMemberList(path: string): SignerFile | string {
-  let text: string;
   try {
-    text = plainText(readFileSync(path)).toString('utf8');
+    const bytes = readListBytes(path);
+    if (typeof bytes === 'string') return bytes;
+    const file = readSignerFile(bytes);
+    return whyBadLine(file) ?? whyBadVoters(file) ?? file;
   } catch (error) {
-    return whyUnreadable(error);
+    return error instanceof ProofError ? `cannot be used: ${error.message}` : whyUnreadable(error);
   }
+}
+
+function readListBytes(path: string): Buffer | string {
+  // Without O_NONBLOCK, opening a FIFO waits for a writer.
+  const descriptor = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
   try {
-    const file = readSignerFile(text);
-    const { lines } = file;
-    const other = lines.find(({ fingerprint, validBefore }) => fingerprint === undefined && validBefore === Infinity);
-    if (other !== undefined)
-      return `has a key of ${other.names[0]} that cannot vote: make one of Ed25519 with \`minichain member key\``;
-    const keys = lines.flatMap(({ fingerprint }) => fingerprint ?? []);
-    const twice = keys.find((key, at) => keys.indexOf(key) !== at);
-    if (twice !== undefined) return `has the key ${twice} twice: each member needs a key of its own`;
-    if (!lines.some(({ fingerprint, validBefore }) => fingerprint !== undefined && validBefore === Infinity)) {
-      return 'names no member that can vote: it needs a line such as "acme ssh-ed25519 AAAA..." for each';
+    const stat = fstatSync(descriptor);
+    if (!stat.isFile()) return `cannot be read (it is ${stat.isDirectory() ? 'a directory' : 'not a regular file'})`;
+    return stat.size > MAX_SIGNERS_BYTES ? 'is larger than 1 MiB' : readFileSync(descriptor);
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+function whyBadLine({ lines, stolen }: SignerFile): string | undefined {
+  for (const { names, namespaces = '', lineNumber } of [...lines, ...stolen]) {
+    if (!names.every(isMemberName))
+      return `has a tab or another control character in the name on line ${lineNumber}: remove it`;
+    // Such a pattern matches nothing, so the member would silently lose its vote.
+    const isPadded = (pattern: string): boolean => pattern !== pattern.trim() && /^\s*(minichain|\*)/.test(pattern);
+    if (namespaces.split(',').some(isPadded)) return `has a blank in the namespaces on line ${lineNumber}: remove it`;
+  }
+  return undefined;
+}
+
+function whyBadVoters({ lines, stolen }: SignerFile): string | undefined {
+  const stolenKeys = new Set(stolen.map(({ fingerprint }) => fingerprint));
+  const keys = new Set<string>();
+  const voters = new Set<string>();
+  let hasVoter = false;
+  for (const { names, fingerprint, namespaces, validBefore, lineNumber } of lines) {
+    const where = `(line ${lineNumber})`;
+    if (fingerprint === undefined) {
+      if (validBefore !== Infinity) continue;
+      return `has a key of ${names[0]} that cannot vote: make one of Ed25519 with \`minichain member key\` ${where}`;
     }
-    const names = lines.flatMap((line) =>
-      line.validBefore === Infinity && line.namespaces === undefined ? line.names : [],
-    );
-    const double = names.find((name, at) => names.indexOf(name) !== at);
-    if (double === undefined) return file;
-    return `has two keys of ${double} that vote: remove the old line, or give it valid-before="YYYYMMDDZ"`;
-  } catch (error) {
-    return `cannot be used: ${(error as Error).message}`;
+    if (keys.has(fingerprint)) return `has the key ${fingerprint} twice: each member needs a key of its own ${where}`;
+    keys.add(fingerprint);
+    if (validBefore !== Infinity || stolenKeys.has(fingerprint)) continue;
+    hasVoter = true;
+    // A member may have one key for each network.
+    if (namespaces !== undefined) continue;
+    const double = names.find((name) => voters.has(name));
+    if (double !== undefined) {
+      return `has two keys of ${double} that vote: give the old line valid-before="YYYYMMDDZ" ${where}`;
+    }
+    for (const name of names) voters.add(name);
   }
+  return hasVoter
+    ? undefined
+    : 'names no member that can vote: it needs a line such as "acme ssh-ed25519 AAAA..." for each';
 }
 
 function readKey(
