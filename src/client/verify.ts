@@ -65,17 +65,27 @@ export interface TlogChecks extends Pick<ProofChecks, 'file' | 'need'> {
 
 /**
  * Checks a `.tlog-proof` here: a quorum of the members must have signed it. Without `file`, compare `id` or `entry.data` with yours.
- * @param members the text of members.txt. @throws ProofError
+ * A weak proof does not throw: check `grade`.
+ * @param members the content of members.txt, or of `minichain member export`. @throws ProofError
  */
-export function verifyTlogProof(proof: string | Uint8Array, members: string, checks: TlogChecks = {}): TlogProven {
-  const { data, signers } = optionsOf({ ...checks, signers: members });
-  return checkTlogProof(proof, { ...signers!, data, network: checks.network });
+export function verifyTlogProof(
+  proof: string | Uint8Array,
+  members: string | Uint8Array,
+  checks: TlogChecks = {},
+): TlogProven {
+  const { file, need, network } = checks;
+  checkNeed(need);
+  return checkTlogProof(proof, { members, need, network, data: optionsOf({ file }).data });
 }
 
-function optionsOf({ tip, headers, file, signers, need }: ProofChecks): VerifyOptions {
+function checkNeed(need: number | undefined): void {
   if (need !== undefined && !(Number.isSafeInteger(need) && need > 0)) {
     throw new RangeError('`need` is a whole number of members, from 1 up');
   }
+}
+
+function optionsOf({ tip, headers, file, signers, need }: ProofChecks): VerifyOptions {
+  checkNeed(need);
   const wanted = signers === undefined ? undefined : { lines: readSigners(signers), need };
   if (wanted === undefined && need !== undefined)
     throw new RangeError('`need` goes with `signers`, the list of members');

@@ -2,10 +2,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { count } from '../common/words.js';
 import type { ConsensusParams } from '../consensus/params.js';
-import type { SignerLine } from '../consensus/proofs/allowed-signers.js';
 import { readCheckpoint } from '../consensus/proofs/checkpoint.js';
+import { checkCosignatures } from '../consensus/proofs/cosignatures.js';
 import { ProofError } from '../consensus/proofs/proof-error.js';
-import { checkCosignatures } from '../consensus/proofs/tlog-proof.js';
 import { RuleError } from '../consensus/rule-error.js';
 import { createLogger } from './common/logger.js';
 import { ChainLog } from './log/chain-log.js';
@@ -19,7 +18,8 @@ interface MirrorOptions {
   /** A copy of /log/. */
   readonly folder: string;
   readonly params: ConsensusParams;
-  readonly lines: readonly SignerLine[] | undefined;
+  /** The content of members.txt or of an export. */
+  readonly members: Uint8Array | undefined;
   /** Told of the part that is done, from 0 to 1. */
   readonly onProgress: (part: number) => void;
 }
@@ -30,14 +30,14 @@ interface MirrorOptions {
  */
 export async function buildFromMirror(
   file: string,
-  { folder, params, lines, onProgress }: MirrorOptions,
+  { folder, params, members, onProgress }: MirrorOptions,
 ): Promise<void> {
-  if (lines === undefined) throw new BackupError(`${folder} is a mirror of a log: add --members members.txt`);
+  if (members === undefined) throw new BackupError(`${folder} is a mirror of a log: add --members members.txt`);
   const { logger } = createLogger({ logLevel: 'silent', logFormat: 'json' });
   const database = openSpareDatabase(file, logger);
   try {
     const checkpoint = readCheckpoint(readFileSync(join(folder, 'checkpoint'), 'utf8'));
-    const { timeSeconds } = checkCosignatures(checkpoint, { lines, network: params.genesis.hash });
+    const { timeSeconds } = checkCosignatures(checkpoint, { members, network: params.genesis.hash });
     const { size, text, signatures } = checkpoint;
     const chain = offlineChain(database, params, logger);
     const log = new ChainLog(chain, openLogStore(database));

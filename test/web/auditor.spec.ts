@@ -3,9 +3,12 @@ import { basename, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { writeExport } from '../../src/consensus/membership/export.js';
 import { readSigners } from '../../src/consensus/proofs/allowed-signers.js';
 import { ClusterProcess } from '../support/cluster-process.js';
+import { historyOf } from '../support/member-history.js';
 import { temporaryDirectory } from '../support/node-process.js';
+import { proofSignedAt } from '../support/tlog.js';
 import { seriousFaults } from './axe.js';
 import { openBrowser } from './browser.js';
 
@@ -70,6 +73,16 @@ it('the files can be chosen together, and a screen reader reads the result', asy
   await page.getByLabel('Choose the files').setInputFiles([LIST, DOCUMENT, PROOF]);
   await page.getByRole('status').getByText('existed by').waitFor();
   expect(await seriousFaults(page)).toEqual([]);
+});
+
+it('a weak proof is amber, and an export is recognised under any name', async () => {
+  const page = await open();
+  await drop(page, 'paid.tlog-proof', proofSignedAt({ acme: 1_000 }));
+  await drop(page, 'auditor.txt', writeExport(historyOf([['acme'], ['acme', 'bolt', 'corp']])));
+  await page
+    .locator('section.weak')
+    .getByRole('heading', { name: /Weak proof: fewer than two/ })
+    .waitFor();
 });
 
 it('an old browser gets a sentence', async () => {

@@ -7,7 +7,7 @@ import { databaseCommand, locateDatabase, waitingEntries, type DatabaseOptions }
 import { CliError, EXIT } from '../exit.js';
 import { bytes, count, percent } from '../output/format.js';
 import { regularTarget } from '../files/out-file.js';
-import { readSignersFile } from '../files/signers-file.js';
+import { readListFile } from '../files/signers-file.js';
 import { ProgressLine, QUIET_MS } from '../output/progress-line.js';
 import type { Terminal } from '../output/terminal.js';
 
@@ -80,10 +80,9 @@ export function restoreCommand(terminal: Terminal): Command {
       const params = paramsOf(config);
       const fromMirror = async (spare: string): Promise<void> => {
         const { buildFromMirror } = await import('../../node/restore-mirror.js');
-        const lines =
-          options.members === undefined ? undefined : await readSignersFile(options.members, terminal.stdin);
+        const list = options.members === undefined ? undefined : await readListFile(options.members, terminal.stdin);
         const show = (part: number): void => line.show(`restore: ${percent(part)}`);
-        await buildFromMirror(spare, { folder: file, params, lines, onProgress: show });
+        await buildFromMirror(spare, { folder: file, params, members: list?.bytes, onProgress: show });
       };
       const build = existsSync(join(file, 'checkpoint')) ? fromMirror : undefined;
       if (build === undefined && options.members !== undefined) {

@@ -17,11 +17,17 @@ import {
   type Proven,
   type VerifyOptions,
 } from '../../consensus/proofs/verify-proof.js';
-import { ASK_MEMBERS, describeProof, describeTlogProof } from '../../consensus/proofs/words.js';
+import {
+  ASK_FINGERPRINT,
+  ASK_MEMBERS,
+  describeProof,
+  describeTlogProof,
+  WEAKNESSES,
+} from '../../consensus/proofs/words.js';
 import { bitcoinTimeIn } from '../ask/anchored-proof.js';
 import { CliError, EXIT } from '../exit.js';
 import { isFile, readDataFile, readInput, isThere } from '../files/files.js';
-import { readSignersFile } from '../files/signers-file.js';
+import { readListFile } from '../files/signers-file.js';
 import { printable, wrapped } from '../output/format.js';
 import { wholeHashOf } from '../ask/resolve-hash.js';
 import { widthOf, type Terminal } from '../output/terminal.js';
@@ -43,6 +49,7 @@ interface VerifyCommandOptions {
   readonly signers?: string;
   readonly network?: string;
   readonly need?: number;
+  readonly strict?: boolean;
   readonly json?: boolean;
 }
 
@@ -56,7 +63,10 @@ export function verifyCommand(terminal: Terminal): Command {
         'missing or wrong; 3 a node that you named with --headers cannot be reached.',
     )
     .argument('<file>', 'a file with its .tlog-proof beside it, or a proof; - reads that from standard input')
-    .option('--members <file>', 'the list of members, members.txt: enough of them must have signed')
+    .option(
+      '--members <file>',
+      'the list of members, from `member export` or members.txt: enough of them must have signed',
+    )
     .option('--network <name>', 'with a .tlog-proof: name or genesis of the network that it has to be of')
     .option(
       '--data <file>',
@@ -73,6 +83,7 @@ export function verifyCommand(terminal: Terminal): Command {
       'so many members (default: a quorum; for JSON more than half of the list)',
       wholeNumberArgument(1, 100_000),
     )
+    .option('--strict', 'with a .tlog-proof: reject a weak proof, such as one that only former members signed')
     .option('--json', 'print the outcome as JSON')
     .addHelpText(
       'after',
@@ -86,7 +97,8 @@ export function verifyCommand(terminal: Terminal): Command {
       if (need !== undefined && list === undefined) {
         throw new CliError('--need goes with --members, the list of members', EXIT.usage);
       }
-      const signers = list === undefined ? undefined : { lines: await readSignersFile(list, stdin), need };
+      const members = list === undefined ? undefined : await readListFile(list, stdin);
+      const signers = members && { lines: members.lines, need };
       const isDocument = options.members !== undefined && isFile(`${path}.tlog-proof`);
       const proofPath = isDocument ? `${path}.tlog-proof` : path;
       const file = await readInput({ path: proofPath, stdin, what: 'the proof', most: MAX_PROOF_BYTES });
@@ -96,9 +108,10 @@ export function verifyCommand(terminal: Terminal): Command {
       try {
         if (isDocument || isTlogProof(file)) {
           dataPath ??= isDocument ? path : [/^(.+)\.tlog-proof$/.exec(path)?.[1] ?? ''].find(isFile);
-          return await verifyTlog(file, dataPath, signers, options, terminal);
+          return await verifyTlog(file, dataPath, members?.bytes, options, terminal);
         }
         if (options.network !== undefined) throw new CliError('--network goes with a .tlog-proof', EXIT.usage);
+        if (options.strict) throw new CliError('--strict goes with a .tlog-proof', EXIT.usage);
         const proof = readProofFile(file);
         ({ form } = proof);
         if (form !== 'json' && options.headers === undefined) {
@@ -129,15 +142,18 @@ export function verifyCommand(terminal: Terminal): Command {
 async function verifyTlog(
   file: Buffer,
   dataPath: string | undefined,
-  signers: VerifyOptions['signers'],
-  { network, json, tip, headers }: VerifyCommandOptions,
+  members: Buffer | undefined,
+  { network, need, strict, json, tip, headers }: VerifyCommandOptions,
   { stdin, stdout }: Terminal,
 ): Promise<void> {
-  if (signers === undefined || (tip ?? headers) !== undefined) {
+  if (members === undefined || (tip ?? headers) !== undefined) {
     throw new CliError('a .tlog-proof needs --members members.txt, and neither --tip nor --headers', EXIT.usage);
   }
   const data = dataPath === undefined ? undefined : await readDataFile(dataPath, stdin);
-  const proof = checkTlogProof(file, { ...signers, data, network });
+  const proof = checkTlogProof(file, { members, need, data, network });
+  if (strict && proof.weakness !== undefined) {
+    throw new ProofError('signers', `the proof is weak, which --strict rejects: ${WEAKNESSES[proof.weakness]}`);
+  }
   const proven = describeTlogProof(proof, dataPath);
   if (data === undefined && stampedDigest(proof.entry)) proven.push('No file was compared with it: give --data.');
   const entry = { kind: proof.entry.kind, data: proof.entry.data };
@@ -145,7 +161,7 @@ async function verifyTlog(
   const keys = proof.signed.map(({ name, key }) => `  ${key}  ${printable(name)}\n`).join('');
   const say = (text: string): string => wrapped(printable(text), widthOf(stdout));
   stdout.write(
-    `${say(proven.join(' '))}\nKeys that signed for network ${proof.network.name}:\n${keys}${say(ASK_MEMBERS)}`,
+    `${say(proven.join(' '))}\nKeys that signed for network ${proof.network.name}:\n${keys}${say(`${ASK_MEMBERS} ${ASK_FINGERPRINT}`)}  ${proof.fingerprint}\n`,
   );
 }
 

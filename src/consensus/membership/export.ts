@@ -1,9 +1,17 @@
 // The auditor's file: an allowed_signers file whose comments contain all versions of the member list.
+import type { Hash } from '../codec.js';
 import { sha256 } from '../hash.js';
+import { decodeSignerText } from '../proofs/allowed-signers.js';
+import { ProofError } from '../proofs/proof-error.js';
 import { signatureNamespace } from '../ssh-signature.js';
 import type { FileKey } from './member-file.js';
 import { rosterOfHistory } from './roster.js';
-import { everyoneIn, keyText, stolenIn, versionText, type History } from './version.js';
+import { everyoneIn, keyText, readHistory, readVersion, stolenIn, versionText, versionZero } from './version.js';
+import type { History } from './version.js';
+
+const VERSION_MARK = '#|';
+/** The last second of the year 9999. */
+const MAX_DATE_SECONDS = 253_402_300_799;
 
 /** The same bytes on all nodes. @param history with version 1 at least. */
 export function writeExport(history: History): string {
@@ -14,7 +22,49 @@ export function writeExport(history: History): string {
     const principal = /^#|\s/.test(name) ? `"${name}"` : name;
     return `${isStolen ? '# stolen ' : ''}${principal} ${options} ssh-ed25519 ${keyText(key)}\n`;
   });
-  return versions.replaceAll(/^(?=.)/gm, '#| ') + lines.sort().join('');
+  return versions.replaceAll(/^(?=.)/gm, `${VERSION_MARK} `) + lines.sort().join('');
+}
+
+/**
+ * Reads an export. Its encoding, line ends and trailing blanks may have changed, but nothing else.
+ * @returns undefined for a plain list, which has no `#|` lines. Version 0 of the result has no members.
+ * @throws ProofError `network` if it is the export of another network, `signers` if it was changed.
+ */
+export function readExport(file: Uint8Array | string, genesis: Hash): History | undefined {
+  const lines = decodeSignerText(file)
+    .trimEnd()
+    .split('\n')
+    .map((line) => `${line.trimEnd()}\n`);
+  if (!lines.some((line) => line.trimStart().startsWith(VERSION_MARK))) return undefined;
+  const texts = versionTextsIn(lines);
+  const ownGenesis = readVersion(texts[0] ?? '')?.after;
+  const history = ownGenesis === undefined ? undefined : readHistory(versionZero(ownGenesis, []), texts);
+  if (history === undefined || writeExport(history) !== lines.join('')) {
+    throw new ProofError(
+      'signers',
+      'the list of members was changed after it was exported: ask a member for a new one from `minichain member export`',
+    );
+  }
+  if (ownGenesis !== genesis) {
+    throw new ProofError(
+      'network',
+      `the proof is of the network ${genesis}, but the list was exported from ${ownGenesis}: ask for the export of the proof's network`,
+    );
+  }
+  return history;
+}
+
+function versionTextsIn(lines: readonly string[]): string[] {
+  const prefix = `${VERSION_MARK} `;
+  const texts: string[] = [];
+  let text = '';
+  for (const line of lines.filter((one) => one.startsWith(prefix))) {
+    text += line.slice(prefix.length);
+    if (!line.startsWith(`${prefix}from `)) continue;
+    texts.push(text);
+    text = '';
+  }
+  return texts;
 }
 
 /** One line for each key that the history names. The dates are for ssh-keygen and minichain 0.2; grading does not use them. */
@@ -28,10 +78,20 @@ export function fileKeysOfHistory(history: History): FileKey[] {
       const hasJoinedHere = version.number > 1 && version.recovery === undefined;
       const validAfter =
         dated.find((line) => line.key === key)?.validAfter ?? (hasJoinedHere ? version.time : undefined);
-      keys.set(key, { name, key, validAfter, validBefore: retiredAt.get(key), isStolen: stolen.includes(key) });
+      keys.set(key, { name, key, ...writableDates(validAfter, retiredAt.get(key)), isStolen: stolen.includes(key) });
     }
   }
   return [...keys.values()];
+}
+
+/** Block times can repeat or go back, but ssh-keygen refuses a line unless 0 < valid-after < valid-before. */
+function writableDates(
+  after: number | undefined,
+  before: number | undefined,
+): Pick<FileKey, 'validAfter' | 'validBefore'> {
+  const validBefore = before === undefined ? undefined : Math.min(Math.max(before, 1), MAX_DATE_SECONDS);
+  const validAfter = Math.min(after ?? 0, (validBefore ?? MAX_DATE_SECONDS) - 1);
+  return { validAfter: validAfter > 0 ? validAfter : undefined, validBefore };
 }
 
 /** Of the export that ends with the last version of this history. */

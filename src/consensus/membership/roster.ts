@@ -1,7 +1,7 @@
 // All lists that may have signed a proof, and what a set of signatures is worth by them.
 import { quorumOf } from '../finality.js';
-import type { FileKey } from './member-file.js';
-import { hasKey, inForce, stolenIn } from './version.js';
+import { votersIn, type FileKey } from './member-file.js';
+import { hasKey, stolenIn } from './version.js';
 import type { DatedMember, History, ListedMember, MemberKey } from './version.js';
 
 export interface Roster {
@@ -29,11 +29,16 @@ export interface Signature {
  */
 export type Grade = 'full' | 'earlier' | 'weak';
 
+/** Why a grade is weak. `below-quorum` occurs only if the caller accepts fewer signatures than a quorum. */
+export type Weakness = 'former-members' | 'dates-only' | 'below-quorum';
+
 export interface Grading {
   readonly grade: Grade;
+  /** undefined unless the grade is weak. */
+  readonly weakness: Weakness | undefined;
   /** The entry existed by then, in seconds since the epoch. */
   readonly time: number;
-  /** The list whose quorum has signed, and the size of that quorum. */
+  /** The list whose quorum has signed (for `dates-only`, the signers), and the size of that quorum. */
   readonly list: readonly ListedMember[];
   readonly needed: number;
 }
@@ -41,7 +46,11 @@ export interface Grading {
 /** A plain members.txt: its dates say which lists there were, but not which of them applies to a proof. */
 export function rosterOfFile(file: readonly FileKey[]): Roster {
   const stolen = file.flatMap(({ key, isStolen }) => (isStolen ? key : []));
-  return { lists: listsByDates(file), stolen, dated: file, retiredAt: retirementsByDates(file) };
+  // A stolen key stays in the older lists, whose quorums it must not lower, but it is never in force.
+  const lists: ListedMember[][] = listsByDates(file);
+  const today = votersIn(file);
+  if (today.length > 0 && today.length !== lists.at(-1)?.length) lists.push(today);
+  return { lists, stolen, dated: file, retiredAt: retirementsByDates(file) };
 }
 
 /** @param history with version 1 at least. Version 0 is not part of the log. */
@@ -49,36 +58,68 @@ export function rosterOfHistory(history: History): Roster {
   const versions = history.slice(1);
   const dated = versions.flatMap((version) => version.dated);
   const retiredAt = retirementsByDates(dated);
-  const seen: ListedMember[] = [...dated];
+  // The keys of version 0 voted until version 1 took effect, whatever their lines said.
+  for (const { key } of versions[0]?.past.flat() ?? []) retiredAt.delete(key);
+  const seen = new Set(dated.map(({ key }) => key));
   for (const { members, past, time } of versions) {
-    seen.push(...past.flat());
-    for (const { key } of seen) if (!hasKey(members, key) && !retiredAt.has(key)) retiredAt.set(key, time);
-    seen.push(...members);
+    for (const { key } of [...past.flat(), ...members]) seen.add(key);
+    for (const key of seen) if (!retiredAt.has(key)) retiredAt.set(key, time);
+    for (const { key } of members) retiredAt.delete(key);
   }
-  for (const { key } of inForce(history).members) retiredAt.delete(key);
   const lists = [...listsByDates(dated), ...versions.flatMap(({ past, members }) => [...past, members])];
   return { lists, stolen: stolenIn(versions), dated, retiredAt };
 }
 
 /** @returns undefined if no list has a quorum. */
 export function gradeSignatures(roster: Roster, signatures: readonly Signature[]): Grading | undefined {
-  const { lists, stolen } = roster;
-  const sorted = signatures.filter(({ key }) => !stolen.includes(key)).sort((one, other) => one.time - other.time);
-  const today = lists.at(-1) ?? [];
+  const { lists } = roster;
+  const sorted = usableSignatures(roster, signatures);
+  const vouching = beforeRetirement(roster, sorted);
+  const vouchersNeeded = Math.min(2, namesIn(lists.flat()));
+  let weak: Grading | undefined;
   // The newest list with a quorum sets the time. The earliest time of any list would let a founder choose it.
   for (const list of lists.toReversed()) {
     const needed = quorumOf(namesIn(list));
     const time = timeOfQuorum(list, needed, sorted);
     if (time === undefined) continue;
-    const vouchedAt = timeOfQuorum(
-      todaysKeysIn(roster, list),
-      Math.min(2, namesIn(lists.flat())),
-      beforeRetirement(roster, sorted),
-    );
-    if (vouchedAt === undefined) return { grade: 'weak', time, list, needed };
-    return { grade: list === today ? 'full' : 'earlier', time: Math.max(time, vouchedAt), list, needed };
+    const vouchedAt = timeOfQuorum(todaysKeysIn(roster, list), vouchersNeeded, vouching);
+    if (vouchedAt !== undefined) {
+      const grade = list === lists.at(-1) ? 'full' : 'earlier';
+      return { grade, weakness: undefined, time: Math.max(time, vouchedAt, weak?.time ?? 0), list, needed };
+    }
+    // An older list may still contain the replaced key of a current member.
+    weak ??= { grade: 'weak', weakness: 'former-members', time, list, needed };
   }
-  return gradeByDates(roster.dated, sorted);
+  return weak ?? gradeByDates(roster.dated, sorted);
+}
+
+/**
+ * Like gradeSignatures, but requires `needed` members of one list instead of its quorum. The grade still depends on the quorum.
+ * @returns undefined if fewer have signed.
+ */
+export function gradeWithNeed(roster: Roster, signatures: readonly Signature[], needed: number): Grading | undefined {
+  const sorted = usableSignatures(roster, signatures);
+  const byQuorum = gradeSignatures(roster, signatures);
+  const candidates = [
+    ...roster.lists.toReversed().map((list) => ({ list, time: timeOfQuorum(list, needed, sorted) })),
+    { list: roster.dated, time: timeOfQuorum(roster.dated, needed, withinDates(roster.dated, sorted)) },
+  ];
+  for (const { list, time } of candidates) {
+    if (time === undefined) continue;
+    if (byQuorum === undefined) return { grade: 'weak', weakness: 'below-quorum', time, list, needed };
+    return {
+      ...byQuorum,
+      time: Math.max(time, byQuorum.time),
+      list: needed > byQuorum.needed ? list : byQuorum.list,
+      needed,
+    };
+  }
+  return undefined;
+}
+
+/** Without those of stolen keys, sorted by time. */
+function usableSignatures({ stolen }: Roster, signatures: readonly Signature[]): Signature[] {
+  return signatures.filter(({ key }) => !stolen.includes(key)).sort((one, other) => one.time - other.time);
 }
 
 /** The keys in force, and the keys in `list` that a current member has since replaced. */
@@ -96,13 +137,17 @@ function beforeRetirement({ retiredAt }: Roster, signatures: readonly Signature[
 
 /** The rule of minichain 0.2, which also accepts signatures from both sides of a date. */
 function gradeByDates(dated: readonly DatedMember[], sorted: readonly Signature[]): Grading | undefined {
-  const valid = sorted.filter(({ key, time }) => hasKey(validAt(dated, time), key));
+  const valid = withinDates(dated, sorted);
   const last = valid.at(-1);
   if (last === undefined) return undefined;
-  const list = validAt(dated, last.time);
-  const needed = quorumOf(namesIn(list));
+  const needed = quorumOf(namesIn(validAt(dated, last.time)));
   const time = timeOfQuorum(dated, needed, valid);
-  return time === undefined ? undefined : { grade: 'weak', time, list, needed };
+  const list = dated.filter(({ key }) => valid.some((signature) => signature.key === key));
+  return time === undefined ? undefined : { grade: 'weak', weakness: 'dates-only', time, list, needed };
+}
+
+function withinDates(dated: readonly DatedMember[], signatures: readonly Signature[]): Signature[] {
+  return signatures.filter(({ key, time }) => hasKey(validAt(dated, time), key));
 }
 
 /** When `needed` different members of the list had signed. @param sorted by time. */
@@ -119,16 +164,26 @@ export function timeOfQuorum(
   return undefined;
 }
 
+/** The list just before each date, and the list after the last one. */
 function listsByDates(dated: readonly DatedMember[]): DatedMember[][] {
-  const edges = dated.flatMap(({ validAfter, validBefore }) => [validAfter ?? [], validBefore ?? []].flat());
-  const justBefore = [...new Set(edges)].sort((one, other) => one - other).map((time) => time - 0.5);
-  return [...justBefore, Infinity].map((time) => validAt(dated, time)).filter((list) => list.length > 0);
+  const times = new Set([Infinity]);
+  for (const { validAfter, validBefore } of dated) {
+    // A whole second, so that a key which begins one second after its predecessor ends leaves no gap.
+    if (validAfter !== undefined) times.add(validAfter - 1);
+    // Half a second, so that a key which begins at the same second is not yet included.
+    if (validBefore !== undefined) times.add(validBefore - 0.5);
+  }
+  return [...times]
+    .sort((one, other) => one - other)
+    .map((time) => validAt(dated, time))
+    .filter((list) => list.length > 0);
 }
 
+/** A key with several lines retires when the last of them ends. */
 function retirementsByDates(dated: readonly DatedMember[]): Map<MemberKey, number> {
-  return new Map(
-    dated.flatMap(({ key, validBefore }) => (validBefore === undefined ? [] : [[key, validBefore] as const])),
-  );
+  const ends = new Map<MemberKey, number>();
+  for (const { key, validBefore = Infinity } of dated) ends.set(key, Math.max(validBefore, ends.get(key) ?? 0));
+  return new Map([...ends].filter(([, time]) => time !== Infinity));
 }
 
 function validAt(dated: readonly DatedMember[], time: number): DatedMember[] {

@@ -1,6 +1,6 @@
 // From a company's members.txt to the successor that its node approves.
 import { votersIn, type FileKey } from './member-file.js';
-import { hasKey, hasSameMembers, inForce, isRetired, stolenIn } from './version.js';
+import { hasKey, hasSameMembers, inForce, isRetired, isWellFormed, stolenIn } from './version.js';
 import type { History, ListedMember, Proposal } from './version.js';
 
 export type Wish =
@@ -36,9 +36,8 @@ export function listsBeforeTheLog(
   file: readonly FileKey[],
 ): Pick<Proposal, 'dated' | 'past'> {
   const hasDates = file.some(({ validAfter, validBefore }) => (validAfter ?? validBefore) !== undefined);
-  // Without its stolen keys, an old list would have a lower quorum. Only a stolen line with a date says when it was listed.
-  const dated = file.filter((line) => !line.isStolen || (line.validAfter ?? line.validBefore) !== undefined);
-  return { dated: hasDates ? dated : [], past: hasSameMembers(zero, members) ? [] : [zero] };
+  // Stolen lines stay: without them, an old list would have a lower quorum.
+  return { dated: hasDates ? file : [], past: hasSameMembers(zero, members) ? [] : [zero] };
 }
 
 /** A missing line is not a removal: otherwise a restored backup of the file would undo a change. */
@@ -47,6 +46,7 @@ function whyStale(history: History, file: readonly FileKey[]): string | undefine
   const lacking = members.find(({ key }) => !hasKey(file, key));
   if (lacking !== undefined) return `it lacks the key of ${lacking.name}, which is in force`;
   const voters = votersIn(file);
+  if (!isWellFormed(voters)) return 'it must give a vote to at least one member, and to only one key of each';
   const retired = voters.find(({ key }) => isRetired(history, key));
   if (retired !== undefined) return `it gives a vote to a retired key of ${retired.name}`;
   const renamed = members.find(({ name, key }) => voters.some((voter) => voter.key === key && voter.name !== name));

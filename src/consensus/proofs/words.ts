@@ -1,3 +1,4 @@
+import type { Weakness } from '../membership/roster.js';
 import type { Entry } from '../transaction.js';
 import type { BitcoinTime } from './ots-proof.js';
 import { notCountedInWords, signersInWords } from './signatures.js';
@@ -13,6 +14,15 @@ const NUMBERS = ['no', 'one', 'two', 'three', 'four', 'five'];
 
 export const ASK_MEMBERS =
   'Ask each member yourself, not through whoever gave you these files, whether this is its key.';
+
+export const ASK_FINGERPRINT = 'They can also confirm the fingerprint of the whole list:';
+
+/** Why a proof is weak, as the rest of a sentence. */
+export const WEAKNESSES: Readonly<Record<Weakness, string>> = {
+  'former-members': "fewer than two of today's members vouch for it",
+  'dates-only': 'its signers are a quorum only by the dates in the list, and of no single list',
+  'below-quorum': 'fewer members than a quorum have signed',
+};
 
 /** A proof in words: what it shows, and what nobody should read into it. */
 export interface ProofWords {
@@ -78,13 +88,18 @@ export function describeProof(proof: Proven): ProofWords {
 
 /** What a proof with the signatures of members shows, in sentences. @param fileName of the file that was checked with it. */
 export function describeTlogProof(proof: TlogProven, fileName?: string): string[] {
-  const { entry, author, needed, signed, timeSeconds } = proof;
-  const names = signed.map(({ name }) => name.replace(/^[a-z](?=[a-z]*$)/, (first) => first.toUpperCase()));
+  const { entry, author, needed, signed, timeSeconds, grade, weakness } = proof;
+  const names = signed.map(({ name, isRetired }) => {
+    const capitalised = name.replace(/^[a-z](?=[a-z]*$)/, (first) => first.toUpperCase());
+    return isRetired ? `${capitalised} (retired key)` : capitalised;
+  });
   const who = `${names.slice(0, -1).join(', ')} and ${names.at(-1)} signed this.`;
   const strength = `It is wrong only if ${NUMBERS[needed] ?? needed} of them lied or had wrong clocks.`;
   return [
+    ...(weakness === undefined ? [] : [`Weak proof: ${WEAKNESSES[weakness]}.`]),
     `${fileName ?? `The text ${quoted(entry)}`} existed by ${momentInWords(timeSeconds)}.`,
     ...(names.length === 1 ? [`Only ${names[0]} vouches, for its own log, by its own clock.`] : [who, strength]),
+    ...(grade === 'earlier' ? ['They are a quorum of an earlier list of members.'] : []),
     author === undefined ? 'It does not show who wrote it.' : `The owner of the key ${author} signed the text.`,
     ...proof.notCounted.map((reason) => `One more signature does not count: ${reason}.`),
   ];

@@ -2,18 +2,19 @@
 import '../../consensus/browser/buffer.js';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { render, type JSX } from 'preact';
-import { readSigners } from '../../consensus/proofs/allowed-signers.js';
+import { decodeSignerText, readSigners } from '../../consensus/proofs/allowed-signers.js';
 import { stampedDigest } from '../../consensus/proofs/ots-proof.js';
-import { plainText } from '../../consensus/proofs/plain-text.js';
 import { ProofError } from '../../consensus/proofs/proof-error.js';
 import { isTlogProof } from '../../consensus/proofs/proof-form.js';
 import { checkTlogProof } from '../../consensus/proofs/tlog-proof.js';
-import { ASK_MEMBERS, describeTlogProof, momentInWords } from '../../consensus/proofs/words.js';
+import { ASK_FINGERPRINT, ASK_MEMBERS, describeTlogProof, momentInWords } from '../../consensus/proofs/words.js';
 import { printable } from '../model/printable.js';
 
 /** No proof and no list is longer. A document is read in pieces of this size. */
 const PIECE_BYTES = 4 * 1024 * 1024;
 const WANTED = { Document: 'such as contract.pdf', Proof: 'ends in .tlog-proof', Members: 'members.txt' };
+/** The start of an export, or a line with a key after any comments. */
+const LIST_START = /^(?:#\| minichain members:|(?:#.*\n|\s)*(?:"[^"\n]+"|\S+)\s+(?:\S+"\s+)?ssh-ed25519\s)/;
 const given = new Map<string, { readonly name: string; readonly bytes: Buffer; readonly sha256: Buffer }>();
 let reading = Promise.resolve();
 
@@ -24,8 +25,7 @@ async function read(file: File): Promise<void> {
   const bytes = await piece(0);
   const hash = sha256.create().update(bytes);
   for (let at = PIECE_BYTES; at < file.size; at += PIECE_BYTES) hash.update(await piece(at));
-  const begin = plainText(bytes.subarray(0, 4096)).toString();
-  const isList = file.name === 'members.txt' || /^(?:#.*\r?\n|\s)*\S+\s+(?:\S+"\s+)?ssh-ed25519\s/.test(begin);
+  const isList = file.name === 'members.txt' || LIST_START.test(decodeSignerText(bytes.subarray(0, 4096)));
   const kind = file.name.endsWith('.tlog-proof') || isTlogProof(bytes) ? 'Proof' : isList ? 'Members' : 'Document';
   given.set(kind, { name: printable(file.name), bytes, sha256: Buffer.from(hash.digest()) });
 }
@@ -54,22 +54,32 @@ function take(files: readonly File[]): void {
 function verdict(): JSX.Element {
   const [data, file, list] = Object.keys(WANTED).map((kind) => given.get(kind));
   if (!file || !list) return <p>Now add {file ? 'the list of members' : 'the proof'}.</p>;
-  const lines = readSigners(plainText(list.bytes).toString());
-  const proof = checkTlogProof(file.bytes, { lines, data });
+  const lines = readSigners(list.bytes);
+  const proof = checkTlogProof(file.bytes, { members: list.bytes, data });
   if (data === undefined && stampedDigest(proof.entry)) return <p>Now add the document.</p>;
   const [first, ...rest] = describeTlogProof(proof, data?.name).map((sentence) => printable(sentence));
+  const isWeak = proof.grade === 'weak';
   return (
-    <section>
-      <h2>✓ {first}</h2>
+    <section class={isWeak ? 'weak' : undefined}>
+      <h2>
+        {isWeak ? '⚠' : '✓'} {first}
+      </h2>
       <p>{rest.join(' ')}</p>
       <h3>The members of network {proof.network.name}, and their keys</h3>
-      <p>{ASK_MEMBERS}</p>
+      <p>
+        {ASK_MEMBERS} {ASK_FINGERPRINT}
+        <code>{proof.fingerprint}</code>
+      </p>
       <ul>
-        {lines.map(({ names, fingerprint }) => {
+        {lines.map(({ names, fingerprint, validBefore }) => {
           const time = proof.signed.find(({ key }) => key === fingerprint)?.timeSeconds;
           return (
             <li key={fingerprint}>
-              <b>{printable(names[0]!)}</b> <small>{time ? `signed on ${momentInWords(time)}` : 'no signature'}</small>
+              <b>{printable(names[0]!)}</b>{' '}
+              <small>
+                {time ? `signed on ${momentInWords(time)}` : 'no signature'}
+                {validBefore !== Infinity && ', retired key'}
+              </small>
               <code>{fingerprint}</code>
             </li>
           );

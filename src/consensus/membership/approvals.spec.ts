@@ -1,0 +1,77 @@
+import { expect, it } from 'vitest';
+import { GENESIS, historyOf, member, successorOf } from '../../../test/support/member-history.js';
+import { acceptedBy, approvalText, pendingChanges, readApproval, standingAfter, type Approval } from './approvals.js';
+import { proposalText, versionZero, type History, type Proposal } from './version.js';
+
+const OLD = ['acme', 'bolt', 'corp'];
+const HISTORY = historyOf([[...OLD, 'gone'], OLD]);
+const ADD = successorOf(HISTORY, [...OLD, 'dora']);
+const KEEP = successorOf(HISTORY, OLD);
+
+function by(labels: readonly string[], proposal: Proposal, serial = 1): Approval[] {
+  return labels.map((label) => ({ key: member(label).key, proposal, text: proposalText(proposal), serial }));
+}
+
+function isAccepted(blocks: readonly Approval[][], history = HISTORY): boolean {
+  const standing = blocks.reduce<readonly Approval[]>((before, added) => standingAfter(history, before, added), []);
+  return acceptedBy(history, standing) !== undefined;
+}
+
+it('reads only exact approvals', () => {
+  const text = approvalText(ADD, 7);
+  expect(readApproval('key', text)).toMatchObject({ serial: 7, text: proposalText(ADD) });
+  for (const other of ['', proposalText(ADD), approvalText(ADD, 0), text.trimEnd(), ` ${text}`, `${text}serial 8\n`]) {
+    expect(readApproval('key', other)).toBeUndefined();
+  }
+});
+
+it('needs a quorum of both lists and every new key', () => {
+  expect(isAccepted([by(['dora', 'acme', 'bolt'], ADD)])).toBe(true);
+  expect(isAccepted([by(OLD, ADD)])).toBe(false);
+  expect(isAccepted([by(['acme'], successorOf(HISTORY, ['acme']))])).toBe(false);
+  const shrink = successorOf(HISTORY, ['acme', 'bolt']);
+  expect(isAccepted([by(['acme', 'corp'], shrink)])).toBe(false);
+  expect(isAccepted([by(['acme', 'bolt'], shrink)])).toBe(true);
+});
+
+it('needs every member for version 1', () => {
+  const zero: History = [versionZero(GENESIS, OLD.map(member))];
+  expect(isAccepted([by(['acme', 'bolt'], successorOf(zero, OLD))], zero)).toBe(false);
+  expect(isAccepted([by(OLD, successorOf(zero, OLD))], zero)).toBe(true);
+});
+
+it('says whose approval is missing', () => {
+  expect(pendingChanges(HISTORY, by(['acme', 'bolt'], ADD))).toMatchObject([
+    { notApproved: [member('corp'), member('dora')], required: [member('dora')], isAccepted: false },
+  ]);
+});
+
+it('lets a member withdraw, and ignores a replay of its earlier approval', () => {
+  const blocks = [by(['acme', 'bolt'], ADD), by(['acme'], KEEP, 2), by(['acme', 'dora'], ADD)];
+  expect(isAccepted(blocks)).toBe(false);
+  expect(isAccepted([...blocks, by(['acme'], ADD, 3)])).toBe(true);
+});
+
+it.each([
+  ['the list in force', KEEP],
+  ['a successor of another version', { ...ADD, after: GENESIS }],
+  ['a skipped number', { ...ADD, number: 9 }],
+  ['a retired key', successorOf(HISTORY, [...OLD, 'gone'])],
+  ['a renamed key', successorOf(HISTORY, ['acme', 'bolt', 'dora:corp'])],
+  ['a stolen key that votes', { ...ADD, stolen: [member('acme').key] }],
+  ['a past list', { ...ADD, past: [[member('dora')]] }],
+  ['a recovery', { ...ADD, recovery: { block: GENESIS, droppedChild: undefined } }],
+])('never accepts %s', (_, proposal) => {
+  expect(isAccepted([by([...OLD, 'dora', 'gone'], proposal)])).toBe(false);
+});
+
+it('keeps nothing of a flood by unknown keys, even if they name themselves', () => {
+  const flood = Array.from({ length: 2_000 }, (_, at): Approval => {
+    const key = at.toString(16).padStart(64, '0');
+    const proposal = { ...ADD, members: [{ name: 'eve', key }] };
+    return { key, proposal, text: proposalText(proposal), serial: 1 };
+  });
+  const standing = by(['acme', 'dora'], ADD);
+  expect(standingAfter(HISTORY, standing, flood)).toEqual(standing);
+  expect(standingAfter(HISTORY, standing, by(['acme'], KEEP, 2))).toHaveLength(1);
+});

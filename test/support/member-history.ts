@@ -1,0 +1,39 @@
+import { fileKeysOf, type FileKey } from '../../src/consensus/membership/member-file.js';
+import { inForce, versionOf, versionZero } from '../../src/consensus/membership/version.js';
+import type { History, ListedMember, Proposal } from '../../src/consensus/membership/version.js';
+import { readSignerFile } from '../../src/consensus/proofs/allowed-signers.js';
+import { testKey } from './signing.js';
+
+/** The network of proofSignedAt. */
+export const GENESIS = 'ab'.repeat(32);
+
+const keys = new Map<string, string>();
+
+/** @param label a name, or `name:key` for a member with another test key than that of its name. */
+export function member(label: string): ListedMember {
+  const [name = '', keyName = name] = label.split(':');
+  const key = keys.get(keyName) ?? Buffer.from(testKey(keyName).publicKey).toString('hex');
+  keys.set(keyName, key);
+  return { name, key };
+}
+
+export function successorOf(history: History, labels: readonly string[], more: Partial<Proposal> = {}): Proposal {
+  const { number, id } = inForce(history);
+  const empty = { stolen: [], dated: [], past: [], recovery: undefined };
+  return { ...empty, number: number + 1, after: id, members: labels.map(member), ...more };
+}
+
+export function withVersion(history: History, proposal: Proposal, time: number): History {
+  return [...history, versionOf(proposal, 'cd'.repeat(32), time)];
+}
+
+/** @param lists of versions 1, 2, ... @param time at which each of them takes effect. */
+export function historyOf(lists: readonly (readonly string[])[], time = 2_000): History {
+  let history: History = [versionZero(GENESIS, (lists[0] ?? []).map(member))];
+  for (const labels of lists) history = withVersion(history, successorOf(history, labels), time);
+  return history;
+}
+
+export function fileOf(...lines: string[]): FileKey[] {
+  return fileKeysOf(readSignerFile(lines.join('')), GENESIS);
+}
