@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { GENESIS, historyOf, successorOf, withVersion } from '../../../test/support/member-history.js';
 import { needOf } from '../../../test/support/programs.js';
 import { makeKey, ssh } from '../../../test/support/ssh.js';
-import { temporaryDirectory } from '../../../test/support/temp-dir.js';
+import { temporaryDirectory } from '../../../test/support/node-process.js';
 import { writeExport } from '../membership/export.js';
 import { isValidAt, membersOf, readSigners } from './allowed-signers.js';
 import { ProofError } from './proof-error.js';

@@ -3,13 +3,12 @@ import { truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { historyOf } from '../../../test/support/member-history.js';
-import { needOf } from '../../../test/support/programs.js';
-import { temporaryDirectory } from '../../../test/support/temp-dir.js';
+import { linux } from '../../../test/support/programs.js';
+import { temporaryDirectory } from '../../../test/support/node-process.js';
 import { memberLine } from '../../../test/support/tlog.js';
 import { writeExport } from '../../consensus/membership/export.js';
 import { readMemberList } from './member-files.js';
 
-const mkfifo = needOf('mkfifo');
 const directory = temporaryDirectory();
 const path = join(directory.path, 'members.txt');
 afterAll(() => directory.remove());
@@ -37,7 +36,7 @@ it('does not read a huge file', () => {
   expect(readMemberList(path)).toBe('is larger than 1 MiB');
 });
 
-it.skipIf(mkfifo.isMissing)(`does not wait for a FIFO${mkfifo.note}`, () => {
+it.skipIf(linux.isMissing)(`does not wait for a FIFO${linux.note}`, () => {
   const fifo = join(directory.path, 'fifo');
   execFileSync('mkfifo', [fifo]);
   expect(readMemberList(fifo)).toContain('not a regular file');
