@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # The steps of a release. .github/workflows/release.yml calls them when a tag is pushed; each runs on any machine.
-#   scripts/release.sh check v0.2.0        the tag is the version of package.json, and the changelog begins with it
-#   scripts/release.sh package             release/minichain-0.2.0.tgz, verify.html for auditors, and their SHA-256
-#   scripts/release.sh windows             release/minichain-0.2.0-windows.zip: the package with Node.js, to double-click
+#   scripts/release.sh check v0.3.0        the tag is the version of package.json, and the changelog begins with it
+#   scripts/release.sh package             release/minichain-0.3.0.tgz, verify.html for auditors, and their SHA-256
+#   scripts/release.sh windows             release/minichain-0.3.0-windows.zip: the package with Node.js, to double-click
 #   scripts/release.sh notes               what the changelog says of this version
 #   scripts/release.sh image NAME [...]    the image, with further options for `docker build`
 set -euo pipefail

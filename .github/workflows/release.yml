@@ -1,4 +1,4 @@
-# A pushed tag such as v0.2.0 is tested, built and published here. Not on npmjs.com, where the name belongs to somebody else.
+# A pushed tag such as v0.3.0 is tested, built and published here. Not on npmjs.com, where the name belongs to somebody else.
 name: Release
 on:
   push: { tags: ['v*'] }
