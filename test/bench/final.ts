@@ -46,6 +46,13 @@ export async function run(): Promise<Report> {
     const [one, two, three] = await Promise.all(started.map(({ node }) => node.ready()));
     await one!.connectedTo(two!, three!);
     await two!.connectedTo(three!);
+    // The founders' approvals add blocks, and would delay the first measurements.
+    await waitFor('the member list is in the log', async () => {
+      const all = await Promise.all(started.map(({ node }) => node.get<Status>('/status')));
+      return (
+        !hasMembers || all.every(({ memberList, mempool }) => memberList?.version === 1 && mempool.transactions === 0)
+      );
+    });
     return [one!, two!, three!];
   };
   try {
@@ -93,15 +100,16 @@ export async function run(): Promise<Report> {
 async function timesToFinal(nodes: readonly NodeProcess[]): Promise<number[]> {
   const clients = await Promise.all(nodes.map(({ url }) => EventClient.open(url)));
   const times: number[] = [];
+  const { height: start } = await nodes[0]!.get<Status>('/status');
   // The first ten warm the code up.
-  for (let height = 1; height <= BLOCKS + 10; height++) {
+  for (let height = start + 1; height <= start + BLOCKS + 10; height++) {
     // The network rests: only under load do rounds wait for each other.
     await sleep(PAUSE_MS);
     const startMs = performance.now();
     const final = Promise.all(clients.map((client) => finalAt(client, height)));
     await nodes[0]!.post('/mine', {});
     const lastMs = Math.max(...(await final));
-    if (height > 10) times.push(lastMs - startMs);
+    if (height > start + 10) times.push(lastMs - startMs);
   }
   for (const client of clients) client.close();
   return times;
