@@ -190,6 +190,19 @@ export class MinichainClient {
     return this.#ask('GET /members', {}, options);
   }
 
+  /**
+   * Every version of the member list, as the text that verifyTlogProof takes.
+   * @throws MinichainError 409 `not-migrated` while the list is not in the log, `no-members` without a list.
+   */
+  memberExport(options?: RequestOptions): Promise<string> {
+    return this.#http.text('/members/export', options);
+  }
+
+  /** Lets the node approve version 1 of the member list without waiting for older peers. Migration cannot be undone. */
+  migrateMembers(options?: RequestOptions): Promise<Members> {
+    return this.#ask('POST /members/migrate', {}, options);
+  }
+
   mempool(query: QueryOf<'GET /mempool'> = {}, options?: RequestOptions): Promise<MempoolPage> {
     return this.#ask('GET /mempool', { query }, options);
   }

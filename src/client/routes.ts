@@ -95,6 +95,7 @@ export interface Routes {
     answer: Witnesses;
   };
   'GET /members': { answer: Members };
+  'POST /members/migrate': { answer: Members };
   'GET /mempool': {
     query: {
       readonly offset?: number | undefined;

@@ -55,6 +55,7 @@ const ANSWERS = {
   'POST /anchors': anchorSchema,
   'GET /witnesses': witnessesSchema,
   'GET /members': membersSchema,
+  'POST /members/migrate': membersSchema,
   'GET /mempool': mempoolPageSchema,
   'POST /mine': minedBlocksSchema,
   'GET /peers': peersSchema,
@@ -122,6 +123,7 @@ const LEFT_OUT = {
   'GET /events': 'the method events reads it',
   'GET /metrics': 'text for Prometheus',
   'GET /log/checkpoint': 'text for monitors',
+  'GET /members/export': 'text; the method memberExport reads it',
   'GET /class/qr.svg': 'a picture for the page',
 };
 
@@ -251,6 +253,8 @@ const CALLS: { readonly [M in Method]: (client: MinichainClient) => unknown } = 
   anchor: (client) => client.anchor(),
   witnesses: (client) => client.witnesses({ author: 'SHA256:+/', from: 'SHA256:+/' }),
   members: (client) => client.members(),
+  memberExport: (client) => client.memberExport(),
+  migrateMembers: (client) => client.migrateMembers(),
   mempool: (client) => client.mempool({ offset: 0, limit: 1, author: 'SHA256:+/' }),
   peers: (client) => client.peers(),
   disconnectPeer: (client) => client.disconnectPeer('node-2'),

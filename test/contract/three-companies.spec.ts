@@ -15,6 +15,7 @@ import { waitFor } from '../support/wait.js';
 const PAGE = 'docs/three-companies.md';
 const FOUNDERS = ['acme', 'bolt', 'corp'] as const;
 const COMPANIES = [...FOUNDERS, 'dora'] as const;
+const REMAINING = ['acme', 'bolt', 'dora'] as const;
 type Company = (typeof COMPANIES)[number];
 /** Members ask each other once a minute; the machine may be busy. */
 const PATIENCE_MS = 120_000;
@@ -52,6 +53,7 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
       cwd: machine(company),
       env: { ...process.env, MINICHAIN_URL: urls.get(company) },
       encoding: 'utf8',
+      stdio: 'pipe',
     });
   };
   /** The same, where the page has Acme's commands as the example. */
@@ -88,14 +90,21 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
       },
       PATIENCE_MS,
     );
-  /** Until all have the same list, and a block that is final by it. */
-  const areSettled = (companies: readonly Company[]): Promise<unknown> =>
+  /** Waits until this version of the list is in force on all these nodes, with one fingerprint. */
+  const haveVersion = async (version: number, companies: readonly Company[]): Promise<void> => {
+    const lists = (): Promise<Status['memberList'][]> =>
+      Promise.all(companies.map(async (company) => (await ask<Status>(company, '/status')).memberList));
+    await waitFor(
+      `${companies.join(', ')} have version ${version}`,
+      async () => (await lists()).every((list) => list?.version === version),
+      PATIENCE_MS,
+    );
+    expect(new Set((await lists()).map((list) => list?.fingerprint)).size).toBe(1);
+  };
+  const seesPending = (company: Company, changes: number): Promise<unknown> =>
     waitFor(
-      `all nodes of ${companies.join(', ')} have a final block by one list`,
-      async () => {
-        const views = await Promise.all(companies.map((company) => ask<Members>(company, '/members')));
-        return views.every(({ members }) => members.every(({ hasFinalBlock }) => hasFinalBlock));
-      },
+      `${company} sees ${changes} pending changes`,
+      async () => (await ask<Members>(company, '/members')).pending?.length === changes,
       PATIENCE_MS,
     );
   /** Nobody is taken for a liar. */
@@ -148,6 +157,7 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
       start(company);
     }
     for (const company of FOUNDERS) await sees(company, 2);
+    await haveVersion(1, FOUNDERS);
   });
 
   afterAll(async () => {
@@ -195,6 +205,7 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
 
   it('nobody follows a company that forges the log with more work', async () => {
     const { hash } = await ask<{ hash: string }>('acme', '/blocks/1');
+    const forgedHeight = (await ask<Status>('acme', '/status')).height + 10;
     await stop('corp');
     const settings = readFileSync(machine('corp', 'etc/node.toml'), 'utf8');
     const forged = settings.replace(/\[members\][^[]*/, '').replace('/data"', '/forged"');
@@ -205,7 +216,13 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
     writeFileSync(machine('corp', 'forged.toml'), forged);
     start('corp', 'alone.toml');
     await sees('corp', 0).catch(() => sees('corp', 0));
-    const { code, text } = await runCommand(urls.get('corp')!, 'mine', '10', '--token', 'the-token-of-corp');
+    const { code, text } = await runCommand(
+      urls.get('corp')!,
+      'mine',
+      String(forgedHeight),
+      '--token',
+      'the-token-of-corp',
+    );
     expect(code, text).toBe(0);
     await stop('corp');
     start('corp', 'forged.toml');
@@ -213,9 +230,9 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
     submit('acme', 'after the forger came');
     for (const company of ['acme', 'bolt'] as const) {
       expect((await ask<{ hash: string }>(company, '/blocks/1')).hash).toBe(hash);
-      expect((await ask<Status>(company, '/status')).height).toBeLessThan(10);
+      expect((await ask<Status>(company, '/status')).height).toBeLessThan(forgedHeight);
     }
-    expect((await ask<Status>('corp', '/status')).height).toBeGreaterThanOrEqual(10);
+    expect((await ask<Status>('corp', '/status')).height).toBeGreaterThanOrEqual(forgedHeight);
     await stop('corp');
     start('corp');
     await sees('corp', 2);
@@ -263,16 +280,6 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
     }
   });
 
-  /** The list of Acme goes to all others, who restart one after the other. */
-  const spreadList = async (companies: readonly Company[]): Promise<void> => {
-    send('acme', 'etc/members.txt', companies, 'members.txt');
-    const [copy, ...restart] = block('cat members.txt');
-    for (const company of companies) await play(company, company === 'acme' ? restart : [copy!, ...restart]);
-    for (const company of companies) await sees(company, companies.length - 1);
-    submit('acme', 'by the new list');
-    await areSettled(companies);
-  };
-
   it('a fourth company joins, and votes once the others have added it', async () => {
     makeCertificate('dora');
     run('dora', line('minichain member key dora'));
@@ -284,12 +291,20 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
     await configure('dora');
     start('dora');
     await sees('dora', 3);
-    await areSettled(FOUNDERS);
-    run('acme', line('member add "$(cat dora.txt)"'));
-    expect(() => run('acme', 'minichain member remove corp --members /etc/minichain/members.txt 2>&1')).toThrow(
-      'Command failed',
+    await haveVersion(1, COMPANIES);
+    const add = line('member add "$(cat dora.txt)"');
+    run('acme', add);
+    await seesPending('bolt', 1);
+    expect(run('bolt', 'minichain member list')).toMatch(/^Pending: .*dora/m);
+    for (const company of ['dora', 'corp'] as const) run(company, add);
+    await haveVersion(2, COMPANIES);
+    // The change did not need Bolt, whose file is now out of date.
+    expect(run('bolt', 'minichain status')).toContain('stale');
+    run('bolt', line('member export --out /etc/minichain/members.txt'));
+    await waitFor(
+      'the file of bolt is current',
+      async () => (await ask<Members>('bolt', '/members')).file?.state === 'same',
     );
-    await spreadList(COMPANIES);
     await stop('bolt');
     submit('dora', 'three of four are enough');
     start('bolt');
@@ -298,14 +313,34 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
   });
 
   it('a company that lost its key votes with a new one', async () => {
-    await areSettled(COMPANIES);
-    await play('bolt', block('new-bolt.txt'));
-    send('bolt', 'new-bolt.txt', ['acme']);
-    run('acme', line('cat new-bolt.txt'));
-    await spreadList(COMPANIES);
+    await play('bolt', block('> new-bolt.txt'));
+    send('bolt', 'new-bolt.txt', COMPANIES);
+    for (const company of COMPANIES) run(company, line('cat new-bolt.txt'));
+    await haveVersion(3, COMPANIES);
     await areHonest(COMPANIES);
     await stop('corp');
     submit('bolt', 'with the vote of the new key');
-    await areHonest(['acme', 'bolt', 'dora']);
+    await areHonest(REMAINING);
+  });
+
+  it('a removal can be withdrawn while it is pending, and takes effect without the leaving member', async () => {
+    const remove = line('minichain member remove corp');
+    run('acme', remove);
+    await seesPending('dora', 1);
+    run('acme', line('cat dora.txt').replace('dora.txt', 'corp.txt'));
+    await seesPending('dora', 0);
+    for (const company of REMAINING) run(company, remove);
+    await haveVersion(4, REMAINING);
+    expect(run('dora', 'minichain status')).toContain('acme, bolt and dora; a final block needs 2');
+    submit('dora', 'without corp');
+  });
+
+  it('all companies export the same file for an auditor', () => {
+    const exports = REMAINING.map((company) => {
+      runAs(company, line('acme-audit.txt'));
+      return readFileSync(machine(company, `${company}-audit.txt`), 'utf8');
+    });
+    expect(new Set(exports).size).toBe(1);
+    expect(exports[0]).toContain('#| minichain members: version 4 ');
   });
 });

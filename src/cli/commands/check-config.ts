@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { Command } from 'commander';
+import { fileKeysOf, votersIn } from '../../consensus/membership/member-file.js';
 import { fingerprintOf } from '../../consensus/ssh-signature.js';
 import { formatAddress, isLoopback, isWildcardHost } from '../../node/config/address.js';
 import { paramsOf } from '../../node/config/consensus-params.js';
@@ -8,12 +9,21 @@ import { loadConfig } from '../../node/config/load-config.js';
 import type { NodeConfig } from '../../node/config/node-config.js';
 import { DATABASE_FILE } from '../../node/storage/data-files.js';
 import { fileNotes } from '../open/network-file.js';
-import { pairs } from '../output/format.js';
+import { pairs, printable } from '../output/format.js';
 import type { Terminal } from '../output/terminal.js';
 
 interface Options {
   readonly config?: string;
   readonly json?: boolean;
+}
+
+/** The key in `members.folder`, according to members.txt. The list in force is in the log, which is not read here. */
+interface OwnMember {
+  /** Its fingerprint. */
+  readonly key: string;
+  /** null = the file does not list the key. */
+  readonly name: string | null;
+  readonly hasVote: boolean;
 }
 
 /** What a configuration means, for people and programs. */
@@ -32,6 +42,8 @@ interface Meaning {
   readonly writeToken: boolean;
   /** Fingerprint of the key that signs settled blocks; null = none. */
   readonly witness: string | null;
+  /** null = the node has no member key. */
+  readonly member: OwnMember | null;
   readonly dataDir: string;
   readonly hasData: boolean;
   readonly bootstrapNodes: readonly string[];
@@ -75,10 +87,28 @@ function meaningOf(config: NodeConfig): Meaning {
     rpc: rpc.port === undefined ? null : formatAddress({ host: rpc.host, port: rpc.port }),
     writeToken: http.writeToken !== undefined,
     witness: witness.key === undefined ? null : fingerprintOf(witness.key.publicKey),
+    member: ownMemberOf(config),
     dataDir: node.dataDir === ':memory:' ? node.dataDir : resolve(node.dataDir),
     hasData: existsSync(join(node.dataDir, DATABASE_FILE)),
     bootstrapNodes: network.bootstrapNodes,
   };
+}
+
+function ownMemberOf(config: NodeConfig): OwnMember | null {
+  const { list, key } = config.members;
+  if (list === undefined || key === undefined) return null;
+  const file = fileKeysOf(list.file, paramsOf(config).genesis.hash);
+  const ownKey = Buffer.from(key.publicKey).toString('hex');
+  return {
+    key: fingerprintOf(key.publicKey),
+    name: file.find((line) => line.key === ownKey)?.name ?? null,
+    hasVote: votersIn(file).some((voter) => voter.key === ownKey),
+  };
+}
+
+function describeMember({ name, hasVote }: OwnMember): string {
+  if (name === null) return 'has no vote: members.list does not contain its key';
+  return hasVote ? `votes as ${printable(name)}` : `${printable(name)} has no vote: members.list has ended its key`;
 }
 
 function describe(meaning: Meaning, { node, rpc }: NodeConfig): [string, string][] {
@@ -94,6 +124,7 @@ function describe(meaning: Meaning, { node, rpc }: NodeConfig): [string, string]
     ['data', `${dataDir} (${hasData ? 'there is a chain' : 'no chain yet'})`],
     ['bootstrap', bootstrapNodes.length === 0 ? 'none' : bootstrapNodes.join(', ')],
   ];
+  if (meaning.member !== null) rows.push(['member', describeMember(meaning.member)], ['key', meaning.member.key]);
   if (meaning.witness !== null) rows.push(['witness', `signs settled blocks with ${meaning.witness}`]);
   if (rpc.port !== undefined) rows.push(['JSON-RPC', `${reachOf(rpc.host, rpc.port)} can ask, with its password`]);
   return rows;

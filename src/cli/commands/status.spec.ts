@@ -51,6 +51,15 @@ it('status says what is final in a network with members, and nothing of it elsew
   expect((await run(['status', '--url', other])).out).not.toContain('final');
 });
 
+it('status shows the version of the member list, pending changes and notes as plain text', async () => {
+  const memberList = { version: 2, fingerprint: 'ab12 cd34', pending: ['add \u001b[2Jdora'], notes: ['a stale file'] };
+  const url = await serve({ 'GET /status': () => ({ body: { ...STATUS, memberList } }) });
+  const { out } = await run(['status', '--url', url]);
+  expect(out).toMatch(/^list +version 2, ab12 cd34$/m);
+  expect(out).toContain('Pending: add \\u{1b}[2Jdora\n');
+  expect(out).toContain('Note: a stale file\n');
+});
+
 describe('a start of the node', () => {
   const WAITING: Status = { ...STATUS, peers: { connected: 0, known: 1, problem: null } };
 

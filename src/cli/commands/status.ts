@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Command } from 'commander';
 import type { Status } from '../../client/answers.js';
 import { clientCommand, clientOf } from '../ask/client-command.js';
-import { THREE_MEMBERS, describeVoters } from '../output/describe-members.js';
+import { THREE_MEMBERS, describeChanges, describeVoters } from '../output/describe-members.js';
 import { describeSync } from '../output/describe-sync.js';
 import { bytes, count, duration, hashRate, pairs, plural, printable, wrapped } from '../output/format.js';
 import { showAnswer, withWatch, type WatchOptions } from '../live/watch-answer.js';
@@ -34,7 +34,7 @@ export function statusCommand(terminal: Terminal): Command {
 }
 
 function showStatus(status: Status, width: number): string {
-  const { peers, mempool, mining, voters } = status;
+  const { peers, mempool, mining, voters, memberList } = status;
   const upFor = `version ${printable(status.version, 20)}, up ${duration(status.uptimeSeconds * 1000)}`;
   const table = pairs(
     [
@@ -43,6 +43,7 @@ function showStatus(status: Status, width: number): string {
       ['tip', printable(status.tip)],
       ...(status.members === undefined ? [] : [['final', finalText(status)] as const]),
       ...(voters === undefined ? [] : [['members', describeVoters(voters)] as const]),
+      ...(memberList === undefined ? [] : [['list', listText(memberList)] as const]),
       ['difficulty', String(status.difficulty)],
       ['peers', `${count(peers.connected)} connected, ${count(peers.known)} known`],
       ['mempool', `${plural(mempool.transactions, 'entry', 'entries')}, ${bytes(mempool.bytes)}`],
@@ -57,6 +58,8 @@ function showStatus(status: Status, width: number): string {
     .filter((problem) => !isInFinalRow(problem))
     .map((problem) => `Problem: ${printable(problem, MAX_PROBLEM)}`);
   if (peers.problem) problems.push(`No peers. ${printable(peers.problem, MAX_PROBLEM)}`);
+  const changes = describeChanges(memberList?.pending ?? [], memberList?.notes ?? []);
+  problems.push(...changes.map((change) => printable(change, MAX_PROBLEM)));
   if (voters?.length === 3) problems.push(THREE_MEMBERS);
   return [table, ...problems.map((problem) => wrapped(problem, width))].join('\n');
 }
@@ -65,6 +68,10 @@ function showStatus(status: Status, width: number): string {
 function finalText({ final, height, members = '' }: Status): string {
   const isBehind = final !== null && final.height < height;
   return `${printable(members, MAX_PROBLEM)}${isBehind ? `; the last final block is ${count(final.height)}` : ''}`;
+}
+
+function listText({ version, fingerprint }: NonNullable<Status['memberList']>): string {
+  return printable(`version ${version}, ${fingerprint}`);
 }
 
 function showMining({ auto, active, hashRate: rate, maxHashRate, emptyBlocks, settles }: Status['mining']): string {

@@ -34,8 +34,9 @@ export async function refreshFigures(): Promise<void> {
         const state = states.value.get(url)!;
         // Height and tip are what the page has drawn.
         if (status !== undefined && state.status !== undefined) {
-          const { mining, mempool, sync, uptimeSeconds, members, problems } = status;
-          change(url, { status: { ...state.status, mining, mempool, sync, uptimeSeconds, members, problems } });
+          const { mining, mempool, sync, uptimeSeconds, members, voters, memberList, problems } = status;
+          const figures = { mining, mempool, sync, uptimeSeconds, members, voters, memberList, problems };
+          change(url, { status: { ...state.status, ...figures } });
         }
         await refresh(url, 'peers');
       }),

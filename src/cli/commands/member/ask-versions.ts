@@ -1,0 +1,11 @@
+import type { Members } from '../../../client/answers.js';
+import type { NodeClient } from '../../ask/node-client.js';
+import { CliError, EXIT } from '../../exit.js';
+
+/** The versions of the member list; the last one is in force. @throws CliError if the node keeps none. */
+export async function askVersions(client: NodeClient): Promise<NonNullable<Members['versions']>> {
+  const { summary, versions } = (await client.ask('GET /members', {})).body;
+  if (summary === null) throw new CliError('the node has no member list (no-members)', EXIT.failed);
+  if (versions !== undefined) return versions;
+  throw new CliError('the node is too old to keep the member list in the log: upgrade it first', EXIT.failed);
+}

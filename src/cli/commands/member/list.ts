@@ -1,0 +1,133 @@
+import type { Command } from 'commander';
+import type { Members } from '../../../client/answers.js';
+import { capital } from '../../../common/words.js';
+import { clientCommand, clientOf, print, type ClientOptions } from '../../ask/client-command.js';
+import { CliError } from '../../exit.js';
+import { isThere } from '../../files/files.js';
+import { hasVote, nameOf, readMembersFile, type KeyLine } from '../../files/members-file.js';
+import { THREE_MEMBERS, describeChanges, paragraphs } from '../../output/describe-members.js';
+import { moment, printable, table } from '../../output/format.js';
+import { widthOf, type Terminal } from '../../output/terminal.js';
+import { includesKey, listInForce } from './list-in-force.js';
+import { votersOf } from './warnings.js';
+
+const DEFAULT_FILE = 'members.txt';
+
+interface ListOptions extends ClientOptions {
+  readonly members?: string;
+}
+
+type Row = readonly [name: string, key: string, state: string];
+
+export function listCommand(terminal: Terminal): Command {
+  return clientCommand(
+    'list',
+    'show the members, the versions of their list and pending changes',
+    'print what the node knows as JSON',
+  )
+    .option('--members <file>', `also show the keys in this file (default: ${DEFAULT_FILE}, if it exists)`)
+    .addHelpText(
+      'after',
+      '\nExamples:\n  minichain member list\n  minichain member list --members /etc/minichain/members.txt',
+    )
+    .action(async (options: ListOptions) => {
+      const client = clientOf(options, terminal);
+      if (options.json) {
+        print(terminal, options, await client.ask('GET /members', {}), () => '');
+        return;
+      }
+      const path = options.members ?? (isThere(DEFAULT_FILE) ? DEFAULT_FILE : undefined);
+      const lines = path === undefined ? [] : await readMembersFile(path, terminal.stdin);
+      const keys = lines.filter((line) => line.kind === 'key');
+      const width = widthOf(terminal.stdout);
+      try {
+        terminal.stdout.write(showNode((await client.ask('GET /members', {})).body, keys, width));
+      } catch (error) {
+        if (path === undefined || !(error instanceof CliError)) throw error;
+        const notes = [error.message, ...adviceFor(votersOf(keys).length)];
+        terminal.stdout.write(
+          showRows(
+            keys.map((line) => rowOfLine(line, '')),
+            width,
+          ) + paragraphs(notes, width),
+        );
+      }
+    });
+}
+
+function showNode(view: Members, keys: readonly KeyLine[], width: number): string {
+  const { summary, alarms, versions = [], pending = [], notes = [] } = view;
+  const sentences = [
+    summary ?? 'the node has no list of members',
+    ...alarms,
+    ...describeChanges(
+      pending.map((change) => change.summary),
+      notes,
+    ),
+    ...adviceFor(view.members.length),
+  ];
+  const parts = [showRows(rowsOf(view, keys), width), showVersions(versions, width), paragraphs(sentences, width)];
+  return parts.filter(Boolean).join('\n');
+}
+
+/** The keys in force, then those that wait to join, then the rest of the file. */
+function rowsOf(view: Members, keys: readonly KeyLine[]): Row[] {
+  const inForce = listInForce(view);
+  if (inForce === undefined) return keys.map((line) => rowOfLine(line, stateOf(view, nameOf(line))));
+  const { voters, retired } = inForce;
+  const joining = [...new Map(view.pending?.flatMap(({ added }) => added).map((voter) => [voter.key, voter])).values()];
+  const rest = keys.filter(({ signer }) => !includesKey([...voters, ...joining], signer.fingerprint));
+  return [
+    ...voters.map(({ name, key }): Row => [name, key, stateOf(view, name)]),
+    ...joining.map(({ name, key }): Row => [name, key, 'waits to join']),
+    ...rest.map((line) =>
+      rowOfLine(line, includesKey(retired, line.signer.fingerprint) ? 'retired' : 'only in the file'),
+    ),
+  ];
+}
+
+/** @param state shown if the line gives a vote. */
+function rowOfLine(line: KeyLine, state: string): Row {
+  const { fingerprint = 'cannot vote', validBefore } = line.signer;
+  if (hasVote(line)) return [nameOf(line), fingerprint, state];
+  const ended = line.isStolen ? 'stolen' : `until ${moment(new Date(validBefore * 1000).toISOString())}`;
+  return [nameOf(line), fingerprint, ended];
+}
+
+function stateOf({ members }: Members, name: string): string {
+  const member = members.find((one) => one.name === name);
+  if (member === undefined) return '';
+  if (member.missingSince !== null) return `cannot be reached since ${moment(member.missingSince)}`;
+  if (member.hasSameList === null) return 'has not answered yet';
+  if (!member.hasSameList) return 'has another list';
+  return member.isOwn ? 'this one' : 'has the list';
+}
+
+function showRows(rows: readonly Row[], width: number): string {
+  if (rows.length === 0) return '';
+  const cells = rows.map((row) => row.map((cell) => printable(cell)));
+  return table([['member', 'key', 'node'], ...cells], { width, cuts: { key: 'middle' } });
+}
+
+function showVersions(versions: NonNullable<Members['versions']>, width: number): string {
+  const latest = versions.at(-1);
+  if (latest === undefined) return '';
+  const rows = versions.map(({ number, since, fingerprint }) => [
+    String(number),
+    printable(fingerprint),
+    since === null ? '' : printable(moment(since)),
+  ]);
+  const recoveries = versions.filter(({ isRecovery }) => isRecovery);
+  const sentences = [
+    `version ${latest.number} is in force${latest.number === 0 ? ': the list is not in the log yet' : ''}.`,
+    ...recoveries.map(({ number }) => `version ${number} was installed with \`minichain member recover\`.`),
+  ];
+  return (
+    table([['version', 'fingerprint', 'since'], ...rows], { width, drops: ['since'] }) +
+    paragraphs(sentences.map(capital), width)
+  );
+}
+
+function adviceFor(voters: number): string[] {
+  return voters === 3 ? [THREE_MEMBERS] : [];
+}

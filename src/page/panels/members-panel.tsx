@@ -1,0 +1,46 @@
+import type { JSX } from 'preact';
+import { list, t } from '../model/format.js';
+import { home, HOME_URL } from '../model/network.js';
+import { printable } from '../model/printable.js';
+import { Panel } from '../ui/panel.jsx';
+
+/** The member list in force and its pending changes. Absent in a network without members. */
+export function MembersPanel(): JSX.Element | null {
+  const { memberList, voters = [] } = home.value?.status ?? {};
+  if (memberList === undefined) return null;
+  const { version, fingerprint, pending, notes } = memberList;
+  const aside = (
+    <span class="faint">{version === 0 ? t('members.versionZero') : t('members.version', { version })}</span>
+  );
+  return (
+    <Panel title={t('members.title')} url={`${HOME_URL}/members`} aside={aside} class="member-list">
+      <p>{list(voters.map(printable))}</p>
+      <p class="faint">
+        {t('members.fingerprint')} <code>{printable(fingerprint)}</code>
+      </p>
+      <Sentences title={t('members.pending')} texts={pending} />
+      <Sentences title={t('members.notes')} texts={notes} />
+    </Panel>
+  );
+}
+
+/** The node writes these texts, always in English. */
+function Sentences({
+  title,
+  texts,
+}: {
+  readonly title: string;
+  readonly texts: readonly string[];
+}): JSX.Element | null {
+  if (texts.length === 0) return null;
+  return (
+    <>
+      <h3>{title}</h3>
+      <ul lang="en">
+        {texts.map((text) => (
+          <li key={text}>{printable(text)}</li>
+        ))}
+      </ul>
+    </>
+  );
+}
