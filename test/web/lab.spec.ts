@@ -319,26 +319,35 @@ describe('a first visit to a cluster', () => {
 describe('a cluster with members', () => {
   it('shows what is final, and who is missing while nothing becomes final', async () => {
     const cluster = await ClusterProcess.startTemporary(['--members']);
+    // The founders' approvals come first.
+    const start = await waitFor('the member list is in the log', async () => {
+      const all = await Promise.all([1, 2, 3].map((n) => cluster.get<Status>(n, '/status')));
+      const isIdle = ({ final, memberList, mempool, tip }: Status): boolean =>
+        memberList?.version === 1 && mempool.transactions === 0 && final?.hash === tip && tip === all[0]!.tip;
+      return all.every(isIdle) && all[0]!;
+    });
     const { page, faults } = await visit(browser, { url: cluster.url(1) }, { bypassCSP: true });
+    await page.getByText(start.memberList!.fingerprint).first().waitFor({ state: 'attached' });
+    const named = (offset: number, rest: string): RegExp => new RegExp(`^Block ${start.height + offset}${rest}`);
     const block = (name: RegExp) => page.getByRole('treeitem', { name });
     const post = async (text: string): Promise<void> => {
       await page.locator('#entry').fill(text);
       await button(page, 'Post to node-1').click();
     };
     await post('with all');
-    await block(/^Block 1, mined by .*, 1 entry, final/).waitFor();
+    await block(named(1, ', mined by .*, 1 entry, final')).waitFor();
     await page.locator('.final').getByText('final').waitFor();
     await button(page, 'Kill node-3').click();
     await page.getByText('node-3 is down').waitFor();
     await post('with two');
-    await block(/^Block 2, mined by .*, 1 entry, final/).waitFor();
+    await block(named(2, ', mined by .*, 1 entry, final')).waitFor();
     expect(await page.locator('.doubt').count()).toBe(0);
 
     await button(page, 'Kill node-2').click();
     await page.getByText('node-2 and node-3 are down').waitFor();
     await post('alone');
-    await page.getByText(/^Block 3 is not final: node-2 and node-3 cannot be reached since /).waitFor();
-    await block(/^Block 3, mined by node-1, 1 entry; node-1 is here$/).click();
+    await page.getByText(named(3, ' is not final: node-2 and node-3 cannot be reached since ')).waitFor();
+    await block(named(3, ', mined by node-1, 1 entry; node-1 is here$')).click();
     await page.getByText('not final yet', { exact: true }).waitFor();
     await page.locator('.entries .links-row a').first().click();
     await page.getByRole('region', { name: 'Entry' }).getByText('not final yet', { exact: true }).waitFor();

@@ -88,7 +88,7 @@ describe('minichain init', () => {
     const text = readFileSync(file, 'utf8').replace('folder = "member"', `folder = ${JSON.stringify(directory)}`);
     await run(['member', 'key', 'acme', '--folder', directory]);
     const { blockchain, members } = parseConfig({ toml: text });
-    expect([blockchain.mineEmptyBlocks, members.list]).toEqual([
+    expect([blockchain.mineEmptyBlocks, members.list?.file.lines]).toEqual([
       'on_tie',
       [expect.objectContaining({ names: ['acme'] })],
     ]);

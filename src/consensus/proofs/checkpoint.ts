@@ -2,10 +2,9 @@
 import type { Hash } from '../codec.js';
 import { MAX_TIMESTAMP_MS } from '../data-transaction.js';
 import { isSignedBy } from '../ed25519.js';
-import { quorumOf } from '../finality.js';
 import { sha256 } from '../hash.js';
 import type { OwnKey } from '../private-key.js';
-import { isValidAt, type Member, type SignerLine } from './allowed-signers.js';
+import type { Member, SignerLine } from './allowed-signers.js';
 import { ProofError } from './proof-error.js';
 
 /** Without extension lines: programs differ on whether a cosignature covers those. */
@@ -84,24 +83,6 @@ export function keyOf(signature: Cosignature, members: readonly Member[]): Signe
 export function verifierKey(name: string, publicKey: Uint8Array): string {
   const typed = Buffer.concat([COSIGNER, publicKey]).toString('base64');
   return `${noteName(name)}+${keyId(name, publicKey).toString('hex')}+${typed}`;
-}
-
-export interface Tally {
-  /** The earliest signature of each member, in the order of their times. */
-  readonly signed: readonly Cosignature[];
-  /** A quorum of those who were members when the last one signed. */
-  readonly needed: number;
-  /** So many had signed by then, so one honest clock among them is enough. undefined: too few have signed. */
-  readonly time: number | undefined;
-}
-
-/** @param checked signatures that hold, by keys that were valid. @param need another number than the quorum. */
-export function tally(checked: readonly Cosignature[], members: readonly Member[], need?: number): Tally {
-  const sorted = checked.toSorted((one, other) => one.time - other.time);
-  const signed = sorted.filter(({ name }, at) => sorted.findIndex((other) => other.name === name) === at);
-  const last = signed.at(-1)?.time ?? Infinity;
-  const needed = need ?? quorumOf(members.filter(({ keys }) => keys.some((key) => isValidAt(key, last))).length);
-  return { signed, needed, time: signed[needed - 1]?.time };
 }
 
 /** Votes, entries, SSH and TLS begin otherwise, so no signature can pass for one of those. */

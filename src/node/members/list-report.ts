@@ -64,11 +64,12 @@ export class ListReport {
   }
 
   get notes(): string[] {
-    const { file, isMigrationWaiting, migration, wish } = this.membership;
+    const { file, isMigrationWaiting, migration, version, wish } = this.membership;
+    const advice =
+      version.number === 0 ? "Copy another member's file" : '`minichain member export` writes the current list';
     return [
       ...this.warnings,
-      wish.kind === 'stale' &&
-        `${file.path} is stale and approves nothing: ${wish.reason}. \`minichain member export\` writes the current list`,
+      wish.kind === 'stale' && `${file.path} is stale and approves nothing: ${wish.reason}. ${advice}`,
       this.#otherFiles(),
       isMigrationWaiting && wish.kind === 'same' && migration.reason,
       this.#unconfirmed(),
@@ -155,5 +156,7 @@ function describeProgress(
     return hasTwoKeys ? `${name} (${hasKey(added, key) ? 'new' : 'old'} key)` : name;
   };
   const missing = `not yet by ${list(notApproved.map(label))}`;
-  return approved.length === 0 ? `approved ${missing}` : `approved by ${list(approved.map(label))}, ${missing}`;
+  return approved.length === 0
+    ? `no approval is in a block yet`
+    : `approved by ${list(approved.map(label))}, ${missing}`;
 }
