@@ -308,7 +308,8 @@ export class MinichainClient {
    */
   tlogProof(id: string, { timeoutMs = 10_000, signal }: RequestOptions = {}): Promise<string> {
     const path = `/transactions/${encodeURIComponent(id)}/proof?format=tlog`;
-    const isEarly = ({ status, code }: MinichainError): boolean => status === 409 && code !== 'no-members';
+    const isEarly = ({ status, code }: MinichainError): boolean =>
+      status === 409 && !['no-members', 'log-split'].includes(code);
     return retry(() => this.#http.text(path, { signal }), { timeoutMs, signal }, isEarly);
   }
 
