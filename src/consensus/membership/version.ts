@@ -44,7 +44,7 @@ export interface Version extends Proposal {
   readonly id: string;
   /** The block at which the version takes effect. */
   readonly block: Hash;
-  /** The time of that block, in seconds since the epoch. */
+  /** The time of that block, or when a recovery was planned, in seconds since the epoch. */
   readonly time: number;
 }
 
@@ -78,6 +78,11 @@ export function everyoneIn(versions: readonly Proposal[]): ListedMember[] {
 
 export function stolenIn(versions: readonly Proposal[]): MemberKey[] {
   return versions.flatMap(({ stolen }) => stolen);
+}
+
+/** When the last recovery was planned, in seconds since the epoch; 0 if there was none. */
+export function lastRecoveryTime(history: History): number {
+  return history.findLast(({ recovery }) => recovery !== undefined)?.time ?? 0;
 }
 
 /** A key that has left the list never returns. Version 0 plays no part, because it can differ between nodes. */

@@ -3,7 +3,13 @@ import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { renameForGood } from '../../common/sync-file.js';
 import type { Hash } from '../../consensus/codec.js';
-import { readHistory, versionText, versionZero, type History } from '../../consensus/membership/version.js';
+import {
+  lastRecoveryTime,
+  readHistory,
+  versionText,
+  versionZero,
+  type History,
+} from '../../consensus/membership/version.js';
 import type { SignedVote } from '../../consensus/vote.js';
 import { ConfigError } from '../config/node-config.js';
 import { whyUnreadable } from '../config/wording.js';
@@ -11,7 +17,7 @@ import type { Database } from '../storage/database.js';
 import { openStoredText, type StoredText } from './member-state.store.js';
 import { voteSchema } from './vote-file.js';
 
-const HISTORY_FILE = 'versions.json';
+export const HISTORY_FILE = 'versions.json';
 
 const schema = z.object({
   /** The texts of version 1 and its successors. */
@@ -43,7 +49,7 @@ export class HistoryKeeper {
     this.#path = votesPath && join(dirname(votesPath), HISTORY_FILE);
   }
 
-  /** @returns the longer of the two copies; undefined in version 0. @throws ConfigError if one is corrupt. */
+  /** @returns the newer of the two copies; undefined in version 0. @throws ConfigError if one is corrupt. */
   load(): KeptHistory | undefined {
     const inDatabase = this.#parse(this.#stored.load(), 'the member list in the database', 'restore a backup');
     const inFile = this.#parse(
@@ -51,7 +57,12 @@ export class HistoryKeeper {
       this.#path,
       'give each network a folder of its own, or move this file away',
     );
-    return (inFile?.history.length ?? 0) > (inDatabase?.history.length ?? 0) ? inFile : inDatabase;
+    if (inFile === undefined || inDatabase === undefined) return inFile ?? inDatabase;
+    // A recovery can replace a longer history of an abandoned branch.
+    const lead =
+      lastRecoveryTime(inFile.history) - lastRecoveryTime(inDatabase.history) ||
+      inFile.history.length - inDatabase.history.length;
+    return lead > 0 ? inFile : inDatabase;
   }
 
   /** Returns once both copies are on disk. */

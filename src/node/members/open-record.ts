@@ -1,11 +1,12 @@
 import { join } from 'node:path';
 import type { History } from '../../consensus/membership/version.js';
-import type { NodeConfig } from '../config/node-config.js';
+import { ConfigError, type NodeConfig } from '../config/node-config.js';
 import type { MemberDeps } from './assemble-members.js';
 import { openPastVotes } from './past-votes.store.js';
 import { RecordKeeper } from './record-keeper.js';
 import type { RecoveryState } from './recovery.js';
 import { openSaveCounter } from './save-counter.store.js';
+import { UnfinishedInstall } from './unfinished-install.js';
 import { VoteFile, type KeptVotes } from './vote-file.js';
 
 /** A follower keeps its record in the data directory. */
@@ -16,13 +17,16 @@ export function voteFileOf({ members: { votesPath }, node: { dataDir } }: NodeCo
 
 /**
  * Loads the vote record, and decides whether the member can rely on it.
- * @param history undefined in version 0. @throws ConfigError if the record is corrupt.
+ * @param history undefined in version 0. @throws ConfigError if the record is corrupt, or a recovery is half installed.
  */
 export function openRecord(
   deps: MemberDeps,
   history: History | undefined,
 ): { keeper: RecordKeeper; state: RecoveryState } {
   const { chain, config, database, log } = deps;
+  if (new UnfinishedInstall(database).versionId !== undefined) {
+    throw new ConfigError(['`minichain member recover --install` was interrupted: run it again with the same file']);
+  }
   const network = chain.genesis.hash;
   const file = voteFileOf(config);
   const kept = file?.load(network);

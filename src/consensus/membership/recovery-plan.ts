@@ -1,0 +1,132 @@
+// The plan of a recovery: a version of the member list that every key in it signs, in place of a quorum of the old list.
+import { hashToBytes, type Hash } from '../codec.js';
+import { isSignedBy } from '../ed25519.js';
+import { sha256 } from '../hash.js';
+import type { FileKey } from './member-file.js';
+import { everyoneIn, hasKey, hasSameMembers, inForce, isRetired, isWellFormed } from './version.js';
+import { readVersion, stolenIn, versionText } from './version.js';
+import type { History, ListedMember, MemberKey, Version } from './version.js';
+import { listsBeforeTheLog } from './wish.js';
+
+/** A plan that is invalid, or does not apply to this node. The message says what to do. */
+export class RecoveryError extends Error {
+  override readonly name = 'RecoveryError';
+}
+
+export interface PlacedBlock {
+  readonly hash: Hash;
+  readonly height: number;
+}
+
+/** The block at which voting resumes, and how it was chosen. */
+export type RecoveryStart =
+  /** The highest block that any signer knows to be final. */
+  | { readonly kind: 'highest-final'; readonly block: PlacedBlock }
+  | { readonly kind: 'at'; readonly block: PlacedBlock }
+  /** The parent of `droppedChild`, whose branch is barred. */
+  | { readonly kind: 'before'; readonly block: PlacedBlock; readonly droppedChild: Hash };
+
+export interface RecoverySignature {
+  readonly key: MemberKey;
+  /** The signer's final block when it signed. Its consent does not cover the loss of later ones. */
+  readonly final: Hash;
+  /** 128 hex digits. */
+  readonly signature: string;
+}
+
+/** The new version is not a field: every node derives it, so it contains nothing that does not follow from these. */
+export interface RecoveryPlan {
+  /** When the plan was made, in seconds since the epoch. Keys retire at this time. */
+  readonly time: number;
+  readonly start: RecoveryStart;
+  /** The names that lose their vote. */
+  readonly without: readonly string[];
+  /** New keys. Each replaces the key of the same name, if there is one. */
+  readonly add: readonly ListedMember[];
+  /** The versions that the recovery follows. Version 0 has members only if it is the last. */
+  readonly history: History;
+  /** If the history ends with version 0: the keys of members.txt. */
+  readonly file: readonly FileKey[];
+  /** If the history ends with version 0: the other lists that signers had as version 0. */
+  readonly otherLists: readonly (readonly ListedMember[])[];
+  /** The versions of branches that the recovery abandons. */
+  readonly abandoned: readonly Version[];
+  readonly signatures: readonly RecoverySignature[];
+}
+
+const DOMAIN = Buffer.from('minichain recovery');
+
+/** The version that the plan installs. @throws RecoveryError if the plan does not result in a valid one. */
+export function recoveredVersion(plan: RecoveryPlan): Version {
+  const { abandoned, add, file, history, otherLists, start, time, without } = plan;
+  const now = inForce(history);
+  const declared = [...stolenIn(abandoned), ...file.flatMap(({ key, isStolen }) => (isStolen ? key : []))];
+  const stolen = declared.filter((key) => !stolenIn(history).includes(key));
+  const used = add.find(({ key }) => hasKey(now.members, key) || isRetired(history, key) || stolen.includes(key));
+  if (used !== undefined) {
+    throw new RecoveryError(`the key to add for ${used.name} was used before: make one with \`minichain member key\``);
+  }
+  const leaving = new Set([...without, ...add.map(({ name }) => name)]);
+  const members = [...now.members.filter(({ name, key }) => !leaving.has(name) && !stolen.includes(key)), ...add];
+  if (members.length === 0) throw new RecoveryError('no member would remain: keep one, or add a key with --add');
+  if (!isWellFormed(members)) throw new RecoveryError('the new list would contain a name or a key twice');
+  const early = now.number === 0 ? listsBeforeTheLog(now.members, members, file) : { dated: [], past: [] };
+  const dropped = abandoned.flatMap((version) => [...version.past, version.members]);
+  const dated = [...early.dated, ...(now.number === 0 ? abandoned.flatMap((version) => version.dated) : [])];
+  // Reading the text back gives the order and the id that every node gets from disk.
+  const version = readVersion(
+    versionText({
+      number: now.number + 1,
+      after: now.id,
+      members,
+      stolen,
+      dated,
+      past: [...early.past, ...otherLists, ...dropped].filter((list) => !hasSameMembers(list, members)),
+      recovery: { block: start.block.hash, droppedChild: start.kind === 'before' ? start.droppedChild : undefined },
+      block: start.block.hash,
+      time,
+    }),
+  );
+  if (version === undefined) throw new RecoveryError('the plan contains an invalid name or date');
+  return version;
+}
+
+/** Covers the new version, and all else that signers are shown. */
+export function planId(plan: RecoveryPlan): string {
+  const { abandoned, add, start, without } = plan;
+  const lines = [
+    `version ${recoveredVersion(plan).id}`,
+    `start ${start.kind} ${start.block.height}`,
+    ...without.map((name) => `without ${name}`),
+    ...add.map(({ key }) => `add ${key}`),
+    ...abandoned.map(({ id }) => `abandoned ${id}`),
+  ];
+  return sha256(Buffer.from(lines.map((line) => `${line}\n`).join(''))).toString('hex');
+}
+
+export function recoveryBytes(plan: RecoveryPlan, final: Hash): Buffer {
+  return Buffer.concat([DOMAIN, Buffer.from(planId(plan), 'hex'), hashToBytes(final)]);
+}
+
+/** @throws RecoveryError unless every signature is valid and by a key of the new list. */
+export function checkSignatures(plan: RecoveryPlan): void {
+  const { members } = recoveredVersion(plan);
+  const isValid = ({ key, final, signature }: RecoverySignature): boolean =>
+    hasKey(members, key) &&
+    isSignedBy(recoveryBytes(plan, final), Buffer.from(key, 'hex'), Buffer.from(signature, 'hex'));
+  if (!plan.signatures.every(isValid)) {
+    throw new RecoveryError('the plan was changed after it was signed: get an unchanged copy, or make a new plan');
+  }
+}
+
+export function missingSigners(plan: RecoveryPlan): ListedMember[] {
+  return recoveredVersion(plan).members.filter(({ key }) => !plan.signatures.some((signed) => signed.key === key));
+}
+
+/** The keys in the plan that a node with this history and members.txt has never seen under their names. */
+export function unknownKeys(plan: RecoveryPlan, history: History, file: readonly FileKey[]): ListedMember[] {
+  const known = [...everyoneIn(history), ...file];
+  const named = everyoneIn([...plan.history.slice(1), recoveredVersion(plan)]);
+  const unknown = named.filter(({ name, key }) => !known.some((other) => other.key === key && other.name === name));
+  return [...new Map(unknown.map(({ name, key }) => [`${name} ${key}`, { name, key }])).values()];
+}

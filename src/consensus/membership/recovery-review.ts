@@ -1,0 +1,112 @@
+// Compares the plan of a recovery with what one node knows, and amends it with what only that node knows.
+import type { BlockNode } from '../block-tree.js';
+import type { Hash } from '../codec.js';
+import type { VotedChain } from '../finality.js';
+import { RecoveryError, type RecoveryPlan } from './recovery-plan.js';
+import { hasSameMembers, inForce, type History, type Version } from './version.js';
+
+/** What a stopped node knows. */
+export interface NodeKnowledge {
+  readonly chain: Pick<VotedChain, 'node' | 'contains'>;
+  readonly history: History;
+  /** Its highest final block, which may be missing from the chain after a restore. */
+  readonly final: Hash;
+  readonly hasContradiction: boolean;
+  /** Has the node counted votes with its version 0? Otherwise that is only what its members.txt says. */
+  readonly isPinned: boolean;
+}
+
+export type Amendment = 'later-versions' | 'abandoned-versions' | 'other-list' | 'higher-final-block';
+
+export interface Amended {
+  /** Without signatures if there are amendments. */
+  readonly plan: RecoveryPlan;
+  readonly amendments: readonly Amendment[];
+}
+
+/** The versions of this node that the plan neither continues nor abandons. */
+export function versionsMissingFrom(plan: RecoveryPlan, history: History): Version[] {
+  const known = new Set([...plan.history, ...plan.abandoned].map(({ id }) => id));
+  return history.filter(({ id }) => !known.has(id));
+}
+
+/** @throws RecoveryError if the plan is of another network, is outdated, or contradicts the blocks of this node. */
+export function checkApplies(plan: RecoveryPlan, { chain, history }: NodeKnowledge): void {
+  const [planned, own] = [plan.history[0].id, history[0].id];
+  if (planned !== own) {
+    throw new RecoveryError(`the plan is for another network: its genesis is ${planned}, and this node's is ${own}`);
+  }
+  const later = versionsMissingFrom(plan, history).find(({ recovery, time }) => recovery && time >= plan.time);
+  if (later !== undefined) {
+    throw new RecoveryError(`the plan is older than the recovery that this node installed as version ${later.number}`);
+  }
+  const { start } = plan;
+  const block = chain.node(start.block.hash);
+  const child = start.kind === 'before' ? chain.node(start.droppedChild) : undefined;
+  if ((block && block.height !== start.block.height) || (child && child.parent?.hash !== start.block.hash)) {
+    throw new RecoveryError("the plan's first block does not match this node's chain: make a new plan");
+  }
+  const barred = plan.history.flatMap(({ recovery }) => chain.node(recovery?.droppedChild ?? '') ?? []);
+  if (block !== undefined && barred.some((first) => chain.contains(block, first))) {
+    throw new RecoveryError(`block ${block.height} is on a branch that an earlier recovery barred: choose another`);
+  }
+}
+
+/** @throws RecoveryError if no amendment can make the plan right for this node. */
+export function amend(original: RecoveryPlan, node: NodeKnowledge): Amended {
+  checkApplies(original, node);
+  const amendments: Amendment[] = [];
+  let plan = original;
+  const change = (amendment: Amendment, fields: Partial<RecoveryPlan>): void => {
+    amendments.push(amendment);
+    plan = { ...plan, ...fields, signatures: [] };
+  };
+  const missing = versionsMissingFrom(plan, node.history);
+  if (missing[0] !== undefined) {
+    if (isContinuedBy(plan, missing[0], node)) {
+      change('later-versions', { history: node.history, file: [], otherLists: [] });
+    } else change('abandoned-versions', { abandoned: [...plan.abandoned, ...missing] });
+  }
+  if (hasOtherVersionZero(plan, node)) {
+    change('other-list', { otherLists: [...plan.otherLists, node.history[0].members] });
+  }
+  const higher = plan.start.kind === 'highest-final' ? higherFinalBlock(plan, node) : undefined;
+  if (higher !== undefined) {
+    const block = { hash: higher.hash, height: higher.height };
+    change('higher-final-block', { start: { kind: 'highest-final', block } });
+  }
+  return { plan, amendments };
+}
+
+/** A change of members stays in force unless it happened on a branch that lost against the chosen one. */
+function isContinuedBy({ history, start }: RecoveryPlan, next: Version, { chain }: NodeKnowledge): boolean {
+  if (next.after !== inForce(history).id || next.recovery !== undefined) return false;
+  const handover = chain.node(next.block);
+  if (start.kind !== 'at' || handover === undefined) return true;
+  const chosen = chain.node(start.block.hash);
+  return chosen !== undefined && (chain.contains(chosen, handover) || chain.contains(handover, chosen));
+}
+
+function hasOtherVersionZero(plan: RecoveryPlan, { history, isPinned }: NodeKnowledge): boolean {
+  if (plan.history.length > 1 || history.length > 1 || !isPinned) return false;
+  return ![plan.history[0].members, ...plan.otherLists].some((list) => hasSameMembers(list, history[0].members));
+}
+
+/** @throws RecoveryError if starting at the highest final block would lose a final block. */
+function higherFinalBlock({ start }: RecoveryPlan, node: NodeKnowledge): BlockNode | undefined {
+  const { chain } = node;
+  const conflict = new RecoveryError(
+    'two final blocks contradict each other: agree on a branch, and make a plan with --at',
+  );
+  if (node.hasContradiction) throw conflict;
+  const [planned, own] = [chain.node(start.block.hash), chain.node(node.final)];
+  if (own === undefined) {
+    if (planned === undefined) return undefined;
+    throw new RecoveryError(
+      `this node lacks its final block ${node.final}: restore a newer backup, or make a plan with --at`,
+    );
+  }
+  if (planned === undefined ? own.height < start.block.height : chain.contains(planned, own)) return undefined;
+  if (planned !== undefined && chain.contains(own, planned)) return own;
+  throw conflict;
+}

@@ -1,0 +1,20 @@
+import type { Database } from '../storage/database.js';
+import { openStoredText } from './member-state.store.js';
+
+/** Marks the time in which `member recover --install` has not yet written both the versions and the vote record. */
+export class UnfinishedInstall {
+  constructor(private readonly database: Database) {}
+
+  /** The id of the version that is being installed. */
+  get versionId(): string | undefined {
+    return openStoredText(this.database, 'member_installing').load() || undefined;
+  }
+
+  begin(versionId: string): void {
+    openStoredText(this.database, 'member_installing').save(versionId, 'at once');
+  }
+
+  end(): void {
+    this.begin('');
+  }
+}

@@ -1,0 +1,173 @@
+// The steps of `minichain member recover`. Each works on a stopped node, and only `installRecovery` changes it.
+import { list } from '../../common/words.js';
+import type { BlockNode } from '../../consensus/block-tree.js';
+import { RecoveryError, checkSignatures, missingSigners } from '../../consensus/membership/recovery-plan.js';
+import { recoveredVersion, recoveryBytes, unknownKeys } from '../../consensus/membership/recovery-plan.js';
+import type { PlacedBlock, RecoveryPlan, RecoveryStart } from '../../consensus/membership/recovery-plan.js';
+import { amend, checkApplies, versionsMissingFrom, type Amended } from '../../consensus/membership/recovery-review.js';
+import { hasKey, inForce, lastRecoveryTime } from '../../consensus/membership/version.js';
+import type { ListedMember, Version } from '../../consensus/membership/version.js';
+import { nowSeconds, systemClock } from '../common/clock.js';
+import type { NodeConfig } from '../config/node-config.js';
+import { lossesOf, type Losses } from './losses.js';
+import { ownKeyOf, withStoppedNode, type StoppedNode } from './stopped-node.js';
+
+export interface RecoveryRequest {
+  /** A height of the active chain, or the hash of any stored block. Without `at` and `before`: the final block. */
+  readonly at?: string | undefined;
+  readonly before?: string | undefined;
+  readonly without?: readonly string[] | undefined;
+  readonly add?: readonly ListedMember[] | undefined;
+}
+
+/** A plan as one node would sign it, and what it means for that node. */
+export interface Review extends Amended {
+  readonly losses: Losses;
+  /** What the node has to take on trust from the plan's author. */
+  readonly unknownVersions: readonly Version[];
+  readonly unknownKeys: readonly ListedMember[];
+  /** The name of this node's key in the new list. */
+  readonly signer: string | undefined;
+}
+
+export type Installation = { readonly kind: 'installed'; readonly losses: Losses } | { readonly kind: 'unchanged' };
+
+/** @param time in seconds since the epoch. @returns an unsigned plan. @throws RecoveryError, DataDirInUseError */
+export function planRecovery(
+  config: NodeConfig,
+  request: RecoveryRequest,
+  time: number = nowSeconds(systemClock),
+): RecoveryPlan {
+  return withStoppedNode(config, false, (node) => {
+    const { without = [], add = [] } = request;
+    const { members, number } = inForce(node.history);
+    const names = members.map(({ name }) => name);
+    const unknown = without.find((name) => !names.includes(name));
+    if (unknown !== undefined) throw new RecoveryError(`${unknown} is not a member: the list has ${list(names)}`);
+    const plan: RecoveryPlan = {
+      // The times of recoveries give their order, even if a clock was wrong.
+      time: Math.max(time, lastRecoveryTime(node.history) + 1),
+      start: startOf(node, request),
+      without: [...new Set(without)],
+      add,
+      history: node.history,
+      file: number === 0 ? node.file : [],
+      otherLists: [],
+      abandoned: [],
+      signatures: [],
+    };
+    return review(config, node, plan).plan;
+  });
+}
+
+/** @throws RecoveryError, DataDirInUseError */
+export function reviewRecovery(config: NodeConfig, plan: RecoveryPlan): Review {
+  return withStoppedNode(config, isAdded(config, plan), (node) => review(config, node, plan));
+}
+
+/**
+ * Amends the plan if this node knows more, and signs it if the node's key is in the new list.
+ * @throws RecoveryError, DataDirInUseError
+ */
+export function signRecovery(config: NodeConfig, original: RecoveryPlan): RecoveryPlan {
+  return withStoppedNode(config, isAdded(config, original), (node) => {
+    const { plan, signer } = review(config, node, original);
+    const [privateKey, key] = [config.members.key, ownKeyOf(config)];
+    if (signer === undefined || privateKey === undefined || key === undefined) return plan;
+    const signature = Buffer.from(privateKey.sign(recoveryBytes(plan, node.final))).toString('hex');
+    const others = plan.signatures.filter((other) => other.key !== key);
+    return { ...plan, signatures: [...others, { key, final: node.final, signature }] };
+  });
+}
+
+/** Running it again completes an interrupted installation. @throws RecoveryError, DataDirInUseError */
+export function installRecovery(config: NodeConfig, plan: RecoveryPlan): Installation {
+  checkSignatures(plan);
+  const missing = missingSigners(plan).map(({ name }) => name);
+  if (missing.length > 0) {
+    throw new RecoveryError(`the plan lacks the signature of ${list(missing)}: run --sign there first`);
+  }
+  const version = recoveredVersion(plan);
+  return withStoppedNode(config, isAdded(config, plan), (node): Installation => {
+    if (node.unfinishedInstall !== version.id) {
+      if (isInstalled(node, version)) return { kind: 'unchanged' };
+      checkIsCurrent(config, node, plan);
+    }
+    const losses = lossesOf(node.chain, node.final, plan.start);
+    node.install([...plan.history, version]);
+    return { kind: 'installed', losses };
+  });
+}
+
+function review(config: NodeConfig, node: StoppedNode, original: RecoveryPlan): Review {
+  checkSignatures(original);
+  if (isInstalled(node, recoveredVersion(original)))
+    throw new RecoveryError('this node has already installed the plan');
+  const { plan, amendments } = amend(original, node);
+  const isUnknown = ({ id }: Version): boolean => !node.history.some((version) => version.id === id);
+  return {
+    plan,
+    amendments,
+    losses: lossesOf(node.chain, node.final, plan.start),
+    unknownVersions: [...plan.history, ...plan.abandoned].filter(isUnknown),
+    unknownKeys: unknownKeys(plan, node.history, node.file).filter(({ key }) => key !== ownKeyOf(config)),
+    signer: recoveredVersion(plan).members.find(({ key }) => key === ownKeyOf(config))?.name,
+  };
+}
+
+/** @throws RecoveryError if the node has learnt something since the plan was signed. */
+function checkIsCurrent(config: NodeConfig, node: StoppedNode, plan: RecoveryPlan): void {
+  checkApplies(plan, node);
+  const missing = versionsMissingFrom(plan, node.history).at(-1);
+  if (missing !== undefined) {
+    throw new RecoveryError(
+      `the plan is older than this node's version ${missing.number} of the member list: amend it with --sign here`,
+    );
+  }
+  const own = plan.signatures.find(({ key }) => key === ownKeyOf(config));
+  if (own !== undefined && own.final !== node.final) {
+    throw new RecoveryError("the plan is older than this node's final block: review it with --sign here again");
+  }
+}
+
+function isInstalled({ history }: StoppedNode, version: Version): boolean {
+  return history[version.number]?.id === version.id;
+}
+
+/** The node of an added key may never have run. */
+function isAdded(config: NodeConfig, { add }: RecoveryPlan): boolean {
+  return hasKey(add, ownKeyOf(config) ?? '');
+}
+
+function startOf(node: StoppedNode, { at, before }: RecoveryRequest): RecoveryStart {
+  if (at !== undefined) {
+    const { chain, history } = node;
+    const [block, handover] = [findBlock(node, at), chain.node(inForce(history).block)];
+    if (handover !== undefined && !chain.contains(block, handover) && !chain.contains(handover, block)) {
+      throw new RecoveryError("this node's member list is from another branch: make the plan on the chosen branch");
+    }
+    return { kind: 'at', block: placeOf(block) };
+  }
+  if (before !== undefined) {
+    const { hash, parent } = findBlock(node, before);
+    if (parent === undefined) throw new RecoveryError('the genesis cannot be dropped: name a later block');
+    return { kind: 'before', block: placeOf(parent), droppedChild: hash };
+  }
+  const final = node.chain.node(node.final);
+  if (final !== undefined) return { kind: 'highest-final', block: placeOf(final) };
+  throw new RecoveryError(
+    `this node lacks its final block ${node.final}: make the plan on another node, or choose a block with --at`,
+  );
+}
+
+function findBlock({ chain }: StoppedNode, name: string): BlockNode {
+  const isHash = /^[\da-f]{64}$/i.test(name);
+  if (!isHash && !/^\d{1,10}$/.test(name)) throw new RecoveryError(`${name} is neither a height nor a full block hash`);
+  const block = isHash ? chain.node(name.toLowerCase()) : chain.nodeAt(Number(name));
+  if (block !== undefined) return block;
+  throw new RecoveryError(`this node has no block ${name}: its chain ends at height ${chain.tip.height}`);
+}
+
+function placeOf({ hash, height }: BlockNode): PlacedBlock {
+  return { hash, height };
+}

@@ -1,0 +1,121 @@
+import { basename, dirname, join, resolve } from 'node:path';
+import type { Hash } from '../../consensus/codec.js';
+import { votersIn, type FileKey } from '../../consensus/membership/member-file.js';
+import { RecoveryError } from '../../consensus/membership/recovery-plan.js';
+import type { NodeKnowledge } from '../../consensus/membership/recovery-review.js';
+import { inForce, versionZero, type History, type MemberKey } from '../../consensus/membership/version.js';
+import type { ChainService } from '../chain/chain.service.js';
+import { createLogger, type Logger } from '../common/logger.js';
+import { paramsOf } from '../config/consensus-params.js';
+import type { MembersSection, NodeConfig } from '../config/node-config.js';
+import { HISTORY_FILE, HistoryKeeper } from '../members/history-keeper.js';
+import { ListFile } from '../members/list-file.js';
+import { voteFileOf } from '../members/open-record.js';
+import { openPastVotes } from '../members/past-votes.store.js';
+import { openSaveCounter } from '../members/save-counter.store.js';
+import { UnfinishedInstall } from '../members/unfinished-install.js';
+import { pinnedListOf } from '../members/version-zero.js';
+import type { KeptVotes } from '../members/vote-file.js';
+import { offlineChain } from '../reindex.js';
+import { DATABASE_FILE } from '../storage/data-files.js';
+import { hasDatabase } from '../storage/database-file.js';
+import { openDatabase, type Database } from '../storage/database.js';
+import { keepOwner } from '../storage/keep-owner.js';
+
+/** The chain, the member list and the vote record of a node whose data directory this process has locked. */
+export class StoppedNode implements NodeKnowledge {
+  readonly chain: ChainService;
+  readonly file: readonly FileKey[];
+  readonly history: History;
+  readonly isPinned: boolean;
+  readonly final: Hash;
+  readonly hasContradiction: boolean;
+  readonly #histories: HistoryKeeper;
+  readonly #record: KeptVotes | undefined;
+
+  constructor(
+    private readonly config: NodeConfig,
+    list: NonNullable<MembersSection['list']>,
+    private readonly database: Database,
+    log: Logger,
+  ) {
+    this.chain = offlineChain(database, paramsOf(config), log);
+    const network = this.chain.genesis.hash;
+    this.file = new ListFile(list.path, list.file, network).keys;
+    const loaded = voteFileOf(config)?.load(network);
+    this.#record = loaded === 'new' ? undefined : loaded;
+    const pinned = pinnedListOf(this.#record, this.file);
+    this.isPinned = pinned !== undefined;
+    this.#histories = new HistoryKeeper(database, network, config.members.votesPath);
+    this.history = this.#histories.load()?.history ?? [versionZero(network, pinned?.members ?? votersIn(this.file))];
+    const version = inForce(this.history);
+    const record = this.#record?.genesis === version.id ? this.#record : undefined;
+    // Either the record or the database may be an old copy.
+    const [commit] = openPastVotes(database, version.id, network).lastFinal();
+    const isDatabaseAhead = commit !== undefined && commit.round > (record?.final.round ?? 0);
+    this.final = isDatabaseAhead ? commit.hash : (record?.final.hash ?? version.block);
+    this.hasContradiction = record?.contradiction !== undefined;
+  }
+
+  /** The id of the version whose installation was interrupted. */
+  get unfinishedInstall(): string | undefined {
+    return new UnfinishedInstall(this.database).versionId;
+  }
+
+  /** Puts the last version of the history in force. The node refuses to start until this has run to its end. */
+  install(history: History): void {
+    const { id, block, members } = inForce(history);
+    const marker = new UnfinishedInstall(this.database);
+    marker.begin(id);
+    this.#histories.save({ history, commits: this.#histories.load()?.commits ?? {} });
+    // A record of this version may contain votes, if only the versions were lost.
+    if (this.#record?.genesis !== id) {
+      const counter = openSaveCounter(this.database);
+      const saves = Math.max(counter.load(), this.#record?.saves ?? 0) + 1;
+      const start = { round: 0, hash: block, votes: [] };
+      voteFileOf(this.config)?.save({
+        genesis: id,
+        network: history[0].id,
+        isRecovering: false,
+        lists: [members.map(({ name }) => name)],
+        own: [],
+        certified: start,
+        final: start,
+        forgotten: 0,
+        saves,
+      });
+      counter.save(saves);
+    }
+    marker.end();
+  }
+}
+
+/** Undefined on a node that only follows. */
+export function ownKeyOf({ members: { key } }: NodeConfig): MemberKey | undefined {
+  return key && Buffer.from(key.publicKey).toString('hex');
+}
+
+/**
+ * Locks the data directory while `work` runs.
+ * @param mayBeNew whether a missing database is created. Otherwise it is taken as the sign of a wrong directory.
+ * @throws DataDirInUseError while the node runs, RecoveryError, ConfigError
+ */
+export function withStoppedNode<T>(config: NodeConfig, mayBeNew: boolean, work: (node: StoppedNode) => T): T {
+  const { list } = config.members;
+  if (list === undefined) throw new RecoveryError('this node has no list of members (members.list)');
+  const dataDir = resolve(config.node.dataDir);
+  if (!mayBeNew && !hasDatabase(join(dataDir, DATABASE_FILE))) {
+    throw new RecoveryError(`there is no database in ${dataDir}: check --data-dir, or start and stop the node once`);
+  }
+  const recordPath = voteFileOf(config)?.path ?? join(dataDir, DATABASE_FILE);
+  const handOvers = [keepOwner(dataDir), keepOwner(dirname(recordPath), [basename(recordPath), HISTORY_FILE])];
+  const { logger: log } = createLogger({ logLevel: 'silent', logFormat: 'json' });
+  let database: Database | undefined;
+  try {
+    database = openDatabase(dataDir, log);
+    return work(new StoppedNode(config, list, database, log));
+  } finally {
+    database?.close();
+    for (const handOver of handOvers) handOver();
+  }
+}
