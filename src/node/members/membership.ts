@@ -1,7 +1,8 @@
 import { confirmersOf, type Endorsement } from '../../consensus/membership/endorsement.js';
 import { votersIn } from '../../consensus/membership/member-file.js';
 import { rosterOfFile, rosterOfHistory, type Roster } from '../../consensus/membership/roster.js';
-import { hasKey, inForce, readHistory, versionOf, versionZero } from '../../consensus/membership/version.js';
+import { hasKey, inForce, lastRecoveryTime, readHistory } from '../../consensus/membership/version.js';
+import { versionOf, versionZero } from '../../consensus/membership/version.js';
 import type { History, MemberKey, Version } from '../../consensus/membership/version.js';
 import { wishOf, type Wish } from '../../consensus/membership/wish.js';
 import type { ListStatus, SignedVote } from '../../consensus/vote.js';
@@ -177,10 +178,15 @@ export class Membership {
       hasKey(this.version.members, key) || hasKey(votersIn(this.file.keys), key);
     const isPast = this.history.slice(0, -1).some(({ id }) => id === versionId);
     if (!isPast) this.#endorsements.take(versionId, endorsements.filter(isTrusted), onCheck);
-    if (texts.length < this.history.length || this.#endorsements.of(versionId).length === 0) return;
+    if (isPast || texts.length === 0 || this.#endorsements.of(versionId).length === 0) return;
     const offered = readHistory(this.history[0], texts);
     if (offered === undefined || inForce(offered).id !== versionId) return;
-    const recovery = offered.slice(this.history.length).find((version) => version.recovery !== undefined);
+    // This node's history may be the longer one, if the recovery abandoned its branch.
+    const installedAt = lastRecoveryTime(this.history);
+    const recovery = offered.find(
+      (version) =>
+        version.recovery !== undefined && (version.number > this.version.number || version.time > installedAt),
+    );
     // A recovery may undo final blocks, so only the operator can install it.
     if (recovery !== undefined && !this.isProvisional) this.#uninstalledRecovery = recovery.number;
     else if (this.#endorsements.vouchFor(offered, this.history, this.file.keys, this.#parts.gate.key)) {
