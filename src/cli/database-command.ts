@@ -27,8 +27,9 @@ export function databaseCommand(name: string, summary: string): Command {
 export function locateDatabase(
   options: DatabaseOptions,
   { env }: Terminal,
+  { needsMembers = false }: { readonly needsMembers?: boolean } = {},
 ): { readonly config: NodeConfig; readonly dataDir: string } {
-  const config = loadConfig({ path: options.config, env, needsTls: false });
+  const config = loadConfig({ path: options.config, env, needsTls: false, needsMembers });
   const given = options.dataDir ?? config.node.dataDir;
   if (given === ':memory:') {
     throw new CliError(

@@ -16,6 +16,7 @@ const NOT_RUN: readonly (readonly [RegExp, string])[] = [
   [/\bdocker\b/, 'needs a Docker engine: test/e2e'],
   [/\bkubectl\b/, 'needs a cluster: kubernetes.spec.ts checks the manifests'],
   [/^(useradd|ufw|systemctl) /, 'changes the machine'],
+  [/member recover|^# On every node/, 'needs stopped members: test/integration/member-recover.spec.ts runs these'],
   [/10\.0\.0\.|acme|bolt|dora|^chown /, 'three-companies.spec.ts runs these'],
   [/--tls|minichain start|--config config/, 'a node or cluster of its own: test/integration and src/cli run these'],
   [/\.cookie/, 'needs a node with JSON-RPC: opentimestamps.spec.ts and rpc-server.spec.ts run these'],

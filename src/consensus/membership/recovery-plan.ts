@@ -1,4 +1,5 @@
 // The plan of a recovery: a version of the member list that every key in it signs, in place of a quorum of the old list.
+import { locatorHeights, type BlockNode } from '../block-tree.js';
 import { hashToBytes, type Hash } from '../codec.js';
 import { isSignedBy } from '../ed25519.js';
 import { sha256 } from '../hash.js';
@@ -16,6 +17,8 @@ export class RecoveryError extends Error {
 export interface PlacedBlock {
   readonly hash: Hash;
   readonly height: number;
+  /** Its ancestors at the heights of a block locator, so that a node without this block can find the fork. */
+  readonly locator: readonly Hash[];
 }
 
 /** The block at which voting resumes, and how it was chosen. */
@@ -55,6 +58,15 @@ export interface RecoveryPlan {
 }
 
 const DOMAIN = Buffer.from('minichain recovery');
+
+export function placeOf(block: BlockNode): PlacedBlock {
+  const heights = new Set(locatorHeights(block.height));
+  const locator: Hash[] = [];
+  for (let ancestor = block.parent; ancestor !== undefined; ancestor = ancestor.parent) {
+    if (heights.has(ancestor.height)) locator.push(ancestor.hash);
+  }
+  return { hash: block.hash, height: block.height, locator };
+}
 
 /** The version that the plan installs. @throws RecoveryError if the plan does not result in a valid one. */
 export function recoveredVersion(plan: RecoveryPlan): Version {
@@ -97,6 +109,7 @@ export function planId(plan: RecoveryPlan): string {
   const lines = [
     `version ${recoveredVersion(plan).id}`,
     `start ${start.kind} ${start.block.height}`,
+    ...start.block.locator.map((hash) => `locator ${hash}`),
     ...without.map((name) => `without ${name}`),
     ...add.map(({ key }) => `add ${key}`),
     ...abandoned.map(({ id }) => `abandoned ${id}`),

@@ -1,8 +1,8 @@
 // Compares the plan of a recovery with what one node knows, and amends it with what only that node knows.
-import type { BlockNode } from '../block-tree.js';
+import { locatorHeights, type BlockNode } from '../block-tree.js';
 import type { Hash } from '../codec.js';
 import type { VotedChain } from '../finality.js';
-import { RecoveryError, type RecoveryPlan } from './recovery-plan.js';
+import { RecoveryError, placeOf, type RecoveryPlan } from './recovery-plan.js';
 import { hasSameMembers, inForce, type History, type Version } from './version.js';
 
 /** What a stopped node knows. */
@@ -72,8 +72,7 @@ export function amend(original: RecoveryPlan, node: NodeKnowledge): Amended {
   }
   const higher = plan.start.kind === 'highest-final' ? higherFinalBlock(plan, node) : undefined;
   if (higher !== undefined) {
-    const block = { hash: higher.hash, height: higher.height };
-    change('higher-final-block', { start: { kind: 'highest-final', block } });
+    change('higher-final-block', { start: { kind: 'highest-final', block: placeOf(higher) } });
   }
   return { plan, amendments };
 }
@@ -106,7 +105,12 @@ function higherFinalBlock({ start }: RecoveryPlan, node: NodeKnowledge): BlockNo
       `this node lacks its final block ${node.final}: restore a newer backup, or make a plan with --at`,
     );
   }
-  if (planned === undefined ? own.height < start.block.height : chain.contains(planned, own)) return undefined;
-  if (planned !== undefined && chain.contains(own, planned)) return own;
+  if (planned === undefined) {
+    const ancestor = start.block.locator[locatorHeights(start.block.height).indexOf(own.height) - 1];
+    if (own.height < start.block.height && (ancestor ?? own.hash) === own.hash) return undefined;
+    throw conflict;
+  }
+  if (chain.contains(planned, own)) return undefined;
+  if (chain.contains(own, planned)) return own;
   throw conflict;
 }

@@ -23,6 +23,8 @@ export interface ConfigInput {
   readonly hostName?: string | undefined;
   /** false: for work without the network. The files of network.tls and witness.key may then be missing, or closed to this user. */
   readonly needsTls?: boolean | undefined;
+  /** Whether the files of [members] are read; by default as `needsTls`. */
+  readonly needsMembers?: boolean | undefined;
   readonly flags?: StartFlags | undefined;
 }
 
@@ -39,7 +41,10 @@ export interface StartFlags {
  * @throws ConfigError that names every mistake.
  */
 export function loadConfig(
-  options: { readonly path?: string | undefined } & Pick<ConfigInput, 'env' | 'needsTls' | 'flags'> = {},
+  options: { readonly path?: string | undefined } & Pick<
+    ConfigInput,
+    'env' | 'needsTls' | 'needsMembers' | 'flags'
+  > = {},
 ): NodeConfig {
   const { path, env = process.env, ...rest } = options;
   if (path === undefined) return parseConfig({ env, ...rest });
@@ -94,9 +99,10 @@ export function parseConfig(input: ConfigInput): NodeConfig {
   const witnessKey = needsTls
     ? readWitnessKey(right.witness.key, right.network.name, placeOf('witness', 'key'), problems)
     : undefined;
-  const members = needsTls
-    ? readMembers(right.members, right.network.name, (key) => placeOf('members', key), problems)
-    : { list: undefined, key: undefined, votesPath: undefined };
+  const members =
+    (input.needsMembers ?? needsTls)
+      ? readMembers(right.members, right.network.name, (key) => placeOf('members', key), problems)
+      : { list: undefined, key: undefined, votesPath: undefined };
   if (problems.length > 0) throw new ConfigError(problems);
   const values = config as SettingValues;
   if (values.node.dataDir === '') values.node.dataDir = `data/${values.node.nodeId}`;

@@ -1,4 +1,4 @@
-import { findForkPoint, type BlockNode } from '../../consensus/block-tree.js';
+import { findForkPoint, locatorHeights, type BlockNode } from '../../consensus/block-tree.js';
 import { decodeBlock } from '../../consensus/block.js';
 import type { Hash } from '../../consensus/codec.js';
 import type { RecoveryStart } from '../../consensus/membership/recovery-plan.js';
@@ -10,26 +10,34 @@ export type Losses =
   | { readonly kind: 'none' }
   /** The node lacks its own final block, so it cannot count what is lost. */
   | { readonly kind: 'final-block-missing'; readonly hash: Hash }
-  /** The node lacks the plan's first block, which is higher than its final block and may be on the same branch. */
-  | { readonly kind: 'start-missing'; readonly finalHeight: number }
-  /** The node lacks the plan's first block, and its own final block cannot be before it. */
-  | { readonly kind: 'other-branch'; readonly finalHeight: number }
-  /** `dropped` blocks leave the chain. `reopened` ones stay, but have to become final again. */
-  | { readonly kind: 'dropped' | 'reopened'; readonly from: number; readonly to: number; readonly entries: number };
+  | {
+      /**
+       * - `dropped`: the blocks leave the chain.
+       * - `at-most`: the node lacks the plan's branch, which may contain some or all of the blocks.
+       * - `reopened`: the blocks stay, but have to become final again.
+       */
+      readonly kind: 'dropped' | 'at-most' | 'reopened';
+      readonly from: number;
+      readonly to: number;
+      readonly entries: number;
+    };
 
 export function lossesOf(chain: ChainService, finalHash: Hash, start: RecoveryStart): Losses {
-  if (finalHash === start.block.hash) return { kind: 'none' };
-  const [final, first] = [chain.node(finalHash), chain.node(start.block.hash)];
+  const { hash, height, locator } = start.block;
+  if (finalHash === hash) return { kind: 'none' };
+  const final = chain.node(finalHash);
   if (final === undefined) return { kind: 'final-block-missing', hash: finalHash };
-  if (first === undefined) {
-    return { kind: final.height < start.block.height ? 'start-missing' : 'other-branch', finalHeight: final.height };
+  const [stored = chain.genesis] = [hash, ...locator].flatMap((known) => chain.node(known) ?? []);
+  if (chain.contains(stored, final)) return { kind: 'none' };
+  const fork = findForkPoint(stored, final);
+  const range = { from: fork.height + 1, to: final.height, entries: countEntries(chain, fork, final) };
+  if (fork.hash !== stored.hash) return { kind: 'dropped', ...range };
+  if (stored.hash !== hash) {
+    // The node lacks the next block of the locator. If that is not the child, the fork may be in between.
+    return { kind: locatorHeights(height).includes(fork.height + 1) ? 'dropped' : 'at-most', ...range };
   }
-  if (chain.contains(first, final)) return { kind: 'none' };
-  const fork = findForkPoint(first, final);
   const barred = start.kind === 'before' ? chain.node(start.droppedChild) : undefined;
-  const isDropped = fork.hash !== first.hash || (barred !== undefined && chain.contains(final, barred));
-  const entries = countEntries(chain, fork, final);
-  return { kind: isDropped ? 'dropped' : 'reopened', from: fork.height + 1, to: final.height, entries };
+  return { kind: barred !== undefined && chain.contains(final, barred) ? 'dropped' : 'reopened', ...range };
 }
 
 function countEntries(chain: ChainService, after: BlockNode, last: BlockNode): number {

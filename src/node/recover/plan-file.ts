@@ -10,7 +10,7 @@ const hash = z.string().regex(/^[\da-f]{64}$/);
 const name = z.string().refine((text) => isMemberName(text) && text.isWellFormed());
 const seconds = z.int().min(0);
 const members = z.array(z.strictObject({ name, key: hash }));
-const block = z.strictObject({ hash, height: z.int().min(0) });
+const block = z.strictObject({ hash, height: z.int().min(0), locator: z.array(hash) });
 const schema = z.strictObject({
   format: z.literal(FORMAT),
   network: hash,

@@ -2,8 +2,8 @@
 import { list } from '../../common/words.js';
 import type { BlockNode } from '../../consensus/block-tree.js';
 import { RecoveryError, checkSignatures, missingSigners } from '../../consensus/membership/recovery-plan.js';
-import { recoveredVersion, recoveryBytes, unknownKeys } from '../../consensus/membership/recovery-plan.js';
-import type { PlacedBlock, RecoveryPlan, RecoveryStart } from '../../consensus/membership/recovery-plan.js';
+import { placeOf, recoveredVersion, recoveryBytes, unknownKeys } from '../../consensus/membership/recovery-plan.js';
+import type { RecoveryPlan, RecoveryStart } from '../../consensus/membership/recovery-plan.js';
 import { amend, checkApplies, versionsMissingFrom, type Amended } from '../../consensus/membership/recovery-review.js';
 import { hasKey, inForce, lastRecoveryTime } from '../../consensus/membership/version.js';
 import type { ListedMember, Version } from '../../consensus/membership/version.js';
@@ -56,6 +56,12 @@ export function planRecovery(
       abandoned: [],
       signatures: [],
     };
+    const first = node.chain.node(plan.start.block.hash);
+    if (first !== undefined && first.time > time + node.chain.params.maxFutureSeconds) {
+      throw new RecoveryError(
+        `block ${first.height} is from the future, so no block could follow it: give --before the first such block`,
+      );
+    }
     return review(config, node, plan).plan;
   });
 }
@@ -166,8 +172,4 @@ function findBlock({ chain }: StoppedNode, name: string): BlockNode {
   const block = isHash ? chain.node(name.toLowerCase()) : chain.nodeAt(Number(name));
   if (block !== undefined) return block;
   throw new RecoveryError(`this node has no block ${name}: its chain ends at height ${chain.tip.height}`);
-}
-
-function placeOf({ hash, height }: BlockNode): PlacedBlock {
-  return { hash, height };
 }

@@ -1,0 +1,242 @@
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { afterEach, expect, it } from 'vitest';
+import { missingSigners, recoveredVersion, type RecoveryPlan } from '../../src/consensus/membership/recovery-plan.js';
+import { versionOf, versionZero, type ListedMember } from '../../src/consensus/membership/version.js';
+import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
+import { parseConfig } from '../../src/node/config/load-config.js';
+import type { NodeConfig } from '../../src/node/config/node-config.js';
+import { MembersService } from '../../src/node/members/members.service.js';
+import { readPlan, writePlan } from '../../src/node/recover/plan-file.js';
+import { installRecovery, planRecovery, reviewRecovery, signRecovery } from '../../src/node/recover/recover-members.js';
+import type { RecoveryRequest } from '../../src/node/recover/recover-members.js';
+import { runCli } from '../../src/run-cli.js';
+import { run } from '../support/cli-rig.js';
+import { memberFolder } from '../support/members.js';
+import { testKey } from '../support/signing.js';
+import { SimNetwork } from '../support/sim-network.js';
+
+const THREE = ['acme', 'bolt', 'corp'];
+let net: SimNetwork;
+
+const line = (key: string, options = ''): string =>
+  `${key.split('-')[0]} ${options}${publicKeyLine(testKey(key).publicKey)}\n`;
+const listed = (name: string, key = name): ListedMember => ({
+  name,
+  key: Buffer.from(testKey(key).publicKey).toString('hex'),
+});
+const pathOf = (...parts: readonly string[]): string => join(net.directory, ...parts);
+const members = (node: string): MembersService => net.node(node).app.get(MembersService);
+const namesOf = (list: readonly ListedMember[]): string[] => list.map(({ name }) => name);
+
+function settingsOf(node: string): Record<string, string> {
+  const folder = existsSync(pathOf('keys', node)) && { MEMBERS_FOLDER: pathOf('keys', node) };
+  return { NETWORK_NAME: 'members', MEMBERS_LIST: pathOf(`${node}.txt`), ...folder };
+}
+
+function envOf(node: string): Record<string, string> {
+  const settings = { ...settingsOf(node), NODE_NODE_ID: node, NODE_DATA_DIR: pathOf(node), BLOCKCHAIN_DIFFICULTY: '0' };
+  return Object.fromEntries(Object.entries(settings).map(([name, value]) => [`MINICHAIN_${name}`, value]));
+}
+
+const configOf = (node: string): NodeConfig => parseConfig({ env: envOf(node) });
+
+async function add(node: string, keys: readonly string[], key: string | null = node): Promise<void> {
+  writeFileSync(pathOf(`${node}.txt`), keys.map((one) => line(one)).join(''));
+  if (key !== null) memberFolder(pathOf('keys'), node, key);
+  await net.add(node, { bootstrap: keys, autoMine: true, isDurable: true, settings: settingsOf(node) });
+}
+
+async function found(keys: readonly string[]): Promise<void> {
+  net = new SimNetwork();
+  for (const key of keys) await add(key, keys);
+  await net.inVersion(1);
+}
+
+async function stop(...nodes: readonly string[]): Promise<void> {
+  for (const node of nodes) await net.stop(node);
+}
+
+/** The first node makes the plan, and all sign in this order. */
+function signed(request: RecoveryRequest, ...nodes: readonly [string, ...string[]]): RecoveryPlan {
+  const plan = planRecovery(configOf(nodes[0]), request, Math.floor(net.clock.nowMs() / 1000));
+  return nodes.reduce((passed, node) => readPlan(writePlan(signRecovery(configOf(node), passed))), plan);
+}
+
+async function resume(plan: RecoveryPlan, ...nodes: readonly [string, ...string[]]): Promise<void> {
+  for (const node of nodes) installRecovery(configOf(node), plan);
+  for (const node of nodes) await net.restart(node);
+  await net.post(nodes[0], 'after the recovery');
+  await net.inVersion(recoveredVersion(plan).number, nodes);
+  await net.signed();
+  expect(nodes.flatMap((node) => members(node).alarms)).toEqual([]);
+}
+
+afterEach(() => net.close());
+
+it('recovers from version 0, and a follower installs the plan too', async () => {
+  net = new SimNetwork();
+  const five = [...THREE, 'dora', 'erin'];
+  for (const key of five.slice(0, 4)) await add(key, five);
+  await add('watcher', five, null);
+  await net.post('acme', 'in version 0');
+  await net.final();
+  await stop(...five.slice(0, 4), 'watcher');
+  const plan = signed({ without: ['corp', 'dora', 'erin'] }, 'acme', 'bolt');
+  expect(recoveredVersion(plan).past.map(namesOf)).toEqual([five]);
+  await resume(plan, 'acme', 'bolt', 'watcher');
+  expect(members('watcher').voters!.names).toEqual(['acme', 'bolt']);
+  expect(net.violations).toEqual([]);
+});
+
+it('a signer with a later version and a higher final block amends the plan, which voids signatures', async () => {
+  await found([...THREE, 'dora']);
+  await stop('acme');
+  const file = THREE.map((key) => line(key)).join('') + line('dora', 'valid-before="20260101Z" ');
+  for (const node of ['bolt', 'corp', 'dora']) writeFileSync(pathOf(`${node}.txt`), file);
+  await net.inVersion(2);
+  await stop('bolt', 'corp', 'dora');
+  const first = signed({ without: ['corp', 'dora'] }, 'acme');
+  expect(reviewRecovery(configOf('bolt'), first).amendments).toEqual(['later-versions', 'higher-final-block']);
+  const amended = signRecovery(configOf('bolt'), first);
+  expect(namesOf(missingSigners(amended))).toEqual(['acme']);
+  expect(reviewRecovery(configOf('acme'), amended).unknownVersions).toMatchObject([{ number: 2 }]);
+  await resume(signRecovery(configOf('acme'), amended), 'acme', 'bolt');
+  expect(net.violations).toEqual([]);
+});
+
+it('keeps the lists of a losing branch, whose node fetches the chosen one although it has less work', async () => {
+  await found(THREE);
+  const fork = members('acme').finalBlock!.height;
+  await stop('bolt');
+  cpSync(pathOf('bolt'), pathOf('twin'), { recursive: true });
+  cpSync(pathOf('keys/bolt'), pathOf('keys/twin'), { recursive: true });
+  net.partition(['acme', 'bolt'], ['corp', 'twin']);
+  await net.restart('bolt');
+  await add('twin', THREE, 'bolt');
+  await net.post('acme', 'chosen');
+  await net.final(['acme', 'bolt']);
+  const file = line('acme', 'valid-before="20260101Z" ') + line('bolt') + line('corp');
+  for (const node of ['corp', 'twin']) writeFileSync(pathOf(`${node}.txt`), file);
+  await net.inVersion(2, ['corp', 'twin']);
+  const dropped = await net.post('corp', 'losing');
+  await net.mine('corp', 10);
+  await net.final(['corp', 'twin']);
+  const losingHeight = members('corp').finalBlock!.height;
+  const at = members('acme').finalBlock!.hash;
+  await stop(...THREE, 'twin');
+  net.heal();
+  const { losses } = reviewRecovery(configOf('corp'), signed({ at, without: ['bolt'] }, 'acme'));
+  // Two approvals and one post.
+  expect(losses).toEqual({ kind: 'dropped', from: fork + 1, to: losingHeight, entries: 3 });
+  expect(() => signed({ without: ['bolt'] }, 'acme', 'corp')).toThrow('contradict each other');
+  const plan = signed({ at, without: ['bolt'] }, 'acme', 'corp', 'acme');
+  expect(recoveredVersion(plan).past.map(namesOf)).toEqual([['bolt', 'corp']]);
+  await resume(plan, 'acme', 'corp');
+  expect(net.node('acme').chain.hasTransaction(dropped)).toBe(true);
+  // The twin's abandoned version has the same number as the recovery.
+  await net.restart('twin');
+  await net.until('the twin warns', () => members('twin').warnings.join().includes('install their file here too'));
+});
+
+it('members that restored backups from before their version resume at a stored block', async () => {
+  net = new SimNetwork();
+  for (const key of ['acme', 'bolt']) await add(key, ['acme', 'bolt']);
+  await net.inVersion(1);
+  await stop('acme', 'bolt');
+  for (const node of ['acme', 'bolt']) {
+    net.eraseDisk(node);
+    await net.restart(node);
+    await net.stop(node);
+  }
+  expect(() => signed({ without: ['bolt'] }, 'acme')).toThrow('lacks its final block');
+  await resume(signed({ at: '0' }, 'acme', 'bolt'), 'acme', 'bolt');
+});
+
+it('a sole member replaces its lost key', async () => {
+  await found(['acme']);
+  await stop('acme');
+  rmSync(pathOf('keys/acme'), { recursive: true });
+  memberFolder(pathOf('keys'), 'acme', 'acme-2');
+  expect(() => signed({ without: ['acme'] }, 'acme')).toThrow('no member would remain');
+  expect(() => signed({ add: [listed('acme')] }, 'acme')).toThrow('was used before');
+  await resume(signed({ add: [listed('acme', 'acme-2')] }, 'acme'), 'acme');
+});
+
+it('a member without a vote record installs, and an interrupted installation is completed by the next', async () => {
+  await found(THREE);
+  await stop(...THREE);
+  rmSync(pathOf('keys/bolt/votes.json'));
+  const plan = signed({ without: ['corp'] }, 'acme', 'bolt');
+  // The record cannot be written while this is in the way, but the versions can.
+  mkdirSync(pathOf('keys/acme/votes.json.new'));
+  expect(() => installRecovery(configOf('acme'), plan)).toThrow('EISDIR');
+  rmSync(pathOf('keys/acme/votes.json.new'), { recursive: true });
+  // A node that fails to start keeps its lock until the process ends, so a copy is started.
+  cpSync(pathOf('acme'), pathOf('copy'), { recursive: true });
+  await expect(add('copy', THREE, null)).rejects.toThrow('was interrupted');
+  await resume(plan, 'acme', 'bolt');
+});
+
+it('installing twice keeps the votes, and older plans are refused', async () => {
+  await found(THREE);
+  await stop(...THREE);
+  const outrun = signed({ without: ['corp'] }, 'acme', 'bolt');
+  for (const node of THREE) await net.restart(node);
+  await net.post('acme', 'the quorum was not lost after all');
+  await net.final();
+  await stop(...THREE);
+  expect(() => installRecovery(configOf('acme'), outrun)).toThrow("older than this node's final block");
+  const plan = signed({ without: ['corp'] }, 'acme', 'bolt');
+  await resume(plan, 'acme', 'bolt');
+  await stop('acme');
+  const record = readFileSync(pathOf('keys/acme/votes.json'), 'utf8');
+  expect(installRecovery(configOf('acme'), plan)).toEqual({ kind: 'unchanged' });
+  expect(readFileSync(pathOf('keys/acme/votes.json'), 'utf8')).toBe(record);
+  expect(() => installRecovery(configOf('acme'), outrun)).toThrow('older than the recovery');
+  expect(() => signRecovery(configOf('acme'), plan)).toThrow('already installed');
+});
+
+it('refuses a running node, a missing signature, a changed plan and another network', async () => {
+  await found(THREE);
+  expect(() => signed({ without: ['corp'] }, 'acme')).toThrow('in use');
+  await stop(...THREE);
+  expect(() => signed({ without: ['dora'] }, 'acme')).toThrow('dora is not a member');
+  expect(() => signed({ before: '0' }, 'acme')).toThrow('genesis cannot be dropped');
+  expect(() => signed({ at: '99' }, 'acme')).toThrow('has no block 99');
+  expect(() => planRecovery(configOf('acme'), { at: '1' }, 1)).toThrow('is from the future');
+  const plan = signed({ without: ['corp'] }, 'acme');
+  const bolt = configOf('bolt');
+  expect(() => installRecovery(bolt, plan)).toThrow('lacks the signature of bolt');
+  const changes: Partial<RecoveryPlan>[] = [{ without: [] }, { add: [listed('dora')] }, { time: plan.time + 1 }];
+  for (const change of changes) expect(() => signRecovery(bolt, { ...plan, ...change })).toThrow('was changed');
+  expect(() => readPlan(writePlan(plan).replace('"add"', '"past": [], "add"'))).toThrow('is not a plan');
+  const history = [versionZero('ab'.repeat(32), [listed('bolt')])] as const;
+  expect(() => signRecovery(bolt, { ...plan, history, signatures: [] })).toThrow('another network');
+});
+
+it('the command signs only with consent, and warns about lists that the node never had', async () => {
+  await found(THREE);
+  await stop(...THREE);
+  const path = pathOf('our plan.json');
+  const argv = ['member', 'recover', '--without', 'corp', '--out', path];
+  const refused = await run(argv, { env: envOf('acme'), stdin: 'yes\n' });
+  expect(refused).toMatchObject({ code: 1, err: expect.stringContaining('--yes') });
+  expect(refused.out).toMatch(/lose their vote.*\n {2}SHA256:\S+ {2}corp\n/);
+  const answer = (text: string): Promise<number> => {
+    const stdin = Object.assign(Readable.from([text]), { isTTY: true });
+    return runCli(argv, { env: envOf('acme'), stdin, stdout: { write() {} }, stderr: { write() {} } });
+  };
+  expect([await answer('no\n'), existsSync(path)]).toEqual([1, false]);
+  expect([await answer('yes\n'), existsSync(path)]).toEqual([0, true]);
+  expect((await run([...argv, '--yes'], { env: envOf('acme') })).err).toContain('may contain signatures');
+
+  const plan = readPlan(readFileSync(path, 'utf8'));
+  const next = { ...recoveredVersion(plan), members: [listed('acme', 'other')], recovery: undefined };
+  writeFileSync(path, writePlan({ ...plan, abandoned: [versionOf(next, next.block, next.time)], signatures: [] }));
+  const { out } = await run(['member', 'recover', '--sign', path], { env: envOf('bolt'), width: 80 });
+  expect(out).toContain("Warning: this node never had the plan's version 2");
+  expect(out).toContain('Warning: this node has never seen these keys');
+  expect(out.split('\n').filter((text) => text.length > 80)).toEqual([]);
+});
