@@ -5,6 +5,7 @@ import { exportCommand } from './export.js';
 import { keyCommand } from './key.js';
 import { listCommand } from './list.js';
 import { migrateCommand } from './migrate.js';
+import { recoverCommand } from './recover.js';
 
 export function memberCommand(terminal: Terminal): Command {
   return new Command('member')
@@ -19,5 +20,6 @@ export function memberCommand(terminal: Terminal): Command {
     .addCommand(addCommand(terminal))
     .addCommand(removeCommand(terminal))
     .addCommand(exportCommand(terminal))
-    .addCommand(migrateCommand(terminal));
+    .addCommand(migrateCommand(terminal))
+    .addCommand(recoverCommand(terminal));
 }
