@@ -10,6 +10,8 @@ import { emptyHistory, type Block, type EndState, type FinalClaim, type History 
 import { prefixRoots } from './merkle-root.js';
 
 const MEMBERS = ['acme', 'bolt', 'corp'];
+const MEMBER_LIST = MEMBERS.map((name) => `${name} ${publicKeyLine(testKey(name).publicKey)}\n`).join('');
+const APPROVAL = 'minichain members: version 2';
 const OTHER_HASH = 'f'.repeat(64);
 
 const entryLeaf = (data: string): Buffer => Buffer.from(encodeDataTransaction(data, 0, Buffer.of(1)).bytes);
@@ -48,7 +50,14 @@ function proofOf(data: string, signers?: string[]): string {
 
 function endStateOf(node: string, ...entries: readonly string[]): EndState {
   const { blocks, leaves } = chainOf(...entries);
-  return { node, blocks, leaves, finalHeight: entries.length, checkpoint: checkpointOf(leaves) };
+  return {
+    node,
+    blocks,
+    leaves,
+    finalHeight: entries.length,
+    checkpoint: checkpointOf(leaves),
+    memberList: MEMBER_LIST,
+  };
 }
 
 function claim(node: string, source: 'status' | 'event' | 'block', height: number): FinalClaim {
@@ -59,7 +68,7 @@ function claim(node: string, source: 'status' | 'event' | 'block', height: numbe
 function correctHistory(): History {
   return {
     ...emptyHistory(),
-    memberList: MEMBERS.map((name) => `${name} ${publicKeyLine(testKey(name).publicKey)}\n`).join(''),
+    memberList: MEMBER_LIST,
     posted: ['a', 'b', 'unanswered'],
     acknowledged: ['a', 'b'].map((data) => ({ node: 'acme', id: entryId(data), data })),
     finals: [
@@ -94,6 +103,12 @@ const CASES: Case[] = [
   ],
   ['a duplicate', 'duplicatedEntries', '"a" more than once', changeEndState(endStateOf('corp', 'a', 'b', 'a'))],
   ['an invented entry', 'inventedEntries', '"c", which nobody', changeEndState(endStateOf('corp', 'a', 'b', 'c'))],
+  [
+    'an approval without a signature',
+    'inventedEntries',
+    APPROVAL,
+    changeEndState(endStateOf('corp', 'a', 'b', APPROVAL)),
+  ],
   [
     'two nodes with different final blocks',
     'conflictingFinalBlocks',
@@ -154,6 +169,7 @@ const CASES: Case[] = [
   ['a proof without a quorum', 'invalidProofs', 'too few', addProof('a', proofOf('a', ['acme', 'outsider']))],
   ['a proof of another entry', 'invalidProofs', 'it proves entry', addProof('b', proofOf('a'))],
   ['a well-signed proof from a fork', 'invalidProofs', 'not a prefix', addProof('b', proofOf('b'))],
+  ['another export', 'differingExports', 'corp exports', changeEndState({ memberList: '' })],
   ['an alarm', 'alarms', 'bolt lied', ({ alarms }) => alarms.push({ node: 'acme', text: 'bolt lied' })],
   ['a run that timed out', 'stalls', 'timed out', ({ errors }) => errors.push('timed out')],
   ['a run without end states', 'stalls', 'no node reported', ({ endStates }) => endStates.splice(0)],

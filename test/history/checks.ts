@@ -1,10 +1,10 @@
 // Pure functions over the record of a run. Each returns one sentence per violation.
 import { verifyTlogProof } from '../../src/client/verify.js';
-import { readSigners } from '../../src/consensus/proofs/allowed-signers.js';
 import { readCheckpoint, type Checkpoint } from '../../src/consensus/proofs/checkpoint.js';
+import { checkCosignatures } from '../../src/consensus/proofs/cosignatures.js';
 import { ProofError } from '../../src/consensus/proofs/proof-error.js';
-import { checkCosignatures, readTlogProof } from '../../src/consensus/proofs/tlog-proof.js';
-import type { Block, BlockId, From, History } from './history.js';
+import { readTlogProof } from '../../src/consensus/proofs/tlog-proof.js';
+import type { Block, BlockId, Entry, From, History } from './history.js';
 import { prefixRoots, sha256 } from './merkle-root.js';
 
 const HEADER_BYTES = 80;
@@ -21,6 +21,7 @@ const CHECKS = {
   logsThatDifferFromTheChain,
   invalidCheckpoints,
   invalidProofs,
+  differingExports,
   alarms,
   stalls,
 } satisfies Record<string, (history: History) => Iterable<string>>;
@@ -47,9 +48,11 @@ function* lostEntries({ acknowledged, endStates }: History): Iterable<string> {
 function* duplicatedEntries({ endStates }: History): Iterable<string> {
   for (const { node, blocks } of endStates) {
     const seen = new Set<string>();
-    for (const { data } of blocks.flatMap(({ entries }) => entries)) {
-      if (seen.has(data)) yield `the chain of ${node} contains "${data}" more than once`;
-      seen.add(data);
+    for (const entry of blocks.flatMap(({ entries }) => entries)) {
+      // Several members sign the same text when they approve a change.
+      const identity = isApproval(entry) ? entry.id : entry.data;
+      if (seen.has(identity)) yield `the chain of ${node} contains "${entry.data}" more than once`;
+      seen.add(identity);
     }
   }
 }
@@ -57,10 +60,16 @@ function* duplicatedEntries({ endStates }: History): Iterable<string> {
 function* inventedEntries({ posted, endStates }: History): Iterable<string> {
   const known = new Set(posted);
   for (const { node, blocks } of endStates) {
-    for (const { data } of blocks.flatMap(({ entries }) => entries)) {
-      if (!known.has(data)) yield `the chain of ${node} contains "${data}", which nobody posted`;
+    for (const entry of blocks.flatMap(({ entries }) => entries)) {
+      if (known.has(entry.data) || isApproval(entry)) continue;
+      yield `the chain of ${node} contains "${entry.data}", which nobody posted`;
     }
   }
+}
+
+/** The nodes post these themselves. */
+function isApproval({ data, isSigned }: Entry): boolean {
+  return isSigned === true && data.startsWith('minichain members:');
 }
 
 function* conflictingFinalBlocks({ finals, endStates }: History): Iterable<string> {
@@ -138,13 +147,12 @@ function* logsThatDifferFromTheChain({ endStates }: History): Iterable<string> {
 }
 
 function* invalidCheckpoints(history: History): Iterable<string> {
-  const lines = readSigners(history.memberList);
   const checkPrefix = prefixChecker(history);
   const atEnd = history.endStates.flatMap(({ node, checkpoint }) => (checkpoint ? [{ node, note: checkpoint }] : []));
   for (const { node, note } of [...history.checkpoints, ...atEnd]) {
     yield* rejectionOf(`a checkpoint of ${node}`, () => {
       const checkpoint = readCheckpoint(note);
-      checkCosignatures(checkpoint, { lines });
+      checkCosignatures(checkpoint, { members: history.memberList });
       checkPrefix(checkpoint);
     });
   }
@@ -159,6 +167,10 @@ function* invalidProofs(history: History): Iterable<string> {
       checkPrefix(readTlogProof(text).checkpoint);
     });
   }
+}
+
+function* differingExports({ memberList, endStates }: History): Iterable<string> {
+  for (const end of endStates) if (end.memberList !== memberList) yield `${end.node} exports a different member list`;
 }
 
 /** All members are honest, so every alarm is a violation. */

@@ -1,42 +1,70 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { quorumOf } from '../../src/consensus/finality.js';
-import { Member } from './member.js';
+import type { Members } from '../../src/node/members/members-schemas.js';
+import { waitFor } from '../support/wait.js';
+import { Member, TIMEOUT_MS } from './member.js';
 import { Network } from './network.js';
 
 /** The members of a network and the links between them. */
 export class Cluster {
   readonly network = new Network();
-  readonly listPath: string;
   /** The current members. All other parts of a run read this array at each step, so a fault may change it. */
   readonly members: Member[] = [];
-  readonly #created: Member[] = [];
+  /** The line in members.txt of every machine that was ever created. */
+  readonly #lines = new Map<Member, string>();
+  #version = 0;
 
-  constructor(private readonly directory: string) {
-    this.listPath = join(directory, 'members.txt');
-  }
-
-  get memberList(): string {
-    return readFileSync(this.listPath, 'utf8');
-  }
+  constructor(private readonly directory: string) {}
 
   get quorum(): number {
     return quorumOf(this.members.length);
   }
 
-  /** Creates the first members, writes their list and starts them. */
-  async found(names: readonly string[]): Promise<void> {
-    for (const name of names) this.members.push(await this.createMember(name));
-    const lines = await Promise.all(this.members.map((member) => member.createKey()));
-    writeFileSync(this.listPath, lines.join(''));
-    await Promise.all(this.members.map((member) => this.start(member)));
+  /** Of the member list. */
+  get version(): number {
+    return this.#version;
   }
 
-  /** Prepares a machine. It has no key, is not running and is not yet in `members`. */
+  /** Creates the first members, starts them, and waits until their list is in the log. */
+  async found(names: readonly string[]): Promise<void> {
+    for (const name of names) this.members.push(await this.createMember(name));
+    for (const member of this.members) this.giveList(member);
+    await Promise.all(this.members.map((member) => this.start(member)));
+    await this.awaitNextVersion();
+  }
+
+  /** Prepares a machine with a key, and adds its line to the list. It is not running and is not yet in `members`. */
   async createMember(name: string): Promise<Member> {
-    const member = await Member.create(name, join(this.directory, name), this.listPath, this.network);
-    this.#created.push(member);
+    const member = await Member.create(name, join(this.directory, name), this.network);
+    // First without the line, so that close() also finds a machine whose key could not be made.
+    this.#lines.set(member, '');
+    this.#lines.set(member, await member.createKey());
     return member;
+  }
+
+  /** Takes the vote away from this machine's key in the list. */
+  retireKey(member: Member): void {
+    const now = new Date().toISOString().replaceAll(/[-:T]|\.\d+/g, '');
+    this.#lines.set(member, this.#lines.get(member)!.replace(' ', ` valid-before="${now}" `));
+  }
+
+  /** Copies the list to this machine. */
+  giveList(member: Member): void {
+    writeFileSync(member.listPath, [...this.#lines.values()].join(''));
+  }
+
+  /** Waits until the next version is in force on all members, and is what their files ask for. */
+  async awaitNextVersion(): Promise<void> {
+    const next = ++this.#version;
+    for (const member of this.members) {
+      const isInForce = async (): Promise<boolean> => {
+        const status = await member.getJson<Members>('/members');
+        if (status?.versions?.at(-1)?.number === next && status.file?.state === 'same') return true;
+        throw new Error(`it reports ${JSON.stringify(status)}`);
+      };
+      await waitFor(`version ${next} is in force on ${member.name}`, isInForce, TIMEOUT_MS);
+    }
   }
 
   start(member: Member): Promise<void> {
@@ -49,6 +77,6 @@ export class Cluster {
 
   async close(): Promise<void> {
     this.network.close();
-    await Promise.all(this.#created.map((member) => member.close()));
+    await Promise.all([...this.#lines.keys()].map((member) => member.close()));
   }
 }

@@ -10,7 +10,9 @@ export async function readEndState(member: Member): Promise<EndState> {
   const { blocks, finalHeight } = await readChain(member);
   const logSize = blocks.slice(0, finalHeight + 1).reduce((size, { entries }) => size + entries.length + 1, 0);
   const leaves = await readLeaves(member, logSize);
-  return { node: member.name, blocks, finalHeight, leaves, checkpoint: await member.getText('/log/checkpoint') };
+  const checkpoint = await member.getText('/log/checkpoint');
+  const memberList = await member.getText('/members/export');
+  return { node: member.name, blocks, finalHeight, leaves, checkpoint, memberList };
 }
 
 async function readChain(member: Member): Promise<{ blocks: Block[]; finalHeight: number }> {
@@ -19,7 +21,9 @@ async function readChain(member: Member): Promise<{ blocks: Block[]; finalHeight
     const page = await member.getJson<ChainPage>(`/chain?from=${blocks.length}&limit=1000`);
     if (!page?.final) throw new Error(`${member.name} does not serve its chain`);
     for (const { index, hash, transactions } of page.blocks) {
-      const entries = transactions.flatMap(({ id, data }) => (data === null ? [] : [{ id, data }]));
+      const entries = transactions.flatMap(({ id, data, kind }) =>
+        data === null ? [] : [{ id, data, isSigned: kind === 'signed' }],
+      );
       blocks.push({ height: index, hash, entries });
     }
     if (blocks.length >= page.length) return { blocks, finalHeight: page.final.height };

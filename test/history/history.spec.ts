@@ -6,7 +6,8 @@ import { findViolations } from './checks.js';
 import { Cluster } from './cluster.js';
 import { smallDisks } from './disks.js';
 import { DISK_FAULTS, PORTABLE_FAULTS } from './faults.js';
-import type { History } from './history.js';
+import { MEMBER_CHANGES } from './member-changes.js';
+import { missingWorkOf } from './missing-work.js';
 import type { Fault } from './nemesis.js';
 import { runHistory } from './run-history.js';
 
@@ -16,13 +17,14 @@ const ROUNDS = scaled(1, 5);
 
 describe('the history of a cluster of real processes', () => {
   it.skipIf(smallDisks.isMissing).each(SIZES)(
-    `is correct for %i members through kills, pauses, partitions and full disks${smallDisks.note}`,
-    (size) => expectCorrectHistory(size, [...PORTABLE_FAULTS, ...DISK_FAULTS]),
+    `is correct for %i members through changes of members, kills, pauses, partitions and full disks${smallDisks.note}`,
+    (size) => expectCorrectHistory(size, [...MEMBER_CHANGES, ...PORTABLE_FAULTS, ...DISK_FAULTS]),
   );
 
   // Replaces the test above on machines that have to skip it.
-  it.each(smallDisks.isMissing ? SIZES : [])('is correct for %i members through kills, pauses and partitions', (size) =>
-    expectCorrectHistory(size, PORTABLE_FAULTS),
+  it.each(smallDisks.isMissing ? SIZES : [])(
+    'is correct for %i members through changes of members, kills, pauses and partitions',
+    (size) => expectCorrectHistory(size, [...MEMBER_CHANGES, ...PORTABLE_FAULTS]),
   );
 });
 
@@ -40,15 +42,5 @@ async function expectCorrectHistory(size: number, faults: readonly Fault[]): Pro
     const occurrences = history.faults.filter((fault) => fault.kind === kind);
     expect(occurrences, kind).toHaveLength(ROUNDS);
   }
-  for (const { name } of cluster.members) expectWorkOf(name, history);
-}
-
-/** An empty record would pass most checks. */
-function expectWorkOf(name: string, history: History): void {
-  const countOf = (items: readonly { node: string }[]): number => items.filter(({ node }) => node === name).length;
-  expect(countOf(history.acknowledged), `entries that ${name} acknowledged`).toBeGreaterThan(5);
-  expect(countOf(history.checkpoints), `checkpoints of ${name}`).toBeGreaterThan(1);
-  expect(countOf(history.proofs), `proofs of ${name}`).toBeGreaterThan(5);
-  const sources = new Set(history.finals.filter(({ node }) => node === name).map(({ source }) => source));
-  expect(sources, `sources of the final blocks of ${name}`).toEqual(new Set(['status', 'event', 'block', 'entry']));
+  for (const { name } of cluster.members) expect(missingWorkOf(name, history), `the record of ${name}`).toEqual([]);
 }

@@ -7,8 +7,9 @@ export interface BlockId {
 
 export interface Entry {
   readonly id: string;
-  /** Unique within a run. */
+  /** Unique within a run, except for approvals of the member list. */
   readonly data: string;
+  readonly isSigned?: boolean;
 }
 
 export interface Block extends BlockId {
@@ -43,10 +44,12 @@ export interface EndState {
   /** The leaves of the transparency log for all final blocks. */
   readonly leaves: readonly Buffer[];
   readonly checkpoint: string | undefined;
+  /** Its export of the member list. */
+  readonly memberList: string | undefined;
 }
 
 export interface History {
-  /** The text of members.txt at the end of the run. */
+  /** The export of the member list at the end of the run. All proofs and checkpoints are verified with it. */
   memberList: string;
   /** The data of every entry that was sent, acknowledged or not, in the order of the first attempts. */
   readonly posted: string[];

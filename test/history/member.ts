@@ -23,10 +23,13 @@ export class Member {
     readonly p2pAddress: string,
     readonly memberFolder: string,
     readonly disks: Disks,
+    /** Its own copy of members.txt. */
+    readonly listPath: string,
   ) {}
 
-  static async create(name: string, directory: string, listPath: string, network: Network): Promise<Member> {
+  static async create(name: string, directory: string, network: Network): Promise<Member> {
     const [dataDir, memberFolder] = [join(directory, 'data'), join(directory, 'member')];
+    const listPath = join(directory, 'members.txt');
     const disks = await createDisks([dataDir, memberFolder]);
     const p2pPort = await freePort();
     const p2pAddress = await network.addProxy(name, p2pPort);
@@ -38,11 +41,17 @@ export class Member {
       MEMBERS_LIST: listPath,
       MEMBERS_FOLDER: memberFolder,
     };
-    return new Member(await NodeProcess.create(name, dataDir, settings, disks.prefix), p2pAddress, memberFolder, disks);
+    const node = await NodeProcess.create(name, dataDir, settings, disks.prefix);
+    return new Member(node, p2pAddress, memberFolder, disks, listPath);
   }
 
   get name(): string {
     return this.node.nodeId;
+  }
+
+  /** Its name in the member list. The machine `acme.5` has a later key of the company `acme`. */
+  get company(): string {
+    return this.name.replace(/\.\d+$/, '');
   }
 
   /** Runs `minichain` on this member's machine and returns its standard output. */
@@ -54,7 +63,7 @@ export class Member {
 
   /** Creates the member's key and returns its line for members.txt. */
   createKey(): Promise<string> {
-    return this.cli('member', 'key', this.name, '--folder', this.memberFolder);
+    return this.cli('member', 'key', this.company, '--folder', this.memberFolder);
   }
 
   /** Starts the node and waits until it answers. */

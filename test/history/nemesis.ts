@@ -20,7 +20,7 @@ export class Nemesis {
     readonly cluster: Cluster,
     readonly workload: Workload,
     readonly random: SeededRandom,
-    private readonly history: History,
+    readonly history: History,
   ) {}
 
   /** Runs each fault once per round. After the first round, half of the faults hit a cluster that is still recovering. */

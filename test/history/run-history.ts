@@ -35,10 +35,10 @@ export async function runHistory(cluster: Cluster, { seed, faults, rounds }: Pla
   await waitFor('all is final and signed', () => isSettled(cluster), TIMEOUT_MS).catch(recordError);
   await recorder.stop();
 
-  history.memberList = cluster.memberList;
   for (const member of cluster.members) {
     await readEndState(member).then((state) => history.endStates.push(state), recordError);
   }
+  history.memberList = history.endStates[0]?.memberList ?? '';
   await recordAllProofs(cluster.members, history, random).catch(recordError);
   return history;
 }

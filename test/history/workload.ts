@@ -41,6 +41,10 @@ export class Workload {
     await Promise.all(this.#open.keys());
   }
 
+  hasOpenPostTo(member: Member): boolean {
+    return [...this.#open.values()].includes(member);
+  }
+
   #postNext(): void {
     const busy = [...this.#open.values()];
     const available = this.cluster.members.filter(
