@@ -27,6 +27,14 @@ export function memberFolder(directory: string, name: string, key = name): strin
   return folder;
 }
 
+const RELEASED_FIELDS = new Set(['genesis', 'lists', 'own', 'certified', 'final', 'forgotten', 'signed']);
+
+/** The content of votes.json with only those fields of the record that minichain 0.2 writes. */
+export function asReleasedRecord(record: object): string {
+  const fields = Object.entries(record).filter(([field]) => RELEASED_FIELDS.has(field));
+  return `${JSON.stringify(Object.fromEntries(fields))}\n`;
+}
+
 /** Of a node that has a member list. */
 export const partsOf = ({ app }: Node): MemberParts => app.get(MembersService).membership!.parts;
 export const signedLogOf = ({ app }: Node): SignedLog => app.get(LogService).signedLog!;

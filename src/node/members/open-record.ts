@@ -36,8 +36,10 @@ export function openRecord(
     if (!isOfKnownVersion || (record.isRecovering ?? record.own.length === 0)) return false;
     // Minichain 0.2 wrote no counter, but its database has the last final block.
     const lastFinal = openPastVotes(database, record.genesis, network).lastFinal();
-    const isOld = (record.saves ?? 0) < counter.load() || lastFinal.some(({ round }) => round > record.final.round);
-    return !isOld;
+    if (lastFinal.some(({ round }) => round > record.final.round)) return false;
+    // A downgrade drops the counter from the record. Other members then supply the votes, but a lone member has nobody to ask.
+    const isLoneAndReleased = record.saves === undefined && record.lists.flat().length === 1;
+    return isLoneAndReleased || (record.saves ?? 0) >= counter.load();
   };
   const stateOf = (): RecoveryState => {
     if (config.members.key === undefined) return { name: 'complete' };
