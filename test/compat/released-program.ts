@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /**
@@ -8,6 +8,14 @@ import { join } from 'node:path';
  */
 export function buildReleased(release: string, directory: string): string {
   const commit = readFileSync(join(import.meta.dirname, release, 'commit'), 'utf8').trim();
+  return buildCommit(release, commit, directory);
+}
+
+/** Like buildReleased, for any commit. If TEST_BUILDS names a directory, the build is kept there for later runs. */
+export function buildCommit(release: string, commit: string, directory: string): string {
+  const root = join(process.env['TEST_BUILDS'] ?? directory, commit);
+  const launcher = join(root, 'scripts/minichain.mjs');
+  if (existsSync(join(root, 'dist'))) return launcher;
   try {
     execFileSync('git', ['cat-file', '-e', `${commit}^{commit}`], { stdio: 'ignore' });
   } catch {
@@ -15,8 +23,7 @@ export function buildReleased(release: string, directory: string): string {
       `minichain ${release} is built from commit ${commit}, which this copy does not have: run \`git fetch --unshallow\`, or clone the repository with its history`,
     );
   }
-  const root = join(directory, release);
-  mkdirSync(root);
+  mkdirSync(root, { recursive: true });
   const source = execFileSync('git', ['archive', commit], { maxBuffer: 2 ** 30 });
   execFileSync('tar', ['x', '-C', root], { input: source });
   // Of npm's variables those that it sets for its scripts are about this project.
@@ -29,5 +36,5 @@ export function buildReleased(release: string, directory: string): string {
   ]) {
     execFileSync('npm', command, { cwd: root, env, stdio: ['ignore', 'ignore', 'inherit'] });
   }
-  return join(root, 'scripts/minichain.mjs');
+  return launcher;
 }

@@ -69,7 +69,8 @@ export class NodeProcess {
     readonly dataDir: string,
     private readonly settings: Readonly<Record<string, string>>,
     private readonly prefix: readonly string[],
-    private readonly launcher: string,
+    /** The program of the next start. Change it to upgrade or downgrade the node. */
+    public launcher: string,
   ) {}
 
   /**
