@@ -109,7 +109,14 @@ describe('in a network with members', () => {
       MINICHAIN_MEMBERS_FOLDER: memberFolder(directory, names[0]!),
     });
     nodes.push(node);
-    return new MinichainClient(`http://127.0.0.1:${node.port}`);
+    const member = new MinichainClient(`http://127.0.0.1:${node.port}`);
+    if (names.length === 1) {
+      // Keeps the founder's approval of the member list out of the entries that the tests count.
+      await waitFor('the list is approved', async () => (await member.mempool()).entries.length === 1);
+      await member.mine(1);
+      await waitFor('the approval is final', async () => (await member.status()).final?.height === 1);
+    }
+    return member;
   }
 
   it('an entry has its receipt, and submit and waitFor end, once it is final', async () => {

@@ -113,7 +113,7 @@ function isFound(metric: string, { label, op, value }: LabelMatcher): boolean {
   // Their values are up to the scrape, or come and go with the alerts.
   if (TARGET_LABELS.includes(label) || BUILT_IN.has(metric)) return labelsOf(metric).includes(label);
   const values = [...(exported.series.get(metric)?.get(label) ?? [])];
-  if (op === '=') return values.includes(value);
+  if (op === '=' || op === '!=') return values.includes(value);
   return op === '=~' && values.some((each) => new RegExp(`^(?:${value})$`).test(each));
 }
 
