@@ -1,7 +1,9 @@
 import { hashFromBytes } from '../../src/consensus/codec.js';
-import { readCheckpoint } from '../../src/consensus/proofs/checkpoint.js';
+import { readCheckpoint, type Cosignature } from '../../src/consensus/proofs/checkpoint.js';
+import { Cosigners } from '../../src/node/log/cosigners.js';
 import type { KeptVotes } from '../../src/node/members/vote-file.js';
 import { decodeMessage, type BodyOf } from '../../src/node/peers/link/messages.js';
+import { decodeVersionId } from '../../src/node/peers/relay/vote-codec.js';
 import type { Dialect } from '../support/dialects.js';
 import { testKey } from '../support/signing.js';
 import type { SimDisk } from '../support/sim-disk.js';
@@ -13,26 +15,31 @@ import type { SimNetwork } from '../support/sim-network.js';
  */
 export function watchDisk(net: SimNetwork, name: string, disk: SimDisk): Dialect {
   const ownKey = Buffer.from(testKey(name).publicKey);
+  // A later key of the member has the same name, but another disk.
+  const own = new Cosigners([{ name, key: ownKey.toString('hex') }]);
+  const isOwn = (signature: Cosignature, text: string): boolean => own.check(signature, text) !== undefined;
   const checked = new Set<string>();
   const isFirstTime = (signature: string): boolean => !checked.has(signature) && Boolean(checked.add(signature));
   const isSynced = (text: string): boolean => [...disk.syncedRecords].some((record) => record.includes(text));
-  // The record has only the last vote of each kind, which also rules out other votes in earlier rounds.
-  const isSuperseded = ({ commit, round }: BodyOf<'votes'>['votes'][number]): boolean => {
-    const { own = [] } = JSON.parse([...disk.syncedRecords].at(-1) || '{}') as Partial<KeptVotes>;
+  // The record has only the last vote of each kind, which also rules out other votes in earlier rounds of its version.
+  const isSuperseded = ({ commit, round }: BodyOf<'votes'>['votes'][number], versionId: string): boolean => {
+    const record = [...disk.syncedRecords].findLast((line) => line.includes(`"genesis":"${versionId}"`));
+    const { own = [] } = JSON.parse(record ?? '{}') as Partial<KeptVotes>;
     return own.some((later) => (later.kind === 'commit') === commit && later.round > round);
   };
   const blame = (what: string): void => void net.violations.push(`${name} sent ${what}`);
 
-  const check = ({ votes, checkpoints }: BodyOf<'votes'>): void => {
+  const check = ({ votes, checkpoints, version }: BodyOf<'votes'>): void => {
+    const versionId = decodeVersionId(version, net.node(name).chain.genesis.hash);
     for (const vote of votes.filter(({ key }) => ownKey.equals(key))) {
       const signature = Buffer.from(vote.signature).toString('hex');
       if (!isFirstTime(signature)) continue;
-      if (!isSynced(signature) && !isSuperseded(vote)) blame('a vote that is not synced to its record');
+      if (!isSynced(signature) && !isSuperseded(vote, versionId)) blame('a vote that is not synced to its record');
       const block = net.node(name).chain.node(hashFromBytes(vote.hash));
       if (block === undefined || block.id > disk.syncedBlockId) blame('a vote for a block that is not synced');
     }
     for (const { text, signatures } of checkpoints.map(readCheckpoint)) {
-      const isNew = signatures.some((signature) => signature.name === name && isFirstTime(signature.line));
+      const isNew = signatures.some((signature) => isOwn(signature, text) && isFirstTime(signature.line));
       if (isNew && !isSynced(JSON.stringify(text))) blame('a cosignature that is not synced to its record');
     }
   };

@@ -8,9 +8,12 @@ import { compile } from '../support/compile.mjs';
 const MAX_RUNS = 200;
 const CORE = 'src/consensus/finality.js';
 const MEMBERS = 'src/node/members';
+const LIST = 'src/consensus/membership';
+const GOSSIP = 'src/node/peers/relay/votes.js';
 const ONLY_FINAL = [/this.#final,\s+this.#certified\s+\]/, 'this.#final]'];
 const QUORUM = /members > 3 && .* \? 2 : 1/;
 
+// `trouble` selects a variant of the scenario `members`, and `variant` one of `membership`. A change may name its own file.
 const MUTANTS = [
   {
     fault: 'commits after it has prepared in a later round',
@@ -63,9 +66,9 @@ const MUTANTS = [
   },
   {
     fault: 'gate 3: trusts a record that is older than the database',
-    file: `${MEMBERS}/assemble-members.js`,
+    file: `${MEMBERS}/open-record.js`,
     trouble: 'old record',
-    changes: [['return isOld ?', 'return false ?']],
+    changes: [['return !isOld;', 'return true;']],
   },
   {
     fault: 'gate 4: votes after a contradiction',
@@ -77,44 +80,114 @@ const MUTANTS = [
     fault: 'votes at once without its record',
     file: `${MEMBERS}/recovery.js`,
     trouble: 'lost votes',
-    changes: [['start(gap) {', 'start(gap) { return;']],
+    changes: [['this.#state = state;', "this.#state = { name: 'complete' };"]],
+  },
+  {
+    fault: 'no handover: votes past the handover block',
+    file: `${MEMBERS}/fork-rule.js`,
+    variant: 'none',
+    changes: [
+      ['scan.position ?? chain.genesis', 'chain.tip'],
+      [
+        'handover?.block.hash !== voting.finalBlock.hash',
+        '!handover || handover.block.height > voting.finalBlock.height',
+        `${MEMBERS}/membership.js`,
+      ],
+    ],
+  },
+  {
+    fault: 'no waiting: hands over before the block is final',
+    file: `${MEMBERS}/membership.js`,
+    variant: 'none',
+    changes: [['handover?.block.hash !== voting.finalBlock.hash', '!handover']],
+  },
+  {
+    fault: 'no domain: votes sign the genesis in every version',
+    file: `${MEMBERS}/signing-gate.js`,
+    variant: 'retired keys',
+    changes: [
+      ['signVote(vote, key, this.#options.versionId)', 'signVote(vote, key, this.#options.network)'],
+      ['isGenuine(vote, version.id)', 'isGenuine(vote, this.#deps.genesis)', GOSSIP],
+    ],
+  },
+  {
+    fault: 'no stale check: a missing line is a removal',
+    file: `${LIST}/wish.js`,
+    variant: 'none',
+    changes: [['lacking !== undefined', 'false']],
+  },
+  {
+    fault: 'trusts the founders: a newcomer takes a history that they endorse',
+    file: `${MEMBERS}/endorsements.js`,
+    variant: 'retired keys',
+    changes: [
+      [
+        'if (number === 0) return ',
+        'if (number === 0) return offered[1].members.filter(({ key }) => endorsers.includes(key)).length >= quorumOf(offered[1].members.length) || ',
+      ],
+      ['endorsements.filter(isTrusted)', 'endorsements', `${MEMBERS}/membership.js`],
+    ],
+  },
+  {
+    fault: 'no past: a recovery leaves out the lists of abandoned branches',
+    file: `${LIST}/recovery-plan.js`,
+    variant: 'split',
+    changes: [['...dropped', '']],
+  },
+  {
+    fault: 'no following: keeps version 0 after released members have changed theirs',
+    file: `${MEMBERS}/membership.js`,
+    variant: 'mixed releases',
+    changes: [['this.#isOvertakenBy(response)', 'false']],
   },
 ];
 
 // Not that of `npm run sim`: a run at the same time would load the faults.
 const output = compile('test/sim', '.mutants');
-const programOf = (trouble, first, last) => `
+const programOf = (scenario, first, last) => `
   import '${import.meta.resolve('./verify-once.mjs')}';
   import { playScenario } from '${pathToFileURL(output).href}/test/sim/scenario.js';
   import { votingWith } from '${pathToFileURL(output).href}/test/sim/voting.js';
+  import { membershipWith } from '${pathToFileURL(output).href}/test/sim/membership/scenario.js';
   for (let seed = ${first}; seed <= ${last}; seed++) {
-    await playScenario(votingWith(['${trouble}']), { seed, nodes: 5 }).catch((error) => {
+    await playScenario(${scenario}, { seed, nodes: 5 }).catch((error) => {
       console.log(error.message.split('\\n')[0]);
       process.exit();
     });
   }`;
 
 /** @returns why the first of these seeds that fails does so; nothing if all pass. */
-function play(trouble, first, last) {
-  const args = ['--input-type=module', '-e', programOf(trouble, first, last)];
+function play(scenario, first, last) {
+  const args = ['--input-type=module', '-e', programOf(scenario, first, last)];
   return execFileSync(process.execPath, args, { encoding: 'utf8' }).trim();
 }
 
-const wanted = process.argv.slice(2).map(Number);
-for (const [number, { fault, changes, file = CORE, trouble = 'none' }] of MUTANTS.entries()) {
-  if (wanted.length > 0 && !wanted.includes(number)) continue;
-  const path = `${output}/${file}`;
-  const source = readFileSync(path, 'utf8');
-  let text = source;
-  for (const [from, to] of changes) {
-    if (text === text.replace(from, to)) throw new Error(`${fault}: ${file} does not contain ${from}`);
-    text = text.replace(from, to);
+/** @returns a function that restores the compiled files. */
+function mutate({ fault, changes, file = CORE }) {
+  const sources = new Map();
+  for (const [from, to, where = file] of changes) {
+    const path = `${output}/${where}`;
+    const text = readFileSync(path, 'utf8');
+    if (text === text.replace(from, to)) throw new Error(`${fault}: ${where} does not contain ${from}`);
+    if (!sources.has(path)) sources.set(path, text);
+    writeFileSync(path, text.replace(from, to));
   }
-  writeFileSync(path, text);
-  const found = play(trouble, 1, MAX_RUNS);
-  writeFileSync(path, source);
+  return () => sources.forEach((text, path) => writeFileSync(path, text));
+}
+
+// A pattern that no longer applies shows before the first run.
+for (const mutant of MUTANTS) mutate(mutant)();
+
+const wanted = process.argv.slice(2).map(Number);
+for (const [number, mutant] of MUTANTS.entries()) {
+  if (wanted.length > 0 && !wanted.includes(number)) continue;
+  const { fault, trouble = 'none', variant } = mutant;
+  const scenario = variant === undefined ? `votingWith(['${trouble}'])` : `membershipWith(['${variant}'])`;
+  const restore = mutate(mutant);
+  const found = play(scenario, 1, MAX_RUNS);
+  restore();
   console.log(`${number} ${fault}: ${found || `NOT FOUND in ${MAX_RUNS} runs`}`);
   const seed = /^seed (\d+)/.exec(found)?.[1];
   if (seed === undefined) process.exitCode = 1;
-  else if (play(trouble, seed, seed) !== '') throw new Error(`seed ${seed} fails without the fault, too`);
+  else if (play(scenario, seed, seed) !== '') throw new Error(`seed ${seed} fails without the fault, too`);
 }

@@ -59,7 +59,7 @@ export async function happen(stage: Stage, step: number): Promise<void> {
   await net.pass(dice.below(dice.next() < 0.2 ? 20_000 : 2_000));
 }
 
-function weatherOf(dice: SeededRandom): Partial<LinkConditions> {
+export function weatherOf(dice: SeededRandom): Partial<LinkConditions> {
   const low = dice.below(100);
   return {
     latencyMs: [low, low + dice.below(dice.next() < 0.2 ? 3_000 : 200)],

@@ -40,6 +40,7 @@ export interface PlayResult {
   readonly height: number;
   readonly entries: number;
   readonly log: readonly string[];
+  readonly counts: ReadonlyMap<string, number>;
 }
 
 const CONVERGENCE_MS = 240_000;
@@ -66,7 +67,7 @@ export async function playScenario(
     await checkInvariants(net, { banned: scenario.banned ?? [] });
     const { height } = net.nodes[0]!.chain.tip;
     const virtualMs = net.clock.monotonicMs() - startMs;
-    return { virtualMs, height, entries: net.acknowledged.size, log: net.log };
+    return { virtualMs, height, entries: net.acknowledged.size, log: net.log, counts: net.counts };
   } catch (error) {
     throw new Error(`seed ${seed}: ${(error as Error).message}`, { cause: error });
   } finally {

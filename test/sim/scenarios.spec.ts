@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { scaled } from '../support/scale.js';
 import { chooseSeed } from '../support/seeded-random.js';
+import { membershipWith } from './membership/scenario.js';
 import { playScenario, type PlayResult, type Scenario } from './scenario.js';
 import { SCENARIOS } from './scenarios.js';
 import { votingWith } from './voting.js';
@@ -27,6 +28,7 @@ const PLAYS: Readonly<Record<string, { readonly nodes: number; readonly seeds: r
   squatting: { nodes: 6, seeds: [25] },
   random: { nodes: 6, seeds: [18] },
   members: { nodes: 5, seeds: [27, 28, 29] },
+  membership: { nodes: 7, seeds: [1, 2, 13, 14, 27] },
 };
 const NEW_SEEDS = [chooseSeed(), chooseSeed()];
 
@@ -66,4 +68,8 @@ describe('a run is a matter of its seed alone', () => {
 it('a member that recovers its votes moves to a final block before it calls it final', async () => {
   const scenario = votingWith(['none', 'twin', 'twin', 'junk', 'lost votes', 'fast clock']);
   await expect(playScenario(scenario, { seed: 471 })).resolves.toBeDefined();
+});
+
+it('after a recovery, nodes return to the final block although only a barred branch continues it', async () => {
+  await expect(playScenario(membershipWith(['future']), { seed: 5 })).resolves.toBeDefined();
 });

@@ -3,6 +3,7 @@ import { bigBlocks } from './big-blocks.js';
 import { eclipse } from './eclipse.js';
 import { drip, silentHeavyBranch } from './hold-back.js';
 import { members } from './voting.js';
+import { membership } from './membership/scenario.js';
 import { random } from './random.js';
 import { squatting } from './squatter.js';
 
@@ -247,4 +248,5 @@ export const SCENARIOS: readonly Scenario[] = [
   squatting,
   random,
   members,
+  membership,
 ];

@@ -27,6 +27,7 @@ export async function main(args: string[]): Promise<number> {
   const endMs = performance.now() + seconds * 1000;
   let runs = 0;
   let virtualMs = 0;
+  const counts = new Map<string, number>();
   const isOver = (round: number): boolean =>
     seed === undefined ? runs > 0 && performance.now() >= endMs : round >= rounds;
   for (let round = 0; !isOver(round); round++) {
@@ -49,6 +50,7 @@ export async function main(args: string[]): Promise<number> {
         );
         virtualMs += result.virtualMs;
         runs += 1;
+        for (const [what, times] of result.counts) counts.set(what, (counts.get(what) ?? 0) + times);
       } catch (error) {
         console.error(error);
         console.error(`FAILED. Again: npm run sim -- --scenario ${scenario.name} --nodes ${count} --seed ${runSeed}`);
@@ -56,6 +58,7 @@ export async function main(args: string[]): Promise<number> {
       }
     }
   }
+  for (const what of [...counts.keys()].sort()) console.log(`${String(counts.get(what)).padStart(8)}  ${what}`);
   console.log(`${runs} runs, ${(virtualMs / 3_600_000).toFixed(2)} virtual hours: all invariants held`);
   return 0;
 }

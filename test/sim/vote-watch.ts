@@ -1,10 +1,15 @@
 import { readFileSync } from 'node:fs';
 import type { BlockNode } from '../../src/consensus/block-tree.js';
 import { convicts, type Vote } from '../../src/consensus/finality.js';
+import type { Version } from '../../src/consensus/membership/version.js';
+import { HistoryKeeper } from '../../src/node/members/history-keeper.js';
 import { MembersService } from '../../src/node/members/members.service.js';
+import { voteFileOf } from '../../src/node/members/open-record.js';
+import type { KeptVotes } from '../../src/node/members/vote-file.js';
 import type { Node } from '../../src/node/node.js';
+import { DATABASE } from '../../src/node/storage/database-token.js';
+import { partsOf } from '../support/members.js';
 import type { SimNetwork } from '../support/sim-network.js';
-import { VoteFile, type KeptVotes } from '../../src/node/members/vote-file.js';
 
 /** By the number of members. Written out, so that a fault in the node's own formula shows. */
 const QUORUMS = [0, 1, 2, 2, 3, 4, 4, 5];
@@ -15,29 +20,51 @@ const QUORUMS = [0, 1, 2, 2, 3, 4, 4, 5];
  * @param isPlain nobody lies, loses its record or has a wrong clock. Then the rules that serve progress hold, too.
  */
 export function watchVotes(net: SimNetwork, isPlain: boolean): void {
-  const history = new Map<string, Vote[]>();
-  net.onStart = (node) => {
+  /** By key, then by the id of the version, because rounds start again with each version. */
+  const castByKey = new Map<string | undefined, Map<string, Vote[]>>();
+  /** Blocks for which some node has seen a quorum of commits. */
+  const committed = new Set<string>();
+  net.startWatchers.push((node) => {
     const members = node.app.get(MembersService);
-    const name = members.membership!.parts.gate.member!;
-    if (net.liars.has(name)) return;
+    const membership = members.membership!;
+    const name = node.config.node.nodeId;
+    const { key, member } = membership.parts.gate;
+    const hasCommits = (hash: string): boolean =>
+      agreed(members).some((vote) => vote.kind === 'commit' && vote.hash === hash);
+    members.events.on('final', ({ hash }) => {
+      if (hasCommits(hash)) committed.add(hash);
+    });
+    if (net.liars.has(member ?? name) || name === 'twin') return;
     const blame = (what: string): void => void net.violations.push(`${name} ${what}`);
     // It recovers the votes that others know. Those that never arrived bind nobody.
-    if (members.problem !== undefined || !history.has(name)) history.set(name, []);
-    const cast = history.get(name)!;
+    if (members.problem !== undefined || !castByKey.has(key)) castByKey.set(key, new Map());
+    const castByVersion = castByKey.get(key)!;
     members.events.on('votes', (votes) => {
+      const { parts, version } = membership;
       const kept = readFileSync(node.config.members.votesPath!, 'utf8');
       if (!kept.includes(votes.at(-1)!.signature)) blame('sent a vote that is not on disk');
-      if (members.membership!.parts.voting.contradiction !== undefined) blame('voted after a contradiction');
+      if (parts.voting.contradiction !== undefined) blame('voted after a contradiction');
+      const cast = castByVersion.get(version.id) ?? [];
+      castByVersion.set(version.id, cast);
       for (const vote of votes) {
         if (cast.some((old) => convicts(vote, old))) blame(`contradicts itself in round ${vote.round}`);
+        if (isPastHandover(node, vote)) blame('voted for a block after the handover block');
         cast.push(vote);
       }
       if (isPlain && votes.length === 1 && votes[0]!.kind === 'prepare') faultsOf(node, votes[0]!).forEach(blame);
     });
     members.events.on('final', ({ hash, height }) => {
-      if (recordOf(node).final.hash !== hash) blame(`called block ${height} final before that was on disk`);
-      const isCommitted = agreed(members).some((vote) => vote.kind === 'commit' && vote.hash === hash);
+      const { version } = membership;
+      // A node that adopts a history has no commits of its own for the block at which the last version starts.
+      const isStart = hash === version.block;
+      const isOnDisk = isStart ? storedVersionOf(node)?.id === version.id : recordOf(node).final.hash === hash;
+      if (!isOnDisk) blame(`called block ${height} final before that was on disk`);
+      const isCommitted = isStart ? committed.has(hash) || version.recovery !== undefined : hasCommits(hash);
       if (!isCommitted) blame(`made block ${height} final without a quorum of commits`);
+    });
+    members.events.on('version', ({ block, number, recovery }) => {
+      if (number === 0 || recovery !== undefined || committed.has(block)) return;
+      blame(`entered version ${number} before its handover block was final`);
     });
     members.events.on('overdue', () => {
       const { chain } = node;
@@ -47,7 +74,16 @@ export function watchVotes(net: SimNetwork, isPlain: boolean): void {
       const rivals = chain.nodesAt(chain.tip.height).filter((other) => chain.contains(other, certified));
       if (rivals.some(({ hash }) => hash < chain.tip.hash)) blame('keeps the greater hash of a tie');
     });
-  };
+  });
+}
+
+function isPastHandover(node: Node, { hash }: Vote): boolean {
+  const [handover, block] = [partsOf(node).scan.handover?.block, node.chain.node(hash)!];
+  return handover !== undefined && block !== handover && node.chain.contains(block, handover);
+}
+
+function storedVersionOf({ app, chain, config }: Node): Version | undefined {
+  return new HistoryKeeper(app.get(DATABASE), chain.genesis.hash, config.members.votesPath).load()?.history.at(-1);
 }
 
 function* faultsOf(node: Node, { member, round, hash }: Vote): Generator<string, undefined> {
@@ -68,11 +104,13 @@ function* faultsOf(node: Node, { member, round, hash }: Vote): Generator<string,
 }
 
 function recordOf({ config, chain }: Node): KeptVotes {
-  return new VoteFile(config.members.votesPath!).load(chain.genesis.hash) as KeptVotes;
+  return voteFileOf(config)!.load(chain.genesis.hash) as KeptVotes;
 }
 
-function isQuorum({ voters }: MembersService, votes: readonly Vote[]): boolean {
-  return new Set(votes.map(({ member }) => member)).size >= QUORUMS[voters!.names.length]!;
+/** During a change by the procedure of minichain 0.2, a quorum of either list counts. */
+function isQuorum({ membership }: MembersService, votes: readonly Vote[]): boolean {
+  const hasVoted = (name: string): boolean => votes.some(({ member }) => member === name);
+  return membership!.parts.voting.state.lists.some((list) => list.filter(hasVoted).length >= QUORUMS[list.length]!);
 }
 
 /** One vote of each quorum that the node knows, the highest round first. */
@@ -88,5 +126,5 @@ function agreed(members: MembersService): Vote[] {
 /** Undefined while the node fetches it. */
 function certifiedOf({ app, chain }: Node): BlockNode | undefined {
   const members = app.get(MembersService);
-  return members.lacksBlocks ? undefined : chain.node(agreed(members)[0]?.hash ?? chain.genesis.hash);
+  return members.lacksBlocks ? undefined : chain.node(agreed(members)[0]?.hash ?? members.membership!.version.block);
 }

@@ -63,7 +63,9 @@ export class SimNetwork {
   /** Called with each verb and the virtual time, to follow a run. */
   onVerb: (verb: string, atMs: number) => void = () => {};
   /** Called with each node before it starts, also after a restart. */
-  onStart: ((node: Node) => void) | undefined;
+  readonly startWatchers: ((node: Node) => void)[] = [];
+  /** How often things happened that a scenario wants to report. */
+  readonly counts = new Map<string, number>();
   readonly #members = new Map<string, Member>();
   readonly #isRecording: boolean;
   readonly #settings: Readonly<Record<string, string>>;
@@ -127,6 +129,29 @@ export class SimNetwork {
   /** Starts a killed or stopped node again, with what is in its directory. */
   restart(name: string): Promise<Node> {
     return this.#start(name, this.#members.get(name)!);
+  }
+
+  /** The node is killed, and never comes back. */
+  async remove(name: string): Promise<void> {
+    if (!this.dead.includes(name)) await this.kill(name);
+    this.#verb(`remove ${name}`);
+    this.#members.delete(name);
+  }
+
+  /** For a recovery of the member list, which may undo final blocks. All nodes must be dead. */
+  forgetFinalBlocks(): void {
+    this.#finals.clear();
+    this.contradictions.length = 0;
+    for (const member of this.#members.values()) member.final = undefined;
+  }
+
+  /** Adds a line to the verbs of the run. */
+  note(text: string): void {
+    this.#verb(text);
+  }
+
+  count(what: string, times = 1): void {
+    this.counts.set(what, (this.counts.get(what) ?? 0) + times);
   }
 
   /** Puts a disk that can fail below one durable member. Call it before the member is added. */
@@ -293,7 +318,7 @@ export class SimNetwork {
     if (node.app.get(MembersService).finalBlock === undefined) this.#watchWork(name, member, node);
     else this.#watchFinal(name, member, node);
     member.node = node;
-    this.onStart?.(node);
+    for (const watch of this.startWatchers) watch(node);
     if (member.options.isBehindNat !== true) {
       member.unlisten = this.net.listen(addressOf(name), (channel) => node.peers.acceptInbound(spoken(channel)));
     }

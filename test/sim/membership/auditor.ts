@@ -1,0 +1,87 @@
+import { verifyTlogProof } from '../../../src/client/verify.js';
+import { quorumOf } from '../../../src/consensus/finality.js';
+import { writeExport } from '../../../src/consensus/membership/export.js';
+import { everyoneIn, hasKey, stolenIn, type History } from '../../../src/consensus/membership/version.js';
+import { ProofError } from '../../../src/consensus/proofs/proof-error.js';
+import { readTlogProof } from '../../../src/consensus/proofs/tlog-proof.js';
+import { HttpProblem } from '../../../src/node/common/http-problem.js';
+import { Cosigners } from '../../../src/node/log/cosigners.js';
+import { LogQueries } from '../../../src/node/log/log-queries.js';
+import type { Companies } from './companies.js';
+
+interface Served {
+  readonly proof: string;
+  readonly node: string;
+  /** Of the version that the node was in. */
+  readonly versionId: string;
+}
+
+/** Collects proofs from the nodes during a run, and verifies them with every later export. */
+export class Auditor {
+  /** One proof for each checkpoint and set of signatures. */
+  readonly #served = new Map<string, Served>();
+
+  constructor(private readonly companies: Companies) {}
+
+  /** Asks each honest node for the proofs of the newest entry and of an older one. */
+  collect(): void {
+    const { alive, dice, faulty, net } = this.companies;
+    const ids = [...net.acknowledged.keys()];
+    if (ids.length === 0) return;
+    for (const name of alive.filter((one) => !faulty.has(one))) {
+      for (const id of [ids.at(-1)!, dice.pick(ids)]) this.fetch(name, id);
+    }
+  }
+
+  /** @returns whether the node has a proof of the entry. */
+  fetch(node: string, id: string): boolean {
+    const { app, chain } = this.companies.net.node(node);
+    const found = chain.findTransaction(id);
+    if (found === undefined) return false;
+    try {
+      const proof = app.get(LogQueries).proof(found);
+      const note = proof.slice(proof.indexOf('\n\n'));
+      const versionId = this.companies.membershipOf(node).version.id;
+      if (!this.#served.has(note)) this.#served.set(note, { proof, node, versionId });
+      return true;
+    } catch (error) {
+      if (error instanceof HttpProblem) return false;
+      throw error;
+    }
+  }
+
+  /** A recovery voids the proofs of a version that no survivor knew. */
+  keepOnly(versionIds: ReadonlySet<string>): void {
+    for (const [note, { versionId }] of this.#served) if (!versionIds.has(versionId)) this.#served.delete(note);
+  }
+
+  /** @param last the history at the end of the run. Its export must also verify the proofs of abandoned versions. */
+  verifyAll(histories: Iterable<History>, last: History): void {
+    const { net } = this.companies;
+    net.count('proofs', this.#served.size);
+    for (const history of histories) {
+      const file = writeExport(history);
+      const isLast = history.at(-1)!.id === last.at(-1)!.id;
+      for (const { proof, node, versionId } of this.#served.values()) {
+        if (!isLast && !history.some(({ id }) => id === versionId)) continue;
+        try {
+          net.count(`proof checks: ${verifyTlogProof(proof, file).grade}`);
+        } catch (error) {
+          if (!(error instanceof ProofError)) throw error;
+          if (needsStolenKey(proof, history)) net.count('proof checks: void by a stolen key');
+          else net.violations.push(`a proof of ${node} fails with export ${history.length - 1}: ${error.message}`);
+        }
+      }
+    }
+  }
+}
+
+function needsStolenKey(proof: string, history: History): boolean {
+  const { signatures, text } = readTlogProof(proof).checkpoint;
+  const cosigners = new Cosigners(everyoneIn(history));
+  const signers = signatures.flatMap((signature) => cosigners.check(signature, text) ?? []);
+  const others = signers.filter(({ key }) => !stolenIn(history).includes(key));
+  const lists = history.slice(1).flatMap(({ members, past }) => [members, ...past]);
+  const hasQuorum = lists.some((list) => list.filter(({ key }) => hasKey(others, key)).length >= quorumOf(list.length));
+  return others.length < signers.length && !hasQuorum;
+}

@@ -1,0 +1,57 @@
+import { hasKey, isRetired, type History } from '../../../src/consensus/membership/version.js';
+import { MembersService } from '../../../src/node/members/members.service.js';
+import type { Companies } from './companies.js';
+
+/** Checks every version that an honest node enters, and every alarm that it raises. */
+export class ListWatch {
+  /** Every history that an honest node has had, by the id of its last version. */
+  readonly histories = new Map<string, History>();
+  /** Nodes that got an old copy of their vote record. They may meet votes of their own that they do not know. */
+  readonly restored = new Set<string>();
+  /** True while three members, one of which equivocates, may split the log. */
+  maySplit = false;
+  readonly #idByNumber = new Map<number, string>();
+
+  constructor(private readonly companies: Companies) {
+    const { faulty, net } = companies;
+    net.startWatchers.push(({ app, config }) => {
+      const name = config.node.nodeId;
+      if (faulty.has(name)) return;
+      const { events, membership } = app.get(MembersService);
+      this.#check(name, membership!.history);
+      events.on('version', () => this.#check(name, membership!.history));
+      events.on('alarm', (text) => {
+        if (faulty.has(name) || this.#hasCause(name, text)) return;
+        net.violations.push(`${name} raised an alarm without cause: ${text}`);
+      });
+    });
+  }
+
+  /** After a recovery, the numbers of abandoned versions may be used again. */
+  forgetNumbers(): void {
+    this.#idByNumber.clear();
+  }
+
+  #check(name: string, history: History): void {
+    const { ended, net } = this.companies;
+    const [before, version] = [history.at(-2), history.at(-1)!];
+    if (before === undefined) return;
+    const blame = (what: string): void => void net.violations.push(`version ${version.number} at ${name} ${what}`);
+    for (const { id, number } of history.slice(1)) {
+      if ((this.#idByNumber.get(number) ?? id) === id) this.#idByNumber.set(number, id);
+      else if (!this.maySplit) blame(`has another version ${number} than other nodes`);
+    }
+    if (this.histories.has(version.id)) return;
+    this.histories.set(version.id, history);
+    const dropped = before.members.filter(({ key }) => !hasKey(version.members, key) && !ended.has(key));
+    for (const member of dropped) blame(`drops ${member.name}, whom nobody removed: a stale file undid a change`);
+    const earlier: History = [history[0], ...history.slice(1, -1)];
+    if (version.members.some(({ key }) => isRetired(earlier, key))) blame('brings back a retired key');
+  }
+
+  #hasCause(name: string, alarm: string): boolean {
+    if (alarm.includes('contradicts the final block')) return this.maySplit;
+    if (alarm.includes('is an old copy')) return this.restored.has(name);
+    return [...this.companies.net.liars].some((liar) => alarm.startsWith(`${liar} has signed two votes`));
+  }
+}

@@ -1,0 +1,117 @@
+// A network of minichain 0.2 that is upgraded one node at a time, while its list changes by the old procedure.
+// The old nodes are today's nodes in disguise: they hide `member-versions`, approve nothing, and read their file only at start.
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { votersIn } from '../../../src/consensus/membership/member-file.js';
+import { MEMBER_VOTES } from '../../../src/node/config/member-files.js';
+import { MembersService } from '../../../src/node/members/members.service.js';
+import type { KeptVotes } from '../../../src/node/members/vote-file.js';
+import { digestOf } from '../../../src/node/members/voters.js';
+import { decodeMessage, encodeMessage } from '../../../src/node/peers/link/messages.js';
+import type { Dialect } from '../../support/dialects.js';
+import type { Auditor } from './auditor.js';
+import type { Companies } from './companies.js';
+import { keyOf, lineOf, type ListFile } from './list-files.js';
+import { heal, mishap } from './mishaps.js';
+
+const STEPS = 5;
+const SETTLE_MS = 240_000;
+
+/** Founds the network, and returns when all nodes are upgraded and in version 1. */
+export async function upgradeFromRelease(
+  companies: Companies,
+  auditor: Auditor,
+  founders: readonly string[],
+): Promise<void> {
+  const { net, dice } = companies;
+  // The last founder stays a member, and is the last to upgrade.
+  const old = new Set(founders.filter((name) => name === founders.at(-1) || dice.next() < 0.4));
+  const first = founders.map((name) => lineOf(name));
+  const genesis = await genesisOf(companies);
+  disguise(companies, old);
+  for (const name of founders) {
+    writeRecord(companies, name, releasedRecord(genesis, founders));
+    await companies.add(name, first, { dialect: hidingVersions(() => old.has(name)) });
+  }
+  await companies.post(founders[0]!, 'posted to minichain 0.2');
+  await net.final();
+
+  const isAdding = dice.next() < 0.5;
+  const file = isAdding ? [...first, lineOf('m0', companies.nowSeconds)] : companies.end(first, keyOf('n1'));
+  companies.drafts.push(first, file);
+  if (isAdding) await companies.add('m0', file);
+  const stepOf = new Map(founders.map((name) => [name, dice.below(STEPS)]));
+  for (let step = 0; step < STEPS; step++) {
+    for (const name of founders.filter((one) => stepOf.get(one) === step)) {
+      companies.give(name, file);
+      if (old.has(name)) await restartWith(companies, name, file);
+    }
+    await mishap(companies, -1 - step);
+    await net.pass(dice.below(3_000));
+    auditor.collect();
+  }
+
+  await heal(companies);
+  const hasFollowed = (name: string): boolean =>
+    companies.membershipOf(name).parts.voters.digest === digestOf(votersIn(file));
+  await net.until('upgraded nodes follow the change', () => companies.names.every(hasFollowed), SETTLE_MS);
+  await companies.post(founders.at(-1)!, 'posted to mixed releases');
+  await net.final(undefined, SETTLE_MS);
+  auditor.collect();
+  for (const name of old) {
+    await net.stop(name);
+    old.delete(name);
+    await net.restart(name);
+  }
+  for (const { app } of net.nodes) app.get(MembersService).migrate();
+  await net.inVersion(1, undefined, SETTLE_MS);
+}
+
+async function genesisOf({ net }: Companies): Promise<string> {
+  const watchers = net.startWatchers.splice(0);
+  const { hash } = (await net.add('probe')).chain.genesis;
+  await net.remove('probe');
+  net.startWatchers.push(...watchers);
+  return hash;
+}
+
+function releasedRecord(genesis: string, names: readonly string[]): KeptVotes {
+  const start = { round: 0, hash: genesis, votes: [] };
+  return { genesis, lists: [[...names]], own: [], certified: start, final: start, forgotten: 0 };
+}
+
+function disguise(companies: Companies, old: ReadonlySet<string>): void {
+  companies.net.startWatchers.push(({ config }) => {
+    if (!old.has(config.node.nodeId)) return;
+    const membership = companies.membershipOf(config.node.nodeId);
+    membership.poll = () => {};
+    membership.parts.gate.approve = () => undefined;
+    membership.parts.gate.approveAsNewcomer = () => undefined;
+  });
+}
+
+function hidingVersions(isOld: () => boolean): Dialect {
+  const rewrite = (bytes: Uint8Array): Uint8Array => {
+    const message = isOld() ? decodeMessage(bytes) : undefined;
+    if (message?.body?.$case !== 'hello') return bytes;
+    const { value } = message.body;
+    const features = value.features.filter((feature) => feature !== 'member-versions');
+    return encodeMessage({ ...message, body: { $case: 'hello', value: { ...value, features } } });
+  };
+  return { incoming: rewrite, outgoing: (bytes) => [rewrite(bytes)] };
+}
+
+/** Minichain 0.2 pins no list: it takes that of its file when it starts. */
+async function restartWith(companies: Companies, name: string, file: ListFile): Promise<void> {
+  const { net } = companies;
+  if (!net.dead.includes(name)) await net.stop(name);
+  const record = JSON.parse(readFileSync(recordPathOf(companies, name), 'utf8').split('\n').at(-2)!) as KeptVotes;
+  writeRecord(companies, name, { ...record, zero: { members: votersIn(file), isReleased: true } });
+  await net.restart(name);
+}
+
+function writeRecord(companies: Companies, name: string, record: KeptVotes): void {
+  writeFileSync(recordPathOf(companies, name), `${JSON.stringify(record)}\n`);
+}
+
+const recordPathOf = (companies: Companies, name: string): string => join(companies.folderOf(name), MEMBER_VOTES);

@@ -1,0 +1,136 @@
+// The variants that end with `member recover`: the quorum is lost, the log has split, or final blocks are from the future.
+import { quorumOf } from '../../../src/consensus/finality.js';
+import { missingSigners } from '../../../src/consensus/membership/recovery-plan.js';
+import { inForce } from '../../../src/consensus/membership/version.js';
+import { installRecovery, planRecovery, signRecovery } from '../../../src/node/recover/recover-members.js';
+import type { RecoveryRequest } from '../../../src/node/recover/recover-members.js';
+import type { Companies } from './companies.js';
+import { keyOf, lineOf } from './list-files.js';
+import { heal } from './mishaps.js';
+import type { Run, Variant } from './variants.js';
+
+const FUTURE_MS = 3 * 3_600_000;
+const SETTLE_MS = 240_000;
+/** An amendment drops all signatures, so a plan may have to go around more than once. */
+const MAX_SIGNING_ROUNDS = 3;
+
+const quorumLost: Variant = {
+  sizes: [3, 4],
+  start: (run) => ({
+    async end() {
+      const { companies } = run;
+      const { voters } = companies;
+      for (const name of voters.slice(quorumOf(voters.length) - 1)) await companies.remove(name);
+      await recover(run, furthest(companies), {});
+    },
+  }),
+};
+
+/** One of three members runs twice, once on each side of a cut. One side may also replace a key. */
+const split: Variant = {
+  sizes: [3],
+  maxMembers: 3,
+  start: (run) => ({
+    async end() {
+      const { auditor, companies, watch } = run;
+      const { net, dice } = companies;
+      await settle(companies);
+      const [liar, left, right] = companies.voters as [string, string, string];
+      const { today } = companies;
+      net.liars.add(lineOf(liar).name);
+      companies.faulty.add(liar).add('twin');
+      watch.maySplit = true;
+      await companies.add('twin', today, { key: liar });
+      await net.pass(2_000);
+      const rightSide = ['twin', right];
+      const rekeyed = `${lineOf(right).name}-split`;
+      const file = dice.next() < 0.6 ? [...companies.end(today, keyOf(right)), lineOf(rekeyed)] : undefined;
+      if (file !== undefined) {
+        await companies.add(rekeyed, file);
+        await net.pass(1_000);
+        rightSide.push(rekeyed);
+      }
+      net.partition(
+        companies.names.filter((name) => !rightSide.includes(name)),
+        rightSide,
+      );
+      if (file !== undefined) for (const name of rightSide) companies.give(name, file);
+      await net.pass(4_000);
+      for (const name of [left, right]) await companies.post(name, `posted to the side of ${name}`);
+      await net.pass(3_000);
+      auditor.collect();
+      net.heal();
+      await net.pass(dice.below(6_000));
+      if (net.contradictions.length > 0) net.count('splits mended');
+      for (const name of [liar, 'twin']) await companies.remove(name);
+      const author = dice.pick([left, right]);
+      await recover(run, author, { at: companies.membershipOf(author).parts.voting.finalBlock.hash });
+      watch.maySplit = false;
+    },
+  }),
+};
+
+/** All clocks are hours fast for a while. The list may change in that time. */
+const future: Variant = {
+  sizes: [2, 3],
+  start: (run) => ({
+    async end() {
+      const { auditor, companies } = run;
+      const { net, dice } = companies;
+      await settle(companies);
+      const { names, voters } = companies;
+      const [first] = voters as [string];
+      const { height } = net.node(first).chain.tip;
+      for (const name of names) net.jumpClock(name, FUTURE_MS);
+      await companies.post(first, 'posted in the future');
+      if (voters.length > 2 && dice.next() < 0.5) {
+        const file = companies.end(companies.today, keyOf(dice.pick(voters)));
+        for (const name of names) companies.give(name, file);
+      }
+      await net.pass(4_000);
+      auditor.collect();
+      for (const name of names) net.jumpClock(name, -FUTURE_MS);
+      await recover(run, furthest(companies), { before: String(height + 1) });
+    },
+  }),
+};
+
+export const RECOVERIES = { 'quorum lost': quorumLost, split, future };
+
+/** Heals the network, and waits until no change of the list is under way. */
+async function settle(companies: Companies): Promise<void> {
+  const { net } = companies;
+  await heal(companies);
+  for (let length = 0; length !== companies.newest.length;) {
+    length = companies.newest.length;
+    for (const name of companies.names) companies.give(name, companies.today);
+    await net.pass(2_500);
+    await net.final(companies.voters, SETTLE_MS);
+  }
+}
+
+/** The node with the highest final block. */
+function furthest(companies: Companies): string {
+  const heightOf = (name: string): number => companies.membershipOf(name).parts.voting.finalBlock.height;
+  return companies.names.reduce((one, other) => (heightOf(other) > heightOf(one) ? other : one));
+}
+
+/** All nodes stop. One makes a plan without the members that are gone, and all review, sign and install it. */
+async function recover({ auditor, companies, watch }: Run, author: string, request: RecoveryRequest): Promise<void> {
+  const { names, net } = companies;
+  for (const name of companies.alive) await net.stop(name);
+  auditor.keepOnly(new Set(names.flatMap((name) => companies.membershipOf(name).history.map(({ id }) => id))));
+  const { members } = inForce(companies.membershipOf(author).history);
+  const gone = members.filter(({ key }) => !names.some((name) => keyOf(name) === key));
+  for (const { key } of gone) companies.ended.add(key);
+  const without = gone.map(({ name }) => name);
+  net.note(`recover at ${author}: ${JSON.stringify({ ...request, without })}`);
+  let plan = planRecovery(companies.configOf(author), { ...request, without }, companies.nowSeconds);
+  for (let round = 0; round < MAX_SIGNING_ROUNDS && missingSigners(plan).length > 0; round++) {
+    for (const name of names) plan = signRecovery(companies.configOf(name), plan);
+  }
+  for (const name of names) installRecovery(companies.configOf(name), plan);
+  net.forgetFinalBlocks();
+  watch.forgetNumbers();
+  net.count('recoveries');
+}

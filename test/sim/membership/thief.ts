@@ -1,0 +1,109 @@
+import { endorsementBytes } from '../../../src/consensus/membership/endorsement.js';
+import { votersIn } from '../../../src/consensus/membership/member-file.js';
+import { hasKey, inForce, isRetired, versionOf, versionText } from '../../../src/consensus/membership/version.js';
+import type { History, ListedMember } from '../../../src/consensus/membership/version.js';
+import { readOwnKey, type OwnKey } from '../../../src/consensus/private-key.js';
+import { signVote, type SignedVote } from '../../../src/consensus/vote.js';
+import { decodeMessage, encodeMessage, type BodyOf } from '../../../src/node/peers/link/messages.js';
+import { encodeSigned, encodeVersionId, encodeVote, hexOf } from '../../../src/node/peers/relay/vote-codec.js';
+import type { Dialect } from '../../support/dialects.js';
+import { keyFileOf, testKey } from '../../support/signing.js';
+import type { Companies } from './companies.js';
+import { keyOf } from './list-files.js';
+
+export const THIEF = 'thief';
+const FORGED_ROUND = 900;
+
+type Loot = ListedMember & { readonly secret: OwnKey };
+
+/**
+ * The dialect of a follower that gets each retired key once no honest node trusts that key any more. Before each of its
+ * responses it sends forged commits, and forged histories with endorsements.
+ */
+export class Thief implements Dialect {
+  readonly #loot = new Map<string, Loot>();
+  /** Nodes that ever existed: their keys outlive them. */
+  readonly #seen = new Set<string>();
+  #forgeries: Uint8Array[] = [];
+
+  constructor(private readonly companies: Companies) {}
+
+  incoming(bytes: Uint8Array): Uint8Array {
+    return bytes;
+  }
+
+  outgoing(bytes: Uint8Array): Uint8Array[] {
+    const { body } = decodeMessage(bytes);
+    const isResponse = body?.$case === 'votes' && body.value.endorsements.length > 0;
+    if (!isResponse) return [bytes];
+    this.companies.net.count('forged messages', this.#forgeries.length);
+    return [...this.#forgeries, bytes];
+  }
+
+  /** Collects the keys that have retired since the last call, and prepares new forgeries. */
+  prepare(): void {
+    const { dice, newest, net } = this.companies;
+    this.#steal();
+    if (this.#loot.size === 0 || net.dead.includes(THIEF)) return;
+    const { chain } = net.node(THIEF);
+    const block = dice.pick(chain.nodesAt(dice.below(chain.tip.height + 1))).hash;
+    const forkAt = dice.below(newest.length);
+    this.#forgeries = [
+      ...[newest[0], dice.pick(newest), inForce(newest)].map(({ id }) => this.#commits(id, block)),
+      this.#history([newest[0], ...newest.slice(1, forkAt + 1)], block),
+      this.#history([newest[0], ...newest.slice(1, 2)], block),
+    ];
+  }
+
+  /** Passes off the genuine commits that ended each version as votes of the version in force. Honest nodes ban it for that. */
+  replay(): void {
+    const { newest } = this.companies;
+    const membership = this.companies.membershipOf(this.companies.honest[0]!);
+    const commits = newest.map(({ id }) => membership.commitsThatEnded(id));
+    this.#forgeries = commits.map((votes) => this.#message(inForce(newest).id, { votes: votes.map(encodeVote) }));
+  }
+
+  #steal(): void {
+    const { companies } = this;
+    for (const name of companies.names) this.#seen.add(name);
+    for (const node of this.#seen) {
+      const key = keyOf(node);
+      const isRetiredAt = (name: string): boolean => {
+        const [{ history, file }, onDisk] = [companies.membershipOf(name), companies.fileOf(name)];
+        if (history.length > 1) return isRetired(history, key);
+        return [file.keys, onDisk].every((keys) => hasKey(keys, key) && !hasKey(votersIn(keys), key));
+      };
+      if (this.#loot.has(key) || !companies.honest.every(isRetiredAt)) continue;
+      this.#loot.set(key, { name: node, key, secret: readOwnKey(keyFileOf(testKey(node))) as OwnKey });
+    }
+  }
+
+  #commits(versionId: string, hash: string): Uint8Array {
+    const commit = { kind: 'commit', round: FORGED_ROUND, source: FORGED_ROUND, hash } as const;
+    const sign = ({ name, secret }: Loot): SignedVote => signVote({ ...commit, member: name }, secret, versionId);
+    return this.#message(versionId, { votes: [...this.#loot.values()].map(sign).map(encodeVote) });
+  }
+
+  /** Continues a genuine history with versions of the retired keys, until it is longer than any other. */
+  #history(start: History, block: string): Uint8Array {
+    const loot = [...this.#loot.values()];
+    let history = start;
+    while (history.length <= this.companies.newest.length) {
+      const proposal = { number: history.length, after: inForce(history).id, members: loot, recovery: undefined };
+      history = [...history, versionOf({ ...proposal, stolen: [], dated: [], past: [] }, block, 1)];
+    }
+    const { id } = inForce(history);
+    return this.#message(id, {
+      history: history.slice(1).map(versionText),
+      endorsements: loot.map(({ key, secret }) =>
+        encodeSigned({ key, signature: hexOf(secret.sign(endorsementBytes(id))) }),
+      ),
+    });
+  }
+
+  #message(versionId: string, content: Partial<BodyOf<'votes'>>): Uint8Array {
+    const version = encodeVersionId(versionId, this.companies.newest[0].id);
+    const empty = { votes: [], checkpoints: [], asks: 0n, answer: undefined, history: [], endorsements: [] };
+    return encodeMessage({ id: 0, inReplyTo: 0, body: { $case: 'votes', value: { ...empty, version, ...content } } });
+  }
+}
