@@ -135,8 +135,9 @@ export class ChainWriter {
 
   /** Chooses the tip anew among all stored branches, since the rule judges them otherwise than before. @param latest see leave. */
   follow(latest: number): void {
-    const { tip } = this.#options.state;
-    const best = this.#best(tip, latest);
+    const { tip, tree } = this.#options.state;
+    // After a recovery, the only branch through the final block may be a barred one.
+    const best = this.#best(tip, latest, [...tree.tips, this.forkRule.final() ?? tip]);
     if (best !== tip) this.#moveTo(best);
   }
 
