@@ -223,3 +223,22 @@ it('the record names the version in force, so that minichain 0.2 refuses it', as
   const record = readFileSync(join(net.directory, 'keys/acme/votes.json'), 'utf8').split('\n').at(-2)!;
   expect(JSON.parse(record)).toMatchObject({ genesis: members('acme').view().versions![0]!.id });
 });
+
+it('two nodes with one key and different files do not fill the chain with approvals', async () => {
+  await found([...THREE, 'dora']);
+  net.liars.add('acme');
+  await net.add('twin', {
+    bootstrap: THREE,
+    settings: {
+      MEMBERS_LIST: fileOf('bolt'),
+      MEMBERS_FOLDER: memberFolder(join(net.directory, 'keys'), 'twin', 'acme'),
+    },
+  });
+  await net.inVersion(1);
+  // Votes of two nodes with one key would raise an alarm, and close their gates now and then.
+  for (const node of ['acme', 'twin']) partsOf(net.node(node)).gate.vote = () => [];
+  const { height } = net.node('acme').chain.tip;
+  give(lines(...THREE, 'dora', 'erin'), 'acme');
+  await net.pass(4_000);
+  expect(net.node('acme').chain.tip.height - height).toBeOneOf([3, 4]);
+});

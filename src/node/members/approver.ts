@@ -16,6 +16,15 @@ import type { MempoolService } from '../mempool/mempool.service.js';
 import type { Membership } from './membership.js';
 
 const RETRY_MS = 5_000;
+const MAX_REPEAT_DELAY_MS = 3_600_000;
+
+interface Posted {
+  readonly id: string;
+  readonly text: string;
+  /** How often the same proposal was posted just before. */
+  readonly repeats: number;
+  readonly atMs: number;
+}
 
 export interface ApproverDeps {
   readonly chain: ChainService;
@@ -28,7 +37,7 @@ export interface ApproverDeps {
 /** Posts this node's approval of what its members.txt asks for. */
 export class Approver {
   readonly #deps: ApproverDeps;
-  #posted: { readonly id: string; readonly text: string } | undefined;
+  #posted: Posted | undefined;
   #isPosting = false;
   #retryAtMs = -Infinity;
   #failure: string | undefined;
@@ -44,7 +53,7 @@ export class Approver {
 
   /** Call this after any change of the file, the chain or the gate. */
   update(): void {
-    const { clock, membership, mempool } = this.#deps;
+    const { clock, membership } = this.#deps;
     const { gate, scan } = membership.parts;
     if (gate.key === undefined || this.#isPosting || clock.monotonicMs() < this.#retryAtMs) return;
     if (scan.position === undefined || scan.isBehind || scan.handover !== undefined) return;
@@ -52,8 +61,16 @@ export class Approver {
     const proposal = this.#due(gate.key, own);
     if (proposal === undefined) return;
     const text = proposalText(proposal);
-    const isWaitingForBlock = this.#posted?.text === text && mempool.has(this.#posted.id);
-    if (own?.text !== text && !isWaitingForBlock) void this.#post(proposal, (own?.serial ?? 0) + 1);
+    if (own?.text !== text && !this.#isTooEarlyFor(text)) void this.#post(proposal, (own?.serial ?? 0) + 1);
+  }
+
+  /** Repeats back off, or two nodes with one key and different files would fill the chain by overruling each other. */
+  #isTooEarlyFor(text: string): boolean {
+    const { clock, mempool } = this.#deps;
+    if (this.#posted?.text !== text) return false;
+    const { atMs, id, repeats } = this.#posted;
+    const delayMs = Math.min(RETRY_MS * (2 ** repeats - 1), MAX_REPEAT_DELAY_MS);
+    return mempool.has(id) || clock.monotonicMs() < atMs + delayMs;
   }
 
   #due(key: MemberKey, own: Approval | undefined): Proposal | undefined {
@@ -90,7 +107,9 @@ export class Approver {
         const { id } = encodeSignedTransaction(data, signed);
         if (chain.hasTransaction(id)) continue;
         await mempool.submitSigned(data, signed);
-        this.#posted = { id, text: proposalText(proposal) };
+        const text = proposalText(proposal);
+        const repeats = this.#posted?.text === text ? this.#posted.repeats + 1 : 0;
+        this.#posted = { id, text, repeats, atMs: clock.monotonicMs() };
         this.#failure = undefined;
         log.info(`Posted the approval of version ${proposal.number} of the member list`);
         return;
