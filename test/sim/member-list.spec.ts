@@ -242,3 +242,21 @@ it('two nodes with one key and different files do not fill the chain with approv
   await net.pass(4_000);
   expect(net.node('acme').chain.tip.height - height).toBeOneOf([3, 4]);
 });
+
+it.each([
+  ['outnumber the members', ['acme'], lines('acme'), ['bolt', 'corp', 'dora']],
+  ['replace all keys', THREE, THREE.map(ended).join(''), ['acme-2', 'bolt-2', 'corp-2']],
+])('new keys that %s do not found a second history among themselves', async (_, founders, oldLines, added) => {
+  await found(founders);
+  const file = oldLines + lines(...added);
+  for (const node of added) await add(node, file, [...founders, ...added]);
+  await net.post('acme', 'an entry');
+  await net.pass(70_000);
+  expect(added.map((node) => members(node).membership!.isProvisional)).toEqual([true, true, true]);
+
+  // With the list in force they take its history, and then the change goes through.
+  give(members('acme').export(), ...added);
+  await net.inVersion(1, undefined, 120_000);
+  give(file, ...founders, ...added);
+  await net.inVersion(2);
+});

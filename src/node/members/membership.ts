@@ -39,6 +39,8 @@ export class Membership {
   readonly #confirmers = new Set<MemberKey>();
   #kept: KeptHistory;
   #isReleased = false;
+  /** Has a key of the file endorsed a later version? Then new keys must not found a second history among themselves. */
+  #hasSeenLaterVersion = false;
   #parts: MemberParts;
   #wish: Wish;
   #uninstalledRecovery: number | undefined;
@@ -155,6 +157,7 @@ export class Membership {
     if (member === undefined) return;
     rollCall.noteResponse(member, response);
     if (response.versionId !== this.version.id || response.key === this.#parts.gate.key) return;
+    if (this.isProvisional && this.#hasSeenLaterVersion) return;
     const hasSameList = response.digest === voters.digest;
     if (this.needsConfirmation) {
       if (hasSameList) this.#confirmers.add(response.key);
@@ -174,13 +177,14 @@ export class Membership {
     endorsements: readonly Endorsement[],
     onCheck: () => void,
   ): void {
-    const isTrusted = ({ key }: Endorsement): boolean =>
-      hasKey(this.version.members, key) || hasKey(votersIn(this.file.keys), key);
+    const fileKeys = this.isProvisional ? this.file.keys : votersIn(this.file.keys);
+    const isTrusted = ({ key }: Endorsement): boolean => hasKey(this.version.members, key) || hasKey(fileKeys, key);
     const isPast = this.history.slice(0, -1).some(({ id }) => id === versionId);
     if (!isPast) this.#endorsements.take(versionId, endorsements.filter(isTrusted), onCheck);
     if (isPast || texts.length === 0 || this.#endorsements.of(versionId).length === 0) return;
     const offered = readHistory(this.history[0], texts);
     if (offered === undefined || inForce(offered).id !== versionId) return;
+    this.#hasSeenLaterVersion ||= offered.length > this.history.length;
     // This node's history may be the longer one, if the recovery abandoned its branch.
     const installedAt = lastRecoveryTime(this.history);
     const recovery = offered.find(
