@@ -68,7 +68,7 @@ function versionTextsIn(lines: readonly string[]): string[] {
 }
 
 /** One line for each key that the history names. The dates are for ssh-keygen and minichain 0.2; grading does not use them. */
-function fileKeysOfHistory(history: History): FileKey[] {
+export function fileKeysOfHistory(history: History): FileKey[] {
   const { dated, retiredAt } = rosterOfHistory(history);
   const stolen = stolenIn(history);
   const keys = new Map<string, FileKey>();
