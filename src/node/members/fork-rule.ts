@@ -1,4 +1,5 @@
 import type { BlockNode } from '../../consensus/block-tree.js';
+import type { Hash } from '../../consensus/codec.js';
 import type { Finality, VotedChain } from '../../consensus/finality.js';
 import type { ForkRule } from '../../consensus/fork-choice.js';
 import type { History } from '../../consensus/membership/version.js';
@@ -12,6 +13,12 @@ export function barredBlocks(chain: ChainService, history: History): BlockNode[]
   return hashes.flatMap((hash) => chain.node(hash) ?? []);
 }
 
+/** The last final block of an earlier version. A node that was away learns a version before it has that version's block. */
+export function earlierFinalBlock(chain: ChainService, history: History, lastFinal: Hash | undefined): BlockNode {
+  const block = chain.node(lastFinal ?? chain.genesis.hash) ?? chain.genesis;
+  return barredBlocks(chain, history).some((dropped) => chain.contains(block, dropped)) ? chain.genesis : block;
+}
+
 /** Fork choice with members: never a barred branch, then what the votes decide, then work. */
 export function forkRuleOf(
   chain: ChainService,
@@ -21,8 +28,16 @@ export function forkRuleOf(
 ): ForkRule {
   const isBarred = (tip: BlockNode): boolean =>
     barredBlocks(chain, history).some((block) => chain.contains(tip, block));
+  const isBetter = (candidate: BlockNode, tip: BlockNode): boolean => {
+    // Votes decide nothing while the node still lacks the first block of its version.
+    if (chain.node(finality.final.hash) === undefined) {
+      const keepsFinal = chain.contains(candidate, final());
+      if (keepsFinal !== chain.contains(tip, final())) return keepsFinal;
+    }
+    return finality.isBetter(candidate, tip);
+  };
   return {
-    isBetter: (candidate, tip) => !isBarred(candidate) && (isBarred(tip) || finality.isBetter(candidate, tip)),
+    isBetter: (candidate, tip) => !isBarred(candidate) && (isBarred(tip) || isBetter(candidate, tip)),
     isDecided: (candidate, tip) => finality.decides(candidate, tip) === 'one',
     final,
   };

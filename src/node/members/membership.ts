@@ -227,7 +227,7 @@ export class Membership {
   }
 
   #enter(kept: KeptHistory): void {
-    const { events, log } = this.#deps;
+    const { chain, events, log } = this.#deps;
     const { recovery, voting } = this.#parts;
     voting.stop();
     this.#kept = kept;
@@ -237,6 +237,8 @@ export class Membership {
     this.#parts = this.#assemble(recovery.state);
     const { voters, voting: next } = this.#parts;
     log.info(`Version ${this.version.number} of the member list is in force: ${voters.names.join(', ')}`);
+    // A node that has just learnt the version may have its block only on a side branch.
+    if (!chain.isActive(next.finalBlock)) chain.follow();
     events.emit('version', this.version);
     if (next.finalBlock.height > voting.finalBlock.height) events.emit('final', next.finalBlock);
     next.start();

@@ -10,7 +10,7 @@ import type { Faults } from '../common/faults.js';
 import type { Logger } from '../common/logger.js';
 import type { Alarms } from './alarms.js';
 import type { ApprovalScan } from './approval-scan.js';
-import { barredBlocks, forkRuleOf, votablePartOf } from './fork-rule.js';
+import { barredBlocks, earlierFinalBlock, forkRuleOf, votablePartOf } from './fork-rule.js';
 import type { MembersEvents } from './members.events.js';
 import type { PastVotes } from './past-votes.store.js';
 import type { Recovery } from './recovery.js';
@@ -179,8 +179,8 @@ export class Voting {
   }
 
   get #latestFinal(): BlockNode {
-    const { chain } = this.#deps;
-    return chain.node(this.#finality.final.hash) ?? chain.genesis;
+    const { chain, history, pastVotes } = this.#deps;
+    return chain.node(this.#finality.final.hash) ?? earlierFinalBlock(chain, history, pastVotes.lastFinalHash());
   }
 
   #onUnknownOwnVote(): void {
