@@ -20,7 +20,7 @@ const NOT_RUN: readonly (readonly [RegExp, string])[] = [
   [/10\.0\.0\.|acme|bolt|dora|^chown /, 'three-companies.spec.ts runs these'],
   [/--tls|minichain start|--config config/, 'a node or cluster of its own: test/integration and src/cli run these'],
   [/\.cookie/, 'needs a node with JSON-RPC: opentimestamps.spec.ts and rpc-server.spec.ts run these'],
-  [/--members members/, 'needs members: test/integration/tlog.spec.ts runs these'],
+  [/--members (members|auditor)/, 'needs members: test/integration/tlog.spec.ts runs these'],
   [/minichain play/, 'nodes of its own: play.spec.ts runs these'],
   [/completion (bash|zsh|fish)/, 'for an interactive shell: src/cli/completion runs these'],
   [/^npx node examples|\.git\/hooks|<id>/, 'examples.spec.ts runs these'],
