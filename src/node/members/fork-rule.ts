@@ -1,11 +1,11 @@
 import type { BlockNode } from '../../consensus/block-tree.js';
-import type { Hash } from '../../consensus/codec.js';
 import type { Finality, VotedChain } from '../../consensus/finality.js';
 import type { ForkRule } from '../../consensus/fork-choice.js';
 import type { History } from '../../consensus/membership/version.js';
 import type { SignedVote } from '../../consensus/vote.js';
 import type { ChainService } from '../chain/chain.service.js';
 import type { ApprovalScan } from './approval-scan.js';
+import type { PastVotes } from './past-votes.store.js';
 
 /** The stored blocks whose branches a recovery has barred. */
 export function barredBlocks(chain: ChainService, history: History): BlockNode[] {
@@ -14,9 +14,11 @@ export function barredBlocks(chain: ChainService, history: History): BlockNode[]
 }
 
 /** The last final block of an earlier version. A node that was away learns a version before it has that version's block. */
-export function earlierFinalBlock(chain: ChainService, history: History, lastFinal: Hash | undefined): BlockNode {
-  const block = chain.node(lastFinal ?? chain.genesis.hash) ?? chain.genesis;
-  return barredBlocks(chain, history).some((dropped) => chain.contains(block, dropped)) ? chain.genesis : block;
+export function earlierFinalBlock(chain: ChainService, history: History, pastVotes: PastVotes): BlockNode {
+  // A recovery may have given up what was final before it.
+  const lastRecovery = history.findLastIndex(({ recovery }) => recovery !== undefined);
+  const hash = pastVotes.lastFinalIn(history.slice(Math.max(0, lastRecovery)).map(({ id }) => id));
+  return chain.node(hash ?? chain.genesis.hash) ?? chain.genesis;
 }
 
 /** Fork choice with members: never a barred branch, then what the votes decide, then work. */

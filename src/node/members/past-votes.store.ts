@@ -21,8 +21,8 @@ export interface PastVotes {
   from(round: number): SignedVote[];
   /** The commits of the last final block. */
   lastFinal(): SignedVote[];
-  /** The hash of the last final block, even if it became final in an earlier version. */
-  lastFinalHash(): Hash | undefined;
+  /** The hash of the last final block, if it became final in one of these versions. */
+  lastFinalIn(versionIds: readonly string[]): Hash | undefined;
 }
 
 /** Rounds start again with each version of the member list, so the table holds the certificates of one version only. */
@@ -51,7 +51,10 @@ export function openPastVotes(database: Database, versionId: string, genesis: Ha
       const json = isOfThisVersion() ? statements.lastCommits.get() : undefined;
       return json === undefined ? [] : parseVotes(json);
     },
-    lastFinalHash: () => parseVotes(statements.lastCommits.get() ?? '[]')[0]?.hash,
+    lastFinalIn(versionIds) {
+      const json = versionIds.includes(statements.version.get() ?? genesis) ? statements.lastCommits.get() : undefined;
+      return json === undefined ? undefined : parseVotes(json)[0]?.hash;
+    },
     from: (round) => (isOfThisVersion() ? statements.firstTwoFrom.all(firstIdOf(round)).flatMap(parseVotes) : []),
   };
 }

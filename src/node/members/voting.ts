@@ -180,7 +180,7 @@ export class Voting {
 
   get #latestFinal(): BlockNode {
     const { chain, history, pastVotes } = this.#deps;
-    return chain.node(this.#finality.final.hash) ?? earlierFinalBlock(chain, history, pastVotes.lastFinalHash());
+    return chain.node(this.#finality.final.hash) ?? earlierFinalBlock(chain, history, pastVotes);
   }
 
   #onUnknownOwnVote(): void {

@@ -22,6 +22,11 @@ const quorumLost: Variant = {
       const { voters } = companies;
       for (const name of voters.slice(quorumOf(voters.length) - 1)) await companies.remove(name);
       await recover(run, furthest(companies), {});
+      // The plan's block may exist only on a follower, which must not be shut down before the members have it.
+      await heal(companies);
+      const hasBlock = (name: string): boolean =>
+        companies.net.node(name).chain.node(companies.membershipOf(name).version.block) !== undefined;
+      await companies.net.until('all have the block of the recovery', () => companies.names.every(hasBlock), SETTLE_MS);
     },
   }),
 };
