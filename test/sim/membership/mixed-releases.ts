@@ -2,6 +2,7 @@
 // The old nodes are today's nodes in disguise: they hide `member-versions`, approve nothing, and read their file only at start.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { BlockNode } from '../../../src/consensus/block-tree.js';
 import { votersIn } from '../../../src/consensus/membership/member-file.js';
 import { MEMBER_VOTES } from '../../../src/node/config/member-files.js';
 import { MembersService } from '../../../src/node/members/members.service.js';
@@ -56,7 +57,7 @@ export async function upgradeFromRelease(
     companies.membershipOf(name).parts.voters.digest === digestOf(votersIn(file));
   await net.until('upgraded nodes follow the change', () => companies.names.every(hasFollowed), SETTLE_MS);
   await companies.post(founders.at(-1)!, 'posted to mixed releases');
-  await net.final(undefined, SETTLE_MS);
+  await net.final(undefined, SETTLE_MS).catch((error: unknown) => outmine(companies, error));
   auditor.collect();
   for (const name of old) {
     await net.stop(name);
@@ -65,6 +66,23 @@ export async function upgradeFromRelease(
   }
   for (const { app } of net.nodes) app.get(MembersService).migrate();
   await net.inVersion(1, undefined, SETTLE_MS);
+}
+
+/**
+ * The manual's remedy for a limit of minichain 0.2's procedure: members that still had the old list made a block final
+ * that the new list does not recognise, and the others are on a branch with more work. @throws `error` in any other stall.
+ */
+async function outmine(companies: Companies, error: unknown): Promise<void> {
+  const { names, net } = companies;
+  const finalOf = (name: string): BlockNode => companies.membershipOf(name).parts.voting.finalBlock;
+  const leader = names.reduce((one, other) => (finalOf(other).height > finalOf(one).height ? other : one));
+  const { chain } = net.node(leader);
+  const longest = Math.max(...net.nodes.map((node) => node.chain.tip.height));
+  const isOutworked = chain.tip === finalOf(leader) && longest >= chain.tip.height;
+  if (!isOutworked || companies.membershipOf(leader).version.number > 0) throw error;
+  net.count('stalls of the old procedure, ended by mining');
+  await net.mine(leader, longest - chain.tip.height + 1);
+  await net.final(undefined, SETTLE_MS);
 }
 
 async function genesisOf({ net }: Companies): Promise<string> {
