@@ -23,9 +23,9 @@ import type {
   TransactionStatus,
   Witnesses,
 } from './answers.js';
-import type { JsonProof } from '../consensus/proofs/json-proof.js';
-import { readHeaders } from '../consensus/proofs/read-headers.js';
-import type { HeaderSource } from '../consensus/proofs/trusted-headers.js';
+import type { JsonProof } from '../consensus/proofs/work/json-proof.js';
+import { readHeaders } from '../consensus/proofs/work/read-headers.js';
+import type { HeaderSource } from '../consensus/proofs/work/trusted-headers.js';
 import { readEvents, type EventsOptions, type ReceivedEvent } from './events.js';
 import { followEntries, type Followed, type FollowOptions } from './follow.js';
 import { continueHeaders } from './header-file.js';

@@ -1,4 +1,4 @@
-import type { JsonProof } from '../consensus/proofs/json-proof.js';
+import type { JsonProof } from '../consensus/proofs/work/json-proof.js';
 import { MinichainError } from './minichain-error.js';
 import type { PreparedEntry } from './prepare-entry.js';
 

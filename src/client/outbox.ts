@@ -1,9 +1,9 @@
-import type { JsonProof } from '../consensus/proofs/json-proof.js';
+import type { JsonProof } from '../consensus/proofs/work/json-proof.js';
 import type { MinichainClient } from './minichain-client.js';
 import { MinichainError } from './minichain-error.js';
 import { hash256 } from '../consensus/hash.js';
 import { SETTLED } from '../consensus/params.js';
-import { readTlogProof } from '../consensus/proofs/tlog-proof.js';
+import { readTlogProof } from '../consensus/proofs/log/tlog-proof.js';
 import { bytesOfHex } from './bytes.js';
 import { NoBlocksWatch } from './no-blocks.js';
 import { outboxFolder, type KeptEntry, type OutboxStore } from './outbox-store.js';

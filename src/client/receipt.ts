@@ -1,6 +1,6 @@
-import type { JsonProof } from '../consensus/proofs/json-proof.js';
-import type { TrustedHeaders } from '../consensus/proofs/trusted-headers.js';
-import type { Proven } from '../consensus/proofs/verify-proof.js';
+import type { JsonProof } from '../consensus/proofs/work/json-proof.js';
+import type { TrustedHeaders } from '../consensus/proofs/work/trusted-headers.js';
+import type { Proven } from '../consensus/proofs/work/verify-proof.js';
 import { trustHeaders, verifyProof } from './verify.js';
 
 /** The proof with the header of its own block alone: about 1 kB, however long the chain is. */

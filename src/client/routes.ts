@@ -36,7 +36,7 @@ import type {
   TransactionStatus,
   Witnesses,
 } from './answers.js';
-import type { JsonProof } from '../consensus/proofs/json-proof.js';
+import type { JsonProof } from '../consensus/proofs/work/json-proof.js';
 
 /** What POST /blocks takes. */
 export interface PostedEntry {

@@ -3,7 +3,7 @@ import { signWith } from '../consensus/ed25519.js';
 import { RuleError } from '../consensus/rule-error.js';
 import { bytesToSign, encodeArmour, publicKeyLine, signatureNamespace } from '../consensus/ssh-signature.js';
 import { checkSignature, decodeTransaction } from '../consensus/transaction.js';
-import { whyNotToSign } from '../consensus/proofs/statement.js';
+import { whyNotToSign } from '../consensus/proofs/witness/statement.js';
 import { bytesOfBase64 } from './bytes.js';
 import { MinichainError } from './minichain-error.js';
 import { prepareSigned, type PreparedEntry } from './prepare-entry.js';

@@ -1,16 +1,22 @@
 import { sha256 } from '../consensus/hash.js';
-import type { JsonProof } from '../consensus/proofs/json-proof.js';
+import { textOf } from '../consensus/proofs/log/sentence.js';
+import { verdictOf } from '../consensus/proofs/log/verdict.js';
+import type { JsonProof } from '../consensus/proofs/work/json-proof.js';
 import { readSigners } from '../consensus/proofs/allowed-signers.js';
-import { parseHeaderFile } from '../consensus/proofs/header-file.js';
-import { trustHeaders as trust, type HeaderSource, type TrustedHeaders } from '../consensus/proofs/trusted-headers.js';
+import { parseHeaderFile } from '../consensus/proofs/work/header-file.js';
+import {
+  trustHeaders as trust,
+  type HeaderSource,
+  type TrustedHeaders,
+} from '../consensus/proofs/work/trusted-headers.js';
 import {
   verifyJsonProof,
   verifyMerkleBlock as checkMerkleBlock,
   verifyOtsProof as checkOtsProof,
   type Proven,
   type VerifyOptions,
-} from '../consensus/proofs/verify-proof.js';
-import { checkTlogProof, type TlogProven } from '../consensus/proofs/tlog-proof.js';
+} from '../consensus/proofs/work/verify-proof.js';
+import { checkTlogProof, type TlogProven } from '../consensus/proofs/log/tlog-proof.js';
 import { bytesOfHex } from './bytes.js';
 
 export interface ProofChecks {
@@ -61,6 +67,8 @@ export function verifyMerkleBlock(proof: string, headers: TrustedHeaders, checks
 export interface TlogChecks extends Pick<ProofChecks, 'file' | 'need'> {
   /** Name or genesis of the network that the proof has to be of. */
   readonly network?: string | undefined;
+  /** The fingerprint of the member list, as the members have confirmed it. Without it, `isPinned` of the result is false. */
+  readonly fingerprint?: string | undefined;
 }
 
 /**
@@ -73,9 +81,14 @@ export function verifyTlogProof(
   members: string | Uint8Array,
   checks: TlogChecks = {},
 ): TlogProven {
-  const { file, need, network } = checks;
+  const { file, need, network, fingerprint } = checks;
   checkNeed(need);
-  return checkTlogProof(proof, { members, need, network, data: optionsOf({ file }).data });
+  return checkTlogProof(proof, { members, need, network, fingerprint, data: optionsOf({ file }).data });
+}
+
+/** What a `.tlog-proof` shows, in sentences. @param fileName of the file that was checked with it. */
+export function describeTlogProof(proof: TlogProven, fileName?: string): string[] {
+  return verdictOf(proof, fileName, Date.now() / 1000).map(textOf);
 }
 
 function checkNeed(need: number | undefined): void {

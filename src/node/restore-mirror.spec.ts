@@ -6,7 +6,7 @@ import { memberFolder, writeMembers } from '../../test/support/members.js';
 import { SimNetwork } from '../../test/support/sim-network.js';
 import { ownKey } from '../../test/support/tlog.js';
 import { verifyTlogProof } from '../client/client.js';
-import { checkpointText, cosign, readCheckpoint } from '../consensus/proofs/checkpoint.js';
+import { checkpointText, cosign, readCheckpoint } from '../consensus/proofs/log/checkpoint.js';
 import { LogQueries } from './log/log-queries.js';
 
 const MEMBERS = ['acme', 'bolt'];

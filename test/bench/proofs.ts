@@ -10,7 +10,7 @@ import { createParams } from '../../src/consensus/params.js';
 import { createNode } from '../../src/node/node.js';
 import { longAnswerTurns } from '../../src/node/common/write-json.js';
 import { BlockHashTree } from '../../src/node/proofs/anchors/block-hash-tree.js';
-import { verifyJsonProof } from '../../src/consensus/proofs/verify-proof.js';
+import { verifyJsonProof } from '../../src/consensus/proofs/work/verify-proof.js';
 import { acceptBatch, mineOn, openChain, silentLog } from '../support/chain-builders.js';
 import { freePort, temporaryDirectory } from '../support/node-process.js';
 import type { Report, Row } from './report.js';

@@ -4,18 +4,18 @@ import { signWith } from '../../src/consensus/ed25519.js';
 import type { Hash } from '../../src/consensus/codec.js';
 import { isSignedBy } from '../../src/consensus/ed25519.js';
 import { sha256 } from '../../src/consensus/hash.js';
-import { parseHeaderFile } from '../../src/consensus/proofs/header-file.js';
-import { encodeMerkleBlock } from '../../src/consensus/proofs/merkle-block.js';
-import { encodeOts } from '../../src/consensus/proofs/ots-file.js';
-import { readProofFile } from '../../src/consensus/proofs/proof-form.js';
-import { trustHeaders } from '../../src/consensus/proofs/trusted-headers.js';
+import { parseHeaderFile } from '../../src/consensus/proofs/work/header-file.js';
+import { encodeMerkleBlock } from '../../src/consensus/proofs/bitcoin/merkle-block.js';
+import { encodeOts } from '../../src/consensus/proofs/bitcoin/ots-file.js';
+import { readProofFile } from '../../src/consensus/proofs/formats.js';
+import { trustHeaders } from '../../src/consensus/proofs/work/trusted-headers.js';
 import {
   verifyJsonProof,
   verifyMerkleBlock,
   verifyOtsProof,
   type Proven,
-} from '../../src/consensus/proofs/verify-proof.js';
-import { describeProof } from '../../src/consensus/proofs/words.js';
+} from '../../src/consensus/proofs/work/verify-proof.js';
+import { describeProof } from '../../src/consensus/proofs/work/words.js';
 import { encodeDataTransaction } from '../../src/consensus/data-transaction.js';
 import { damaged } from '../support/arbitraries.js';
 import { ProofChain } from '../support/proof-rig.js';

@@ -1,9 +1,9 @@
 // Pure functions over the record of a run. Each returns one sentence per violation.
 import { verifyTlogProof } from '../../src/client/verify.js';
-import { readCheckpoint, type Checkpoint } from '../../src/consensus/proofs/checkpoint.js';
-import { checkCosignatures } from '../../src/consensus/proofs/cosignatures.js';
+import { readCheckpoint, type Checkpoint } from '../../src/consensus/proofs/log/checkpoint.js';
+import { checkCosignatures } from '../../src/consensus/proofs/log/cosignatures.js';
 import { ProofError } from '../../src/consensus/proofs/proof-error.js';
-import { readTlogProof } from '../../src/consensus/proofs/tlog-proof.js';
+import { readTlogProof } from '../../src/consensus/proofs/log/tlog-proof.js';
 import type { Block, BlockId, Entry, From, History } from './history.js';
 import { prefixRoots, sha256 } from './merkle-root.js';
 

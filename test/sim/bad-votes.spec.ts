@@ -8,7 +8,7 @@ import { memberFolder, writeMembers, partsOf, signedLogOf } from '../support/mem
 import { ScriptedPeer, serving } from '../support/scripted-peer.js';
 import { SimNetwork } from '../support/sim-network.js';
 import { addressOf } from '../support/sim-node.js';
-import { checkpointText, cosign, readCheckpoint } from '../../src/consensus/proofs/checkpoint.js';
+import { checkpointText, cosign, readCheckpoint } from '../../src/consensus/proofs/log/checkpoint.js';
 import { ownKey } from '../support/tlog.js';
 
 const EMPTY = { votes: [], checkpoints: [], asks: 0n, answer: undefined, history: [], endorsements: [] };

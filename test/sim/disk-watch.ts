@@ -1,5 +1,5 @@
 import { hashFromBytes } from '../../src/consensus/codec.js';
-import { readCheckpoint, type Cosignature } from '../../src/consensus/proofs/checkpoint.js';
+import { readCheckpoint, type Cosignature } from '../../src/consensus/proofs/log/checkpoint.js';
 import { Cosigners } from '../../src/node/log/cosigners.js';
 import type { KeptVotes } from '../../src/node/members/vote-file.js';
 import { decodeMessage, type BodyOf } from '../../src/node/peers/link/messages.js';

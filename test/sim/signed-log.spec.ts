@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { verifyTlogProof, type TlogProven } from '../../src/client/client.js';
-import { readCheckpoint } from '../../src/consensus/proofs/checkpoint.js';
+import { readCheckpoint } from '../../src/consensus/proofs/log/checkpoint.js';
 import { LogQueries } from '../../src/node/log/log-queries.js';
 import type { SignedLog } from '../../src/node/log/signed-log.js';
 import { MembersService } from '../../src/node/members/members.service.js';

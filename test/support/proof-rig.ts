@@ -3,16 +3,21 @@ import type { Block } from '../../src/consensus/block.js';
 import type { Hash } from '../../src/consensus/codec.js';
 import { encodeHeader } from '../../src/consensus/header.js';
 import { createParams, type ConsensusParams } from '../../src/consensus/params.js';
+import { stampedDigest } from '../../src/consensus/proofs/proof-data.js';
 import type { Transaction } from '../../src/consensus/transaction.js';
-import type { JsonProof } from '../../src/consensus/proofs/json-proof.js';
-import { encodeMerkleBlock } from '../../src/consensus/proofs/merkle-block.js';
-import { branchOf, type MerkleBranch } from '../../src/consensus/proofs/merkle-branch.js';
-import { MerkleTree } from '../../src/consensus/proofs/merkle-tree.js';
-import { networkOf } from '../../src/consensus/proofs/network-rules.js';
-import { otsOfWay, stampedDigest, wayOfEntry, wayOfStampedFile } from '../../src/consensus/proofs/ots-proof.js';
+import type { JsonProof } from '../../src/consensus/proofs/work/json-proof.js';
+import { encodeMerkleBlock } from '../../src/consensus/proofs/bitcoin/merkle-block.js';
+import { branchOf, type MerkleBranch } from '../../src/consensus/proofs/work/merkle-branch.js';
+import { MerkleTree } from '../../src/consensus/proofs/work/merkle-tree.js';
+import { networkOf } from '../../src/consensus/proofs/work/network-rules.js';
+import { otsOfWay, wayOfEntry, wayOfStampedFile } from '../../src/consensus/proofs/bitcoin/ots-proof.js';
 import { ProofError } from '../../src/consensus/proofs/proof-error.js';
-import { trustHeaders, type HeaderSource, type TrustedHeaders } from '../../src/consensus/proofs/trusted-headers.js';
-import { statementOf } from '../../src/consensus/proofs/statement.js';
+import {
+  trustHeaders,
+  type HeaderSource,
+  type TrustedHeaders,
+} from '../../src/consensus/proofs/work/trusted-headers.js';
+import { statementOf } from '../../src/consensus/proofs/witness/statement.js';
 import { mineOn } from './chain-builders.js';
 import { signedEntry, type TestKey } from './signing.js';
 

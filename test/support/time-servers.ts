@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { hashFromBytes } from '../../src/consensus/codec.js';
 import { sha256d } from '../../src/consensus/hash.js';
-import { encodeTimestamp, resultOf, type OtsStep } from '../../src/consensus/proofs/ots-file.js';
+import { encodeTimestamp, resultOf, type OtsStep } from '../../src/consensus/proofs/bitcoin/ots-file.js';
 
 const FIRST_HEIGHT = 900_000;
 const HASH: OtsStep = { op: 'sha256' };

@@ -1,7 +1,9 @@
+import { encodeDataTransaction } from '../../src/consensus/data-transaction.js';
+import { sha256 } from '../../src/consensus/hash.js';
 import { readOwnKey, type OwnKey } from '../../src/consensus/private-key.js';
-import { checkpointText, cosign } from '../../src/consensus/proofs/checkpoint.js';
-import { appendHashes, leafHashes, pathOf, treeRoot, type Tiles } from '../../src/consensus/proofs/log-tree.js';
-import { writeTlogProof } from '../../src/consensus/proofs/tlog-proof.js';
+import { checkpointText, cosign } from '../../src/consensus/proofs/log/checkpoint.js';
+import { appendHashes, leafHashes, pathOf, treeRoot, type Tiles } from '../../src/consensus/proofs/log/log-tree.js';
+import { writeTlogProof } from '../../src/consensus/proofs/log/tlog-proof.js';
 import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
 import { entry } from './chain-builders.js';
 import { keyFileOf, testKey } from './signing.js';
@@ -21,9 +23,13 @@ export function tilesInMemory(): Tiles {
   };
 }
 
-/** A proof of the entry "paid" in network our-log. @param times when each member signs. */
-export function proofSignedAt(times: Readonly<Record<string, number>>): string {
+/**
+ * A proof in network our-log.
+ * @param times when each member signs. @param document its content; without it, the entry is the text "paid".
+ */
+export function proofSignedAt(times: Readonly<Record<string, number>>, document?: string): string {
   const leaves = ['a', 'b', 'paid', 'd', 'e'].map((text) => entry(text).bytes);
+  if (document !== undefined) leaves[2] = encodeDataTransaction('a stamp', 0, sha256(Buffer.from(document))).bytes;
   const tiles = tilesInMemory();
   appendHashes(tiles, 0, leafHashes(leaves));
   const text = checkpointText({ name: 'our-log', genesis: 'ab'.repeat(32) }, 5, treeRoot(tiles, 5));

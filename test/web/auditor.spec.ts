@@ -1,14 +1,14 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { writeExport } from '../../src/consensus/membership/export.js';
+import { fingerprintOfHistory, writeExport } from '../../src/consensus/membership/export.js';
 import { readSigners } from '../../src/consensus/proofs/allowed-signers.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { historyOf } from '../support/member-history.js';
 import { temporaryDirectory } from '../support/node-process.js';
-import { proofSignedAt } from '../support/tlog.js';
+import { memberLine, proofSignedAt } from '../support/tlog.js';
 import { seriousFaults } from './axe.js';
 import { openBrowser } from './browser.js';
 
@@ -57,15 +57,13 @@ it('an auditor drops three files on verify.html, without a node or a network', a
   await drop(page, DOCUMENT);
   await page.getByRole('heading', { name: /contract\.pdf existed by .* UTC/ }).waitFor();
   const text = await page.locator('main').innerText();
-  expect(text).toContain(
-    'Ask each member yourself, not through whoever gave you these files, whether this is its key.',
-  );
+  expect(text).toContain('Ask the members yourself, not through whoever gave you these files.');
   expect(text).not.toContain('This browser cannot');
   for (const { fingerprint } of readSigners(readFileSync(LIST, 'utf8'))) expect(text).toContain(fingerprint);
   await drop(page, DOCUMENT, 'another contract');
-  await page.getByText('The check “data” failed').waitFor();
+  await page.getByText('The check "data" failed').waitFor();
   await drop(page, PROOF, readFileSync(PROOF, 'utf8').replace('minichain/members', 'minichain/mombers'));
-  await page.getByText('The check “signature” failed').waitFor();
+  await page.getByText('The check "signature" failed').waitFor();
 });
 
 it('the files can be chosen together, and a screen reader reads the result', async () => {
@@ -83,6 +81,87 @@ it('a weak proof is amber, and an export is recognised under any name', async ()
     .locator('section.weak')
     .getByRole('heading', { name: /Weak proof: fewer than two/ })
     .waitFor();
+});
+
+const HISTORY = historyOf([['acme', 'bolt', 'corp']]);
+const SIGNED = { acme: 3_000, bolt: 3_000 };
+
+async function choose(page: Page, files: Readonly<Record<string, string>>): Promise<void> {
+  const payloads = Object.entries(files).map(([name, text]) => ({ name, mimeType: '', buffer: Buffer.from(text) }));
+  await page.getByLabel('Choose the files').setInputFiles(payloads);
+}
+
+function invoices(count: number): Record<string, string> {
+  const names = Array.from({ length: count }, (_, at) => `invoice-${at + 1}.pdf`);
+  const files = names.flatMap((name) => [
+    [name, name],
+    [`${name}.tlog-proof`, proofSignedAt(SIGNED, name)],
+  ]);
+  return { ...Object.fromEntries(files), 'auditor.txt': writeExport(HISTORY) };
+}
+
+it('is green only with the confirmed fingerprint', async () => {
+  const page = await open();
+  await choose(page, invoices(1));
+  expect(await page.locator('section.open').innerText()).toMatch(/^This holds only if the members confirm[^✓]*$/);
+  await page.getByLabel('Fingerprint').fill(fingerprintOfHistory(HISTORY));
+  await page.locator('section.good').getByText('✓').waitFor();
+  // The same keys, with a date that one company has added.
+  const dated = memberLine('acme') + memberLine('bolt') + memberLine('corp', 'valid-before="20220202Z"');
+  await choose(page, { 'auditor.txt': dated });
+  await page.locator('section.bad').getByText('The check "fingerprint" failed').waitFor();
+});
+
+it('checks a folder of fifty documents, puts the problems first, and saves the report', async () => {
+  const folder = join(directory.path, 'invoices');
+  mkdirSync(folder);
+  const { 'invoice-7.pdf': _, 'invoice-9.pdf.tlog-proof': __, ...files } = invoices(50);
+  for (const [name, text] of Object.entries({ ...files, 'invoice-30.pdf': 'another amount', '.DS_Store': 'x' })) {
+    writeFileSync(join(folder, name), text);
+  }
+  const page = await open({ bypassCSP: true });
+  await page.getByLabel('Fingerprint').fill(fingerprintOfHistory(HISTORY));
+  // A real drag, because a script cannot put a folder into a DataTransfer.
+  const session = await page.context().newCDPSession(page);
+  for (const type of ['dragEnter', 'dragOver', 'drop'] as const) {
+    await session.send('Input.dispatchDragEvent', {
+      type,
+      x: 200,
+      y: 50,
+      data: { items: [], files: [folder], dragOperationsMask: 1 },
+    });
+  }
+  const summary = 'Not everything is proven: 47 proven, 1 failed, 1 without a proof, 1 without a document.';
+  await page.locator('section.bad').getByText(summary).waitFor();
+  const rows = await page.locator('tbody tr').allInnerTexts();
+  expect(rows).toHaveLength(50);
+  expect(rows.slice(0, 3).join()).toMatch(/no document.*invoice-7[^]*no proof.*invoice-9[^]*failed.*invoice-30/s);
+  await page.getByText('a file of the operating system').waitFor();
+  expect(await seriousFaults(page)).toEqual([]);
+  const [download] = await Promise.all([page.waitForEvent('download'), page.getByText('Save the report').click()]);
+  expect(readFileSync(await download.path(), 'utf8')).toContain('FAILED: invoices/invoice-30.pdf');
+});
+
+it('accepts everything that stamp wrote', async () => {
+  const written = readdirSync(directory.path).filter((name) => name.startsWith('contract.pdf'));
+  expect(written).toHaveLength(3);
+  const page = await open();
+  await page.getByLabel('Choose the files').setInputFiles([...written.map((name) => join(directory.path, name)), LIST]);
+  await page.getByRole('heading', { name: /contract\.pdf existed by/ }).waitFor();
+  await page.getByText('a proof in another format').waitFor();
+});
+
+it('compares a document that looks like a member list', async () => {
+  const page = await open();
+  await choose(page, { ...invoices(1), 'invoice-1.pdf': memberLine('acme') });
+  await page.getByText('The check "data" failed').waitFor();
+});
+
+it('asks which of two lists to use, and reports the other file', async () => {
+  const page = await open();
+  await choose(page, { ...invoices(1), 'other.txt': memberLine('acme') });
+  await page.getByRole('button', { name: 'auditor.txt' }).click();
+  await page.getByRole('row', { name: /no proof other\.txt/ }).waitFor();
 });
 
 it('an old browser gets a sentence', async () => {

@@ -1,5 +1,5 @@
 import { MinichainError } from '../../client/minichain-error.js';
-import { readOtsProof, type BitcoinTime } from '../../consensus/proofs/ots-proof.js';
+import { readOtsProof, type BitcoinTime } from '../../consensus/proofs/bitcoin/ots-proof.js';
 import { ProofError } from '../../consensus/proofs/proof-error.js';
 import { CliError, EXIT } from '../exit.js';
 import type { NodeClient } from './node-client.js';

@@ -1,6 +1,6 @@
 import { MinichainError } from '../../client/minichain-error.js';
 import { ProofError } from '../../consensus/proofs/proof-error.js';
-import { readTlogProof } from '../../consensus/proofs/tlog-proof.js';
+import { readTlogProof } from '../../consensus/proofs/log/tlog-proof.js';
 import { isFile } from '../files/files.js';
 import { writeOut } from '../files/out-file.js';
 import { printable } from '../output/format.js';

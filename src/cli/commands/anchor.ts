@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import type { AnchorView } from '../../client/answers.js';
-import { bitcoinInWords } from '../../consensus/proofs/words.js';
+import { bitcoinInWords } from '../../consensus/proofs/work/words.js';
 import { clientCommand, clientOf, print, type ClientOptions } from '../ask/client-command.js';
 import { asAnswer } from '../ask/node-client.js';
 import { count, printable } from '../output/format.js';

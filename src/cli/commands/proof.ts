@@ -1,4 +1,5 @@
 import { Option, type Command } from 'commander';
+import { PROOF_FORMS, type ProofForm } from '../../consensus/proofs/formats.js';
 import { clientCommand, clientOf, type ClientOptions } from '../ask/client-command.js';
 import { CliError, EXIT } from '../exit.js';
 import type { SignerLine } from '../../consensus/proofs/allowed-signers.js';
@@ -11,7 +12,7 @@ import type { Terminal } from '../output/terminal.js';
 import { saveTlogProof, tlogPathBeside } from '../ask/tlog-proof.js';
 
 interface ProofOptions extends ClientOptions {
-  readonly format: 'json' | 'ots' | 'merkleblock' | 'tlog';
+  readonly format: ProofForm;
   readonly from: 'all' | 'checkpoint' | 'block' | 'signed';
   readonly signers?: string | undefined;
   readonly stamped: 'entry' | 'file';
@@ -42,7 +43,7 @@ export function proofCommand(terminal: Terminal): Command {
         '--format <format>',
         'the form of the proof; without it, a network with members also gives a .tlog-proof beside --out',
       )
-        .choices(['json', 'ots', 'merkleblock', 'tlog'])
+        .choices(PROOF_FORMS)
         .default('json'),
     )
     .addOption(
@@ -118,14 +119,16 @@ async function read(
   id: string,
   { format, from, stamped, anchor, signers }: Pick<ProofOptions, 'format' | 'from' | 'stamped' | 'anchor' | 'signers'>,
 ): Promise<Buffer> {
-  if (format === 'tlog') return Buffer.from(await client.call((api) => api.tlogProof(id)));
   // All headers of a long chain take a while.
   const timeoutMs = Infinity;
-  if (format === 'ots') {
-    const options = { stamped, anchor: anchor ? 'bitcoin' : undefined, timeoutMs } as const;
-    return Buffer.from(await client.call((api) => api.otsProof(id, options)));
-  }
-  if (format === 'merkleblock') return Buffer.from(await client.call((api) => api.merkleBlock(id, { timeoutMs })));
-  const input = { params: { id }, query: { headers: from, signers } } as const;
-  return Buffer.from((await client.ask('GET /transactions/:id/proof', input, { timeoutMs })).text);
+  const readers: Record<ProofForm, () => Promise<string | Uint8Array>> = {
+    json: async () => {
+      const input = { params: { id }, query: { headers: from, signers } } as const;
+      return (await client.ask('GET /transactions/:id/proof', input, { timeoutMs })).text;
+    },
+    ots: () => client.call((api) => api.otsProof(id, { stamped, anchor: anchor ? 'bitcoin' : undefined, timeoutMs })),
+    merkleblock: () => client.call((api) => api.merkleBlock(id, { timeoutMs })),
+    tlog: () => client.call((api) => api.tlogProof(id)),
+  };
+  return Buffer.from(await readers[format]());
 }

@@ -13,14 +13,14 @@ import {
   type KeyAndSignature,
 } from '../../consensus/ssh-signature.js';
 import { plainText } from '../../consensus/proofs/plain-text.js';
-import { readStatement } from '../../consensus/proofs/statement.js';
+import { readStatement } from '../../consensus/proofs/witness/statement.js';
 import {
   alarmInWords,
   signSettled,
   type Witnessed,
   type WitnessedChain,
   type WitnessMemory,
-} from '../../consensus/proofs/witness.js';
+} from '../../consensus/proofs/witness/witness.js';
 import { clientCommand, clientOf, type ClientOptions } from '../ask/client-command.js';
 import { NodeBusyError, type NodeClient } from '../ask/node-client.js';
 import { CliError, EXIT } from '../exit.js';

@@ -50,8 +50,12 @@ export async function readInput({ most, what, ...place }: Input): Promise<Buffer
   return Buffer.concat(chunks);
 }
 
-/** Reads a file of any size, of which a proof speaks. @throws CliError (usage) */
-export async function readDataFile(path: string, stdin: Readable): Promise<DataFile> {
+/** Reads a file of any size, of which a proof speaks. @param keep its bytes up to this size. @throws CliError (usage) */
+export async function readDataFile(
+  path: string,
+  stdin: Readable,
+  keep: number = MAX_ENTRY_FILE_BYTES,
+): Promise<DataFile> {
   const what = 'the file';
   const modifiedMs = path === '-' ? Date.now() : Math.floor(statOf(path, what).mtimeMs);
   const hash = createHash('sha256');
@@ -60,9 +64,9 @@ export async function readDataFile(path: string, stdin: Readable): Promise<DataF
   await readAll({ path, stdin }, what, (chunk) => {
     hash.update(chunk);
     length += chunk.length;
-    if (length <= MAX_ENTRY_FILE_BYTES) chunks.push(chunk);
+    if (length <= keep) chunks.push(chunk);
   });
-  const content = length <= MAX_ENTRY_FILE_BYTES ? Buffer.concat(chunks) : undefined;
+  const content = length <= keep ? Buffer.concat(chunks) : undefined;
   return { sha256: hash.digest(), bytes: content, modifiedMs };
 }
 
@@ -73,6 +77,10 @@ export function isThere(path: string): boolean {
 
 export function isFile(path: string): boolean {
   return lookAt(path)?.isFile() === true;
+}
+
+export function isFolder(path: string): boolean {
+  return lookAt(path)?.isDirectory() === true;
 }
 
 function lookAt(path: string): Stats | undefined {

@@ -42,11 +42,11 @@ it('refuses the export of another network, and leaves a plain list to the caller
 
 it('gives a plain list a fingerprint that covers dates, but not order or comments', () => {
   const [acme, bolt] = [memberLine('acme'), memberLine('bolt')];
-  const fingerprint = fingerprintOfFile(fileOf(acme, bolt));
+  const fingerprint = fingerprintOfFile(fileOf(acme, bolt), GENESIS);
   expect(fingerprint).toMatch(/^([\da-f]{4} ){9}[\da-f]{4}$/);
-  expect(fingerprintOfFile(fileOf('# ours\r\n', bolt, acme))).toBe(fingerprint);
-  expect(fingerprintOfFile(fileOf(acme, memberLine('bolt', 'valid-after="20270101Z"')))).not.toBe(fingerprint);
-  expect(fingerprintOfFile(fileOf(acme, `# stolen ${bolt}`))).not.toBe(fingerprint);
+  expect(fingerprintOfFile(fileOf('# ours\r\n', bolt, acme), GENESIS)).toBe(fingerprint);
+  expect(fingerprintOfFile(fileOf(acme, memberLine('bolt', 'valid-after="20270101Z"')), GENESIS)).not.toBe(fingerprint);
+  expect(fingerprintOfFile(fileOf(acme, `# stolen ${bolt}`), GENESIS)).not.toBe(fingerprint);
 });
 
 const NAMES = ['Acme Corp', 'bolt', 'corp', 'dora', 'emil'];

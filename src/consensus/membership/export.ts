@@ -99,20 +99,27 @@ export function fingerprintOfHistory(history: History): string {
   return fingerprintOfText(writeExport(history));
 }
 
-/** Of a plain members.txt. It covers names, keys and dates, but not order, comments or line ends. */
-export function fingerprintOfFile(file: readonly FileKey[]): string {
+/** Of a plain members.txt. It covers the network, names, keys and dates, but not order, comments or line ends. */
+export function fingerprintOfFile(file: readonly FileKey[], genesis: Hash): string {
   const lines = file.map(({ name, key, validAfter, validBefore, isStolen }) =>
     JSON.stringify([name, key, validAfter ?? null, validBefore ?? null, isStolen]),
   );
-  return fingerprintOfText(['minichain members: file', ...lines.sort(), ''].join('\n'));
+  return fingerprintOfText(['minichain members: file', genesis, ...lines.sort(), ''].join('\n'));
+}
+
+/** Accepts capitals and any separators. @returns undefined unless the text is a whole fingerprint. */
+export function readFingerprint(text: string): string | undefined {
+  const digits = text.toLowerCase().replaceAll(/[\s:-]/g, '');
+  return /^[\da-f]{40}$/.test(digits) ? grouped(digits) : undefined;
 }
 
 /** 160 bits, because a member chooses part of the text and could search for a collision. */
 function fingerprintOfText(text: string): string {
-  return sha256(Buffer.from(text))
-    .toString('hex')
-    .slice(0, 40)
-    .replaceAll(/.{4}(?!$)/g, '$& ');
+  return grouped(sha256(Buffer.from(text)).toString('hex').slice(0, 40));
+}
+
+function grouped(digits: string): string {
+  return digits.replaceAll(/.{4}(?!$)/g, '$& ');
 }
 
 function dateOption(name: string, seconds: number | undefined): string {

@@ -15,6 +15,7 @@
  * - `block`: the block is the one that the proof names, at the height that it names.
  * - `tip`: the headers end with the block that the proof names, or contain the one that the verifier trusts.
  * - `signers`: enough members of the verifier's list have signed the block or a later one.
+ * - `fingerprint`: the list of members has the fingerprint that the verifier pinned.
  * - `network`: the headers that the verifier trusts are of the network of the proof.
  * - `undone`: the block is part of the chain that the verifier trusts.
  */
@@ -34,6 +35,7 @@ export type ProofCheck =
   | 'block'
   | 'tip'
   | 'signers'
+  | 'fingerprint'
   | 'network'
   | 'undone';
 

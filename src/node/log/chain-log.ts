@@ -1,8 +1,8 @@
 import type { BlockNode } from '../../consensus/block-tree.js';
 import { ByteReader } from '../../consensus/codec.js';
 import { HEADER_BYTES } from '../../consensus/header.js';
-import { checkpointText } from '../../consensus/proofs/checkpoint.js';
-import { appendHashes, leafHashes, treeRoot } from '../../consensus/proofs/log-tree.js';
+import { checkpointText } from '../../consensus/proofs/log/checkpoint.js';
+import { appendHashes, leafHashes, treeRoot } from '../../consensus/proofs/log/log-tree.js';
 import { skipTransaction } from '../../consensus/transaction.js';
 import type { ChainService } from '../chain/chain.service.js';
 import type { LogStore } from './log.store.js';

@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
-import { TILE_WIDTH, pathOf } from '../../consensus/proofs/log-tree.js';
-import { readTlogProof, writeTlogProof } from '../../consensus/proofs/tlog-proof.js';
+import { TILE_WIDTH, pathOf } from '../../consensus/proofs/log/log-tree.js';
+import { readTlogProof, writeTlogProof } from '../../consensus/proofs/log/tlog-proof.js';
 import type { FoundTransaction } from '../chain/store/block-reader.js';
 import { HttpProblem } from '../common/http-problem.js';
 import { longAnswerTurns } from '../common/write-json.js';

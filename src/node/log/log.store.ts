@@ -1,5 +1,5 @@
 import type { Hash } from '../../consensus/codec.js';
-import type { Tiles } from '../../consensus/proofs/log-tree.js';
+import type { Tiles } from '../../consensus/proofs/log/log-tree.js';
 import type { Database } from '../storage/database.js';
 import type { MetaKey } from '../storage/tables.js';
 import { createTransact, type Transact } from '../storage/transact.js';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { decodeBlock, type Block } from '../../consensus/block.js';
 import { ByteReader, encodeVarint } from '../../consensus/codec.js';
 import { HEADER_BYTES } from '../../consensus/header.js';
-import { TILE_WIDTH } from '../../consensus/proofs/log-tree.js';
+import { TILE_WIDTH } from '../../consensus/proofs/log/log-tree.js';
 import { plainError } from '../storage/backup-file.js';
 
 /** The blocks in a copy of /log/, tile by tile. @param size leaves to read. @throws BackupError, RuleError */

@@ -1,6 +1,6 @@
 import { quorumOf } from '../../consensus/finality.js';
 import { gradeSignatures, timeOfQuorum, type Roster } from '../../consensus/membership/roster.js';
-import { readCheckpoint, type Checkpoint, type Cosignature } from '../../consensus/proofs/checkpoint.js';
+import { readCheckpoint, type Checkpoint, type Cosignature } from '../../consensus/proofs/log/checkpoint.js';
 import type { ChainService } from '../chain/chain.service.js';
 import { nowSeconds, type Clock } from '../common/clock.js';
 import type { Faults } from '../common/faults.js';

@@ -64,7 +64,7 @@ export class ListFile {
 
   #contentOf(file: SignerFile): Content | string {
     const keys = fileKeysOf(file, this.genesis);
-    return isWellFormed(votersIn(keys)) ? { keys, fingerprint: fingerprintOfFile(keys) } : NO_LIST;
+    return isWellFormed(votersIn(keys)) ? { keys, fingerprint: fingerprintOfFile(keys, this.genesis) } : NO_LIST;
   }
 
   #stamp(): string {

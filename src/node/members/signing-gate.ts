@@ -3,7 +3,7 @@ import type { Vote, VoteRecord } from '../../consensus/finality.js';
 import { endorsementBytes, type Endorsement } from '../../consensus/membership/endorsement.js';
 import type { MemberKey } from '../../consensus/membership/version.js';
 import type { OwnKey } from '../../consensus/private-key.js';
-import { cosign } from '../../consensus/proofs/checkpoint.js';
+import { cosign } from '../../consensus/proofs/log/checkpoint.js';
 import { bytesToSign, signatureNamespace, type KeyAndSignature } from '../../consensus/ssh-signature.js';
 import { answerBytes, signVote, type SignedVote } from '../../consensus/vote.js';
 import type { RecordKeeper } from './record-keeper.js';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { FileKey } from '../../consensus/membership/member-file.js';
 import type { ListedMember, MemberKey, Version } from '../../consensus/membership/version.js';
-import { verifierKey } from '../../consensus/proofs/checkpoint.js';
+import { verifierKey } from '../../consensus/proofs/log/checkpoint.js';
 import { fingerprintOf } from '../../consensus/ssh-signature.js';
 
 export const fingerprintOfKey = (key: MemberKey): string => fingerprintOf(Buffer.from(key, 'hex'));

@@ -5,7 +5,7 @@ import type { Hash } from '../../consensus/codec.js';
 import { SETTLED } from '../../consensus/params.js';
 import { isEntry, type Transaction } from '../../consensus/transaction.js';
 
-/** How the statements of witnesses begin (consensus/proofs/statement.ts). */
+/** How the statements of witnesses begin (consensus/proofs/witness/statement.ts). */
 const STATEMENT = 'minichain witness: block ';
 
 /** Knows whether the newest entry of the active chain still lacks confirmations. */

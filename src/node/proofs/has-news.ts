@@ -2,7 +2,7 @@ import type { ChainService } from '../chain/chain.service.js';
 import { Slice, type Turns } from '../common/turns.js';
 import { openBlock } from '../../consensus/block.js';
 import { isEntry } from '../../consensus/transaction.js';
-import { readStatement } from '../../consensus/proofs/statement.js';
+import { readStatement } from '../../consensus/proofs/witness/statement.js';
 
 /**
  * Have entries come in the blocks of the active chain between these heights, both included? Statements of witnesses do not

@@ -1,3 +1,4 @@
+import { stampedDigest } from '../../consensus/proofs/proof-data.js';
 import type { FoundTransaction } from '../chain/store/block-reader.js';
 import type { ChainService } from '../chain/chain.service.js';
 import { HttpProblem } from '../common/http-problem.js';
@@ -10,19 +11,13 @@ import type { Transaction } from '../../consensus/transaction.js';
 import type { MempoolService } from '../mempool/mempool.service.js';
 import { transactionNotFound } from '../mempool/transaction-not-found.js';
 import type { AnchorQueries } from './anchors/anchor-queries.js';
-import type { JsonProofHead } from '../../consensus/proofs/json-proof.js';
-import { encodeMerkleBlock } from '../../consensus/proofs/merkle-block.js';
-import { branchOf, type MerkleBranch } from '../../consensus/proofs/merkle-branch.js';
-import { MerkleTree } from '../../consensus/proofs/merkle-tree.js';
-import { networkOf } from '../../consensus/proofs/network-rules.js';
-import { encodeOtsPaths, MAX_MESSAGE } from '../../consensus/proofs/ots-file.js';
-import {
-  otsOfWay,
-  stampedDigest,
-  wayOfEntry,
-  wayOfStampedFile,
-  type OtsWay,
-} from '../../consensus/proofs/ots-proof.js';
+import type { JsonProofHead } from '../../consensus/proofs/work/json-proof.js';
+import { encodeMerkleBlock } from '../../consensus/proofs/bitcoin/merkle-block.js';
+import { branchOf, type MerkleBranch } from '../../consensus/proofs/work/merkle-branch.js';
+import { MerkleTree } from '../../consensus/proofs/work/merkle-tree.js';
+import { networkOf } from '../../consensus/proofs/work/network-rules.js';
+import { encodeOtsPaths, MAX_MESSAGE } from '../../consensus/proofs/bitcoin/ots-file.js';
+import { otsOfWay, wayOfEntry, wayOfStampedFile, type OtsWay } from '../../consensus/proofs/bitcoin/ots-proof.js';
 import type { Steps } from '../../consensus/proofs/pausable-check.js';
 import type { EntryPlace, ProofQuery } from './proof-schemas.js';
 import type { WitnessQueries } from './witness/witness-queries.js';

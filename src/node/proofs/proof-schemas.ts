@@ -1,7 +1,8 @@
 import { z } from 'zod';
+import { PROOF_FORMS } from '../../consensus/proofs/formats.js';
 import { blockReferenceSchema, hashSchema, networkSchema } from '../chain/views/chain-schemas.js';
 import { expected, hashText } from '../common/http-input.js';
-import { JSON_PROOF_VERSIONS } from '../../consensus/proofs/json-proof.js';
+import { JSON_PROOF_VERSIONS } from '../../consensus/proofs/work/json-proof.js';
 
 const signersError = expected('up to 100 SHA256 fingerprints of keys, separated by commas');
 
@@ -9,7 +10,7 @@ const signersError = expected('up to 100 SHA256 fingerprints of keys, separated 
 export const proofQuerySchema = z
   .object({
     format: z
-      .enum(['json', 'ots', 'merkleblock', 'tlog'], { error: expected('json, ots, merkleblock or tlog') })
+      .enum(PROOF_FORMS, { error: expected('json, ots, merkleblock or tlog') })
       .meta({
         description:
           '`json`: with headers, complete in itself. `ots`: an OpenTimestamps file. `merkleblock`: as hex digits, as gettxoutproof of Bitcoin Core gives it. `tlog`: final, and signed by the members (c2sp.org/tlog-proof).',

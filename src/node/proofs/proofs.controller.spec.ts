@@ -3,8 +3,8 @@ import { accept, genesisNode, mineChain } from '../../../test/support/chain-buil
 import { startRestApp, type RestApp } from '../../../test/support/rest-app.js';
 import type { Hash } from '../../consensus/codec.js';
 import { sha256 } from '../../consensus/hash.js';
-import { trustHeaders, type TrustedHeaders } from '../../consensus/proofs/trusted-headers.js';
-import { verifyJsonProof, verifyMerkleBlock, verifyOtsProof } from '../../consensus/proofs/verify-proof.js';
+import { trustHeaders, type TrustedHeaders } from '../../consensus/proofs/work/trusted-headers.js';
+import { verifyJsonProof, verifyMerkleBlock, verifyOtsProof } from '../../consensus/proofs/work/verify-proof.js';
 
 let rest: RestApp;
 

@@ -1,10 +1,10 @@
 import { Controller, Get, Param, Query, StreamableFile } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
+import { PROOF_FORMATS, type ProofForm } from '../../consensus/proofs/formats.js';
 import { Caller } from '../common/caller-signal.js';
 import { hashText } from '../common/http-input.js';
 import { Reads } from '../common/operation.js';
 import { answerJson, textWithList, textsOf } from '../common/write-json.js';
-import { answerText } from '../common/raw-format.js';
 import { LogQueries } from '../log/log-queries.js';
 import { MembersService } from '../members/members.service.js';
 import { ProofQueries } from './proof-queries.js';
@@ -36,22 +36,30 @@ export class ProofsController {
   })
   async getProof(
     @Param('id', { schema: hashText('a transaction id') }) id: string,
-    @Query({ schema: proofQuerySchema }) { format = 'json', headers, signers, stamped, anchor, block }: ProofQuery,
+    @Query({ schema: proofQuerySchema }) query: ProofQuery,
     @Caller() caller: AbortSignal,
   ): Promise<StreamableFile> {
     this.members.checkNotSplit();
-    if (format === 'tlog') return answerText(this.log.proof(this.queries.find(id, block)));
+    const { format = 'json', headers, signers, stamped, anchor, block } = query;
     const request = { id, block, caller };
-    if (format === 'json') {
-      const proof = await this.queries.json(request, headers, signers?.split(','));
-      return answerJson(textWithList(proof.head, 'headers', textsOf(proof.headers)));
-    }
-    if (format === 'ots') {
-      const bytes = await this.queries.ots(request, stamped, anchor);
-      const disposition = `attachment; filename="${id}.${anchor ?? this.queries.network}.ots"`;
-      return new StreamableFile(bytes, { type: 'application/octet-stream', disposition, length: bytes.length });
-    }
-    const hex = Buffer.from((await this.queries.merkleBlock(request)).toString('hex'), 'latin1');
-    return new StreamableFile(hex, { type: 'text/plain; charset=utf-8', length: hex.length });
+    const file = (bytes: Buffer, disposition?: string): StreamableFile =>
+      new StreamableFile(bytes, {
+        type: PROOF_FORMATS[format].mediaType,
+        length: bytes.length,
+        ...(disposition !== undefined && { disposition }),
+      });
+    const writers: Record<ProofForm, () => StreamableFile | Promise<StreamableFile>> = {
+      json: async () => {
+        const proof = await this.queries.json(request, headers, signers?.split(','));
+        return answerJson(textWithList(proof.head, 'headers', textsOf(proof.headers)));
+      },
+      ots: async () => {
+        const disposition = `attachment; filename="${id}.${anchor ?? this.queries.network}.ots"`;
+        return file(await this.queries.ots(request, stamped, anchor), disposition);
+      },
+      merkleblock: async () => file(Buffer.from((await this.queries.merkleBlock(request)).toString('hex'), 'latin1')),
+      tlog: () => file(Buffer.from(this.log.proof(this.queries.find(id, block)))),
+    };
+    return writers[format]();
   }
 }

@@ -1,113 +1,176 @@
-// verify.html: an auditor drops a document, its proof and the list of members. No node and no network are needed.
+// verify.html: an auditor drops documents, their proofs and the member list. No node and no network are needed.
 import '../../consensus/browser/buffer.js';
-import { sha256 } from '@noble/hashes/sha2.js';
 import { render, type JSX } from 'preact';
-import { decodeSignerText, readSigners } from '../../consensus/proofs/allowed-signers.js';
-import { stampedDigest } from '../../consensus/proofs/ots-proof.js';
-import { ProofError } from '../../consensus/proofs/proof-error.js';
-import { isTlogProof } from '../../consensus/proofs/proof-form.js';
-import { checkTlogProof } from '../../consensus/proofs/tlog-proof.js';
-import { ASK_FINGERPRINT, ASK_MEMBERS, describeTlogProof, momentInWords } from '../../consensus/proofs/words.js';
-import { printable } from '../model/printable.js';
+import { readFingerprint } from '../../consensus/membership/export.js';
+import { reportOf } from '../../consensus/proofs/log/audit-report.js';
+import { checkPair, type Audit, type AuditRow } from '../../consensus/proofs/log/audit.js';
+import type { GivenFile } from '../../consensus/proofs/log/pair-files.js';
+import { momentInWords, visible } from '../../consensus/proofs/log/sentence.js';
+import { chosenFiles, droppedFiles, readFile, type Source } from './read-files.js';
+import { Name, Report } from './report.js';
+import { sortFiles, type Sorted } from './sort-files.js';
 
-/** No proof and no list is longer. A document is read in pieces of this size. */
-const PIECE_BYTES = 4 * 1024 * 1024;
-const WANTED = { Document: 'such as contract.pdf', Proof: 'ends in .tlog-proof', Members: 'members.txt' };
-/** The start of an export, or a line with a key after any comments. */
-const LIST_START = /^(?:#\| minichain members:|(?:#.*\n|\s)*(?:"[^"\n]+"|\S+)\s+(?:\S+"\s+)?ssh-ed25519\s)/;
-const given = new Map<string, { readonly name: string; readonly bytes: Buffer; readonly sha256: Buffer }>();
-let reading = Promise.resolve();
+const files = new Map<string, GivenFile>();
+let sorted: Sorted = sortFiles([], undefined);
+let chosenList: string | undefined;
+let typedFingerprint = '';
+/** Names that were given twice at once. Only the last file of a name is kept. */
+let duplicates: string[] = [];
+let outcome: JSX.Element | undefined;
+let work = Promise.resolve();
 
-/** Tells the three files apart by what is in them. */
-async function read(file: File): Promise<void> {
-  const piece = async (at: number): Promise<Buffer> =>
-    Buffer.from(await file.slice(at, at + PIECE_BYTES).arrayBuffer());
-  const bytes = await piece(0);
-  const hash = sha256.create().update(bytes);
-  for (let at = PIECE_BYTES; at < file.size; at += PIECE_BYTES) hash.update(await piece(at));
-  const isList = file.name === 'members.txt' || LIST_START.test(decodeSignerText(bytes.subarray(0, 4096)));
-  const kind = file.name.endsWith('.tlog-proof') || isTlogProof(bytes) ? 'Proof' : isList ? 'Members' : 'Document';
-  given.set(kind, { name: printable(file.name), bytes, sha256: Buffer.from(hash.digest()) });
-}
-
-function take(files: readonly File[]): void {
-  reading = reading.then(async () => {
+/** Applies one change after another, and checks everything again. No older result stays visible meanwhile. */
+function update(change: () => void | Promise<void>): void {
+  work = work.then(async () => {
+    show(<p role="status">Reading…</p>);
     try {
-      show(<p>Reading…</p>);
-      for (const file of files) await read(file);
-      show(verdict());
+      await change();
+      sorted = sortFiles([...files.values()], chosenList);
+      show(await check(sorted));
     } catch (error) {
-      const why = error instanceof ProofError ? `The check “${error.check}” failed` : 'A file cannot be read';
       show(
-        <section class="bad">
-          <h2>
-            ✗ Not proven{(error as ProofError).check === 'data' && ': this is another document, or it was changed'}
-          </h2>
-          <p>{printable(`${why}: ${(error as Error).message}`)}</p>
+        <section class="bad" role="status">
+          <h2>✗ Nothing was checked</h2>
+          <p>{visible(String(error))} If you dropped a folder, use “Choose a folder” instead.</p>
         </section>,
       );
     }
   });
 }
 
-/** @throws ProofError */
-function verdict(): JSX.Element {
-  const [data, file, list] = Object.keys(WANTED).map((kind) => given.get(kind));
-  if (!file || !list) return <p>Now add {file ? 'the list of members' : 'the proof'}.</p>;
-  const lines = readSigners(list.bytes);
-  const proof = checkTlogProof(file.bytes, { members: list.bytes, data });
-  if (data === undefined && stampedDigest(proof.entry)) return <p>Now add the document.</p>;
-  const [first, ...rest] = describeTlogProof(proof, data?.name).map((sentence) => printable(sentence));
-  const isWeak = proof.grade === 'weak';
+/** A file replaces one that was added earlier under its name. */
+function add(sources: Source[] | Promise<Source[]>): void {
+  update(async () => {
+    const seen = new Set<string>();
+    for (const source of await sources) {
+      if (seen.has(source.path)) duplicates.push(source.path);
+      seen.add(source.path);
+      files.set(source.path, await readFile(source));
+    }
+  });
+}
+
+function startAgain(): void {
+  update(() => {
+    files.clear();
+    duplicates = [];
+    chosenList = undefined;
+  });
+}
+
+async function check({ candidates, list, pairs, ignored }: Sorted): Promise<JSX.Element | undefined> {
+  const ask = (text: string): JSX.Element => <p role="status">{text}</p>;
+  if (files.size === 0) return undefined;
+  if (duplicates.length > 0)
+    return ask('Several files have the same name. Start again, and add the folder that contains them.');
+  if (list === undefined)
+    return candidates.length > 0 ? <ListChoice lists={candidates} /> : ask('Now add the member list.');
+  if (!pairs.some(({ proof }) => proof !== undefined)) return ask('Now add the proof, which ends in .tlog-proof.');
+  const fingerprint = readFingerprint(typedFingerprint);
+  const options = { members: list.bytes!, fingerprint, nowSeconds: Date.now() / 1000 };
+  const rows: AuditRow[] = [];
+  for (const pair of pairs) {
+    // Lets the browser draw and scroll during a long check.
+    if (rows.push(checkPair(pair, options)) % 20 === 0) await new Promise((resolve) => setTimeout(resolve));
+  }
+  if (rows.length === 1 && rows[0]!.result === 'no-document') return ask('Now add the document.');
+  const audit = { rows, ignored };
+  const checkedAt = `Checked on ${momentInWords(options.nowSeconds)}.`;
   return (
-    <section class={isWeak ? 'weak' : undefined}>
-      <h2>
-        {isWeak ? '⚠' : '✓'} {first}
-      </h2>
-      <p>{rest.join(' ')}</p>
-      <h3>The members of network {proof.network.name}, and their keys</h3>
+    <>
+      <Report audit={audit} />
       <p>
-        {ASK_MEMBERS} {ASK_FINGERPRINT}
-        <code>{proof.fingerprint}</code>
+        <small>{checkedAt}</small>
       </p>
-      <ul>
-        {lines.map(({ names, fingerprint, validBefore }) => {
-          const time = proof.signed.find(({ key }) => key === fingerprint)?.timeSeconds;
-          return (
-            <li key={fingerprint}>
-              <b>{printable(names[0]!)}</b>{' '}
-              <small>
-                {time ? `signed on ${momentInWords(time)}` : 'no signature'}
-                {validBefore !== Infinity && ', retired key'}
-              </small>
-              <code>{fingerprint}</code>
-            </li>
-          );
-        })}
-      </ul>
-    </section>
+      <p class="actions">
+        <button onClick={() => print()}>Print</button>
+        <button onClick={() => save(audit, checkedAt)}>Save the report</button>
+      </p>
+    </>
   );
 }
 
-function show(outcome?: JSX.Element): void {
+function ListChoice({ lists }: { lists: readonly GivenFile[] }): JSX.Element {
+  return (
+    <div role="status">
+      <p>Several different files look like a member list. Which one should be used?</p>
+      <p class="actions">
+        {lists.map(({ path }) => (
+          <button key={path} onClick={() => update(() => void (chosenList = path))}>
+            <Name text={path} />
+          </button>
+        ))}
+      </p>
+    </div>
+  );
+}
+
+function save(audit: Audit, checkedAt: string): void {
+  const lines = reportOf(audit).map(({ text, isDetail }) => `${isDetail ? '  ' : ''}${text}\n`);
+  const href = URL.createObjectURL(new Blob([...lines, `${checkedAt}\n`], { type: 'text/plain;charset=utf-8' }));
+  Object.assign(document.createElement('a'), { href, download: 'proof-report.txt' }).click();
+}
+
+function typeFingerprint(text: string): void {
+  const hasChanged = readFingerprint(text) !== readFingerprint(typedFingerprint);
+  typedFingerprint = text;
+  if (hasChanged) update(() => undefined);
+  show(outcome);
+}
+
+function Chooser({ label, isFolder }: { label: string; isFolder?: boolean }): JSX.Element {
   const choose = ({ currentTarget: input }: { currentTarget: HTMLInputElement }): void => {
-    take([...input.files!]);
+    add(chosenFiles(input.files!));
     // The same file can be chosen again after it was changed.
     input.value = '';
   };
+  return (
+    <label class="button">
+      {label}
+      <input type="file" multiple onChange={choose} {...(isFolder && { webkitdirectory: true })} />
+    </label>
+  );
+}
+
+function Given({ title, paths, hint }: { title: string; paths: (string | undefined)[]; hint: string }): JSX.Element {
+  const [first, ...more] = new Set(paths.filter((path) => path !== undefined));
+  const found = more.length > 0 ? `${more.length + 1} files` : first !== undefined && <Name text={first} />;
+  return (
+    <li>
+      <b>{title}</b> {found || <small>missing: {hint}</small>}
+    </li>
+  );
+}
+
+function show(next: JSX.Element | undefined): void {
+  outcome = next;
+  const { list, pairs } = sorted;
+  const isIncomplete = typedFingerprint.trim() !== '' && readFingerprint(typedFingerprint) === undefined;
   render(
     <>
       <div class="drop">
         <ul>
-          {Object.entries(WANTED).map(([kind, hint]) => (
-            <li key={kind}>
-              <b>{kind}</b> {given.get(kind)?.name ?? <small>missing: {hint}</small>}
-            </li>
-          ))}
+          <Given title="Documents" paths={pairs.map(({ document }) => document?.path)} hint="such as contract.pdf" />
+          <Given title="Proofs" paths={pairs.map(({ proof }) => proof?.path)} hint="end in .tlog-proof" />
+          <Given title="Member list" paths={[list?.path]} hint="such as members.txt" />
         </ul>
-        <input type="file" multiple aria-label="Choose the files" onChange={choose} />
+        <p class="actions">
+          <Chooser label="Choose the files" />
+          <Chooser label="Choose a folder" isFolder />
+          {files.size > 0 && <button onClick={startAgain}>Start again</button>}
+        </p>
+        <label>
+          Fingerprint that the members confirmed
+          <input
+            type="text"
+            spellcheck={false}
+            autocomplete="off"
+            onInput={({ currentTarget }) => typeFingerprint(currentTarget.value)}
+          />
+        </label>
+        {isIncomplete && <small>Not used yet: a fingerprint has 40 characters, 0 to 9 and a to f.</small>}
       </div>
-      <div role="status">{outcome}</div>
+      <div aria-live="polite">{outcome}</div>
     </>,
     document.getElementById('check')!,
   );
@@ -119,7 +182,7 @@ if ('toSorted' in Array.prototype) {
   addEventListener('dragover', (event) => event.preventDefault());
   addEventListener('drop', (event) => {
     event.preventDefault();
-    take([...event.dataTransfer!.files]);
+    add(droppedFiles(event.dataTransfer!));
   });
-  show();
+  show(undefined);
 }

@@ -1,14 +1,14 @@
 import { hash256 } from '../../consensus/hash.js';
-import { parseJsonProof, type JsonProof } from '../../consensus/proofs/json-proof.js';
-import { readProofFile, type ProofForm } from '../../consensus/proofs/proof-form.js';
-import { readHeaders } from '../../consensus/proofs/read-headers.js';
-import { stepsToTrust, type TrustedHeaders } from '../../consensus/proofs/trusted-headers.js';
+import { parseJsonProof, type JsonProof } from '../../consensus/proofs/work/json-proof.js';
+import { readProofFile, type ProofForm } from '../../consensus/proofs/formats.js';
+import { readHeaders } from '../../consensus/proofs/work/read-headers.js';
+import { stepsToTrust, type TrustedHeaders } from '../../consensus/proofs/work/trusted-headers.js';
 import {
   stepsOfJsonProof,
   verifyMerkleBlock,
   verifyOtsProof,
   type Proven,
-} from '../../consensus/proofs/verify-proof.js';
+} from '../../consensus/proofs/work/verify-proof.js';
 import { HOME_URL } from '../model/network.js';
 import { ask } from '../model/rest.js';
 import { inTurns } from './in-turns.js';

@@ -1,5 +1,5 @@
 import { hashToBytes } from '../../consensus/codec.js';
-import type { JsonProof } from '../../consensus/proofs/json-proof.js';
+import type { JsonProof } from '../../consensus/proofs/work/json-proof.js';
 import { t } from '../model/format.js';
 import type { MerklePath } from './merkle-path.js';
 import { hexOf, withHex, type Part } from './proof-bytes.js';

@@ -2,7 +2,7 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import type { JSX } from 'preact';
 import { hash256 } from '../../consensus/hash.js';
 import { decodeHeader } from '../../consensus/header.js';
-import type { JsonProof } from '../../consensus/proofs/json-proof.js';
+import type { JsonProof } from '../../consensus/proofs/work/json-proof.js';
 import { t } from '../model/format.js';
 import { headerRows } from './header-rows.js';
 import { HexField, SegmentNames } from './hex-field.jsx';

@@ -1,8 +1,8 @@
 import { hashFromBytes, hashToBytes, type Hash } from '../../consensus/codec.js';
 import { hash256, sha256d } from '../../consensus/hash.js';
 import { decodeHeader } from '../../consensus/header.js';
-import { MAX_BRANCH } from '../../consensus/proofs/merkle-branch.js';
-import type { JsonProof } from '../../consensus/proofs/json-proof.js';
+import { MAX_BRANCH } from '../../consensus/proofs/work/merkle-branch.js';
+import type { JsonProof } from '../../consensus/proofs/work/json-proof.js';
 
 /** Two hashes that are hashed together, the left one first. */
 interface Pair {

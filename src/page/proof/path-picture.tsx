@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { JsonProof } from '../../consensus/proofs/json-proof.js';
+import type { JsonProof } from '../../consensus/proofs/work/json-proof.js';
 import { t } from '../model/format.js';
 import { excerpt } from '../model/printable.js';
 import type { MerklePath } from './merkle-path.js';

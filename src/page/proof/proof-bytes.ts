@@ -1,6 +1,6 @@
 import { varintLength } from '../../consensus/codec.js';
 import { decodeTransaction, type Transaction } from '../../consensus/transaction.js';
-import type { JsonProof } from '../../consensus/proofs/json-proof.js';
+import type { JsonProof } from '../../consensus/proofs/work/json-proof.js';
 import { t } from '../model/format.js';
 
 /** A part of a proof whose bytes the reader may change. `at` is the place in a list, and 0 where there is none. */

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { entry } from '../../../test/support/chain-builders.js';
 import { ProofChain } from '../../../test/support/proof-rig.js';
 import { testKey } from '../../../test/support/signing.js';
-import type { JsonProof } from '../../consensus/proofs/json-proof.js';
+import type { JsonProof } from '../../consensus/proofs/work/json-proof.js';
 import type { Steps } from '../../consensus/proofs/pausable-check.js';
 import { nextForgery } from './forgery.js';
 import { headerRows } from './header-rows.js';

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { Proven } from '../../consensus/proofs/verify-proof.js';
+import type { Proven } from '../../consensus/proofs/work/verify-proof.js';
 import { rich, t } from '../model/format.js';
 import { home } from '../model/network.js';
 import { printable } from '../model/printable.js';

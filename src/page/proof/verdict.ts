@@ -1,7 +1,7 @@
-import type { JsonProof } from '../../consensus/proofs/json-proof.js';
+import type { JsonProof } from '../../consensus/proofs/work/json-proof.js';
 import { ProofError, type ProofCheck } from '../../consensus/proofs/proof-error.js';
-import { stepsOfJsonProof, type Proven } from '../../consensus/proofs/verify-proof.js';
-import { describeProof, type ProofWords } from '../../consensus/proofs/words.js';
+import { stepsOfJsonProof, type Proven } from '../../consensus/proofs/work/verify-proof.js';
+import { describeProof, type ProofWords } from '../../consensus/proofs/work/words.js';
 import { t } from '../model/format.js';
 import { inTurns } from './in-turns.js';
 

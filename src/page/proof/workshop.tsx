@@ -1,6 +1,6 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { JSX } from 'preact';
-import type { JsonProof } from '../../consensus/proofs/json-proof.js';
+import type { JsonProof } from '../../consensus/proofs/work/json-proof.js';
 import { list, rich, t } from '../model/format.js';
 import { reasonOf } from '../model/rest.js';
 import { hrefOf } from '../model/route.js';

@@ -1,5 +1,5 @@
 import '../../consensus/browser/buffer.js';
-import type { JsonProof } from '../../consensus/proofs/json-proof.js';
+import type { JsonProof } from '../../consensus/proofs/work/json-proof.js';
 import { judgeJson, whyOf } from '../../page/proof/verdict.js';
 
 /**

@@ -3,7 +3,7 @@ import { quorumOf } from '../../../src/consensus/finality.js';
 import { writeExport } from '../../../src/consensus/membership/export.js';
 import { everyoneIn, hasKey, stolenIn, type History } from '../../../src/consensus/membership/version.js';
 import { ProofError } from '../../../src/consensus/proofs/proof-error.js';
-import { readTlogProof } from '../../../src/consensus/proofs/tlog-proof.js';
+import { readTlogProof } from '../../../src/consensus/proofs/log/tlog-proof.js';
 import { HttpProblem } from '../../../src/node/common/http-problem.js';
 import { Cosigners } from '../../../src/node/log/cosigners.js';
 import { LogQueries } from '../../../src/node/log/log-queries.js';

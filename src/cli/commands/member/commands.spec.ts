@@ -8,7 +8,7 @@ import type { Members } from '../../../client/answers.js';
 import { publicKeyOf } from '../../../consensus/ed25519.js';
 import { sha256 } from '../../../consensus/hash.js';
 import { readSigners } from '../../../consensus/proofs/allowed-signers.js';
-import { verifierKey } from '../../../consensus/proofs/checkpoint.js';
+import { verifierKey } from '../../../consensus/proofs/log/checkpoint.js';
 import { fingerprintOf, publicKeyLine } from '../../../consensus/ssh-signature.js';
 
 // In these helpers "bolt2" is the second key of the member bolt.

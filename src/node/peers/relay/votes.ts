@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 import { isSignedBy } from '../../../consensus/ed25519.js';
-import { readCheckpoint } from '../../../consensus/proofs/checkpoint.js';
+import { readCheckpoint } from '../../../consensus/proofs/log/checkpoint.js';
 import { ProofError } from '../../../consensus/proofs/proof-error.js';
 import { versionText } from '../../../consensus/membership/version.js';
 import {

@@ -1,8 +1,8 @@
 import type { ChainService } from '../../chain/chain.service.js';
 import { HttpProblem } from '../../common/http-problem.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
-import { bitcoinTimeOf, stepsToBlock } from '../../../consensus/proofs/ots-proof.js';
-import type { KnownPath } from '../../../consensus/proofs/ots-file.js';
+import { bitcoinTimeOf, stepsToBlock } from '../../../consensus/proofs/bitcoin/ots-proof.js';
+import type { KnownPath } from '../../../consensus/proofs/bitcoin/ots-file.js';
 import type { AnchorView, Anchors } from './anchor-schemas.js';
 import type { Anchor, AnchorStore } from './anchors.store.js';
 import type { BlockHashTree } from './block-hash-tree.js';

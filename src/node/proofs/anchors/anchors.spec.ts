@@ -6,9 +6,9 @@ import { SettableClock } from '../../../../test/support/settable-clock.js';
 import { TimeServers } from '../../../../test/support/time-servers.js';
 import { systemClock } from '../../common/clock.js';
 import { sha256 } from '../../../consensus/hash.js';
-import { trustHeaders } from '../../../consensus/proofs/trusted-headers.js';
-import { verifyOtsProof, type Proven } from '../../../consensus/proofs/verify-proof.js';
-import { describeProof } from '../../../consensus/proofs/words.js';
+import { trustHeaders } from '../../../consensus/proofs/work/trusted-headers.js';
+import { verifyOtsProof, type Proven } from '../../../consensus/proofs/work/verify-proof.js';
+import { describeProof } from '../../../consensus/proofs/work/words.js';
 import { AnchorService } from './anchor.service.js';
 
 let time: TimeServers;

@@ -1,9 +1,9 @@
 import { hashFromBytes, hashToBytes, type Hash } from '../../../consensus/codec.js';
 import type { Database } from '../../storage/database.js';
 import { createTransact, type Transact } from '../../storage/transact.js';
-import type { BlockPlace } from '../../../consensus/proofs/header-tree.js';
-import { decodeOts, encodeOtsPaths, type KnownPath } from '../../../consensus/proofs/ots-file.js';
-import { bitcoinTimeOf } from '../../../consensus/proofs/ots-proof.js';
+import type { BlockPlace } from '../../../consensus/proofs/work/header-tree.js';
+import { decodeOts, encodeOtsPaths, type KnownPath } from '../../../consensus/proofs/bitcoin/ots-file.js';
+import { bitcoinTimeOf } from '../../../consensus/proofs/bitcoin/ots-proof.js';
 
 /** The hash of all blocks up to this one, given to calendars. */
 export interface Anchor extends BlockPlace {

@@ -5,7 +5,7 @@ import { linkHeader, type BlockNode } from '../../../consensus/block-tree.js';
 import { hashToBytes } from '../../../consensus/codec.js';
 import { sha256 } from '../../../consensus/hash.js';
 import { createParams } from '../../../consensus/params.js';
-import { resultOf } from '../../../consensus/proofs/ots-file.js';
+import { resultOf } from '../../../consensus/proofs/bitcoin/ots-file.js';
 import { BlockHashTree, KEPT_BLOCKS, leafOf, rootOfRow, stepsInRow } from './block-hash-tree.js';
 
 /** MTH of RFC 6962, section 2.1, word by word. */

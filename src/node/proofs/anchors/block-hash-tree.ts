@@ -3,7 +3,7 @@ import { Slice, type Turns } from '../../common/turns.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import { hashToBytes, type Hash } from '../../../consensus/codec.js';
 import { sha256 } from '../../../consensus/hash.js';
-import type { OtsStep } from '../../../consensus/proofs/ots-file.js';
+import type { OtsStep } from '../../../consensus/proofs/bitcoin/ots-file.js';
 
 /** Blocks whose common root is kept. Any power of two does. */
 export const KEPT_BLOCKS = 1_024;

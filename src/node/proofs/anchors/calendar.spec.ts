@@ -2,7 +2,7 @@ import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { sha256 } from '../../../consensus/hash.js';
-import { encodeTimestamp, type KnownPath, type OtsStep } from '../../../consensus/proofs/ots-file.js';
+import { encodeTimestamp, type KnownPath, type OtsStep } from '../../../consensus/proofs/bitcoin/ots-file.js';
 import { Calendar } from './calendar.js';
 
 const ROOT = sha256(Buffer.from('all blocks'));

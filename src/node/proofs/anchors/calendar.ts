@@ -1,4 +1,4 @@
-import { decodeTimestamp, resultOf, type KnownPath, type OtsPath } from '../../../consensus/proofs/ots-file.js';
+import { decodeTimestamp, resultOf, type KnownPath, type OtsPath } from '../../../consensus/proofs/bitcoin/ots-file.js';
 import { ProofError } from '../../../consensus/proofs/proof-error.js';
 
 /** As the readers of OpenTimestamps take them. */

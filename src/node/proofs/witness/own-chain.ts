@@ -4,7 +4,7 @@ import type { Hash } from '../../../consensus/codec.js';
 import type { KeyAndSignature } from '../../../consensus/ssh-signature.js';
 import type { MempoolService } from '../../mempool/mempool.service.js';
 import { hasNews } from '../has-news.js';
-import type { WitnessedChain } from '../../../consensus/proofs/witness.js';
+import type { WitnessedChain } from '../../../consensus/proofs/witness/witness.js';
 import type { WitnessQueries } from './witness-queries.js';
 
 /** What the witness of a node sees: the chain of this node. */

@@ -2,7 +2,7 @@ import { hashFromBytes, hashToBytes, type Hash } from '../../../consensus/codec.
 import type { Database } from '../../storage/database.js';
 import type { MetaKey } from '../../storage/tables.js';
 import { createTransact, type Transact } from '../../storage/transact.js';
-import type { BlockPlace } from '../../../consensus/proofs/header-tree.js';
+import type { BlockPlace } from '../../../consensus/proofs/work/header-tree.js';
 
 /** A block that a key has signed, and the entry by which it did so. */
 export interface SignedBlock extends BlockPlace {

@@ -1,8 +1,8 @@
 import type { Database } from '../../storage/database.js';
 import type { MetaKey } from '../../storage/tables.js';
 import { createTransact } from '../../storage/transact.js';
-import type { BlockPlace } from '../../../consensus/proofs/header-tree.js';
-import type { WitnessMemory } from '../../../consensus/proofs/witness.js';
+import type { BlockPlace } from '../../../consensus/proofs/work/header-tree.js';
+import type { WitnessMemory } from '../../../consensus/proofs/witness/witness.js';
 
 /** Keeps the last block that the witness of this node has signed. @param author fingerprint of its key. */
 export function witnessMemory(database: Database, author: string): WitnessMemory {

@@ -12,10 +12,10 @@ import {
 import { signedEntry, testKey } from '../../../../test/support/signing.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { Turns } from '../../common/turns.js';
-import type { BlockPlace } from '../../../consensus/proofs/header-tree.js';
+import type { BlockPlace } from '../../../consensus/proofs/work/header-tree.js';
 import { fingerprintOf } from '../../../consensus/ssh-signature.js';
 import type { SignedTransaction } from '../../../consensus/signed-entry.js';
-import { statementOf } from '../../../consensus/proofs/statement.js';
+import { statementOf } from '../../../consensus/proofs/witness/statement.js';
 import { StatementIndex } from './statement-index.js';
 import { StatementStore } from './statement.store.js';
 import { WitnessQueries } from './witness-queries.js';

@@ -7,13 +7,13 @@ import type { Logger } from '../../common/logger.js';
 import type { OwnKey } from '../../../consensus/private-key.js';
 import type { EventFeed } from '../../events/event-feed.js';
 import { MempoolFullError } from '../../mempool/mempool.events.js';
-import type { BlockPlace } from '../../../consensus/proofs/header-tree.js';
+import type { BlockPlace } from '../../../consensus/proofs/work/header-tree.js';
 import {
   alarmInWords,
   signSettled,
   type WitnessedChain,
   type WitnessMemory,
-} from '../../../consensus/proofs/witness.js';
+} from '../../../consensus/proofs/witness/witness.js';
 import type { StatementIndex } from './statement-index.js';
 
 const PERIOD_MS = 3_600_000;

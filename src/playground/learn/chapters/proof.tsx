@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals';
-import type { JsonProof } from '../../../consensus/proofs/json-proof.js';
+import type { JsonProof } from '../../../consensus/proofs/work/json-proof.js';
 import { t } from '../../../page/model/format.js';
 import { HOME_URL } from '../../../page/model/network.js';
 import { followEntry } from '../../../page/model/follow.js';

@@ -22,7 +22,7 @@ import type { SearchStarted } from '../../../../node/miner/miner.events.js';
 import { noteFailure } from '../../../../node/miner/note-failure.js';
 import { RetryBackoff } from '../../../../node/miner/retry-backoff.js';
 import { PeersService } from '../../../../node/peers/peers.service.js';
-import { rootOf } from '../../../../consensus/proofs/merkle-branch.js';
+import { rootOf } from '../../../../consensus/proofs/work/merkle-branch.js';
 import { DeskMetrics, type VERDICTS } from './desk.metrics.js';
 import { GoalBook, type DeskMode, type Goals } from './goals.js';
 import { targetFor, type Work } from './work.js';

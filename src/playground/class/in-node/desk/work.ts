@@ -3,8 +3,8 @@ import { hashToBytes, type Hash } from '../../../../consensus/codec.js';
 import type { BlockHeader } from '../../../../consensus/header.js';
 import { isEntry, type Entry } from '../../../../consensus/transaction.js';
 import type { BlockTemplate } from '../../../../node/miner/block-template.js';
-import { branchOf, type MerkleBranch } from '../../../../consensus/proofs/merkle-branch.js';
-import { MerkleTree } from '../../../../consensus/proofs/merkle-tree.js';
+import { branchOf, type MerkleBranch } from '../../../../consensus/proofs/work/merkle-branch.js';
+import { MerkleTree } from '../../../../consensus/proofs/work/merkle-tree.js';
 
 const TWO_256 = 1n << 256n;
 

@@ -1,0 +1,93 @@
+// Checks several documents, or all in a folder.
+import { readdirSync } from 'node:fs';
+import { join, normalize, resolve } from 'node:path';
+import type { Readable } from 'node:stream';
+import { sha256 } from '../../../consensus/hash.js';
+import { reportOf, summaryOf } from '../../../consensus/proofs/log/audit-report.js';
+import { checkPair, isAllProven, type Audit, type AuditRow } from '../../../consensus/proofs/log/audit.js';
+import { pairFiles, type GivenFile, type Pair } from '../../../consensus/proofs/log/pair-files.js';
+import { MAX_TLOG_BYTES, TLOG_SUFFIX } from '../../../consensus/proofs/log/tlog-proof.js';
+import { CliError, EXIT } from '../../exit.js';
+import { isFile, isFolder, isThere, readDataFile } from '../../files/files.js';
+import { printable, wrapped } from '../../output/format.js';
+import { widthOf, type Terminal } from '../../output/terminal.js';
+import type { VerifyOptions } from './options.js';
+import { tlogOptionsOf, viewOf } from './tlog-proof.js';
+
+/** @throws CliError (failed) unless every document and proof is proven; (usage) */
+export async function verifyMany(paths: readonly string[], options: VerifyOptions, terminal: Terminal): Promise<void> {
+  if (options.data !== undefined) throw new CliError('--data goes with a single proof', EXIT.usage);
+  if (options.list === undefined) {
+    throw new CliError('several files or a folder are checked by their .tlog-proof files: give --members', EXIT.usage);
+  }
+  const checks = { ...tlogOptionsOf(options), strict: options.strict, nowSeconds: Date.now() / 1000 };
+  const files: GivenFile[] = [];
+  for (const path of new Map(paths.flatMap(filesAt).map((one) => [resolve(one), one])).values()) {
+    files.push(await read(path, terminal.stdin));
+  }
+  const { pairs, ignored } = pairFiles(files);
+  const listHash = sha256(options.list.bytes);
+  const isList = ({ document, proof }: Pair): boolean => proof === undefined && document!.sha256.equals(listHash);
+  const audit: Audit = {
+    rows: pairs.filter((pair) => !isList(pair)).map((pair) => checkPair(pair, checks)),
+    ignored: [
+      ...ignored,
+      ...pairs.filter(isList).map(({ document }) => ({ path: document!.path, reason: 'the member list' })),
+    ],
+  };
+  const holds = isAllProven(audit);
+  terminal.stdout.write(
+    options.json
+      ? `${JSON.stringify({ holds, summary: summaryOf(audit), documents: audit.rows.map(rowView), ignored: audit.ignored })}\n`
+      : show(audit, widthOf(terminal.stdout)),
+  );
+  if (!holds) throw new CliError('not everything is proven', EXIT.failed);
+}
+
+/** The files below a folder; for a file, also its proof or its document. @throws CliError (usage) */
+function filesAt(path: string): string[] {
+  if (path === '-') throw new CliError('standard input can only be a single proof: name files', EXIT.usage);
+  if (!isThere(path)) throw new CliError(`there is no file or folder ${printable(path)}`, EXIT.usage);
+  if (isFolder(path)) return filesBelow(path);
+  const partner = path.endsWith(TLOG_SUFFIX) ? path.slice(0, -TLOG_SUFFIX.length) : `${path}${TLOG_SUFFIX}`;
+  return (isFile(partner) ? [path, partner] : [path]).map((one) => normalize(one));
+}
+
+/** Links to folders are not followed. They get a row, like folders that cannot be listed. */
+function filesBelow(folder: string): string[] {
+  try {
+    return readdirSync(folder, { withFileTypes: true }).flatMap((entry) =>
+      entry.isDirectory() ? filesBelow(join(folder, entry.name)) : join(folder, entry.name),
+    );
+  } catch {
+    return [folder];
+  }
+}
+
+async function read(path: string, stdin: Readable): Promise<GivenFile> {
+  const unread = { path, sha256: Buffer.alloc(0), bytes: undefined };
+  if (!isFile(path)) return { ...unread, problem: 'it is neither a regular file nor a folder that can be listed' };
+  try {
+    return { path, ...(await readDataFile(path, stdin, MAX_TLOG_BYTES)) };
+  } catch (error) {
+    if (!(error instanceof CliError)) throw error;
+    return { ...unread, problem: `it cannot be read (${error.message.split(': ').at(-1)})` };
+  }
+}
+
+function rowView(row: AuditRow): object {
+  const head = { document: row.document ?? null, proof: row.proof ?? null, result: row.result };
+  if ('proven' in row) return { ...head, ...viewOf(row.proven, row.document) };
+  return { ...head, holds: false, ...(row.result === 'failed' && { check: row.check, reason: row.reason }) };
+}
+
+/** Only our own words begin a line, because continued lines are indented. */
+function show(audit: Audit, width: number): string {
+  const lines = reportOf(audit).map(({ text, isDetail }) => {
+    const [first, ...rest] = wrapped(text, width - 4)
+      .trimEnd()
+      .split('\n');
+    return [`${isDetail ? '  ' : ''}${first}`, ...rest.map((line) => `    ${line}`)].join('\n');
+  });
+  return `${lines.join('\n')}\n`;
+}

@@ -1,0 +1,70 @@
+// Checks one proof that members have signed.
+import { rejectWeak } from '../../../consensus/proofs/log/audit.js';
+import type { CosignatureOptions } from '../../../consensus/proofs/log/cosignatures.js';
+import { textOf } from '../../../consensus/proofs/log/sentence.js';
+import { checkTlogProof, type TlogProven } from '../../../consensus/proofs/log/tlog-proof.js';
+import { ASK_MEMBERS, findingsOf, verdictOf, warningsOf } from '../../../consensus/proofs/log/verdict.js';
+import { stampedDigest } from '../../../consensus/proofs/proof-data.js';
+import { CliError, EXIT } from '../../exit.js';
+import { readDataFile } from '../../files/files.js';
+import { wrapped } from '../../output/format.js';
+import { widthOf, type Terminal } from '../../output/terminal.js';
+import type { VerifyOptions } from './options.js';
+
+const NO_DOCUMENT = 'No file was compared with it: give --data.';
+
+/** @throws CliError (usage) unless the options fit a .tlog-proof. */
+export function tlogOptionsOf({ list, need, network, fingerprint, tip, headers }: VerifyOptions): CosignatureOptions {
+  if (list !== undefined && (tip ?? headers) === undefined) return { members: list.bytes, need, network, fingerprint };
+  throw new CliError('a .tlog-proof needs --members members.txt, and neither --tip nor --headers', EXIT.usage);
+}
+
+/** @param dataPath of the document, if there is one. @throws ProofError, CliError (usage) */
+export async function verifyTlogProof(
+  file: Buffer,
+  dataPath: string | undefined,
+  options: VerifyOptions,
+  { stdin, stdout }: Terminal,
+): Promise<void> {
+  const checks = tlogOptionsOf(options);
+  const data = dataPath === undefined ? undefined : await readDataFile(dataPath, stdin);
+  const proof = checkTlogProof(file, { ...checks, data });
+  if (options.strict) rejectWeak(proof);
+  stdout.write(options.json ? `${JSON.stringify(viewOf(proof, dataPath))}\n` : show(proof, dataPath, widthOf(stdout)));
+}
+
+/** For --json. */
+export function viewOf(proof: TlogProven, dataPath: string | undefined): object {
+  const now = Date.now() / 1000;
+  return {
+    holds: true,
+    form: 'tlog',
+    ...proof,
+    entry: { kind: proof.entry.kind, data: proof.entry.data },
+    proven: [...verdictOf(proof, dataPath, now).map(textOf), ...missingDocument(proof, dataPath)],
+    warnings: warningsOf(proof, dataPath, now).map(textOf),
+  };
+}
+
+function show(proof: TlogProven, dataPath: string | undefined, width: number): string {
+  const { fingerprint, isPinned, signed, network } = proof;
+  const paragraph = (sentences: readonly string[]): string =>
+    sentences.length === 0 ? '' : wrapped(sentences.join(' '), width);
+  // The fingerprint has a line of its own, so that it can be read aloud and copied.
+  const about = (before: string, after: string[]): string =>
+    `${paragraph([before])}  ${fingerprint}\n${paragraph(after)}`;
+  const keys = signed.map(({ name, key }) => `  ${key}  ${textOf([{ name }])}\n`).join('');
+  const advice = [ASK_MEMBERS, 'Then pin it with --fingerprint.'];
+  const parts = [
+    isPinned ? '' : about('This holds only if the members confirm the fingerprint', advice),
+    paragraph(warningsOf(proof, dataPath, Date.now() / 1000).map(textOf)),
+    paragraph([...findingsOf(proof, dataPath).map(textOf), ...missingDocument(proof, dataPath)]),
+    `Keys that signed for network ${network.name}:\n${keys}`,
+    isPinned ? about('The member list has the fingerprint that you gave:', []) : '',
+  ];
+  return parts.filter(Boolean).join('\n');
+}
+
+function missingDocument({ entry }: TlogProven, dataPath: string | undefined): string[] {
+  return dataPath === undefined && stampedDigest(entry) !== undefined ? [NO_DOCUMENT] : [];
+}

@@ -1,0 +1,121 @@
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { expect, it } from 'vitest';
+import { run } from '../../../../test/support/cli-rig.js';
+import { historyOf } from '../../../../test/support/member-history.js';
+import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
+import { proofSignedAt } from '../../../../test/support/tlog.js';
+import { fingerprintOfHistory, writeExport } from '../../../consensus/membership/export.js';
+
+const HISTORY = historyOf([['acme'], ['acme', 'bolt', 'corp']]);
+
+function verify(times: Readonly<Record<string, number>>, ...options: string[]): ReturnType<typeof run> {
+  const directory = temporaryDirectory();
+  const [proof, list] = [join(directory, 'paid.tlog-proof'), join(directory, 'auditor.txt')];
+  writeFileSync(proof, proofSignedAt(times));
+  writeFileSync(list, writeExport(HISTORY));
+  return run(['verify', proof, '--members', list, ...options]);
+}
+
+it('passes a weak proof, and gives the condition and the reason first', async () => {
+  const { code, out } = await verify({ acme: 1_000 });
+  expect(code).toBe(0);
+  expect(out).toMatch(/^This holds only if the members confirm[^]*\nWeak proof: [^]*existed by/);
+  expect(out).toContain(fingerprintOfHistory(HISTORY));
+});
+
+it('rejects only weak proofs with --strict', async () => {
+  const weak = await verify({ acme: 1_000 }, '--strict', '--json');
+  expect([weak.code, JSON.parse(weak.out)]).toMatchObject([1, { holds: false, check: 'signers' }]);
+  const full = await verify({ acme: 3_000, bolt: 3_000 }, '--strict', '--json');
+  expect([full.code, JSON.parse(full.out)]).toMatchObject([
+    0,
+    { grade: 'full', fingerprint: fingerprintOfHistory(HISTORY) },
+  ]);
+});
+
+type Row = { document: string | null; proof: string; result: string };
+
+const SIGNED = { acme: 3_000, bolt: 3_000 };
+
+/** A folder with these files and the export. @returns it and the options that name the export. */
+function folderOf(files: Readonly<Record<string, string>>): [string, string, string] {
+  const directory = temporaryDirectory();
+  for (const [name, content] of Object.entries({ ...files, 'auditor.txt': writeExport(HISTORY) })) {
+    mkdirSync(dirname(join(directory, name)), { recursive: true });
+    writeFileSync(join(directory, name), content);
+  }
+  return [directory, '--members', join(directory, 'auditor.txt')];
+}
+
+const stamped = (name: string, content = name): Record<string, string> => ({
+  [name]: content,
+  [`${name}.tlog-proof`]: proofSignedAt(SIGNED, content),
+});
+
+it('pins the fingerprint', async () => {
+  const pinned = await verify(SIGNED, '--fingerprint', fingerprintOfHistory(HISTORY));
+  expect([pinned.code, pinned.out]).toEqual([0, expect.stringMatching(/^The text "paid" existed by/)]);
+  const other = await verify(SIGNED, '--fingerprint', '0'.repeat(40), '--json');
+  expect([other.code, JSON.parse(other.out)]).toMatchObject([1, { check: 'fingerprint' }]);
+  expect((await verify(SIGNED, '--fingerprint', '3f9a')).code).toBe(2);
+});
+
+it('treats --signers as --members', async () => {
+  const [folder, , list] = folderOf(stamped('a.pdf'));
+  const withMembers = await run(['verify', join(folder, 'a.pdf'), '--members', list]);
+  expect(withMembers.code).toBe(0);
+  expect(await run(['verify', join(folder, 'a.pdf'), '--signers', list])).toEqual(withMembers);
+});
+
+it('gives each document of a folder its own result', async () => {
+  const [folder, ...options] = folderOf({
+    ...stamped('2026/a.pdf'),
+    ...stamped('changed.pdf'),
+    'changed.pdf': 'another amount',
+    'renamed.pdf': 'b',
+    'from-mail.txt': proofSignedAt(SIGNED, 'b'),
+    'unstamped.pdf': 'c',
+    'lost.pdf.tlog-proof': proofSignedAt(SIGNED, 'lost'),
+    'weak.pdf': 'weak',
+    'weak.pdf.tlog-proof': proofSignedAt({ acme: 1_000 }, 'weak'),
+    '2026/a.pdf.our-log.ots': 'ots',
+    '2026/a.pdf.tlog-proof.old1': proofSignedAt({ eve: 1 }, '2026/a.pdf'),
+  });
+  symlinkSync(folder, join(folder, 'loop'));
+  const { code, out } = await run(['verify', folder, ...options, '--json']);
+  const { holds, documents, ignored } = JSON.parse(out) as {
+    holds: boolean;
+    documents: Row[];
+    ignored: { path: string }[];
+  };
+  expect([code, holds]).toEqual([1, false]);
+  expect(documents.map(({ document, proof, result }) => `${basename(document ?? proof)} ${result}`)).toEqual([
+    'a.pdf proven',
+    'changed.pdf failed',
+    'loop failed',
+    'lost.pdf.tlog-proof no-document',
+    'renamed.pdf proven',
+    'unstamped.pdf no-proof',
+    'weak.pdf warning',
+  ]);
+  expect(ignored.map(({ path }) => basename(path))).toEqual([
+    'a.pdf.our-log.ots',
+    'a.pdf.tlog-proof.old1',
+    'auditor.txt',
+  ]);
+});
+
+it('finds the proofs of several files, and succeeds only if all hold', async () => {
+  const [folder, ...options] = folderOf({ ...stamped('a.pdf'), ...stamped('b.pdf'), 'c.pdf': 'c' });
+  const [a, b, c] = [join(folder, 'a.pdf'), join(folder, 'b.pdf.tlog-proof'), join(folder, 'c.pdf')];
+  const good = await run(['verify', a, b, a, ...options]);
+  expect([good.code, good.out]).toEqual([0, expect.stringMatching(/^This holds only if[^]*valid: 2 proven\.\n$/)]);
+  expect((await run(['verify', a, c, ...options])).code).toBe(1);
+  expect((await run(['verify', a, `${c}x`, ...options])).code).toBe(2);
+});
+
+it('does not call an empty folder proven', async () => {
+  const { code, out } = await run(['verify', ...folderOf({})]);
+  expect([code, out]).toEqual([1, expect.stringContaining('no document or proof')]);
+});

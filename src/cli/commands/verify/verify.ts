@@ -1,0 +1,122 @@
+import { readdirSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import type { Readable } from 'node:stream';
+import { Command } from 'commander';
+import { readFingerprint } from '../../../consensus/membership/export.js';
+import { PROOF_FORMATS, readProofFile } from '../../../consensus/proofs/formats.js';
+import { TLOG_SUFFIX } from '../../../consensus/proofs/log/tlog-proof.js';
+import { ProofError } from '../../../consensus/proofs/proof-error.js';
+import { wholeNumberArgument } from '../../ask/client-command.js';
+import { wholeHashOf } from '../../ask/resolve-hash.js';
+import { CliError, EXIT } from '../../exit.js';
+import { isFile, isFolder, readInput } from '../../files/files.js';
+import { readListFile } from '../../files/signers-file.js';
+import { printable } from '../../output/format.js';
+import type { Terminal } from '../../output/terminal.js';
+import { verifyMany } from './many.js';
+import { MAX_PROOF_BYTES, type VerifyOptions } from './options.js';
+import { verifyTlogProof } from './tlog-proof.js';
+import { verifyWorkProof } from './work-proof.js';
+
+interface GivenOptions extends Omit<VerifyOptions, 'list'> {
+  readonly members?: string;
+  readonly signers?: string;
+}
+
+export function verifyCommand(terminal: Terminal): Command {
+  return new Command('verify')
+    .summary('check a proof, without a node')
+    .description(
+      'Checks a proof of an entry: a .tlog-proof, JSON, an OpenTimestamps file (.ots) or a merkleblock. It asks no node,\n' +
+        'unless you name one with --headers.\n\n' +
+        'Exit codes: 0 every proof holds; 1 one fails or is missing, and the message names the check that failed; 2 an option is\n' +
+        'missing or wrong; 3 a node that you named with --headers cannot be reached.',
+    )
+    .argument(
+      '<file...>',
+      'files with their .tlog-proof beside them, or a folder of such; or one proof, which - reads from standard input',
+    )
+    .option(
+      '--members <file>',
+      'the list of members, from `member export` or members.txt: enough of them must have signed',
+    )
+    .option('--fingerprint <digits>', 'with a .tlog-proof: the fingerprint of the list, as the members confirmed it')
+    .option('--network <name>', 'with a .tlog-proof: name or genesis of the network that it has to be of')
+    .option(
+      '--data <file>',
+      'the stamped file, or a file with the entry: its text or its bytes (default for x.ots and x.<network>.ots: x)',
+    )
+    .option('--tip <hash>', 'hash of a block that you trust: the chain in the proof must contain it')
+    .option(
+      '--headers <place...>',
+      'where to get headers that you trust: nodes (http://host:port), or files with pages of GET /headers; .ots and merkleblock need them',
+    )
+    .option('--signers <file>', 'the same as --members')
+    .option(
+      '--need <n>',
+      'so many members (default: a quorum; for JSON more than half of the list)',
+      wholeNumberArgument(1, 100_000),
+    )
+    .option('--strict', 'with a .tlog-proof: reject a weak proof, such as one that only former members signed')
+    .option('--json', 'print the outcome as JSON')
+    .addHelpText(
+      'after',
+      '\nExamples:\n  minichain verify contract.pdf --members members.txt\n  minichain verify invoices/ --members members.txt --fingerprint "3f9a 07c2 ..."\n  minichain verify entry.proof.json\n  minichain verify contract.pdf.minichain.ots --headers http://localhost:8091\n  curl -s localhost:8091/headers?from=0 >headers.json && minichain verify entry.merkleblock --headers headers.json\n' +
+        '\nA page of GET /headers has at most 2,000 headers: save the following ones too (?from=2000), and name all files.',
+    )
+    .action(async (paths: [string, ...string[]], given: GivenOptions) => {
+      const options = await readOptions(given, terminal.stdin);
+      if (paths.length > 1 || isFolder(paths[0])) return verifyMany(paths, options, terminal);
+      try {
+        await verifyOne(paths[0], options, terminal);
+      } catch (error) {
+        if (!(error instanceof ProofError)) throw error;
+        const { check, message } = error;
+        if (options.json) terminal.stdout.write(`${JSON.stringify({ holds: false, check, reason: message })}\n`);
+        const hint = check === 'format' ? proofHint(paths[0], options) : '';
+        throw new CliError(`not proven; check "${check}" failed: ${printable(message)}${hint}`, EXIT.failed);
+      }
+    });
+}
+
+/** @throws CliError (usage) */
+async function readOptions(given: GivenOptions, stdin: Readable): Promise<VerifyOptions> {
+  const { members, signers, need, fingerprint } = given;
+  const tip = given.tip === undefined ? undefined : wholeHashOf(given.tip, '--tip');
+  const listPath = members ?? signers;
+  if (need !== undefined && listPath === undefined) {
+    throw new CliError('--need goes with --members, the list of members', EXIT.usage);
+  }
+  if (fingerprint !== undefined && readFingerprint(fingerprint) === undefined) {
+    throw new CliError(
+      '--fingerprint takes all 40 hex digits that `member list` shows: put them in quotes',
+      EXIT.usage,
+    );
+  }
+  return { ...given, tip, list: listPath === undefined ? undefined : await readListFile(listPath, stdin) };
+}
+
+/** @param path of a proof, or of a document with its .tlog-proof beside it. @throws ProofError, CliError (usage) */
+async function verifyOne(path: string, options: VerifyOptions, terminal: Terminal): Promise<void> {
+  const read = (proofPath: string): Promise<Buffer> =>
+    readInput({ path: proofPath, stdin: terminal.stdin, what: 'the proof', most: MAX_PROOF_BYTES });
+  if (options.list !== undefined && isFile(`${path}${TLOG_SUFFIX}`)) {
+    return verifyTlogProof(await read(`${path}${TLOG_SUFFIX}`), options.data ?? path, options, terminal);
+  }
+  const proof = readProofFile(await read(path));
+  if (PROOF_FORMATS[proof.form].needs !== 'members') return verifyWorkProof(proof, path, options, terminal);
+  const document = path.endsWith(TLOG_SUFFIX) ? [path.slice(0, -TLOG_SUFFIX.length)].find(isFile) : undefined;
+  return verifyTlogProof(proof.bytes, options.data ?? document, options, terminal);
+}
+
+/** Somebody may have named the stamped file, and its proof stands beside it. */
+function proofHint(path: string, { list }: VerifyOptions): string {
+  if (isFile(`${path}${TLOG_SUFFIX}`)) return list ? '' : '; its .tlog-proof is beside it: give --members members.txt';
+  const start = `${basename(path)}.`;
+  try {
+    const found = readdirSync(dirname(path)).find((name) => name.startsWith(start) && name.endsWith('.ots'));
+    return found === undefined ? '' : `; its proof is ${printable(join(dirname(path), found))}`;
+  } catch {
+    return '';
+  }
+}

@@ -1,0 +1,36 @@
+import { ByteReader } from '../../codec.js';
+import { HEADER_BYTES, decodeHeader } from '../../header.js';
+import { RuleError } from '../../rule-error.js';
+import type { MerkleTree } from '../work/merkle-tree.js';
+import { encodePartialTree, readPartialTree, type PartialMerkleTree } from './partial-merkle-tree.js';
+import { ProofError } from '../proof-error.js';
+
+interface MerkleBlock extends PartialMerkleTree {
+  readonly header: Buffer;
+}
+
+/** Bitcoin's merkleblock, as gettxoutproof gives it: a header, and the partial Merkle tree of its transactions. */
+export function encodeMerkleBlock(header: Uint8Array, tree: MerkleTree, places: readonly number[]): Buffer {
+  return Buffer.concat([header, encodePartialTree(tree, places)]);
+}
+
+/**
+ * Reads a merkleblock, and nothing after it.
+ * @throws ProofError `format`; `merkle` when the tree does not lead to the header's Merkle root.
+ */
+export function decodeMerkleBlock(bytes: Uint8Array): MerkleBlock {
+  const reader = new ByteReader(bytes, 'bad-blk-encoding');
+  try {
+    const header = reader.bytes(HEADER_BYTES);
+    const tree = readPartialTree(reader);
+    reader.end();
+    const { merkleRoot } = decodeHeader(header);
+    if (tree.root !== merkleRoot) {
+      throw new ProofError('merkle', `the tree leads to ${tree.root}, the header has the Merkle root ${merkleRoot}`);
+    }
+    return { ...tree, header };
+  } catch (error) {
+    if (error instanceof RuleError) throw new ProofError('format', `not a whole merkleblock: it ${error.message}`);
+    throw error;
+  }
+}

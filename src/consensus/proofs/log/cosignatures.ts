@@ -1,0 +1,183 @@
+// Checks the signatures of a checkpoint against an export of the member list, or against a plain members.txt.
+import type { Hash } from '../../codec.js';
+import { quorumOf } from '../../finality.js';
+import {
+  fileKeysOfHistory,
+  fingerprintOfFile,
+  fingerprintOfHistory,
+  readExport,
+  readFingerprint,
+} from '../../membership/export.js';
+import { fileKeysOf, type FileKey } from '../../membership/member-file.js';
+import { gradeSignatures, gradeWithNeed, rosterOfFile, rosterOfHistory } from '../../membership/roster.js';
+import type { Grade, Roster, Signature, Weakness } from '../../membership/roster.js';
+import { hasKey, type MemberKey } from '../../membership/version.js';
+import { fingerprintOf } from '../../ssh-signature.js';
+import { membersOf, readSignerFile, type SignerLine } from '../allowed-signers.js';
+import { isCosignedBy, isMislabelled, keyOf, keysNamedBy, type Checkpoint, type Cosignature } from './checkpoint.js';
+import { ProofError } from '../proof-error.js';
+import { textOf } from './sentence.js';
+
+export interface CosignatureOptions {
+  /** The content of members.txt or of an export. */
+  readonly members: Uint8Array | string;
+  /** The number of members to require instead of a quorum. */
+  readonly need?: number | undefined;
+  /** The name or genesis of the network that the checkpoint must belong to. */
+  readonly network?: string | undefined;
+  /** The fingerprint that the list must have. */
+  readonly fingerprint?: string | undefined;
+}
+
+/** Who has signed a checkpoint, and what that is worth. */
+export interface Cosigned {
+  readonly network: { readonly name: string; readonly genesis: string };
+  /** The entry existed by then, in seconds since the epoch, unless `needed` members lied or had wrong clocks. */
+  readonly timeSeconds: number;
+  readonly needed: number;
+  /** Sorted by name; `key` is a fingerprint. A retired key is no longer in force. */
+  readonly signed: readonly {
+    readonly name: string;
+    readonly key: string;
+    readonly timeSeconds: number;
+    readonly isRetired: boolean;
+  }[];
+  /** Why the other signatures do not count, in words. */
+  readonly notCounted: readonly string[];
+  readonly grade: Grade;
+  /** undefined unless the grade is weak. */
+  readonly weakness: Weakness | undefined;
+  /** Of the member list. The auditor confirms it with the members. */
+  readonly fingerprint: string;
+  /** Whether the caller gave that fingerprint. If not, the result holds only if the members confirm it. */
+  readonly isPinned: boolean;
+  /** All keys of the list. Dates are in seconds since the epoch. */
+  readonly listed: readonly {
+    readonly name: string;
+    readonly key: string;
+    readonly validAfter: number | undefined;
+    readonly validBefore: number | undefined;
+    readonly isStolen: boolean;
+  }[];
+}
+
+interface MemberList {
+  readonly keys: readonly FileKey[];
+  readonly roster: Roster;
+  readonly fingerprint: string;
+  /** The lines for this network, including those of stolen keys. */
+  readonly lines: readonly SignerLine[];
+}
+
+type Checked =
+  | ({ readonly kind: 'valid'; readonly name: string } & Signature)
+  | { readonly kind: 'unknown' | 'stolen' | 'renamed' };
+
+/** They name nobody, because anybody can put any name on a signature that is not checked. */
+const NOT_COUNTED: Readonly<Record<Checked['kind'], string>> = {
+  valid: 'a signature is by a retired key',
+  unknown: 'a signature is by a key that is not in the list',
+  stolen: 'a signature is by a key that was declared stolen',
+  renamed: 'a signature is by a key that the list has under another name',
+};
+
+/** @throws ProofError unless enough members of the list have signed the checkpoint. */
+export function checkCosignatures(checkpoint: Checkpoint, options: CosignatureOptions): Cosigned {
+  const { network, signatures, text } = checkpoint;
+  const where = `the proof is of network ${network.name} (${network.genesis})`;
+  if (![undefined, network.name, network.genesis].includes(options.network)) {
+    throw new ProofError('network', `${where}, not of ${options.network}`);
+  }
+  const list = readList(options.members, network.genesis);
+  const isPinned = options.fingerprint !== undefined;
+  if (isPinned) checkFingerprint(list.fingerprint, options.fingerprint);
+  refuseDamaged(checkpoint, list);
+  const checked = signatures.map((signature) => checkSignature(signature, text, list));
+  if (checked.length > 0 && checked.every(({ kind }) => kind === 'unknown')) {
+    throw new ProofError('network', `${where}, and the list has none of its keys: it is the list of another network`);
+  }
+  const { roster, fingerprint } = list;
+  const today = roster.lists.at(-1) ?? [];
+  const valid = checked.filter((one) => one.kind === 'valid').sort((one, other) => one.time - other.time);
+  const grading =
+    options.need === undefined ? gradeSignatures(roster, valid) : gradeWithNeed(roster, valid, options.need);
+  const counting = [...today, ...(grading?.list ?? [])];
+  const notCounted = checked.flatMap((one) =>
+    one.kind === 'valid' && hasKey(counting, one.key) ? [] : NOT_COUNTED[one.kind],
+  );
+  const counted = valid.filter(({ key }) => hasKey(counting, key));
+  const signed = counted
+    .filter(({ name }, at) => counted.findIndex((other) => other.name === name) === at)
+    .map(({ name, key, time }) => ({
+      name,
+      key: fingerprintOf(Buffer.from(key, 'hex')),
+      timeSeconds: time,
+      isRetired: !hasKey(today, key),
+    }))
+    .sort((one, other) => (one.name < other.name ? -1 : 1));
+  if (grading === undefined) {
+    const needed = options.need ?? quorumOf(new Set(today.map(({ name }) => name)).size);
+    const few = `too few members have signed: ${signed.length}, and it takes ${needed}`;
+    throw new ProofError('signers', [few, ...new Set(notCounted)].join('; '));
+  }
+  const { time: timeSeconds, needed, grade, weakness } = grading;
+  const listed = list.keys.map((line) => ({ ...line, key: fingerprintOf(Buffer.from(line.key, 'hex')) }));
+  return { network, timeSeconds, needed, signed, notCounted, grade, weakness, fingerprint, isPinned, listed };
+}
+
+/** @throws ProofError `fingerprint` */
+function checkFingerprint(actual: string, pinned: string): void {
+  const wanted = readFingerprint(pinned);
+  if (wanted === actual) return;
+  throw new ProofError(
+    'fingerprint',
+    wanted === undefined
+      ? 'a fingerprint has 40 hex digits: copy all of it from `minichain member list`'
+      : `the list has the fingerprint ${actual}, not ${wanted}: ask a member for the list with that fingerprint`,
+  );
+}
+
+function readList(members: Uint8Array | string, genesis: Hash): MemberList {
+  const file = readSignerFile(members);
+  const withKeys = [...file.lines, ...file.stolen].filter(({ fingerprint }) => fingerprint !== undefined);
+  const lines = membersOf(withKeys, genesis).flatMap(({ keys }) => keys);
+  const history = readExport(members, genesis);
+  if (history !== undefined) {
+    const fingerprint = fingerprintOfHistory(history);
+    return { keys: fileKeysOfHistory(history), roster: rosterOfHistory(history), fingerprint, lines };
+  }
+  const keys = fileKeysOf(file, genesis);
+  return { keys, roster: rosterOfFile(keys), fingerprint: fingerprintOfFile(keys, genesis), lines };
+}
+
+/**
+ * A member's damaged signature must not be ignored like a stranger's: the rest could be the quorum of an earlier list,
+ * with an earlier time. @throws ProofError `signature`
+ */
+function refuseDamaged({ signatures, others, text }: Checkpoint, { lines }: MemberList): void {
+  for (const line of lines) {
+    const name = line.names[0]!;
+    if (
+      others.some((signature) => keyOf(signature, [{ name, keys: [line] }]) !== undefined) ||
+      signatures.some((signature) => isMislabelled(signature, text, name, line))
+    ) {
+      throw new ProofError('signature', `the signature of ${textOf([{ name }])} is damaged`);
+    }
+  }
+}
+
+/** @throws ProofError `signature` if a listed key has not made the signature. */
+function checkSignature(signature: Cosignature, text: string, { roster, lines }: MemberList): Checked {
+  const line = keyOf(signature, [{ name: signature.name, keys: lines }]);
+  if (line === undefined) return { kind: 'unknown' };
+  const key: MemberKey = Buffer.from(line.publicKey).toString('hex');
+  if (roster.stolen.includes(key)) return { kind: 'stolen' };
+  const owner = [...roster.lists.flat(), ...roster.dated].find(
+    (member) => member.key === key && keysNamedBy(signature, [{ name: member.name, keys: [line] }]).length > 0,
+  );
+  if (owner === undefined) return { kind: 'renamed' };
+  if (!isCosignedBy(signature, text, line)) {
+    throw new ProofError('signature', `the signature under the name ${textOf([{ name: owner.name }])} does not match`);
+  }
+  return { kind: 'valid', name: owner.name, key, time: signature.time };
+}

@@ -1,0 +1,90 @@
+// The Merkle tree of RFC 6962 in tiles of 256 hashes (c2sp.org/tlog-tiles). Hashes in a row are one buffer.
+import { sha256Into } from '../../hash.js';
+
+export const TILE_WIDTH = 256;
+const HASH = 32;
+/** What is hashed: a leaf behind the byte 0, or two hashes behind the byte 1. */
+const LEAF = Buffer.alloc(1 + 0xffff);
+const PAIR = Buffer.alloc(1 + 2 * HASH, 1);
+
+export interface Tiles {
+  readTile(level: number, number: number): Buffer;
+  /** The last tile of a level is written again as it fills. */
+  writeTile(level: number, number: number, hashes: Buffer): void;
+}
+
+export function leafHashes(leaves: readonly Uint8Array[]): Buffer {
+  const hashes = Buffer.alloc(leaves.length * HASH);
+  for (const [at, leaf] of leaves.entries()) {
+    LEAF.set(leaf, 1);
+    sha256Into(new Uint8Array(LEAF.buffer, 0, 1 + leaf.length), hashes, at * HASH);
+  }
+  return hashes;
+}
+
+/** The root over hashes of one height, whose number is a power of two. */
+function joinHashes(...parts: readonly Buffer[]): Buffer {
+  const row = Buffer.concat(parts);
+  for (let length = row.length; length > HASH; length /= 2) {
+    for (let at = 0; at < length; at += 2 * HASH) {
+      row.copy(PAIR, 1, at, at + 2 * HASH);
+      sha256Into(PAIR, row, at / 2);
+    }
+  }
+  return row.subarray(0, HASH);
+}
+
+/** Adds hashes to a level that has `size` of them. A tile that is full becomes one hash of the level above. */
+export function appendHashes(tiles: Tiles, size: number, hashes: Buffer, level = 0): void {
+  const first = Math.floor(size / TILE_WIDTH);
+  const kept = (size % TILE_WIDTH) * HASH;
+  const row = kept === 0 ? hashes : Buffer.concat([tiles.readTile(level, first).subarray(0, kept), hashes]);
+  const above: Buffer[] = [];
+  for (let at = 0; at < row.length; at += TILE_WIDTH * HASH) {
+    const tile = row.subarray(at, at + TILE_WIDTH * HASH);
+    tiles.writeTile(level, first + above.length, tile);
+    if (tile.length === TILE_WIDTH * HASH) above.push(joinHashes(tile));
+  }
+  if (above.length > 0) appendHashes(tiles, first, Buffer.concat(above), level + 1);
+}
+
+/** The root of the tree of `end` leaves, or of its subtree that begins with leaf `first`. */
+export function treeRoot(tiles: Tiles, end: number, first = 0): Buffer {
+  const length = end - first;
+  const half = powerBelow(length);
+  if (length > 1 && length < 2 * half) {
+    return joinHashes(treeRoot(tiles, first + half, first), treeRoot(tiles, end, first + half));
+  }
+  const level = Math.floor((length.toString(2).length - 1) / 8);
+  const [at, count] = [first / TILE_WIDTH ** level, length / TILE_WIDTH ** level];
+  const start = (at % TILE_WIDTH) * HASH;
+  return joinHashes(tiles.readTile(level, Math.floor(at / TILE_WIDTH)).subarray(start, start + count * HASH));
+}
+
+/** From the sibling of a leaf up to a child of the root. */
+export function pathOf(tiles: Tiles, index: number, size: number): Buffer[] {
+  return siblingsOf(index, 0, size).map(([first, end]) => treeRoot(tiles, end, first));
+}
+
+/** The root that a path leads to; undefined where it has too many or too few hashes. */
+export function rootOfPath(leaf: Buffer, index: number, size: number, path: readonly Buffer[]): Buffer | undefined {
+  const siblings = siblingsOf(index, 0, size);
+  if (index >= size || siblings.length !== path.length) return undefined;
+  return path.reduce(
+    (root, hash, at) => (siblings[at]![0] < index ? joinHashes(hash, root) : joinHashes(root, hash)),
+    leafHashes([leaf]),
+  );
+}
+
+/** The leaves below each hash of a path (RFC 6962, section 2.1.1). */
+function siblingsOf(index: number, first: number, end: number): [first: number, end: number][] {
+  if (end - first <= 1) return [];
+  const middle = first + powerBelow(end - first);
+  if (index < middle) return [...siblingsOf(index, first, middle), [middle, end]];
+  return [...siblingsOf(index, middle, end), [first, middle]];
+}
+
+/** The greatest power of two below n, from n = 2 on. */
+function powerBelow(n: number): number {
+  return 2 ** ((n - 1).toString(2).length - 1);
+}

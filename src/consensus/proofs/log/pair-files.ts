@@ -1,0 +1,91 @@
+// Sorts the files that an auditor was given: which proof belongs to which document.
+import { stampedDigest, type ProofData } from '../proof-data.js';
+import { ProofError } from '../proof-error.js';
+import { TLOG_SUFFIX, isTlogProof, readTlogProof } from './tlog-proof.js';
+
+export interface GivenFile extends ProofData {
+  /** With its folders. No two files have the same. */
+  readonly path: string;
+  /** Why the file could not be read. It then has no bytes. */
+  readonly problem?: string;
+}
+
+/** At least one of the two is there. */
+export interface Pair {
+  readonly document: GivenFile | undefined;
+  readonly proof: GivenFile | undefined;
+}
+
+export interface IgnoredFile {
+  readonly path: string;
+  readonly reason: string;
+}
+
+/** These apply only to files for which no proof was given. */
+const IGNORED: readonly (readonly [RegExp, string])[] = [
+  [/(^|[/\\])(\.DS_Store|Thumbs\.db|desktop\.ini|\._[^/\\]*)$/i, 'a file of the operating system'],
+  [/\.(tlog-proof|ots)\.old\d+$/i, 'a proof that was replaced'],
+  [/\.(ots|proof\.json|merkleblock)$/i, 'a proof in another format'],
+  [/(^|[/\\])verify\.html$/i, 'the page that checks proofs'],
+];
+
+/** Pairs by name first, so that a changed document fails instead of only lacking a proof; then by content. */
+export function pairFiles(files: readonly GivenFile[]): { pairs: Pair[]; ignored: IgnoredFile[] } {
+  const byPath = new Map(files.map((file) => [file.path, file]));
+  const proofs = new Set(files.filter(isProof));
+  const pairs = [...proofs].flatMap((proof): Pair[] => {
+    const document = hasProofName(proof) ? byPath.get(proof.path.slice(0, -TLOG_SUFFIX.length)) : undefined;
+    return document === undefined ? [] : [{ document, proof }];
+  });
+  const named = new Set(pairs.flatMap(({ document, proof }) => [document, proof]));
+  const stamps = [...proofs].map((proof) => ({ proof, digest: digestIn(proof) }));
+  const ignored: IgnoredFile[] = [];
+  for (const document of files.filter((file) => !proofs.has(file))) {
+    const matching = stamps.flatMap(({ proof, digest }) => (digest?.equals(document.sha256) ? proof : []));
+    const loose = matching.filter((proof) => !named.has(proof));
+    pairs.push(...loose.map((proof) => ({ document, proof })));
+    if (named.has(document) || loose.length > 0) continue;
+    const reason = matching.length === 0 ? whyIgnored(document) : undefined;
+    // A copy of a document shares its proof.
+    if (reason === undefined) pairs.push({ document, proof: matching[0] });
+    else ignored.push({ path: document.path, reason });
+  }
+  const used = new Set(pairs.map(({ proof }) => proof));
+  pairs.push(...[...proofs].filter((proof) => !used.has(proof)).map((proof) => ({ document: undefined, proof })));
+  return { pairs: joinedIfAlone(pairs).sort(byName), ignored };
+}
+
+function isProof(file: GivenFile): boolean {
+  if (whyIgnored(file) !== undefined) return false;
+  return hasProofName(file) || (file.bytes !== undefined && isTlogProof(file.bytes));
+}
+
+function hasProofName({ path }: GivenFile): boolean {
+  return path.toLowerCase().endsWith(TLOG_SUFFIX);
+}
+
+function whyIgnored({ path }: GivenFile): string | undefined {
+  return IGNORED.find(([pattern]) => pattern.test(path))?.[1];
+}
+
+/** The SHA-256 of the document that a proof is about. A damaged proof is reported when it is checked. */
+function digestIn({ bytes }: GivenFile): Buffer | undefined {
+  try {
+    return bytes && stampedDigest(readTlogProof(bytes).entry);
+  } catch (error) {
+    if (error instanceof ProofError) return undefined;
+    throw error;
+  }
+}
+
+/** One document and one proof belong together, whatever their names. */
+function joinedIfAlone(pairs: Pair[]): Pair[] {
+  const [first, second] = pairs;
+  if (pairs.length !== 2 || first?.proof !== undefined || second?.document !== undefined) return pairs;
+  return [{ document: first?.document, proof: second?.proof }];
+}
+
+function byName(one: Pair, other: Pair): number {
+  const nameOf = ({ document, proof }: Pair): string => (document ?? proof)!.path;
+  return nameOf(one).localeCompare(nameOf(other), 'en', { numeric: true });
+}

@@ -1,0 +1,74 @@
+// A final entry with the signatures of members: c2sp.org/tlog-proof. The line `extra` holds the entry.
+import type { Hash } from '../../codec.js';
+import type { Entry } from '../../transaction.js';
+import { fromBase64, readCheckpoint, type Checkpoint } from './checkpoint.js';
+import { checkCosignatures, type CosignatureOptions, type Cosigned } from './cosignatures.js';
+import { rootOfPath } from './log-tree.js';
+import { plainText } from '../plain-text.js';
+import { ProofError } from '../proof-error.js';
+import { readEntry } from '../read-entry.js';
+import { checkData, type ProofData } from '../proof-data.js';
+
+const TLOG_HEAD = 'c2sp.org/tlog-proof@v1';
+export const TLOG_SUFFIX = '.tlog-proof';
+/** Leaves room for 100 signatures of post-quantum size. */
+export const MAX_TLOG_BYTES = 1024 * 1024;
+/** Of the lines that are not empty: the head, the entry, its index, the path, and the checkpoint with its signatures. */
+const FORM = /^(.*)\nextra (\S{1,65536})\nindex (0|[1-9]\d{0,14})\n((?:\S{42}[^\s=]=\n){0,63})(.+\n.+\n.+\n)([^]+)$/;
+
+/** What a proof with the signatures of members has shown. */
+export interface TlogProven extends Cosigned {
+  readonly id: Hash;
+  readonly entry: Entry;
+  /** The fingerprint of the key that signed the entry, if any. */
+  readonly author: string | undefined;
+  /** Of the document that was compared, if the entry is the stamp of a document. */
+  readonly fileSha256: string | undefined;
+  /** The position of the entry in the log. */
+  readonly index: number;
+}
+
+interface TlogOptions extends CosignatureOptions {
+  readonly data?: ProofData | undefined;
+}
+
+/** @param note the checkpoint with its signatures. */
+export function writeTlogProof(leaf: Buffer, index: number, path: readonly Buffer[], note: string): string {
+  const hashes = path.map((hash) => hash.toString('base64'));
+  return [TLOG_HEAD, `extra ${leaf.toString('base64')}`, `index ${index}`, ...hashes, '', note].join('\n');
+}
+
+/** Whether the file begins like a .tlog-proof. It may still be damaged. */
+export function isTlogProof(file: Uint8Array): boolean {
+  return /^c2sp\.org\/|^.{20,24}\nextra /.test(tidied(file.subarray(0, 1024)));
+}
+
+/** Undoes what mail and editors do: other encodings and line ends, blank lines, and blanks around lines. */
+function tidied(file: Uint8Array): string {
+  const lines = plainText(file)
+    .toString('utf8')
+    .split(/[\r\n]/);
+  return lines.flatMap((line) => (line.trim() === '' ? [] : `${line.trim()}\n`)).join('');
+}
+
+/** Checks all that needs no list of members. @throws ProofError */
+export function readTlogProof(file: Uint8Array | string): ReadProof {
+  const text = file.length > MAX_TLOG_BYTES ? '' : tidied(Buffer.from(file));
+  const [, head, extra = '', place, hashes = '', signed = '', signatures = ''] = FORM.exec(text) ?? [];
+  if (head !== TLOG_HEAD) throw new ProofError('format', 'this is no whole .tlog-proof: get the file again');
+  const checkpoint = readCheckpoint(`${signed}\n${signatures}`);
+  const [leaf, index] = [fromBase64(extra), Number(place)];
+  const root = rootOfPath(leaf, index, checkpoint.size, hashes.split('\n').slice(0, -1).map(fromBase64));
+  if (!root?.equals(checkpoint.root)) throw new ProofError('merkle', 'the entry is not in the log that was signed');
+  return { checkpoint, index, ...readEntry(leaf, undefined, checkpoint.network.genesis) };
+}
+
+type ReadProof = Pick<TlogProven, 'index' | 'entry' | 'author'> & { checkpoint: Checkpoint };
+
+/** @throws ProofError */
+export function checkTlogProof(file: Uint8Array | string, options: TlogOptions): TlogProven {
+  const { checkpoint, ...read } = readTlogProof(file);
+  const vouched = checkCosignatures(checkpoint, options);
+  const fileSha256 = checkData(options.data, read.entry.bytes, read.entry);
+  return { id: read.entry.id, ...read, fileSha256, ...vouched };
+}

@@ -1,0 +1,89 @@
+// What a .tlog-proof shows, in sentences.
+import type { Weakness } from '../../membership/roster.js';
+import { isDisguised, lookAlikes } from './look-alikes.js';
+import { listOf, momentInWords, say, type Name, type Sentence } from './sentence.js';
+import type { TlogProven } from './tlog-proof.js';
+
+const NUMBERS = ['no', 'one', 'two', 'three', 'four', 'five'];
+/** Honest clocks differ by less. */
+const CLOCK_TOLERANCE_SECONDS = 600;
+
+export const ASK_MEMBERS = 'Ask the members yourself, not through whoever gave you these files.';
+
+/** Why a proof is weak, as the rest of a sentence. */
+export const WEAKNESSES: Readonly<Record<Weakness, string>> = {
+  'former-members': "fewer than two of today's members vouch for it",
+  'dates-only': 'its signers are a quorum only by the dates in the list, and of no single list',
+  'below-quorum': 'fewer members than a quorum have signed',
+};
+
+/** The condition, the warnings and then the findings. @param fileName of the document that was compared. */
+export function verdictOf(proof: TlogProven, fileName: string | undefined, nowSeconds: number): Sentence[] {
+  return [
+    ...(proof.isPinned ? [] : [conditionOf(proof.fingerprint)]),
+    ...warningsOf(proof, fileName, nowSeconds),
+    ...findingsOf(proof, fileName),
+  ];
+}
+
+export function conditionOf(fingerprint: string): Sentence {
+  return say`This holds only if the members confirm the fingerprint ${fingerprint}.`;
+}
+
+/** Everything that makes a valid proof amber. */
+export function warningsOf(proof: TlogProven, fileName: string | undefined, nowSeconds: number): Sentence[] {
+  const names = [...new Set(proof.listed.map(({ name }) => name))];
+  const early = proof.signed.filter(({ timeSeconds }) => timeSeconds > nowSeconds + CLOCK_TOLERANCE_SECONDS);
+  const quoted = (name: string): Sentence => [{ name, isText: true }];
+  return [
+    ...weaknessOf(proof),
+    ...early.map(
+      ({ name, timeSeconds }) =>
+        say`The signature of ${memberName(name)} is dated in the future, ${momentInWords(timeSeconds)}: its clock or yours is wrong.`,
+    ),
+    ...lookAlikes(names).map((group) => say`The member names ${listOf(group.map(quoted))} look alike, but differ.`),
+    ...[...names, fileName ?? '']
+      .filter(isDisguised)
+      .map((name) => say`The name ${quoted(name)} has hidden or look-alike characters.`),
+  ];
+}
+
+/** The first sentence says by when the document or text existed. */
+export function findingsOf(proof: TlogProven, fileName: string | undefined): [Sentence, ...Sentence[]] {
+  const { entry, author, needed, signed, timeSeconds, grade, notCounted } = proof;
+  const what = fileName === undefined ? say`The text ${{ name: entry.data, isText: true }}` : [{ name: fileName }];
+  const strength = say`It is wrong only if ${NUMBERS[needed] ?? needed} of them lied or had wrong clocks.`;
+  return [
+    say`${what} existed by ${momentInWords(timeSeconds)}.`,
+    ...(signed.length === 1
+      ? [say`Only ${signersOf(proof)} vouches for this, by its own clock.`]
+      : [say`${signersOf(proof)} signed this.`, strength]),
+    ...(grade === 'earlier' ? [say`They are a quorum of an earlier list of members.`] : []),
+    author === undefined ? say`It does not show who wrote it.` : say`The owner of the key ${author} signed the text.`,
+    ...[...new Set(notCounted)].map((reason) => say`Not counted: ${reason}.`),
+  ];
+}
+
+export function signersOf({ signed }: TlogProven): Sentence {
+  return listOf(signed.map(({ name, isRetired }) => say`${memberName(name)}${isRetired ? ' (retired key)' : ''}`));
+}
+
+/** "from 1 May 2026, 09:00:00 UTC until …", or an empty text for a key without dates. */
+export function datesOf({ validAfter, validBefore }: TlogProven['listed'][number]): string {
+  const from = validAfter === undefined ? [] : [`from ${momentInWords(validAfter)}`];
+  const until = validBefore === undefined ? [] : [`until ${momentInWords(validBefore)}`];
+  return [...from, ...until].join(' ');
+}
+
+function weaknessOf({ weakness, listed }: TlogProven): Sentence[] {
+  if (weakness === undefined) return [];
+  const dated = weakness === 'below-quorum' ? [] : listed.filter((key) => datesOf(key) !== '');
+  return [
+    say`Weak proof: ${WEAKNESSES[weakness]}.`,
+    ...dated.map((key) => say`The list has a key of ${memberName(key.name)} ${datesOf(key)}.`),
+  ];
+}
+
+function memberName(name: string): Name {
+  return { name: name.replace(/^[a-z](?=[a-z]*$)/, (first) => first.toUpperCase()) };
+}

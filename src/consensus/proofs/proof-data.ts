@@ -1,0 +1,42 @@
+// Compares a document with the entry of a proof.
+import { sha256 } from '../hash.js';
+import type { Entry, Transaction } from '../transaction.js';
+import { ProofError } from './proof-error.js';
+
+const HASH_BYTES = 32;
+
+/** The file that a proof is about, where it is at hand. */
+export interface ProofData {
+  readonly sha256: Buffer;
+  /** Its bytes, if it is small enough to be an entry. */
+  readonly bytes: Uint8Array | undefined;
+}
+
+/** The SHA-256 of a file that an entry has as its salt; undefined when its salt cannot be one. */
+export function stampedDigest(entry: Transaction): Buffer | undefined {
+  return entry.kind === 'data' && entry.salt.length === HASH_BYTES ? entry.salt : undefined;
+}
+
+/** @returns SHA-256 of the file that the entry stamps, if that and not the entry is at hand. @throws ProofError `data`. */
+export function checkData(data: ProofData | undefined, bytes: Buffer, entry: Entry): string | undefined {
+  if (data === undefined || data.sha256.equals(sha256(bytes))) return undefined;
+  const stamped = stampedDigest(entry);
+  if (stamped?.equals(data.sha256)) return stamped.toString('hex');
+  if (data.sha256.equals(sha256(Buffer.from(entry.data)))) return undefined;
+  if (withoutBreaks(new TextDecoder().decode(data.bytes)) === withoutBreaks(entry.data)) {
+    const how = 'in line breaks or a byte order mark alone, which programs change when they save a text';
+    throw new ProofError('data', `the file differs from the entry ${how}`);
+  }
+  throw wrongFile(data, stamped?.toString('hex') ?? sha256(bytes).toString('hex'));
+}
+
+function withoutBreaks(text: string): string {
+  return text.replace(/^\ufeff|[\r\n]/g, '');
+}
+
+export function wrongFile(data: ProofData, wanted: string): ProofError {
+  return new ProofError(
+    'data',
+    `the file has the SHA-256 ${data.sha256.toString('hex')}, the proof is of ${wanted}: give the file as it was then`,
+  );
+}

@@ -1,0 +1,132 @@
+import { ancestorAt, type BlockNode } from '../../block-tree.js';
+import type { Hash } from '../../codec.js';
+import { isValidAt, membersOf, type Member, type SignerLine } from '../allowed-signers.js';
+import type { JsonProof } from '../work/json-proof.js';
+import { ProofError } from '../proof-error.js';
+import { readEntry } from '../read-entry.js';
+import { readStatement } from './statement.js';
+import type { Steps } from '../pausable-check.js';
+
+/** Whose signatures the verifier wants to see. */
+export interface SignersWanted {
+  /** By readSigners. */
+  readonly lines: readonly SignerLine[];
+  /** So many members; by default more than half of them. */
+  readonly need?: number | undefined;
+}
+
+/** Who has signed the block of the entry, or a later one. */
+export interface Signatures {
+  /** Fingerprints of the keys. */
+  readonly keys: readonly string[];
+  /** By the list of signers; undefined without one. */
+  readonly members: SignedMembers | undefined;
+}
+
+export interface SignedMembers {
+  /** The names of those who have signed. */
+  readonly signed: readonly string[];
+  /** All members in the list. */
+  readonly total: number;
+  readonly needed: number;
+  /** Keys that count for nobody: not in the list (`member` is null), or not valid at the time of the block. */
+  readonly notCounted: readonly { readonly key: string; readonly member: string | null }[];
+}
+
+/** A signature of a block. */
+interface Vote {
+  readonly key: string;
+  readonly block: BlockNode;
+}
+
+/**
+ * Checks the signatures in a proof whose headers are linked.
+ * @param tip of these headers.
+ * @throws ProofError `signature` for one that does not hold; `signers` where too few members have signed.
+ */
+export function* stepsOfSignatures(
+  { witnesses, block_height: height }: JsonProof,
+  genesis: Hash,
+  tip: BlockNode,
+  wanted: SignersWanted | undefined,
+): Steps<Signatures | undefined> {
+  if (witnesses === undefined) {
+    if (wanted === undefined) return undefined;
+    throw new ProofError('signers', 'the proof holds no signatures: get one with `minichain proof --from signed`');
+  }
+  const votes: Vote[] = [];
+  for (const hex of witnesses) {
+    yield;
+    votes.push(readVote(Buffer.from(hex, 'hex'), genesis, tip, height));
+  }
+  const keys = [...new Set(votes.map(({ key }) => key))];
+  return { keys, members: wanted && countMembers(votes, genesis, wanted, height) };
+}
+
+/** @throws ProofError `signers` for proofs in a form that has no room for signatures. */
+export function refuseSigners(wanted: SignersWanted | undefined): void {
+  if (wanted === undefined) return;
+  throw new ProofError(
+    'signers',
+    'only a proof as JSON holds signatures: get one with `minichain proof --from signed`',
+  );
+}
+
+function readVote(bytes: Buffer, genesis: Hash, tip: BlockNode, lowest: number): Vote {
+  const { entry, author } = readEntry(bytes, undefined, genesis);
+  const signed = readStatement(entry.data);
+  if (author === undefined || signed === undefined) {
+    throw new ProofError('signature', 'what stands in the place of a signed block is another entry');
+  }
+  const block = signed.height < lowest ? undefined : ancestorAt(tip, signed.height);
+  if (block?.hash === signed.hash) return { key: author, block };
+  const found = block === undefined ? 'which says nothing of the entry' : `the headers have ${block.hash} there`;
+  throw new ProofError('signature', `${author} has signed block ${signed.height} (${signed.hash}), ${found}`);
+}
+
+/** @throws ProofError `signers` where too few have signed. */
+function countMembers(
+  votes: readonly Vote[],
+  genesis: Hash,
+  { lines, need }: SignersWanted,
+  height: number,
+): SignedMembers {
+  const members = membersOf(lines, genesis);
+  const total = members.length;
+  if (total === 0) {
+    throw new ProofError('signers', `the list of signers has no key for this network (namespace minichain/${genesis})`);
+  }
+  // Otherwise both sides of a cut network could give valid proofs.
+  const needed = need ?? Math.floor(total / 2) + 1;
+  const signed = members.filter((member) => votes.some((vote) => isOf(member, vote)));
+  const notCounted = [...new Set(votes.map(({ key }) => key))]
+    .filter((key) => !votes.some((vote) => vote.key === key && signed.some((member) => isOf(member, vote))))
+    .map((key) => ({ key, member: members.find(({ keys }) => keys.some(hasKey(key)))?.name ?? null }));
+  const outcome = { signed: signed.map(({ name }) => name), total, needed, notCounted };
+  if (signed.length >= needed) return outcome;
+  const who = `block ${height} or a later one is signed by ${signersInWords(outcome)}, and ${needed} are needed`;
+  throw new ProofError('signers', [who, ...notCountedInWords(outcome)].join('; '));
+}
+
+/** "2 of 3 members (alice, bob)" */
+export function signersInWords({ signed, total }: SignedMembers): string {
+  const names = signed.length === 0 ? '' : ` (${signed.join(', ')})`;
+  return `${signed.length} of ${total} ${total === 1 ? 'member' : 'members'}${names}`;
+}
+
+/** Keys that signed and count for nobody, and why. */
+export function notCountedInWords({ notCounted }: SignedMembers): string[] {
+  return notCounted.map(({ key, member }) =>
+    member === null
+      ? `the key ${key} has signed too, and is not in the list of signers`
+      : `the key ${key} of ${member} has signed too, and was not valid at the time of that block`,
+  );
+}
+
+function hasKey(key: string): (line: SignerLine) => boolean {
+  return ({ fingerprint }) => fingerprint === key;
+}
+
+function isOf({ keys }: Member, { key, block: { time } }: Vote): boolean {
+  return keys.filter(hasKey(key)).some((line) => isValidAt(line, time));
+}

@@ -1,0 +1,59 @@
+import { MAX_BLOCK_TRANSACTIONS } from '../../block.js';
+import { hashFromBytes, hashToBytes, type Hash } from '../../codec.js';
+import { sha256d } from '../../hash.js';
+import type { MerkleTree } from './merkle-tree.js';
+import { ProofError } from '../proof-error.js';
+
+/** Rows of the largest Merkle tree, without the root. */
+export const MAX_BRANCH = Math.ceil(Math.log2(MAX_BLOCK_TRANSACTIONS));
+
+/** The way from one transaction to the Merkle root, by Esplora's names: the siblings from the leaf up, and the place. */
+export interface MerkleBranch {
+  readonly merkle: readonly Hash[];
+  /** Place of the transaction in its block, from 0. */
+  readonly pos: number;
+}
+
+/** The branch of the transaction at `pos`. */
+export function branchOf(tree: MerkleTree, pos: number): MerkleBranch {
+  const merkle: Hash[] = [];
+  for (let height = 0; height < tree.height; height++) {
+    merkle.push(hashFromBytes(tree.hashAt(height, (pos >> height) ^ 1)));
+  }
+  return { merkle, pos };
+}
+
+/**
+ * The Merkle root to which the branch leads from this id.
+ * @throws ProofError `merkle` when no tree has such a branch.
+ */
+export function rootOf(id: Hash, { merkle, pos }: MerkleBranch): Hash {
+  if (merkle.length > MAX_BRANCH) {
+    throw new ProofError('merkle', `the branch has ${merkle.length} hashes; no block needs more than ${MAX_BRANCH}`);
+  }
+  if (pos >= 2 ** merkle.length) {
+    throw new ProofError('merkle', `a branch of ${merkle.length} hashes leads to no position ${pos}`);
+  }
+  let hash = hashToBytes(id);
+  let at = pos;
+  for (const sibling of merkle) {
+    hash = parentOf(hash, hashToBytes(sibling), at % 2 === 1);
+    at >>= 1;
+  }
+  return hashFromBytes(hash);
+}
+
+/**
+ * One step up.
+ * @throws ProofError `merkle` when a right node equals its left sibling: then the tree would have the same root with and
+ *   without it (CVE-2012-2459).
+ */
+export function parentOf(hash: Uint8Array, sibling: Uint8Array, isRight: boolean): Buffer {
+  if (isRight && Buffer.compare(hash, sibling) === 0) {
+    throw new ProofError(
+      'merkle',
+      'a hash of the branch is its own left neighbour, as in no honest tree (CVE-2012-2459)',
+    );
+  }
+  return sha256d(Buffer.concat(isRight ? [sibling, hash] : [hash, sibling]));
+}

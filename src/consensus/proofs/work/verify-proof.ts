@@ -1,0 +1,252 @@
+import { ancestorAt, type BlockNode } from '../../block-tree.js';
+import type { Hash } from '../../codec.js';
+import { hash256 } from '../../hash.js';
+import { decodeHeader } from '../../header.js';
+import type { Entry } from '../../transaction.js';
+import { checkData, wrongFile, type ProofData } from '../proof-data.js';
+import { HeaderTree, type BlockPlace } from './header-tree.js';
+import { parseJsonProof, type JsonProof } from './json-proof.js';
+import { decodeMerkleBlock } from '../bitcoin/merkle-block.js';
+import { rootOf } from './merkle-branch.js';
+import { paramsOfNetwork } from './network-rules.js';
+import { readOtsProof, type BitcoinTime } from '../bitcoin/ots-proof.js';
+import { ProofError } from '../proof-error.js';
+import { readEntry, readIfAny, translated } from '../read-entry.js';
+import { refuseSigners, stepsOfSignatures, type Signatures, type SignersWanted } from '../witness/signatures.js';
+import { HEADERS_IN_STEP, allSteps, type Steps } from '../pausable-check.js';
+import type { TrustedHeaders } from './trusted-headers.js';
+
+export interface VerifyOptions {
+  readonly data?: ProofData | undefined;
+  /** The hash of a block that the verifier knows to be in the chain; the entry's block has to be at or below it. */
+  readonly tip?: Hash | undefined;
+  /** Headers from elsewhere. Proofs that carry none need them. */
+  readonly headers?: TrustedHeaders | undefined;
+  /** Members of whom enough have to have signed. */
+  readonly signers?: SignersWanted | undefined;
+}
+
+/** Who vouches for the chain: nobody but the work in the proof, a block that the verifier named, or headers from elsewhere. */
+export type Basis = 'work' | 'tip' | 'headers';
+
+/** What a proof has shown. */
+export interface Proven {
+  readonly id: Hash;
+  /** undefined when its bytes are neither in the proof nor at hand. */
+  readonly entry: Entry | undefined;
+  /** Fingerprint of the key whose signature of the entry holds; undefined when it has none, or the network is not known. */
+  readonly author: string | undefined;
+  /** SHA-256 of the file that the proof is about, if it is about a file and not an entry. */
+  readonly fileSha256: string | undefined;
+  readonly network: { readonly name: string | undefined; readonly genesis: Hash } | undefined;
+  /** `timeSeconds` of its header, since the epoch. */
+  readonly block: BlockPlace & { readonly timeSeconds: number };
+  readonly tip: BlockPlace;
+  /** Blocks from the entry's to the tip, both counted. */
+  readonly confirmations: number;
+  /** Expected number of hashes for these blocks. */
+  readonly work: bigint;
+  /** Where the headers begin, if it is not the genesis. */
+  readonly anchor: BlockPlace | undefined;
+  readonly basis: Basis;
+  /** Who has signed the block or a later one; undefined for a proof without signatures. */
+  readonly signatures?: Signatures | undefined;
+  /** What calendars say of Bitcoin, and nothing here can check; undefined for a proof that does not lead there. */
+  readonly bitcoin?: BitcoinTime | undefined;
+}
+
+/** Checks a proof as JSON. @throws ProofError */
+export function verifyJsonProof(text: string, options: VerifyOptions = {}): Proven {
+  return allSteps(stepsOfJsonProof(parseJsonProof(text), options));
+}
+
+/** As verifyJsonProof, of a proof that parseJsonProof has read, in steps. */
+export function* stepsOfJsonProof(proof: JsonProof, options: VerifyOptions = {}): Steps<Proven> {
+  const params = paramsOfNetwork(proof.network);
+  const bytes = Buffer.from(proof.transaction, 'hex');
+  const { entry, author } = readEntry(bytes, proof.id, params.genesis.hash);
+  const fileSha256 = checkData(options.data, bytes, entry);
+  const root = rootOf(proof.id, { merkle: proof.merkle, pos: proof.pos });
+  const isWhole = proof.anchor.height === 0;
+  if (isWhole && proof.anchor.hash !== params.genesis.hash) {
+    throw new ProofError('genesis', `the headers begin after ${proof.anchor.hash}, which is not the genesis`);
+  }
+  const tree = new HeaderTree(isWhole ? params.genesis.header : proof.anchor, params);
+  const block = yield* linkAll(tree, proof);
+  const { merkleRoot } = decodeHeader(Buffer.from(proof.headers[block.height - proof.anchor.height - 1]!, 'hex'));
+  checkRoot(root, merkleRoot, block);
+  const signatures = yield* stepsOfSignatures(proof, params.genesis.hash, tree.get(proof.tip.hash)!, options.signers);
+  const { headers } = options;
+  if (headers?.genesis !== undefined && headers.genesis !== params.genesis.hash) {
+    const trusted = headers.network === undefined ? headers.genesis : `${headers.network} (${headers.genesis})`;
+    const own = `${proof.network.network} (${params.genesis.hash})`;
+    throw new ProofError('network', `the proof is of network ${own}, the headers are of network ${trusted}`);
+  }
+  const network = { name: proof.network.network, genesis: params.genesis.hash };
+  if (headers === undefined) {
+    const anchor = isWhole ? undefined : proof.anchor;
+    return {
+      id: proof.id,
+      entry,
+      author,
+      fileSha256,
+      network,
+      anchor,
+      signatures,
+      ...placeOf(block.hash, tree, options.tip, 'work'),
+    };
+  }
+  checkReach(block.height, headers, tipOf(headers.tree, options.tip));
+  const place = trustedPlace(block.hash, headers, options.tip);
+  return { id: proof.id, entry, author, fileSha256, ...place, network, signatures };
+}
+
+/** Checks an OpenTimestamps proof against headers. @throws ProofError */
+export function verifyOtsProof(bytes: Uint8Array, headers: TrustedHeaders, options: VerifyOptions = {}): Proven {
+  refuseSigners(options.signers);
+  const proof = translated(() => readOtsProof(bytes));
+  const { data, tip } = options;
+  if (data !== undefined && !data.sha256.equals(proof.digest)) throw wrongFile(data, proof.digest.toString('hex'));
+  const entryBytes = proof.entry ?? data?.bytes;
+  const { entry, author } = readIfAny(entryBytes, proof.id, headers.genesis);
+  const fileSha256 = proof.entry === undefined ? undefined : proof.digest.toString('hex');
+  if ('header' in proof.block) {
+    const { header, bitcoin } = proof.block;
+    return { id: proof.id, entry, author, fileSha256, bitcoin, ...placeOfHeader(header, headers, tip) };
+  }
+  const { height } = proof.block;
+  const root = rootOf(proof.id, proof.branch);
+  const end = tipOf(headers.tree, tip);
+  checkReach(height, headers, end);
+  const block = ancestorAt(end, height)!;
+  const merkleRoot = headers.merkleRoots.get(block.hash);
+  if (root !== merkleRoot) {
+    const what = `the proof leads to the Merkle root ${root}, block ${height} has ${merkleRoot}`;
+    throw new ProofError('merkle', `${what}: it is of another network, or a reorganisation has undone its block`);
+  }
+  return { id: proof.id, entry, author, fileSha256, ...trustedPlace(block.hash, headers, tip) };
+}
+
+/** Checks a merkleblock against headers. @throws ProofError */
+export function verifyMerkleBlock(bytes: Uint8Array, headers: TrustedHeaders, options: VerifyOptions = {}): Proven {
+  refuseSigners(options.signers);
+  const { header, matches } = decodeMerkleBlock(bytes);
+  const [match, ...others] = matches;
+  if (match === undefined || others.length > 0) {
+    throw new ProofError('merkle', `the tree shows ${matches.length} transactions; a proof of an entry shows one`);
+  }
+  const { data, tip } = options;
+  if (data !== undefined && (data.bytes === undefined || hash256(data.bytes) !== match.id)) {
+    throw new ProofError(
+      'data',
+      `the file is not the entry ${match.id} (its bytes are in GET /transactions/:id?format=raw)`,
+    );
+  }
+  const { entry, author } = readIfAny(data?.bytes, match.id, headers.genesis);
+  return { id: match.id, entry, author, fileSha256: undefined, ...placeOfHeader(header, headers, tip) };
+}
+
+/** Of a proof that has the header of its block, and does not say at which height that is. @throws ProofError `block`, as placeOf. */
+function placeOfHeader(
+  header: Uint8Array,
+  headers: TrustedHeaders,
+  tip: Hash | undefined,
+): ReturnType<typeof trustedPlace> {
+  const { time } = decodeHeader(header);
+  const hash = hash256(header);
+  const end = tipOf(headers.tree, tip);
+  if (headers.tree.get(hash) === undefined && time >= end.time) {
+    throw new ProofError(
+      'block',
+      `the headers end with block ${end.height} and do not have block ${hash}: give newer headers too. If they do not have ` +
+        'it either, a reorganisation has undone it, or it is of another network',
+    );
+  }
+  return trustedPlace(hash, headers, tip);
+}
+
+function* linkAll(tree: HeaderTree, proof: JsonProof): Steps<BlockNode> {
+  const { anchor, tip } = proof;
+  let at = tree.root;
+  let block: BlockNode | undefined;
+  for (const [index, header] of proof.headers.entries()) {
+    if (index % HEADERS_IN_STEP === 0) yield;
+    at = tree.linkTo(at, Buffer.from(header, 'hex'));
+    if (at.height === proof.block_height) block = at;
+  }
+  if (at.hash !== tip.hash || at.height !== tip.height) {
+    throw new ProofError(
+      'tip',
+      `the headers end with block ${at.height} (${at.hash}), not ${tip.height} (${tip.hash})`,
+      at.height,
+    );
+  }
+  if (block === undefined) {
+    const reach = `${anchor.height + 1} to ${at.height}`;
+    throw new ProofError('block', `the headers reach from ${reach}, and the entry is to be in ${proof.block_height}`);
+  }
+  if (block.hash !== proof.block_hash) {
+    const named = `block ${block.height} is ${block.hash}, the proof names ${proof.block_hash}`;
+    throw new ProofError('block', named, block.height);
+  }
+  return block;
+}
+
+/** @throws ProofError `block` where the headers up to `end` do not have a block at this height. */
+function checkReach(height: number, { tree }: TrustedHeaders, end: BlockNode): void {
+  const begin = tree.root.height;
+  if (begin >= height) {
+    throw new ProofError(
+      'block',
+      `the headers begin after block ${begin}, the entry is in block ${height}: give older headers too`,
+    );
+  }
+  if (end.height >= height) return;
+  throw new ProofError(
+    'block',
+    `the headers end with block ${end.height}, the entry is in block ${height}: give newer headers too`,
+  );
+}
+
+function checkRoot(root: Hash, merkleRoot: Hash, { height }: BlockNode): void {
+  if (root === merkleRoot) return;
+  throw new ProofError('merkle', `the branch leads to ${root}, block ${height} has the Merkle root ${merkleRoot}`);
+}
+
+type Place = Pick<Proven, 'block' | 'tip' | 'confirmations' | 'work' | 'basis'>;
+
+function trustedPlace(
+  block: Hash,
+  { tree, genesis, network: name }: TrustedHeaders,
+  tip: Hash | undefined,
+): Place & Pick<Proven, 'network' | 'anchor'> {
+  const { height, hash } = tree.root;
+  const place = placeOf(block, tree, tip, 'headers');
+  if (genesis === undefined) return { ...place, network: undefined, anchor: { height, hash } };
+  return { ...place, network: { name, genesis }, anchor: undefined };
+}
+
+/** Where the block stands below the tip. @throws ProofError `tip`, `undone`. */
+function placeOf(hash: Hash, tree: HeaderTree, tip: Hash | undefined, basis: Basis): Place {
+  const end = tipOf(tree, tip);
+  const block = tree.get(hash);
+  if (block === undefined || ancestorAt(end, block.height) !== block) {
+    const chain = `the chain that ends with block ${end.height} (${end.hash})`;
+    const why = 'a reorganisation has undone it, or it is of another network';
+    throw new ProofError('undone', `block ${hash} is not part of ${chain}: ${why}`);
+  }
+  return {
+    block: { height: block.height, hash, timeSeconds: block.time },
+    tip: { height: end.height, hash: end.hash },
+    confirmations: end.height - block.height + 1,
+    work: end.chainWork - (block.parent?.chainWork ?? 0n),
+    basis: tip === undefined ? basis : 'tip',
+  };
+}
+
+function tipOf(tree: HeaderTree, tip: Hash | undefined): BlockNode {
+  if (tip === undefined) return tree.best;
+  const node = tree.get(tip);
+  if (node !== undefined) return node;
+  throw new ProofError('tip', `block ${tip} is not among the headers: give headers that reach it`);
+}

@@ -1,0 +1,78 @@
+// Reads what an auditor drops or chooses: files and whole folders.
+import { sha256 } from '@noble/hashes/sha2.js';
+import type { GivenFile } from '../../consensus/proofs/log/pair-files.js';
+import { MAX_TLOG_BYTES } from '../../consensus/proofs/log/tlog-proof.js';
+
+/** A document is read in pieces of this size. */
+const PIECE_BYTES = 4 * 1024 * 1024;
+
+/** A file that has not been read yet. */
+export interface Source {
+  readonly path: string;
+  readonly open: () => Promise<File>;
+}
+
+type Handle =
+  | FileSystemFileHandle
+  | { readonly kind: 'directory'; readonly name: string; values: () => AsyncIterable<Handle> };
+
+interface DroppedItem extends DataTransferItem {
+  readonly getAsFileSystemHandle?: () => Promise<Handle | null>;
+}
+
+export function chosenFiles(files: FileList): Source[] {
+  return [...files].map((file) => ({ path: file.webkitRelativePath || file.name, open: () => Promise.resolve(file) }));
+}
+
+/** Call it while the drop event is handled: the browser empties the items afterwards. */
+export async function droppedFiles({ items, files }: DataTransfer): Promise<Source[]> {
+  const plain = chosenFiles(files);
+  const dropped: DroppedItem[] = [...items].filter(({ kind }) => kind === 'file');
+  const found = dropped.map(async (item, at) => {
+    const entry = item.webkitGetAsEntry();
+    if (!entry?.isDirectory) return plain.slice(at, at + 1);
+    // Chromium cannot list entries on a page from file://, and other browsers have no handles.
+    const handle = await item.getAsFileSystemHandle?.();
+    return handle ? filesOfHandle(handle, handle.name) : filesOfEntry(entry);
+  });
+  return (await Promise.all(found)).flat();
+}
+
+async function filesOfHandle(handle: Handle, path: string): Promise<Source[]> {
+  if (handle.kind === 'file') return [{ path, open: () => handle.getFile() }];
+  const sources: Source[] = [];
+  for await (const child of handle.values()) sources.push(...(await filesOfHandle(child, `${path}/${child.name}`)));
+  return sources;
+}
+
+async function filesOfEntry(entry: FileSystemEntry): Promise<Source[]> {
+  const path = entry.fullPath.slice(1);
+  if (entry.isFile) {
+    return [
+      { path, open: () => new Promise((resolve, reject) => (entry as FileSystemFileEntry).file(resolve, reject)) },
+    ];
+  }
+  const reader = (entry as FileSystemDirectoryEntry).createReader();
+  const sources: Source[] = [];
+  // Each call returns at most 100 entries.
+  for (;;) {
+    const batch = await new Promise<FileSystemEntry[]>((resolve, reject) => reader.readEntries(resolve, reject));
+    if (batch.length === 0) return sources;
+    for (const child of batch) sources.push(...(await filesOfEntry(child)));
+  }
+}
+
+export async function readFile({ path, open }: Source): Promise<GivenFile> {
+  try {
+    const file = await open();
+    const piece = async (at: number): Promise<Buffer> =>
+      Buffer.from(await file.slice(at, at + PIECE_BYTES).arrayBuffer());
+    const first = await piece(0);
+    const hash = sha256.create().update(first);
+    for (let at = PIECE_BYTES; at < file.size; at += PIECE_BYTES) hash.update(await piece(at));
+    return { path, sha256: Buffer.from(hash.digest()), bytes: file.size <= MAX_TLOG_BYTES ? first : undefined };
+  } catch (error) {
+    const problem = `it cannot be read (${(error as Error).name}); try the buttons instead of dropping it`;
+    return { path, sha256: Buffer.alloc(0), bytes: undefined, problem };
+  }
+}

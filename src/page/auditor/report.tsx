@@ -1,0 +1,143 @@
+// The result on verify.html: a card for one document, a summary and a table for several.
+import type { JSX } from 'preact';
+import { RESULT_NAMES, conditionsOf, detailsOf, listsOf, summaryOf } from '../../consensus/proofs/log/audit-report.js';
+import { isAllProven, type Audit, type AuditRow } from '../../consensus/proofs/log/audit.js';
+import { momentInWords, visible, type Sentence } from '../../consensus/proofs/log/sentence.js';
+import type { TlogProven } from '../../consensus/proofs/log/tlog-proof.js';
+import { ASK_MEMBERS, datesOf, findingsOf } from '../../consensus/proofs/log/verdict.js';
+
+/** `open`: valid, but the fingerprint is not pinned. */
+type Tone = 'good' | 'open' | 'weak' | 'bad';
+
+const MARKS: Readonly<Record<Tone, string>> = { good: '✓ ', open: '', weak: '⚠ ', bad: '✗ ' };
+
+export function Name({ text }: { text: string }): JSX.Element {
+  return <bdi class="name">{visible(text)}</bdi>;
+}
+
+function Words({ sentences }: { sentences: readonly Sentence[] }): JSX.Element {
+  const parts = sentences.flatMap((sentence, at) => (at === 0 ? sentence : [' ', ...sentence]));
+  return <>{parts.map((part, at) => (typeof part === 'string' ? part : <Name key={at} text={part.name} />))}</>;
+}
+
+function toneOfRow(row: AuditRow): Tone {
+  if (!('proven' in row)) return 'bad';
+  if (row.result === 'warning') return 'weak';
+  return row.proven.isPinned ? 'good' : 'open';
+}
+
+export function Report({ audit }: { audit: Audit }): JSX.Element {
+  const { rows, ignored } = audit;
+  const tones = new Set(rows.map(toneOfRow));
+  const tone = isAllProven(audit) ? ((['weak', 'open'] as const).find((one) => tones.has(one)) ?? 'good') : 'bad';
+  const only = rows.length === 1 ? rows[0] : undefined;
+  const conditions = conditionsOf(audit);
+  return (
+    <>
+      <section class={tone} role="status">
+        {conditions.length > 0 && (
+          <p class="condition">
+            <b>
+              <Words sentences={conditions} />
+            </b>{' '}
+            {ASK_MEMBERS} Then enter it above.
+          </p>
+        )}
+        {only === undefined ? <h2>{MARKS[tone] + summaryOf(audit)}</h2> : <Verdict row={only} mark={MARKS[tone]} />}
+      </section>
+      {only === undefined && <Table rows={rows} />}
+      {ignored.length > 0 && <h3>Ignored files</h3>}
+      <ul>
+        {ignored.map(({ path, reason }) => (
+          <li key={path}>
+            <Name text={path} /> <small>{reason}</small>
+          </li>
+        ))}
+      </ul>
+      {listsOf(audit).map((proven) => (
+        <Members key={proven.fingerprint} proven={proven} showsTimes={only !== undefined} />
+      ))}
+    </>
+  );
+}
+
+function Verdict({ row, mark }: { row: AuditRow; mark: string }): JSX.Element {
+  const [heading, ...rest]: Sentence[] =
+    'proven' in row
+      ? [...row.warnings, ...findingsOf(row.proven, row.document)]
+      : [['Not proven: ', { name: (row.document ?? row.proof)! }], ...detailsOf(row)];
+  return (
+    <>
+      <h2>
+        {mark}
+        <Words sentences={[heading!]} />
+      </h2>
+      <p>
+        <Words sentences={rest} />
+      </p>
+    </>
+  );
+}
+
+function Table({ rows }: { rows: readonly AuditRow[] }): JSX.Element {
+  // Problems come first, so that nobody has to look for them among fifty rows.
+  const sorted = (['bad', 'weak', 'open', 'good'] as const).flatMap((tone) =>
+    rows.filter((row) => toneOfRow(row) === tone),
+  );
+  return (
+    <table>
+      <thead>
+        <tr>
+          <th>Result</th>
+          <th>Document and proof</th>
+          <th>Details</th>
+        </tr>
+      </thead>
+      <tbody>
+        {sorted.map((row) => (
+          <tr key={`${row.document}/${row.proof}`} class={toneOfRow(row)}>
+            <td>{MARKS[toneOfRow(row)] + (toneOfRow(row) === 'open' ? 'if confirmed' : RESULT_NAMES[row.result])}</td>
+            <td>
+              {row.document !== undefined && <Name text={row.document} />}
+              <small>{row.proof !== undefined && <Name text={row.proof} />}</small>
+            </td>
+            <td>
+              <Words sentences={detailsOf(row)} />
+            </td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}
+
+function Members({ proven, showsTimes }: { proven: TlogProven; showsTimes: boolean }): JSX.Element {
+  const { network, fingerprint, isPinned, listed, signed } = proven;
+  return (
+    <>
+      <h3>
+        The member list of network <Name text={network.name} />
+      </h3>
+      <p>
+        {isPinned ? 'It has the fingerprint that you entered:' : 'Its fingerprint is not confirmed yet:'}
+        <code>{fingerprint}</code>
+      </p>
+      <ul>
+        {listed.map((line, at) => {
+          const time = showsTimes ? signed.find(({ key }) => key === line.key)?.timeSeconds : undefined;
+          const notes = [
+            time !== undefined && `signed on ${momentInWords(time)}`,
+            line.isStolen && 'stolen',
+            datesOf(line),
+          ];
+          return (
+            <li key={at}>
+              <Name text={line.name} /> <small>{notes.filter(Boolean).join('; ')}</small>
+              <code>{line.key}</code>
+            </li>
+          );
+        })}
+      </ul>
+    </>
+  );
+}
