@@ -22,7 +22,9 @@ beforeEach(async () => {
   server = fastify({ forceCloseConnections: true });
   server.server.on('connection', (socket) => sockets.push(socket));
   boundLongAnswers(server, places, clock);
-  server.get('/long', () => UNREAD);
+  server.get('/long', (_request, reply) =>
+    reply.headers({ 'Content-Encoding': 'gzip', 'Cache-Control': 'immutable' }).send(UNREAD),
+  );
   server.get('/short', () => Buffer.alloc(65_536));
   server.setErrorHandler((error: { status: number; headers: object }, _request, reply) =>
     reply
@@ -51,7 +53,9 @@ describe('long answers', () => {
   it('are bounded for each client; short ones are not', async () => {
     for (let n = 0; n < 16; n++) await askAndWait('127.0.0.2');
     const refused = await askAndWait('127.0.0.2');
-    expect(String(refused.read())).toMatch(/^HTTP\/1.1 503 .*Retry-After: 5/is);
+    const head = String(refused.read());
+    expect(head).toMatch(/^HTTP\/1.1 503 .*Retry-After: 5/is);
+    expect(head).not.toMatch(/Content-Encoding|Cache-Control/i);
     expect([places.size, places.refused]).toEqual([16, 1]);
     expect((await server.inject({ url: '/short', remoteAddress: '127.0.0.2' })).statusCode).toBe(200);
   });

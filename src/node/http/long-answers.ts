@@ -82,8 +82,11 @@ export function boundLongAnswers(instance: FastifyInstance, places: Places<LongA
     }
   }
 
-  function begin(answer: LongAnswer, { request, raw }: FastifyReply): void {
+  function begin(answer: LongAnswer, reply: FastifyReply): void {
+    const { request, raw } = reply;
     if (!places.take(clientOf(request.ip), answer)) {
+      // The route has set these headers for its own body. They do not apply to the refusal.
+      void reply.removeHeader('Content-Encoding').removeHeader('Cache-Control');
       const reason = 'this node sends as many long answers as it can';
       throw tryAgainLater(503, 'too-many-long-answers', reason, RETRY_AFTER_SECONDS);
     }

@@ -4,6 +4,7 @@ import type { FastifyReply } from 'fastify';
 import { Caller } from '../common/caller-signal.js';
 import { Reads } from '../common/operation.js';
 import { answerBytes, answerText } from '../common/raw-format.js';
+import { acceptsGzip, gzipped } from './gzip.js';
 import { LogQueries } from './log-queries.js';
 
 @ApiTags('chain')
@@ -33,8 +34,14 @@ export class LogController {
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<StreamableFile> {
     const tile = await this.queries.tile(path, caller);
+    // Tiles of hashes do not compress.
+    const isBundle = path.startsWith('entries/');
+    const isCompressed = isBundle && acceptsGzip(reply.request.headers['accept-encoding']);
+    const body = isCompressed ? await gzipped(tile) : tile;
     // Not for a 404: that tile may come.
     void reply.header('Cache-Control', 'public, max-age=31536000, immutable');
-    return answerBytes(tile, 'raw');
+    if (isBundle) void reply.header('Vary', [reply.getHeader('Vary') ?? [], 'Accept-Encoding'].flat().join(', '));
+    if (isCompressed) void reply.header('Content-Encoding', 'gzip');
+    return answerBytes(body, 'raw');
   }
 }
