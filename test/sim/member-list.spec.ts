@@ -136,8 +136,11 @@ it('a stale file undoes nothing, and a broken one leaves the list as it is', asy
   give(lines(...THREE, 'dora'), 'acme', 'bolt');
   give(lines('acme', 'corp'), 'corp');
   await net.pass(30_000);
-  expect(members('acme').view().file).toEqual({ state: 'stale', problem: 'it gives a vote to a retired key of dora' });
-  expect(members('corp').view().file).toEqual({
+  expect(members('acme').view().file).toMatchObject({
+    state: 'stale',
+    problem: 'it gives a vote to a retired key of dora',
+  });
+  expect(members('corp').view().file).toMatchObject({
     state: 'stale',
     problem: 'it lacks the key of bolt, which is in force',
   });

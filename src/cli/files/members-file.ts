@@ -37,7 +37,16 @@ type DateOption = 'valid-after' | 'valid-before';
 
 /** @param stdin lets `-` name standard input. @throws CliError (usage) */
 export async function readMembersFile(path: string, stdin?: Readable): Promise<FileLine[]> {
-  const bytes = await readInput({ path, ...(stdin && { stdin }), what: 'the member list', most: MAX_SIGNERS_BYTES });
+  return parseMembersFile(path, await readMembersBytes(path, stdin));
+}
+
+/** @param stdin lets `-` name standard input. @throws CliError (usage) */
+export function readMembersBytes(path: string, stdin?: Readable): Promise<Uint8Array> {
+  return readInput({ path, ...(stdin && { stdin }), what: 'the member list', most: MAX_SIGNERS_BYTES });
+}
+
+/** @param path for error messages. @throws CliError (usage) */
+export function parseMembersFile(path: string, bytes: Uint8Array): FileLine[] {
   const text = decodeSignerText(bytes);
   checkText(path, text);
   return text

@@ -1,8 +1,8 @@
 import { list } from '../../common/words.js';
 import { changeOf, pendingChanges, type PendingChange } from '../../consensus/membership/approvals.js';
 import { confirmersOf } from '../../consensus/membership/endorsement.js';
-import { fingerprintOfHistory } from '../../consensus/membership/export.js';
-import { votersIn } from '../../consensus/membership/member-file.js';
+import { fingerprintOfFile, fingerprintOfHistory } from '../../consensus/membership/export.js';
+import { votersIn, type FileKey } from '../../consensus/membership/member-file.js';
 import { hasKey, proposalText, type ListedMember, type Version } from '../../consensus/membership/version.js';
 import type { Approver } from './approver.js';
 import type { ChangeView, Members, VersionView } from './members-schemas.js';
@@ -10,6 +10,13 @@ import type { Membership } from './membership.js';
 import { fingerprintOfKey } from './voters.js';
 
 const viewOf = ({ name, key }: ListedMember): { name: string; key: string } => ({ name, key: fingerprintOfKey(key) });
+const undated = ({ name, key }: ListedMember): FileKey => ({
+  name,
+  key,
+  validAfter: undefined,
+  validBefore: undefined,
+  isStolen: false,
+});
 const namesOf = (members: readonly ListedMember[]): string => list([...new Set(members.map(({ name }) => name))]);
 
 /** Describes the member list for operators: its versions, pending changes, and what needs attention. */
@@ -29,9 +36,11 @@ export class ListReport {
       number: version.number,
       id: version.id,
       fingerprint: this.fingerprintOf(version),
+      fileFingerprint: fingerprintOfFile(version.members.map(undated), history[0].id),
       block: version.block,
       since: version.number === 0 ? null : new Date(version.time * 1000).toISOString(),
       members: version.members.map(viewOf),
+      stolen: version.stolen.map(fingerprintOfKey),
       isRecovery: version.recovery !== undefined,
     }));
   }
@@ -47,8 +56,9 @@ export class ListReport {
 
   get file(): NonNullable<Members['file']> {
     const { file, wish } = this.membership;
-    if (file.problem !== undefined) return { state: 'broken', problem: file.problem };
-    return { state: wish.kind, problem: wish.kind === 'stale' ? wish.reason : null };
+    const { fingerprint } = file;
+    if (file.problem !== undefined) return { state: 'broken', problem: file.problem, fingerprint };
+    return { state: wish.kind, problem: wish.kind === 'stale' ? wish.reason : null, fingerprint };
   }
 
   /** The notes that need action on this node. */

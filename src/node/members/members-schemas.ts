@@ -51,9 +51,13 @@ const versionSchema = z.object({
   fingerprint: z.string().meta({
     description: "Of the export that ends with this version. For version 0: of this node's members.txt.",
   }),
+  fileFingerprint: z.string().optional().meta({
+    description: 'Of a plain list that has exactly the members of this version and no dates.',
+  }),
   block: hashSchema.meta({ description: 'The block at which it took effect.' }),
   since: z.iso.datetime().nullable().meta({ description: 'The time of that block; null for version 0.' }),
   members: z.array(listedSchema),
+  stolen: z.array(z.string()).optional().meta({ description: 'Fingerprints of the keys that it declares stolen.' }),
   isRecovery: z.boolean().meta({ description: 'Was it installed with `minichain member recover`?' }),
 });
 
@@ -74,6 +78,9 @@ const fileSchema = z.object({
     description: 'Compared with the list in force. A stale or broken file approves nothing.',
   }),
   problem: z.string().nullable().meta({ description: 'Why it is stale or broken.' }),
+  fingerprint: z.string().optional().meta({
+    description: 'Of its keys and dates as a plain list. For a broken file: of its last usable content.',
+  }),
 });
 
 export const listSummarySchema = z.object({

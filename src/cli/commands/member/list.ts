@@ -2,13 +2,15 @@ import type { Command } from 'commander';
 import type { Members } from '../../../client/answers.js';
 import { capital } from '../../../common/words.js';
 import { clientCommand, clientOf, print, type ClientOptions } from '../../ask/client-command.js';
+import type { NodeClient } from '../../ask/node-client.js';
 import { CliError } from '../../exit.js';
 import { isThere } from '../../files/files.js';
-import { hasVote, nameOf, readMembersFile, type KeyLine } from '../../files/members-file.js';
+import { hasVote, nameOf, parseMembersFile, readMembersBytes, type KeyLine } from '../../files/members-file.js';
 import { THREE_MEMBERS, describeChanges, paragraphs } from '../../output/describe-members.js';
 import { moment, printable, table } from '../../output/format.js';
 import { widthOf, type Terminal } from '../../output/terminal.js';
 import { includesKey, listInForce } from './list-in-force.js';
+import { matchFile, noMatch, type FileMatch } from './match-file.js';
 import { votersOf } from './warnings.js';
 
 const DEFAULT_FILE = 'members.txt';
@@ -25,7 +27,10 @@ export function listCommand(terminal: Terminal): Command {
     'show the members, the versions of their list and pending changes',
     'print what the node knows as JSON',
   )
-    .option('--members <file>', `also show the keys in this file (default: ${DEFAULT_FILE}, if it exists)`)
+    .option(
+      '--members <file>',
+      `say whether this file matches a version, and show its keys (default: the keys of ${DEFAULT_FILE}, if it exists)`,
+    )
     .addHelpText(
       'after',
       '\nExamples:\n  minichain member list\n  minichain member list --members /etc/minichain/members.txt',
@@ -33,18 +38,35 @@ export function listCommand(terminal: Terminal): Command {
     .action(async (options: ListOptions) => {
       const client = clientOf(options, terminal);
       if (options.json) {
-        print(terminal, options, await client.ask('GET /members', {}), () => '');
+        const answer = await client.ask('GET /members', {});
+        if (options.members === undefined) return print(terminal, options, answer, () => '');
+        const file = readMembersBytes(options.members, terminal.stdin);
+        // An unreadable file does not change the exit code of --json.
+        const match = await file.then(
+          (bytes) => compare(client, bytes, answer.body),
+          (error: unknown) => {
+            if (error instanceof CliError) return noMatch('The file cannot be read');
+            throw error;
+          },
+        );
+        terminal.stdout.write(`${JSON.stringify({ ...answer.body, match })}\n`);
         return;
       }
       const path = options.members ?? (isThere(DEFAULT_FILE) ? DEFAULT_FILE : undefined);
-      const lines = path === undefined ? [] : await readMembersFile(path, terminal.stdin);
+      const file = path === undefined ? undefined : { path, bytes: await readMembersBytes(path, terminal.stdin) };
+      const lines = file === undefined ? [] : parseMembersFile(file.path, file.bytes);
       const keys = lines.filter((line) => line.kind === 'key');
+      const toCompare = options.members === undefined ? undefined : file?.bytes;
       const width = widthOf(terminal.stdout);
       try {
-        terminal.stdout.write(showNode((await client.ask('GET /members', {})).body, keys, width));
+        const view = (await client.ask('GET /members', {})).body;
+        const match = toCompare === undefined ? '' : `\n${showMatch(await compare(client, toCompare, view), width)}`;
+        terminal.stdout.write(showNode(view, keys, width) + match);
       } catch (error) {
         if (path === undefined || !(error instanceof CliError)) throw error;
-        const notes = [error.message, ...adviceFor(votersOf(keys).length)];
+        const notCompared =
+          toCompare === undefined ? [] : ['The file was not compared with a node: do not confirm it.'];
+        const notes = [error.message, ...notCompared, ...adviceFor(votersOf(keys).length)];
         terminal.stdout.write(
           showRows(
             keys.map((line) => rowOfLine(line, '')),
@@ -53,6 +75,14 @@ export function listCommand(terminal: Terminal): Command {
         );
       }
     });
+}
+
+async function compare(client: NodeClient, file: Uint8Array, view: Members): Promise<FileMatch> {
+  return matchFile(file, view, (await client.ask('GET /network', {})).body.genesis);
+}
+
+function showMatch({ fingerprint, sentence }: FileMatch, width: number): string {
+  return (fingerprint === null ? '' : `Fingerprint of the file: ${fingerprint}\n`) + paragraphs([sentence], width);
 }
 
 function showNode(view: Members, keys: readonly KeyLine[], width: number): string {
@@ -66,7 +96,12 @@ function showNode(view: Members, keys: readonly KeyLine[], width: number): strin
     ),
     ...adviceFor(view.members.length),
   ];
-  const parts = [showRows(rowsOf(view, keys), width), showVersions(versions, width), paragraphs(sentences, width)];
+  const parts = [
+    showRows(rowsOf(view, keys), width),
+    showVersions(versions, width),
+    showPlainLists(view, width),
+    paragraphs(sentences, width),
+  ];
   return parts.filter(Boolean).join('\n');
 }
 
@@ -123,9 +158,20 @@ function showVersions(versions: NonNullable<Members['versions']>, width: number)
     ...recoveries.map(({ number }) => `version ${number} was installed with \`minichain member recover\`.`),
   ];
   return (
-    table([['version', 'fingerprint', 'since'], ...rows], { width, drops: ['since'] }) +
-    paragraphs(sentences.map(capital), width)
+    table([['version', latest.number === 0 ? 'fingerprint' : 'fingerprint of the export', 'since'], ...rows], {
+      width,
+      drops: ['since'],
+    }) + paragraphs(sentences.map(capital), width)
   );
+}
+
+/** The fingerprints that `verify` shows for a members.txt that is not an export. */
+function showPlainLists({ versions = [], file }: Members, width: number): string {
+  const rows = [
+    ...versions.map(({ number, fileFingerprint }) => [`version ${number}, no dates`, fileFingerprint]),
+    ["this node's members.txt", file?.fingerprint],
+  ].flatMap(([label = '', fingerprint]) => (fingerprint === undefined ? [] : [[label, printable(fingerprint)]]));
+  return rows.length === 0 ? '' : table([['plain list', 'fingerprint'], ...rows], { width });
 }
 
 function adviceFor(voters: number): string[] {

@@ -90,6 +90,36 @@ describe('with a running node', () => {
     expect((await member('migrate')).out).toContain('already in the log');
   });
 
+  it('list shows the fingerprints that verify shows, and says whether a file matches one', async () => {
+    const line = await lineOf('acme');
+    writeFileSync(list, line);
+    await start();
+    await hasVersion(1);
+    const { versions, file } = await view();
+    const { fingerprint, fileFingerprint } = versions![0]!;
+    expect(file!.fingerprint).toBe(fileFingerprint);
+    const { out } = await run(['member', 'list', '--members', list, '--url', `http://127.0.0.1:${rest.port}`], {
+      width: 80,
+    });
+    expect(out).toMatch(
+      new RegExp(`^version 1, no dates +${fileFingerprint}\\nthis node's members.txt +${fileFingerprint}$`, 'm'),
+    );
+    expect(out).toContain(`Fingerprint of the file: ${fileFingerprint}\nThe file is a plain list of version 1`);
+    expect(Math.max(...out.split('\n').map(({ length }) => length))).toBeLessThanOrEqual(80);
+
+    const copy = join(directory, 'copy.txt');
+    const compared = async (): Promise<unknown> => JSON.parse((await member('list', '--json', '--members', copy)).out);
+    expect(await compared()).toMatchObject({ versions, match: { kind: 'none' } });
+    await member('export', '--out', copy);
+    expect(await compared()).toMatchObject({ versions, match: { kind: 'export', version: 1, fingerprint } });
+    writeFileSync(copy, line.replace(' ', ' valid-after="20190101Z" '));
+    expect(await compared()).toMatchObject({ match: { kind: 'none', version: null } });
+    expect(await member('list', '--members', copy)).toMatchObject({
+      code: 0,
+      out: expect.stringMatching(/do\snot\sconfirm\sit/),
+    });
+  });
+
   it('a member alone makes blocks final, and never again without its record', async () => {
     writeFileSync(list, await lineOf('acme'));
     await start();

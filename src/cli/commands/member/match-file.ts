@@ -1,0 +1,89 @@
+// Compares a member list that somebody asks a member to confirm with the lists that the member's node knows.
+import type { Members } from '../../../client/answers.js';
+import { list } from '../../../common/words.js';
+import type { Hash } from '../../../consensus/codec.js';
+import { fingerprintOfFile, fingerprintOfHistory, readExport } from '../../../consensus/membership/export.js';
+import { fileKeysOf } from '../../../consensus/membership/member-file.js';
+import { readSignerFile } from '../../../consensus/proofs/allowed-signers.js';
+import { ProofError } from '../../../consensus/proofs/proof-error.js';
+
+type Versions = NonNullable<Members['versions']>;
+
+export interface FileMatch {
+  /** `export` and `plain` match a version. `own` matches only the node's members.txt. */
+  readonly kind: 'export' | 'plain' | 'own' | 'none';
+  /** As `verify` shows it; null if `verify` would refuse the file for this network. */
+  readonly fingerprint: string | null;
+  readonly version: number | null;
+  /** Whether that version is in force. */
+  readonly isCurrent: boolean;
+  /** Fingerprints of the keys that later versions declare stolen. */
+  readonly stolenSince: readonly string[];
+  readonly sentence: string;
+}
+
+export function matchFile(file: Uint8Array, view: Members, genesis: Hash): FileMatch {
+  const { versions = [] } = view;
+  try {
+    const history = readExport(file, genesis);
+    if (history !== undefined) return matchExport(fingerprintOfHistory(history), versions);
+    const keys = fileKeysOf(readSignerFile(file), genesis);
+    if (keys.length === 0) return noMatch('The file has no member key for this network');
+    return matchPlainList(fingerprintOfFile(keys, genesis), view);
+  } catch (error) {
+    if (!(error instanceof ProofError)) throw error;
+    return noMatch(
+      error.check === 'network'
+        ? 'The file is an export of another network'
+        : 'The file is malformed, or it is an export that was edited',
+    );
+  }
+}
+
+export function noMatch(reason: string, fingerprint: string | null = null): FileMatch {
+  const sentence = `${reason}: do not confirm it.`;
+  return { kind: 'none', fingerprint, version: null, isCurrent: false, stolenSince: [], sentence };
+}
+
+function matchExport(fingerprint: string, versions: Versions): FileMatch {
+  const version = versions.find((one) => one.fingerprint === fingerprint);
+  if (version !== undefined) return versionMatch('export', fingerprint, version.number, versions);
+  return noMatch('The file is an export, but of no version that this node knows', fingerprint);
+}
+
+function matchPlainList(fingerprint: string, { versions = [], file }: Members): FileMatch {
+  // Several versions can have the same members.
+  const version = versions.findLast((one) => one.fileFingerprint === fingerprint);
+  if (version !== undefined) return versionMatch('plain', fingerprint, version.number, versions);
+  if (file?.fingerprint === undefined) {
+    return noMatch('The node has no member list, or is too old to compare this file', fingerprint);
+  }
+  if (file.fingerprint !== fingerprint) {
+    const reason = "The file's names, keys or dates match neither a version nor this node's members.txt";
+    return noMatch(reason, fingerprint);
+  }
+  const advice =
+    file.state === 'same'
+      ? 'The other members have not approved this exact file: confirm it only if you know that its dates are right.'
+      : 'It differs from the list in force: do not confirm it.';
+  const sentence = `The file matches this node's own members.txt, but no version of the list. ${advice}`;
+  return { kind: 'own', fingerprint, version: null, isCurrent: false, stolenSince: [], sentence };
+}
+
+function versionMatch(kind: 'export' | 'plain', fingerprint: string, version: number, versions: Versions): FileMatch {
+  const later = versions.filter(({ number }) => number > version);
+  const stolenSince = later.flatMap(({ stolen = [] }) => stolen);
+  const what = `The file is ${kind === 'export' ? 'the export' : 'a plain list'} of version ${version}`;
+  const latest = later.at(-1);
+  const sentence =
+    latest === undefined
+      ? `${what}, which is in force. You can confirm its fingerprint.`
+      : `${what}, but version ${latest.number} is in force. ${adviceOnOld(stolenSince)}`;
+  return { kind, fingerprint, version, isCurrent: latest === undefined, stolenSince, sentence };
+}
+
+function adviceOnOld(stolenSince: readonly string[]): string {
+  const current = 'a current list from `minichain member export`';
+  if (stolenSince.length === 0) return `Confirm it only as an earlier list, and offer ${current}.`;
+  return `The file does not show that ${list([...stolenSince])} ${stolenSince.length === 1 ? 'was' : 'were'} declared stolen since: do not confirm it, and send ${current}.`;
+}
