@@ -1,9 +1,18 @@
 import { fileURLToPath } from 'node:url';
-import { defineConfig } from 'vite';
+import { defineConfig, type Plugin } from 'vite';
 import { BROWSERS } from '../common/browsers.js';
 import { languageFiles } from './language/language-files.js';
 
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
+
+/** The scripts of the first view compress better as one file. verify.html is a library build, which has no chunks. */
+const oneFirstScript: Plugin = {
+  name: 'one-first-script',
+  apply: (config) => config.build?.lib === undefined,
+  config: () => ({
+    build: { rolldownOptions: { output: { codeSplitting: { groups: [{ name: 'first', tags: ['$initial'] }] } } } },
+  }),
+};
 
 /** Builds the page into dist/page; `scripts/compress-page.mjs` then adds the compressed files beside. */
 export default defineConfig({
@@ -13,6 +22,7 @@ export default defineConfig({
   // The rules of consensus/ use Node's Buffer and hash; in a browser these stand in for them.
   resolve: { alias: { 'node:crypto': here('../consensus/browser/crypto.ts') } },
   plugins: [
+    oneFirstScript,
     languageFiles({ first: /^(?!about|(phone|learn|proof|class|sheet)\.)/, later: /^(learn|proof|class|sheet)\./ }),
   ],
   worker: { format: 'es' },
