@@ -39,7 +39,10 @@ it('entries and blocks are final once the members have voted, and the chain says
   expect(
     await bodies(rest, '/status', '/chain', `/transactions/${id}`, '/blocks/1', `/transactions/${waiting.id}`),
   ).toMatchObject([{ final }, { final }, { final: true }, { final: true }, { status: 'pending', final: false }]);
-  expect((await rest.get(`/transactions/${id}/safety`)).json.sentence).toMatch(/^This entry is final: /);
+  expect(await bodies(rest, `/transactions/${id}/safety`, `/transactions/${waiting.id}/safety`)).toMatchObject([
+    { final: true, confirmations: 1, sentence: expect.stringMatching(/^This entry is final: .*\.tlog-proof/) },
+    { final: false, sentence: expect.stringContaining('It is not final yet') },
+  ]);
 });
 
 it('events say that a block became final, after the tip that it is', async () => {
@@ -64,7 +67,10 @@ it('nothing after the genesis is final while too few members vote', async () => 
     { final: false },
     { final: true },
   ]);
-  expect((await rest.get(`/transactions/${id}/safety`)).json.sentence).toMatch(/^1 block protects this entry/);
+  expect((await rest.get(`/transactions/${id}/safety`)).json).toMatchObject({
+    final: false,
+    sentence: expect.stringMatching(/^1 block protects this entry.* It is not final yet/),
+  });
 });
 
 it('a network without members does not know final', async () => {
@@ -72,6 +78,10 @@ it('a network without members does not know final', async () => {
   const { id } = await mined(rest);
   for (const body of await bodies(rest, '/status', '/chain', `/transactions/${id}`, '/blocks/1'))
     expect(body).toMatchObject({ final: null });
+  expect((await rest.get(`/transactions/${id}/safety`)).json).toMatchObject({
+    final: null,
+    sentence: expect.not.stringContaining('final'),
+  });
 });
 
 /** Of members and what is final, by name and label. */

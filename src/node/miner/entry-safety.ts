@@ -10,10 +10,14 @@ import type { EntrySafety } from './miner-schemas.js';
 const POWERS = [10, 30, 50] as const;
 
 const FINAL =
-  'This entry is final: enough members of the network have voted for its block, and no node that knows them undoes it, whatever work somebody does.';
+  "This entry is final: enough members of the network have voted for its block, and no node that knows them undoes it, whatever work somebody does. Keep its .tlog-proof, which has the members' signatures.";
+const NOT_FINAL = ' It is not final yet: it becomes final when enough members have voted for its block.';
 
 interface SafetySources {
-  readonly chain: Pick<ChainService, 'tip' | 'isActive' | 'isFinal' | 'findTransaction' | 'findStoredTransaction'>;
+  readonly chain: Pick<
+    ChainService,
+    'tip' | 'isActive' | 'finalBlock' | 'isFinal' | 'findTransaction' | 'findStoredTransaction'
+  >;
   readonly mempool: Pick<MempoolService, 'find'>;
   /** Whether this node mines without a pause. */
   readonly minesAlways: () => boolean;
@@ -51,20 +55,22 @@ export class SafetyQueries {
       powerPercent,
       chance: undoChance(powerPercent / 100, confirmations),
     }));
-    const isFinal = this.#sources.chain.isFinal(node);
+    const final = this.#sources.chain.isFinal(node);
     const protects = `${plural(confirmations, 'block')} ${confirmations === 1 ? 'protects' : 'protect'} this entry`;
     const doubt = minesAlways ? sayChances(chances) : sayWork(hashes, secondsToRedo);
-    const sentence = isFinal ? FINAL : protects + doubt;
+    const sentence = final === true ? FINAL : protects + doubt + (final === false ? NOT_FINAL : '');
     const block = { index: node.height, hash: node.hash };
-    const facts = { confirmations, hashes, hashesPerSecond, secondsToRedo, minesAlways, chances };
+    const facts = { confirmations, final, hashes, hashesPerSecond, secondsToRedo, minesAlways, chances };
     return { id, status: 'confirmed', block, ...facts, sentence };
   }
 
-  #unprotected(id: Hash, status: EntrySafety['status'], sentence: string): EntrySafety {
+  #unprotected(id: Hash, status: EntrySafety['status'], state: string): EntrySafety {
+    const final = this.#sources.chain.finalBlock === null ? null : false;
+    const sentence = final === false && status === 'pending' ? state + NOT_FINAL : state;
     const minesAlways = this.#sources.minesAlways();
     const hashesPerSecond = this.#sources.hashesPerSecond();
     const chances = POWERS.map((powerPercent) => ({ powerPercent, chance: 1 }));
-    const facts = { confirmations: 0, hashes: 0, hashesPerSecond, secondsToRedo: 0, minesAlways, chances };
+    const facts = { confirmations: 0, final, hashes: 0, hashesPerSecond, secondsToRedo: 0, minesAlways, chances };
     return { id, status, block: null, ...facts, sentence };
   }
 }

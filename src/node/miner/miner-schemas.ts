@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { blockReferenceSchema, hashSchema } from '../chain/views/chain-schemas.js';
+import { blockReferenceSchema, hashSchema, isFinalSchema } from '../chain/views/chain-schemas.js';
 
 /** POST /mine */
 export const minedBlocksSchema = z
@@ -15,6 +15,7 @@ export const entrySafetySchema = z
     }),
     block: blockReferenceSchema.nullable().meta({ description: 'The block of the active chain that holds it.' }),
     confirmations: z.int().meta({ description: 'Blocks from the one that holds it to the tip, both counted.' }),
+    final: isFinalSchema,
     hashes: z.number().meta({ description: 'Expected number of hashes that these blocks take.' }),
     hashesPerSecond: z.int().meta({
       description: 'What this machine could try with all its cores: measured on one of them, times their number.',

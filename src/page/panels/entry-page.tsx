@@ -94,7 +94,7 @@ export function EntryPage({ id }: { readonly id: string }): JSX.Element {
           </tbody>
         </table>
         <h3>{t('entry.safety')}</h3>
-        <p>{safety === undefined ? '…' : safetyText(safety, value.final === true)}</p>
+        <p>{safety === undefined ? '…' : safetyText(safety)}</p>
       </Panel>
       <LazyProof id={value.id} isPending={value.block === null} />
     </>

@@ -9,6 +9,7 @@ const SAFETY: EntrySafety = {
   status: 'confirmed',
   block: { index: 4, hash: 'cd'.repeat(32) },
   confirmations: 6,
+  final: null,
   hashes: 393_216,
   hashesPerSecond: 262_144,
   secondsToRedo: 1.5,
@@ -20,11 +21,12 @@ const SAFETY: EntrySafety = {
 beforeEach(() => addTexts(readLanguage('de')));
 afterEach(() => addTexts(readLanguage('en')));
 
-it.each<[string, Partial<EntrySafety>, boolean, RegExp]>([
-  ['in a resting network', {}, false, /^6 Blöcke schützen .* 390\.000 Versuchen.* 1,5 s\.$/],
-  ['while all mine', { minesAlways: true }, false, /etwa 0\s% mit 10\s%.*, 16\s% mit 30\s%.* und 100\s% mit 50/],
-  ['that waits', { block: null }, false, /^Kein Block/],
-  ['that is final', {}, true, /^Dieser Eintrag ist endgültig/],
-])('says in German how safe an entry is %s', (_, change, isFinal, text) => {
-  expect(safetyText({ ...SAFETY, ...change }, isFinal)).toMatch(text);
+it.each<[string, Partial<EntrySafety>, RegExp]>([
+  ['in a resting network', {}, /^6 Blöcke schützen .* 390\.000 Versuchen.* 1,5 s\.$/],
+  ['while all mine', { minesAlways: true }, /etwa 0\s% mit 10\s%.*, 16\s% mit 30\s%.* und 100\s% mit 50/],
+  ['that waits', { block: null }, /^Kein Block/],
+  ['that is final', { final: true }, /^Dieser Eintrag ist endgültig/],
+  ['that is not final yet', { final: false }, /^6 Blöcke .* noch nicht endgültig\.$/],
+])('says in German how safe an entry is %s', (_, change, text) => {
+  expect(safetyText({ ...SAFETY, ...change })).toMatch(text);
 });

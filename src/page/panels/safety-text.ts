@@ -6,10 +6,10 @@ import { duration, t } from '../model/format.js';
 const RAREST = 1e-9;
 
 /** What it takes to undo an entry, in the reader's language. The node's own sentence is always English. */
-export function safetyText(safety: EntrySafety, isFinal: boolean): string {
-  const { block, confirmations, hashes, chances, minesAlways, secondsToRedo } = safety;
+export function safetyText(safety: EntrySafety): string {
+  const { block, confirmations, final, hashes, chances, minesAlways, secondsToRedo } = safety;
   if (block === null) return t('entry.safety.none');
-  if (isFinal) return t('entry.safety.final');
+  if (final === true) return t('entry.safety.final');
   const odds = chances.map(({ powerPercent: power, chance }) => {
     const share = (chance < RAREST ? 0 : chance).toLocaleString(locale(), {
       style: 'percent',
@@ -19,5 +19,5 @@ export function safetyText(safety: EntrySafety, isFinal: boolean): string {
   });
   const work = { hashes: Number(hashes.toPrecision(2)), time: duration(Math.max(1, secondsToRedo * 1_000)) };
   const rest = minesAlways ? t('entry.safety.race', { odds }) : t('entry.safety.rest', work);
-  return `${t('entry.safety.blocks', { n: confirmations })} ${rest}`;
+  return `${t('entry.safety.blocks', { n: confirmations })} ${rest}${final === false ? ` ${t('entry.safety.notFinal')}` : ''}`;
 }
