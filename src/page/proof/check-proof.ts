@@ -1,6 +1,8 @@
 import { hash256 } from '../../consensus/hash.js';
 import { parseJsonProof, type JsonProof } from '../../consensus/proofs/work/json-proof.js';
-import { readProofFile, type ProofForm } from '../../consensus/proofs/formats.js';
+import { PROOF_FORMATS, readProofFile, type ProofForm } from '../../consensus/proofs/formats.js';
+import type { TlogProven } from '../../consensus/proofs/log/tlog-proof.js';
+import type { ProofError } from '../../consensus/proofs/proof-error.js';
 import { readHeaders } from '../../consensus/proofs/work/read-headers.js';
 import { stepsToTrust, type TrustedHeaders } from '../../consensus/proofs/work/trusted-headers.js';
 import {
@@ -11,6 +13,7 @@ import {
 } from '../../consensus/proofs/work/verify-proof.js';
 import { HOME_URL } from '../model/network.js';
 import { ask } from '../model/rest.js';
+import { checkTlog } from './check-tlog.js';
 import { inTurns } from './in-turns.js';
 import { judge, type Verdict } from './verdict.js';
 
@@ -18,7 +21,9 @@ import { judge, type Verdict } from './verdict.js';
 export const MAX_PROOF_BYTES = 100 * 1024 * 1024;
 
 /** A proof that was checked. */
-export interface Subject {
+export type Subject = WorkSubject | { readonly form: ProofForm; readonly signed: TlogProven | ProofError };
+
+interface WorkSubject {
   readonly form: ProofForm;
   readonly verdict: Verdict;
   /** A proof as JSON that could be read: it needs nothing else, and can be taken apart. */
@@ -26,12 +31,14 @@ export interface Subject {
 }
 
 /**
- * Checks a proof of any form; the forms without headers against those of this node.
+ * Checks a proof of any format. This node supplies the headers or the member list that the format needs.
  * @throws as ask; the reason of `signal`.
  */
 export async function checkProof(file: Uint8Array, signal: AbortSignal): Promise<Subject> {
   const { form, bytes } = readProofFile(file);
-  if (form === 'json') {
+  const { needs } = PROOF_FORMATS[form];
+  if (needs === 'members') return { form, signed: await checkTlog(bytes) };
+  if (needs === 'nothing') {
     let proof: JsonProof | undefined;
     const verdict = await judge(() => {
       // A proof has no letters outside of ASCII. The browser's own decoder: that of Buffer takes seconds for a long chain.

@@ -1,16 +1,17 @@
 import { useState } from 'preact/hooks';
 import type { JSX } from 'preact';
-import { home, HOME_URL } from '../model/network.js';
+import { finalBlock, home, HOME_URL } from '../model/network.js';
 import { rich, t } from '../model/format.js';
 import { ask as askNode, getBytes, MinichainError, reasonOf, send } from '../model/rest.js';
 import { hrefOf } from '../model/route.js';
 import { useAnswer } from '../ui/use-answer.js';
+import { TlogOffer } from './tlog-offer.jsx';
 
 interface ProofOfferProps {
   readonly id: string;
   readonly block: string | undefined;
   readonly isPending: boolean;
-  readonly onCheck: () => void;
+  readonly onCheck: (url: string) => void;
 }
 
 /** What the node answers to whoever wants a proof of the entry. */
@@ -36,11 +37,14 @@ export function ProofOffer({ id, block, isPending, onCheck }: ProofOfferProps): 
   if (value === undefined) return <p class="notice">{t('proof.asking')}</p>;
   if (value.kind === 'refused') return <Refused id={id} answer={value} />;
   const name = (ending: string): string => `${id}.${status?.network ?? 'minichain'}.${ending}`;
+  const hasMembers = finalBlock.value !== undefined;
+  const [json, tlog] = [`${url}?format=json${of}`, `${url}?format=tlog${of}`];
   return (
     <>
-      <p>{t('proof.offer')}</p>
+      {hasMembers && <TlogOffer url={tlog} fileName={`${id}.tlog-proof`} onCheck={() => onCheck(tlog)} />}
+      <p>{t(hasMembers ? 'proof.offer.others' : 'proof.offer')}</p>
       <ul class="forms">
-        <Form href={`${url}?format=json${of}`} name={name('proof.json')} title="JSON">
+        <Form href={json} name={name('proof.json')} title="JSON">
           {rich('proof.offer.json', { size: sizeOf(tip?.height ?? 0), command: <code>minichain&nbsp;verify</code> })}
         </Form>
         <Form href={`${url}?format=ots${of}`} name={name('ots')} title="OpenTimestamps">
@@ -56,7 +60,7 @@ export function ProofOffer({ id, block, isPending, onCheck }: ProofOfferProps): 
         )}
       </ul>
       <p class="row">
-        <button type="button" class="primary" onClick={onCheck}>
+        <button type="button" class={hasMembers ? '' : 'primary'} onClick={() => onCheck(json)}>
           {t('proof.checkHere')}
         </button>
       </p>

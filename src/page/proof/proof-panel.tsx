@@ -3,8 +3,8 @@ import { useSignalEffect } from '@preact/signals';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { JSX } from 'preact';
 import './proof.css';
-import { t } from '../model/format.js';
-import { home, HOME_URL } from '../model/network.js';
+import { rich, t } from '../model/format.js';
+import { finalBlock, home, HOME_URL } from '../model/network.js';
 import { excerpt } from '../model/printable.js';
 import { getBytes, reasonOf } from '../model/rest.js';
 import { Panel } from '../ui/panel.jsx';
@@ -12,6 +12,7 @@ import { checkProof, MAX_PROOF_BYTES, type Subject } from './check-proof.js';
 import { droppedFile } from './dropped-file.js';
 import { DropZone, FilePicker } from './file-check.jsx';
 import { ProofOffer } from './proof-offer.jsx';
+import { TlogCard } from './tlog-card.jsx';
 import { VerdictCard } from './verdict-card.jsx';
 import { Workshop } from './workshop.jsx';
 
@@ -41,7 +42,8 @@ export function ProofPanel({ id, block, isPending = false }: ProofPanelProps): J
   const running = useRef(new AbortController());
   useEffect(() => () => running.current.abort(), []);
   const path = `transactions/${encodeURIComponent(id ?? '')}/proof`;
-  const url = `${HOME_URL}/${path}?format=json${block === undefined ? '' : `&block=${block}`}`;
+  const form = finalBlock.value === undefined ? 'json' : 'tlog';
+  const url = `${HOME_URL}/${path}?format=${form}${block === undefined ? '' : `&block=${block}`}`;
 
   const check = async (name: string, isFromNode: boolean, read: () => Promise<Uint8Array>): Promise<void> => {
     setState('busy');
@@ -51,6 +53,7 @@ export function ProofPanel({ id, block, isPending = false }: ProofPanelProps): J
       const bytes = await read();
       signal.throwIfAborted();
       const subject = await checkProof(bytes, signal);
+      signal.throwIfAborted();
       made.current += 1;
       setChecked({ subject, name, isFromNode, number: made.current });
       setState('idle');
@@ -88,7 +91,7 @@ export function ProofPanel({ id, block, isPending = false }: ProofPanelProps): J
             id={id}
             block={block}
             isPending={isPending}
-            onCheck={() => void check('', true, () => getBytes(url))}
+            onCheck={(offered) => void check('', true, () => getBytes(offered))}
           />
         )}
         <FilePicker onFile={onFile} />
@@ -108,11 +111,15 @@ function Outcome({ checked: { subject, name, isFromNode } }: { readonly checked:
   return (
     <section class="outcome" aria-label={t('proof.outcome')}>
       <p class="faint">
-        {isFromNode
+        {isFromNode && !('signed' in subject)
           ? t('proof.checked.node', { who: home.peek()?.nodeId ?? t('proof.thisNode') })
-          : t(`proof.checked.${subject.form}`, { name: excerpt(name, 60) })}
+          : rich(`proof.checked.${subject.form}`, {
+              name: isFromNode ? '.tlog-proof' : <bdi class="user-text">{excerpt(name, 60)}</bdi>,
+            })}
       </p>
-      {subject.proof === undefined ? (
+      {'signed' in subject ? (
+        <TlogCard result={subject.signed} />
+      ) : subject.proof === undefined ? (
         <VerdictCard verdict={subject.verdict} changes="" />
       ) : (
         <Workshop before={subject.proof} first={subject.verdict} mayRewrite={isFromNode} />
