@@ -61,7 +61,7 @@ it('stamp writes a proof beside the file, verify finds it, and a changed file ne
   const file = await stamp('contract.pdf');
   for (const given of [file, `${file}.tlog-proof`]) {
     const { out } = await command('verify', given, '--members', LIST);
-    expect(out).toMatch(/contract\.pdf existed by .* UTC\. .* signed this\. It is wrong only if two of them lied/s);
+    expect(out).toMatch(/contract\.pdf"? existed by .* UTC\. .* signed this\. It is wrong only if two of them lied/s);
     expect((await command('verify', given)).err).toContain('--members members.txt');
   }
   writeFileSync(file, 'changed');

@@ -177,7 +177,7 @@ function checkSignature(signature: Cosignature, text: string, { roster, lines }:
   );
   if (owner === undefined) return { kind: 'renamed' };
   if (!isCosignedBy(signature, text, line)) {
-    throw new ProofError('signature', `the signature under the name ${textOf([{ name: owner.name }])} does not match`);
+    throw new ProofError('signature', `${textOf([{ name: owner.name }])} has not signed this`);
   }
   return { kind: 'valid', name: owner.name, key, time: signature.time };
 }
