@@ -291,6 +291,30 @@ describe('stamp', () => {
     expect([readFileSync(`${path}.cli-proofs.ots`).equals(old), rest.node.mempool.size]).toEqual([true, 0]);
   });
 
+  it('keeps the proof when only the mtime changed, and keeps a copy of what --force replaces', async () => {
+    const path = file(NAME, 'one');
+    const ots = `${path}.cli-proofs.ots`;
+    const args = ['stamp', path, '--url', url, '--mine'];
+    await run(args);
+    const old = readFileSync(ots);
+    utimesSync(path, 1, 1);
+    expect([(await run([...args, '--force'])).code, readFileSync(ots)]).toEqual([0, old]);
+    writeFileSync(path, 'two');
+    expect([(await run([...args, '--force'])).code, readFileSync(`${ots}.old1`)]).toEqual([0, old]);
+  });
+
+  it('takes several files, skips their proofs, and continues after a failure', async () => {
+    const [a, b] = [file('a.txt', 'a'), file('b.txt', 'b')];
+    const paths = [a, `${a}.cli-proofs.ots`, `${a}.missing`, b];
+    const { code, out, err } = await run(['stamp', ...paths, '--url', url, '--mine', '--json']);
+    const stamped = out
+      .trim()
+      .split('\n')
+      .map((line) => (JSON.parse(line) as { file: string }).file);
+    expect([code, stamped]).toEqual([2, [a, b]]);
+    expect(err).toMatch(/skipped .*\.ots.*1 of 3 files failed/s);
+  });
+
   it('takes a file of any time and size, and with any name that there can be', async () => {
     for (const [name, time] of [
       ['a', new Date(-1_000)],

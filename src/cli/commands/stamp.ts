@@ -9,7 +9,13 @@ import { stampedDigest } from '../../consensus/proofs/proof-data.js';
 import { parseJsonProof } from '../../consensus/proofs/work/json-proof.js';
 import { decodeOts, MAX_OTS_BYTES } from '../../consensus/proofs/bitcoin/ots-file.js';
 import { parseHeaderFile } from '../../consensus/proofs/work/header-file.js';
-import { otsOfWay, wayOfStampedFile, type BitcoinTime } from '../../consensus/proofs/bitcoin/ots-proof.js';
+import { decodeTransaction } from '../../consensus/transaction.js';
+import {
+  otsOfWay,
+  readOtsProof,
+  wayOfStampedFile,
+  type BitcoinTime,
+} from '../../consensus/proofs/bitcoin/ots-proof.js';
 import { ProofError } from '../../consensus/proofs/proof-error.js';
 import { trustHeaders } from '../../consensus/proofs/work/trusted-headers.js';
 import { verifyJsonProof, verifyOtsProof, type Proven } from '../../consensus/proofs/work/verify-proof.js';
@@ -20,12 +26,15 @@ import { CliError, EXIT } from '../exit.js';
 import { isFile, readDataFile, readInput, type DataFile } from '../files/files.js';
 import { count, plural, printable } from '../output/format.js';
 import type { NodeClient } from '../ask/node-client.js';
-import { checkOut, writeOut } from '../files/out-file.js';
+import { checkOut } from '../files/out-file.js';
 import { ProgressLine } from '../output/progress-line.js';
 import { submitEntry } from '../ask/submit-entry.js';
 import type { Terminal } from '../output/terminal.js';
 import { waitForEntry } from '../ask/wait-for-entry.js';
-import { saveTlogProof, tlogPathBeside } from '../ask/tlog-proof.js';
+import { ensureTlogProof } from '../ask/ensure-tlog-proof.js';
+import { stampEach } from './stamp-each.js';
+import { replaceProof } from '../files/replace-proof.js';
+import { tlogPathBeside } from '../ask/tlog-proof.js';
 import { readTlogProof } from '../../consensus/proofs/log/tlog-proof.js';
 
 const DEFAULT_TIMEOUT_SECONDS = 600;
@@ -45,6 +54,8 @@ interface StampOptions extends ClientOptions {
 
 interface Job {
   readonly client: NodeClient;
+  readonly path: string;
+  readonly network: string;
   readonly file: DataFile;
   readonly entry: PreparedEntry;
   readonly ots: string;
@@ -61,7 +72,7 @@ interface Stamped {
 
 export function stampCommand(terminal: Terminal): Command {
   return clientCommand('stamp', 'put the SHA-256 of a file into the chain, and write a proof beside the file')
-    .argument('<file>', 'any file; its content stays here, its name and its SHA-256 become public')
+    .argument('<file...>', 'any files; their content stays here, their names and SHA-256 become public')
     .option('--wait <n>', 'confirmations to wait for', wholeNumberArgument(1, MAX_CONFIRMATIONS), 1)
     .option('--mine', 'let the node mine the missing blocks now')
     .option('--anchor', 'let the proof lead on to Bitcoin, to convince strangers; it is complete some hours later')
@@ -70,44 +81,77 @@ export function stampCommand(terminal: Terminal): Command {
       '--out <file>',
       'where the proof goes (default: beside the file, as <file>.<network>.ots, with --anchor <file>.ots)',
     )
-    .option('--force', 'replace the proof of another version of the file')
+    .option('--force', 'replace the proof of another version of the file, and keep it as <proof>.old1')
     .addHelpText(
       'after',
       '\nYou can interrupt it and run it again: an unchanged file is the same entry, and is not posted twice.' +
         '\nIn a network with members it also writes <file>.tlog-proof, which needs only members.txt to be checked.' +
-        '\n\nExamples:\n  minichain stamp contract.pdf --wait 6\n  minichain verify contract.pdf.minichain.ots --headers http://localhost:8091',
+        '\n\nExamples:\n  minichain stamp contract.pdf --wait 6\n  minichain verify contract.pdf --members members.txt\n  minichain verify contract.pdf.minichain.ots --headers http://localhost:8091',
     )
-    .action(async (path: string, options: StampOptions) => {
-      if (path === '-') {
-        throw new CliError('a proof needs the name of the file: save what comes from the pipe first', EXIT.usage);
-      }
-      const file = await readDataFile(path, terminal.stdin);
-      const client = clientOf(options, terminal);
-      const network = nameOf((await client.ask('GET /network', {})).body);
-      if (options.anchor) await checkCalendars(client);
-      const ots = options.out ?? (options.anchor ? `${path}.ots` : `${path}.${network}.ots`);
-      const older = options.force === true ? undefined : await readOlder(ots, file, terminal);
-      const isKept = !options.force && options.out === undefined && (await hasTlogProof(path, file, network));
-      const job: Job = { client, file, entry: entryOf(path, file), ots, older };
-      // Nobody can take back the name and the hash, once they are posted.
-      checkOut(ots);
-      const { id } = job.entry;
-      await submitEntry(client, job.entry, terminal);
-      const { proven, bitcoin } = await confirm(job, options, terminal);
-      const beside = options.out === undefined ? `${path}.tlog-proof` : tlogPathBeside(ots);
-      const tlog = beside && (isKept || (await saveTlogProof(client, id, beside, terminal))) ? beside : undefined;
-      const { block, confirmations } = proven;
-      const text =
-        `${printable(ots)}: entry ${id} is in block ${count(block.height)} (${block.hash}) of network ${network}, ` +
-        `with ${plural(confirmations, 'confirmation')}\n${bitcoin === undefined ? '' : nextStep(ots, bitcoin)}` +
-        (tlog === undefined ? '' : `${printable(tlog)}: final, and signed by the members. Keep it with the file\n`);
-      const isToStdout = ots === '-' || ots === '/dev/stdout';
-      terminal[isToStdout ? 'stderr' : 'stdout'].write(
-        options.json
-          ? `${JSON.stringify({ file: path, ots, tlog, id, sha256: file.sha256.toString('hex'), network, block, confirmations, bitcoin })}\n`
-          : text,
-      );
+    .action(async (paths: string[], options: StampOptions) => {
+      if (paths.length > 1 && options.out !== undefined)
+        throw new CliError('--out takes the proof of one file only', EXIT.usage);
+      await stampEach(paths, terminal, async (path) => {
+        const job = await post(path, options, terminal);
+        return () => finish(job, options, terminal);
+      });
     });
+}
+
+async function post(path: string, options: StampOptions, terminal: Terminal): Promise<Job> {
+  if (path === '-') {
+    throw new CliError('a proof needs the name of the file: save what comes from the pipe first', EXIT.usage);
+  }
+  const file = await readDataFile(path, terminal.stdin);
+  const client = clientOf(options, terminal);
+  const network = nameOf((await client.ask('GET /network', {})).body);
+  if (options.anchor) await checkCalendars(client);
+  const ots = options.out ?? (options.anchor ? `${path}.ots` : `${path}.${network}.ots`);
+  const older = await readOlder(ots, file, terminal).catch((error: unknown) => {
+    if (options.force && error instanceof CliError) return undefined;
+    throw error;
+  });
+  if (!options.force && options.out === undefined) await checkOlderTlog(path, file, network);
+  const job: Job = { client, path, network, file, entry: entryIn(older) ?? entryOf(path, file), ots, older };
+  // Nobody can take back the name and the hash, once they are posted.
+  checkOut(ots);
+  await submitEntry(client, job.entry, terminal);
+  return job;
+}
+
+async function finish(job: Job, options: StampOptions, terminal: Terminal): Promise<void> {
+  const { client, path, network, file, ots } = job;
+  const { id } = job.entry;
+  const { proven, bitcoin } = await confirm(job, options, terminal);
+  const beside = options.out === undefined ? `${path}.tlog-proof` : tlogPathBeside(ots);
+  const tlog = beside && (await ensureTlogProof(client, id, file, beside, terminal)) ? beside : undefined;
+  const { block, confirmations } = proven;
+  const text =
+    (tlog === undefined
+      ? ''
+      : `${printable(tlog)}: final, and signed by the members. Keep it with the file\nCheck it: minichain verify ${printable(shellWord(options.out === undefined ? path : tlog))} --members members.txt\n`) +
+    `${printable(ots)}: entry ${id} is in block ${count(block.height)} (${block.hash}) of network ${network}, ` +
+    `with ${plural(confirmations, 'confirmation')}\n${bitcoin === undefined ? '' : nextStep(ots, bitcoin)}`;
+  const isToStdout = ots === '-' || ots === '/dev/stdout';
+  terminal[isToStdout ? 'stderr' : 'stdout'].write(
+    options.json
+      ? `${JSON.stringify({ file: path, ots, tlog, id, sha256: file.sha256.toString('hex'), network, block, confirmations, bitcoin })}\n`
+      : text,
+  );
+}
+
+/** The entry of an older proof. Reusing it keeps the earlier time when only the file's mtime has changed. */
+function entryIn(ots: Buffer | undefined): PreparedEntry | undefined {
+  try {
+    const bytes = ots && readOtsProof(ots).entry;
+    const entry = bytes && decodeTransaction(bytes);
+    return entry?.kind === 'data'
+      ? prepareEntry(entry.data, { timestampMs: entry.timestampMs, salt: entry.salt })
+      : undefined;
+  } catch (error) {
+    if (error instanceof ProofError) return undefined;
+    throw error;
+  }
 }
 
 /** The same for a file that is unchanged: the time is that of its last change. Never of 64 bytes, which no entry may have. */
@@ -154,11 +198,11 @@ async function confirm(job: Job, { wait, timeout, mine, anchor }: StampOptions, 
         if (bitcoin?.blocks.length === 0 && before !== undefined && before.blocks.length > 0) {
           return { proven, bitcoin: before };
         }
-        writeOut(ots, content);
+        replaceProof(ots, content, terminal);
         return { proven, bitcoin };
       }
       const { merkle, pos, block_height } = parseJsonProof(text);
-      writeOut(ots, otsOfWay(wayOfStampedFile(entry.bytes, file.sha256, { merkle, pos }), block_height));
+      replaceProof(ots, otsOfWay(wayOfStampedFile(entry.bytes, file.sha256, { merkle, pos }), block_height), terminal);
       return { proven, bitcoin: undefined };
     }
   } finally {
@@ -199,17 +243,17 @@ async function readOlder(ots: string, file: DataFile, { stdin }: Terminal): Prom
   throw inTheWay(ots);
 }
 
-/** One that is there stays: a new one could show a later time. @throws CliError for one of another file. */
-async function hasTlogProof(stamped: string, { sha256 }: DataFile, network: string): Promise<boolean> {
+/** @throws CliError if the members' proof beside the file is of another file or network. */
+async function checkOlderTlog(stamped: string, { sha256 }: DataFile, network: string): Promise<void> {
   const path = `${stamped}.tlog-proof`;
-  if (!isFile(path)) return false;
+  if (!isFile(path)) return;
   try {
     const { entry, checkpoint } = readTlogProof(
       await readInput({ path, what: 'the older proof', most: MAX_OTS_BYTES }),
     );
     const { name } = checkpoint.network;
     if (name !== network) throw inTheWay(path, `a proof of network ${name}`);
-    if (stampedDigest(entry)?.equals(sha256)) return true;
+    if (stampedDigest(entry)?.equals(sha256)) return;
   } catch (error) {
     if (!(error instanceof ProofError)) throw error;
   }

@@ -38,6 +38,13 @@ mine_empty_blocks = "until_settled"
 # max_reorg_depth = 100
 `;
 
+const WITNESS = `
+# With a key this node signs settled blocks for its member, once an hour. Proofs
+# can carry these signatures. ssh-keygen -t ed25519 -N "" -f witness_key
+# [witness]
+# key = "witness_key"
+`;
+
 const membersSection = (list: string): string => `
 [members]
 # Who has a say, the same on all nodes: the votes of most members make blocks
@@ -94,12 +101,7 @@ http_host = "127.0.0.1"
 [http]
 # Whoever posts has to know this text. Make one: openssl rand -hex 32
 # write_token = ""
-
-# With a key this node signs settled blocks for its member, once an hour. Proofs
-# can carry these signatures. ssh-keygen -t ed25519 -N "" -f witness_key
-# [witness]
-# key = "witness_key"
-
+${members === undefined ? WITNESS : ''}
 # Without certificates everyone who reaches port 9091 can join and read all.
 # Make them with \`minichain certs\`, for all nodes or for none.
 # [network.tls]
