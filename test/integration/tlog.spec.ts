@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { MinichainClient, openOutbox, verifyTlogProof } from '../../src/client/client.js';
@@ -71,6 +71,26 @@ it('stamp writes a proof beside the file, verify finds it, and a changed file ne
   expect((await command('stamp', file)).err).toContain('.tlog-proof is no proof of this file as it is now');
   await command('stamp', file, '--force');
   expect((await command('verify', file, '--members', LIST)).code).toBe(0);
+});
+
+it('stamp keeps a valid proof, and sets aside one that no longer verifies', async () => {
+  const file = await stamp('invoice.pdf');
+  const path = `${file}.tlog-proof`;
+  const proof = readFileSync(path, 'utf8');
+  const { id } = verifyTlogProof(proof, readFileSync(LIST));
+  rmSync(`${file}.${(await client.network()).network}.ots`);
+  utimesSync(file, 1, 1);
+  expect(JSON.parse((await command('stamp', file, '--json')).out)).toMatchObject({ id, tlog: path });
+  expect([readFileSync(path, 'utf8'), existsSync(`${path}.old1`)]).toEqual([proof, false]);
+
+  const withOneSignature = proof.replace(/(^— .*\n)[^]*/m, '$1');
+  for (const [index, dead] of [withOneSignature, proof.slice(0, 100)].entries()) {
+    writeFileSync(path, dead);
+    const { code, err } = await command('stamp', file);
+    expect([code, err]).toEqual([0, expect.stringMatching(/did not verify.*kept as/s)]);
+    expect(readFileSync(`${path}.old${index + 1}`, 'utf8')).toBe(dead);
+    expect(verifyTlogProof(readFileSync(path), readFileSync(LIST))).toMatchObject({ id, grade: 'full' });
+  }
 });
 
 it('an outbox and minichain proof keep it with the JSON', async () => {

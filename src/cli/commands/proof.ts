@@ -67,7 +67,7 @@ export function proofCommand(terminal: Terminal): Command {
     )
     .addHelpText(
       'after',
-      '\nExamples:\n  minichain proof 4a5e... --out entry.proof.json\n  minichain proof 4a5e... --format tlog --out entry.tlog-proof',
+      '\nExamples:\n  minichain proof 4a5e... --format tlog --out entry.tlog-proof   # with members\n  minichain proof 4a5e... --out entry.proof.json',
     )
     .action(
       async (

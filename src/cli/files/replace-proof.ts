@@ -4,14 +4,18 @@ import type { Terminal } from '../output/terminal.js';
 import { isFile, isThere } from './files.js';
 import { writeOut } from './out-file.js';
 
-/** Writes a proof. A different file at that path is first copied to `<path>.oldN`, so a failed write loses nothing. */
-export function replaceProof(path: string, content: Buffer, { stderr }: Terminal): void {
+/**
+ * Writes a proof. A different file at that path is first copied to `<path>.oldN`, so a failed write loses nothing.
+ * @param fault why that file does not verify, if it was checked.
+ */
+export function replaceProof(path: string, content: Buffer, fault: string | undefined, { stderr }: Terminal): void {
   if (isFile(path) && path !== '-' && !/^\/(dev\/(std|fd)|proc\/)/.test(path)) {
     const old = readFileSync(path);
     if (old.equals(content)) return;
     let number = 1;
     while (isThere(`${path}.old${number}`)) number++;
     writeOut(`${path}.old${number}`, old);
+    if (fault !== undefined) stderr.write(`minichain: ${printable(path)} did not verify: ${printable(fault)}\n`);
     stderr.write(`minichain: the previous file is kept as ${printable(path)}.old${number}\n`);
   }
   writeOut(path, content);

@@ -52,3 +52,13 @@ export class ProofError extends Error {
     super(message);
   }
 }
+
+/** @returns undefined instead of throwing ProofError. */
+export function unlessRefused<T>(check: () => T): T | undefined {
+  try {
+    return check();
+  } catch (error) {
+    if (error instanceof ProofError) return undefined;
+    throw error;
+  }
+}

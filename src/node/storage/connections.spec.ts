@@ -28,7 +28,8 @@ vi.mock('better-sqlite3', async (importOriginal) => {
 
     constructor(file: string, options?: Sqlite.Options) {
       super(file, options);
-      if (file !== ':memory:') seen.connections.push({ name: file, pragmas: () => (this.open ? this.#read() : this.#last) });
+      if (file !== ':memory:')
+        seen.connections.push({ name: file, pragmas: () => (this.open ? this.#read() : this.#last) });
     }
 
     override close(): this {

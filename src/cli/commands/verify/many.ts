@@ -18,7 +18,8 @@ import { tlogOptionsOf, viewOf } from './tlog-proof.js';
 export async function verifyMany(paths: readonly string[], options: VerifyOptions, terminal: Terminal): Promise<void> {
   if (options.data !== undefined) throw new CliError('--data goes with a single proof', EXIT.usage);
   if (options.list === undefined) {
-    throw new CliError('several files or a folder are checked by their .tlog-proof files: give --members', EXIT.usage);
+    const start = paths.length === 1 ? `${printable(paths[0]!)} is not a file; ` : '';
+    throw new CliError(`${start}to check a folder or several files by their .tlog-proof, give --members`, EXIT.usage);
   }
   const checks = { ...tlogOptionsOf(options), strict: options.strict, nowSeconds: Date.now() / 1000 };
   const files: GivenFile[] = [];

@@ -1,6 +1,6 @@
 // Sorts the files that an auditor was given: which proof belongs to which document.
 import { stampedDigest, type ProofData } from '../proof-data.js';
-import { ProofError } from '../proof-error.js';
+import { unlessRefused } from '../proof-error.js';
 import { TLOG_SUFFIX, isTlogProof, readTlogProof } from './tlog-proof.js';
 
 export interface GivenFile extends ProofData {
@@ -70,12 +70,7 @@ function whyIgnored({ path }: GivenFile): string | undefined {
 
 /** The SHA-256 of the document that a proof is about. A damaged proof is reported when it is checked. */
 function digestIn({ bytes }: GivenFile): Buffer | undefined {
-  try {
-    return bytes && stampedDigest(readTlogProof(bytes).entry);
-  } catch (error) {
-    if (error instanceof ProofError) return undefined;
-    throw error;
-  }
+  return bytes && unlessRefused(() => stampedDigest(readTlogProof(bytes).entry));
 }
 
 /** One document and one proof belong together, whatever their names. */

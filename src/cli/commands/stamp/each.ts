@@ -1,6 +1,6 @@
-import { CliError, type ExitCode } from '../exit.js';
-import { printable } from '../output/format.js';
-import type { Terminal } from '../output/terminal.js';
+import { CliError, type ExitCode } from '../../exit.js';
+import { printable } from '../../output/format.js';
+import type { Terminal } from '../../output/terminal.js';
 
 /** Posts the entry of a file. @returns the step that waits for the entry and writes its proofs. */
 type Post = (path: string) => Promise<() => Promise<void>>;

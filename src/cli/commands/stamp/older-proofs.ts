@@ -1,0 +1,57 @@
+// What earlier runs of `stamp` have left beside a file. Their entries are reused, because a new entry would prove a later time.
+import { prepareEntry, type PreparedEntry } from '../../../client/prepare-entry.js';
+import { decodeOts, MAX_OTS_BYTES } from '../../../consensus/proofs/bitcoin/ots-file.js';
+import { readOtsProof } from '../../../consensus/proofs/bitcoin/ots-proof.js';
+import { MAX_TLOG_BYTES, readTlogProof } from '../../../consensus/proofs/log/tlog-proof.js';
+import { stampedDigest } from '../../../consensus/proofs/proof-data.js';
+import { unlessRefused } from '../../../consensus/proofs/proof-error.js';
+import { readEntry } from '../../../consensus/proofs/read-entry.js';
+import type { Entry } from '../../../consensus/transaction.js';
+import { CliError, EXIT } from '../../exit.js';
+import { isFile, readInput, type DataFile } from '../../files/files.js';
+import { printable } from '../../output/format.js';
+
+/** @returns the .ots file at this path if it is about this document. @throws CliError for another file, unless forced. */
+export async function readOlderOts(path: string, file: DataFile, isForced: boolean): Promise<Buffer | undefined> {
+  if (!isFile(path) || path === '-') return undefined;
+  const bytes = await readInput({ path, what: 'the older proof', most: MAX_OTS_BYTES }).catch((error: unknown) => {
+    if (!isForced) throw error;
+  });
+  if (bytes && unlessRefused(() => decodeOts(bytes))?.digest.equals(file.sha256)) return bytes;
+  if (isForced) return undefined;
+  throw inTheWay(path);
+}
+
+export function entryOfOts(ots: Buffer | undefined): PreparedEntry | undefined {
+  const bytes = ots && unlessRefused(() => readOtsProof(ots))?.entry;
+  return prepared(bytes && unlessRefused(() => readEntry(bytes, undefined, undefined))?.entry);
+}
+
+/**
+ * @returns the entry of the .tlog-proof at this path, unless that is missing or damaged.
+ * @throws CliError for a proof of another document or network, unless forced.
+ */
+export async function entryOfTlog(
+  path: string,
+  file: DataFile,
+  genesis: string,
+  isForced: boolean,
+): Promise<PreparedEntry | undefined> {
+  if (!isFile(path)) return undefined;
+  const bytes = await readInput({ path, what: 'the older proof', most: MAX_TLOG_BYTES });
+  const proof = unlessRefused(() => readTlogProof(bytes));
+  if (proof === undefined) return undefined;
+  const { network } = proof.checkpoint;
+  if (network.genesis === genesis && stampedDigest(proof.entry)?.equals(file.sha256)) return prepared(proof.entry);
+  if (isForced) return undefined;
+  throw inTheWay(path, network.genesis === genesis ? undefined : `a proof of network ${network.name}`);
+}
+
+function prepared(entry: Entry | undefined): PreparedEntry | undefined {
+  if (entry?.kind !== 'data') return undefined;
+  return prepareEntry(entry.data, { timestampMs: entry.timestampMs, salt: entry.salt });
+}
+
+function inTheWay(path: string, what = 'no proof of this file as it is now'): CliError {
+  return new CliError(`${printable(path)} is ${what}: move it away, or give --force`, EXIT.failed);
+}

@@ -1,0 +1,112 @@
+// Makes sure that a stamped file has a valid .tlog-proof.
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Members } from '../../../client/answers.js';
+import type { MinichainClient } from '../../../client/minichain-client.js';
+import { MinichainError } from '../../../client/minichain-error.js';
+import { MAX_TLOG_BYTES, checkTlogProof, readTlogProof } from '../../../consensus/proofs/log/tlog-proof.js';
+import { WEAKNESSES } from '../../../consensus/proofs/log/verdict.js';
+import { checkData, type ProofData } from '../../../consensus/proofs/proof-data.js';
+import { ProofError } from '../../../consensus/proofs/proof-error.js';
+import { publicKeyLine } from '../../../consensus/ssh-signature.js';
+import { CliError, EXIT } from '../../exit.js';
+import { isFile, readInput } from '../../files/files.js';
+import { replaceProof } from '../../files/replace-proof.js';
+import { printable } from '../../output/format.js';
+import type { Terminal } from '../../output/terminal.js';
+
+/** For all files of one call together, because a member that missed a checkpoint never signs it. */
+const WAIT_FOR_ALL_MS = 3_000;
+const POLL_MS = 100;
+
+export interface TlogJob {
+  readonly path: string;
+  readonly file: ProofData;
+  readonly genesis: string;
+  /** Entries that stamp this file, the oldest first. The node has at least the last. */
+  readonly ids: readonly string[];
+}
+
+export class TlogProofs {
+  #patienceMs = WAIT_FOR_ALL_MS;
+
+  constructor(private readonly terminal: Terminal) {}
+
+  /** Keeps a valid proof, or writes a new one. @returns false without members. @throws CliError if there is none afterwards. */
+  async ensure(api: MinichainClient, job: TlogJob): Promise<boolean> {
+    if (!(await api.status()).final) return false;
+    const { path, file, genesis } = job;
+    const view = await api.members();
+    const exported = await api.memberExport().catch(unlessStatus(404, 409));
+    let fault: string | undefined;
+    if (isFile(path)) {
+      const older = await readInput({ path, what: 'the older proof', most: MAX_TLOG_BYTES });
+      fault = faultOf(() => this.#check(older, job, exported ?? listInForce(view)));
+      if (fault === undefined) return true;
+    }
+    const missing = (reason: string): CliError =>
+      new CliError(`no valid ${printable(path)} yet: ${printable(reason)}. Run this again later`, EXIT.failed);
+    const proof = await this.#fetch(api, job.ids, view).catch((error: unknown) => {
+      throw error instanceof MinichainError || error instanceof ProofError ? missing(error.message) : error;
+    });
+    const newFault = faultOf(() => {
+      if (exported === undefined) {
+        // Before the list is in the log, only the node knows the earlier keys that may have signed.
+        const { entry } = readTlogProof(proof);
+        checkData(file, entry.bytes, entry);
+      } else checkTlogProof(proof, { members: exported, data: file, network: genesis });
+    });
+    if (newFault !== undefined) throw missing(newFault);
+    replaceProof(path, Buffer.from(proof), fault, this.terminal);
+    return true;
+  }
+
+  /** @throws ProofError */
+  #check(proof: Buffer, { path, file, genesis }: TlogJob, members: string): void {
+    const { weakness, id } = checkTlogProof(proof, { members, data: file, network: genesis });
+    if (weakness === undefined) return;
+    this.terminal.stderr.write(
+      `minichain: ${printable(path)} is kept, but it is weak: ${WEAKNESSES[weakness]}. ` +
+        `Get a second one with \`minichain proof ${id} --format tlog --out FILE\`\n`,
+    );
+  }
+
+  /** Waits briefly for more signatures than the quorum, so that the proof survives the loss of a key. */
+  async #fetch(api: MinichainClient, ids: readonly string[], { members }: Members): Promise<string> {
+    const [id = '', ...later] = ids;
+    let proof = await (later.length === 0 ? api.tlogProof(id) : api.tlogProof(id).catch(unlessStatus(404)));
+    if (proof === undefined) return this.#fetch(api, later, await api.members());
+    const connected = members.filter(({ missingSince }) => missingSince === null).length;
+    while (readTlogProof(proof).checkpoint.signatures.length < connected && this.#patienceMs > 0) {
+      this.#patienceMs -= POLL_MS;
+      await sleep(POLL_MS);
+      proof = await api.tlogProof(id);
+    }
+    return proof;
+  }
+}
+
+function unlessStatus(...statuses: readonly (number | undefined)[]): (error: unknown) => undefined {
+  return (error) => {
+    if (error instanceof MinichainError && statuses.includes(error.status)) return undefined;
+    throw error;
+  };
+}
+
+function faultOf(check: () => void): string | undefined {
+  try {
+    check();
+    return undefined;
+  } catch (error) {
+    if (error instanceof ProofError) return error.message;
+    throw error;
+  }
+}
+
+/** Today's keys as a plain list, for nodes that have no export. A verifier key is `name+id+base64(type, key)`. */
+function listInForce({ members }: Members): string {
+  const lines = members.flatMap(({ name, verifierKey }) => {
+    const typedKey = verifierKey?.split('+').slice(2).join('+');
+    return typedKey ? `"${name}" ${publicKeyLine(Buffer.from(typedKey, 'base64').subarray(1))}\n` : [];
+  });
+  return lines.join('');
+}
