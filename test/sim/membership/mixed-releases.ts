@@ -2,8 +2,9 @@
 // The old nodes are today's nodes in disguise: they hide `member-versions`, approve nothing, and read their file only at start.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { BlockNode } from '../../../src/consensus/block-tree.js';
+import { quorumOf, type Certificate } from '../../../src/consensus/finality.js';
 import { votersIn } from '../../../src/consensus/membership/member-file.js';
+import type { SignedVote } from '../../../src/consensus/vote.js';
 import { MEMBER_VOTES } from '../../../src/node/config/member-files.js';
 import { MembersService } from '../../../src/node/members/members.service.js';
 import type { KeptVotes } from '../../../src/node/members/vote-file.js';
@@ -69,19 +70,20 @@ export async function upgradeFromRelease(
 }
 
 /**
- * The manual's remedy for a limit of minichain 0.2's procedure: members that still had the old list made a block final
- * that the new list does not recognise, and the others are on a branch with more work. @throws `error` in any other stall.
+ * The manual's remedy for a limit of minichain 0.2's procedure: members that still had the old list agreed on a block,
+ * which the new list does not recognise, and the others are on another branch. @throws `error` in any other stall.
  */
 async function outmine(companies: Companies, error: unknown): Promise<void> {
   const { names, net } = companies;
-  const finalOf = (name: string): BlockNode => companies.membershipOf(name).parts.voting.finalBlock;
-  const leader = names.reduce((one, other) => (finalOf(other).height > finalOf(one).height ? other : one));
-  const { chain } = net.node(leader);
-  const longest = Math.max(...net.nodes.map((node) => node.chain.tip.height));
-  const isOutworked = chain.tip === finalOf(leader) && longest >= chain.tip.height;
-  if (!isOutworked || companies.membershipOf(leader).version.number > 0) throw error;
+  const certifiedOf = (name: string): Certificate<SignedVote> =>
+    companies.membershipOf(name).parts.voting.state.certified;
+  const leader = names.reduce((one, other) => (certifiedOf(other).round > certifiedOf(one).round ? other : one));
+  const { version } = companies.membershipOf(leader);
+  const isOfOldList = certifiedOf(leader).votes.length < quorumOf(version.members.length);
+  if (!isOfOldList || version.number > 0) throw error;
   net.count('stalls of the old procedure, ended by mining');
-  await net.mine(leader, longest - chain.tip.height + 1);
+  const longest = Math.max(...net.nodes.map(({ chain }) => chain.tip.height));
+  await net.mine(leader, longest - net.node(leader).chain.tip.height + 1);
   await net.final(undefined, SETTLE_MS);
 }
 
