@@ -68,7 +68,7 @@ const MUTANTS = [
     fault: 'gate 3: trusts a record that is older than the database',
     file: `${MEMBERS}/open-record.js`,
     trouble: 'old record',
-    changes: [['return !isOld;', 'return true;']],
+    changes: [['const lastFinal =', 'return true; const lastFinal =']],
   },
   {
     fault: 'gate 4: votes after a contradiction',
