@@ -1,7 +1,7 @@
 // Versions of the member list, and their text format (docs/member-formats.md).
 import type { Hash } from '../codec.js';
 import { sha256 } from '../hash.js';
-import { publicKeyLine } from '../ssh-signature.js';
+import { publicKeyLine, fingerprintOf } from '../ssh-signature.js';
 
 /** An Ed25519 public key as 64 hex digits. */
 export type MemberKey = string;
@@ -213,4 +213,9 @@ function readDated([name = '', key = '', after = '', before = '']: readonly stri
 
 function readRecovery([block = '', child = '']: readonly string[]): RecoveryPoint | undefined {
   return HASH.test(block) ? { block, droppedChild: HASH.test(child) ? child : undefined } : undefined;
+}
+
+/** As `ssh-keygen -l` prints it. */
+export function fingerprintOfKey(key: MemberKey): string {
+  return fingerprintOf(Buffer.from(key, 'hex'));
 }

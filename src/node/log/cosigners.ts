@@ -1,8 +1,8 @@
 import type { Signature } from '../../consensus/membership/roster.js';
 import type { ListedMember } from '../../consensus/membership/version.js';
+import { fingerprintOfKey } from '../../consensus/membership/version.js';
 import type { Member } from '../../consensus/proofs/allowed-signers.js';
 import { isCosignedBy, keyOf, type Cosignature } from '../../consensus/proofs/log/checkpoint.js';
-import { fingerprintOfKey } from '../members/voters.js';
 
 /** A cosignature that was checked, with the key that made it. */
 export type CheckedCosignature = Cosignature & Signature;

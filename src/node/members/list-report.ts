@@ -3,11 +3,16 @@ import { changeOf, pendingChanges, type PendingChange } from '../../consensus/me
 import { confirmersOf } from '../../consensus/membership/endorsement.js';
 import { fingerprintOfFile, fingerprintOfHistory } from '../../consensus/membership/export.js';
 import { votersIn, type FileKey } from '../../consensus/membership/member-file.js';
-import { hasKey, proposalText, type ListedMember, type Version } from '../../consensus/membership/version.js';
+import {
+  hasKey,
+  proposalText,
+  type ListedMember,
+  type Version,
+  fingerprintOfKey,
+} from '../../consensus/membership/version.js';
 import type { Approver } from './approver.js';
 import type { ChangeView, Members, VersionView } from './members-schemas.js';
 import type { Membership } from './membership.js';
-import { fingerprintOfKey } from './voters.js';
 
 const viewOf = ({ name, key }: ListedMember): { name: string; key: string } => ({ name, key: fingerprintOfKey(key) });
 const undated = ({ name, key }: ListedMember): FileKey => ({

@@ -1,10 +1,8 @@
 import { createHash } from 'node:crypto';
 import type { FileKey } from '../../consensus/membership/member-file.js';
 import type { ListedMember, MemberKey, Version } from '../../consensus/membership/version.js';
+import { fingerprintOfKey } from '../../consensus/membership/version.js';
 import { verifierKey } from '../../consensus/proofs/log/checkpoint.js';
-import { fingerprintOf } from '../../consensus/ssh-signature.js';
-
-export const fingerprintOfKey = (key: MemberKey): string => fingerprintOf(Buffer.from(key, 'hex'));
 
 /** Identifies a list in version 0, as minichain 0.2 does: SHA-256 over names and keys, as hex digits. */
 export function digestOf(members: readonly ListedMember[]): string {

@@ -1,7 +1,8 @@
 // Finds the member list among the files, and pairs the others.
 import { decodeSignerText, readSigners } from '../../consensus/proofs/allowed-signers.js';
 import { pairFiles, type GivenFile, type IgnoredFile, type Pair } from '../../consensus/proofs/log/pair-files.js';
-import { ProofError } from '../../consensus/proofs/proof-error.js';
+import { TLOG_SUFFIX } from '../../consensus/proofs/log/tlog-proof.js';
+import { unlessRefused } from '../../consensus/proofs/proof-error.js';
 
 export interface Sorted {
   /** Files that could be the member list, with different contents. */
@@ -21,7 +22,7 @@ export function sortFiles(files: readonly GivenFile[], chosen: string | undefine
   const candidates = [...new Map(contents).values()];
   const list = candidates.length === 1 ? candidates[0] : candidates.find(({ path }) => path === chosen);
   const isOnlyList = (file: GivenFile): boolean =>
-    list?.sha256.equals(file.sha256) === true && !files.some(({ path }) => path === `${file.path}.tlog-proof`);
+    list?.sha256.equals(file.sha256) === true && !files.some(({ path }) => path === `${file.path}${TLOG_SUFFIX}`);
   // Paired again, since the list must not pass for the document of a proof that has none.
   const rest = list === undefined ? { pairs, ignored } : pairFiles(files.filter((file) => !isOnlyList(file)));
   return { candidates, list, ...rest };
@@ -31,11 +32,6 @@ export function sortFiles(files: readonly GivenFile[], chosen: string | undefine
 function looksLikeList({ path, bytes }: GivenFile): boolean {
   if (bytes === undefined) return false;
   if (/(^|\/)members\.txt$/i.test(path)) return true;
-  try {
-    if (decodeSignerText(bytes.subarray(0, 100)).startsWith('#| minichain members:')) return true;
-    return readSigners(bytes).some(({ fingerprint }) => fingerprint !== undefined);
-  } catch (error) {
-    if (error instanceof ProofError) return false;
-    throw error;
-  }
+  if (decodeSignerText(bytes.subarray(0, 100)).startsWith('#| minichain members:')) return true;
+  return unlessRefused(() => readSigners(bytes))?.some(({ fingerprint }) => fingerprint !== undefined) === true;
 }

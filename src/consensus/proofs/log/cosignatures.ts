@@ -11,8 +11,7 @@ import {
 import { fileKeysOf, type FileKey } from '../../membership/member-file.js';
 import { gradeSignatures, gradeWithNeed, rosterOfFile, rosterOfHistory } from '../../membership/roster.js';
 import type { Grade, Roster, Signature, Weakness } from '../../membership/roster.js';
-import { hasKey, type MemberKey } from '../../membership/version.js';
-import { fingerprintOf } from '../../ssh-signature.js';
+import { hasKey, type MemberKey, fingerprintOfKey } from '../../membership/version.js';
 import { membersOf, readSignerFile, type SignerLine } from '../allowed-signers.js';
 import { isCosignedBy, isMislabelled, keyOf, keysNamedBy, type Checkpoint, type Cosignature } from './checkpoint.js';
 import { ProofError } from '../proof-error.js';
@@ -110,7 +109,7 @@ export function checkCosignatures(checkpoint: Checkpoint, options: CosignatureOp
     .filter(({ name }, at) => counted.findIndex((other) => other.name === name) === at)
     .map(({ name, key, time }) => ({
       name,
-      key: fingerprintOf(Buffer.from(key, 'hex')),
+      key: fingerprintOfKey(key),
       timeSeconds: time,
       isRetired: !hasKey(today, key),
     }))
@@ -121,7 +120,7 @@ export function checkCosignatures(checkpoint: Checkpoint, options: CosignatureOp
     throw new ProofError('signers', [few, ...new Set(notCounted)].join('; '));
   }
   const { time: timeSeconds, needed, grade, weakness } = grading;
-  const listed = list.keys.map((line) => ({ ...line, key: fingerprintOf(Buffer.from(line.key, 'hex')) }));
+  const listed = list.keys.map((line) => ({ ...line, key: fingerprintOfKey(line.key) }));
   return { network, timeSeconds, needed, signed, notCounted, grade, weakness, fingerprint, isPinned, listed };
 }
 
