@@ -12,6 +12,7 @@ const PARAMS: HeaderParams = {
   retargetInterval: 0,
   targetSpacingSeconds: 10,
   medianTimeSpan: 11,
+  fastBlocks: false,
   maxFutureSeconds: 7200,
   checkpoints: new Map(),
 };

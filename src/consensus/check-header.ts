@@ -75,17 +75,18 @@ export function checkBits(header: BlockHeader, parent: BlockNode, params: Header
   }
 }
 
-/** Is the time above the median of the headers before it? @throws RuleError `time-too-old`. */
-export function checkMedianTime(
-  header: BlockHeader,
-  parent: BlockNode,
-  params: Pick<HeaderParams, 'medianTimeSpan'>,
-): void {
+type TimeParams = Pick<HeaderParams, 'medianTimeSpan' | 'fastBlocks'>;
+
+/** The lowest valid time of a header that follows `parent`: the median time past with fast blocks, else one second more. */
+export function earliestBlockTime(parent: BlockNode, params: TimeParams): number {
   const median = medianTimePast(parent, params.medianTimeSpan);
-  if (header.time <= median) {
-    throw new RuleError('time-too-old', `time ${header.time} is not above the median time past ${median}`, {
-      time: header.time,
-      median,
-    });
-  }
+  return params.fastBlocks ? median : median + 1;
+}
+
+/** Checks the header's time against `earliestBlockTime`. @throws RuleError `time-too-old`. */
+export function checkMedianTime({ time }: BlockHeader, parent: BlockNode, params: TimeParams): void {
+  if (time >= earliestBlockTime(parent, params)) return;
+  const median = medianTimePast(parent, params.medianTimeSpan);
+  const relation = params.fastBlocks ? 'below' : 'not above';
+  throw new RuleError('time-too-old', `time ${time} is ${relation} the median time past ${median}`, { time, median });
 }

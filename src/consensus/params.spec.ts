@@ -18,6 +18,7 @@ describe('createParams', () => {
       retargetInterval: 0,
       targetSpacingSeconds: 10,
       medianTimeSpan: 11,
+      fastBlocks: false,
       maxFutureSeconds: 7200,
       maxBlockBytes: 1_048_576,
       checkpoints: new Map(),

@@ -16,6 +16,8 @@ export interface HeaderParams {
   readonly targetSpacingSeconds: number;
   /** How many headers the median time past looks at. */
   readonly medianTimeSpan: number;
+  /** A header's time may equal the median time past, so any number of blocks fit into a second. Excludes retargeting. */
+  readonly fastBlocks: boolean;
   /** How far a header's time may be ahead of our clock. */
   readonly maxFutureSeconds: number;
   /** Hashes that the active chain must have at given heights. Local policy, not part of the genesis. */
@@ -38,6 +40,7 @@ export interface ParamsOptions {
   readonly retargetInterval?: number;
   readonly targetSpacingSeconds?: number;
   readonly maxBlockBytes?: number;
+  readonly fastBlocks?: boolean | undefined;
   readonly checkpoints?: ReadonlyMap<number, Hash>;
   readonly maxReorgDepth?: number | undefined;
 }
@@ -53,7 +56,7 @@ const GENESIS_TIME = Date.UTC(2026, 0, 1) / 1000;
 
 /**
  * @throws RangeError when the network's name does not fit a coinbase (64 bytes of UTF-8), the difficulty is not a whole
- *   number 0..63, or the retarget could only ever make mining harder.
+ *   number 0..63, the retarget could only ever make mining harder, or retargeting is combined with fast blocks.
  */
 export function createParams(options: ParamsOptions): ConsensusParams {
   const base = {
@@ -62,6 +65,7 @@ export function createParams(options: ParamsOptions): ConsensusParams {
     retargetInterval: options.retargetInterval ?? 0,
     targetSpacingSeconds: options.targetSpacingSeconds ?? 10,
     medianTimeSpan: 11,
+    fastBlocks: options.fastBlocks ?? false,
     maxFutureSeconds: 7200,
     maxBlockBytes: options.maxBlockBytes ?? DEFAULT_MAX_BLOCK_BYTES,
     checkpoints: options.checkpoints ?? new Map<number, Hash>(),
@@ -82,14 +86,16 @@ export interface NetworkRules {
   readonly medianTimeSpan: number;
   readonly maxFutureSeconds: number;
   readonly maxBlockBytes: number;
+  /** Absent unless set, so that other networks keep the description that older programs read. */
+  readonly fastBlocks?: true | undefined;
 }
 
 /**
  * Parameters of a network that somebody describes, without any local policy: for proofs, whose genesis has to be derived.
  * @throws RangeError when no network can have them; see createParams.
  */
-export function paramsOfRules({ ruleSet, ...rules }: NetworkRules): ConsensusParams {
-  const base = { ...rules, checkpoints: new Map<number, Hash>(), maxReorgDepth: undefined };
+export function paramsOfRules({ ruleSet, fastBlocks, ...rules }: NetworkRules): ConsensusParams {
+  const base = { ...rules, fastBlocks: fastBlocks ?? false, checkpoints: new Map<number, Hash>(), maxReorgDepth: undefined };
   checkRetarget(base);
   return Object.freeze({ ...base, genesis: createGenesis(base, ruleSet) });
 }
@@ -105,15 +111,22 @@ export function ruleSetOf(genesis: Hash, params: ConsensusParams): number | unde
   return undefined;
 }
 
+/** Whether `genesis` belongs to a network that differs from this one in `fastBlocks` and in nothing else. */
+export function differsOnlyInFastBlocks(genesis: Hash, params: ConsensusParams): boolean {
+  return createGenesis({ ...params, fastBlocks: !params.fastBlocks }).hash === genesis;
+}
+
 /** Below it a quarter of the intended timespan rounds to nothing, and a retarget would ask for infinite work. */
 export const MIN_RETARGET_SECONDS = 4;
 
 /**
  * An interval of 1 measures no gap at all (Bitcoin counts interval - 1), and a timespan below 4 s has a quarter of 0 s:
- * either way the target would fall to nothing and the chain stop.
+ * either way the target would fall to nothing and the chain stop. Fast blocks let miners hold block time still, and block
+ * time is what a retarget measures.
  */
-function checkRetarget({ retargetInterval, targetSpacingSeconds }: HeaderParams): void {
+function checkRetarget({ retargetInterval, targetSpacingSeconds, fastBlocks }: HeaderParams): void {
   if (retargetInterval === 0) return;
+  if (fastBlocks) throw new RangeError('fast blocks cannot be combined with retargeting');
   const isWhole = Number.isInteger(retargetInterval) && Number.isInteger(targetSpacingSeconds);
   if (!isWhole || retargetInterval < 2 || retargetInterval * targetSpacingSeconds < MIN_RETARGET_SECONDS) {
     throw new RangeError(
@@ -138,6 +151,8 @@ function createGenesis(params: Omit<ConsensusParams, 'genesis'>, ruleSet = RULE_
     params.medianTimeSpan,
     params.maxFutureSeconds,
     params.maxBlockBytes,
+    // Only when set: networks without it keep their genesis.
+    ...(params.fastBlocks ? ['fastBlocks'] : []),
   ]);
   const coinbase = createCoinbase(0, sha256(Buffer.from(rules, 'utf8')).readBigUInt64LE(), params.network);
   const header: BlockHeader = {

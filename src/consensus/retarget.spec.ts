@@ -16,6 +16,7 @@ function params(retargetInterval: number, targetSpacingSeconds = 10): HeaderPara
     retargetInterval,
     targetSpacingSeconds,
     medianTimeSpan: 11,
+    fastBlocks: false,
     maxFutureSeconds: 7200,
     checkpoints: new Map(),
   };

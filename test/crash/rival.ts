@@ -1,5 +1,6 @@
+import { earliestBlockTime } from '../../src/consensus/check-header.js';
 import { systemClock } from '../../src/node/common/clock.js';
-import { medianTimePast, type BlockNode } from '../../src/consensus/block-tree.js';
+import type { BlockNode } from '../../src/consensus/block-tree.js';
 import { decodeBlock, type Block } from '../../src/consensus/block.js';
 import { hashHeader, decodeHeader } from '../../src/consensus/header.js';
 import type { ConsensusParams } from '../../src/consensus/params.js';
@@ -94,7 +95,7 @@ export class Rival {
       const own = Array.from({ length: 2 }, () => `rival ${'r'.repeat(this.random.below(900))}`);
       const block = mineOn(at, [...again, ...own], {
         params: this.params,
-        time: medianTimePast(at, this.params.medianTimeSpan) + 1,
+        time: earliestBlockTime(at, this.params),
       });
       blocks.push(block);
       at = nodeOf(block, at);

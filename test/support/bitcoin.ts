@@ -16,6 +16,7 @@ export const MAINNET: HeaderParams = {
   retargetInterval: 2016,
   targetSpacingSeconds: 600,
   medianTimeSpan: 11,
+  fastBlocks: false,
   maxFutureSeconds: 7200,
   checkpoints: new Map(),
 };

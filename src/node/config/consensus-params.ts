@@ -9,6 +9,7 @@ export function paramsOf({ network, blockchain }: NodeConfig): ConsensusParams {
     retargetInterval: blockchain.retargetInterval,
     targetSpacingSeconds: blockchain.targetSpacingSeconds,
     maxBlockBytes: blockchain.maxBlockBytes,
+    fastBlocks: blockchain.fastBlocks,
     checkpoints: blockchain.checkpoints,
     maxReorgDepth: blockchain.maxReorgDepth,
   });

@@ -195,6 +195,12 @@ function findConflicts({ node, blockchain, http, lab, class: room, rpc }: RightV
         `is ${retargetSeconds}`,
     );
   }
+  if (blockchain.fastBlocks === true && retargetInterval > 0) {
+    problems.push(
+      `${placeOf('blockchain', 'fastBlocks')}: fast blocks need a fixed difficulty, but retarget_interval is ` +
+        `${retargetInterval} (${placeOf('blockchain', 'retargetInterval')}): remove one of the two`,
+    );
+  }
   if (lab.enabled === true && placeOf('http', 'writeToken') === undefined) {
     const place = placeOf('lab', 'enabled');
     if (node.httpHost !== undefined && !isLoopback(node.httpHost)) {

@@ -58,6 +58,8 @@ export interface BlockchainSection {
   readonly retargetInterval: number;
   readonly targetSpacingSeconds: number;
   readonly maxBlockBytes: number;
+  /** A block's time may equal the median time past. */
+  readonly fastBlocks: boolean;
   /** Height to the hash that the active chain must have there. */
   readonly checkpoints: ReadonlyMap<number, Hash>;
   /** Blocks; undefined = no bound. */

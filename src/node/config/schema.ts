@@ -143,6 +143,10 @@ export const SECTIONS = {
       default: DEFAULT_MAX_BLOCK_BYTES,
       doc: 'Largest block. Same on all nodes.',
     }),
+    fastBlocks: flag({
+      default: false,
+      doc: 'Allow more than six blocks a second, for networks with members; needs a fixed difficulty. Same on all nodes.',
+    }),
     checkpoints: textByNumber(1, 0xffff_ffff, 'a block hash (64 hex digits)', wholeHash, {
       default: new Map(),
       shownDefault: 'none',

@@ -1,5 +1,6 @@
 import { MAX_BLOCK_TRANSACTIONS, createBlock, type Block } from '../../consensus/block.js';
-import { medianTimePast, type BlockNode } from '../../consensus/block-tree.js';
+import type { BlockNode } from '../../consensus/block-tree.js';
+import { earliestBlockTime } from '../../consensus/check-header.js';
 import { varintLength } from '../../consensus/codec.js';
 import { HEADER_BYTES, type BlockHeader } from '../../consensus/header.js';
 import { computeMerkleRoot } from '../../consensus/merkle.js';
@@ -56,7 +57,7 @@ export function buildTemplate(options: TemplateOptions): BlockTemplate {
     version: BLOCK_VERSION,
     previousHash: parent.hash,
     merkleRoot: computeMerkleRoot(chosen.map((transaction) => transaction.id)).root,
-    time: Math.max(Math.floor(options.nowMs / 1000), medianTimePast(parent, params.medianTimeSpan) + 1),
+    time: Math.max(Math.floor(options.nowMs / 1000), earliestBlockTime(parent, params)),
     bits: nextBits(parent, params),
     nonce: 0,
   };

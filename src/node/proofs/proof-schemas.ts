@@ -91,6 +91,7 @@ const proofNetworkSchema = networkSchema.pick({
   medianTimeSpan: true,
   maxFutureSeconds: true,
   maxBlockBytes: true,
+  fastBlocks: true,
   genesis: true,
 });
 

@@ -20,6 +20,7 @@ export function loadParams(): Promise<ConsensusParams> {
       retargetInterval: network.retargetInterval,
       targetSpacingSeconds: network.targetSpacingSeconds,
       maxBlockBytes: network.maxBlockBytes,
+      fastBlocks: network.fastBlocks,
     }),
   );
   params.catch(() => (params = undefined));

@@ -95,7 +95,7 @@ const hash: Parser<Hash> = (value, name) => {
 
 const place = object<BlockPlace>({ height: integer, hash });
 
-const network = object<ProofNetwork>({
+const ruleFields = {
   ruleSet: integer,
   network: string,
   limitBits: hex(4),
@@ -104,8 +104,15 @@ const network = object<ProofNetwork>({
   medianTimeSpan: integer,
   maxFutureSeconds: integer,
   maxBlockBytes: integer,
-  genesis: hash,
-});
+};
+
+const plainNetwork = object<Omit<ProofNetwork, 'fastBlocks'>>({ ...ruleFields, genesis: hash });
+const fastNetwork = object<ProofNetwork>({ ...ruleFields, fastBlocks: constant(true), genesis: hash });
+
+const network: Parser<ProofNetwork> = (value, name) => {
+  const isFast = typeof value === 'object' && value !== null && 'fastBlocks' in value;
+  return (isFast ? fastNetwork : plainNetwork)(value, name);
+};
 
 const fields = {
   proof: constant('minichain'),
@@ -128,7 +135,7 @@ function isSigned(value: unknown): boolean {
   return (value as Partial<JsonProof> | null)?.version === 2;
 }
 
-function constant<const T extends string | number>(expected: T): Parser<T> {
+function constant<const T extends string | number | boolean>(expected: T): Parser<T> {
   return (value, name) => {
     if (value === expected) return expected;
     throw wrong(name, `must be ${JSON.stringify(expected)}`);

@@ -14,6 +14,7 @@ export function networkOf(params: ConsensusParams): ProofNetwork {
     medianTimeSpan: params.medianTimeSpan,
     maxFutureSeconds: params.maxFutureSeconds,
     maxBlockBytes: params.maxBlockBytes,
+    ...(params.fastBlocks && { fastBlocks: true }),
     genesis: params.genesis.hash,
   };
 }

@@ -30,7 +30,7 @@ export async function readHeaders(node: HeaderNode): Promise<HeaderSource> {
 /** Only what a proof says of its network. */
 function networkOf(view: ProofNetwork): ProofNetwork {
   const { ruleSet, network, limitBits, retargetInterval, targetSpacingSeconds, genesis } = view;
-  const { medianTimeSpan, maxFutureSeconds, maxBlockBytes } = view;
+  const { medianTimeSpan, maxFutureSeconds, maxBlockBytes, fastBlocks } = view;
   const times = { targetSpacingSeconds, medianTimeSpan, maxFutureSeconds };
-  return { ruleSet, network, limitBits, retargetInterval, ...times, maxBlockBytes, genesis };
+  return { ruleSet, network, limitBits, retargetInterval, ...times, maxBlockBytes, ...(fastBlocks && { fastBlocks }), genesis };
 }

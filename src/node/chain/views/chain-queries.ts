@@ -53,6 +53,7 @@ export class ChainQueries {
       medianTimeSpan: params.medianTimeSpan,
       maxFutureSeconds: params.maxFutureSeconds,
       maxBlockBytes: params.maxBlockBytes,
+      ...(params.fastBlocks && { fastBlocks: true }),
       maxBlockTransactions: MAX_BLOCK_TRANSACTIONS,
       maxDataBytes: MAX_DATA_BYTES,
       maxSaltBytes: MAX_SALT_BYTES,

@@ -166,6 +166,10 @@ export const networkSchema = z
     medianTimeSpan: z.int().meta({ description: 'Number of headers in the median time past.' }),
     maxFutureSeconds: z.int().meta({ description: "How far a header's time may be ahead of a node's clock." }),
     maxBlockBytes: z.int(),
+    fastBlocks: z
+      .literal(true)
+      .optional()
+      .meta({ description: "Present only in a network where a header's time may equal the median time past." }),
     maxBlockTransactions: z.int(),
     maxDataBytes: z.int().meta({ description: 'Of one entry, as UTF-8.' }),
     maxSaltBytes: z.int(),
