@@ -1,142 +1,84 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import { EventClient } from '../support/event-client.js';
-import { memberFolder, writeMembers } from '../support/members.js';
-import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
-import { SlowLine } from '../support/slow-line.js';
-import { postRate } from './post-rate.js';
-import { median, percentile, type Report } from './report.js';
-import type { Status } from '../../src/client/answers.js';
-import { waitFor } from '../support/wait.js';
+import { join } from 'node:path';
+import { temporaryDirectory } from '../support/node-process.js';
+import { Etcd } from './contenders/etcd.js';
+import { withNetwork, type MemberNetwork } from './contenders/member-network.js';
+import { measureWrites, nextText, type WriteFigures } from './contenders/writers.js';
+import { median, type Report, type Row } from './report.js';
 
-const NAMES = ['alice', 'bob', 'carol'];
-const BLOCKS = 30;
-const ROUND_TRIP_MS = 100;
-const PAUSE_MS = 500;
-const POSTS = 3_000;
-const ROUNDS = 16;
-const WARM_UP_ROUNDS = 2;
-const CONNECTIONS = 32;
+const ROUNDS = 3;
+const SECONDS = 4;
+const WARM_UP_SECONDS = 10;
 
-/**
- * How soon a block is final on all three nodes of a network with members, on one machine and over lines; and how many posts a
- * second it takes, beside the same network without members.
- */
+interface Comparison {
+  readonly ours: WriteFigures;
+  readonly etcd: WriteFigures;
+}
+
+/** What a caller waits for when it writes an entry that must be final: three members beside three etcd nodes. */
 export async function run(): Promise<Report> {
   const directory = temporaryDirectory();
-  const lines: SlowLine[] = [];
-  const nodes: NodeProcess[] = [];
-  const start = async (network: string, hasMembers: boolean, roundTripMs?: number): Promise<NodeProcess[]> => {
-    const list = writeMembers(directory.path, NAMES);
-    const started: { node: NodeProcess; p2pAddress: string }[] = [];
-    for (const name of NAMES) {
-      const line = roundTripMs === undefined ? undefined : new SlowLine({ roundTripMs });
-      if (line !== undefined) lines.push(line);
-      const place = await line?.place();
-      const folder = `${directory.path}/${network}-${name}`;
-      const members = { MEMBERS_LIST: list, MEMBERS_FOLDER: memberFolder(`${folder}-key`, name) };
-      const node = await NodeProcess.create(name, folder, {
-        ...{ NETWORK_NAME: network, BLOCKCHAIN_DIFFICULTY: '1', NODE_LOG_LEVEL: 'warn' },
-        ...(hasMembers ? members : {}),
-        ...place?.settings,
-      });
-      nodes.push(node);
-      started.push({ node, p2pAddress: place?.p2pAddress ?? node.p2pAddress });
-    }
-    for (const { node } of started) node.spawn(started.filter((other) => other.node !== node));
-    const [one, two, three] = await Promise.all(started.map(({ node }) => node.ready()));
-    await one!.connectedTo(two!, three!);
-    await two!.connectedTo(three!);
-    // The founders' approvals add blocks, and would delay the first measurements.
-    await waitFor('the member list is in the log', async () => {
-      const all = await Promise.all(started.map(({ node }) => node.get<Status>('/status')));
-      return (
-        !hasMembers || all.every(({ memberList, mempool }) => memberList?.version === 1 && mempool.transactions === 0)
-      );
-    });
-    return [one!, two!, three!];
-  };
+  const etcd = await Etcd.start(directory.path);
   try {
-    const nearMs = await timesToFinal(await start('near', true));
-    const farMs = await timesToFinal(await start('far', true, ROUND_TRIP_MS));
-    const rates: { near: number[]; plain: number[] } = { near: [], plain: [] };
-    const networks = { near: await start('busy', true), plain: await start('plain', false) };
-    for (let round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
-      for (const key of round % 2 === 0 ? (['near', 'plain'] as const) : (['plain', 'near'] as const)) {
-        const rate = await rateOf(networks[key]);
-        if (round >= 0) rates[key].push(rate);
-      }
-    }
-    const [withMembers, without] = [median(rates.near), median(rates.plain)];
-    // Round by round: the speed of a shared machine drifts by more than members cost.
-    const ratio = median(rates.near.map((rate, round) => rate / rates.plain[round]!));
-    const far = median(farMs);
-    return {
-      name: `three members: POST /mine sent -> final on all three, ${BLOCKS} blocks; medians of ${ROUNDS} rounds of ${POSTS} posts`,
-      rows: [
-        { label: 'final on one machine, median', value: median(nearMs), unit: 'ms', limit: 100 },
-        { label: 'final on one machine, p95', value: percentile(nearMs, 0.95), unit: 'ms' },
-        {
-          label: `final over lines with a round trip of ${ROUND_TRIP_MS} ms, median`,
-          value: far,
-          unit: 'ms',
-          ratio: far / ROUND_TRIP_MS,
-          limit: 5 * ROUND_TRIP_MS,
-        },
-        { label: 'posts without members (baseline)', value: without, unit: 'posts/s' },
-        { label: 'posts with members', value: withMembers, unit: 'posts/s', ratio },
-        { label: 'posts that members cost', value: 100 * (1 - ratio), unit: '%', limit: 10 },
-      ],
-    };
+    const rows = await withNetwork(join(directory.path, 'members'), {}, async (network) => {
+      await measureWrites(etcd, 63, 1);
+      await measureWrites(network, 63, WARM_UP_SECONDS);
+      const one = await compare(network, etcd, 1);
+      const many = await compare(network, etcd, 63);
+      const crowd = await compare(network, etcd, 1_000);
+      const takeover = { label: 'a write after the mining member was killed', unit: 'ms', limit: 1_500 };
+      return [
+        ...latencyRows(one),
+        ...rateRows('63 writers', many),
+        ...rateRows('1,000 writers', crowd),
+        { ...takeover, value: await writeAfterKill(network) },
+      ];
+    });
+    return { name: `write and wait for final, three nodes; medians of ${ROUNDS} rounds of ${SECONDS} s`, rows };
   } finally {
-    for (const line of lines) line.close();
-    await Promise.all(
-      nodes.filter(({ exit, pid }) => exit === null && pid !== undefined).map((node) => node.kill('SIGKILL')),
-    );
+    await etcd.stop();
     directory.remove();
   }
 }
 
-/** Each block is mined once the one before is final everywhere. */
-async function timesToFinal(nodes: readonly NodeProcess[]): Promise<number[]> {
-  const clients = await Promise.all(nodes.map(({ url }) => EventClient.open(url)));
-  const times: number[] = [];
-  const { height: start } = await nodes[0]!.get<Status>('/status');
-  // The first ten warm the code up.
-  for (let height = start + 1; height <= start + BLOCKS + 10; height++) {
-    // The network rests: only under load do rounds wait for each other.
-    await sleep(PAUSE_MS);
-    const startMs = performance.now();
-    const final = Promise.all(clients.map((client) => finalAt(client, height)));
-    await nodes[0]!.post('/mine', {});
-    const lastMs = Math.max(...(await final));
-    if (height > start + 10) times.push(lastMs - startMs);
+/** The two sides alternate, because the speed of a shared machine drifts. */
+async function compare(network: MemberNetwork, etcd: Etcd, writers: number): Promise<Comparison> {
+  const rounds: Comparison[] = [];
+  for (let round = 0; round < ROUNDS; round++) {
+    rounds.push({
+      etcd: await measureWrites(etcd, writers, SECONDS),
+      ours: await measureWrites(network, writers, SECONDS),
+    });
   }
-  for (const client of clients) client.close();
-  return times;
+  const mediansOf = (side: keyof Comparison): WriteFigures => {
+    const of = (figure: keyof WriteFigures) => median(rounds.map((round) => round[side][figure]));
+    return { perSecond: of('perSecond'), medianMs: of('medianMs'), p99Ms: of('p99Ms'), cpuMs: of('cpuMs') };
+  };
+  return { ours: mediansOf('ours'), etcd: mediansOf('etcd') };
 }
 
-function finalAt(client: EventClient, height: number): Promise<number> {
-  return new Promise((resolve, reject) => {
-    const tooLate = setTimeout(() => reject(new Error(`block ${height} is not final after 30 s`)), 30_000);
-    const look = (): void => {
-      if ((client.of('final').at(-1)?.block.height ?? 0) < height) return;
-      clearTimeout(tooLate);
-      client.response.off('data', look);
-      resolve(performance.now());
-    };
-    client.response.on('data', look);
-  });
+function latencyRows({ ours, etcd }: Comparison): Row[] {
+  return [
+    { label: '1 writer, etcd, median (baseline)', value: etcd.medianMs, unit: 'ms' },
+    { label: '1 writer, median', value: ours.medianMs, unit: 'ms', ratio: ours.medianMs / etcd.medianMs },
+    { label: '1 writer, p99, and its ratio to the median', value: ours.p99Ms, unit: 'ms', ratio: ours.p99Ms / ours.medianMs },
+    { label: '1 writer, CPU time of all nodes', value: ours.cpuMs, unit: 'ms/write', ratio: ours.cpuMs / etcd.cpuMs },
+  ];
 }
 
-let posted = 0;
+function rateRows(who: string, { ours, etcd }: Comparison): Row[] {
+  const note = `median ${ours.medianMs.toFixed(0)} ms, p99 ${ours.p99Ms.toFixed(0)} ms`;
+  return [
+    { label: `${who}, etcd (baseline)`, value: etcd.perSecond, unit: 'writes/s' },
+    { label: who, value: ours.perSecond, unit: 'writes/s', ratio: ours.perSecond / etcd.perSecond, note },
+  ];
+}
 
-/** Returns once the network rests again: what it still has to do would slow the one that is measured next. */
-async function rateOf(nodes: readonly NodeProcess[]): Promise<number> {
-  const bodies = Array.from({ length: POSTS }, () => JSON.stringify({ data: `entry ${posted++}` }));
-  const rate = await postRate({ port: nodes[0]!.httpPort, path: '/blocks', status: 202 }, bodies, CONNECTIONS);
-  await waitFor('all entries are in blocks, and these are final', async () => {
-    const all = await Promise.all(nodes.map((node) => node.get<Status>('/status')));
-    return all.every(({ mempool, final, tip }) => mempool.transactions === 0 && (final?.hash ?? tip) === all[0]!.tip);
-  });
-  return rate;
+async function writeAfterKill(network: MemberNetwork): Promise<number> {
+  await network.write(0, nextText());
+  const { blocks } = await network.nodes[0]!.get<{ blocks: { miner: string }[] }>('/chain?limit=1');
+  const miner = network.nodes.findIndex(({ nodeId }) => nodeId === blocks[0]?.miner);
+  const startMs = performance.now();
+  await network.nodes[miner]!.kill('SIGKILL');
+  await network.write(miner + 1, nextText());
+  return performance.now() - startMs;
 }

@@ -1,0 +1,106 @@
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Status } from '../../../src/client/answers.js';
+import { MinichainClient } from '../../../src/client/client.js';
+import { memberFolder, writeMembers } from '../../support/members.js';
+import { NodeProcess } from '../../support/node-process.js';
+import { SlowLine } from '../../support/slow-line.js';
+import { waitFor } from '../../support/wait.js';
+import type { ReplicatedLog } from './writers.js';
+
+/** What the manual advises for a new member network. */
+export const NEW_NETWORK = { BLOCKCHAIN_DIFFICULTY: '1', BLOCKCHAIN_FAST_BLOCKS: 'true' };
+
+export interface NetworkOptions {
+  readonly size?: number;
+  /** MINICHAIN_* variables, without the prefix. */
+  readonly settings?: Readonly<Record<string, string>>;
+  readonly roundTripMs?: number;
+  readonly hasMembers?: boolean;
+}
+
+/** Fully connected nodes in processes of their own. A write is `client.submit(text, { final: true })`. */
+export class MemberNetwork implements ReplicatedLog {
+  readonly clients: readonly MinichainClient[];
+
+  private constructor(
+    readonly nodes: readonly NodeProcess[],
+    private readonly lines: readonly SlowLine[],
+  ) {
+    this.clients = nodes.map(({ url }) => new MinichainClient(url));
+  }
+
+  static async start(directory: string, options: NetworkOptions = {}): Promise<MemberNetwork> {
+    const { size = 3, settings = NEW_NETWORK, roundTripMs, hasMembers = true } = options;
+    mkdirSync(directory, { recursive: true });
+    const names = Array.from({ length: size }, (_, n) => `member${n + 1}`);
+    const list = writeMembers(directory, names);
+    const lines = roundTripMs === undefined ? [] : names.map(() => new SlowLine({ roundTripMs }));
+    const started = await Promise.all(
+      names.map(async (name, n) => {
+        const place = await lines[n]?.place();
+        const node = await NodeProcess.create(name, join(directory, `${name}-data`), {
+          NETWORK_NAME: 'bench',
+          ...(hasMembers && { MEMBERS_LIST: list, MEMBERS_FOLDER: memberFolder(directory, name) }),
+          ...settings,
+          ...place?.settings,
+        });
+        return { node, p2pAddress: place?.p2pAddress ?? node.p2pAddress };
+      }),
+    );
+    const nodes = started.map(({ node }) => node.spawn(started.filter((other) => other.node !== node)));
+    const network = new MemberNetwork(nodes, lines);
+    try {
+      await Promise.all(nodes.map((node) => node.ready()));
+      for (const node of nodes) await node.connectedTo(...nodes.filter((other) => other !== node));
+      // The founders' approvals add blocks, and would delay the first measurements.
+      if (hasMembers) await network.#allReport('the member list is in the log', (one) => one.memberList?.version === 1);
+      await network.idle();
+      return network;
+    } catch (error) {
+      await network.stop();
+      throw error;
+    }
+  }
+
+  get pids(): number[] {
+    return this.nodes.flatMap(({ pid }) => pid ?? []);
+  }
+
+  write(writer: number, text: string): Promise<unknown> {
+    return this.clients[writer % this.clients.length]!.submit(text, { final: true, timeoutMs: 120_000 });
+  }
+
+  idle(): Promise<void> {
+    return this.#allReport(
+      'all entries are in blocks, and these are final',
+      ({ mempool, final, tip }, first) => mempool.transactions === 0 && (final?.hash ?? tip) === first.tip,
+    );
+  }
+
+  async stop(): Promise<void> {
+    for (const line of this.lines) line.close();
+    await Promise.all(this.nodes.filter(({ exit }) => exit === null).map((node) => node.kill('SIGKILL')));
+  }
+
+  async #allReport(what: string, isTrue: (status: Status, first: Status) => boolean): Promise<void> {
+    await waitFor(what, async () => {
+      const all = await Promise.all(this.nodes.map((node) => node.get<Status>('/status')));
+      return all.every((status) => isTrue(status, all[0]!));
+    });
+  }
+}
+
+/** Runs `use` on a new network, and stops the network afterwards. */
+export async function withNetwork<T>(
+  directory: string,
+  options: NetworkOptions,
+  use: (network: MemberNetwork) => Promise<T>,
+): Promise<T> {
+  const network = await MemberNetwork.start(directory, options);
+  try {
+    return await use(network);
+  } finally {
+    await network.stop();
+  }
+}

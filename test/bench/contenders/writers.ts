@@ -1,0 +1,56 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { median, percentile } from '../report.js';
+
+/** A cluster whose writes return once they can no longer be undone. */
+export interface ReplicatedLog {
+  readonly pids: readonly number[];
+  /** Writers are spread evenly over the nodes. */
+  write(writer: number, text: string): Promise<unknown>;
+}
+
+export interface WriteFigures {
+  readonly perSecond: number;
+  readonly medianMs: number;
+  readonly p99Ms: number;
+  /** CPU time of all nodes for one write; 0 on systems without /proc. */
+  readonly cpuMs: number;
+}
+
+const MS_PER_TICK = 10;
+let serial = 0;
+
+/** Each writer waits for its write to return before it starts the next. */
+export async function measureWrites(log: ReplicatedLog, writers: number, seconds: number): Promise<WriteFigures> {
+  const times: number[] = [];
+  const [cpuBeforeMs, startMs] = [cpuMsOf(log.pids), performance.now()];
+  await Promise.all(
+    Array.from({ length: writers }, async (_, writer) => {
+      while (performance.now() < startMs + seconds * 1_000) {
+        const calledMs = performance.now();
+        await log.write(writer, nextText());
+        times.push(performance.now() - calledMs);
+      }
+    }),
+  );
+  return {
+    perSecond: (times.length * 1_000) / (performance.now() - startMs),
+    medianMs: median(times),
+    p99Ms: percentile(times, 0.99),
+    cpuMs: (cpuMsOf(log.pids) - cpuBeforeMs) / times.length,
+  };
+}
+
+/** About 100 bytes. */
+export function nextText(): string {
+  const n = serial++;
+  return JSON.stringify({ n, shipment: n % 997, event: 'loaded', note: 'x'.repeat(50) });
+}
+
+function cpuMsOf(pids: readonly number[]): number {
+  const paths = pids.map((pid) => `/proc/${pid}/stat`).filter((path) => existsSync(path));
+  const ticks = paths.map((path) => {
+    const [userTicks, systemTicks] = readFileSync(path, 'utf8').split(') ')[1]!.split(' ').slice(11, 13);
+    return Number(userTicks) + Number(systemTicks);
+  });
+  return ticks.reduce((sum, one) => sum + one, 0) * MS_PER_TICK;
+}

@@ -1,0 +1,41 @@
+import { join } from 'node:path';
+import { temporaryDirectory } from '../support/node-process.js';
+import { withNetwork, type MemberNetwork, type NetworkOptions } from './contenders/member-network.js';
+import { measureWrites, type WriteFigures } from './contenders/writers.js';
+import type { Report, Row } from './report.js';
+
+const SECONDS = 8;
+const WARM_UP_SECONDS = 8;
+
+const NETWORKS: Readonly<Record<string, NetworkOptions>> = {
+  '3 members (baseline)': {},
+  '4 members': { size: 4 },
+  '7 members': { size: 7 },
+  '100 ms between members': { roundTripMs: 100 },
+  'difficulty 5, no fast_blocks': { settings: { BLOCKCHAIN_DIFFICULTY: '5' } },
+};
+
+/** The writes of `final` in other networks, each compared with a new network of three members. */
+export async function run(): Promise<Report> {
+  const directory = temporaryDirectory();
+  const rows: Row[] = [];
+  let baseline: Awaited<ReturnType<typeof measure>> | undefined;
+  try {
+    for (const [name, options] of Object.entries(NETWORKS)) {
+      const { one, many } = await withNetwork(join(directory.path, String(rows.length)), options, measure);
+      baseline ??= { one, many };
+      rows.push(
+        { label: `${name}: 1 writer, median`, value: one.medianMs, unit: 'ms', ratio: one.medianMs / baseline.one.medianMs },
+        { label: `${name}: 63 writers`, value: many.perSecond, unit: 'writes/s', ratio: many.perSecond / baseline.many.perSecond },
+      );
+    }
+    return { name: `write and wait for final in other networks, ${SECONDS} s each`, rows };
+  } finally {
+    directory.remove();
+  }
+}
+
+async function measure(network: MemberNetwork): Promise<{ one: WriteFigures; many: WriteFigures }> {
+  await measureWrites(network, 63, WARM_UP_SECONDS);
+  return { many: await measureWrites(network, 63, SECONDS), one: await measureWrites(network, 1, SECONDS) };
+}
