@@ -1,5 +1,5 @@
 import { isHash } from '../consensus/codec.js';
-import { signWith } from '../consensus/ed25519.js';
+import { signerOf } from '../consensus/ed25519.js';
 import { RuleError } from '../consensus/rule-error.js';
 import { bytesToSign, encodeArmour, publicKeyLine, signatureNamespace } from '../consensus/ssh-signature.js';
 import { checkSignature, decodeTransaction } from '../consensus/transaction.js';
@@ -56,7 +56,7 @@ function keyOfFile(text: string): SigningKey {
   const file = readKeyFile(text);
   if (file.kind === 'private') {
     const { publicKey, seed } = file.key;
-    return { publicKey, sign: (bytes) => signWith(seed, bytes) };
+    return { publicKey, sign: signerOf(seed) };
   }
   throw badKey(
     file.kind === 'refused'

@@ -1,4 +1,4 @@
-import { createPublicKey, sign, verify } from 'node:crypto';
+import { createPrivateKey, createPublicKey, sign, verify, type KeyObject } from 'node:crypto';
 import { RuleError } from './rule-error.js';
 
 export const PUBLIC_KEY_BYTES = 32;
@@ -13,10 +13,14 @@ const FIELD = bigEndian(P);
 const ORDER = bigEndian(L);
 /** The y coordinates of the 8 points of small order. With either sign, and with the two that also have a form above P, these are 14 encodings. */
 const SMALL_ORDER = new Set([0n, 1n, P - 1n, Y8, P - Y8].map((y) => bigEndian(y).toString('latin1')));
-/** What stands before a key in the form that node:crypto reads: SubjectPublicKeyInfo of RFC 8410. */
+/** The DER prefix of a public key: SubjectPublicKeyInfo of RFC 8410. */
 const SPKI_HEAD = Buffer.from('302a300506032b6570032100', 'hex');
-/** What stands before the seed of a private key: PrivateKeyInfo of RFC 8410. */
+/** The DER prefix of a private key's seed: PrivateKeyInfo of RFC 8410. */
 const PKCS8_HEAD = Buffer.from('302e020100300506032b657004220420', 'hex');
+
+/** Parsing a key takes half as long as checking a signature, and the same few keys sign most messages. */
+const parsedKeys = new Map<string, KeyObject>();
+const MAX_PARSED_KEYS = 1_000;
 
 /**
  * A key has to be a number below the field's and not of small order: with such a key one signature fits many texts.
@@ -44,23 +48,41 @@ export function checkSignatureEncoding(signature: Uint8Array): void {
  * checkPublicKey and checkSignatureEncoding do all implementations agree on the answer.
  */
 export function isSignedBy(message: Uint8Array, key: Uint8Array, signature: Uint8Array): boolean {
-  return verify(null, message, { key: Buffer.concat([SPKI_HEAD, key]), format: 'der', type: 'spki' }, signature);
+  return verify(null, message, parsedPublicKey(key), signature);
 }
 
 /** @param seed 32 random bytes, of which the private key is made. */
 export function publicKeyOf(seed: Uint8Array): Buffer {
   // Node.js takes a private key here too, and derives the public one.
-  const key = createPublicKey(privateKey(seed) as unknown as Parameters<typeof createPublicKey>[0]);
+  const key = createPublicKey(parsedPrivateKey(seed) as unknown as Parameters<typeof createPublicKey>[0]);
   return key.export({ format: 'der', type: 'spki' }).subarray(-PUBLIC_KEY_BYTES);
 }
 
 /** Signs as RFC 8032: the same seed and message always give the same signature. */
 export function signWith(seed: Uint8Array, message: Uint8Array): Buffer {
-  return sign(null, message, privateKey(seed));
+  return signerOf(seed)(message);
 }
 
-function privateKey(seed: Uint8Array): { key: Buffer; format: 'der'; type: 'pkcs8' } {
-  return { key: Buffer.concat([PKCS8_HEAD, seed]), format: 'der', type: 'pkcs8' };
+/** Like signWith, for a key that signs often: it is parsed only once. */
+export function signerOf(seed: Uint8Array): (message: Uint8Array) => Buffer {
+  const key = parsedPrivateKey(seed);
+  return (message) => sign(null, message, key);
+}
+
+function parsedPrivateKey(seed: Uint8Array): KeyObject {
+  return createPrivateKey({ key: Buffer.concat([PKCS8_HEAD, seed]), format: 'der', type: 'pkcs8' });
+}
+
+function parsedPublicKey(key: Uint8Array): KeyObject {
+  const der = Buffer.concat([SPKI_HEAD, key]);
+  const id = der.toString('latin1');
+  let parsed = parsedKeys.get(id);
+  if (parsed === undefined) {
+    if (parsedKeys.size >= MAX_PARSED_KEYS) parsedKeys.clear();
+    parsed = createPublicKey({ key: der, format: 'der', type: 'spki' });
+    parsedKeys.set(id, parsed);
+  }
+  return parsed;
 }
 
 /** @param point y in little endian, with the sign of x in the highest bit. */

@@ -327,14 +327,6 @@ describe('a member', () => {
     expect(elsewhere.next(sign)).toEqual([]);
   });
 
-  it('ends its round while it is paused, and begins no other', () => {
-    const core = ann(line(2));
-    expect(core.next(sign, { isPaused: true })).toEqual([]);
-    core.take([vote('bob', 'prepare', 1, 1), vote('cyd', 'prepare', 1, 1)]);
-    expect(core.next(sign, { isPaused: true })).toEqual([vote('ann', 'commit', 1, 1)]);
-    expect(core.next(sign)).toEqual([vote('ann', 'prepare', 2, 2, 1)]);
-  });
-
   it('votes only while the list names it', () => {
     expect(ann(line(1), { lists: [['bob', 'cyd', 'dee'], THREE] }).next(sign)).toEqual([]);
   });

@@ -46,11 +46,6 @@ export interface VotedChain {
   contains(block: BlockNode, ancestor: BlockNode): boolean;
 }
 
-export interface RoundTiming {
-  readonly isOverdue?: boolean;
-  readonly isPaused?: boolean;
-}
-
 export interface FinalityOptions<V extends Vote> {
   /** The members; then, after a change by one member, the list before it, until a block is final by the new one. */
   readonly lists: readonly (readonly string[])[];
@@ -188,14 +183,14 @@ export class Finality<V extends Vote> {
 
   /**
    * Casts and counts this member's votes; call it after any change. `record` must be on disk before they leave the node.
-   * @param timing `isOverdue`: the round has timed out. `isPaused`: finish the present round, but begin no new one.
+   * @param timing `isOverdue`: the round has timed out.
    */
-  next(sign: (vote: Vote) => V, { isOverdue = false, isPaused = false }: RoundTiming = {}): V[] {
-    const unsigned = this.#commit() ?? (isPaused ? undefined : this.#prepare(isOverdue));
+  next(sign: (vote: Vote) => V, { isOverdue = false } = {}): V[] {
+    const unsigned = this.#commit() ?? this.#prepare(isOverdue);
     if (unsigned === undefined) return [];
     const vote = sign(unsigned);
     this.take([vote]);
-    return [vote, ...this.next(sign, { isPaused })];
+    return [vote, ...this.next(sign)];
   }
 
   /** @returns a function that restores the present state, to undo votes that could not be saved. */

@@ -1,4 +1,4 @@
-import { publicKeyOf, signWith } from './ed25519.js';
+import { publicKeyOf, signerOf } from './ed25519.js';
 
 /** What a key file holds, as far as it can be read without a passphrase. */
 type KeyFile =
@@ -60,7 +60,7 @@ export function readOwnKey(text: string): OwnKey | string {
   const file = readKeyFile(text);
   if (file.kind === 'private') {
     const { publicKey, seed } = file.key;
-    return { publicKey, sign: (bytes) => signWith(seed, bytes) };
+    return { publicKey, sign: signerOf(seed) };
   }
   if (file.kind === 'refused') return file.reason;
   if (file.kind === 'public') return 'it is the public half: name the file without .pub';

@@ -40,10 +40,8 @@ const MUTANTS = [
     fault: 'gate 1: votes for a block that is not synced',
     file: `${MEMBERS}/record-keeper.js`,
     trouble: 'bad disk',
-    // Saving the counter syncs the database too, but only after the record.
     changes: [
       ['counter.syncDatabase();', ''],
-      ['counter.save(saves)', 'undefined'],
     ],
   },
   {

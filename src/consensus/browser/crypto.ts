@@ -43,9 +43,19 @@ export function sign(_algorithm: null, message: Uint8Array, { key }: { key: Uint
   return Buffer.from(ed25519.sign(message, key.slice(-32)));
 }
 
-/** @param key as for `sign`. */
-export function createPublicKey({ key }: { key: Uint8Array }): { export(): Buffer } {
-  return { export: () => Buffer.from(ed25519.getPublicKey(key.slice(-32))) };
+/** A key in DER: SubjectPublicKeyInfo or PrivateKeyInfo. */
+interface DerKey {
+  readonly key: Uint8Array;
+  readonly type: 'spki' | 'pkcs8';
+}
+
+export function createPrivateKey(key: DerKey): DerKey {
+  return key;
+}
+
+/** `export` derives the public key, and is only called for a private one. */
+export function createPublicKey(der: DerKey): DerKey & { export(): Buffer } {
+  return { ...der, export: () => Buffer.from(ed25519.getPublicKey(der.key.slice(-32))) };
 }
 
 function numberOf(littleEndian: Uint8Array): bigint {

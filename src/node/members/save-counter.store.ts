@@ -4,7 +4,7 @@ import { createTransact } from '../storage/transact.js';
 /** The database's copy of the vote record's save counter. A record with a lower count is an old copy. */
 export interface SaveCounter {
   load(): number;
-  /** Returns once the count, and everything written to the database before it, is on disk. */
+  /** Survives the end of the process. It reaches the disk with the next sync, at the latest before a vote for a new block. */
   save(count: number): void;
   /** Returns once everything written to the database so far is on disk. */
   syncDatabase(): void;
@@ -16,7 +16,7 @@ export function openSaveCounter(database: Database): SaveCounter {
   const transact = createTransact(database);
   return {
     load: () => select.get() ?? 0,
-    save: (count) => transact(() => replace.run(count), 'at once'),
+    save: (count) => transact(() => replace.run(count), 'soon'),
     syncDatabase: () => transact(() => {}, 'at once'),
   };
 }

@@ -14,7 +14,7 @@ import { barredBlocks, earlierFinalBlock, forkRuleOf, votablePartOf } from './fo
 import type { MembersEvents } from './members.events.js';
 import type { PastVotes } from './past-votes.store.js';
 import type { Recovery } from './recovery.js';
-import { RoundTimers } from './round-timers.js';
+import { RoundTimer } from './round-timer.js';
 import type { SigningGate, VotingState } from './signing-gate.js';
 import type { KeptVotes } from './vote-file.js';
 import type { Voters } from './voters.js';
@@ -40,7 +40,7 @@ export interface VotingDeps {
 export class Voting {
   readonly #deps: VotingDeps;
   readonly #finality: Finality<SignedVote>;
-  readonly #timers: RoundTimers;
+  readonly #timer: RoundTimer;
   /** Two lists in version 0, while a change of one member is not final yet. `Finality` sees each change of this array. */
   readonly #lists: (readonly string[])[];
   /** The round of the final block at start-up, which says nothing about a list that was read at start-up. */
@@ -71,7 +71,7 @@ export class Voting {
     this.#savedFinal = this.#latestFinal;
     this.#isContradictionSaved = finality.contradiction !== undefined;
     this.#firstRound = finality.final.round;
-    this.#timers = new RoundTimers(deps.clock, { onTimeout: () => this.#onTimeout(), onPauseEnd: () => this.#run() });
+    this.#timer = new RoundTimer(deps.clock, () => this.#onTimeout());
     chain.forkRule = forkRuleOf(chain, history, finality, () => this.finalBlock);
   }
 
@@ -152,7 +152,7 @@ export class Voting {
     this.#isStopped = true;
     this.#scanTimer?.cancel();
     for (const unsubscribe of this.#unsubscribe) unsubscribe();
-    this.#timers.stop();
+    this.#timer.stop();
   }
 
   /** Takes votes whose signatures were checked. @returns those that were new, to be relayed. */
@@ -234,9 +234,9 @@ export class Voting {
       this.#update = 'idle';
     }
     // A failing disk is tried again at the shortest timeout.
-    if (gate.diskFailure !== undefined) this.#timers.resetTimeout();
+    if (gate.diskFailure !== undefined) this.#timer.resetTimeout();
     const isDone = this.isTipFinal && this.missingBlock === undefined;
-    this.#timers.watch(isDone && recovery.isComplete && gate.diskFailure === undefined);
+    this.#timer.watch(isDone && recovery.isComplete && gate.diskFailure === undefined);
     onIdle();
   }
 
@@ -265,18 +265,13 @@ export class Voting {
   }
 
   #vote(isOverdue: boolean): readonly SignedVote[] {
-    const { chain, clock, gate } = this.#deps;
-    const startMs = clock.monotonicMs();
-    const votes = gate.vote({
+    return this.#deps.gate.vote({
       state: () => this.state,
       cast: (sign) => {
         const undo = this.#finality.savepoint();
-        return { undo, votes: this.#finality.next(sign, { isOverdue, isPaused: this.#timers.isPaused }) };
+        return { undo, votes: this.#finality.next(sign, { isOverdue }) };
       },
     });
-    const waitingBlocks = chain.tip.height - this.#savedFinal.height;
-    if (votes.length > 0) this.#timers.pauseAfterVote(clock.monotonicMs() - startMs, waitingBlocks);
-    return votes;
   }
 
   #hasUnsavedState(): boolean {
@@ -292,7 +287,7 @@ export class Voting {
     if (final.height <= this.#savedFinal.height) return;
     this.#savedFinal = final;
     this.#isOverdue = false;
-    this.#timers.resetTimeout();
+    this.#timer.resetTimeout();
     this.#deps.events.emit('final', final);
   }
 
