@@ -81,6 +81,11 @@ describe('checkHeaderContext', () => {
     expect(ruleOf({ time: 11 })).toBe('time-too-old');
   });
 
+  it('with fast blocks accepts the median, and refuses an earlier time', () => {
+    expect(ruleOf({ time: 50 }, { fastBlocks: true })).toBeUndefined();
+    expect(ruleOf({ time: 49 }, { fastBlocks: true })).toBe('time-too-old');
+  });
+
   it("takes a time below the parent's own where the median allows it", () => {
     const late = linkTimes([10, 20, 30, 99], LIMIT).at(-1)!;
     expect(brokenRule(() => checkHeaderContext(header({ time: 31 }), fakeHash(1), late, PARAMS, NOW))).toBeUndefined();

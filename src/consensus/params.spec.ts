@@ -121,3 +121,22 @@ describe('genesis', () => {
     );
   });
 });
+
+describe('fast blocks', () => {
+  it('leave the genesis of other networks as released', () => {
+    expect(genesisHash({ fastBlocks: false })).toBe('a9105713231e4424911bbf3a106dea2cc13ab95225976d751481d65ce0c80835');
+    expect(genesisHash({ network: 'minichain', difficulty: 4 })).toBe(
+      '96f5290ae6bea805417ced37bd40b940cd61fccabc91e56ec1131d747fbe6eec',
+    );
+  });
+
+  it('give the genesis that the README names', () => {
+    expect(genesisHash({ fastBlocks: true })).toBe('82e695804b5e45643fa53816bc0b730ad232a8d0cc60872554cc5c07831dc9e0');
+  });
+
+  it('cannot be combined with retargeting', () => {
+    expect(() => genesisHash({ fastBlocks: true, retargetInterval: 10 })).toThrow(
+      'cannot be combined with retargeting',
+    );
+  });
+});

@@ -86,8 +86,7 @@ export interface NetworkRules {
   readonly medianTimeSpan: number;
   readonly maxFutureSeconds: number;
   readonly maxBlockBytes: number;
-  /** Absent unless set, so that other networks keep the description that older programs read. */
-  readonly fastBlocks?: true | undefined;
+  readonly fastBlocks?: boolean | undefined;
 }
 
 /**
@@ -95,7 +94,12 @@ export interface NetworkRules {
  * @throws RangeError when no network can have them; see createParams.
  */
 export function paramsOfRules({ ruleSet, fastBlocks, ...rules }: NetworkRules): ConsensusParams {
-  const base = { ...rules, fastBlocks: fastBlocks ?? false, checkpoints: new Map<number, Hash>(), maxReorgDepth: undefined };
+  const base = {
+    ...rules,
+    fastBlocks: fastBlocks ?? false,
+    checkpoints: new Map<number, Hash>(),
+    maxReorgDepth: undefined,
+  };
   checkRetarget(base);
   return Object.freeze({ ...base, genesis: createGenesis(base, ruleSet) });
 }

@@ -127,8 +127,6 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
     const httpPort = await freePort();
     urls.set(company, `http://127.0.0.1:${httpPort}`);
     const text = configurations[index]!.replace('[node]', `[node]\nhttp_port = ${httpPort}\np2p_port = ${peerPort}`)
-      // Miners have the lowest priority: beside other tests, a block of the page's difficulty can take minutes.
-      .replace('difficulty = 5', 'difficulty = 2')
       .replace('0.0.0.0', `127.0.0.${index + 1}`)
       .replaceAll(/10\.0\.0\.([1-4]):9091/g, `127.0.0.$1:${peerPort}`);
     writeFileSync(machine(company, 'etc/node.toml'), onMachine(company, text));

@@ -14,7 +14,7 @@ import {
 } from '../../src/node/peers/link/wire.js';
 import { decodeTip, decodeTransactions } from '../../src/node/peers/link/wire.js';
 import { blocks, damaged, headers, transactions, uint32, unicode } from '../support/arbitraries.js';
-import { genesisNode } from '../support/chain-builders.js';
+import { easyParams, genesisNode } from '../support/chain-builders.js';
 import { encodeHeader } from '../../src/consensus/header.js';
 import type { FuzzTarget } from './fuzz.js';
 import { check, outcomeOf } from './outcome.js';
@@ -126,7 +126,7 @@ export async function messageTarget(): Promise<FuzzTarget> {
 function readBody(body: Body): void {
   switch (body.$case) {
     case 'hello':
-      readHello(body.value, genesis, '10.0.0.1');
+      readHello(body.value, easyParams, '10.0.0.1');
       return;
     case 'headers':
       decodeHeaders(body.value);

@@ -1,5 +1,6 @@
 import { linkHeader } from '../../src/consensus/block-tree.js';
 import type { Block } from '../../src/consensus/block.js';
+import { earliestBlockTime } from '../../src/consensus/check-header.js';
 import type { Hash } from '../../src/consensus/codec.js';
 import { encodeHeader } from '../../src/consensus/header.js';
 import { createParams, type ConsensusParams } from '../../src/consensus/params.js';
@@ -29,7 +30,7 @@ export class ProofChain {
     readonly blocks: readonly Block[],
   ) {}
 
-  /** @param entriesAt the entries of the block at this height. */
+  /** @param entriesAt the entries of the block at this height. With fast blocks, all blocks have the same time. */
   static mine(
     length: number,
     entriesAt: (height: number) => readonly (string | Transaction)[],
@@ -38,7 +39,10 @@ export class ProofChain {
     const blocks = [params.genesis];
     let at = linkHeader(params.genesis.hash, params.genesis.header, undefined);
     for (let height = 1; height <= length; height++) {
-      const block = mineOn(at, entriesAt(height), { params });
+      const block = mineOn(at, entriesAt(height), {
+        params,
+        ...(params.fastBlocks && { time: earliestBlockTime(at, params) }),
+      });
       at = linkHeader(block.hash, block.header, at);
       blocks.push(block);
     }

@@ -31,6 +31,8 @@ interface Meaning {
   readonly nodeId: string;
   readonly network: string;
   readonly difficulty: number;
+  /** Absent unless set. */
+  readonly fastBlocks?: true;
   readonly genesis: string;
   /** Where other nodes connect, and whether they need a certificate. */
   readonly peers: string;
@@ -80,6 +82,7 @@ function meaningOf(config: NodeConfig): Meaning {
     nodeId: node.nodeId,
     network: network.name,
     difficulty: blockchain.difficulty,
+    ...(blockchain.fastBlocks && { fastBlocks: true }),
     genesis: paramsOf(config).genesis.hash,
     peers: formatAddress({ host: node.p2pHost, port: node.p2pPort }),
     tls: network.tls !== undefined,
@@ -117,7 +120,7 @@ function describe(meaning: Meaning, { node, rpc }: NodeConfig): [string, string]
   const token = writeToken ? '; posts need the token' : '';
   const rows: [string, string][] = [
     ['node', nodeId],
-    ['network', `${network}, difficulty ${difficulty}`],
+    ['network', `${network}, difficulty ${difficulty}${meaning.fastBlocks ? ', fast blocks' : ''}`],
     ['genesis', genesis],
     ['nodes', `${reachOf(node.p2pHost, node.p2pPort)} can connect${certificate}`],
     ['REST', `${reachOf(node.httpHost, node.httpPort)} can read and post${token}`],

@@ -24,7 +24,12 @@ describe('minichain init', () => {
     expect(out).toContain(`\n  minichain start --config ${file} --open\n`);
     const { blockchain, network, node } = read();
     expect(network).toMatchObject({ name: 'our-log', bootstrapNodes: [] });
-    expect(blockchain).toMatchObject({ difficulty: 5, mineEmptyBlocks: 'until_settled', autoMine: true });
+    expect(blockchain).toMatchObject({
+      difficulty: 5,
+      fastBlocks: false,
+      mineEmptyBlocks: 'until_settled',
+      autoMine: true,
+    });
     expect(node).toMatchObject({ p2pHost: '0.0.0.0', httpHost: '127.0.0.1', dataDir: 'data/our-log' });
   });
 
@@ -50,6 +55,24 @@ describe('minichain init', () => {
       .replace('write_token = ""', 'write_token = "x"');
     expect(parseConfig({ toml: switchedOn, needsTls: false }).blockchain.maxReorgDepth).toBe(100);
     for (const line of text.split('\n')) expect(line.length).toBeLessThanOrEqual(80);
+  });
+
+  it('writes --difficulty and --fast-blocks, and passes both on through --join', async () => {
+    await run(['init', file, '--difficulty', '2', '--fast-blocks']);
+    expect(read().blockchain).toMatchObject({ difficulty: 2, fastBlocks: true });
+    for (const line of readFileSync(file, 'utf8').split('\n')) expect(line.length).toBeLessThanOrEqual(80);
+    const other = join(directory, 'other.toml');
+    await run(['init', other, '--join', formatJoin('10.0.0.1:9091', read())]);
+    expect(paramsOf(read(other)).genesis.hash).toBe(paramsOf(read()).genesis.hash);
+  });
+
+  it.each([
+    [['--difficulty', '17'], 'from 0 to 16'],
+    [['--difficulty', '1', '--join', '10.0.0.1'], 'cannot be used with'],
+    [['--fast-blocks', '--join', '10.0.0.1'], 'cannot be used with'],
+  ])('refuses %j', async (flags, message) => {
+    expect(await run(['init', file, ...flags])).toMatchObject({ code: 2, err: expect.stringContaining(message) });
+    expect(existsSync(file)).toBe(false);
   });
 
   it('gives each network another genesis', async () => {

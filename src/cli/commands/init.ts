@@ -3,22 +3,25 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { shellWord } from '../../common/shell-quote.js';
 import { parseConfig } from '../../node/config/load-config.js';
-import { SECTIONS, isName } from '../../node/config/schema.js';
+import { SECTIONS, isName, MEMBER_DIFFICULTY } from '../../node/config/schema.js';
 import { CliError, EXIT } from '../exit.js';
 import { unwritable } from '../files/out-file.js';
 import { INIT_FILE, networkFile } from '../open/network-file.js';
 import { commandName } from '../npm-parent.js';
 import { wrapped } from '../output/format.js';
 import { widthOf, type Terminal } from '../output/terminal.js';
+import { settingArgument } from '../setting-argument.js';
 
 /** One core needs 0.2 s for a block: see docs/shared-log.md. */
-const DIFFICULTY = '5';
+const DIFFICULTY = 5;
 const { fallback } = SECTIONS.network.name;
 
 interface Options {
   readonly name?: string;
   readonly join?: string;
   readonly members?: string;
+  readonly difficulty: number;
+  readonly fastBlocks?: boolean;
   readonly json?: boolean;
 }
 
@@ -37,16 +40,26 @@ export function initCommand(terminal: Terminal): Command {
       ),
     )
     .option('--members <file>', 'members.txt: their votes make blocks final (see `minichain member key`)')
+    .addOption(
+      new Option('--difficulty <n>', `leading zero hex digits of a block hash; with members, use ${MEMBER_DIFFICULTY}`)
+        .default(DIFFICULTY)
+        .argParser(settingArgument(SECTIONS.blockchain.difficulty))
+        .conflicts('join'),
+    )
+    .addOption(
+      new Option('--fast-blocks', 'allow more than six blocks a second; use it with members').conflicts('join'),
+    )
     .option('--json', 'print the names of the file and the network as JSON')
     .addHelpText(
       'after',
-      '\nExamples:\n  minichain init --name our-log\n  minichain init --name our-log --members members.txt\n  minichain init --join 10.0.0.1:9091/our-log/difficulty-5/c0ac5e79',
+      `\nExamples:\n  minichain init --name our-log\n  minichain init --name our-log --members members.txt --difficulty ${MEMBER_DIFFICULTY} --fast-blocks\n  minichain init --join 10.0.0.1:9091/our-log/difficulty-5/c0ac5e79`,
     )
-    .action((file: string | undefined, { name, join, members, json }: Options) => {
+    .action((file: string | undefined, { name, join, members, difficulty, fastBlocks = false, json }: Options) => {
       const path = file ?? INIT_FILE;
       const own = {
         MINICHAIN_NETWORK_NAME: name ?? `log-${randomBytes(4).toString('hex')}`,
-        MINICHAIN_BLOCKCHAIN_DIFFICULTY: DIFFICULTY,
+        MINICHAIN_BLOCKCHAIN_DIFFICULTY: String(difficulty),
+        MINICHAIN_BLOCKCHAIN_FAST_BLOCKS: String(fastBlocks),
       };
       // The node id counts here alone: the file leaves it to each machine.
       const list = members === undefined ? {} : { MINICHAIN_MEMBERS_LIST: members };

@@ -20,6 +20,9 @@ export function invitation(config: NodeConfig, width = Infinity, hosts = ownHost
   if (config.network.tls !== undefined) {
     notes.push('They also need a certificate of your authority: see `minichain certs --help`.');
   }
+  if (config.blockchain.fastBlocks && config.members.list !== undefined) {
+    notes.push('They also need your member list as members.list: without it, a node does not know what is final.');
+  }
   if (advertisedAddress === undefined && others.length > 0) {
     const list = others.map(({ host, name }) => `${host} (${name})`).join(', ');
     notes.push(`Other addresses of this machine: ${list}.`);

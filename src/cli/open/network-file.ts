@@ -27,6 +27,17 @@ const SELDOM = [
   ['maxBlockBytes', 'max_block_bytes'],
 ] as const;
 
+const WORK_DIFFICULTY = `# The same on all nodes, and for ever. At 5 one core needs 0.2 s for a block,
+# which suits members who know one another; at 6 it needs 3 s, at 7 45 s.`;
+
+const FAST_DIFFICULTY = `# The same on all nodes, and permanent. A low difficulty is safe only on a node
+# that has members.list: votes then protect the blocks, and work does not.`;
+
+const FAST_BLOCKS = `
+# Allows more than six blocks a second. The same on all nodes, and permanent.
+fast_blocks = true
+`;
+
 const SETTLING = `
 # An entry is settled when it has 6 confirmations, and each takes a block. So
 # nodes mine empty blocks until the newest entry is settled, then rest. A node
@@ -77,10 +88,9 @@ name = "${network.name}"
 bootstrap_nodes = [${network.bootstrapNodes.map((address) => JSON.stringify(address)).join(', ')}]
 
 [blockchain]
-# The same on all nodes, and for ever. At 5 one core needs 0.2 s for a block,
-# which suits members who know one another; at 6 it needs 3 s, at 7 45 s.
+${blockchain.fastBlocks ? FAST_DIFFICULTY : WORK_DIFFICULTY}
 difficulty = ${blockchain.difficulty}
-${seldom.join('')}
+${seldom.join('')}${blockchain.fastBlocks ? FAST_BLOCKS : ''}
 # With false, this node leaves mining to the others. At least one has to mine.
 auto_mine = true
 ${members === undefined ? SETTLING : membersSection(members)}

@@ -15,6 +15,7 @@ describe('the text for --join', () => {
     ['the default network', {}, /^192\.168\.1\.5:9091$/],
     ['a name', { NETWORK_NAME: 'our-log' }, /^192\.168\.1\.5:9091\/our-log\/[0-9a-f]{8}$/],
     ['a difficulty', { BLOCKCHAIN_DIFFICULTY: '2' }, /:9091\/minichain\/difficulty-2\/[0-9a-f]{8}$/],
+    ['fast blocks', { BLOCKCHAIN_FAST_BLOCKS: 'true' }, /:9091\/minichain\/fast-true\/[0-9a-f]{8}$/],
     [
       'all that makes a genesis',
       {
@@ -67,6 +68,13 @@ describe('the text for --join', () => {
 
   it('says nothing of the network if it is an address alone', () => {
     expect(join(ADDRESS, OWN).network.name).toBe('our-log');
+  });
+
+  it('names fast_blocks when the configuration contradicts it', () => {
+    const text = formatJoin(ADDRESS, parseConfig({ env: { ...OWN, MINICHAIN_BLOCKCHAIN_FAST_BLOCKS: 'true' } }));
+    expect(problems(text, { ...NODE, MINICHAIN_BLOCKCHAIN_FAST_BLOCKS: 'false' })).toEqual([
+      'MINICHAIN_BLOCKCHAIN_FAST_BLOCKS: is false, but the network of --join has true: remove one of the two',
+    ]);
   });
 
   it('is refused at every place where it was cut off or changed', () => {

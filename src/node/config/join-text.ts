@@ -19,6 +19,7 @@ const WORDS: ReadonlyMap<string, Setting> = new Map(
     retarget: 'retarget_interval',
     spacing: 'target_spacing_seconds',
     bytes: 'max_block_bytes',
+    fast: 'fast_blocks',
   }).map(([word, key]) => [word, settingOf(key)]),
 );
 
@@ -28,6 +29,7 @@ const WORDS: ReadonlyMap<string, Setting> = new Map(
  *
  *     192.168.1.5:9091
  *     192.168.1.5:9091/our-log/difficulty-5/c0ac5e79
+ *     192.168.1.5:9091/our-log/difficulty-1/fast-true/0e1db1a7
  *
  * No shell and no chat program changes these characters. (zsh would take an IPv6 host in brackets for a pattern, so it has
  * none.) The last part begins the hash of the genesis: a text that was damaged on its way leads to another one. Readers
@@ -37,7 +39,7 @@ export function formatJoin(address: string, config: NodeConfig): string {
   const parts = [...WORDS].flatMap(([word, setting]) => {
     const value = valueIn(config, setting);
     if (word === '') return String(value);
-    return value === defaultOf(setting) ? [] : `${word}-${value as number}`;
+    return value === defaultOf(setting) ? [] : `${word}-${value as number | boolean}`;
   });
   const plain = address.replace(/[[\]]/g, '');
   if (parts.length === 1 && parts[0] === defaultOf(WORDS.get('')!)) return plain;

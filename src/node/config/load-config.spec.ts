@@ -397,3 +397,12 @@ describe('loadConfig', () => {
     expect(config.blockchain.autoMine).toBe(true);
   });
 });
+
+it('refuses fast blocks together with retargeting, and says where each is set', () => {
+  const env = { MINICHAIN_NODE_NODE_ID: 'a', MINICHAIN_BLOCKCHAIN_RETARGET_INTERVAL: '20' };
+  expect(problemsOf({ toml: '[blockchain]\nfast_blocks = true', env })).toEqual([
+    expect.stringMatching(
+      /blockchain\.fast_blocks: .* fixed difficulty, .* 20 \(MINICHAIN_BLOCKCHAIN_RETARGET_INTERVAL\)/,
+    ),
+  ]);
+});

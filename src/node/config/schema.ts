@@ -32,6 +32,8 @@ export const PRIVATE_RANGES = [
 const PHONE_HOST = 'an IP address or host name of this machine (not 0.0.0.0: it is part of the link)';
 /** Networks that nobody named share it, and so their genesis. */
 export const DEFAULT_NETWORK = 'minichain';
+/** The difficulty for new networks with members. Votes protect their blocks, so more work would only add delay. */
+export const MEMBER_DIFFICULTY = 1;
 const CALENDAR =
   'the address of a calendar such as "https://alice.btc.calendar.opentimestamps.org" (http only on loopback)';
 const LISTEN_HOST = 'an IP address of this machine, "0.0.0.0" or "::" for all of them, or a host name';

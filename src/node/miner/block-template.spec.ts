@@ -93,6 +93,13 @@ describe('buildTemplate', () => {
     expect(template().header.time).toBe(Math.floor(NOW_MS / 1000));
   });
 
+  it('with fast blocks stays at the clock, however many blocks have that second', () => {
+    const fast = createParams({ network: 'test', difficulty: 0, fastBlocks: true });
+    const nowSeconds = Math.floor(NOW_MS / 1000);
+    const parent = chainWithTimes(fast, Array<number>(12).fill(nowSeconds));
+    expect(template({ parent, params: fast }).header.time).toBe(nowSeconds);
+  });
+
   it('takes one second above the median time past when the clock is behind that', () => {
     const nowSeconds = NOW_MS / 1000;
     const parent = chainWithTimes(

@@ -289,6 +289,11 @@ describe('backup and restore', () => {
       );
     });
 
+    it('refuses a backup that differs in fast blocks, and names the setting', async () => {
+      const params = paramsOfRules({ ...easyParams, ruleSet: RULE_SET, fastBlocks: true });
+      expect(String(await attempt({ params }))).toContain('made with blockchain.fast_blocks = false');
+    });
+
     it('refuses a backup that was made under other rules, and says so', async () => {
       dataDir = temporaryDirectory();
       file = join(dataDir, 'other.backup');

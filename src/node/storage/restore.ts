@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { renameForGood } from '../../common/sync-file.js';
 import { VERSION } from '../../common/version.js';
-import { RULE_SET, ruleSetOf, type ConsensusParams } from '../../consensus/params.js';
+import { RULE_SET, ruleSetOf, type ConsensusParams, differsOnlyInFastBlocks } from '../../consensus/params.js';
 import { BackupError, checkBackupFile, plainError, type BackupSummary } from './backup-file.js';
 import { hasContent, hasDatabase, removeDatabaseFile } from './database-file.js';
 import { DATABASE_FILE } from './data-files.js';
@@ -107,6 +107,12 @@ function checkEmpty(database: string): void {
 }
 
 function otherNetwork(file: string, { genesis }: BackupSummary, params: ConsensusParams): BackupError {
+  if (differsOnlyInFastBlocks(genesis, params)) {
+    return new BackupError(
+      `${file} is of another network: it was made with blockchain.fast_blocks = ${!params.fastBlocks}, and this ` +
+        `configuration has ${params.fastBlocks}. Give the configuration of the node that it was made of`,
+    );
+  }
   const ruleSet = ruleSetOf(genesis, params);
   return new BackupError(
     ruleSet === undefined

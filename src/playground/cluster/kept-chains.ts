@@ -76,6 +76,8 @@ export class KeptChains {
       planNode(configPath, {
         ...env,
         ...Object.fromEntries(ofRules),
+        // A chain of the lab may retarget, which excludes fast blocks.
+        MINICHAIN_BLOCKCHAIN_FAST_BLOCKS: 'false',
         MINICHAIN_NETWORK_NAME: name,
         MINICHAIN_NODE_DATA_DIR: join(directory, config.node.nodeId),
         // They are blocks of the first chain.

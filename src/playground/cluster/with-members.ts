@@ -3,24 +3,28 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { memberLine } from '../../cli/files/member-folder.js';
 import { writeOut } from '../../cli/files/out-file.js';
+import { createRules, loadRules, type RuleFlags } from './member-rules.js';
 import { planNode, type PlannedNode } from './plan-cluster.js';
 
 const LIST = 'members.txt';
 
 /**
- * The same nodes in a network of its own, each with a key of a member. Its data, its list of members and their keys are kept in
+ * The same nodes in a network of its own, each with a key of a member. Its data, its rules, its list of members and their keys are kept in
  * the directory `members`, beside the data of the nodes; what is not there yet is made.
  * @throws CliError, ConfigError
  */
-export function withMembers(nodes: readonly PlannedNode[]): PlannedNode[] {
-  const directory = join(resolve(dirname(nodes[0]!.config.node.dataDir)), 'members');
+export function withMembers(nodes: readonly PlannedNode[], flags: RuleFlags = {}): PlannedNode[] {
+  const first = nodes[0]!;
+  const directory = join(resolve(dirname(first.config.node.dataDir)), 'members');
   const name = join(directory, 'network-name');
   if (!existsSync(name)) {
     makeMembers(nodes, directory);
+    createRules(directory, first, flags);
     // Last: without it, all is made again.
     writeOut(name, `members-${randomBytes(4).toString('hex')}\n`);
   }
   const ofNetwork = {
+    ...loadRules(directory, first, flags),
     MINICHAIN_NETWORK_NAME: readFileSync(name, 'utf8').trim(),
     // They are blocks of another chain.
     MINICHAIN_BLOCKCHAIN_CHECKPOINTS: '',

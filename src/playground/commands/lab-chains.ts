@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { InvalidArgumentError, type Command } from 'commander';
-import { readPastedNumber } from '../../common/pasted.js';
-import type { Field } from '../../node/config/field.js';
+import type { Command } from 'commander';
+import { settingArgument } from '../../cli/setting-argument.js';
 import { SECTIONS } from '../../node/config/schema.js';
 import type { LabView } from '../../client/answers.js';
 import { labCalls } from '../../client/lab-calls.js';
@@ -115,13 +114,4 @@ function showChains(chains: readonly Chain[], width: number): string {
     isFirst ? 'opened by the next start' : '',
   ]);
   return `${table([['  chain', 'difficulty', 'adjusted', ''], ...rows], { width, cuts: { '  chain': 'end' } })}* the nodes are on this one\n`;
-}
-
-/** For commander: a value that this setting of a node can have. */
-function settingArgument({ schema }: Field<number>): (text: string) => number {
-  return (text) => {
-    const result = schema.safeParse(readPastedNumber(text));
-    if (result.success) return result.data;
-    throw new InvalidArgumentError(`It ${result.error.issues[0]!.message}.`);
-  };
 }

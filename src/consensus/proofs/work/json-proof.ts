@@ -8,8 +8,10 @@ import { ProofError } from '../proof-error.js';
 export const JSON_PROOF_VERSIONS = [1, 2] as const;
 
 /** The parameters of a network as GET /network shows them; the genesis is derived from the others. */
-export interface ProofNetwork extends Omit<NetworkRules, 'limitBits'> {
+export interface ProofNetwork extends Omit<NetworkRules, 'limitBits' | 'fastBlocks'> {
   readonly limitBits: string;
+  /** Absent unless set. Programs that do not know the field refuse a proof that has it. */
+  readonly fastBlocks?: true | undefined;
   readonly genesis: Hash;
 }
 

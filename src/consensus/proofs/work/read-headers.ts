@@ -32,5 +32,14 @@ function networkOf(view: ProofNetwork): ProofNetwork {
   const { ruleSet, network, limitBits, retargetInterval, targetSpacingSeconds, genesis } = view;
   const { medianTimeSpan, maxFutureSeconds, maxBlockBytes, fastBlocks } = view;
   const times = { targetSpacingSeconds, medianTimeSpan, maxFutureSeconds };
-  return { ruleSet, network, limitBits, retargetInterval, ...times, maxBlockBytes, ...(fastBlocks && { fastBlocks }), genesis };
+  return {
+    ruleSet,
+    network,
+    limitBits,
+    retargetInterval,
+    ...times,
+    maxBlockBytes,
+    ...(fastBlocks && { fastBlocks }),
+    genesis,
+  };
 }

@@ -123,6 +123,16 @@ describe('a restart', () => {
 });
 
 describe('a data directory that does not fit', () => {
+  it.each([true, false])('because it was written with fast_blocks = %s names that setting', (fastBlocks) => {
+    const dataDir = temporaryDirectory();
+    within({ dataDir, params: createParams({ network: 'test', difficulty: 0, fastBlocks }) }, () => 0);
+    const open = (difficulty: number) => (): unknown =>
+      within({ dataDir, params: createParams({ network: 'test', difficulty, fastBlocks: !fastBlocks }) }, () => 0);
+    const change = `blockchain.fast_blocks was ${fastBlocks} and is now ${!fastBlocks}`;
+    expect(open(0)).toThrow(`. ${change}.`);
+    expect(open(2)).toThrow(`blockchain.difficulty was 0 and is now 2; ${change}`);
+  });
+
   it('because it is of another network is refused, with both genesis hashes', () => {
     const dataDir = temporaryDirectory();
     within({ dataDir }, ({ chain }) => accept(chain, mineOn(chain.tip)));

@@ -1,7 +1,7 @@
 import { BlockIndex } from '../block-index.js';
 import { linkHeader } from '../../../consensus/block-tree.js';
 import type { Hash } from '../../../consensus/codec.js';
-import { RULE_SET, ruleSetOf, type ConsensusParams } from '../../../consensus/params.js';
+import { RULE_SET, ruleSetOf, type ConsensusParams, differsOnlyInFastBlocks } from '../../../consensus/params.js';
 import { RULES, RULE_CODES } from '../../../consensus/rule-error.js';
 import { difficultyOf, isHashBelowTarget } from '../../../consensus/target.js';
 import { VERSION } from '../../../common/version.js';
@@ -135,24 +135,30 @@ function dropVerdicts(store: ChainStore): void {
 function differenceOf(params: ConsensusParams, found: { readonly hash: Hash; readonly bits: number }): string {
   const ruleSet = ruleSetOf(found.hash, params);
   return ruleSet === undefined
-    ? `${settingsOf(params, found.bits)}. To keep this chain, set them as they were when it began, or give --join as then`
+    ? `${settingsOf(params, found)}. To keep this chain, set them as they were when it began, or give --join as then`
     : `It was written under rule set ${ruleSet}, this is minichain ${VERSION} with rule set ${RULE_SET}. ` +
         'To keep this chain, start the minichain that wrote it';
 }
 
 /** A genesis shows its difficulty. The other settings are only part of its hash. */
-function settingsOf(params: ConsensusParams, foundBits: number): string {
+function settingsOf(params: ConsensusParams, genesis: { readonly hash: Hash; readonly bits: number }): string {
+  const [found, configured] = [difficultyOf(genesis.bits), difficultyOf(params.limitBits)];
+  const difficultyChange = `blockchain.difficulty was ${found} and is now ${configured}`;
+  if (differsOnlyInFastBlocks(genesis.hash, { ...params, limitBits: genesis.bits })) {
+    const fastChange = `blockchain.fast_blocks was ${!params.fastBlocks} and is now ${params.fastBlocks}`;
+    return found === configured ? fastChange : `${difficultyChange}; ${fastChange}`;
+  }
   const settings = {
     'network.name': `"${params.network}"`,
     'blockchain.retarget_interval': params.retargetInterval,
     'blockchain.target_spacing_seconds': params.targetSpacingSeconds,
     'blockchain.max_block_bytes': params.maxBlockBytes,
+    ...(params.fastBlocks && { 'blockchain.fast_blocks': true }),
   };
-  const [found, configured] = [difficultyOf(foundBits), difficultyOf(params.limitBits)];
   const others = Object.entries(settings)
     .map(([name, value]) => `${name} = ${value}`)
     .join(', ');
   return found === configured
     ? `One or more of these settings differ: ${others}`
-    : `blockchain.difficulty was ${found} and is now ${configured}; these settings count too: ${others}`;
+    : `${difficultyChange}; these settings count too: ${others}`;
 }

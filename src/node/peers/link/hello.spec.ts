@@ -16,7 +16,7 @@ describe('a Hello', () => {
     ...createHello(THEM, NONCE, genesis, tip),
     ...change,
   });
-  const read = (message: BodyOf<'hello'>): HelloOutcome => readHello(message, genesis, '10.0.0.9');
+  const read = (message: BodyOf<'hello'>): HelloOutcome => readHello(message, easyParams, '10.0.0.9');
   const refusal = (message: BodyOf<'hello'>): string => read(message).kind;
 
   it('tells who a peer is, where it can be dialled, and its tip', () => {

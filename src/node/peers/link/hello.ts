@@ -1,10 +1,12 @@
 import { hashToBytes } from '../../../consensus/codec.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
+import type { ConsensusParams } from '../../../consensus/params.js';
 import { isNodeId } from '../../config/node-id.js';
 import { resolveAdvertised } from './address.js';
 import { readFeatures, type Feature } from './features.js';
 import { WireError, type BodyOf } from './messages.js';
 import { PUBLIC_KEY_BYTES, keyIdOf, type NodeKey } from './node-key.js';
+import { otherNetworkReason } from './other-network.js';
 import type { PeerIdentity } from './peer.js';
 import { decodeHash, decodeTip, encodeTip, type PeerTip } from './wire.js';
 
@@ -57,18 +59,13 @@ export type HelloOutcome =
  * @param remoteHost where the peer can be reached if it names only a port.
  * @throws WireError `malformed-message` when a field has the wrong size.
  */
-export function readHello(hello: BodyOf<'hello'>, genesis: BlockNode, remoteHost: string): HelloOutcome {
+export function readHello(hello: BodyOf<'hello'>, params: ConsensusParams, remoteHost: string): HelloOutcome {
   if (hello.protocolVersion !== PROTOCOL_VERSION) {
     return { kind: 'protocol', reason: `protocol version ${hello.protocolVersion}, expected ${PROTOCOL_VERSION}` };
   }
   const genesisHash = decodeHash(hello.genesisHash);
   const tip = decodeTip(hello.tip);
-  if (genesisHash !== genesis.hash) {
-    return {
-      kind: 'network',
-      reason: `other network: genesis ${genesisHash}, expected ${genesis.hash} (same network name and rules?)`,
-    };
-  }
+  if (genesisHash !== params.genesis.hash) return { kind: 'network', reason: otherNetworkReason(genesisHash, params) };
   if (hello.publicKey.length === 0) {
     return { kind: 'no-key', reason: 'the Hello names no public key; each node has to have one' };
   }

@@ -1,4 +1,4 @@
-import type { BlockNode } from '../../../consensus/block-tree.js';
+import type { ConsensusParams } from '../../../consensus/params.js';
 import { certificateMismatch, readHello, type HelloRefusal, type SelfIdentity } from '../link/hello.js';
 import type { Heartbeat } from './heartbeat.js';
 import type { LinkRefusals } from './link-refusals.js';
@@ -41,7 +41,7 @@ export type HelloDecision =
 
 export interface AcceptanceInit {
   readonly self: SelfIdentity;
-  readonly genesis: BlockNode;
+  readonly params: ConsensusParams;
   /** mTLS: the Hello has to name the node that the certificate names, and each certificate has one session. */
   readonly areCertificatesRequired: boolean;
   readonly peers: PeerTable;
@@ -69,8 +69,8 @@ export class Acceptance {
    * @throws WireError `malformed-message` when a field has the wrong size.
    */
   judgeHello(hello: BodyOf<'hello'>, session: Session, direction: Direction, host: string): HelloDecision {
-    const { genesis, areCertificatesRequired, peers, self, slots } = this.#given;
-    const outcome = readHello(hello, genesis, host);
+    const { params, areCertificatesRequired, peers, self, slots } = this.#given;
+    const outcome = readHello(hello, params, host);
     if (outcome.kind !== 'accepted') return { kind: 'unacceptable', refusal: outcome };
     const { identity, tip } = outcome;
     const mismatch = areCertificatesRequired ? certificateMismatch(identity.nodeId, session.provenNodeId) : undefined;

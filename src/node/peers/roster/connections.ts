@@ -128,7 +128,7 @@ export class Connections {
     });
     const acceptance = new Acceptance({
       self,
-      genesis: chain.genesis,
+      params: chain.params,
       areCertificatesRequired: given.areCertificatesRequired,
       peers,
       slots,

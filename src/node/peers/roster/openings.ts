@@ -4,6 +4,7 @@ import { PassingFault } from '../../common/faults.js';
 import type { LogLimiter } from '../../common/log-limiter.js';
 import type { Logger } from '../../common/logger.js';
 import type { Random } from '../../common/random.js';
+import { explainRefusal } from '../link/other-network.js';
 import type { Acceptance, GoodHello, TurnAway } from './acceptance.js';
 import { hostOf } from '../link/address.js';
 import type { Channel, ChannelWrapper } from '../link/channel.js';
@@ -135,7 +136,8 @@ export class Openings {
     let deadline = awaitNext();
     session.gate = this.#gate(session);
     const goodbye: HandlerTable = {
-      goodbye: ({ reason }) => {
+      goodbye: (message) => {
+        const reason = explainRefusal(message.reason, chain.params);
         if (dialled !== undefined && reason === NO_FREE_SLOT) this.#given.book.noteFull(dialled);
         refusal = `it refused us: ${cutText(reason, MAX_REASON_CHARS)}`;
         this.#reports.refusedBy(session, dialled, reason);

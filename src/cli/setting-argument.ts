@@ -1,0 +1,12 @@
+import { InvalidArgumentError } from 'commander';
+import { readPastedNumber } from '../common/pasted.js';
+import type { Field } from '../node/config/field.js';
+
+/** Parses the argument of a flag that stands for a numeric setting, with that setting's range. */
+export function settingArgument({ schema }: Field<number>): (text: string) => number {
+  return (text) => {
+    const result = schema.safeParse(readPastedNumber(text));
+    if (result.success) return result.data;
+    throw new InvalidArgumentError(`It ${result.error.issues[0]!.message}.`);
+  };
+}

@@ -1,0 +1,66 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { CliError, EXIT } from '../../cli/exit.js';
+import { writeOut } from '../../cli/files/out-file.js';
+import { loadConfig } from '../../node/config/load-config.js';
+import { MEMBER_DIFFICULTY } from '../../node/config/schema.js';
+import type { PlannedNode } from './plan-cluster.js';
+
+const FILE = 'rules.toml';
+const DIFFICULTY_VARIABLE = 'MINICHAIN_BLOCKCHAIN_DIFFICULTY';
+const FAST_BLOCKS_VARIABLE = 'MINICHAIN_BLOCKCHAIN_FAST_BLOCKS';
+
+/** The parameters in which a cluster's member network differs from the nodes' configuration files. */
+interface MemberRules {
+  readonly difficulty: number;
+  readonly fastBlocks: boolean;
+}
+
+/** What the command line sets. */
+export type RuleFlags = { readonly [Rule in keyof MemberRules]?: MemberRules[Rule] | undefined };
+
+/** Chooses the rules of a new network and stores them in `directory`. @throws CliError */
+export function createRules(directory: string, node: PlannedNode, flags: RuleFlags): void {
+  const { blockchain } = node.config;
+  // Retargeting excludes fast blocks, and its difficulty is a lower limit that the user chose.
+  const defaults = blockchain.retargetInterval > 0 ? blockchain : { difficulty: MEMBER_DIFFICULTY, fastBlocks: true };
+  const { difficulty = defaults.difficulty, fastBlocks = defaults.fastBlocks } = requestedRules(node, flags);
+  writeOut(
+    join(directory, FILE),
+    `# Written by \`minichain cluster --members\`. The data beside this file belongs to exactly these values.
+[blockchain]
+difficulty = ${difficulty}
+fast_blocks = ${fastBlocks}
+`,
+  );
+}
+
+/**
+ * The rules of the network in `directory`, as environment variables.
+ * @throws CliError (usage) if a flag or variable contradicts them; ConfigError
+ */
+export function loadRules(directory: string, node: PlannedNode, flags: RuleFlags): Record<string, string> {
+  const path = join(directory, FILE);
+  // Earlier releases wrote no such file: their networks follow the nodes' configuration.
+  const config = existsSync(path) ? loadConfig({ path, env: { MINICHAIN_NODE_NODE_ID: 'node' } }) : node.config;
+  const { difficulty, fastBlocks } = config.blockchain;
+  const requested = requestedRules(node, flags);
+  if ((requested.difficulty ?? difficulty) !== difficulty || (requested.fastBlocks ?? fastBlocks) !== fastBlocks) {
+    throw new CliError(
+      `the network in ${directory} has difficulty = ${difficulty} and fast_blocks = ${fastBlocks}, which cannot change: ` +
+        'remove the flag or variable that sets another value, or create a new network with --fresh or another --data-dir',
+      EXIT.usage,
+    );
+  }
+  return existsSync(path)
+    ? { [DIFFICULTY_VARIABLE]: String(difficulty), [FAST_BLOCKS_VARIABLE]: String(fastBlocks) }
+    : {};
+}
+
+/** Flags take precedence over the environment. */
+function requestedRules({ env, config: { blockchain } }: PlannedNode, flags: RuleFlags): RuleFlags {
+  return {
+    difficulty: flags.difficulty ?? (env[DIFFICULTY_VARIABLE] === undefined ? undefined : blockchain.difficulty),
+    fastBlocks: flags.fastBlocks ?? (env[FAST_BLOCKS_VARIABLE] === undefined ? undefined : blockchain.fastBlocks),
+  };
+}
