@@ -6,6 +6,8 @@ import { MinichainError } from './minichain-error.js';
 const TIMEOUT_MS = 10_000;
 /** A longer timer would end at once. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
+/** A body of this size arrives in one piece, and is read without the cost of a stream. */
+const SHORT_BODY_BYTES = 1_024;
 /** Names the last event of the node before it wrote the answer. */
 const LAST_EVENT_HEADER = 'x-event-id';
 
@@ -31,7 +33,7 @@ export type Fetch = (url: string, init: FetchInit) => Promise<FetchAnswer>;
 export interface HttpOptions {
   /** The node's write token, if it has one. */
   readonly token?: string | undefined;
-  /** By default `fetch`. */
+  /** By default the global `fetch`, and node:http from Node.js to a node on the same machine. */
   readonly fetch?: Fetch | undefined;
   /**
    * For one request; Infinity: as long as it takes. By default 10 s until the answer begins, and after each part of it: a long proof
@@ -169,7 +171,8 @@ export class Http {
 
 /** @param onPart called after each part. */
 async function readBytes(answer: FetchAnswer, onPart: () => void): Promise<Uint8Array> {
-  const reader = answer.body?.getReader();
+  const isShort = Number(answer.headers.get('content-length') ?? Infinity) <= SHORT_BODY_BYTES;
+  const reader = isShort ? undefined : answer.body?.getReader();
   if (reader === undefined) return new Uint8Array(await answer.arrayBuffer());
   const parts: Uint8Array[] = [];
   for (;;) {

@@ -29,9 +29,11 @@ import type { HeaderSource } from '../consensus/proofs/work/trusted-headers.js';
 import { readEvents, type EventsOptions, type ReceivedEvent } from './events.js';
 import { followEntries, type Followed, type FollowOptions } from './follow.js';
 import { continueHeaders } from './header-file.js';
+import { HeldRequests, type WaitQuery } from './held-requests.js';
 import { Http, type Answer, type RequestOptions } from './http.js';
 import { mineBlocks } from './mine.js';
 import { MinichainError } from './minichain-error.js';
+import { defaultFetch } from './node-fetch.js';
 import { Nodes, type ClientOptions } from './nodes.js';
 import {
   prepareEntry,
@@ -44,12 +46,16 @@ import {
 import { receiptOf } from './receipt.js';
 import { retry, type RetryOptions } from './retry.js';
 import { queryText, requestOf, type AnswerOf, type InputOf, type QueryOf, type Route } from './routes.js';
-import type { PostedEntry, PostedList } from './routes.js';
 import { noMembers, waitForEntry, type Confirmed, type WaitOptions } from './wait-for.js';
 
 const SUBMIT_TIMEOUT_MS = 30_000;
+/** For a request that the node holds until the proof is signed, which is at most half of this time. */
+const HELD_PROOF_MS = 10_000;
 /** Calendars may be slow, and the first time the node hashes its whole chain. */
 const ANCHOR_TIMEOUT_MS = 60_000;
+
+type TimedRequest = RequestOptions & { readonly timeoutMs: number };
+type Post = (query: WaitQuery, request: RequestOptions) => Promise<Receipt | Receipts>;
 
 /** How a post is repeated, and what is chosen of its entry. */
 export interface SubmitOptions extends EntryChoices, Partial<RetryOptions> {
@@ -74,6 +80,7 @@ export interface OtsOptions extends RequestOptions {
 /** The REST API of one node, or of several as if they were one. Every method throws a MinichainError when the node refuses or cannot be reached. */
 export class MinichainClient {
   readonly #http: Http | Nodes;
+  readonly #held: HeldRequests;
 
   /**
    * @param url such as http://127.0.0.1:8091. Of a list, the next node is asked when one does not answer; a post never becomes two
@@ -82,7 +89,9 @@ export class MinichainClient {
    */
   constructor(url: string | readonly string[], options: ClientOptions = {}) {
     const isOne = typeof url === 'string' && options.genesis === undefined;
-    this.#http = isOne ? new Http(url, options) : new Nodes([url].flat(), options);
+    const settings = { ...options, fetch: options.fetch ?? defaultFetch };
+    this.#http = isOne ? new Http(url, settings) : new Nodes([url].flat(), settings);
+    this.#held = new HeldRequests([url].flat().length);
   }
 
   /** The address of the node that is in use. */
@@ -249,20 +258,20 @@ export class MinichainClient {
   async submit(entry: string | Pick<PreparedEntry, 'id' | 'body'>, options: SubmitOptions = {}): Promise<Receipt> {
     const { final = false, signature, timeoutMs = SUBMIT_TIMEOUT_MS } = options;
     const endMs = performance.now() + timeoutMs;
-    // An entry that cannot become what is wanted is not posted.
-    if (final && !(await this.status({ signal: options.signal })).final) throw noMembers();
     const text = (data: string): PreparedEntry =>
       signature === undefined ? prepareEntry(data, options) : prepareSigned(data, signature);
-    const receipt = await this.#post<Receipt, Pick<PreparedEntry, 'id' | 'body'>>(
-      typeof entry === 'string' ? text(entry) : entry,
+    const { id, body } = typeof entry === 'string' ? text(entry) : entry;
+    const post: Post = (query, request) => this.#ask('POST /blocks', { query, body }, request);
+    const receipt = await this.#post<Receipt>(
+      (request) => (final ? this.#postForFinal(post, request) : post({}, request)),
       options,
-      (prepared, { id }) => {
-        return id === prepared.id ? undefined : `the node made entry ${id} of it, not ${prepared.id}`;
-      },
+      (made) => (made.id === id ? undefined : `the node made entry ${made.id} of it, not ${id}`),
     );
     if (!final) return receipt;
-    await this.waitFor(receipt.id, { final, timeoutMs: endMs - performance.now(), signal: options.signal });
-    return { ...receipt, status: 'confirmed' };
+    if (receipt.final !== true) {
+      await this.waitFor(id, { final, timeoutMs: endMs - performance.now(), signal: options.signal });
+    }
+    return { id, status: 'confirmed' };
   }
 
   /** As submit, of up to 1,000 texts or entries, signed ones too: all of them or none. The same text twice is one entry. */
@@ -271,15 +280,23 @@ export class MinichainClient {
     options: Omit<SubmitOptions, 'signature' | 'final'> = {},
   ): Promise<Receipts> {
     const entries = 'ids' in list ? list : prepareList(list, options);
-    return this.#post<Receipts, ReturnType<typeof prepareList>>(entries, options, (prepared, { ids }) => {
-      const at = prepared.ids.findIndex((id, index) => ids[index] !== id);
-      return at < 0 ? undefined : `the node made entry ${ids[at]} of item ${at}, not ${prepared.ids[at]}`;
+    const post = (request: RequestOptions): Promise<Receipt | Receipts> =>
+      this.#ask('POST /blocks', { body: entries.body }, request);
+    return this.#post<Receipts>(post, options, ({ ids }) => {
+      const at = entries.ids.findIndex((id, index) => ids[index] !== id);
+      return at < 0 ? undefined : `the node made entry ${ids[at]} of item ${at}, not ${entries.ids[at]}`;
     });
   }
 
   /** Resolves once the entry has its confirmations, or is final. @throws as waitForEntry. */
   waitFor(id: string, options?: WaitOptions): Promise<Confirmed> {
-    return waitForEntry(this, id, options);
+    const node = {
+      held: this.#held,
+      status: (request: RequestOptions) => this.status(request),
+      transaction: (entry: string, query: WaitQuery, request: RequestOptions) =>
+        this.#ask('GET /transactions/:id', { params: { id: entry }, query }, request),
+    };
+    return waitForEntry(node, id, options);
   }
 
   /** What happens on the node, for `for await`. @throws as readEvents. */
@@ -307,10 +324,24 @@ export class MinichainClient {
    * @param options with `timeoutMs` for which it waits for that, by default 10 s; then 409 `block-unsigned` or `entry-pending`.
    */
   tlogProof(id: string, { timeoutMs = 10_000, signal }: RequestOptions = {}): Promise<string> {
-    const path = `/transactions/${encodeURIComponent(id)}/proof?format=tlog`;
+    const entry = `/transactions/${encodeURIComponent(id)}`;
+    const read = (): Promise<string> => this.#http.text(`${entry}/proof?format=tlog`, { signal });
+    const hold = (holdMs: number): Promise<string> =>
+      this.#http.text(entry + queryText({ wait: 'proof', timeoutMs: holdMs }), { signal, timeoutMs: HELD_PROOF_MS });
     const isEarly = ({ status, code }: MinichainError): boolean =>
       status === 409 && !['no-members', 'log-split'].includes(code);
-    return retry(() => this.#http.text(path, { signal }), { timeoutMs, signal }, isEarly);
+    const attempt = async (attemptMs: number): Promise<string> => {
+      try {
+        return await read();
+      } catch (error) {
+        if (timeoutMs <= 0 || !(error instanceof MinichainError) || !isEarly(error)) throw error;
+        const held = await this.#held.attempt(attemptMs, hold);
+        if (held === undefined) throw error;
+        // After a timeout the node responds with JSON. The route for proofs then says what is missing.
+        return held.startsWith('{') ? read() : held;
+      }
+    };
+    return retry(attempt, { timeoutMs, signal }, isEarly);
   }
 
   /** An OpenTimestamps proof, as it stands in an `.ots` file. */
@@ -329,15 +360,27 @@ export class MinichainClient {
     return (await this.ask(route, input, options)).body;
   }
 
-  async #post<T extends Receipt | Receipts, P extends { readonly body: PostedEntry | PostedList }>(
-    prepared: P,
+  /** One request if the node can wait. In no case is an entry posted where it cannot become final. */
+  async #postForFinal(post: Post, request: TimedRequest): Promise<Receipt | Receipts> {
+    try {
+      const hold = (timeoutMs: number): Promise<Receipt | Receipts> => post({ wait: 'final', timeoutMs }, request);
+      const receipt = await this.#held.attempt(request.timeoutMs, hold);
+      if (receipt !== undefined) return receipt;
+    } catch (error) {
+      throw error instanceof MinichainError && error.code === 'no-members' ? noMembers() : error;
+    }
+    if (!(await this.status(request)).final) throw noMembers();
+    return post({}, request);
+  }
+
+  async #post<T extends Receipt | Receipts>(
+    send: (request: TimedRequest) => Promise<Receipt | Receipts>,
     { timeoutMs = SUBMIT_TIMEOUT_MS, signal, onRetry }: Partial<RetryOptions>,
-    differenceOf: (prepared: P, receipt: T) => string | undefined,
+    differenceOf: (receipt: T) => string | undefined,
   ): Promise<T> {
-    const attempt = (attemptMs: number): Promise<Receipt | Receipts> =>
-      this.#ask('POST /blocks', { body: prepared.body }, { signal, timeoutMs: attemptMs });
+    const attempt = (attemptMs: number): Promise<Receipt | Receipts> => send({ signal, timeoutMs: attemptMs });
     const receipt = (await retry(attempt, { timeoutMs, signal, onRetry })) as T;
-    const detail = differenceOf(prepared, receipt);
+    const detail = differenceOf(receipt);
     if (detail !== undefined) throw new MinichainError({ code: 'other-id', detail });
     return receipt;
   }

@@ -48,7 +48,7 @@ export class Nodes {
   }
 
   json<T>(method: string, path: string, body?: unknown, options?: RequestOptions): Promise<Answer<T>> {
-    const isRepeatable = method === 'GET' || (path === '/blocks' && hasFixedId(body as PostedEntry));
+    const isRepeatable = method === 'GET' || (/^\/blocks(\?|$)/.test(path) && hasFixedId(body as PostedEntry));
     return this.#ask((http, request) => http.json(method, path, body, request), options, isRepeatable);
   }
 

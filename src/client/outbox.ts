@@ -77,6 +77,8 @@ export class Outbox {
   /** The members did not sign the last entry in time, so the next one does not wait for them. */
   #isUnsigned = false;
   readonly #watch: NoBlocksWatch;
+  /** The letter that the node was last asked to wait for. */
+  #awaited: Letter | undefined;
 
   /** @internal */
   constructor(
@@ -184,6 +186,20 @@ export class Outbox {
     const failed = ends.find((end) => end.status === 'rejected');
     if (failed !== undefined) throw failed.reason;
     await this.#lookForBlocks(height);
+    this.#awaitOldest();
+  }
+
+  /** Starts the next round as soon as the oldest letter can get its receipt. Regular rounds continue, and report failures. */
+  #awaitOldest(): void {
+    if (this.#awaited?.isSent === true && this.#letters.has(this.#awaited.entry.id)) return;
+    this.#awaited = this.#letters.values().find(({ isSent }) => isSent);
+    if (this.#awaited === undefined) return;
+    const { confirmations = SETTLED } = this.options;
+    const goal = { confirmations, final: this.#needsFinal, signal: this.#stop.signal };
+    this.client.waitFor(this.#awaited.entry.id, goal).then(
+      () => this.#wake.resolve(),
+      () => undefined,
+    );
   }
 
   /** Lets entries wait again whose receipts are not of this chain. */

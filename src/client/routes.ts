@@ -37,6 +37,7 @@ import type {
   Witnesses,
 } from './answers.js';
 import type { JsonProof } from '../consensus/proofs/work/json-proof.js';
+import type { WaitQuery } from './held-requests.js';
 
 /** What POST /blocks takes. */
 export interface PostedEntry {
@@ -83,9 +84,9 @@ export interface Routes {
   'GET /headers': { query: PageQuery; answer: HeaderPage };
   'GET /forks': { query: { readonly from?: number | undefined; readonly to?: number | undefined }; answer: Forks };
   'GET /blocks/:id': { answer: StoredBlock };
-  'POST /blocks': { body: PostedEntry | PostedList; answer: Receipt | Receipts };
+  'POST /blocks': { query: WaitQuery; body: PostedEntry | PostedList; answer: Receipt | Receipts };
   'GET /transactions': { query: PageQuery & { readonly author: string }; answer: AuthorPage };
-  'GET /transactions/:id': { answer: TransactionStatus };
+  'GET /transactions/:id': { query: WaitQuery; answer: TransactionStatus };
   'GET /transactions/:id/proof': { query: Pick<ProofQuery, 'headers' | 'signers' | 'block'>; answer: JsonProof };
   'GET /transactions/:id/safety': { answer: EntrySafety };
   'GET /anchors': { answer: Anchors };

@@ -1,13 +1,16 @@
 import type { Status, TransactionStatus } from './answers.js';
+import type { HeldRequests, WaitQuery } from './held-requests.js';
 import type { RequestOptions } from './http.js';
 import { MinichainError } from './minichain-error.js';
 import { NoBlocksWatch, type NoBlocks } from './no-blocks.js';
 import { pause } from './retry.js';
 
-/** The pause between two questions grows, so that a long wait costs the node next to nothing. */
+/** For nodes that cannot wait. The interval grows, so that a long wait costs the node little. */
 const FIRST_POLL_MS = 100;
 const MAX_POLL_MS = 1_000;
 const POLL_GROWTH = 1.5;
+/** A node holds one request for at most this long, so that progress and stalls are reported. */
+const MAX_HOLD_MS = 1_000;
 /** A question for which the time is nearly up has so long. */
 const LEAST_REQUEST_MS = 1_000;
 const MOST_REQUEST_MS = 10_000;
@@ -33,7 +36,8 @@ export interface WaitOptions {
 }
 
 interface Node {
-  transaction(id: string, options: RequestOptions): Promise<TransactionStatus>;
+  readonly held: HeldRequests;
+  transaction(id: string, query: WaitQuery, options: RequestOptions): Promise<TransactionStatus>;
   status(options: RequestOptions): Promise<Status>;
 }
 
@@ -46,7 +50,7 @@ export function noMembers(): MinichainError {
 }
 
 /**
- * Asks until the entry has its confirmations, or is final. A node that does not answer for a while, because it restarts, has kept the entry.
+ * Waits until the entry has its confirmations, or is final. A node that does not answer for a while, because it restarts, has kept the entry.
  * A reorganisation may take the entry out of its block meanwhile: it goes back to the mempool, and is waited for.
  * @throws MinichainError `not-confirmed` when the time is up; `no-members` where nothing becomes final; `transaction-not-found` when neither the node nor an open outbox has it.
  */
@@ -60,13 +64,25 @@ export async function waitForEntry(
   let last: TransactionStatus | undefined;
   let reason: string | undefined;
   let isKept = false;
+  // `onProgress` receives the present state without delay.
+  let mayHold = onProgress === undefined;
+  const wait = final ? 'final' : confirmations;
+  const isValidGoal = final || (Number.isInteger(confirmations) && confirmations >= 1 && confirmations < 1e9);
   for (let pollMs = FIRST_POLL_MS; ; pollMs = Math.min(MAX_POLL_MS, pollMs * POLL_GROWTH)) {
     let failure: MinichainError | undefined;
+    const startMs = performance.now();
+    const isHeld = mayHold && isValidGoal;
     isKept ||= [...keptEntries].some((entries) => entries.has(id));
     try {
       const leftMs = endMs - performance.now();
       const requestMs = Math.min(MOST_REQUEST_MS, Math.max(LEAST_REQUEST_MS, leftMs));
-      last = await node.transaction(id, { signal, timeoutMs: requestMs });
+      const request = { signal, timeoutMs: requestMs };
+      const hold = (holdMs: number): Promise<TransactionStatus> => {
+        const timeoutMs = Math.max(0, Math.floor(Math.min(holdMs, MAX_HOLD_MS, leftMs)));
+        return node.transaction(id, { wait, timeoutMs }, request);
+      };
+      const held = isHeld ? await node.held.attempt(requestMs, hold) : undefined;
+      last = held ?? (await node.transaction(id, {}, request));
       // Nodes of older versions do not say it.
       if (final && typeof last.final !== 'boolean') throw noMembers();
       const isSafe = final ? last.final : confirmations === 1 || last.confirmations >= confirmations;
@@ -80,13 +96,17 @@ export async function waitForEntry(
       }
     } catch (error) {
       if (!(error instanceof MinichainError)) throw error;
+      if (error.code === 'no-members') throw noMembers();
       // While a reorganisation gives back the entries of its old branch, one may be in no block and not yet in the mempool.
       const isOnItsWay = error.code === 'transaction-not-found' && (isKept || last !== undefined);
       if (!error.isTransient && !isOnItsWay) throw error;
       failure = error;
       if (error.isTransient) onRetry?.(error);
     }
-    const delayMs = Math.max(pollMs, failure?.retryAfterMs ?? 0);
+    // The time for which the node has held the request counts towards the interval.
+    const restMs = mayHold ? pollMs - (performance.now() - startMs) : 0;
+    const delayMs = failure === undefined ? Math.max(0, restMs) : Math.max(pollMs, failure.retryAfterMs ?? 0);
+    mayHold = true;
     if (performance.now() + delayMs > endMs) {
       const has = last?.confirmations ?? 0;
       const missing = final ? 'is not final yet' : `has ${has} of ${confirmations} confirmations`;
@@ -94,7 +114,7 @@ export async function waitForEntry(
       const detail = `entry ${id} ${state}${reason === undefined ? '' : `: ${reason}`}`;
       throw new MinichainError({ code: 'not-confirmed', detail, cause: failure });
     }
-    await pause(delayMs, signal);
+    if (delayMs > 0) await pause(delayMs, signal);
   }
 }
 

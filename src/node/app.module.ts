@@ -9,6 +9,7 @@ import { OpsModule } from './ops/ops.module.js';
 import { PeersModule } from './peers/peers.module.js';
 import { ProofsModule } from './proofs/proofs.module.js';
 import { StorageModule } from './storage/storage.module.js';
+import { WaitingModule } from './waiting/waiting.module.js';
 
 const modules = [
   StorageModule,
@@ -16,6 +17,7 @@ const modules = [
   MempoolModule,
   MembersModule,
   LogModule,
+  WaitingModule,
   MinerModule,
   PeersModule,
   ProofsModule,

@@ -3,10 +3,10 @@ import type { EventsOptions, ReceivedEvent } from '../../client/events.js';
 import type { Answer, RequestOptions } from '../../client/http.js';
 import { MinichainClient } from '../../client/minichain-client.js';
 import { MinichainError } from '../../client/minichain-error.js';
+import { nodeFetch } from '../../client/node-fetch.js';
 import type { AnswerOf, InputOf, Route } from '../../client/routes.js';
 import { CliError, EXIT, type ExitCode } from '../exit.js';
 import { printable } from '../output/format.js';
-import { nodeFetch } from './node-fetch.js';
 
 const MAX_SHOWN_DETAIL = 500;
 

@@ -7,3 +7,5 @@ export const REGISTRY = Symbol('Registry');
 export const NODE_CONFIG = Symbol('NodeConfig');
 export const CONSENSUS_PARAMS = Symbol('ConsensusParams');
 export const LOADING_REPORT = Symbol('LoadingReport');
+/** A number: `http.max_waiting_requests`, or fewer where the node has few connections. */
+export const MAX_WAITING_REQUESTS = Symbol('MAX_WAITING_REQUESTS');

@@ -82,6 +82,8 @@ interface HttpSection {
   readonly maxConnections: number;
   /** Open connections of one client address; loopback has a higher limit. */
   readonly maxConnectionsPerAddress: number;
+  /** Requests that wait for an entry, of all clients. */
+  readonly maxWaitingRequests: number;
 }
 
 /** Faults on purpose. */

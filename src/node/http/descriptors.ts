@@ -23,6 +23,11 @@ export function connectionsOf(config: NodeConfig, limit = openFileLimit()): numb
   return Math.min(http.maxConnections, Math.max(LEAST_CONNECTIONS, left));
 }
 
+/** How many requests may wait for an entry. Each holds a connection, and a third of those stay free for other requests. */
+export function waitingRequestsOf(config: NodeConfig, limit = openFileLimit()): number {
+  return Math.min(config.http.maxWaitingRequests, Math.floor((connectionsOf(config, limit) * 2) / 3));
+}
+
 /** How many connections the phones of a class may have: each has one for events, and some more for a moment. */
 export function roomConnectionsOf(config: NodeConfig): number {
   return 16 + 4 * config.class.maxGuests;

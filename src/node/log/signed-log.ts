@@ -31,6 +31,8 @@ interface Keys {
 export class SignedLog {
   /** Called with each signature of this member, as a note. */
   onSigned: ((note: string) => void) | undefined;
+  /** Called when a checkpoint with a quorum of signatures has been stored. */
+  onQuorum: (() => void) | undefined;
   /** By key, the newest first. */
   readonly #recent = new Map<string, Received[]>();
   readonly #job: SteppedJob;
@@ -162,6 +164,7 @@ export class SignedLog {
       const time = this.#timeOfQuorum(signed);
       if (time !== undefined && text === this.log.textAt(size)) {
         store.transact(() => store.saveSigned({ size, lines: linesOf(signed) }, time), 'soon');
+        this.onQuorum?.();
       }
       for (const one of received) one.isStored = true;
     }

@@ -8,15 +8,31 @@ import {
 } from '../chain/views/chain-schemas.js';
 
 const statusSchema = z.enum(['pending', 'confirmed']).meta({
-  description: '`confirmed`: it was posted before and is in the chain already; for a list, all entries are.',
+  description: '`confirmed`: it is in the chain; for a list, all entries are.',
 });
 
+const progressShape = {
+  block: blockReferenceSchema.nullable().meta({ description: 'The block that holds it; null while pending.' }),
+  confirmations: z
+    .int()
+    .meta({ description: 'Blocks from the one that holds it to the tip, both counted; 0 while pending.' }),
+  final: isFinalSchema,
+};
+
+/** Present after a wait. For a list they describe the entry that is furthest from the goal. */
+const waitedShape = z.object(progressShape).partial().shape;
+
 /** POST /blocks with one entry */
-const receiptSchema = z.object({ id: hashSchema, status: statusSchema }).meta({ id: 'Receipt' });
+const receiptSchema = z.object({ id: hashSchema, status: statusSchema, ...waitedShape }).meta({ id: 'Receipt' });
 
 /** POST /blocks with a list */
 const receiptsSchema = z
-  .object({ ids: z.array(hashSchema).meta({ description: 'In the order of the list.' }), status: statusSchema })
+  .object({
+    ids: z.array(hashSchema).meta({ description: 'In the order of the list.' }),
+    status: statusSchema,
+    ...waitedShape,
+    proofs: z.array(z.string()).meta({ description: 'With `wait=proof`: the tlog-proof of each entry.' }).optional(),
+  })
   .meta({ id: 'Receipts' });
 
 /** POST /blocks */
@@ -68,11 +84,7 @@ export const authorPageSchema = z
 export const transactionStatusSchema = transactionViewSchema
   .extend({
     status: z.enum(['pending', 'confirmed']),
-    block: blockReferenceSchema.nullable().meta({ description: 'The block that holds it; null while pending.' }),
-    confirmations: z
-      .int()
-      .meta({ description: 'Blocks from the one that holds it to the tip, both counted; 0 while pending.' }),
-    final: isFinalSchema,
+    ...progressShape,
   })
   .meta({ id: 'TransactionStatus' });
 
@@ -80,5 +92,6 @@ export type Receipt = z.infer<typeof receiptSchema>;
 export type Receipts = z.infer<typeof receiptsSchema>;
 export type ConfirmedEntry = z.infer<typeof confirmedEntrySchema>;
 export type AuthorPage = z.infer<typeof authorPageSchema>;
+export type Progress = Pick<TransactionStatus, 'status' | keyof typeof progressShape>;
 export type MempoolPage = z.infer<typeof mempoolPageSchema>;
 export type TransactionStatus = z.infer<typeof transactionStatusSchema>;

@@ -1,0 +1,38 @@
+import { MinichainError } from './minichain-error.js';
+
+/** A node that cannot wait is polled for this long. It may have been upgraded by then. */
+const OLD_NODE_MS = 60_000;
+
+/** The query parameters that make a node delay its response. */
+export type WaitQuery = {
+  /** A number of confirmations, or `final`. */
+  readonly wait?: number | 'final' | undefined;
+  /** Longest wait, after which the node responds with the present state. */
+  readonly timeoutMs?: number | undefined;
+};
+
+/** Sends requests that the node holds until an entry is ready, and remembers when the node cannot do that. */
+export class HeldRequests {
+  #pollUntilMs = 0;
+
+  /** @param nodeCount the number of nodes among which the time for one request is divided. */
+  constructor(private readonly nodeCount: number) {}
+
+  /**
+   * @param requestMs the time for the whole request. The node may hold it for half of its share.
+   * @param send is given the time for which the node may hold the request.
+   * @returns undefined if the node is too old to wait, or has too many waiting requests. The request then had no effect.
+   */
+  async attempt<T>(requestMs: number, send: (holdMs: number) => Promise<T>): Promise<T | undefined> {
+    if (performance.now() < this.#pollUntilMs) return undefined;
+    try {
+      return await send(Math.floor(requestMs / this.nodeCount / 2));
+    } catch (error) {
+      if (!(error instanceof MinichainError)) throw error;
+      const isOld = error.status === 400 && error.detail.includes('unknown query parameter');
+      if (!isOld && error.code !== 'too-many-waiting') throw error;
+      this.#pollUntilMs = performance.now() + (error.retryAfterMs ?? OLD_NODE_MS);
+      return undefined;
+    }
+  }
+}

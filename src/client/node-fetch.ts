@@ -1,0 +1,58 @@
+import type { Agent, IncomingMessage, RequestOptions } from 'node:http';
+import { joined } from './bytes.js';
+import type { Fetch, FetchAnswer } from './http.js';
+
+const LOOPBACK = /^http:\/\/(localhost|127(\.\d+){3}|\[::1\])(:\d+)?(\/|$)/;
+/** Shorter than the time for which servers and proxies keep an idle connection. */
+const IDLE_MS = 4_000;
+
+const originalFetch = globalThis.fetch;
+/** For this machine without a proxy, whatever NODE_USE_ENV_PROXY says. Elsewhere Node's own agents are used. */
+let direct: Agent | undefined;
+
+/**
+ * The global `fetch`, except from Node.js to this machine, where node:http takes a fraction of the CPU time. Requests to other
+ * hosts may depend on a proxy or on certificates that the program has set up for `fetch`, and tests may have replaced it.
+ */
+export const defaultFetch: Fetch = (address, init) => {
+  const isNode = globalThis.process?.getBuiltinModule !== undefined;
+  const isDirect = isNode && globalThis.fetch === originalFetch && LOOPBACK.test(address);
+  return isDirect ? nodeFetch(address, init) : globalThis.fetch(address, init);
+};
+
+/** Uses node:http, which also reaches the ports that `fetch` refuses (10080, 6000, 5060...). */
+export const nodeFetch: Fetch = (address, { method, headers, body, signal }) =>
+  new Promise((resolve, reject) => {
+    signal.throwIfAborted();
+    // Not imported, because this file is also bundled for browsers.
+    const http = process.getBuiltinModule('node:http');
+    const { request } = address.startsWith('https:') ? process.getBuiltinModule('node:https') : http;
+    const options: RequestOptions = { method, headers: { accept: 'application/json', ...headers } };
+    if (LOOPBACK.test(address)) {
+      options.agent = direct ??= new http.Agent({ keepAlive: true, maxFreeSockets: Infinity, timeout: IDLE_MS });
+    }
+    const outgoing = request(address, options, (incoming) => resolve(answerOf(incoming)));
+    // Cheaper than the `signal` option, which watches the whole stream.
+    const abort = (): void => void outgoing.destroy(new Error('the request was aborted'));
+    signal.addEventListener('abort', abort);
+    outgoing.on('close', () => signal.removeEventListener('abort', abort));
+    outgoing.on('error', reject).end(body);
+  });
+
+function answerOf(incoming: IncomingMessage): FetchAnswer {
+  const { statusCode = 0, statusMessage = '', headers } = incoming;
+  return {
+    status: statusCode,
+    statusText: statusMessage,
+    headers: { get: (name) => headers[name]?.toString() ?? null },
+    get body() {
+      return process.getBuiltinModule('node:stream').Readable.toWeb(incoming) as ReadableStream<Uint8Array>;
+    },
+    arrayBuffer: () =>
+      new Promise((resolve, reject) => {
+        const parts: Uint8Array[] = [];
+        incoming.on('data', (part: Uint8Array) => parts.push(part));
+        incoming.on('end', () => resolve(joined(parts))).on('error', reject);
+      }),
+  };
+}

@@ -1,0 +1,133 @@
+import { Body, Controller, Get, HttpCode, Param, Post, Query, Res, type StreamableFile } from '@nestjs/common';
+import { ApiAcceptedResponse, ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
+import type { FastifyReply } from 'fastify';
+import type { z } from 'zod';
+import type { Hash } from '../../consensus/codec.js';
+import { Caller, callerSignal } from '../common/caller-signal.js';
+import { hashText } from '../common/http-input.js';
+import { HttpProblem } from '../common/http-problem.js';
+import { Reads, Writes } from '../common/operation.js';
+import { answerBytes, answerText, rawContent } from '../common/raw-format.js';
+import { entrySchema, type EntryInput } from '../mempool/entry-input.js';
+import {
+  anyReceiptSchema,
+  transactionFormatQuerySchema,
+  transactionStatusSchema,
+  type Receipt,
+  type Receipts,
+  type TransactionStatus,
+} from '../mempool/mempool-schemas.js';
+import { MempoolService } from '../mempool/mempool.service.js';
+import { readArmour } from '../mempool/signature-input.js';
+import { transactionNotFound } from '../mempool/transaction-not-found.js';
+import { TransactionQueries } from '../mempool/transaction-queries.js';
+import { DEFAULT_WAIT_MS, waitQuerySchema, type WaitQuery } from './wait-schemas.js';
+import { WaitingService } from './waiting.service.js';
+
+const transactionQuerySchema = waitQuerySchema
+  .safeExtend(transactionFormatQuerySchema.shape)
+  .refine(({ wait, format = 'json' }) => wait === undefined || format === 'json', {
+    path: ['format'],
+    error: 'cannot be combined with wait: wait first, then request this format',
+  });
+
+const WAIT_REFUSALS =
+  'With `wait`: 409 `no-members` for `final` and `proof` in a network without members, 409 `log-split` after two final blocks have contradicted each other, 503 `too-many-waiting` above `http.max_waiting_requests`.';
+
+@ApiTags('transactions')
+@Controller()
+export class EntriesController {
+  constructor(
+    private readonly mempool: MempoolService,
+    private readonly queries: TransactionQueries,
+    private readonly waiting: WaitingService,
+  ) {}
+
+  @Post('blocks')
+  @HttpCode(202)
+  @Writes({ query: waitQuerySchema })
+  @ApiOperation({
+    summary: 'Post an entry, or a list of entries',
+    description: `The answer comes once all entries are on disk. They are mined later, by any node of the network. An entry that is posted again, with the same data, timestamp and salt, or with the same data and signature, is the same entry with the same id. ${WAIT_REFUSALS}`,
+  })
+  @ApiAcceptedResponse({
+    description: 'In the mempool, or in the chain already. With `wait`: stored, but the wait ended before its goal',
+    standardSchema: anyReceiptSchema,
+  })
+  @ApiOkResponse({ description: 'The goal of `wait` is reached', standardSchema: anyReceiptSchema })
+  @ApiOkResponse({
+    description: 'With `wait=proof` and one entry: its tlog-proof',
+    content: { 'text/plain': { schema: { type: 'string' } } },
+  })
+  async submitEntry(
+    @Body({ schema: entrySchema }) entry: EntryInput,
+    @Query({ schema: waitQuerySchema }) { wait: goal, timeoutMs = DEFAULT_WAIT_MS }: WaitQuery,
+    @Caller() caller: AbortSignal,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<Receipt | Receipts | string> {
+    const isList = typeof entry.data !== 'string';
+    if (goal === undefined) {
+      const ids = await this.#post(entry, caller);
+      const status = this.queries.statusOf(ids);
+      return isList ? { ids, status } : { id: ids[0]!, status };
+    }
+    const outcome = await this.waiting.wait({ goal, timeoutMs, caller }, () => this.#post(entry, caller));
+    const { ids, isReached, progress, proofs } = outcome;
+    if (isReached) void reply.status(200);
+    if (isList) return { ids: [...ids], ...progress, ...(proofs && { proofs: [...proofs] }) };
+    return proofs?.[0] ?? { id: ids[0]!, ...progress };
+  }
+
+  @Get('transactions/:id')
+  @Reads({ query: transactionQuerySchema })
+  @ApiOperation({ summary: 'One transaction: its content, and whether a block holds it', description: WAIT_REFUSALS })
+  @ApiOkResponse({ description: 'The transaction', standardSchema: transactionStatusSchema })
+  @ApiOkResponse(
+    rawContent('The bytes that its id is the hash of; the SSH signature of a signed entry; or its tlog-proof'),
+  )
+  @ApiAcceptedResponse({ description: 'The wait ended before its goal', standardSchema: transactionStatusSchema })
+  async getTransaction(
+    @Param('id', { schema: hashText('a transaction id') }) id: string,
+    @Query({ schema: transactionQuerySchema }) query: z.infer<typeof transactionQuerySchema>,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<TransactionStatus | StreamableFile | string> {
+    const { format = 'json', wait: goal, timeoutMs = DEFAULT_WAIT_MS } = query;
+    if (format === 'sig') {
+      const armour = found(id, this.queries.armour(id));
+      if (armour === null) throw new HttpProblem(404, 'entry-not-signed', `entry ${id} is not signed`);
+      return answerText(armour);
+    }
+    if (format !== 'json') return answerBytes(found(id, this.queries.bytes(id)), format);
+    const status = found(id, this.queries.status(id));
+    if (goal === undefined) return status;
+    // A waiting request must not keep other reads from starting.
+    reply.request.endWork?.();
+    const request = { goal, timeoutMs, caller: callerSignal(reply) };
+    const { isReached, progress, proofs } = await this.waiting.wait(request, () => [id]);
+    if (!isReached) void reply.status(202);
+    return proofs?.[0] ?? { ...status, ...progress };
+  }
+
+  /** Resolves with the ids once the entries are on disk. */
+  async #post({ data, timestamp: timestampMs, salt, signature }: EntryInput, caller: AbortSignal): Promise<Hash[]> {
+    if (typeof data === 'string') {
+      const { id } =
+        signature === undefined
+          ? await this.mempool.submit(data, { timestampMs, salt })
+          : await this.mempool.submitSigned(data, readArmour(signature, this.queries.genesis));
+      return [id];
+    }
+    const entries = data.map((item, index) => {
+      if (typeof item === 'string') return { data: item, timestampMs, salt };
+      const { signature: own } = item;
+      const signed = own === undefined ? own : readArmour(own, this.queries.genesis, `data.${index}.signature`);
+      return { data: item.data, timestampMs: item.timestamp ?? timestampMs, salt: item.salt ?? salt, signed };
+    });
+    return (await this.mempool.submitAll(entries, {}, caller)).map(({ id }) => id);
+  }
+}
+
+function found<T>(id: Hash, value: T | undefined): T {
+  if (value === undefined) throw transactionNotFound(id, 'on the active chain or in the mempool');
+  return value;
+}

@@ -1,0 +1,164 @@
+import type { BlockNode } from '../../consensus/block-tree.js';
+import type { Hash } from '../../consensus/codec.js';
+import type { TipChange } from '../chain/chain.events.js';
+import type { ChainService } from '../chain/chain.service.js';
+import type { Clock } from '../common/clock.js';
+import { SteppedJob } from '../common/stepped-job.js';
+import type { Goal } from './wait-schemas.js';
+
+/** Waits that one event-loop iteration ends or looks up again. Their responses must not delay the next votes. */
+const STEP_WAITS = 64;
+const RETRY_MS = 1_000;
+
+export interface EntryWatchOptions {
+  readonly chain: Pick<ChainService, 'isActive' | 'transactionsOf'>;
+  readonly clock: Clock;
+  readonly fault: (error: Error) => void;
+  /** The block of the active chain that contains the entry. */
+  readonly blockOf: (id: Hash) => BlockNode | undefined;
+  /** Has this block of the active chain reached the goal? If so, its ancestors have too. */
+  readonly hasReached: (block: BlockNode, goal: Goal) => boolean;
+}
+
+interface Wait {
+  readonly id: Hash;
+  readonly goal: Goal;
+  /** Undefined while the entry is in no block. */
+  block: BlockNode | undefined;
+  readonly end: () => void;
+}
+
+/**
+ * Follows entries into blocks, and blocks to their goals. Waits are indexed by entry until the entry is mined, and by block
+ * afterwards, so a new block or vote costs no query for each wait.
+ */
+export class EntryWatch {
+  readonly #options: EntryWatchOptions;
+  readonly #all = new Set<Wait>();
+  readonly #byEntry = new Map<Hash, Set<Wait>>();
+  readonly #byBlock = new Map<BlockNode, Set<Wait>>();
+  /** Blocks that a reorganisation has connected. They must be read from disk, so each gets a step of its own. */
+  readonly #unread: BlockNode[] = [];
+  readonly #job: SteppedJob;
+  #isDue = false;
+
+  constructor(options: EntryWatchOptions) {
+    const { clock, fault } = options;
+    this.#options = options;
+    this.#job = new SteppedJob({ clock, fault, isDue: () => this.#isDue, step: () => this.#step(), retryMs: RETRY_MS });
+  }
+
+  /**
+   * Resolves when the entry has reached the goal, the time is up, the caller has left, or `endAll` is called.
+   * @returns the entry's block as last seen. The caller must check it: the chain may have changed since.
+   */
+  until(id: Hash, goal: Goal, timeoutMs: number, caller: AbortSignal): Promise<BlockNode | undefined> {
+    const { blockOf, clock, hasReached } = this.#options;
+    const block = blockOf(id);
+    if (timeoutMs <= 0 || caller.aborted || (block && hasReached(block, goal))) return Promise.resolve(block);
+    return new Promise((resolve) => {
+      const end = (): void => {
+        timer.cancel();
+        caller.removeEventListener('abort', end);
+        this.#all.delete(wait);
+        this.#unindex(wait);
+        resolve(wait.block);
+      };
+      const wait: Wait = { id, goal, block, end };
+      const timer = clock.after(timeoutMs, end);
+      caller.addEventListener('abort', end);
+      this.#all.add(wait);
+      this.#index(wait);
+    });
+  }
+
+  onTip({ connected, arrived }: TipChange): void {
+    if (this.#byEntry.size > 0) {
+      for (const block of connected) {
+        const transactions = arrived.get(block)?.transactions;
+        if (transactions === undefined) this.#unread.push(block);
+        else for (const { id } of transactions) this.#onMined(id, block);
+      }
+    }
+    this.wake();
+  }
+
+  /** Blocks may have reached their goals. */
+  wake(): void {
+    if (this.#byBlock.size + this.#unread.length === 0) return;
+    this.#isDue = true;
+    this.#job.soon();
+  }
+
+  /** Ends the waits for these goals immediately. */
+  endAll(isAffected: (goal: Goal) => boolean): void {
+    for (const wait of this.#all) if (isAffected(wait.goal)) wait.end();
+  }
+
+  stop(): void {
+    this.endAll(() => true);
+    this.#isDue = false;
+    this.#job.cancel();
+  }
+
+  #step(): void {
+    const { blockOf, chain, hasReached } = this.#options;
+    this.#readNextBlock();
+    let budget = STEP_WAITS;
+    for (const [block, waits] of this.#byBlock) {
+      const isActive = chain.isActive(block);
+      const reached = new Map<Goal, boolean>();
+      for (const wait of waits) {
+        if (isActive) {
+          if (!reached.has(wait.goal)) reached.set(wait.goal, hasReached(block, wait.goal));
+          if (reached.get(wait.goal) === false) continue;
+        }
+        if (budget-- === 0) return;
+        if (isActive) wait.end();
+        else this.#move(wait, blockOf(wait.id));
+      }
+    }
+    // A wait that has moved may have joined a block that this step had passed already.
+    this.#isDue = budget < STEP_WAITS ? this.#byBlock.size + this.#unread.length > 0 : this.#unread.length > 0;
+  }
+
+  #readNextBlock(): void {
+    const { chain } = this.#options;
+    const block = this.#unread.shift();
+    if (block === undefined || this.#byEntry.size === 0 || !chain.isActive(block)) return;
+    const transactions = chain.transactionsOf(block);
+    for (let next = transactions.next(); next.done !== true; next = transactions.next()) {
+      this.#onMined(next.value.id, block);
+    }
+  }
+
+  #onMined(id: Hash, block: BlockNode): void {
+    const waits = this.#byEntry.get(id);
+    if (waits !== undefined) for (const wait of waits) this.#move(wait, block);
+  }
+
+  #move(wait: Wait, block: BlockNode | undefined): void {
+    this.#unindex(wait);
+    wait.block = block;
+    this.#index(wait);
+  }
+
+  #index(wait: Wait): void {
+    if (wait.block === undefined) addTo(this.#byEntry, wait.id, wait);
+    else addTo(this.#byBlock, wait.block, wait);
+  }
+
+  #unindex(wait: Wait): void {
+    if (wait.block === undefined) removeFrom(this.#byEntry, wait.id, wait);
+    else removeFrom(this.#byBlock, wait.block, wait);
+  }
+}
+
+function addTo<Key>(index: Map<Key, Set<Wait>>, key: Key, wait: Wait): void {
+  index.set(key, (index.get(key) ?? new Set<Wait>()).add(wait));
+}
+
+function removeFrom<Key>(index: Map<Key, Set<Wait>>, key: Key, wait: Wait): void {
+  const waits = index.get(key);
+  if (waits?.delete(wait) === true && waits.size === 0) index.delete(key);
+}

@@ -1,0 +1,15 @@
+import { Module } from '@nestjs/common';
+import { ChainModule } from '../chain/chain.module.js';
+import { LogModule } from '../log/log.module.js';
+import { MembersModule } from '../members/members.module.js';
+import { MempoolModule } from '../mempool/mempool.module.js';
+import { EntriesController } from './entries.controller.js';
+import { WaitingService } from './waiting.service.js';
+
+/** The routes that post and read an entry, and can wait until it is confirmed, final or signed. */
+@Module({
+  imports: [ChainModule, MempoolModule, MembersModule, LogModule],
+  controllers: [EntriesController],
+  providers: [WaitingService],
+})
+export class WaitingModule {}
