@@ -6,7 +6,8 @@ const LOOPBACK = /^http:\/\/(localhost|127(\.\d+){3}|\[::1\])(:\d+)?(\/|$)/;
 /** Shorter than the time for which servers and proxies keep an idle connection. */
 const IDLE_MS = 4_000;
 
-const originalFetch = globalThis.fetch;
+/** Node's own `fetch`; undefined in browsers, and if the program has replaced it before this module was loaded. */
+const builtInFetch = String(globalThis.fetch).includes('undici') ? globalThis.fetch : undefined;
 /** For this machine without a proxy, whatever NODE_USE_ENV_PROXY says. Elsewhere Node's own agents are used. */
 let direct: Agent | undefined;
 
@@ -16,7 +17,7 @@ let direct: Agent | undefined;
  */
 export const defaultFetch: Fetch = (address, init) => {
   const isNode = globalThis.process?.getBuiltinModule !== undefined;
-  const isDirect = isNode && globalThis.fetch === originalFetch && LOOPBACK.test(address);
+  const isDirect = isNode && globalThis.fetch === builtInFetch && LOOPBACK.test(address);
   return isDirect ? nodeFetch(address, init) : globalThis.fetch(address, init);
 };
 
@@ -25,8 +26,8 @@ export const nodeFetch: Fetch = (address, { method, headers, body, signal }) =>
   new Promise((resolve, reject) => {
     signal.throwIfAborted();
     // Not imported, because this file is also bundled for browsers.
-    const http = process.getBuiltinModule('node:http');
-    const { request } = address.startsWith('https:') ? process.getBuiltinModule('node:https') : http;
+    const http = globalThis.process.getBuiltinModule('node:http');
+    const { request } = address.startsWith('https:') ? globalThis.process.getBuiltinModule('node:https') : http;
     const options: RequestOptions = { method, headers: { accept: 'application/json', ...headers } };
     if (LOOPBACK.test(address)) {
       options.agent = direct ??= new http.Agent({ keepAlive: true, maxFreeSockets: Infinity, timeout: IDLE_MS });
@@ -46,7 +47,7 @@ function answerOf(incoming: IncomingMessage): FetchAnswer {
     statusText: statusMessage,
     headers: { get: (name) => headers[name]?.toString() ?? null },
     get body() {
-      return process.getBuiltinModule('node:stream').Readable.toWeb(incoming) as ReadableStream<Uint8Array>;
+      return globalThis.process.getBuiltinModule('node:stream').Readable.toWeb(incoming) as ReadableStream<Uint8Array>;
     },
     arrayBuffer: () =>
       new Promise((resolve, reject) => {

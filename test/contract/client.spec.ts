@@ -85,6 +85,8 @@ const ANSWERS = {
 
 /** The query parameters of each route that has any. */
 const QUERIES = {
+  'POST /blocks': ['wait', 'timeoutMs'],
+  'GET /transactions/:id': ['wait', 'timeoutMs'],
   'GET /chain': ['from', 'limit'],
   'GET /chain/pace': ['blocks'],
   'GET /headers': ['from', 'limit'],
@@ -263,7 +265,7 @@ const CALLS: { readonly [M in Method]: (client: MinichainClient) => unknown } = 
   liftBan: (client) => client.liftBan('host:127.0.0.2'),
   sync: (client) => client.sync(),
   mine: (client) => client.mine(2),
-  submit: (client) => client.submit('x'),
+  submit: (client) => client.submit('x', { final: true }),
   submitAll: (client) => client.submitAll(['x']),
   waitFor: (client) => client.waitFor(ID, { timeoutMs: 0 }),
   events: (client) => client.events({ lastEventId: 'a-1', onBreak: giveUp }).next(),

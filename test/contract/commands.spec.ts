@@ -21,6 +21,7 @@ const NOT_RUN: readonly (readonly [RegExp, string])[] = [
   [/--tls|minichain start|--config config/, 'a node or cluster of its own: test/integration and src/cli run these'],
   [/\.cookie/, 'needs a node with JSON-RPC: opentimestamps.spec.ts and rpc-server.spec.ts run these'],
   [/--members (members|auditor)/, 'needs members: test/integration/tlog.spec.ts runs these'],
+  [/wait=proof/, 'needs members: src/node/waiting/waiting.spec.ts runs this'],
   [/minichain play/, 'nodes of its own: play.spec.ts runs these'],
   [/completion (bash|zsh|fish)/, 'for an interactive shell: src/cli/completion runs these'],
   [/^npx node examples|\.git\/hooks|<id>/, 'examples.spec.ts runs these'],

@@ -104,6 +104,16 @@ export const accept: Route = (body) => {
   return { status: 202, body: { id, status: 'pending' } };
 };
 
+/** As a node of an earlier release answers `?wait=`. */
+const CANNOT_WAIT: ReturnType<Route> = {
+  status: 400,
+  body: { detail: 'unknown query parameter "wait"', code: 'invalid-request' },
+};
+
+function notFound({ url }: IncomingMessage): ReturnType<Route> {
+  return { status: 404, body: { detail: `no route ${url}`, code: 'not-found' } };
+}
+
 /** A real HTTP server that answers as the routes ("GET /status", "GET /transactions/:id") say; its address. */
 export async function serve(routes: Record<string, Route>, ports: readonly number[] = [0]): Promise<string> {
   const own = createServer((request, response) => void answer(request, response));
@@ -111,10 +121,7 @@ export async function serve(routes: Record<string, Route>, ports: readonly numbe
     const body = await text(request);
     const name = `${request.method} ${request.url}`;
     const route = routes[name] ?? routes[name.replace(/[0-9a-f]{64}/, ':id')];
-    const reply = route?.(body, request) ?? {
-      status: 404,
-      body: { detail: `no route ${request.url}`, code: 'not-found' },
-    };
+    const reply = route?.(body, request) ?? (name.includes('?wait=') ? CANNOT_WAIT : notFound(request));
     response.writeHead(reply.status ?? 200, { 'content-type': 'application/json', ...reply.headers });
     response.end(typeof reply.body === 'string' ? reply.body : JSON.stringify(reply.body));
   }

@@ -97,7 +97,8 @@ export class OpenConnections {
         socket.destroy();
         return;
       }
-      const renews = this.#places.countOf(client) >= this.limits.perAddress;
+      const { perClient, remote } = this.#places.limits;
+      const renews = this.#places.countOf(client) >= Math.min(perClient, remote);
       if (renews && this.#waste.take(client, nowMs, RENEWAL_COST) > 0) this.#turnAway(client);
     }
     if (!this.#places.take(client, socket)) {

@@ -1,5 +1,11 @@
+import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
+import { fencesOf } from '../../../test/support/manual.js';
 import { memberFolder, writeMembers } from '../../../test/support/members.js';
+import { needOf } from '../../../test/support/programs.js';
 import { copyBlocks, startRestApp, type RestApp } from '../../../test/support/rest-app.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
 import { waitFor } from '../../../test/support/wait.js';
@@ -66,6 +72,17 @@ it('one post returns the proof of an entry, or the proofs of a list', async () =
   expect(readTlogProof((await rest.get(`/transactions/${entry.id}?wait=proof`)).text).entry.id).toBe(entry.id);
   const { json } = await rest.post('/blocks?wait=proof', { data: ['one', 'two'] });
   expect(json.proofs.map((proof: string) => readTlogProof(proof).entry.id)).toEqual(json.ids);
+});
+
+const need = needOf('bash', 'curl');
+
+it.skipIf(need.isMissing)(`the curl call of the manual saves a proof${need.note}`, async () => {
+  const [rest, cwd] = [await startNode(['alice'], AUTO_MINE), temporaryDirectory()];
+  const fence = fencesOf('docs/shared-log.md').find(({ text }) => text.includes('wait=proof'));
+  const command = String(fence?.text).replace('localhost:8091', urlOf(rest));
+  expect((await promisify(execFile)('bash', ['-c', command], { cwd })).stdout).toBe('200\n');
+  const { entry } = readTlogProof(readFileSync(join(cwd, 'shipment.tlog-proof'), 'utf8'));
+  expect(entry).toMatchObject({ data: 'shipment 17 loaded' });
 });
 
 it.each(['final', 'proof'])('wait=%s times out with the id while too few members vote', async (goal) => {
