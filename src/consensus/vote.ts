@@ -15,6 +15,7 @@ export interface SignedVote extends Vote {
 /** Entries are signed behind "SSHSIG", so no signature can be taken for one of the other kind. */
 const DOMAIN = Buffer.from('minichain vote');
 const ANSWER = Buffer.from('minichain answer');
+const CLAIM = Buffer.from('minichain mining');
 
 /** What the member signs: 87 bytes. */
 function bytesOf({ kind, round, source, hash }: Omit<Vote, 'member'>, versionId: string): Buffer {
@@ -49,6 +50,13 @@ export function answerBytes(genesis: Hash, asked: bigint, list: Uint8Array, sign
   number.writeBigUInt64LE(asked);
   const votes = sha256(Buffer.concat(signatures));
   return Buffer.concat([ANSWER, hashToBytes(genesis), number, list, votes]);
+}
+
+/** What a member signs to claim the mining of everybody's entries. */
+export function claimBytes(genesis: Hash, term: number): Buffer {
+  const number = Buffer.alloc(8);
+  number.writeBigUInt64LE(BigInt(term));
+  return Buffer.concat([CLAIM, hashToBytes(genesis), number]);
 }
 
 export function signVote(vote: Vote, key: OwnKey, versionId: string): SignedVote {

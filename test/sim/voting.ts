@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { memberFolder, writeMembers } from '../support/members.js';
 import { watchDisk } from './disk-watch.js';
 import { restoreRecord, showJunk, splitTwins, troubleDisk } from './member-troubles.js';
+import { censor, leadOf } from './mining-faults.js';
 import { happen } from './random.js';
 import type { Scenario } from './scenario.js';
 import { watchVotes } from './vote-watch.js';
@@ -10,12 +11,12 @@ import { watchVotes } from './vote-watch.js';
 const STEPS = 40;
 const HOUR_MS = 3_600_000;
 
-type Trouble = 'none' | 'twin' | 'junk' | 'lost votes' | 'old record' | 'bad disk' | 'fast clock';
+type Trouble = 'none' | 'twin' | 'junk' | 'lost votes' | 'old record' | 'bad disk' | 'fast clock' | 'censor';
 
 /**
  * Three to seven members vote while anything happens. In some runs one of them lies: a second node votes with its key, or
  * somebody signs anything with it. In others one loses its record of votes or gets an old copy of it, its disk fails and
- * loses power, or its clock is hours fast for a while.
+ * loses power, or its clock is hours fast for a while, or it keeps claiming the mining and leaves out others' entries.
  */
 export const votingWith = (troubles: readonly Trouble[]): Scenario => ({
   name: 'members',
@@ -59,6 +60,10 @@ export const votingWith = (troubles: readonly Trouble[]): Scenario => ({
       if (disk !== undefined) await troubleDisk(net, dice, first, disk);
       if (trouble === 'twin' && (step === from || step === to)) await splitTwins(net, dice, voters);
       if (trouble === 'junk' && dice.next() < 0.3) showJunk(net, dice, first);
+      if (trouble === 'censor' && !net.dead.includes(first)) {
+        censor(net.node(first));
+        leadOf(net.node(first)).take();
+      }
       await happen({ net, dice, names: all }, step).catch((error: Error) => {
         // A node whose clock was set back refuses to mine on its own blocks from the future.
         if (trouble === 'fast clock' && error.message.includes('ahead of our clock')) return;
@@ -79,4 +84,5 @@ export const members = votingWith([
   'bad disk',
   'bad disk',
   'fast clock',
+  'censor',
 ]);

@@ -100,6 +100,9 @@ export const membersSchema = z
     final: finalBlockSchema,
     list: z.string().nullable().meta({ description: 'SHA-256 over the names and keys that vote.' }),
     members: z.array(memberSchema),
+    miner: z.string().nullable().optional().meta({
+      description: "The member that mines everybody's entries; null if this node knows of none.",
+    }),
     versions: z.array(versionSchema).optional().meta({
       description: 'All versions of the member list that this node knows. The last one is in force.',
     }),

@@ -2,6 +2,7 @@ import type { BlockNode } from '../../consensus/block-tree.js';
 import type { Version } from '../../consensus/membership/version.js';
 import type { SignedVote } from '../../consensus/vote.js';
 import type { EventHub } from '../common/event-hub.js';
+import type { MiningClaim } from './mining-lead.js';
 
 export interface MembersEventMap {
   /** New votes of this node's member. They are on disk. */
@@ -14,6 +15,10 @@ export interface MembersEventMap {
   readonly recovered: undefined;
   /** This version is in force now, or the node has another reason to request the votes of its peers again. */
   readonly version: Version;
+  /** A new claim of this node's member to mine everybody's entries. */
+  readonly claim: MiningClaim;
+  /** The member with this name mines from now on. */
+  readonly miner: string;
   /** The text of a new alarm. */
   readonly alarm: string;
 }

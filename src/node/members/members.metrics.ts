@@ -41,6 +41,18 @@ export class MembersMetrics {
       },
     });
     new Gauge({
+      name: 'minichain_member_mining',
+      help: "1 for the member that mines everybody's entries, as far as this node knows.",
+      labelNames: ['member'],
+      registers: [registry],
+      collect() {
+        this.reset();
+        for (const member of membership.parts.voters.names) {
+          this.set({ member }, Number(member === membership.lead.member));
+        }
+      },
+    });
+    new Gauge({
       name: 'minichain_finality_obstacle',
       help: '1 while this reason keeps blocks from becoming final here, or the member of this node from voting.',
       labelNames: ['reason'],

@@ -109,6 +109,7 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
       final: finalBlock === undefined ? null : placeOf(finalBlock),
       list: this.voters?.digest ?? null,
       members: this.members(),
+      miner: this.membership?.lead.member ?? null,
       ...(report && { versions: report.versions, pending: report.pending, file: report.file, notes: report.notes }),
       problem,
       obstacles: this.membership?.parts.obstacles.all ?? [],

@@ -12,6 +12,7 @@ import { Endorsements } from './endorsements.js';
 import { HistoryKeeper, type KeptHistory } from './history-keeper.js';
 import type { ListFile } from './list-file.js';
 import { Migration } from './migration.js';
+import { MiningLead } from './mining-lead.js';
 import { openRecord } from './open-record.js';
 import type { RecordKeeper } from './record-keeper.js';
 import type { RecoveryState } from './recovery.js';
@@ -31,6 +32,7 @@ export interface MemberResponse extends ListStatus {
 export class Membership {
   readonly alarms: Alarms;
   readonly migration: Migration;
+  readonly lead: MiningLead;
   readonly #deps: MemberDeps;
   readonly #histories: HistoryKeeper;
   readonly #keeper: RecordKeeper;
@@ -54,6 +56,7 @@ export class Membership {
     const { chain, clock, config, database, events, log } = deps;
     this.alarms = new Alarms(log, events);
     this.migration = new Migration(clock);
+    this.lead = new MiningLead({ clock, events, network: chain.genesis.hash, parts: () => this.#parts });
     this.#histories = new HistoryKeeper(database, chain.genesis.hash, config.members.votesPath);
     const stored = this.#histories.load();
     const { keeper, state } = openRecord(deps, stored?.history);

@@ -5,7 +5,7 @@ import type { MemberKey } from '../../consensus/membership/version.js';
 import type { OwnKey } from '../../consensus/private-key.js';
 import { cosign } from '../../consensus/proofs/log/checkpoint.js';
 import { bytesToSign, signatureNamespace, type KeyAndSignature } from '../../consensus/ssh-signature.js';
-import { answerBytes, signVote, type SignedVote } from '../../consensus/vote.js';
+import { answerBytes, claimBytes, signVote, type SignedVote } from '../../consensus/vote.js';
 import type { RecordKeeper } from './record-keeper.js';
 import type { Recovery } from './recovery.js';
 import { isPinned, type PinnedList } from './version-zero.js';
@@ -98,6 +98,11 @@ export class SigningGate {
   /** Exempt, because two recovering members would otherwise wait for each other. */
   signResponse(nonce: bigint, list: Uint8Array, votes: readonly Uint8Array[]): KeyAndSignature | undefined {
     return this.member === undefined ? undefined : this.#sign(answerBytes(this.#options.network, nonce, list, votes));
+  }
+
+  /** Exempt, because a claim says nothing about any block. */
+  signMiningClaim(term: number): KeyAndSignature | undefined {
+    return this.member === undefined ? undefined : this.#sign(claimBytes(this.#options.network, term));
   }
 
   /** Exempt, because the version is on disk before it is in force. */

@@ -1,7 +1,7 @@
 import { Worker } from 'node:worker_threads';
 import type { Logger } from '../common/logger.js';
 import type { Hasher, SearchResult } from './hasher.js';
-import { loadKernel, type KernelKind, type KernelSource } from './kernel/kernel.js';
+import { createKernel, loadKernel, type Kernel, type KernelKind, type KernelSource } from './kernel/kernel.js';
 
 /** What a mining thread gets when it starts. */
 export interface HashWorkerData {
@@ -38,6 +38,8 @@ export interface HashPoolOptions {
   readonly nonces?: number;
   /** See Hasher.limit; default 0. */
   readonly maxHashRate?: number;
+  /** Whether the calling thread tries an easy target itself, which is faster than a round trip to a thread. */
+  readonly triesEasyTargets?: boolean;
 }
 
 interface Thread {
@@ -64,6 +66,9 @@ const LIMIT_OFFSET = 8;
 const DEFAULT_NONCES = 2 ** 32;
 const MAX_JOB_ID = 0x7fff_ffff;
 const MAX_CRASHES = 3;
+/** A target whose top 16 bits are at least this takes at most 1,024 hashes on average, well under a millisecond. */
+const MIN_EASY_TARGET = 0x40;
+const EASY_NONCES = 8_192;
 
 /**
  * Searches with worker threads, each of which has its part of the nonces. Changing one word of shared memory, which the
@@ -79,6 +84,8 @@ export class HashPool implements Hasher {
   #threads: Thread[] = [];
   #search: PoolSearch | undefined;
   #lastJobId = 0;
+  #ownKernel: Kernel | undefined;
+  #ownHashes = 0;
 
   constructor(options: HashPoolOptions) {
     this.#options = options;
@@ -91,7 +98,7 @@ export class HashPool implements Hasher {
   get hashesDone(): number {
     let sum = 0n;
     for (let index = 0; index < this.#options.threads; index++) sum += this.#counter(index, 0);
-    return Number(sum);
+    return Number(sum) + this.#ownHashes;
   }
 
   async start(): Promise<void> {
@@ -118,6 +125,8 @@ export class HashPool implements Hasher {
   search(header: Buffer, target: Buffer): Promise<SearchResult> {
     this.cancel();
     if (this.#threads.length === 0) return Promise.reject(new Error('no mining thread runs'));
+    const nonce = this.#tryEasyTarget(header, target);
+    if (nonce !== undefined) return Promise.resolve({ kind: 'found', nonce });
     this.#lastJobId = (this.#lastJobId % MAX_JOB_ID) + 1;
     const id = this.#lastJobId;
     const nonces = this.#options.nonces ?? DEFAULT_NONCES;
@@ -140,6 +149,16 @@ export class HashPool implements Hasher {
     const threads = this.#threads;
     this.#threads = [];
     await Promise.all(threads.map((thread) => thread.worker.terminate()));
+  }
+
+  #tryEasyTarget(header: Buffer, target: Buffer): number | undefined {
+    const isEasy = target.readUInt16LE(30) >= MIN_EASY_TARGET;
+    if (this.#options.triesEasyTargets !== true || !isEasy || this.#hashesPerSecond > 0) return undefined;
+    this.#ownKernel ??= createKernel(this.#source!);
+    this.#ownKernel.setJob(header, target);
+    const nonce = this.#ownKernel.scan(0, EASY_NONCES);
+    this.#ownHashes += nonce < 0 ? EASY_NONCES : nonce + 1;
+    return nonce < 0 ? undefined : nonce;
   }
 
   #spawn(index: number): Worker {

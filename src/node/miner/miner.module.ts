@@ -5,6 +5,7 @@ import type { Clock } from '../common/clock.js';
 import type { Logger } from '../common/logger.js';
 import { CLOCK, LOGGER, NODE_CONFIG } from '../common/tokens.js';
 import type { NodeConfig } from '../config/node-config.js';
+import { MembersModule } from '../members/members.module.js';
 import { MempoolModule } from '../mempool/mempool.module.js';
 import { MempoolService } from '../mempool/mempool.service.js';
 import { SafetyQueries } from './entry-safety.js';
@@ -21,7 +22,7 @@ import { SafetyController } from './safety.controller.js';
 function createHasher({ blockchain: { threads, maxHashRate } }: NodeConfig, log: Logger, clock: Clock): Hasher {
   return threads === 0
     ? new InlineHasher({ clock, maxHashRate })
-    : new HashPool({ threads, log: log.child({ module: 'miner' }), maxHashRate });
+    : new HashPool({ threads, log: log.child({ module: 'miner' }), maxHashRate, triesEasyTargets: true });
 }
 
 const safety = {
@@ -37,7 +38,7 @@ const safety = {
 };
 
 @Module({
-  imports: [ChainModule, MempoolModule],
+  imports: [ChainModule, MembersModule, MempoolModule],
   controllers: [MinerController, SafetyController],
   providers: [
     safety,

@@ -13,6 +13,7 @@ import {
 } from '../../../test/support/chain-builders.js';
 import { watchSyncs } from '../../../test/support/commit-syncs.js';
 import { VirtualClock } from '../../../test/support/virtual-clock.js';
+import { EventHub } from '../common/event-hub.js';
 import type { Random } from '../common/random.js';
 import type { MineEmptyBlocks, NodeConfig } from '../config/node-config.js';
 import type { BlockNode } from '../../consensus/block-tree.js';
@@ -20,6 +21,7 @@ import { decodeHeader, type BlockHeader } from '../../consensus/header.js';
 import { createParams, type ConsensusParams } from '../../consensus/params.js';
 import { RuleError } from '../../consensus/rule-error.js';
 import type { VerifiedBlock } from '../../consensus/verify-block.js';
+import type { MembersService } from '../members/members.service.js';
 import { DatabaseBusyError } from '../storage/storage-errors.js';
 import type { Hasher, SearchResult } from './hasher.js';
 import { InlineHasher } from './inline-hasher.js';
@@ -109,7 +111,8 @@ function startMiner<H extends Hasher>(hasher: H, options: RigOptions = {}): Rig<
   const log = pino({ level: 'info' }, { write: (line) => void logged.push(JSON.parse(line)) });
   const { chain, mempool, faults, registry } = node;
   const metrics = new MinerMetrics(registry);
-  const miner = new MinerService(config, clock, random, log, hasher, chain, mempool, faults, metrics);
+  const noMembers = { events: new EventHub(faults.report) } as unknown as MembersService;
+  const miner = new MinerService(config, clock, random, log, hasher, chain, mempool, faults, metrics, noMembers);
   miner.onApplicationBootstrap();
   closers.push(async () => {
     await miner.beforeApplicationShutdown();

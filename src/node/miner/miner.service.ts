@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Inject, Injectable, type BeforeApplicationShutdown, type OnApplicationBootstrap } from '@nestjs/common';
+import type { TipChange } from '../chain/chain.events.js';
 import { ChainService } from '../chain/chain.service.js';
 import type { Clock } from '../common/clock.js';
 import { EventHub, type EventSource } from '../common/event-hub.js';
@@ -9,11 +10,13 @@ import type { Random } from '../common/random.js';
 import { CLOCK, LOGGER, NODE_CONFIG, RANDOM } from '../common/tokens.js';
 import type { MineEmptyBlocks, NodeConfig } from '../config/node-config.js';
 import type { BlockNode } from '../../consensus/block-tree.js';
+import { MembersService } from '../members/members.service.js';
 import { MempoolService } from '../mempool/mempool.service.js';
 import { BlockSearch } from './block-search.js';
 import { sealTemplate } from './block-template.js';
 import { FoundBlocks } from './found-blocks.js';
 import { HASHER, type Hasher } from './hasher.js';
+import { MemberMining } from './member-mining.js';
 import { MineQueue } from './mine-queue.js';
 import type { MinerEventMap, SearchEnd, SearchStarted } from './miner.events.js';
 import { MinerMetrics } from './miner.metrics.js';
@@ -56,6 +59,8 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
   #maxHashRate: number;
   readonly #log: Logger;
   readonly #policy: MiningPolicy;
+  /** Undefined in a network without members. */
+  readonly #memberMining: MemberMining | undefined;
   readonly #templates: TemplateSource;
   readonly #search: BlockSearch;
   readonly #backoff: RetryBackoff;
@@ -77,11 +82,25 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
     private readonly mempool: MempoolService,
     faults: Faults,
     metrics: MinerMetrics,
+    private readonly members: MembersService,
   ) {
     this.#events = new EventHub(faults.report);
     this.#maxHashRate = blockchain.maxHashRate;
     this.#log = log.child({ module: 'miner' });
+    const { membership } = members;
+    this.#memberMining =
+      membership &&
+      new MemberMining({
+        membership,
+        chain,
+        mempool,
+        clock,
+        log: this.#log,
+        hashRates: () => ({ measured: this.#search.hashesPerSecond, limit: this.#maxHashRate }),
+        onDue: this.#wake,
+      });
     this.#policy = new MiningPolicy({
+      members: this.#memberMining,
       settings: blockchain,
       requests: this.#requests,
       mempool,
@@ -119,6 +138,12 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
         this.#wake();
       }),
       this.mempool.events.on('settled', this.#wake),
+      this.members.events.on('final', this.#wake),
+      this.members.events.on('version', this.#wake),
+      this.members.events.on('miner', (member) => {
+        this.#memberMining?.onNewLead(member);
+        this.#wake();
+      }),
     );
     this.#wake();
   }
@@ -215,7 +240,8 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
     if (!isEnding) this.#requests.dismiss();
   }
 
-  readonly #onTip = (): void => {
+  readonly #onTip = (change: TipChange): void => {
+    this.#memberMining?.onTip(change);
     this.#policy.onTip();
     this.#search.cancel('stale');
     this.#wake();
@@ -252,6 +278,7 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
     const template = await this.#templates.next();
     const reason = this.#reason;
     if (reason === undefined) return;
+    if (reason === 'own-entries' || reason === 'others-entries') this.#memberMining?.onMiningEntries();
     const started = { parent: template.parent, entries: template.transactions.length - 1, reason };
     const searching = this.#search.run(template);
     this.#events.emit('started', started);

@@ -12,7 +12,7 @@ const OTHERS_ENTRIES_DELAY_MS: DelayMs = [300, 900];
 
 /**
  * Why a node mines now: somebody asked for a block; entries that were posted here, or that a reorganisation gave back,
- * wait; only entries of other nodes wait, and have for a while; it mines all the time; a tie has lasted for a while; the newest
+ * wait; only entries of other nodes wait (for a while, unless this is the mining member); it mines all the time; a tie has lasted for a while; the newest
  * entry lacks confirmations, and no block has come for a while.
  */
 export type MiningReason = 'request' | 'own-entries' | 'others-entries' | 'always' | 'tie' | 'settling';
@@ -20,7 +20,23 @@ export type MiningReason = 'request' | 'own-entries' | 'others-entries' | 'alway
 /** When to mine without being asked. */
 export type MiningSettings = Pick<BlockchainSection, 'autoMine' | 'mineEmptyBlocks'>;
 
+/**
+ * `lead`: this node mines everybody's entries. `standby`: another member does. `alone`: no member does, or the network
+ * has none.
+ */
+export type MiningRole = 'lead' | 'standby' | 'alone';
+
+/** What a network with members adds to the policy. */
+export interface MemberRules {
+  readonly role: MiningRole;
+  /** Is it too soon after the previous block for automatic mining? */
+  readonly isPausing: boolean;
+  /** @param mayMine whether automatic mining is allowed. @param hasReason whether it would run, but for a pause. */
+  update(mayMine: boolean, hasReason: boolean): void;
+}
+
 interface MiningPolicyOptions {
+  readonly members?: MemberRules | undefined;
   readonly settings: MiningSettings;
   readonly clock: Clock;
   readonly random: Random;
@@ -62,12 +78,23 @@ export class MiningPolicy {
 
   /** The reason to mine at this moment; undefined = do not mine. */
   get reason(): MiningReason | undefined {
-    const { requests, mempool } = this.#options;
+    const { members, requests } = this.#options;
     if (this.#pausedFor.size > 0) return undefined;
     if (!requests.isEmpty) return 'request';
+    return members?.isPausing === true ? undefined : this.#automaticReason;
+  }
+
+  get #role(): MiningRole {
+    return this.#options.members?.role ?? 'alone';
+  }
+
+  get #automaticReason(): MiningReason | undefined {
+    const { mempool } = this.#options;
     if (!this.#mayMineUnasked()) return undefined;
-    if (mempool.acknowledgedCount > 0) return 'own-entries';
-    if (this.#othersEntries.isDue) return 'others-entries';
+    const role = this.#role;
+    if (role !== 'standby' && mempool.acknowledgedCount > 0) return 'own-entries';
+    if (role === 'lead' && mempool.size > 0) return 'others-entries';
+    if (role === 'alone' && this.#othersEntries.isDue) return 'others-entries';
     if (this.settings.mineEmptyBlocks === 'always') return 'always';
     if (this.#tie.isDue) return 'tie';
     return this.#settling.isDue ? 'settling' : undefined;
@@ -90,6 +117,7 @@ export class MiningPolicy {
     this.#tie.update();
     this.#settling.update();
     this.#othersEntries.update();
+    this.#options.members?.update(this.#mayMineUnasked(), this.#automaticReason !== undefined);
   }
 
   /** The chain has a new tip: what holds at the next update counts as a new reason, with a delay of its own. */
@@ -107,7 +135,7 @@ export class MiningPolicy {
 
   #hasOnlyOthersEntries(): boolean {
     const { mempool } = this.#options;
-    return this.#mayMineUnasked() && mempool.size > 0 && mempool.acknowledgedCount === 0;
+    return this.#role === 'alone' && this.#mayMineUnasked() && mempool.size > 0 && mempool.acknowledgedCount === 0;
   }
 
   #isTied(): boolean {

@@ -20,6 +20,7 @@ import { costOf } from '../link/budget.js';
 import { WireError, type BodyOf } from '../link/messages.js';
 import type { Peer } from '../link/peer.js';
 import { checkCount } from '../link/wire.js';
+import { encodeClaim, takeClaim } from './mining-claims.js';
 import {
   decodeSigned,
   decodeVersionId,
@@ -73,6 +74,7 @@ export class VoteGossip {
     membership.migration.oldPeers = () => [...peers()].filter(isOld).map(({ nodeId }) => nodeId);
     this.#unsubscribe = [
       events.on('votes', (votes) => this.#relay(membership.version.id, votes, [])),
+      events.on('claim', (claim) => this.#relayClaim(encodeClaim(claim))),
       events.on('overdue', () => this.#request(peers())),
       events.on('version', ({ after }) => {
         const commits = membership.commitsThatEnded(after);
@@ -101,6 +103,8 @@ export class VoteGossip {
     const unseen = versionId === membership.version.id ? this.#takeVotes(peer, message.votes) : [];
     const notes = this.#takeSignatures(peer, message.checkpoints);
     if (unseen.length + notes.length > 0) this.#relay(versionId, unseen, notes, peer);
+    const { claim } = message;
+    if (claim && takeClaim(membership.lead, claim, () => peer.budget.charge(COST))) this.#relayClaim(claim, peer);
     if (message.answer !== undefined) this.#takeResponse(message.answer, versionId, message.votes);
     if (membership.parts.voting.missingBlock !== undefined) considerSync(peer);
     if (message.asks !== 0n) this.#respond(peer, versionId, message.asks);
@@ -195,6 +199,7 @@ export class VoteGossip {
       checkpoints: signedLog.view,
       history: peerVersionId === membership.version.id ? [] : membership.history.slice(1).map(versionText),
       endorsements: membership.endorsements.map(encodeSigned),
+      claim: membership.lead.claim && encodeClaim(membership.lead.claim),
       answer: signed && {
         asked,
         list,
@@ -213,6 +218,11 @@ export class VoteGossip {
 
   #relay(versionId: string, votes: readonly SignedVote[], checkpoints: string[], from?: Peer): void {
     const message = { ...this.#messageOf(versionId, votes), checkpoints };
+    for (const peer of this.#deps.peers()) if (peer !== from) this.#send(peer, message);
+  }
+
+  #relayClaim(claim: Message['claim'], from?: Peer): void {
+    const message = { ...this.#messageOf(this.#deps.membership.version.id, []), claim };
     for (const peer of this.#deps.peers()) if (peer !== from) this.#send(peer, message);
   }
 

@@ -1,0 +1,114 @@
+import type { Hash } from '../../consensus/codec.js';
+import type { Clock, Timer } from '../common/clock.js';
+
+/** Covers an entry's way to the mining member and the block's way back on a slow link, and that member's own pauses. */
+const BASE_TIMEOUT_MS = 850;
+/** The second successor waits half of this longer, the third three quarters, and so on. */
+const SUCCESSORS_SPREAD_MS = 450;
+/** Followers wait for all members. */
+const FOLLOWER_DELAY_MS = 1_200;
+/** Fewer than 1 % of searches take longer than this multiple of the expected time. */
+const MINING_TIMES = 5;
+/** After a timeout, a block that has already arrived gets this long to be read and checked, and more for each entry. */
+const GRACE_MS = 50;
+const GRACE_PER_ENTRY_MS = 0.05;
+/** While blocks keep coming, an entry may wait for this many timeouts; for more if it may not have fitted into them. */
+const OMISSION_TIMEOUTS = 2;
+const BACKLOG_TIMEOUTS = 10;
+const SAMPLE_ENTRIES = 200;
+
+export type LeadFailure = 'mined no block' | 'left entries out';
+
+export interface LeadWatchOptions {
+  readonly clock: Clock;
+  readonly mempool: {
+    readonly size: number;
+    has(id: Hash): boolean;
+    list(offset: number, limit: number): readonly { readonly id: Hash }[];
+  };
+  /** Do the pending entries fill a block? */
+  readonly hasBacklog: () => boolean;
+  /** See MiningLead.rank. */
+  readonly rank: () => number | undefined;
+  readonly expectedMiningMs: () => number;
+  readonly onFailure: (failure: LeadFailure) => void;
+}
+
+/** Detects that the mining member is silent, or that its blocks leave out entries that are pending here. */
+export class LeadWatch {
+  readonly #options: LeadWatchOptions;
+  #silence: Timer | undefined;
+  #omission: Timer | undefined;
+  /** Has a new mining member had extra time for the entries of the current sample? */
+  #extension: 'unused' | 'granted' | 'used' = 'unused';
+
+  constructor(options: LeadWatchOptions) {
+    this.#options = options;
+  }
+
+  /** @param isWaiting whether entries are pending that this node leaves to the mining member. */
+  update(isWaiting: boolean): void {
+    if (!isWaiting) return this.stop();
+    this.#silence ??= this.#afterTimeouts(1, () => {
+      this.#silence = undefined;
+      this.#fail('mined no block');
+    });
+    if (this.#omission === undefined) this.#sample();
+  }
+
+  /** Call `update` afterwards. */
+  onTip(): void {
+    this.#silence?.cancel();
+    this.#silence = undefined;
+  }
+
+  /** A successor gets time of its own, but only once: members that pass the role around cannot delay an entry forever. */
+  onNewLead(): void {
+    this.onTip();
+    if (this.#extension === 'unused') this.#extension = 'granted';
+  }
+
+  stop(): void {
+    this.onTip();
+    this.#omission?.cancel();
+    this.#omission = undefined;
+  }
+
+  /** Notes the oldest entries, and checks later that all of them were mined. */
+  #sample(): void {
+    const { hasBacklog, mempool } = this.#options;
+    const oldest = mempool.list(0, SAMPLE_ENTRIES).map(({ id }) => id);
+    const timeouts = hasBacklog() ? BACKLOG_TIMEOUTS : OMISSION_TIMEOUTS;
+    const check = (): void => {
+      if (!oldest.some((id) => mempool.has(id))) return this.#sample();
+      if (this.#extension !== 'granted') return this.#fail('left entries out');
+      this.#extension = 'used';
+      this.#omission = this.#afterTimeouts(timeouts, check);
+    };
+    this.#extension = 'unused';
+    this.#omission = this.#afterTimeouts(timeouts, check);
+  }
+
+  #fail(failure: LeadFailure): void {
+    this.stop();
+    this.#options.onFailure(failure);
+  }
+
+  /** A timer that fires late shows that this machine is busy, so the grace period grows by that delay. */
+  #afterTimeouts(count: number, task: () => void): Timer {
+    const { clock, mempool } = this.#options;
+    const delayMs = count * this.#timeoutMs;
+    const dueMs = clock.monotonicMs() + delayMs;
+    let timer = clock.after(delayMs, () => {
+      const lateMs = Math.max(0, clock.monotonicMs() - dueMs);
+      timer = clock.after(Math.round(GRACE_MS + lateMs + mempool.size * GRACE_PER_ENTRY_MS), task);
+    });
+    return { cancel: () => timer.cancel() };
+  }
+
+  get #timeoutMs(): number {
+    const rank = this.#options.rank();
+    const turnMs = rank === undefined ? FOLLOWER_DELAY_MS : SUCCESSORS_SPREAD_MS * (1 - 2 ** -rank);
+    return Math.round(BASE_TIMEOUT_MS + turnMs + MINING_TIMES * this.#options.expectedMiningMs());
+  }
+}

@@ -1,0 +1,145 @@
+import { MAX_BLOCK_TRANSACTIONS } from '../../consensus/block.js';
+import { workOf } from '../../consensus/target.js';
+import type { TipChange } from '../chain/chain.events.js';
+import type { ChainService } from '../chain/chain.service.js';
+import type { Clock, Timer } from '../common/clock.js';
+import type { Logger } from '../common/logger.js';
+import type { Membership } from '../members/membership.js';
+import type { MempoolService } from '../mempool/mempool.service.js';
+import { forcedBlockTimeMs, spacingMs } from './block-time-pace.js';
+import { LeadWatch, type LeadFailure } from './lead-watch.js';
+import type { MemberRules, MiningRole } from './mining-policy.js';
+
+/** The longest wait for the previous block to become final. Mining continues when finality stalls. */
+const MAX_FINALITY_WAIT_MS = 200;
+/** The hash rate of a modest machine. That of the mining member is unknown. */
+const ASSUMED_HASHES_PER_SECOND = 2_000_000;
+/** The rate that was measured in shorter searches is mostly overhead. */
+const MIN_MEASURED_HASHES = 200_000;
+
+export interface MemberMiningOptions {
+  readonly membership: Membership;
+  readonly chain: ChainService;
+  readonly mempool: MempoolService;
+  readonly clock: Clock;
+  readonly log: Logger;
+  /** This node's measured hash rate and its limit; 0 if there is none. */
+  readonly hashRates: () => { readonly measured: number; readonly limit: number };
+  /** Called when the role or a pause changes with time alone. */
+  readonly onDue: () => void;
+}
+
+/** Before the next block: not decided yet, pausing until `untilMs` (monotonic), or free to mine. */
+type Pace =
+  | { readonly name: 'undecided' | 'free' }
+  | { readonly name: 'pausing'; readonly untilMs: number; readonly timer: Timer };
+
+/** Automatic mining in a network with members: who mines, and how soon after the previous block (docs/protocol.md). */
+export class MemberMining implements MemberRules {
+  readonly #options: MemberMiningOptions;
+  readonly #watch: LeadWatch;
+  #pace: Pace = { name: 'undecided' };
+  /** When the tip arrived (monotonic), and how many entries it has. */
+  #tip = { atMs: -Infinity, entries: 0 };
+  /** For a block on the tip; computed on demand. */
+  #forcedTimeMs: number | undefined;
+
+  constructor(options: MemberMiningOptions) {
+    this.#options = options;
+    const { clock, membership, mempool } = options;
+    this.#watch = new LeadWatch({
+      clock,
+      mempool,
+      hasBacklog: () => this.#hasBacklog,
+      rank: () => membership.lead.rank,
+      expectedMiningMs: () => this.#expectedMiningMs,
+      onFailure: (failure) => this.#takeOver(failure),
+    });
+  }
+
+  get role(): MiningRole {
+    const { lead } = this.#options.membership;
+    if (lead.member === undefined) return 'alone';
+    return lead.isOwn ? 'lead' : 'standby';
+  }
+
+  get isPausing(): boolean {
+    return this.#pace.name === 'pausing';
+  }
+
+  update(mayMine: boolean, hasReason: boolean): void {
+    this.#watch.update(mayMine && this.role === 'standby' && this.#options.mempool.size > 0);
+    if (!hasReason) return this.#setPace({ name: 'undecided' });
+    // A search that has started is not interrupted.
+    if (this.#pace.name === 'free') return;
+    const { clock, onDue } = this.#options;
+    const untilMs = this.#tip.atMs + Math.max(this.#blockTimeSpacingMs, this.#finalityWaitMs);
+    const waitMs = untilMs - clock.monotonicMs();
+    if (waitMs <= 0) return this.#setPace({ name: 'free' });
+    if (this.#pace.name === 'pausing' && this.#pace.untilMs === untilMs) return;
+    const timer = clock.after(Math.ceil(waitMs), () => {
+      this.#pace = { name: 'free' };
+      onDue();
+    });
+    this.#setPace({ name: 'pausing', untilMs, timer });
+  }
+
+  onTip({ tip, arrived }: TipChange): void {
+    const entries = (arrived.get(tip)?.transactions.length ?? 1) - 1;
+    this.#tip = { atMs: this.#options.clock.monotonicMs(), entries };
+    this.#forcedTimeMs = undefined;
+    this.#setPace({ name: 'undecided' });
+    this.#watch.onTip();
+  }
+
+  onNewLead(member: string): void {
+    this.#options.log.info({ member }, `${member} mines the entries of all nodes`);
+    this.#watch.onNewLead();
+  }
+
+  /** This node starts to mine entries without being asked. */
+  onMiningEntries(): void {
+    this.#options.membership.lead.take();
+  }
+
+  #takeOver(failure: LeadFailure): void {
+    const { log, membership, onDue } = this.#options;
+    const { member } = membership.lead;
+    log.info({ member }, `The mining member ${member} ${failure}, so this node mines`);
+    membership.lead.noteFailure();
+    membership.lead.take();
+    onDue();
+  }
+
+  #setPace(pace: Pace): void {
+    if (this.#pace.name === 'pausing') this.#pace.timer.cancel();
+    this.#pace = pace;
+  }
+
+  get #blockTimeSpacingMs(): number {
+    const { chain, clock } = this.#options;
+    this.#forcedTimeMs ??= forcedBlockTimeMs(chain.tip, chain.params);
+    return spacingMs(this.#forcedTimeMs - clock.nowMs());
+  }
+
+  /** Each block and round costs CPU time on every node, so under load entries are collected while the members vote. */
+  get #finalityWaitMs(): number {
+    const { membership, mempool } = this.#options;
+    if (this.role !== 'lead' || membership.parts.voting.isTipFinal || this.#hasBacklog) return 0;
+    const isUnderLoad = mempool.size > 1 || this.#tip.entries > 1;
+    // A long search collects entries by itself.
+    return isUnderLoad && this.#expectedMiningMs < MAX_FINALITY_WAIT_MS ? MAX_FINALITY_WAIT_MS : 0;
+  }
+
+  get #hasBacklog(): boolean {
+    const { chain, mempool } = this.#options;
+    return mempool.bytes >= chain.params.maxBlockBytes || mempool.size >= MAX_BLOCK_TRANSACTIONS;
+  }
+
+  get #expectedMiningMs(): number {
+    const { measured, limit } = this.#options.hashRates();
+    const hashes = Number(workOf(this.#options.chain.tip.bits));
+    const hashesPerSecond = measured > 0 && hashes >= MIN_MEASURED_HASHES ? measured : ASSUMED_HASHES_PER_SECOND;
+    return (hashes / Math.min(hashesPerSecond, limit || Infinity)) * 1000;
+  }
+}
