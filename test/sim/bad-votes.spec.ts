@@ -71,6 +71,20 @@ it.each<[string, Partial<SignedVote>]>([
   expect(partsOf(net.node('alice')).voting.view).toEqual(before);
 });
 
+it.each([
+  ['wrong-proof', 64],
+  ['malformed-message', 3],
+])('a mining claim that no member has signed is refused as %s', async (code, signatureBytes) => {
+  const before = members('alice').view().miner;
+  const key = Buffer.from(ownKey(before === 'carol' ? 'bob' : 'carol').publicKey);
+  for (let attempt = 0; attempt < 10; attempt++) {
+    send({ claim: { key, term: BigInt(net.clock.nowMs()), signature: Buffer.alloc(signatureBytes, 1) } });
+  }
+  await net.until('mallory is banned', () => mallory.closedBecause !== undefined);
+  expect(net.node('alice').peers.bans()).toMatchObject([{ code }]);
+  expect(members('alice').view().miner).toBe(before);
+});
+
 it('votes of strangers have no effect, and are nobody’s fault', async () => {
   const before = partsOf(net.node('alice')).voting.view;
   show(...['mallory', 'trudy', 'eve'].map((name) => signed(name, 7)));

@@ -100,6 +100,8 @@ it('`member migrate` skips the wait, and an old peer then gets no more votes', a
   await net.until('the peer gets votes', () => peer.count('votes') > 0);
   for (const name of MEMBERS) members(name).migrate();
   await net.inVersion(1, MEMBERS, MINUTE_MS);
+  // Votes of version 0 may still be on their way.
+  await net.pass(1_000);
   const received = peer.count('votes');
   await net.post('acme', 'an entry in version 1');
   await net.final();

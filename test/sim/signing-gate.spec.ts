@@ -124,7 +124,8 @@ it('members do not prepare blocks that are too far ahead of their clocks', async
   const cast: string[] = [];
   members('acme').events.on('votes', (votes) => cast.push(...votes.map(({ hash }) => hash)));
   expect(reasons('acme')).toEqual(['future-block']);
-  await net.mine('corp', 1);
+  // With equal work, the smaller hash would decide whether Acme leaves its block.
+  await net.mine('corp', 2);
   net.heal();
   await net.until('a block is final', () => finalHeight('acme') > 1);
   expect(cast).not.toEqual([]);

@@ -98,7 +98,14 @@ it('metrics say what is final, how long a block has waited, and who is missing',
   await waitFor('bob is missing', async () => (await metrics(rest))['member_missingbob'] === 1);
   clock.offsetMs = 600_000;
   const { not_final_seconds: seconds, ...others } = await metrics(rest);
-  expect(others).toEqual({ final_height: 0, members_alarms: 0, member_missingalice: 0, member_missingbob: 1 });
+  expect(others).toEqual({
+    final_height: 0,
+    members_alarms: 0,
+    member_miningalice: 0,
+    member_miningbob: 0,
+    member_missingalice: 0,
+    member_missingbob: 1,
+  });
   expect(seconds).toBeGreaterThanOrEqual(600);
   expect((await rest.get('/metrics')).text).toMatch(/^minichain_finality_obstacle\{reason="unreachable".* 1$/m);
 });

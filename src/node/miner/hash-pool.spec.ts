@@ -56,6 +56,23 @@ afterEach(async () => {
 });
 
 describe('HashPool', () => {
+  it.each([
+    { difficulty: 0, maxHashRate: 0, isInline: true },
+    { difficulty: 2, maxHashRate: 0, isInline: true },
+    { difficulty: 3, maxHashRate: 0, isInline: false },
+    { difficulty: 0, maxHashRate: 10, isInline: false },
+  ])('searches only easy targets without a limit in the calling thread: %o', async (given) => {
+    await startPool({ triesEasyTargets: true, maxHashRate: given.maxHashRate });
+    const searching = pool.search(headerWith(1), encodeTarget(bitsOfDifficulty(given.difficulty)));
+    // No thread can have reported yet.
+    pool.cancel();
+    const result = await searching;
+    expect(result.kind).toBe(given.isInline ? 'found' : 'cancelled');
+    if (result.kind !== 'found') return;
+    expect(hashWith(headerWith(1), result.nonce).startsWith('0'.repeat(given.difficulty))).toBe(true);
+    expect(pool.hashesDone).toBe(result.nonce + 1);
+  });
+
   it.each(['simd', 'scalar', 'crypto'] as const)('finds with the %s kernel', async (kernel) => {
     await startPool({ kernel });
     for (let round = 0; round < 5; round++) {
