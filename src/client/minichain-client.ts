@@ -335,7 +335,10 @@ export class MinichainClient {
         return await read();
       } catch (error) {
         if (timeoutMs <= 0 || !(error instanceof MinichainError) || !isEarly(error)) throw error;
-        const held = await this.#held.attempt(attemptMs, hold);
+        const held = await this.#held.attempt(attemptMs, hold).catch((failure: unknown) => {
+          // The node cannot wait for an entry that only a side block contains.
+          throw failure instanceof MinichainError && failure.status === 404 ? error : failure;
+        });
         if (held === undefined) throw error;
         // After a timeout the node responds with JSON. The route for proofs then says what is missing.
         return held.startsWith('{') ? read() : held;
