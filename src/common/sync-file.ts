@@ -6,16 +6,17 @@ const NO_DIRECTORY_SYNC: ReadonlySet<unknown> = new Set(['EINVAL', 'ENOTSUP', 'E
 
 /** On disk for good: what is in the file, and its name. */
 export function syncFile(file: string): void {
-  sync(file);
+  syncContent(file);
   try {
-    sync(dirname(file));
+    syncContent(dirname(file));
   } catch (error) {
     // Some network file systems and Windows cannot sync a directory. SQLite goes on there, too.
     if (!NO_DIRECTORY_SYNC.has((error as NodeJS.ErrnoException).code)) throw error;
   }
 }
 
-function sync(path: string): void {
+/** Syncs the content of a file whose name is already on disk. */
+export function syncContent(path: string): void {
   // Windows syncs only what is open for writing.
   const handle = openSync(path, process.platform === 'win32' ? 'r+' : 'r');
   try {
@@ -27,7 +28,7 @@ function sync(path: string): void {
 
 /** Gives a finished file its name; after a power cut there is either all of it or what was there before. */
 export function renameForGood(spare: string, file: string): void {
-  sync(spare);
+  syncContent(spare);
   renameSync(spare, file);
   syncFile(file);
 }

@@ -25,8 +25,18 @@ export async function run(): Promise<Report> {
       const { one, many } = await withNetwork(join(directory.path, String(rows.length)), options, measure);
       baseline ??= { one, many };
       rows.push(
-        { label: `${name}: 1 writer, median`, value: one.medianMs, unit: 'ms', ratio: one.medianMs / baseline.one.medianMs },
-        { label: `${name}: 63 writers`, value: many.perSecond, unit: 'writes/s', ratio: many.perSecond / baseline.many.perSecond },
+        {
+          label: `${name}: 1 writer, median`,
+          value: one.medianMs,
+          unit: 'ms',
+          ratio: one.medianMs / baseline.one.medianMs,
+        },
+        {
+          label: `${name}: 63 writers`,
+          value: many.perSecond,
+          unit: 'writes/s',
+          ratio: many.perSecond / baseline.many.perSecond,
+        },
       );
     }
     return { name: `write and wait for final in other networks, ${SECONDS} s each`, rows };

@@ -14,9 +14,16 @@ export async function run(): Promise<Report> {
       for (let minute = 1; minute <= MINUTES; minute++) {
         const { perSecond, p99Ms } = await measureWrites(network, 63, 60);
         const ratio = perSecond / (minutes[0]?.value ?? perSecond);
-        minutes.push({ label: `minute ${minute}`, value: perSecond, unit: 'writes/s', ratio, note: `p99 ${p99Ms.toFixed(0)} ms` });
+        minutes.push({
+          label: `minute ${minute}`,
+          value: perSecond,
+          unit: 'writes/s',
+          ratio,
+          note: `p99 ${p99Ms.toFixed(0)} ms`,
+        });
       }
-      const [tip] = (await network.nodes[0]!.get<{ blocks: { index: number; timestamp: string }[] }>('/chain?limit=1')).blocks;
+      const [tip] = (await network.nodes[0]!.get<{ blocks: { index: number; timestamp: string }[] }>('/chain?limit=1'))
+        .blocks;
       const leadSeconds = (Date.parse(tip!.timestamp) - Date.now()) / 1_000;
       return [
         ...minutes,

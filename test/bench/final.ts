@@ -60,7 +60,12 @@ function latencyRows({ ours, etcd }: Comparison): Row[] {
   return [
     { label: '1 writer, etcd, median (baseline)', value: etcd.medianMs, unit: 'ms' },
     { label: '1 writer, median', value: ours.medianMs, unit: 'ms', ratio: ours.medianMs / etcd.medianMs },
-    { label: '1 writer, p99, and its ratio to the median', value: ours.p99Ms, unit: 'ms', ratio: ours.p99Ms / ours.medianMs },
+    {
+      label: '1 writer, p99, and its ratio to the median',
+      value: ours.p99Ms,
+      unit: 'ms',
+      ratio: ours.p99Ms / ours.medianMs,
+    },
     { label: '1 writer, CPU time of all nodes', value: ours.cpuMs, unit: 'ms/write', ratio: ours.cpuMs / etcd.cpuMs },
   ];
 }

@@ -40,9 +40,7 @@ const MUTANTS = [
     fault: 'gate 1: votes for a block that is not synced',
     file: `${MEMBERS}/record-keeper.js`,
     trouble: 'bad disk',
-    changes: [
-      ['counter.syncDatabase();', ''],
-    ],
+    changes: [['counter.syncDatabase();', '']],
   },
   {
     fault: 'gate 2: keeps votes that it could not save',

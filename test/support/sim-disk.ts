@@ -27,7 +27,12 @@ export class SimDisk {
   readonly #folder: string;
   readonly #recordPath: string;
   readonly #databasePath: string;
-  readonly #real = { fsyncSync: fs.fsyncSync, writeFileSync: fs.writeFileSync };
+  readonly #real = {
+    fdatasyncSync: fs.fdatasyncSync,
+    fsyncSync: fs.fsyncSync,
+    writeFileSync: fs.writeFileSync,
+    writeSync: fs.writeSync,
+  };
   /** Synced content by inode, and the inode that the synced directory has under the record's name. */
   readonly #contents = new Map<number | undefined, string>();
   #recordInode: number | undefined;
@@ -71,10 +76,17 @@ export class SimDisk {
     fs.writeFileSync = (path, data, options) => {
       const isFull = this.fault === 'record: no space' && String(path).startsWith(this.#recordPath);
       if (!isFull) return this.#real.writeFileSync(path, data, options);
-      this.#real.writeFileSync(path, (data as string).slice(0, 100), { ...(options as object), flush: false });
+      this.#real.writeFileSync(path, (data as Buffer).subarray(0, 100), { ...(options as object), flush: false });
       throw systemError('ENOSPC');
     };
-    fs.fsyncSync = (handle) => {
+    // Overwriting needs space too, on a copy-on-write file system.
+    fs.writeSync = ((handle: number, data: Buffer, offset: number, length: number, position: number) => {
+      const isFull = this.fault === 'record: no space' && fs.fstatSync(handle).ino === inodeOf(this.#recordPath);
+      const written = this.#real.writeSync(handle, data, offset, isFull ? 100 : length, position);
+      if (isFull) throw systemError('ENOSPC');
+      return written;
+    }) as typeof fs.writeSync;
+    fs.fsyncSync = fs.fdatasyncSync = (handle) => {
       const { ino } = fs.fstatSync(handle);
       const record = [this.#recordPath, `${this.#recordPath}.new`].find((path) => inodeOf(path) === ino);
       if (record !== undefined && this.fault === 'record: sync fails') throw systemError('EIO');

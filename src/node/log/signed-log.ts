@@ -76,17 +76,20 @@ export class SignedLog {
     return undefined;
   }
 
-  /** Takes the signatures of the members in force. @returns those that were new, as a note to relay. */
-  take({ text, size, signatures, network }: Checkpoint): string | undefined {
+  /**
+   * Takes the signatures of the members in force.
+   * @param onCheck called before each signature check. @returns those that were new, as a note to relay.
+   */
+  take({ text, size, signatures, network }: Checkpoint, onCheck: () => void): string | undefined {
     if (network.genesis !== this.chain.genesis.hash) return undefined;
     const unseen = signatures.filter((signature) => {
       const known = this.#recent.get(signerOf(signature)) ?? [];
       const isOld = known.some((received) => received.size === size) || size < (known[RECENT - 1]?.size ?? 0);
-      const checked = isOld ? undefined : this.#keys.current.check(signature, text);
-      if (checked === undefined) return false;
-      const all = [{ ...checked, text, size, isStored: false }, ...known].sort((one, other) => other.size - one.size);
-      this.#recent.set(signerOf(signature), all.slice(0, RECENT));
-      return true;
+      if (isOld) return false;
+      onCheck();
+      const checked = this.#keys.current.check(signature, text);
+      if (checked !== undefined) this.#remember({ ...checked, text, size, isStored: false });
+      return checked !== undefined;
     });
     if (unseen.length === 0) return undefined;
     this.wake();
@@ -105,6 +108,13 @@ export class SignedLog {
     this.#recent.clear();
     this.#signedSize = 0;
     this.wake();
+  }
+
+  #remember(received: Received): void {
+    const others = this.#recent.get(signerOf(received)) ?? [];
+    if (others.some(({ size }) => size === received.size)) return;
+    const all = [received, ...others].sort((one, other) => other.size - one.size);
+    this.#recent.set(signerOf(received), all.slice(0, RECENT));
   }
 
   /** If the signers of an early checkpoint have left, the first checkpoint of a later version proves the earliest time. */
@@ -135,9 +145,9 @@ export class SignedLog {
   #sign(): void {
     const { log, membership } = this;
     const { gate, voting } = membership.parts;
-    const { member, lastCheckpoint: last } = gate;
+    const { key, member, lastCheckpoint: last } = gate;
     const { size } = log;
-    if (member === undefined || size === this.#signedSize || size < (last?.size ?? 0)) return;
+    if (key === undefined || member === undefined || size === this.#signedSize || size < (last?.size ?? 0)) return;
     if (last !== undefined && log.textAt(last.size) !== last.text) {
       membership.alarms.raise(
         `${member} signs no proofs: its log is not the one that it signed. Run \`minichain reindex\``,
@@ -148,7 +158,7 @@ export class SignedLog {
     const signature = gate.cosign({ size, text }, voting.state, nowSeconds(this.clock));
     if (signature === undefined) return;
     const note = `${text}\n${signature}`;
-    this.take(readCheckpoint(note));
+    for (const own of readCheckpoint(note).signatures) this.#remember({ ...own, key, text, size, isStored: false });
     this.#signedSize = size;
     this.onSigned?.(note);
   }
@@ -156,9 +166,10 @@ export class SignedLog {
   /** Stores the checkpoints of this log that have a quorum now, or one more signature. */
   #storeQuorums(): void {
     const { store, size: end } = this.log;
-    for (const [text, received] of Map.groupBy([...this.#recent.values()].flat(), (one) => one.text)) {
-      const size = received[0]?.size ?? Infinity;
-      if (size > end || received.every(({ isStored }) => isStored)) continue;
+    const recent = [...this.#recent.values()].flat();
+    const due = new Map(recent.filter((one) => !one.isStored && one.size <= end).map((one) => [one.text, one.size]));
+    for (const [text, size] of due) {
+      const received = recent.filter((one) => one.size === size && one.text === text);
       const old = store.signedUpTo(size).flatMap((row) => (row.size === size ? this.#stored(row, text) : []));
       const signed = earliestOfEachKey([...old, ...received]);
       const time = this.#timeOfQuorum(signed);

@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, it } from 'vitest';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
@@ -24,9 +24,9 @@ beforeEach(() => {
 });
 
 it('gives the last record, and does not grow without end', () => {
-  save(...Array.from({ length: 203 }, (_, round) => round));
-  expect(load()).toEqual(recordOf(202));
-  expect(readFileSync(path, 'utf8').match(/\n/g)).toHaveLength(3);
+  save(...Array.from({ length: 1_000 }, (_, round) => round));
+  expect(load()).toEqual(recordOf(999));
+  expect(statSync(path).size).toBe(256 * 1024);
 });
 
 it('reads a single record without a line break, as earlier releases wrote it', () => {
@@ -37,12 +37,35 @@ it('reads a single record without a line break, as earlier releases wrote it', (
 it('gives the record before one that a crash cut off anywhere, and goes on after it', () => {
   save(1, 2);
   const text = readFileSync(path, 'utf8');
-  for (let length = text.indexOf('\n') + 1; length < text.length; length++) {
+  for (let length = text.indexOf('\n') + 1; length < text.lastIndexOf('\n'); length++) {
     writeFileSync(path, text.slice(0, length));
     expect(load()).toEqual(recordOf(1));
   }
   save(3);
   expect(load()).toEqual(recordOf(3));
+});
+
+it('gives the record before one of which a power cut left any sector unwritten', () => {
+  const file = new VoteFile(path);
+  const long = { ...recordOf(2), lists: [Array.from({ length: 300 }, (_, n) => `member${n}`)] };
+  for (const record of [recordOf(1), long]) file.save(record);
+  const whole = readFileSync(path);
+  const [start, end] = [whole.indexOf('\n') + 1, whole.lastIndexOf('\n')];
+  for (let sector = 0; sector <= end; sector += 512) {
+    writeFileSync(path, Buffer.from(whole).fill(' ', Math.max(start, sector), sector + 512));
+    expect(load()).toEqual(recordOf(1));
+  }
+});
+
+it.each([
+  ['deleted', () => rmSync(path)],
+  ['overwritten', () => writeFileSync(path, '{}\n')],
+])('writes a whole file again after it was %s', (_, change) => {
+  const file = new VoteFile(path);
+  file.save(recordOf(1));
+  change();
+  file.save(recordOf(2));
+  expect(load()).toEqual(recordOf(2));
 });
 
 it('refuses a damaged last record instead of taking an older one', () => {

@@ -1,4 +1,4 @@
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { closeSync, fdatasyncSync, openSync, readFileSync, statSync, writeFileSync, writeSync } from 'node:fs';
 import { z } from 'zod';
 import { renameForGood, syncFile } from '../../common/sync-file.js';
 import type { Hash } from '../../consensus/codec.js';
@@ -46,16 +46,26 @@ const schema = z.object({
 
 export type KeptVotes = VoteRecord<SignedVote> & Omit<z.output<typeof schema>, keyof VoteRecord<SignedVote>>;
 
-/** The file is replaced when it has this many lines. */
-const MAX_LINES = 200;
+/** Records overwrite the spaces that fill a new file. The file does not grow, so a sync writes no file system metadata. */
+const MIN_FILE_BYTES = 256 * 1024;
+const MIN_RECORDS_PER_FILE = 16;
+/** A power cut may leave any sector of a write unwritten. No record contains this many spaces. */
+const UNWRITTEN_SECTOR = ' '.repeat(512);
+
+/** The file that this process wrote, and where its next record goes. */
+interface OpenSpace {
+  readonly inode: number;
+  readonly size: number;
+  readonly offset: number;
+}
 
 /**
  * The record of this member's votes. It is stored beside the key and belongs in no backup: with an old record, a member could contradict itself.
- * Each line is a whole record, and the last one counts: to add a line takes one sync of the disk, to replace a file three.
+ * Each line is a whole record, and the last one counts. Adding a line takes one sync, and replacing the file takes three.
  */
 export class VoteFile {
-  /** Lines that may still be added. None after a start or a failure, since the last line may be cut off. */
-  #linesLeft = 0;
+  /** Undefined after a start or a failure, since the last line may be incomplete. */
+  #space: OpenSpace | undefined;
 
   constructor(readonly path: string) {}
 
@@ -73,8 +83,7 @@ export class VoteFile {
     }
     if (text === EMPTY_VOTES) return 'new';
     try {
-      // A crash cut off what follows the last line break, so those votes never left the node.
-      const record = schema.parse(JSON.parse(text.split('\n').at(-2) ?? text));
+      const record = schema.parse(JSON.parse(lastCompleteLine(text)));
       if ((record.network ?? record.genesis) === genesis) return record;
     } catch {
       // Reported below.
@@ -89,14 +98,41 @@ export class VoteFile {
 
   /** Returns once the record is on disk. */
   save(record: KeptVotes): void {
-    const [line, linesLeft] = [`${JSON.stringify(record)}\n`, this.#linesLeft];
-    this.#linesLeft = 0;
-    if (linesLeft > 0) appendFileSync(this.path, line, { mode: 0o600, flush: true });
-    else {
-      const spare = `${this.path}.new`;
-      writeFileSync(spare, line, { mode: 0o600 });
-      renameForGood(spare, this.path);
-    }
-    this.#linesLeft = (linesLeft || MAX_LINES) - 1;
+    const line = Buffer.from(`${JSON.stringify(record)}\n`);
+    const space = this.#space;
+    this.#space = undefined;
+    this.#space = (space && this.#add(line, space)) ?? this.#replace(line);
   }
+
+  /** @returns undefined if the file is full, or is no longer the one that this process wrote. */
+  #add(line: Buffer, space: OpenSpace): OpenSpace | undefined {
+    if (space.offset + line.length > space.size) return undefined;
+    const stats = statSync(this.path, { throwIfNoEntry: false });
+    if (stats?.ino !== space.inode || stats.size !== space.size) return undefined;
+    const handle = openSync(this.path, 'r+');
+    try {
+      if (writeSync(handle, line, 0, line.length, space.offset) < line.length) throw new Error('incomplete write');
+      fdatasyncSync(handle);
+      return { ...space, offset: space.offset + line.length };
+    } finally {
+      closeSync(handle);
+    }
+  }
+
+  #replace(line: Buffer): OpenSpace {
+    const content = Buffer.alloc(Math.max(MIN_FILE_BYTES, MIN_RECORDS_PER_FILE * line.length), ' ');
+    line.copy(content);
+    const spare = `${this.path}.new`;
+    writeFileSync(spare, content, { mode: 0o600 });
+    renameForGood(spare, this.path);
+    return { inode: statSync(this.path).ino, size: content.length, offset: line.length };
+  }
+}
+
+/** The votes of a line that a crash interrupted never left the node. Early releases wrote one record without a line break. */
+function lastCompleteLine(text: string): string {
+  const lines = text.split('\n').slice(0, -1);
+  const last = lines.at(-1) ?? text;
+  const isTorn = last.startsWith(' ') || last.includes(UNWRITTEN_SECTOR);
+  return (isTorn ? lines.at(-2) : undefined) ?? last;
 }

@@ -79,6 +79,10 @@ export class Voting {
     return this.#savedFinal;
   }
 
+  get certifiedRound(): number {
+    return this.#finality.certified.round;
+  }
+
   /** The commits that made the highest block final. */
   get finalCommits(): readonly SignedVote[] {
     return this.#finality.final.votes;
@@ -131,7 +135,9 @@ export class Voting {
 
   /** Was the signature of exactly this vote checked before? */
   isKnown(vote: SignedVote): boolean {
-    return this.#finality.votesOf(vote.member).some((known) => isDeepStrictEqual(known, vote));
+    return this.#finality
+      .votesOf(vote.member)
+      .some((known) => known.signature === vote.signature && isDeepStrictEqual(known, vote));
   }
 
   start(): void {

@@ -166,6 +166,7 @@ export function assemblePeers(given: PeersAssemblyInit): PeersParts {
     members.membership &&
     logService.signedLog &&
     new VoteGossip({
+      clock,
       membership: members.membership,
       events: members.events,
       signedLog: logService.signedLog,

@@ -1,4 +1,4 @@
-import { syncFile } from '../../common/sync-file.js';
+import { syncContent, syncFile } from '../../common/sync-file.js';
 import { checkFiles, type Database } from './database.js';
 import { namingDamage } from './storage-errors.js';
 
@@ -30,12 +30,17 @@ export function createTransact(database: Database): Transact {
       database.exec('PRAGMA synchronous = FULL');
     }
   };
+  let isLogNameSynced = false;
+  const syncLog = (): void => {
+    (isLogNameSynced ? syncContent : syncFile)(`${database.name}-wal`);
+    isLogNameSynced = true;
+  };
   const atOnce = (work: () => void): void => {
     const before = changes.get();
     transact.immediate(work);
     // Then SQLite syncs nothing. But the caller may answer "it is here already", which an earlier commit has to keep. An UPDATE that
     // writes the same values again counts as a change here, and still syncs nothing: so no statement may do that.
-    if (changes.get() === before && !database.memory) syncFile(`${database.name}-wal`);
+    if (changes.get() === before && !database.memory) syncLog();
   };
   return (work, durability = 'at once') => {
     checkFiles(database);

@@ -1,4 +1,5 @@
 import { Buffer } from 'node:buffer';
+import { isDeepStrictEqual } from 'node:util';
 import { isSignedBy } from '../../../consensus/ed25519.js';
 import { readCheckpoint } from '../../../consensus/proofs/log/checkpoint.js';
 import { ProofError } from '../../../consensus/proofs/proof-error.js';
@@ -10,6 +11,8 @@ import {
   isGenuine,
   type SignedVote,
 } from '../../../consensus/vote.js';
+import { BoundedMap } from '../../common/bounded-map.js';
+import type { Clock } from '../../common/clock.js';
 import type { EventSource } from '../../common/event-hub.js';
 import type { Random } from '../../common/random.js';
 import type { SignedLog } from '../../log/signed-log.js';
@@ -30,6 +33,7 @@ import {
   encodeVote,
   hexOf,
 } from './vote-codec.js';
+import { VoteOutbox, type Signatures } from './vote-outbox.js';
 
 type Message = BodyOf<'votes'>;
 
@@ -41,11 +45,14 @@ const COST = costOf(0, 16);
 const MAX_OPEN_REQUESTS = 8;
 /** Cosignatures or endorsements in one message. They are all checked in one event-loop iteration. */
 const MAX_SIGNATURES = 200;
+/** Votes that need no second check. A relayed copy may arrive after the member's next vote. */
+const MAX_CHECKED_VOTES = 1_000;
 const MAX_NOTE_CHARS = 32_768;
 /** Of all versions in one message: about 2,000 versions of a list of five. */
 const MAX_HISTORY_CHARS = 1_500_000;
 
 export interface VoteGossipDeps {
+  readonly clock: Clock;
   readonly membership: Membership;
   readonly events: EventSource<MembersEventMap>;
   readonly signedLog: SignedLog;
@@ -62,23 +69,34 @@ export class VoteGossip {
   readonly #nonces: bigint[] = [];
   /** The unknown version of each peer that has already caused a request. */
   readonly #requestedFor = new WeakMap<Peer, string>();
+  /** By version and signature. */
+  readonly #checked = new BoundedMap<string, SignedVote>(MAX_CHECKED_VOTES);
+  readonly #outbox: VoteOutbox;
   #unsubscribe: (() => void)[] = [];
 
   constructor(deps: VoteGossipDeps) {
     this.#deps = deps;
+    this.#outbox = new VoteOutbox({
+      clock: deps.clock,
+      maxCount: () => Math.min(this.#maxVotes / 2, MAX_SIGNATURES),
+      send: (peer, { versionId, votes, checkpoints }) =>
+        this.#send(peer, { ...this.#messageOf(versionId, votes), checkpoints: [...checkpoints] }),
+    });
   }
 
   start(): void {
     const { events, membership, peers, signedLog } = this.#deps;
-    signedLog.onSigned = (note) => this.#relay(membership.version.id, [], [note]);
+    signedLog.onSigned = (note) =>
+      this.#broadcast({ versionId: membership.version.id, votes: [], checkpoints: [note] });
     membership.migration.oldPeers = () => [...peers()].filter(isOld).map(({ nodeId }) => nodeId);
     this.#unsubscribe = [
-      events.on('votes', (votes) => this.#relay(membership.version.id, votes, [])),
+      events.on('votes', (votes) => this.#broadcast({ versionId: membership.version.id, votes, checkpoints: [] })),
       events.on('claim', (claim) => this.#relayClaim(encodeClaim(claim))),
       events.on('overdue', () => this.#request(peers())),
       events.on('version', ({ after }) => {
         const commits = membership.commitsThatEnded(after);
-        if (commits.length > 0) this.#relay(after, commits, []);
+        this.#outbox.flushAll();
+        if (commits.length > 0) this.#broadcast({ versionId: after, votes: commits, checkpoints: [] });
         this.#request(peers());
       }),
     ];
@@ -86,6 +104,7 @@ export class VoteGossip {
 
   stop(): void {
     for (const unsubscribe of this.#unsubscribe) unsubscribe();
+    this.#outbox.flushAll();
   }
 
   /** Both sides of a new session send the votes that they know, and request the other side's. */
@@ -102,7 +121,7 @@ export class VoteGossip {
     this.#takeOffer(peer, versionId, message);
     const unseen = versionId === membership.version.id ? this.#takeVotes(peer, message.votes) : [];
     const notes = this.#takeSignatures(peer, message.checkpoints);
-    if (unseen.length + notes.length > 0) this.#relay(versionId, unseen, notes, peer);
+    if (unseen.length + notes.length > 0) this.#relay({ versionId, votes: unseen, checkpoints: notes }, peer);
     const { claim } = message;
     if (claim && takeClaim(membership.lead, claim, () => peer.budget.charge(COST))) this.#relayClaim(claim, peer);
     if (message.answer !== undefined) this.#takeResponse(message.answer, versionId, message.votes);
@@ -132,7 +151,11 @@ export class VoteGossip {
     const isExcess = membership.version.number === 0 && !isOld(peer) && votes.length > this.#maxVotes;
     if (isExcess) return [];
     checkCount(votes.length, this.#maxVotes, 'votes');
-    return membership.parts.voting.take(votes.flatMap((vote) => this.#check(peer, vote) ?? []));
+    const { voting } = membership.parts;
+    const unseen = voting.take(votes.flatMap((vote) => this.#check(peer, vote) ?? []));
+    // A member can sign votes for later rounds without limit, but not for rounds that a quorum has reached.
+    peer.budget.refund(COST * unseen.filter(({ round }) => round <= voting.certifiedRound + 1).length);
+    return unseen;
   }
 
   /** @returns undefined for a vote by an unknown key. @throws WireError */
@@ -142,10 +165,12 @@ export class VoteGossip {
     const member = parts.voters.nameOf(decoded.key);
     if (member === undefined) return undefined;
     const vote = { member, ...decoded };
-    if (parts.voting.isKnown(vote)) return vote;
+    const id = version.id + vote.signature;
+    if (parts.voting.isKnown(vote) || isDeepStrictEqual(this.#checked.get(id), vote)) return vote;
     peer.budget.charge(COST);
-    if (isGenuine(vote, version.id)) return vote;
-    throw new WireError('wrong-proof', `a vote that ${member} has not signed`);
+    if (!isGenuine(vote, version.id)) throw new WireError('wrong-proof', `a vote that ${member} has not signed`);
+    this.#checked.set(id, vote);
+    return vote;
   }
 
   /** @returns the new ones. @throws WireError */
@@ -156,8 +181,8 @@ export class VoteGossip {
       try {
         const checkpoint = readCheckpoint(note.slice(0, MAX_NOTE_CHARS));
         checkCount((count += checkpoint.signatures.length), MAX_SIGNATURES, 'signatures');
-        peer.budget.charge(COST * checkpoint.signatures.length);
-        return this.#deps.signedLog.take(checkpoint) ?? [];
+        peer.budget.charge(costOf(0, 1 + checkpoint.signatures.length));
+        return this.#deps.signedLog.take(checkpoint, () => peer.budget.charge(COST)) ?? [];
       } catch (error) {
         throw error instanceof ProofError ? new WireError('malformed-message', 'a damaged checkpoint') : error;
       }
@@ -216,9 +241,19 @@ export class VoteGossip {
     for (const message of messages) this.#send(peer, message);
   }
 
-  #relay(versionId: string, votes: readonly SignedVote[], checkpoints: string[], from?: Peer): void {
-    const message = { ...this.#messageOf(versionId, votes), checkpoints };
-    for (const peer of this.#deps.peers()) if (peer !== from) this.#send(peer, message);
+  #broadcast(signatures: Signatures): void {
+    for (const peer of this.#deps.peers()) this.#outbox.sendNow(peer, signatures);
+  }
+
+  #relay(signatures: Signatures, from: Peer): void {
+    const { membership, peers } = this.#deps;
+    // A follower has no messages of its own to wait for.
+    const mayWait = membership.parts.gate.member !== undefined && signatures.versionId === membership.version.id;
+    for (const peer of peers()) {
+      if (peer === from) continue;
+      if (mayWait) this.#outbox.sendLater(peer, signatures);
+      else this.#outbox.sendNow(peer, signatures);
+    }
   }
 
   #relayClaim(claim: Message['claim'], from?: Peer): void {
