@@ -11,7 +11,15 @@ import { addressOf } from '../support/sim-node.js';
 import { checkpointText, cosign, readCheckpoint } from '../../src/consensus/proofs/log/checkpoint.js';
 import { ownKey } from '../support/tlog.js';
 
-const EMPTY = { votes: [], checkpoints: [], asks: 0n, answer: undefined, history: [], endorsements: [] };
+const EMPTY = {
+  votes: [],
+  checkpoints: [],
+  asks: 0n,
+  answer: undefined,
+  claim: undefined,
+  history: [],
+  endorsements: [],
+};
 const MEMBERS = ['alice', 'bob', 'carol'];
 let net: SimNetwork;
 let mallory: ScriptedPeer;

@@ -1,13 +1,12 @@
 import { beforeEach, expect, it } from 'vitest';
 import { ownKey } from '../../../test/support/tlog.js';
 import { VirtualClock } from '../../../test/support/virtual-clock.js';
-import type { Hash } from '../../consensus/codec.js';
 import { claimBytes } from '../../consensus/vote.js';
 import { EventHub } from '../common/event-hub.js';
 import type { MembersEventMap } from './members.events.js';
 import { MiningLead, type ClaimOutcome, type MiningClaim } from './mining-lead.js';
 
-const NETWORK = 'ab'.repeat(32) as Hash;
+const NETWORK = 'ab'.repeat(32);
 const HOUR_MS = 3_600_000;
 let clock: VirtualClock;
 let names: string[];
@@ -51,7 +50,7 @@ it('gives equal terms to the lower key', () => {
 
 it('refuses claims of other keys, other networks, changed terms and the far future', () => {
   expect(offer(claimOf('mallory'))).toBe('ignore');
-  expect(offer(claimOf('alice', 0, 'cd'.repeat(32) as Hash))).toBe('forged');
+  expect(offer(claimOf('alice', 0, 'cd'.repeat(32)))).toBe('forged');
   expect(offer({ ...claimOf('alice'), term: clock.nowMs() + 1 })).toBe('forged');
   expect(offer(claimOf('alice', 3 * HOUR_MS))).toBe('ignore');
   expect(lead.member).toBeUndefined();

@@ -9,11 +9,17 @@ let failure: LeadFailure | undefined;
 
 beforeEach(() => {
   clock = new VirtualClock();
-  pending = new Set(['first' as Hash]);
+  pending = new Set(['first']);
   failure = undefined;
 });
 
-function startWatch({ rank = 0 as number | 'follower', miningMs = 0, hasBacklog = false } = {}): LeadWatch {
+interface Given {
+  readonly rank?: number | 'follower';
+  readonly miningMs?: number;
+  readonly hasBacklog?: boolean;
+}
+
+function startWatch({ rank = 0, miningMs = 0, hasBacklog = false }: Given = {}): LeadWatch {
   const watch = new LeadWatch({
     clock,
     mempool: {
@@ -60,7 +66,7 @@ it('reports nothing once no entry is pending', async () => {
 it('reports nothing while entries are mined, although the mempool is never empty', async () => {
   const watch = startWatch();
   const mine = (atMs: number): void => {
-    pending = new Set([`entry ${atMs}` as Hash]);
+    pending = new Set([`entry ${atMs}`]);
     watch.onTip();
     watch.update(true);
   };

@@ -103,7 +103,15 @@ export class Thief implements Dialect {
 
   #message(versionId: string, content: Partial<BodyOf<'votes'>>): Uint8Array {
     const version = encodeVersionId(versionId, this.companies.newest[0].id);
-    const empty = { votes: [], checkpoints: [], asks: 0n, answer: undefined, history: [], endorsements: [] };
+    const empty = {
+      votes: [],
+      checkpoints: [],
+      asks: 0n,
+      answer: undefined,
+      claim: undefined,
+      history: [],
+      endorsements: [],
+    };
     return encodeMessage({ id: 0, inReplyTo: 0, body: { $case: 'votes', value: { ...empty, version, ...content } } });
   }
 }

@@ -243,6 +243,7 @@ export class VoteGossip {
       checkpoints: [],
       asks: 0n,
       answer: undefined,
+      claim: undefined,
       history: [],
       endorsements: [],
     };
