@@ -52,6 +52,15 @@ export function answerBytes(genesis: Hash, asked: bigint, list: Uint8Array, sign
   return Buffer.concat([ANSWER, hashToBytes(genesis), number, list, votes]);
 }
 
+/** A member's signed statement that it mines everybody's entries from now on. */
+export interface MiningClaim {
+  /** The member's public key: 64 hex digits. */
+  readonly key: string;
+  /** The time of the claim in milliseconds since the epoch, or one more than the previous term if that is later. */
+  readonly term: number;
+  readonly signature: Uint8Array;
+}
+
 /** What a member signs to claim the mining of everybody's entries. */
 export function claimBytes(genesis: Hash, term: number): Buffer {
   const number = Buffer.alloc(8);

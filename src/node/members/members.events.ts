@@ -1,8 +1,7 @@
 import type { BlockNode } from '../../consensus/block-tree.js';
 import type { Version } from '../../consensus/membership/version.js';
-import type { SignedVote } from '../../consensus/vote.js';
+import type { MiningClaim, SignedVote } from '../../consensus/vote.js';
 import type { EventHub } from '../common/event-hub.js';
-import type { MiningClaim } from './mining-lead.js';
 
 export interface MembersEventMap {
   /** New votes of this node's member. They are on disk. */

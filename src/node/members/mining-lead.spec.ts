@@ -1,10 +1,10 @@
 import { beforeEach, expect, it } from 'vitest';
 import { ownKey } from '../../../test/support/tlog.js';
 import { VirtualClock } from '../../../test/support/virtual-clock.js';
-import { claimBytes } from '../../consensus/vote.js';
+import { claimBytes, type MiningClaim } from '../../consensus/vote.js';
 import { EventHub } from '../common/event-hub.js';
 import type { MembersEventMap } from './members.events.js';
-import { MiningLead, type ClaimOutcome, type MiningClaim } from './mining-lead.js';
+import { MiningLead, type ClaimOutcome } from './mining-lead.js';
 
 const NETWORK = 'ab'.repeat(32);
 const HOUR_MS = 3_600_000;

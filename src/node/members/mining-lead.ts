@@ -1,7 +1,7 @@
 import type { Hash } from '../../consensus/codec.js';
 import { isSignedBy } from '../../consensus/ed25519.js';
 import type { MemberKey } from '../../consensus/membership/version.js';
-import { claimBytes } from '../../consensus/vote.js';
+import { claimBytes, type MiningClaim } from '../../consensus/vote.js';
 import type { Clock } from '../common/clock.js';
 import type { MembersEvents } from './members.events.js';
 import type { SigningGate } from './signing-gate.js';
@@ -16,14 +16,6 @@ const MAX_TERM_AHEAD_MS = 2 * 3_600_000;
 /** A member that fails twice within this time is ignored for IGNORE_MS. One failure may be an accident. */
 const FAILURE_MEMORY_MS = 600_000;
 const IGNORE_MS = 60_000;
-
-/** A member's signed statement that it mines everybody's entries from now on. */
-export interface MiningClaim {
-  readonly key: MemberKey;
-  /** The time of the claim in milliseconds since the epoch, or one more than the previous term if that is later. */
-  readonly term: number;
-  readonly signature: Uint8Array;
-}
 
 /** `relay`: it is the latest claim now. `forged`: the signature is wrong. */
 export type ClaimOutcome = 'relay' | 'ignore' | 'forged';

@@ -1,5 +1,6 @@
 import { Buffer } from 'node:buffer';
-import type { MiningClaim, MiningLead } from '../../members/mining-lead.js';
+import type { MiningClaim } from '../../../consensus/vote.js';
+import type { MiningLead } from '../../members/mining-lead.js';
 import type { MiningClaim as EncodedClaim } from '../generated/minichain/v1/peer.js';
 import { WireError } from '../link/messages.js';
 import { hexOf } from './vote-codec.js';
