@@ -193,13 +193,13 @@ export const SECTIONS = {
       default: 1000,
       doc: 'Most requests from one client address, loopback excepted; 0 = no limit.',
     }),
-    maxConnections: wholeNumber(10, 1_000_000, { default: 3000, doc: 'Most open connections to the REST API.' }),
+    maxConnections: wholeNumber(10, 1_000_000, { default: 1000, doc: 'Most open connections to the REST API.' }),
     maxConnectionsPerAddress: wholeNumber(1, 1_000_000, {
-      default: 1200,
+      default: 250,
       doc: 'Most connections from one client address, loopback excepted.',
     }),
     maxWaitingRequests: wholeNumber(1, 1_000_000, {
-      default: 2000,
+      default: 600,
       doc: 'Most requests that wait for an entry (?wait=); at most two thirds of the connections.',
     }),
   },

@@ -6,8 +6,8 @@ const config = parseConfig({ env: { MINICHAIN_NODE_NODE_ID: 'any' } });
 
 describe('connectionsOf', () => {
   it.each([
-    [1_048_576, 3_000],
-    [undefined, 3_000],
+    [1_048_576, 1_000],
+    [undefined, 1_000],
     [1_024, 736],
     [256, 16],
   ])('with a limit of %s open files is %i', (limit, expected) => {
@@ -16,5 +16,5 @@ describe('connectionsOf', () => {
 });
 
 it('waiting requests leave a third of the connections free', () => {
-  expect([waitingRequestsOf(config, 1_048_576), waitingRequestsOf(config, 1_024)]).toEqual([2_000, 490]);
+  expect([waitingRequestsOf(config, 1_048_576), waitingRequestsOf(config, 1_024)]).toEqual([600, 490]);
 });

@@ -31,6 +31,10 @@ export class ChainLog {
     return this.store.sizeAt(this.height);
   }
 
+  sizeAt(height: number): number {
+    return this.store.sizeAt(height);
+  }
+
   /** Has the node left the last block? People make it do so after final blocks have contradicted each other. */
   get isAstray(): boolean {
     return this.#last !== undefined && !this.chain.isActive(this.#last);

@@ -31,6 +31,7 @@ export class LogService implements OnApplicationBootstrap, BeforeApplicationShut
   onApplicationBootstrap(): void {
     const { signedLog } = this;
     if (signedLog === undefined) return;
+    this.members.events.on('final', () => signedLog.schedule.noteFinal());
     for (const event of ['final', 'overdue', 'recovered'] as const)
       this.members.events.on(event, () => signedLog.wake());
     this.members.events.on('version', () => signedLog.onVersion());

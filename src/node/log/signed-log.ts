@@ -7,6 +7,7 @@ import type { Faults } from '../common/faults.js';
 import { SteppedJob } from '../common/stepped-job.js';
 import type { Membership } from '../members/membership.js';
 import type { ChainLog } from './chain-log.js';
+import { CheckpointSchedule } from './checkpoint-schedule.js';
 import { Cosigners, type CheckedCosignature } from './cosigners.js';
 import type { Signed } from './log.store.js';
 
@@ -25,14 +26,14 @@ interface Keys {
 }
 
 /**
- * Keeps the log of final blocks up to date, signs it, and collects the signatures of the other members. All members sign
- * the block that a round has made final, so they sign the same checkpoints without a shared clock.
+ * Keeps the log of final blocks up to date, signs it, and collects the signatures of the other members.
  */
 export class SignedLog {
   /** Called with each signature of this member, as a note. */
   onSigned: ((note: string) => void) | undefined;
   /** Called when a checkpoint with a quorum of signatures has been stored. */
   onQuorum: (() => void) | undefined;
+  readonly schedule: CheckpointSchedule;
   /** By key, the newest first. */
   readonly #recent = new Map<string, Received[]>();
   readonly #job: SteppedJob;
@@ -49,6 +50,7 @@ export class SignedLog {
     private readonly membership: Membership,
   ) {
     this.#keys = keysOf(membership);
+    this.schedule = new CheckpointSchedule(clock, () => this.wake());
     const isDue = (): boolean => this.#isDue && !this.#isStopped;
     this.#job = new SteppedJob({ clock, isDue, step: () => this.#step(), fault: faults.report, retryMs: RETRY_MS });
   }
@@ -56,6 +58,7 @@ export class SignedLog {
   stop(): void {
     this.#isStopped = true;
     this.#job.cancel();
+    this.schedule.stop();
   }
 
   /** What a peer needs: the newest checkpoint with a quorum, and the last signature of each member. */
@@ -88,8 +91,10 @@ export class SignedLog {
       if (isOld) return false;
       onCheck();
       const checked = this.#keys.current.check(signature, text);
-      if (checked !== undefined) this.#remember({ ...checked, text, size, isStored: false });
-      return checked !== undefined;
+      if (checked === undefined) return false;
+      this.#remember({ ...checked, text, size, isStored: false });
+      this.schedule.noteSignature(checked.key, size);
+      return true;
     });
     if (unseen.length === 0) return undefined;
     this.wake();
@@ -146,8 +151,8 @@ export class SignedLog {
     const { log, membership } = this;
     const { gate, voting } = membership.parts;
     const { key, member, lastCheckpoint: last } = gate;
-    const { size } = log;
-    if (key === undefined || member === undefined || size === this.#signedSize || size < (last?.size ?? 0)) return;
+    const size = this.schedule.takeDueSize(log, this.#signedSize);
+    if (key === undefined || member === undefined || size <= this.#signedSize || size < (last?.size ?? 0)) return;
     if (last !== undefined && log.textAt(last.size) !== last.text) {
       membership.alarms.raise(
         `${member} signs no proofs: its log is not the one that it signed. Run \`minichain reindex\``,

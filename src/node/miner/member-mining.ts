@@ -10,8 +10,10 @@ import { forcedBlockTimeMs, spacingMs } from './block-time-pace.js';
 import { LeadWatch, type LeadFailure } from './lead-watch.js';
 import type { MemberRules, MiningRole } from './mining-policy.js';
 
-/** The longest wait for the previous block to become final. Mining continues when finality stalls. */
-const MAX_FINALITY_WAIT_MS = 200;
+/** The longest pause to collect entries. Mining continues when finality stalls. */
+const MAX_COLLECTING_MS = 200;
+/** How long each writer of a final block may take to post its next entry, when all of them do so at once. */
+const RETURN_MS_PER_WRITER = 1;
 /** The hash rate of a modest machine. That of the mining member is unknown. */
 const ASSUMED_HASHES_PER_SECOND = 2_000_000;
 /** The rate that was measured in shorter searches is mostly overhead. */
@@ -41,6 +43,8 @@ export class MemberMining implements MemberRules {
   #pace: Pace = { name: 'undecided' };
   /** When the tip arrived (monotonic), and how many entries it has. */
   #tip = { atMs: -Infinity, entries: 0 };
+  /** Set when the tip becomes final: the number of pending entries once its writers have all posted again. */
+  #expected: { readonly entries: number; readonly afterTipMs: number } | undefined;
   /** For a block on the tip; computed on demand. */
   #forcedTimeMs: number | undefined;
 
@@ -73,7 +77,7 @@ export class MemberMining implements MemberRules {
     // A search that has started is not interrupted.
     if (this.#pace.name === 'free') return;
     const { clock, onDue } = this.#options;
-    const untilMs = this.#tip.atMs + Math.max(this.#blockTimeSpacingMs, this.#finalityWaitMs);
+    const untilMs = this.#tip.atMs + Math.max(this.#blockTimeSpacingMs, this.#collectingMs);
     const waitMs = untilMs - clock.monotonicMs();
     if (waitMs <= 0) return this.#setPace({ name: 'free' });
     if (this.#pace.name === 'pausing' && this.#pace.untilMs === untilMs) return;
@@ -88,8 +92,17 @@ export class MemberMining implements MemberRules {
     const entries = (arrived.get(tip)?.transactions.length ?? 1) - 1;
     this.#tip = { atMs: this.#options.clock.monotonicMs(), entries };
     this.#forcedTimeMs = undefined;
+    this.#expected = undefined;
     this.#setPace({ name: 'undecided' });
     this.#watch.onTip();
+  }
+
+  onFinal(): void {
+    const { clock, membership, mempool } = this.#options;
+    if (!membership.parts.voting.isTipFinal) return;
+    const { atMs, entries } = this.#tip;
+    const afterTipMs = clock.monotonicMs() - atMs + entries * RETURN_MS_PER_WRITER;
+    this.#expected = { entries: mempool.size + entries, afterTipMs };
   }
 
   onNewLead(member: string): void {
@@ -122,13 +135,21 @@ export class MemberMining implements MemberRules {
     return spacingMs(this.#forcedTimeMs - clock.nowMs());
   }
 
-  /** Each block and round costs CPU time on every node, so under load entries are collected while the members vote. */
-  get #finalityWaitMs(): number {
+  /**
+   * For how long after the tip entries are collected. Each block and round costs CPU time on every node, so under load the
+   * next block waits until the tip is final, and then for the writers that were waiting for it.
+   */
+  get #collectingMs(): number {
     const { membership, mempool } = this.#options;
-    if (this.role !== 'lead' || membership.parts.voting.isTipFinal || this.#hasBacklog) return 0;
     const isUnderLoad = mempool.size > 1 || this.#tip.entries > 1;
     // A long search collects entries by itself.
-    return isUnderLoad && this.#expectedMiningMs < MAX_FINALITY_WAIT_MS ? MAX_FINALITY_WAIT_MS : 0;
+    const isSearchLong = this.#expectedMiningMs >= MAX_COLLECTING_MS;
+    if (this.role !== 'lead' || this.#hasBacklog || !isUnderLoad || isSearchLong) return 0;
+    if (!membership.parts.voting.isTipFinal) return MAX_COLLECTING_MS;
+    const expected = this.#expected;
+    return expected === undefined || mempool.size >= expected.entries
+      ? 0
+      : Math.min(MAX_COLLECTING_MS, expected.afterTipMs);
   }
 
   get #hasBacklog(): boolean {

@@ -138,7 +138,10 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
         this.#wake();
       }),
       this.mempool.events.on('settled', this.#wake),
-      this.members.events.on('final', this.#wake),
+      this.members.events.on('final', () => {
+        this.#memberMining?.onFinal();
+        this.#wake();
+      }),
       this.members.events.on('version', this.#wake),
       this.members.events.on('miner', (member) => {
         this.#memberMining?.onNewLead(member);

@@ -7,6 +7,7 @@ import { Reads } from '../common/operation.js';
 import { answerJson, textWithList, textsOf } from '../common/write-json.js';
 import { LogQueries } from '../log/log-queries.js';
 import { MembersService } from '../members/members.service.js';
+import { WaitingService } from '../waiting/waiting.service.js';
 import { ProofQueries } from './proof-queries.js';
 import { jsonProofSchema, proofQuerySchema, type ProofQuery } from './proof-schemas.js';
 
@@ -17,6 +18,7 @@ export class ProofsController {
     private readonly queries: ProofQueries,
     private readonly log: LogQueries,
     private readonly members: MembersService,
+    private readonly waiting: WaitingService,
   ) {}
 
   @Get('transactions/:id/proof')
@@ -58,7 +60,10 @@ export class ProofsController {
         return file(await this.queries.ots(request, stamped, anchor), disposition);
       },
       merkleblock: async () => file(Buffer.from((await this.queries.merkleBlock(request)).toString('hex'), 'latin1')),
-      tlog: () => file(Buffer.from(this.log.proof(this.queries.find(id, block)))),
+      tlog: async () => {
+        await this.waiting.untilSigned(id, this.queries.find(id, block).node, caller);
+        return file(Buffer.from(this.log.proof(this.queries.find(id, block))));
+      },
     };
     return writers[format]();
   }

@@ -6,6 +6,7 @@ import { LogModule } from '../log/log.module.js';
 import { MembersModule } from '../members/members.module.js';
 import { MempoolModule } from '../mempool/mempool.module.js';
 import { MempoolService } from '../mempool/mempool.service.js';
+import { WaitingModule } from '../waiting/waiting.module.js';
 import { AnchorQueries } from './anchors/anchor-queries.js';
 import { AnchorsModule } from './anchors/anchors.module.js';
 import { ProofQueries } from './proof-queries.js';
@@ -22,7 +23,7 @@ const queries = {
 
 /** Proofs of entries for others to check; the check itself is in consensus/proofs and needs no node. */
 @Module({
-  imports: [ChainModule, LogModule, MembersModule, MempoolModule, WitnessModule, AnchorsModule],
+  imports: [ChainModule, LogModule, MembersModule, MempoolModule, WaitingModule, WitnessModule, AnchorsModule],
   providers: [queries],
   controllers: [ProofsController],
 })

@@ -11,5 +11,6 @@ import { WaitingService } from './waiting.service.js';
   imports: [ChainModule, MempoolModule, MembersModule, LogModule],
   controllers: [EntriesController],
   providers: [WaitingService],
+  exports: [WaitingService],
 })
 export class WaitingModule {}

@@ -19,6 +19,8 @@ import { EntryWatch } from './entry-watch.js';
 import type { Goal } from './wait-schemas.js';
 
 const RETRY_AFTER_SECONDS = 1;
+/** Members sign a block within this time after it becomes final, unless some of them are missing. */
+const SIGNING_MS = 1_000;
 
 export interface WaitRequest {
   readonly goal: Goal;
@@ -43,6 +45,7 @@ export class WaitingService implements OnModuleDestroy {
   readonly #watch: EntryWatch;
   readonly #limit: number;
   #requests = 0;
+  #proofRequests = 0;
   #refused = 0;
   #isStopped = false;
 
@@ -67,7 +70,10 @@ export class WaitingService implements OnModuleDestroy {
     });
     this.#watch = watch;
     chain.events.on('tip', (change) => watch.onTip(change));
-    members.events.on('final', () => watch.wake());
+    members.events.on('final', () => {
+      if (this.#proofRequests > 0) log.signedLog?.schedule.hurry();
+      watch.wake();
+    });
     members.events.on('alarm', () => {
       if (this.#isSplit) watch.endAll(needsMembers);
     });
@@ -88,7 +94,9 @@ export class WaitingService implements OnModuleDestroy {
     const endMs = this.clock.monotonicMs() + timeoutMs;
     this.#checkCanWait(goal);
     this.#requests += 1;
+    if (goal === 'proof') this.#proofRequests += 1;
     try {
+      if (goal === 'proof') this.log.signedLog?.schedule.hurry();
       const ids = await entries();
       for (;;) {
         const blocks = await this.#blocksOf(ids, request, endMs);
@@ -103,7 +111,18 @@ export class WaitingService implements OnModuleDestroy {
       }
     } finally {
       this.#requests -= 1;
+      if (goal === 'proof') this.#proofRequests -= 1;
     }
+  }
+
+  /** Waits for the signatures of an entry that has just become final, so that a caller can fetch its proof right away. */
+  async untilSigned(id: Hash, block: BlockNode, caller: AbortSignal): Promise<void> {
+    const schedule = this.log.signedLog?.schedule;
+    if (schedule === undefined || this.#isStopped || schedule.msSinceFinal >= SIGNING_MS) return;
+    if (!this.#hasReached(block, 'final') || this.#hasReached(block, 'proof')) return;
+    schedule.hurry();
+    await this.#watch.until(id, 'proof', SIGNING_MS, caller);
+    this.members.checkNotSplit();
   }
 
   /** Runs before the HTTP server closes, so every waiting caller still receives its ids. */

@@ -184,16 +184,16 @@ it('a node that shuts down answers its waiting callers', async () => {
   expect(await post).toMatchObject({ status: 202, json: { id, status: 'pending' } });
 });
 
-it('1,000 writers and 50 readers wait at once, and other reads are served meanwhile', { timeout: 60_000 }, async () => {
+it('500 writers and 50 readers wait at once, and other reads are served meanwhile', { timeout: 60_000 }, async () => {
   const rest = await startNode(['alice']);
   const client = new MinichainClient(urlOf(rest), { timeoutMs: Infinity });
   const query = { wait: 'final', timeoutMs: 55_000 } as const;
   const { id } = await client.submit('first');
   const waits = [
-    ...Array.from({ length: 1_000 }, (_, n) => client.ask('POST /blocks', { query, body: { data: `entry ${n}` } })),
+    ...Array.from({ length: 500 }, (_, n) => client.ask('POST /blocks', { query, body: { data: `entry ${n}` } })),
     ...Array.from({ length: 50 }, () => client.ask('GET /transactions/:id', { query, params: { id } })),
   ];
-  await untilWaiting(rest, 1_050, 1_001);
+  await untilWaiting(rest, 550, 501);
   expect((await client.transaction(id)).status).toBe('pending');
   await client.mine(2);
   expect(new Set((await Promise.all(waits)).map(({ body }) => body.final))).toEqual(new Set([true]));

@@ -2,6 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Status } from '../../../src/client/answers.js';
 import { MinichainClient } from '../../../src/client/client.js';
+import { MEMBER_DIFFICULTY } from '../../../src/node/config/schema.js';
 import { memberFolder, writeMembers } from '../../support/members.js';
 import { NodeProcess } from '../../support/node-process.js';
 import { SlowLine } from '../../support/slow-line.js';
@@ -9,7 +10,7 @@ import { waitFor } from '../../support/wait.js';
 import type { ReplicatedLog } from './writers.js';
 
 /** What the manual advises for a new member network. */
-export const NEW_NETWORK = { BLOCKCHAIN_DIFFICULTY: '1', BLOCKCHAIN_FAST_BLOCKS: 'true' };
+const NEW_NETWORK = { BLOCKCHAIN_DIFFICULTY: String(MEMBER_DIFFICULTY), BLOCKCHAIN_FAST_BLOCKS: 'true' };
 
 export interface NetworkOptions {
   readonly size?: number;

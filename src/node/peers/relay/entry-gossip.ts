@@ -13,10 +13,10 @@ import { LIMITS, checkCount, decodeHashes, decodeTransactions, encodeHashes, inB
 
 /**
  * An entry leaves at once if none left just before. After a message the next one waits so long for each entry that was in
- * it, but not longer than MOST_WAIT_MS: under load entries travel together, and what is mined meanwhile not at all.
+ * it, but not longer than MAX_WAIT_MS: under load entries travel together, and what is mined meanwhile not at all.
  */
 const WAIT_PER_ENTRY_MS = 2;
-const MOST_WAIT_MS = 20;
+const MAX_WAIT_MS = 5;
 /** How soon to look again where the line of a peer is full. */
 const BEHIND_WAIT_MS = 100;
 const ANSWER_MS = 10_000;
@@ -203,7 +203,7 @@ export class EntryGossip {
     this.#batchTimer = undefined;
     const pending = [...this.#waiting.values()].filter(({ id }) => this.#given.mempool.has(id));
     this.#waiting.clear();
-    const waitMs = Math.min(MOST_WAIT_MS, pending.length * WAIT_PER_ENTRY_MS);
+    const waitMs = Math.min(MAX_WAIT_MS, pending.length * WAIT_PER_ENTRY_MS);
     this.#dueMs = this.#given.clock.monotonicMs() + waitMs;
     for (const peer of this.#given.peers()) this.#offer(peer, pending);
   }
