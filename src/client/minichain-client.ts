@@ -46,9 +46,12 @@ import {
 import { receiptOf } from './receipt.js';
 import { retry, type RetryOptions } from './retry.js';
 import { queryText, requestOf, type AnswerOf, type InputOf, type QueryOf, type Route } from './routes.js';
+import { SharedPosts, type SharedEntry } from './shared-posts.js';
 import { noMembers, waitForEntry, type Confirmed, type WaitOptions } from './wait-for.js';
 
 const SUBMIT_TIMEOUT_MS = 30_000;
+/** For the one attempt to post the entries of several callers as a list. */
+const SHARED_POST_MS = 10_000;
 /** For a request that the node holds until the proof is signed, which is at most half of this time. */
 const HELD_PROOF_MS = 10_000;
 /** Calendars may be slow, and the first time the node hashes its whole chain. */
@@ -81,6 +84,7 @@ export interface OtsOptions extends RequestOptions {
 export class MinichainClient {
   readonly #http: Http | Nodes;
   readonly #held: HeldRequests;
+  readonly #shared = new SharedPosts((entries) => this.#postListForFinal(entries));
 
   /**
    * @param url such as http://127.0.0.1:8091. Of a list, the next node is asked when one does not answer; a post never becomes two
@@ -261,10 +265,12 @@ export class MinichainClient {
     const text = (data: string): PreparedEntry =>
       signature === undefined ? prepareEntry(data, options) : prepareSigned(data, signature);
     const { id, body } = typeof entry === 'string' ? text(entry) : entry;
+    const mayShare = final && options.signal === undefined && timeoutMs >= 2 * SHARED_POST_MS;
+    if (mayShare && (await this.#shared.add({ id, body }))) return { id, status: 'confirmed' };
     const post: Post = (query, request) => this.#ask('POST /blocks', { query, body }, request);
     const receipt = await this.#post<Receipt>(
       (request) => (final ? this.#postForFinal(post, request) : post({}, request)),
-      options,
+      mayShare ? { ...options, timeoutMs: endMs - performance.now() } : options,
       (made) => (made.id === id ? undefined : `the node made entry ${made.id} of it, not ${id}`),
     );
     if (!final) return receipt;
@@ -374,6 +380,15 @@ export class MinichainClient {
     }
     if (!(await this.status(request)).final) throw noMembers();
     return post({}, request);
+  }
+
+  /** @returns whether all entries are final. */
+  async #postListForFinal(entries: readonly SharedEntry[]): Promise<boolean> {
+    const body = { data: entries.map((entry) => entry.body) };
+    const hold = (timeoutMs: number): Promise<Receipt | Receipts> =>
+      this.#ask('POST /blocks', { query: { wait: 'final', timeoutMs }, body }, { timeoutMs: SHARED_POST_MS });
+    const receipt = await this.#held.attempt(SHARED_POST_MS, hold);
+    return receipt?.final === true && 'ids' in receipt && entries.every(({ id }, at) => receipt.ids[at] === id);
   }
 
   async #post<T extends Receipt | Receipts>(

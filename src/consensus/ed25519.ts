@@ -53,8 +53,7 @@ export function isSignedBy(message: Uint8Array, key: Uint8Array, signature: Uint
 
 /** @param seed 32 random bytes, of which the private key is made. */
 export function publicKeyOf(seed: Uint8Array): Buffer {
-  // Node.js takes a private key here too, and derives the public one.
-  const key = createPublicKey(parsedPrivateKey(seed) as unknown as Parameters<typeof createPublicKey>[0]);
+  const key = createPublicKey(parsedPrivateKey(seed));
   return key.export({ format: 'der', type: 'spki' }).subarray(-PUBLIC_KEY_BYTES);
 }
 

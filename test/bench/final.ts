@@ -1,8 +1,9 @@
 import { join } from 'node:path';
+import { MinichainClient } from '../../src/client/client.js';
 import { temporaryDirectory } from '../support/node-process.js';
 import { Etcd } from './contenders/etcd.js';
 import { withNetwork, type MemberNetwork } from './contenders/member-network.js';
-import { measureWrites, nextText, type WriteFigures } from './contenders/writers.js';
+import { measureWrites, nextText, type ReplicatedLog, type WriteFigures } from './contenders/writers.js';
 import { median, type Report, type Row } from './report.js';
 
 const ROUNDS = 3;
@@ -25,10 +26,12 @@ export async function run(): Promise<Report> {
       const one = await compare(network, etcd, 1);
       const many = await compare(network, etcd, 63);
       const crowd = await compare(network, etcd, 1_000);
+      const separate = await compare(withClientPerWriter(network), etcd, 63);
       const takeover = { label: 'a write after the mining member was killed', unit: 'ms', limit: 1_500 };
       return [
         ...latencyRows(one),
         ...rateRows('63 writers', many),
+        ...rateRows('63 writers, a client each', separate),
         ...rateRows('1,000 writers', crowd),
         { ...takeover, value: await writeAfterKill(network) },
       ];
@@ -40,8 +43,18 @@ export async function run(): Promise<Report> {
   }
 }
 
+/** Writers that share a client also share requests. Separate programs cannot. */
+function withClientPerWriter({ nodes, pids }: MemberNetwork): ReplicatedLog {
+  const clients: MinichainClient[] = [];
+  return {
+    pids,
+    write: (writer, text) =>
+      (clients[writer] ??= new MinichainClient(nodes[writer % nodes.length]!.url)).submit(text, { final: true }),
+  };
+}
+
 /** The two sides alternate, because the speed of a shared machine drifts. */
-async function compare(network: MemberNetwork, etcd: Etcd, writers: number): Promise<Comparison> {
+async function compare(network: ReplicatedLog, etcd: Etcd, writers: number): Promise<Comparison> {
   const rounds: Comparison[] = [];
   for (let round = 0; round < ROUNDS; round++) {
     rounds.push({

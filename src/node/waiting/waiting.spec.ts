@@ -207,6 +207,20 @@ it('the client writes a final entry with one request', async () => {
   expect((await client.transaction(id)).final).toBe(true);
 });
 
+it('concurrent writers of one client share a request, and a refused entry fails alone', async () => {
+  const requests: string[] = [];
+  const client = new MinichainClient(urlOf(await startNode(['alice'], AUTO_MINE)), { fetch: recording(requests) });
+  const receipts = await Promise.all(['one', 'two', 'two'].map((text) => client.submit(text, { final: true })));
+  expect(requests).toEqual(['POST /blocks final']);
+  const found = await Promise.all(receipts.map(({ id }) => client.transaction(id)));
+  expect(found).toMatchObject(['one', 'two', 'two'].map((data) => ({ final: true, transaction: { data } })));
+  expect(new Set(receipts.map(({ id }) => id)).size).toBe(3);
+
+  const bad = { id: '00'.repeat(32), body: { data: 'bad', salt: 'not hex' } };
+  const outcomes = await Promise.allSettled([bad, 'good'].map((entry) => client.submit(entry, { final: true })));
+  expect(outcomes).toMatchObject([{ reason: { status: 400 } }, { value: { status: 'confirmed' } }]);
+});
+
 it('the client polls a node that cannot wait, and tries to wait only once', async () => {
   const requests: string[] = [];
   const rest = await startNode(['alice'], AUTO_MINE);

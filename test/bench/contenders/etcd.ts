@@ -76,7 +76,7 @@ export class Etcd implements ReplicatedLog {
 
   async stop(): Promise<void> {
     for (const session of this.sessions) session.destroy();
-    await Promise.all(this.children.map((child) => child.kill('SIGKILL') && once(child, 'close')));
+    await Promise.all(this.children.filter((child) => child.kill('SIGKILL')).map((child) => once(child, 'close')));
   }
 }
 

@@ -1,0 +1,51 @@
+import type { PreparedEntry } from './prepare-entry.js';
+
+/** A node accepts 1,000 entries in a list. The characters stay far below its default limit for a request body. */
+const MAX_ENTRIES = 1_000;
+const MAX_CHARS = 100_000;
+
+export type SharedEntry = Pick<PreparedEntry, 'id' | 'body'>;
+
+interface Group {
+  readonly entries: SharedEntry[];
+  chars: number;
+  readonly outcome: Promise<boolean>;
+}
+
+/**
+ * Posts the entries of one event-loop iteration as one list. A request costs the client and the node more than an entry does.
+ * A list is only a first attempt: if it fails, each caller posts its own entry, and gets its own retries and errors.
+ */
+export class SharedPosts {
+  #open: Group | undefined;
+
+  /** @param post resolves with true if all entries are final. */
+  constructor(private readonly post: (entries: readonly SharedEntry[]) => Promise<boolean>) {}
+
+  /** @returns true if the entry is final; false if the caller has to post it. Posting it again creates no second entry. */
+  add(entry: SharedEntry): Promise<boolean> {
+    const chars = entry.body.data.length;
+    const open = this.#open;
+    const fits = open !== undefined && open.entries.length < MAX_ENTRIES && open.chars + chars <= MAX_CHARS;
+    const group = fits ? open : this.#startGroup();
+    group.entries.push(entry);
+    group.chars += chars;
+    return group.outcome;
+  }
+
+  #startGroup(): Group {
+    const entries: SharedEntry[] = [];
+    const outcome = endOfIteration().then(() => {
+      if (this.#open?.entries === entries) this.#open = undefined;
+      return entries.length > 1 && this.post(entries).catch(() => false);
+    });
+    this.#open = { entries, chars: 0, outcome };
+    return this.#open;
+  }
+}
+
+/** Browsers have no setImmediate. There, entries share a list only if the same task submits them. */
+function endOfIteration(): Promise<void> {
+  const { setImmediate = queueMicrotask } = globalThis as { setImmediate?: (task: () => void) => void };
+  return new Promise((resolve) => setImmediate(resolve));
+}
