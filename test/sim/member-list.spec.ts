@@ -255,7 +255,8 @@ it.each([
   for (const node of added) await add(node, file, [...founders, ...added]);
   await net.post('acme', 'an entry');
   await net.pass(70_000);
-  expect(added.map((node) => members(node).membership!.isProvisional)).toEqual([true, true, true]);
+  const known = members('acme').membership!.history.map(({ id }) => id);
+  for (const node of added) expect(known).toContain(members(node).membership!.version.id);
 
   // With the list in force they take its history, and then the change goes through.
   give(members('acme').export(), ...added);

@@ -6,7 +6,7 @@ import { temporaryDirectory } from '../../../test/support/temp-dir.js';
 import { VirtualClock } from '../../../test/support/virtual-clock.js';
 import { encodeDataTransaction } from '../../consensus/data-transaction.js';
 import { DATABASE_FILE } from '../storage/data-files.js';
-import { syncFile } from '../../common/sync-file.js';
+import { syncContent, syncFile } from '../../common/sync-file.js';
 
 vi.mock('../../common/sync-file.js', { spy: true });
 
@@ -41,10 +41,12 @@ it.each([
   expect([lost.chain.hasTransaction(theirs.id), lost.mempool.size]).toEqual([false, 1]);
   lost.close();
 
-  vi.mocked(syncFile).mockClear();
+  vi.clearAllMocks();
   await clock.during('it is answered', Promise.resolve(post(node)));
   // SQLite syncs what it writes; where it writes nothing, we have to.
-  const isSynced = vi.mocked(syncFile).mock.calls.length > 0 || statSync(join(dataDir, LOG)).size > written;
+  const isSynced =
+    [syncFile, syncContent].some((sync) => vi.mocked(sync).mock.calls.length > 0) ||
+    statSync(join(dataDir, LOG)).size > written;
   const left = afterPowerCut(dataDir, isSynced ? statSync(join(dataDir, LOG)).size : synced);
   expect(left.chain.hasTransaction(theirs.id)).toBe(true);
   left.close();

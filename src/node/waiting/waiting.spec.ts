@@ -213,7 +213,7 @@ it('concurrent writers of one client share a request, and a refused entry fails 
   const receipts = await Promise.all(['one', 'two', 'two'].map((text) => client.submit(text, { final: true })));
   expect(requests).toEqual(['POST /blocks final']);
   const found = await Promise.all(receipts.map(({ id }) => client.transaction(id)));
-  expect(found).toMatchObject(['one', 'two', 'two'].map((data) => ({ final: true, transaction: { data } })));
+  expect(found).toMatchObject(['one', 'two', 'two'].map((data) => ({ final: true, data })));
   expect(new Set(receipts.map(({ id }) => id)).size).toBe(3);
 
   const bad = { id: '00'.repeat(32), body: { data: 'bad', salt: 'not hex' } };
