@@ -26,8 +26,11 @@ const stamps = join(root, 'node_modules/.cache/minichain-build.json');
 const TARGETS = {
   protocol: {
     from: ['proto', 'buf.yaml', 'buf.gen.yaml', 'package-lock.json'],
-    makes: ['src/node/peers/generated'],
-    commands: ['buf generate'],
+    makes: ['src/node/peers/generated/descriptors.binpb'],
+    commands: [
+      'buf generate',
+      'buf build --as-file-descriptor-set --exclude-source-info -o src/node/peers/generated/descriptors.binpb',
+    ],
   },
   kernel: {
     from: ['src/node/miner/kernel/assembly', 'scripts/build-kernel.mjs', 'package-lock.json'],

@@ -2,7 +2,7 @@
  * Writes the command line and the node, with the packages that they use, into a few files in dist/bundle. They start in less
  * than half the time of the 2,300 modules. Also writes the client library into one file, and copies the files of Swagger UI.
  */
-import { copyFileSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, cpSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { rolldown } from 'rolldown';
@@ -14,12 +14,16 @@ const output = `${root}dist/bundle`;
 const EXTERNAL =
   /^(better-sqlite3|@nestjs\/(websockets|platform-express)|class-(transformer|validator)|@fastify\/(view|multipart)|@grpc\/proto-loader|amqp.*|ioredis|kafkajs|mqtt|@nats-io\/.*)(\/|$)/;
 
+/** Server reflection reads .proto files of its own with proto-loader. The bundle gets both. */
+const REFLECTION = `${root}node_modules/@grpc/reflection/build`;
+const isOfReflection = (id = '') => !relative(REFLECTION, id).startsWith('..');
+
 /** A module finds workers, WebAssembly and other files by its own address. In the bundle it keeps the one that it had. */
 const addresses = {
   name: 'addresses',
   load(id) {
     if (!id.startsWith(root)) return null;
-    const from = relative(output, id);
+    const from = isOfReflection(id) ? `reflection/${relative(REFLECTION, id)}` : relative(output, id);
     const urlOf = (path) => `new URL(${JSON.stringify(path)}, import.meta.url)`;
     const pathOf = (path) => `process.getBuiltinModule('node:url').fileURLToPath(${urlOf(path)})`;
     const code = readFileSync(id, 'utf8')
@@ -52,7 +56,7 @@ const dates = {
 const bundle = await rolldown({
   input: `${root}dist/main.js`,
   platform: 'node',
-  external: EXTERNAL,
+  external: (id, importer) => EXTERNAL.test(id) && !isOfReflection(importer),
   plugins: [http, addresses, dates],
   logLevel: 'silent',
 });
@@ -68,6 +72,7 @@ mkdirSync(output);
 for (const file of files) {
   writeFileSync(`${output}/${file.fileName}`, file.type === 'chunk' ? toAscii(file.code) : file.source);
 }
+cpSync(`${REFLECTION}/proto/grpc`, `${output}/reflection/proto/grpc`, { recursive: true });
 
 // Its package has more than twice as much, and needs another one that reports each installation to its maker.
 const SWAGGER_UI = [

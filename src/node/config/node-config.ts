@@ -41,6 +41,8 @@ interface NetworkSection {
   readonly banSeconds: number;
   /** CIDR ranges whose hosts may take any number of slots and places in the address book; loopback always may. */
   readonly trustedRanges: readonly string[];
+  /** Whether the gRPC server offers server reflection. */
+  readonly grpcReflection: boolean;
   /** undefined = sessions between nodes are neither encrypted nor authenticated. */
   readonly tls?: TlsSection | undefined;
 }

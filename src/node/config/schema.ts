@@ -95,6 +95,10 @@ export const SECTIONS = {
       shownDefault: 'the private ranges',
       doc: 'Hosts without caps on their sessions and addresses; loopback always counts.',
     }),
+    grpcReflection: flag({
+      default: false,
+      doc: 'Describe the gRPC services to tools such as grpcurl. With mTLS, these need a certificate too.',
+    }),
   },
   'network.tls': {
     ca: optional(
