@@ -41,8 +41,8 @@ describe('provisioning', () => {
   });
 });
 
-it('the dashboards are Network and Node', () => {
-  expect([...dashboards.values()].map(({ title }) => title).sort()).toEqual(['Network', 'Node']);
+it('the dashboards are Members, Network and Node', () => {
+  expect([...dashboards.values()].map(({ title }) => title).sort()).toEqual(['Members', 'Network', 'Node']);
   expect(new Set([...dashboards.values()].map(({ uid }) => uid)).size).toBe(dashboards.size);
 });
 
@@ -118,7 +118,7 @@ describe.each([...dashboards])('%s', (_, dashboard) => {
     // One block within 20 s would be drawn as 3 a minute, and of one or two durations there are no percentiles.
     const isOfFew = ({ targets = [] }: Panel): boolean => targets.some(({ expr }) => /[*] 60$|_quantile/.test(expr));
     const series = contents.filter((panel) => panel.type === 'timeseries' && isOfFew(panel));
-    expect(series.length).toBeGreaterThan(5);
+    expect(series).not.toEqual([]);
     expect(series.filter(({ interval }) => interval !== '1m').map(({ title }) => title)).toEqual([]);
   });
 

@@ -8,20 +8,23 @@ import { PostStream } from '../support/docker-perturbations.js';
 import { DockerPrometheus, PROMETHEUS_IMAGE, type Series } from '../support/docker-prometheus.js';
 import { waitFor } from '../support/wait.js';
 import { describeWithEngine, imageUnderTest } from './cluster.js';
+import { MEMBERS, createMembersCluster, startMembers } from './monitored-members.js';
 
 const INSTANCES = ['node1:8091', 'node2:8091', 'node3:8091'];
 /** Series come with the second scrape, and some a little after what they tell of. */
 const LIMIT_MS = 60_000;
-/** How the metrics of parts begin that the nodes here leave off: their queries have no data. */
-const OF_PARTS_THAT_ARE_OFF = [
-  'minichain_lab_links',
-  'minichain_rpc_calls_total',
-  'minichain_desk_',
+/** Prefixes of the metrics that only a network with members has. */
+const OF_MEMBERS = [
+  'minichain_checkpoint_',
   'minichain_final_height',
   'minichain_finality_obstacle',
   'minichain_member',
   'minichain_not_final_seconds',
+  'minichain_post_to_final_seconds',
 ];
+/** Prefixes of the metrics that plain nodes lack: their queries have no data. */
+const OF_PARTS_THAT_ARE_OFF = ['minichain_lab_links', 'minichain_rpc_calls_total', 'minichain_desk_', ...OF_MEMBERS];
+const MEMBERS_DASHBOARD = 'deploy/grafana/dashboards/members.json';
 
 describeWithEngine('Prometheus, by the configuration of this project', () => {
   let cluster: DockerCluster;
@@ -101,6 +104,76 @@ describeWithEngine('Prometheus, by the configuration of this project', () => {
     const areOver = async (): Promise<boolean> =>
       !(await prometheus.alerts()).some(({ labels }) => names.has(labels['alertname']!));
     await waitFor('both are over', areOver, LIMIT_MS);
+  });
+});
+
+describeWithEngine('Prometheus, with three members', () => {
+  const queries = dashboardQueries(['node-1', 'node-2', 'node-3']);
+  const POLL = { timeout: LIMIT_MS, interval: 250 };
+  const POSTS = 5;
+  let cluster: DockerCluster;
+  let prometheus: DockerPrometheus;
+
+  beforeAll(async () => {
+    cluster = await createMembersCluster(inject('run'), imageUnderTest());
+    [prometheus] = await Promise.all([DockerPrometheus.start(cluster), startMembers(cluster, imageUnderTest())]);
+    await waitFor('all nodes are scraped', async () => String(await prometheus.up()) === String(INSTANCES), LIMIT_MS);
+    for (let count = 0; count < POSTS; count++) {
+      await cluster.node('node-1').post('/blocks?wait=final', { data: `entry ${count}` });
+    }
+  });
+  afterAll(async () => {
+    await cluster.end();
+    prometheus.remove();
+  });
+
+  /** The series of a panel of the members' dashboard. */
+  const seriesOf = async (title: string): Promise<Series[]> => {
+    const own = queries.filter(({ source, panel }) => source === MEMBERS_DASHBOARD && panel === title);
+    return (await Promise.all(own.map(({ expr }) => prometheus.query(expr)))).flat();
+  };
+  const valuesOf = async (title: string): Promise<number[]> =>
+    (await seriesOf(title)).map(({ value }) => Number(value[1]));
+  const namedBy = async (title: string, label = 'member'): Promise<string[]> =>
+    (await seriesOf(title)).flatMap(({ metric, value }) => (value[1] === '1' ? [metric[label]!] : [])).toSorted();
+
+  it('has a number for every query about members', async () => {
+    const exprs = [...queries.map(({ expr }) => expr), ...alertQueries().map(({ measured }) => measured)].filter(
+      (expr) => OF_MEMBERS.some((name) => expr.includes(name)),
+    );
+    exprs.push(...queries.filter(({ source }) => source === MEMBERS_DASHBOARD).map(({ expr }) => expr));
+    expect(exprs.length).toBeGreaterThan(20);
+    const withoutNumber = async (): Promise<string[]> => {
+      const results = await Promise.all(exprs.map((expr) => prometheus.query(expr)));
+      return exprs.filter((_, index) => !results[index]!.some(({ value }) => Number.isFinite(Number(value[1]))));
+    };
+    await expect.poll(withoutNumber, POLL).toEqual([]);
+  });
+
+  it('shows an idle, signed log, who votes and mines, and each post once', async () => {
+    await expect.poll(() => valuesOf('Signed log'), POLL).toEqual([0]);
+    await expect.poll(() => valuesOf('Members that vote'), POLL).toEqual([3, 2]);
+    await expect.poll(() => valuesOf('List version'), POLL).toEqual([1, 1]);
+    await expect.poll(() => namedBy('Who mines'), POLL).toHaveLength(1);
+    expect(await namedBy('Who votes')).toEqual(MEMBERS);
+    // Besides the posts of this test, each member has posted its approval of the list.
+    const uncounted = async (): Promise<string[]> => {
+      const posted = 'minichain_mempool_added_total{source="post"}';
+      const series = await prometheus.query(`${posted} - on (node) minichain_post_to_final_seconds_count`);
+      return series.map(({ value }) => value[1]);
+    };
+    await expect.poll(uncounted, POLL).toEqual(['0', '0', '0']);
+  });
+
+  it('shows who is missing and why nothing becomes final when the quorum is lost', async () => {
+    await Promise.all(['node-2', 'node-3'].map((nodeId) => cluster.node(nodeId).kill()));
+    await cluster.post(cluster.node('node-1'), 'not final');
+    await expect.poll(() => namedBy('Who is missing'), POLL).toEqual(['bob', 'carol']);
+    await expect.poll(() => namedBy('Obstacles', 'reason'), POLL).toContain('unreachable');
+    await expect.poll(() => valuesOf('Members that vote'), POLL).toEqual([1, 2]);
+    for (const title of ['Signed log', 'Blocks not final', 'Oldest block not final']) {
+      expect((await valuesOf(title))[0], title).toBeGreaterThan(0);
+    }
   });
 });
 

@@ -3,13 +3,14 @@ import { ChainModule } from '../chain/chain.module.js';
 import { MembersModule } from '../members/members.module.js';
 import { LogQueries } from './log-queries.js';
 import { LogController } from './log.controller.js';
+import { LogMetrics } from './log.metrics.js';
 import { LogService } from './log.service.js';
 
 /** The final blocks as a transparency log that the members sign. */
 @Module({
   imports: [ChainModule, MembersModule],
   controllers: [LogController],
-  providers: [LogService, LogQueries],
+  providers: [LogMetrics, LogService, LogQueries],
   exports: [LogService, LogQueries],
 })
 export class LogModule {}

@@ -10,6 +10,11 @@ export interface Signed {
   readonly lines: string;
 }
 
+export interface SignedTime {
+  readonly size: number;
+  readonly time: number;
+}
+
 /** The hash of the last block in the log. */
 const READ_TO_KEY: MetaKey = 'log_read_to';
 /** Part of the stored format. A level covers 8 bits of a leaf index, so 8 levels suffice for any log. */
@@ -28,6 +33,8 @@ export interface LogStore extends Tiles {
   signedFrom(size: number): Signed[];
   /** The last checkpoint of at most this size, if there is one. */
   signedUpTo(size: number): Signed[];
+  /** Of the same checkpoint: its size, and when a quorum had signed it, in seconds since the epoch. */
+  signedTimeUpTo(size: number): SignedTime | undefined;
   /** Also deletes a neighbouring checkpoint if the next larger one proves the same time or an earlier one. */
   saveSigned(signed: Signed, time: number): void;
   dropSignedAbove(size: number): void;
@@ -55,6 +62,7 @@ export function openLogStore(database: Database): LogStore {
     },
     signedFrom: (size) => statements.signedFrom.all(size, MAX_SIGNED_ROWS),
     signedUpTo: (size) => statements.signedUpTo.all(size),
+    signedTimeUpTo: (size) => statements.signedTimeUpTo.get(size),
     saveSigned({ size, lines }, time) {
       statements.saveSigned.run(size, time, lines);
       statements.dropRedundantSigned.run(size);
@@ -83,6 +91,9 @@ function prepareStatements(database: Database) {
     ),
     signedUpTo: database.prepare<[size: number], Signed>(
       'SELECT size, lines FROM log_signed WHERE size <= ? ORDER BY size DESC LIMIT 1',
+    ),
+    signedTimeUpTo: database.prepare<[size: number], SignedTime>(
+      'SELECT size, time FROM log_signed WHERE size <= ? ORDER BY size DESC LIMIT 1',
     ),
     saveSigned: database.prepare<[size: number, time: number, lines: string]>(
       'REPLACE INTO log_signed (size, time, lines) VALUES (?, ?, ?)',

@@ -1,5 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { Gauge, type Registry } from 'prom-client';
+import { quorumOf } from '../../consensus/finality.js';
 import { ChainService } from '../chain/chain.service.js';
 import type { Clock } from '../common/clock.js';
 import { mirrorGauge } from '../common/mirror-metrics.js';
@@ -28,6 +29,21 @@ export class MembersMetrics {
     });
     const alarms = 'Members that broke the rules, and final blocks that contradict each other, since the start.';
     gauge('minichain_members_alarms', alarms, () => members.alarms.length);
+    const version = 'Version of the member list in force; 0 while the list is not in the log.';
+    gauge('minichain_members_list_version', version, () => membership.version.number);
+    const quorum = 'Number of members whose votes make a block final.';
+    gauge('minichain_members_quorum', quorum, () => quorumOf(membership.version.members.length));
+    new Gauge({
+      name: 'minichain_member_voting',
+      help: "1 while this node's member can vote, otherwise 0. A follower has no such series.",
+      labelNames: ['member'],
+      registers: [registry],
+      collect() {
+        this.reset();
+        const own = members.members().find(({ isOwn }) => isOwn);
+        if (own !== undefined) this.set({ member: own.name }, Number(members.problem === undefined));
+      },
+    });
     new Gauge({
       name: 'minichain_member_missing',
       help: '1 while this node gets no response from the member.',

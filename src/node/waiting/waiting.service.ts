@@ -16,6 +16,7 @@ import { MembersService } from '../members/members.service.js';
 import type { Progress } from '../mempool/mempool-schemas.js';
 import { MempoolService } from '../mempool/mempool.service.js';
 import { EntryWatch } from './entry-watch.js';
+import { TimeToFinal } from './time-to-final.js';
 import type { Goal } from './wait-schemas.js';
 
 const RETRY_AFTER_SECONDS = 1;
@@ -78,6 +79,12 @@ export class WaitingService implements OnModuleDestroy {
       if (this.#isSplit) watch.endAll(needsMembers);
     });
     if (log.signedLog !== undefined) log.signedLog.onQuorum = () => watch.wake();
+    if (members.membership !== undefined) {
+      const times = new TimeToFinal({ registry, clock, watch, isFinal: (block) => chain.isFinal(block) === true });
+      mempool.events.on('added', ({ transactions, origin, isReturned }) => {
+        if (origin === undefined && !isReturned && !this.#isStopped) times.measure(transactions).catch(faults.report);
+      });
+    }
     const waiting = 'REST requests that wait for an entry to be confirmed, final or signed.';
     mirrorGauge(registry, 'minichain_waiting_requests', waiting, () => this.#requests);
     const refused = 'Requests that were refused because too many were waiting.';
