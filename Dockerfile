@@ -28,6 +28,8 @@ RUN apt-get update \
  && rm -rf /var/lib/apt/lists/* \
  && ln -s /app/scripts/minichain.mjs /usr/local/bin/minichain \
  && install -d -o 1000 -g 1000 /data
+# A new volume takes the owner of its mount point. deploy/compose.members.yml mounts one here.
+RUN install -d -o 1000 -g 1000 /founding
 COPY --from=build /tmp/app /app
 
 ENV NODE_ENV=production \

@@ -1,9 +1,11 @@
 # Three nodes, Prometheus, Grafana. For Compose v2 and docker-compose 1.29.
 #   docker compose up -d --build
 #   docker compose --profile more up -d --scale node=3     three more nodes, which find the others by DNS
+#   deploy/compose.members.yml makes the nodes members, whose votes make blocks final
 #   deploy/compose.tls.yml adds mTLS and a write token
 x-node: &node
   image: ${MINICHAIN_IMAGE:-minichain:local}
+  pull_policy: ${MINICHAIN_PULL_POLICY:-never} # set in .env
   restart: unless-stopped
   read_only: true
   tmpfs: [/tmp]

@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import { DockerComposeEnvironment, getContainerRuntimeClient } from 'testcontainers';
 import { expect, inject, it, onTestFinished } from 'vitest';
 import { containerById } from '../support/docker-container.js';
@@ -82,23 +81,12 @@ async function up(
     })
     .withClientOptions({
       commandOptions: ['--scale', `node=${options.scale}`],
-      ...(isPluginThere() ? {} : { executable: { standalone: true } }),
     })
     .withStartupTimeout(LIMIT_MS)
     .up(SERVICES);
   onTestFinished(async () => {
     await environment.down({ removeVolumes: true });
   });
-}
-
-/** `docker compose`; before it there was a program `docker-compose`. */
-function isPluginThere(): boolean {
-  try {
-    execFileSync('docker', ['compose', 'version'], { stdio: 'ignore' });
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 async function containerOf(service: string): Promise<Container> {

@@ -1,0 +1,74 @@
+# Three members, whose votes make blocks final (docs/docker.md). Needs Compose v2.
+#   export COMPOSE_FILE=docker-compose.yml:deploy/compose.members.yml
+#   docker compose up -d --build --wait
+# The first start generates the keys, the member list and a network name: see deploy/members/minichain.
+x-follower: &follower
+  MINICHAIN_BLOCKCHAIN_DIFFICULTY: '1'
+  MINICHAIN_BLOCKCHAIN_FAST_BLOCKS: 'true'
+  MINICHAIN_MEMBERS_LIST: /data/members.txt
+
+x-member: &member
+  <<: *follower
+  MINICHAIN_MEMBERS_FOLDER: /data/member
+
+# /usr/local/sbin precedes the real command in PATH, so `docker compose exec` uses the wrapper too.
+x-wrapper: &wrapper ./deploy/members/minichain:/usr/local/sbin/minichain:ro
+
+# Commands that work on the files of the host's current directory. `docker compose run` starts them; `up` does not.
+x-tool: &tool
+  image: ${MINICHAIN_IMAGE:-minichain:local}
+  pull_policy: ${MINICHAIN_PULL_POLICY:-never}
+  profiles: [tools]
+  read_only: true
+  tmpfs: [/tmp]
+  cap_drop: [ALL]
+  security_opt: ['no-new-privileges:true']
+  healthcheck: { disable: true }
+  environment:
+    MINICHAIN_URL: http://node1:8091
+    MINICHAIN_TOKEN: ${MINICHAIN_HTTP_WRITE_TOKEN:-}
+  volumes: [{ type: bind, source: '${PWD:-.}', target: /data }]
+  networks: [front]
+
+services:
+  node1:
+    environment: *member
+    volumes: ['member1:/data', 'founding:/founding', *wrapper]
+
+  node2:
+    environment: *member
+    volumes: ['member2:/data', 'founding:/founding', *wrapper]
+
+  node3:
+    environment: *member
+    volumes: ['member3:/data', 'founding:/founding', *wrapper]
+
+  # Further nodes follow the members and have no vote.
+  node:
+    environment: *follower
+    volumes: ['founding:/founding', *wrapper]
+
+  prometheus:
+    volumes: ['members-prometheus:/prometheus']
+
+  grafana:
+    environment:
+      GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /var/lib/minichain/dashboards/members.json
+    volumes: ['members-grafana:/var/lib/grafana']
+
+  cli:
+    <<: *tool
+    command: [--help]
+
+  auditor-files:
+    <<: *tool
+    entrypoint: [tini, --, sh, -ec]
+    command: ['minichain member export --out auditor.txt && cp /app/dist/auditor/verify.html .']
+
+volumes:
+  member1: {}
+  member2: {}
+  member3: {}
+  founding: {}
+  members-prometheus: {}
+  members-grafana: {}

@@ -1,0 +1,89 @@
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, inject, it, onTestFinished } from 'vitest';
+import { fencesOf } from '../support/manual.js';
+import { freePort, temporaryDirectory } from '../support/node-process.js';
+import { describeWithEngine } from './cluster.js';
+import { ComposeProject, manual, runShell } from './compose-project.js';
+
+const GUIDE = 'docs/three-companies.md';
+const POLL = { timeout: 90_000, interval: 500 };
+
+// members.spec.ts runs the commands for members.
+describeWithEngine('docs/docker.md', () => {
+  it('starts plain nodes, adds TLS, renews certificates, upgrades, restores and reindexes', async () => {
+    const project = await ComposeProject.create('plain');
+    expect(await project.run('docker compose version')).toMatch(/^Docker Compose version/);
+    await project.run(manual('--scale node=3'));
+
+    project.variables['MINICHAIN_HTTP_WRITE_TOKEN'] = 'until-the-manual-sets-one';
+    await project.run(`${manual('compose.tls.yml')}docker compose up -d --wait node1`);
+    const certificate = (): Promise<string> => project.run('docker compose exec node1 cat /tls/node.crt');
+    const first = await certificate();
+    await project.run(manual('rm /authority'));
+    expect(await certificate()).not.toBe(first);
+
+    await project.run(manual('--no-build'));
+    await project.run('docker compose exec node1 minichain submit "in the backup" --wait');
+    // Without peers, the entry can only come from the backup.
+    await project.run('docker compose kill node2 node3');
+    await project.run(manual('restore /backup.db') + manual('node1 reindex'));
+    await expect
+      .poll(() => project.run('docker compose exec node1 minichain search "the backup"'), POLL)
+      .toContain('in the backup');
+  });
+
+  it("pulls the nodes' image only if MINICHAIN_IMAGE names one", async () => {
+    const project = await ComposeProject.create('pull');
+    const policies = async (prefix: string): Promise<Set<string>> =>
+      new Set((await project.run(`${prefix} docker compose config`)).match(/(?<=pull_policy: )\w+/g));
+    expect(await policies('')).toEqual(new Set(['missing']));
+    expect(await policies('env -u MINICHAIN_IMAGE')).toEqual(new Set(['never']));
+  });
+
+  it("runs a company's node with the files and commands of the three-companies guide", async () => {
+    const directory = temporaryDirectory();
+    const container = `${inject('run')}-acme`;
+    const [httpPort, peerPort] = [await freePort(), await freePort()];
+    for (const name of ['etc', 'lib', 'bin']) mkdirSync(join(directory.path, name));
+    const adapt = (text: string): string =>
+      text
+        .replaceAll('/etc/minichain', join(directory.path, 'etc'))
+        .replaceAll('/var/lib/minichain', join(directory.path, 'lib'))
+        .replaceAll('/usr/local/bin', join(directory.path, 'bin'))
+        .replaceAll(/\$\(id -[ug] minichain\)/g, '4321')
+        .replace('--name minichain', `--name ${container}`);
+    const run = (commands: string): Promise<string> =>
+      runShell(adapt(commands), directory.path, {
+        PATH: `${join(directory.path, 'bin')}:${process.env['PATH']}`,
+        MINICHAIN_URL: `http://127.0.0.1:${httpPort}`,
+      });
+    /** Works on files that containers own, even if the tests do not run as root. */
+    const asRoot = (commands: string): Promise<string> =>
+      run(`docker run --rm --user 0 -v "$PWD:$PWD" -w "$PWD" --entrypoint sh ${inject('image')} -ec '${commands}'`);
+    onTestFinished(async () => {
+      await run(`docker rm --force --volumes ${container} || true`);
+      await asRoot('rm -rf ./*');
+      directory.remove();
+    }, 60_000);
+
+    // Acme is the only member here, and stays on loopback.
+    const configuration = fencesOf(GUIDE)
+      .find(({ language }) => language === 'toml')!
+      .text.replace(/^p2p_host.*/m, `http_port = ${httpPort}\np2p_port = ${peerPort}`)
+      .replace(/^bootstrap_nodes.*/m, '');
+    writeFileSync(join(directory.path, 'etc/node.toml'), adapt(configuration));
+    await run(manual('cat > /usr/local/bin/minichain'));
+    await run(`minichain certs --out certs --nodes acme\n${manual('member key acme', GUIDE)}`);
+    await asRoot('cp certs/acme.* certs/ca.crt etc; cp acme.txt etc/members.txt; chown -R 4321 etc lib');
+    await run('minichain check-config --config /etc/minichain/node.toml');
+    await run(manual('start --config /etc/minichain/node.toml'));
+
+    await expect.poll(() => run(manual('submit "it works"', GUIDE)), POLL).toContain('final');
+    await run(manual('acme-audit.txt', GUIDE));
+    expect(readFileSync(join(directory.path, 'acme-audit.txt'), 'utf8')).toContain('acme');
+    // node.toml must win over the image, which listens on all addresses and keeps its data in /data.
+    await asRoot('test -e lib/data/node.db');
+    await expect(fetch(`http://127.0.0.2:${httpPort}/status`)).rejects.toThrow('fetch failed');
+  });
+});
