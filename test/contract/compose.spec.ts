@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { MEMBER_DIFFICULTY } from '../../src/node/config/schema.js';
 
 interface Service {
   readonly image?: string;
@@ -74,5 +75,31 @@ describe('docker-compose.yml and deploy/compose.tls.yml', () => {
     expect(mounts).toEqual([['tls1:/tls:ro'], ['tls2:/tls:ro'], ['tls3:/tls:ro']]);
     const holders = all.filter(([, { volumes = [] }]) => volumes.some((volume) => volume.startsWith('authority:')));
     expect(holders.map(([name]) => name)).toEqual(['certificates']);
+  });
+});
+
+describe('deploy/compose.members.yml', () => {
+  const members = servicesOf('deploy/compose.members.yml');
+
+  it('gives every node the settings for members', () => {
+    const environment = {
+      MINICHAIN_BLOCKCHAIN_DIFFICULTY: String(MEMBER_DIFFICULTY),
+      MINICHAIN_BLOCKCHAIN_FAST_BLOCKS: 'true',
+    };
+    for (const name of [...NODES, 'node']) expect([name, members[name]]).toMatchObject([name, { environment }]);
+  });
+
+  it('replaces every named volume of docker-compose.yml with one that only this service mounts', () => {
+    const mountsOf = (services: Record<string, Service>): { service: string; volume: string; target: string }[] =>
+      Object.entries(services).flatMap(([service, { volumes = [] }]) =>
+        volumes
+          .filter((mount) => typeof mount === 'string' && !mount.startsWith('.'))
+          .map((mount) => ({ service, volume: mount.split(':')[0]!, target: mount.split(':')[1]! })),
+      );
+    const mounts = [...mountsOf(base), ...mountsOf(members)];
+    for (const { service, target } of mountsOf(base)) {
+      const replacement = mountsOf(members).find((mount) => mount.service === service && mount.target === target);
+      expect(mounts.filter(({ volume }) => volume === replacement?.volume)).toMatchObject([{ service, target }]);
+    }
   });
 });
