@@ -5,7 +5,7 @@
 #   deploy/compose.tls.yml adds mTLS and a write token
 x-node: &node
   image: ${MINICHAIN_IMAGE:-minichain:local}
-  pull_policy: ${MINICHAIN_PULL_POLICY:-never} # set in .env
+  pull_policy: ${IMAGE_PULL_POLICY:-never} # set in .env
   restart: unless-stopped
   read_only: true
   tmpfs: [/tmp]

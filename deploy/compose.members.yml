@@ -17,7 +17,7 @@ x-wrapper: &wrapper ./deploy/members/minichain:/usr/local/sbin/minichain:ro
 # Commands that work on the files of the host's current directory. `docker compose run` starts them; `up` does not.
 x-tool: &tool
   image: ${MINICHAIN_IMAGE:-minichain:local}
-  pull_policy: ${MINICHAIN_PULL_POLICY:-never}
+  pull_policy: ${IMAGE_PULL_POLICY:-never}
   profiles: [tools]
   read_only: true
   tmpfs: [/tmp]

@@ -17,7 +17,7 @@ services:
   certificates:
     # The nodes' image under a separate tag: it is built before that of node1, and two builds of one tag conflict.
     image: ${MINICHAIN_IMAGE:-minichain:certificates}
-    pull_policy: ${MINICHAIN_PULL_POLICY:-never}
+    pull_policy: ${IMAGE_PULL_POLICY:-never}
     build:
       context: .
       args:
