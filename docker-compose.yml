@@ -1,9 +1,11 @@
 # Three nodes, Prometheus, Grafana. For Compose v2 and docker-compose 1.29.
 #   docker compose up -d --build
 #   docker compose --profile more up -d --scale node=3     three more nodes, which find the others by DNS
+#   deploy/compose.members.yml makes the nodes members, whose votes make blocks final
 #   deploy/compose.tls.yml adds mTLS and a write token
 x-node: &node
   image: ${MINICHAIN_IMAGE:-minichain:local}
+  pull_policy: ${IMAGE_PULL_POLICY:-never} # set in .env
   restart: unless-stopped
   read_only: true
   tmpfs: [/tmp]
@@ -23,6 +25,8 @@ x-environment: &environment
   MINICHAIN_BLOCKCHAIN_AUTO_MINE: ${MINICHAIN_BLOCKCHAIN_AUTO_MINE:-true}
   # The default is all cores of the machine except one, whatever the CPU limit of the container.
   MINICHAIN_BLOCKCHAIN_THREADS: ${MINICHAIN_BLOCKCHAIN_THREADS:-1}
+  # For grpcurl. The ports are published on loopback only.
+  MINICHAIN_NETWORK_GRPC_REFLECTION: 'true'
   MINICHAIN_NODE_LOG_LEVEL: ${MINICHAIN_NODE_LOG_LEVEL:-info}
   MINICHAIN_NODE_LOG_FORMAT: ${MINICHAIN_NODE_LOG_FORMAT:-pretty}
 
