@@ -96,6 +96,8 @@ export default defineConfig({
         include: ['test/e2e/**/*.spec.ts'],
         globalSetup: 'test/e2e/global-setup.ts',
       }),
+      // `npm run test:kubernetes` needs the cluster that KUBECONFIG names.
+      project('kubernetes', 10, { ...GROUPS.alone, include: ['test/kubernetes/**/*.spec.ts'] }),
       project('package', 15, { ...GROUPS.twoAtATime, include: ['test/package/**/*.spec.ts'] }),
     ],
   },

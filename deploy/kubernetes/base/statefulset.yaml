@@ -27,7 +27,7 @@ spec:
       automountServiceAccountToken: false
       # Service links would add variables such as MINICHAIN_PEERS_PORT, which nothing reads.
       enableServiceLinks: false
-      # A node ends within 8 seconds of SIGTERM.
+      # Covers the preStop delay, and the 8 seconds within which a node ends after SIGTERM.
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
@@ -75,6 +75,13 @@ spec:
             capabilities:
               drop:
                 - ALL
+          # The service keeps sending new connections to a terminating pod until every machine has updated its rules.
+          lifecycle:
+            preStop:
+              exec:
+                command:
+                  - sleep
+                  - '5'
           # The server listens after it has loaded the chain. A long chain on a slow disk gets five minutes.
           startupProbe:
             httpGet:

@@ -70,6 +70,9 @@ export function isTrusted(headers: FastifyRequest['headers'], trustedOrigins: re
 /** Below these nobody can register a name: RFC 6761, RFC 6762, ICANN's private-use name, and that of Kubernetes services. */
 const PRIVATE_ENDS = ['.localhost', '.local', '.internal', '.svc'];
 
+/** Matches `pod.some-service`. Top-level domains have no hyphen, except for the internationalised ones (`xn--`). */
+const HYPHEN_IN_LAST_LABEL = /\.(?!xn--)[a-z0-9]+-[a-z0-9-]+$/;
+
 /**
  * Refuses (421) writes that call the node by a name that may be somebody else's. Anyone can let a name of his own point to
  * this machine (DNS rebinding); to a browser here, his page and this node then have one origin. Not foreign are IP addresses,
@@ -114,7 +117,8 @@ function normalise(name: string): string {
 
 /** Empty: a client of HTTP/1.0, which is no browser. */
 function isHarmless(host: string): boolean {
-  return !host.includes('.') || isIP(withoutBrackets(host)) !== 0 || PRIVATE_ENDS.some((end) => host.endsWith(end));
+  if (!host.includes('.') || isIP(withoutBrackets(host)) !== 0) return true;
+  return PRIVATE_ENDS.some((end) => host.endsWith(end)) || HYPHEN_IN_LAST_LABEL.test(host);
 }
 
 /** Lets requests that write pass only with `Authorization: Bearer <token>`. */

@@ -1,7 +1,7 @@
-# The pods of ../full without a running node. An example: add the component to the overlay that you use.
+# ../tls or ../full, in which a deleted pod returns without a running node. For another overlay, add the component to it.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
-  - ../full
+  - ../tls
 components:
   - ../../components/maintenance

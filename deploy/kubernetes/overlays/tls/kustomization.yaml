@@ -10,5 +10,5 @@ components:
 # Your image, in a registry that the machines of the cluster can reach:
 # images:
 #   - name: minichain
-#     newName: registry.example.org/minichain
-#     newTag: 0.1.0
+#     newName: ghcr.io/OWNER/minichain
+#     newTag: 0.3.0

@@ -1,0 +1,17 @@
+# Each pod gets a member key in its own volume, and reads the member list from the ConfigMap minichain-members.
+# ../../members.sh creates that ConfigMap. It is not a resource here, so `kubectl apply` never resets the list and its
+# name has no hash that would restart the pods. The network needs a name of its own: see ../../overlays/members.
+apiVersion: kustomize.config.k8s.io/v1alpha1
+kind: Component
+patches:
+  - path: statefulset.yaml
+replacements:
+  - source:
+      kind: StatefulSet
+      fieldPath: spec.template.spec.containers.[name=node].image
+    targets:
+      - select:
+          kind: StatefulSet
+          name: minichain
+        fieldPaths:
+          - spec.template.spec.initContainers.[name=member].image

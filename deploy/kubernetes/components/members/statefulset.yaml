@@ -1,0 +1,60 @@
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: minichain
+spec:
+  template:
+    metadata:
+      annotations:
+        kubectl.kubernetes.io/default-container: node
+    spec:
+      initContainers:
+        # Makes a key if the volume has none, and prints its line. The node is a follower until the list has that line.
+        - name: member
+          image: minichain
+          command:
+            - tini
+            - --
+            - sh
+            - -ec
+            - |
+              minichain member key "$HOSTNAME" --folder /data/member
+              [ -e /members/members.txt ] || echo 'Waiting for the ConfigMap minichain-members: `members.sh found` creates it'
+              until [ -e /members/members.txt ]; do sleep 1; done
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop:
+                - ALL
+          resources:
+            requests:
+              cpu: 250m
+              memory: 256Mi
+            limits:
+              cpu: '2'
+              memory: 1Gi
+          volumeMounts:
+            - name: data
+              mountPath: /data
+            - name: members
+              mountPath: /members
+              readOnly: true
+      containers:
+        - name: node
+          env:
+            - name: MINICHAIN_MEMBERS_LIST
+              value: /members/members.txt
+            - name: MINICHAIN_MEMBERS_FOLDER
+              value: /data/member
+          volumeMounts:
+            # The whole directory: a subPath mount would not follow changes of the ConfigMap.
+            - name: members
+              mountPath: /members
+              readOnly: true
+      volumes:
+        - name: members
+          configMap:
+            name: minichain-members
+            # The pods have to make their keys before the list can exist.
+            optional: true

@@ -1,0 +1,15 @@
+# A new network whose pods are members: their votes make blocks final. See "Members" in docs/kubernetes.md.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources:
+  - ../../base
+components:
+  - ../../components/members
+# Part of the genesis, so they cannot change after the first start. Choose your own name.
+configMapGenerator:
+  - name: minichain-settings
+    behavior: merge
+    literals:
+      - MINICHAIN_NETWORK_NAME=our-log
+      - MINICHAIN_BLOCKCHAIN_DIFFICULTY=1
+      - MINICHAIN_BLOCKCHAIN_FAST_BLOCKS=true

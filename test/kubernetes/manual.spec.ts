@@ -1,0 +1,126 @@
+// Follows docs/kubernetes.md in a real cluster. Each test continues with the network that the previous one left.
+import { readFileSync } from 'node:fs';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { Members } from '../../src/client/answers.js';
+import { waitFor } from '../support/wait.js';
+import { IMAGE, Namespace } from './namespace.js';
+
+const WAIT_MS = 180_000;
+const CLIENT_SOURCE = readFileSync('test/kubernetes/client-pod.mjs', 'utf8');
+const FOUNDERS = ['minichain-0', 'minichain-1', 'minichain-2'];
+
+const cluster = new Namespace();
+
+async function client<T>(...args: string[]): Promise<T> {
+  const node = ['node', '--input-type=module', '--eval', CLIENT_SOURCE];
+  return JSON.parse(await cluster.kubectl('exec', 'client', '--', ...node, ...args)) as T;
+}
+
+async function expectFinalPost(host: string, data: string): Promise<void> {
+  const answer = await client<{ body: string }>('post', host, data);
+  expect(JSON.parse(answer.body)).toMatchObject({ final: true });
+}
+
+/** Waits until a pod has this version of the list in force, and returns the names of the members. */
+async function membersOfVersion(pod: string, version: number): Promise<string[]> {
+  const isInForce = async (): Promise<Members | false> => {
+    const view = JSON.parse(await cluster.kubectl('exec', pod, '--', 'minichain', 'member', 'list', '--json')) as Members;
+    return view.versions?.at(-1)?.number === version && view;
+  };
+  const { members } = await waitFor(`${pod} has version ${version} of the list`, isInForce, WAIT_MS);
+  return members.map(({ name }) => name).sort();
+}
+
+/** For each pod, a text that changes when the pod is replaced or its node restarts. */
+async function incarnations(pods: string[]): Promise<string[]> {
+  const template = '{range .items[*]}{.metadata.uid} {.status.containerStatuses[0].restartCount}{"\\n"}{end}';
+  return (await cluster.kubectl('get', 'pods', ...pods, '--output', `jsonpath=${template}`)).trim().split('\n');
+}
+
+const storedList = (): Promise<string> =>
+  cluster.kubectl('get', 'configmap', 'minichain-members', '--output', 'jsonpath={.data.members\\.txt}');
+
+beforeAll(async () => {
+  await cluster.follow('members.sh -n minichain found');
+  await cluster.kubectl('run', 'client', '--image', IMAGE, '--command', '--', 'tini', '--', 'sleep', 'infinity');
+  await cluster.kubectl('wait', 'pod/client', '--for=condition=Ready', '--timeout=3m');
+});
+afterAll(() => cluster.remove());
+
+it('founds a network of three members, whose proof passes verification', async () => {
+  expect(await membersOfVersion('minichain-0', 1)).toEqual(FOUNDERS);
+  await cluster.shell('echo "A contract" >contract.pdf');
+  await cluster.follow('minichain stamp');
+  const verify = 'cd /tmp && minichain verify contract.pdf --members audit.txt';
+  await cluster.shell(
+    `tar -c contract.pdf* audit.txt | kubectl exec -i -n minichain client -- sh -c 'tar -x -C /tmp && ${verify}'`,
+  );
+});
+
+it('keeps the list when a command is refused or the overlay is applied again', async () => {
+  const list = await storedList();
+  const script = 'deploy/kubernetes/members.sh -n minichain';
+  await expect(cluster.shell(`${script} found`)).rejects.toThrow('already has a member list');
+  await expect(cluster.shell(`${script} remove nobody`)).rejects.toThrow('exit code');
+  await cluster.kubectl('apply', '-k', 'deploy/kubernetes/overlays/members');
+  expect(await storedList()).toBe(list);
+});
+
+it('accepts writes under the name of a pod', async () => {
+  await expectFinalPost('minichain-0.minichain-peers', 'short name');
+  await expectFinalPost(`minichain-1.minichain-peers.${cluster.name}.svc`, 'long name');
+});
+
+it('adds and removes a member through the ConfigMap, without a restart', async () => {
+  const before = await incarnations(FOUNDERS);
+  await cluster.follow('add minichain-3');
+  expect(await membersOfVersion('minichain-0', 2)).toEqual([...FOUNDERS, 'minichain-3']);
+  await cluster.follow('remove minichain-3');
+  expect(await membersOfVersion('minichain-0', 3)).toEqual(FOUNDERS);
+  await cluster.kubectl('scale', 'statefulset/minichain', '--replicas', '3');
+  await cluster.kubectl('wait', 'pod/minichain-3', '--for=delete', '--timeout=3m');
+  expect(await incarnations(FOUNDERS)).toEqual(before);
+});
+
+it('refuses and loses no post in a rolling restart, with the permissions that fsGroup gives to keys', async () => {
+  // Not every kind of volume gets fsGroup applied again.
+  await cluster.kubectl('exec', 'minichain-2', '--', 'chmod', '-R', 'g+rwX', '/data/member');
+  const before = await incarnations(FOUNDERS);
+  const [{ accepted, refused }] = await Promise.all([
+    client<{ accepted: string[]; refused: unknown[] }>('load'),
+    cluster.follow('rollout restart').finally(() => cluster.kubectl('exec', 'client', '--', 'touch', '/tmp/stop')),
+  ]);
+  expect((await incarnations(FOUNDERS)).filter((pod) => before.includes(pod))).toEqual([]);
+  expect(refused).toEqual([]);
+  expect(accepted.length).toBeGreaterThan(30);
+  expect(await client('notFinal', 'minichain-0.minichain-peers', ...accepted)).toEqual([]);
+});
+
+it('starts a member that lost its volume as a follower, and replaces its key', async () => {
+  const output = await cluster.follow('delete pvc');
+  const [line] = /^minichain-1 ssh-ed25519 \S+$/m.exec(output) ?? ['no line was printed'];
+  expect(output).toContain(line);
+  expect(await storedList()).not.toContain(line);
+  await expectFinalPost('minichain-1.minichain-peers', 'to a follower');
+  await cluster.follow('add minichain-1');
+  expect(await storedList()).toContain(line);
+  expect(await membersOfVersion('minichain-1', 4)).toEqual(FOUNDERS);
+});
+
+it('stops only one node for maintenance, while the others make entries final', async () => {
+  const others = ['minichain-0', 'minichain-1'];
+  const before = await incarnations(others);
+  await cluster.follow('overlays/members-maintenance');
+  // The quorum now needs the new key of minichain-1.
+  await expectFinalPost('minichain', 'during maintenance');
+  await cluster.follow('minichain reindex');
+  await cluster.follow('# back to normal');
+  await expectFinalPost('minichain-2.minichain-peers', 'after maintenance');
+  expect(await incarnations(others)).toEqual(before);
+});
+
+it.each(['base', 'overlays/tls', 'overlays/maintenance'])('the cluster accepts %s as an update', async (path) => {
+  expect(await cluster.kubectl('apply', '--dry-run=server', '-k', `deploy/kubernetes/${path}`)).toContain(
+    'statefulset.apps/minichain configured',
+  );
+});
