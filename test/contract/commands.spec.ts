@@ -14,7 +14,7 @@ import { makeKey } from '../support/ssh.js';
 const NOT_RUN: readonly (readonly [RegExp, string])[] = [
   [/^git clone|^npm |^ *npm run/, 'installs, builds or runs whole suites: .ci/run does it on a clean checkout'],
   [/\bdocker\b/, 'needs a Docker engine: test/e2e'],
-  [/\bkubectl\b/, 'needs a cluster: kubernetes.spec.ts checks the manifests'],
+  [/\bkubectl\b|^deploy\/kubernetes\//, 'needs a cluster: test/kubernetes'],
   [/^(useradd|ufw|systemctl) /, 'changes the machine'],
   [/member recover|^# On every node/, 'needs stopped members: test/integration/member-recover.spec.ts runs these'],
   [/10\.0\.0\.|acme|bolt|dora|^chown /, 'three-companies.spec.ts runs these'],

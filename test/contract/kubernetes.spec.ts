@@ -1,12 +1,14 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
 import { writeCerts } from '../../src/cli/certs/write-certs.js';
+import { memberLine } from '../../src/cli/files/member-folder.js';
 import { parseAddress } from '../../src/node/config/address.js';
 import { parseConfig } from '../../src/node/config/load-config.js';
 import type { NodeConfig } from '../../src/node/config/node-config.js';
+import { MEMBER_DIFFICULTY } from '../../src/node/config/schema.js';
 import {
   admits,
   selects,
@@ -224,8 +226,13 @@ describe.skipIf(kubectl.isMissing).each(VARIANTS)(`deploy/kubernetes/%s${kubectl
     }
     expect([livenessProbe!.httpGet.path, readinessProbe!.httpGet.path]).toEqual(['/health/live', '/health/ready']);
     expect(startupProbe!.periodSeconds * startupProbe!.failureThreshold).toBeGreaterThanOrEqual(60);
+  });
+
+  it('delays SIGTERM, and leaves the node time to stop afterwards', () => {
+    const [program, seconds] = variant.container.lifecycle!.preStop.exec.command;
+    expect(program).toBe('sleep');
     // run-node.ts forces the end after 8 s.
-    expect(variant.set.template.spec.terminationGracePeriodSeconds).toBeGreaterThan(8);
+    expect(variant.set.template.spec.terminationGracePeriodSeconds).toBeGreaterThan(Number(seconds) + 8);
   });
 
   it('lets through what nodes need, and nothing else', () => {
@@ -277,14 +284,57 @@ describe.skipIf(kubectl.isMissing)(`the monitoring component${kubectl.note}`, ()
   });
 });
 
-describe.skipIf(kubectl.isMissing)(`the maintenance component${kubectl.note}`, () => {
-  it('runs no node and no probe, on the same volumes with the same settings', () => {
-    const variant = new Variant('overlays/maintenance');
+describe.skipIf(kubectl.isMissing)(`the members overlay${kubectl.note}`, () => {
+  const variant = new Variant('overlays/members');
+
+  it('configures a member of a network with fast blocks', () => {
+    const directory = temporaryDirectory();
+    const [list, folder] = [join(directory, 'members.txt'), join(directory, 'member')];
+    writeFileSync(list, memberLine('minichain-0', folder));
+    const env = {
+      ...variant.environment('minichain-0'),
+      MINICHAIN_MEMBERS_LIST: list,
+      MINICHAIN_MEMBERS_FOLDER: folder,
+    };
+    const { members, blockchain } = parseConfig({ env });
+    expect(members.key).toBeDefined();
+    expect(blockchain).toMatchObject({ difficulty: MEMBER_DIFFICULTY, fastBlocks: true });
+  });
+
+  it('mounts the list so that a change needs no restart, and an apply does not reset it', () => {
+    const mount = variant.container.volumeMounts.find(({ name }) => name === 'members');
+    expect(mount).toEqual({ name: 'members', mountPath: '/members', readOnly: true });
+    expect(variant.environment('minichain-0')['MINICHAIN_MEMBERS_LIST']).toBe('/members/members.txt');
+    const volume = variant.set.template.spec.volumes.find(({ name }) => name === 'members');
+    expect(volume?.configMap?.name).toBe('minichain-members');
+    expect(variant.resources.map(({ metadata }) => metadata.name)).not.toContain('minichain-members');
+  });
+
+  it('makes the key with the image and the rights of the node', () => {
+    const { image, securityContext } = variant.container;
+    expect(variant.set.template.spec.initContainers).toMatchObject([{ image, securityContext }]);
+  });
+});
+
+describe.skipIf(kubectl.isMissing).each([
+  ['overlays/maintenance', 'overlays/full'],
+  ['overlays/members-maintenance', 'overlays/members'],
+])(`deploy/kubernetes/%s${kubectl.note}`, (name, usualName) => {
+  const [variant, usual] = [new Variant(name), new Variant(usualName)];
+
+  it('runs no node and is never ready, on the same volumes with the same settings', () => {
     expect(variant.container.command).toEqual(['sleep', 'infinity']);
-    expect(Object.keys(variant.container).filter((key) => key.endsWith('Probe'))).toEqual([]);
-    const usual = new Variant('overlays/full');
+    expect(Object.keys(variant.container).filter((key) => key.endsWith('Probe'))).toEqual(['readinessProbe']);
     expect(variant.container.volumeMounts).toEqual(usual.container.volumeMounts);
     expect(variant.environment('minichain-0')).toEqual(usual.environment('minichain-0'));
+  });
+
+  it('replaces no running pod, and needs no Prometheus operator', () => {
+    expect(variant.set.updateStrategy).toEqual({ type: 'OnDelete' });
+    expect([
+      ...variant.specs('ServiceMonitor'),
+      ...variant.resources.filter(({ kind }) => kind === 'PrometheusRule'),
+    ]).toEqual([]);
   });
 });
 

@@ -24,7 +24,9 @@ async function expectFinalPost(host: string, data: string): Promise<void> {
 /** Waits until a pod has this version of the list in force, and returns the names of the members. */
 async function membersOfVersion(pod: string, version: number): Promise<string[]> {
   const isInForce = async (): Promise<Members | false> => {
-    const view = JSON.parse(await cluster.kubectl('exec', pod, '--', 'minichain', 'member', 'list', '--json')) as Members;
+    const view = JSON.parse(
+      await cluster.kubectl('exec', pod, '--', 'minichain', 'member', 'list', '--json'),
+    ) as Members;
     return view.versions?.at(-1)?.number === version && view;
   };
   const { members } = await waitFor(`${pod} has version ${version} of the list`, isInForce, WAIT_MS);

@@ -12,6 +12,12 @@ const COMMAND_TIMEOUT_MS = 8 * 60_000;
 /** The image under test. The cluster must have it, or be able to pull it. */
 export const IMAGE = process.env['MINICHAIN_IMAGE'] ?? 'minichain:local';
 
+/** The fields of an entry of kustomize's `images`. */
+function imageFields(image: string): string {
+  const [, name, tag = 'latest', digest] = /^(.+?)(?::([\w.-]+))?(?:@(.+))?$/.exec(image)!;
+  return `newName: ${name}\n    ${digest === undefined ? `newTag: '${tag}'` : `digest: ${digest}`}`;
+}
+
 /** A namespace with a random name in the cluster of KUBECONFIG, and a copy of the manifests that uses IMAGE. */
 export class Namespace {
   readonly name = `minichain-test-${randomBytes(4).toString('hex')}`;
@@ -22,7 +28,7 @@ export class Namespace {
     this.#directory = mkdtempSync(join(tmpdir(), 'minichain-kubernetes-'));
     cpSync('deploy/kubernetes', join(this.#directory, 'deploy/kubernetes'), { recursive: true });
     const base = join(this.#directory, 'deploy/kubernetes/base/kustomization.yaml');
-    writeFileSync(base, readFileSync(base, 'utf8').replace(/newName: .*\n.*newTag: .*/, `newName: ${IMAGE}`));
+    writeFileSync(base, readFileSync(base, 'utf8').replace(/newName: .*\n.*newTag: .*/, imageFields(IMAGE)));
   }
 
   /** Runs the only shell block of the manual that contains `text`, and returns its output. */

@@ -30,6 +30,7 @@ export interface Container {
   readonly envFrom: readonly { readonly configMapRef: { readonly name: string } }[];
   readonly ports: readonly { readonly name: string; readonly containerPort: number }[];
   readonly securityContext: unknown;
+  readonly lifecycle?: { readonly preStop: { readonly exec: { readonly command: readonly string[] } } };
   readonly startupProbe?: Probe;
   readonly livenessProbe?: Probe;
   readonly readinessProbe?: Probe;
@@ -53,6 +54,7 @@ export interface StatefulSetSpec {
   readonly replicas: number;
   readonly serviceName: string;
   readonly podManagementPolicy: string;
+  readonly updateStrategy: { readonly type: string };
   readonly selector: Selector;
   readonly template: {
     readonly metadata: { readonly labels: Labels };
@@ -61,10 +63,12 @@ export interface StatefulSetSpec {
       readonly terminationGracePeriodSeconds: number;
       readonly securityContext: unknown;
       readonly topologySpreadConstraints: readonly { readonly labelSelector: Selector }[];
+      readonly initContainers?: readonly Container[];
       readonly containers: readonly [Container];
       readonly volumes: readonly {
         readonly name: string;
         readonly emptyDir?: unknown;
+        readonly configMap?: { readonly name: string };
         readonly secret?: { readonly secretName: string; readonly defaultMode: number };
       }[];
     };
