@@ -88,10 +88,12 @@ it('refuses and loses no post in a rolling restart, with the permissions that fs
   // Not every kind of volume gets fsGroup applied again.
   await cluster.kubectl('exec', 'minichain-2', '--', 'chmod', '-R', 'g+rwX', '/data/member');
   const before = await incarnations(FOUNDERS);
-  const [{ accepted, refused }] = await Promise.all([
-    client<{ accepted: string[]; refused: unknown[] }>('load'),
-    cluster.follow('rollout restart').finally(() => cluster.kubectl('exec', 'client', '--', 'touch', '/tmp/stop')),
-  ]);
+  const restart = async (): Promise<void> => {
+    await cluster.follow('rollout restart');
+    await cluster.kubectl('exec', 'client', '--', 'touch', '/tmp/stop');
+  };
+  const load = client<{ accepted: string[]; refused: unknown[] }>('load');
+  const [{ accepted, refused }] = await Promise.all([load, restart()]);
   expect((await incarnations(FOUNDERS)).filter((pod) => before.includes(pod))).toEqual([]);
   expect(refused).toEqual([]);
   expect(accepted.length).toBeGreaterThan(30);
@@ -100,12 +102,12 @@ it('refuses and loses no post in a rolling restart, with the permissions that fs
 
 it('starts a member that lost its volume as a follower, and replaces its key', async () => {
   const output = await cluster.follow('delete pvc');
-  const [line] = /^minichain-1 ssh-ed25519 \S+$/m.exec(output) ?? ['no line was printed'];
-  expect(output).toContain(line);
-  expect(await storedList()).not.toContain(line);
+  const key = /^minichain-1 ssh-ed25519 (\S+)$/m.exec(output)?.[1];
+  expect(key, output).toBeDefined();
+  expect(await storedList()).not.toContain(key);
   await expectFinalPost('minichain-1.minichain-peers', 'to a follower');
   await cluster.follow('add minichain-1');
-  expect(await storedList()).toContain(line);
+  expect(await storedList()).toContain(key);
   expect(await membersOfVersion('minichain-1', 4)).toEqual(FOUNDERS);
 });
 
