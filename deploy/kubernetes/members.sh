@@ -39,15 +39,21 @@ found() {
   esac
   replicas=$(kube get statefulset minichain --output 'jsonpath={.spec.replicas}')
   [ "$replicas" -gt 0 ] || fail 'the StatefulSet has no pods: scale it up first'
-  list=$(for ordinal in $(seq 0 $((replicas - 1))); do logged_line "minichain-$ordinal" || exit; done)
-  kube create configmap minichain-members --from-literal "members.txt=$list$newline"
+  list=
+  ordinal=0
+  while [ "$ordinal" -lt "$replicas" ]; do
+    line=$(logged_line "minichain-$ordinal")
+    list=$list$line$newline
+    ordinal=$((ordinal + 1))
+  done
+  kube create configmap minichain-members --from-literal "members.txt=$list"
 }
 
 # Runs `minichain member ARGUMENTS` on a copy of the list in a pod, and stores the result.
 edit() {
   list=$(kube get configmap minichain-members --output 'jsonpath={.data.members\.txt}')
   list=$(printf '%s\n' "$list" | kube exec --stdin service/minichain --container node -- sh -ec '
-    copy=$(mktemp -d)
+    copy=$(mktemp -d /tmp/members.XXXXXX)
     trap "rm -r $copy" EXIT
     cd "$copy"
     cat >members.txt
