@@ -1,0 +1,41 @@
+// Version 1 of the rule that extracts keys from an entry (docs/history-formats.md). Members sign histories that follow from it,
+// so it must never change.
+
+export const MAX_KEYS = 8;
+export const MAX_KEY_BYTES = 256;
+/** Members use the keys below this prefix for requests and statements. */
+export const RESERVED_KEY_PREFIX = 'minichain/';
+
+const OBJECT_START = /^[ \t\r\n]*\{/;
+
+/** The distinct keys of an entry's text, in their order. */
+export function keysOf(data: string): string[] {
+  const field = keyFieldOf(data);
+  if (Array.isArray(field)) return [...new Set(field.slice(0, MAX_KEYS).filter(isKey))];
+  return isKey(field) ? [field] : [];
+}
+
+export function isKey(value: unknown): value is string {
+  return typeof value === 'string' && value !== '' && value.isWellFormed() && Buffer.byteLength(value) <= MAX_KEY_BYTES;
+}
+
+/** A warning for the writer if the entry has a field `key` that is ignored in whole or in part. */
+export function keyWarningOf(data: string): string | undefined {
+  const field = keyFieldOf(data);
+  if (field === undefined || isKey(field)) return undefined;
+  const isList = Array.isArray(field) && field.length > 0 && field.length <= MAX_KEYS;
+  if (isList && field.every(isKey)) return undefined;
+  const effect =
+    keysOf(data).length === 0 ? 'the entry is stored without a key' : 'the entry is stored under only some of its keys';
+  return `"key" must be a string of 1 to ${MAX_KEY_BYTES} bytes, or a list of up to ${MAX_KEYS} such strings; ${effect}`;
+}
+
+function keyFieldOf(data: string): unknown {
+  // Most texts need no parsing. Only an escape can spell the field's name in another way.
+  if (!OBJECT_START.test(data) || !(data.includes('"key"') || data.includes('\\u'))) return undefined;
+  try {
+    return (JSON.parse(data) as { key?: unknown }).key;
+  } catch {
+    return undefined;
+  }
+}

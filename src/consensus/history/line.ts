@@ -1,0 +1,27 @@
+// Version 1 of a history's bytes (docs/history-formats.md). Members must compute identical bytes, so it must never change.
+import type { Hash } from '../codec.js';
+
+/** Where an entry is in the chain. */
+export interface Position {
+  readonly height: number;
+  /** Among the transactions of its block. The coinbase has 0, so the first entry has 1. */
+  readonly index: number;
+}
+
+export interface HistoryEntry extends Position {
+  /** The highest time of its block and all blocks before it, in seconds since the epoch. */
+  readonly time: number;
+  readonly id: Hash;
+  /** The fingerprint of the key that signed it; null for an unsigned entry. */
+  readonly author: string | null;
+  readonly data: string;
+}
+
+/** With its line feed. A history is the concatenation of its lines, in UTF-8. */
+export function historyLine({ height, index, time, id, author, data }: HistoryEntry): string {
+  return `${JSON.stringify({ height, index, time, id, author, data })}\n`;
+}
+
+export function comparePositions(one: Position, other: Position): number {
+  return one.height - other.height || one.index - other.index;
+}
