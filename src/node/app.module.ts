@@ -9,6 +9,7 @@ import { OpsModule } from './ops/ops.module.js';
 import { PeersModule } from './peers/peers.module.js';
 import { ProofsModule } from './proofs/proofs.module.js';
 import { StorageModule } from './storage/storage.module.js';
+import { TokensModule } from './tokens/tokens.module.js';
 import { WaitingModule } from './waiting/waiting.module.js';
 
 const modules = [
@@ -23,6 +24,7 @@ const modules = [
   ProofsModule,
   EventsModule,
   OpsModule,
+  TokensModule,
 ];
 
 @Module({ imports: modules })

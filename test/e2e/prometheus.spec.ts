@@ -23,7 +23,13 @@ const OF_MEMBERS = [
   'minichain_post_to_final_seconds',
 ];
 /** Prefixes of the metrics that plain nodes lack: their queries have no data. */
-const OF_PARTS_THAT_ARE_OFF = ['minichain_lab_links', 'minichain_rpc_calls_total', 'minichain_desk_', ...OF_MEMBERS];
+const OF_PARTS_THAT_ARE_OFF = [
+  'minichain_lab_links',
+  'minichain_rpc_calls_total',
+  'minichain_desk_',
+  'minichain_token_',
+  ...OF_MEMBERS,
+];
 const MEMBERS_DASHBOARD = 'deploy/grafana/dashboards/members.json';
 
 describeWithEngine('Prometheus, by the configuration of this project', () => {

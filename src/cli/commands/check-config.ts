@@ -7,6 +7,7 @@ import { formatAddress, isLoopback, isWildcardHost } from '../../node/config/add
 import { paramsOf } from '../../node/config/consensus-params.js';
 import { loadConfig } from '../../node/config/load-config.js';
 import type { NodeConfig } from '../../node/config/node-config.js';
+import { needsToken } from '../../node/config/token-file.js';
 import { DATABASE_FILE } from '../../node/storage/data-files.js';
 import { fileNotes } from '../open/network-file.js';
 import { pairs, printable } from '../output/format.js';
@@ -88,7 +89,7 @@ function meaningOf(config: NodeConfig): Meaning {
     tls: network.tls !== undefined,
     rest: formatAddress({ host: node.httpHost, port: node.httpPort }),
     rpc: rpc.port === undefined ? null : formatAddress({ host: rpc.host, port: rpc.port }),
-    writeToken: http.writeToken !== undefined,
+    writeToken: needsToken(http),
     witness: witness.key === undefined ? null : fingerprintOf(witness.key.publicKey),
     member: ownMemberOf(config),
     dataDir: node.dataDir === ':memory:' ? node.dataDir : resolve(node.dataDir),

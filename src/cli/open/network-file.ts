@@ -12,7 +12,11 @@ export function fileNotes(path: string | undefined, { http, network, rpc }: Node
   const isUnread = path === undefined && existsSync(INIT_FILE);
   const hasToken = http.writeToken !== undefined && env['MINICHAIN_HTTP_WRITE_TOKEN'] === undefined;
   const hasPassword = rpc.password !== undefined && env['MINICHAIN_RPC_PASSWORD'] === undefined;
-  const secrets = [network.tls?.keyFile, (hasToken || hasPassword) && path !== '-' ? path : undefined];
+  const secrets = [
+    network.tls?.keyFile,
+    http.writeTokensFile,
+    (hasToken || hasPassword) && path !== '-' ? path : undefined,
+  ];
   const notes = secrets.map((file) => {
     const reason = file === undefined ? undefined : whyOpenToOthers(file);
     return reason === undefined ? '' : `${file} holds a secret, but ${reason}\n`;

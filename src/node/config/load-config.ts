@@ -9,6 +9,7 @@ import { SETTINGS, isName, type RightValues, type Setting, type SettingValues } 
 import { readTls, readWitnessKey } from './key-files.js';
 import { readMembers } from './member-files.js';
 import { shown } from './shown.js';
+import { readTokenFile } from './token-file.js';
 import { whyUnreadable } from './wording.js';
 import { isLoopback } from './address.js';
 
@@ -103,6 +104,10 @@ export function parseConfig(input: ConfigInput): NodeConfig {
     (input.needsMembers ?? needsTls)
       ? readMembers(right.members, right.network.name, (key) => placeOf('members', key), problems)
       : { list: undefined, key: undefined, votesPath: undefined };
+  const tokensFile = needsTls ? right.http.writeTokensFile : undefined;
+  const tokens = tokensFile === undefined ? [] : readTokenFile(tokensFile);
+  if (typeof tokens === 'string')
+    problems.push(`${placeOf('http', 'writeTokensFile')}: ${shown(tokensFile)} ${tokens}`);
   if (problems.length > 0) throw new ConfigError(problems);
   const values = config as SettingValues;
   if (values.node.dataDir === '') values.node.dataDir = `data/${values.node.nodeId}`;
@@ -201,7 +206,7 @@ function findConflicts({ node, blockchain, http, lab, class: room, rpc }: RightV
         `${retargetInterval} (${placeOf('blockchain', 'retargetInterval')}): remove one of the two`,
     );
   }
-  if (lab.enabled === true && placeOf('http', 'writeToken') === undefined) {
+  if (lab.enabled === true && (placeOf('http', 'writeToken') ?? placeOf('http', 'writeTokensFile')) === undefined) {
     const place = placeOf('lab', 'enabled');
     if (node.httpHost !== undefined && !isLoopback(node.httpHost)) {
       problems.push(

@@ -76,6 +76,8 @@ interface MempoolSection {
 interface HttpSection {
   /** Bearer token that writes must carry; undefined = none needed. */
   readonly writeToken: string | undefined;
+  /** The path of a file with named tokens. */
+  readonly writeTokensFile: string | undefined;
   readonly corsOrigins: readonly string[];
   /** Names, besides those that the node has by itself, that a write may call it by; "*" for any. */
   readonly allowedHosts: readonly string[];

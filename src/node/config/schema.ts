@@ -178,6 +178,11 @@ export const SECTIONS = {
         doc: 'Requests that write must carry it as "Authorization: Bearer <token>".',
       }),
     ),
+    writeTokensFile: optional(
+      path(undefined, {
+        doc: 'File of named write tokens, with lines "NAME TOKEN [DAILY QUOTA]"; reloaded when it changes.',
+      }),
+    ),
     corsOrigins: textList('"*" or an origin such as "https://example.org"', isOrigin, {
       default: [],
       shownDefault: 'none',

@@ -2,8 +2,10 @@ import fastify, { type FastifyInstance } from 'fastify';
 import { afterEach, describe, expect, it } from 'vitest';
 import { VirtualClock } from '../../../test/support/virtual-clock.js';
 import type { Operation } from '../common/operation.js';
-import { limitRate, refuseOtherOrigins, requireWriteToken } from './guards.js';
+import { WriteTokens } from '../tokens/write-tokens.js';
+import { limitRate, refuseOtherOrigins } from './guards.js';
 import { refuseUnknownParameters } from './validation.js';
+import { requireWriteToken } from './write-access.js';
 
 const READ: Operation = {
   effect: 'read',
@@ -50,7 +52,9 @@ function refused(status: number): Record<string, number> {
 
 describe('guards go by the operation, not by the verb:', () => {
   it('the write token is required for writes, and where nothing is declared', async () => {
-    serve((instance) => requireWriteToken(instance, 'token'));
+    serve((instance) =>
+      requireWriteToken(instance, new WriteTokens({ writeToken: 'token', writeTokensFile: undefined })),
+    );
     expect(await statuses()).toEqual({ ...refused(401), 'GET /nowhere': 404 });
     expect(await statuses({ authorization: 'Bearer token' })).toEqual({ ...refused(200), 'GET /nowhere': 404 });
   });

@@ -8,10 +8,13 @@ import type { Logger } from '../common/logger.js';
 import { isLoopback, withoutBrackets } from '../config/address.js';
 import type { NodeConfig } from '../config/node-config.js';
 import { operationOf } from '../common/operation.js';
+import { needsToken } from '../config/token-file.js';
 import { EventFeed } from '../events/event-feed.js';
+import { QuotasService } from '../tokens/quotas.service.js';
+import type { WriteTokens } from '../tokens/write-tokens.js';
 import { useJsonBodies } from './body-parser.js';
 import { connectionsOf } from './descriptors.js';
-import { guardAgainstPages, limitRate, refuseForeignHosts, refuseOtherOrigins, requireWriteToken } from './guards.js';
+import { guardAgainstPages, limitRate, refuseForeignHosts, refuseOtherOrigins } from './guards.js';
 import { HttpConnections, answerAndClose } from './http-connections.js';
 import { LAST_EVENT_HEADER, showLastEvent } from './last-event.js';
 import { HealthService } from '../ops/health.service.js';
@@ -25,6 +28,7 @@ import { RequestQueue, queueRequests } from './request-queue.js';
 import { RouteTable } from './registered-routes.js';
 import { ValidationPipe, refuseUnknownParameters } from './validation.js';
 import { boundWork, isBoundedRead } from './work-in-hand.js';
+import { chargeOtherWrites, requireWriteToken } from './write-access.js';
 
 /** Long enough for any id, so that a wrong one is reported as a wrong id and not as a bad route. */
 const MAX_PARAMETER_CHARS = 1_024;
@@ -39,8 +43,8 @@ export interface HttpServer {
   readonly answers: PlaceReadings;
 }
 
-export function createHttpServer(config: NodeConfig, clock: Clock): HttpServer {
-  const { bodyLimitBytes, rateLimitPerSecond, corsOrigins, writeToken, maxConnectionsPerAddress } = config.http;
+export function createHttpServer(config: NodeConfig, clock: Clock, tokens: WriteTokens): HttpServer {
+  const { bodyLimitBytes, rateLimitPerSecond, corsOrigins, maxConnectionsPerAddress } = config.http;
   doWithoutInterfaces();
   const limits = { total: connectionsOf(config), perAddress: maxConnectionsPerAddress };
   const connections = new HttpConnections(config.node.httpHost, limits);
@@ -67,7 +71,7 @@ export function createHttpServer(config: NodeConfig, clock: Clock): HttpServer {
   guardAgainstPages(instance, ofLab);
   refuseForeignHosts(instance, config);
   useJsonBodies(adapter, bodyLimitBytes, queue);
-  if (writeToken !== undefined) requireWriteToken(instance, writeToken);
+  if (needsToken(config.http)) requireWriteToken(instance, tokens);
   refuseUnknownParameters(instance);
   boundWork(instance, queue, isBoundedRead);
   return { adapter, routes, connections, answers };
@@ -108,6 +112,7 @@ export function configureHttp(
   app.useGlobalPipes(new ValidationPipe());
   shareWithOrigins(app, [...config.http.corsOrigins, ...labOrigins(config)]);
   const instance = app.getHttpAdapter().getInstance();
+  if (needsToken(config.http)) chargeOtherWrites(instance, app.get(QuotasService));
   showLastEvent(instance, app.get(EventFeed));
   const metrics = app.get(OpsMetrics);
   instance.addHook('onResponse', (request, reply, done) => {

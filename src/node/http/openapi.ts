@@ -4,6 +4,7 @@ import { DocumentBuilder, SwaggerModule, type OpenAPIObject } from '@nestjs/swag
 import { z } from 'zod';
 import { VERSION } from '../../common/version.js';
 import type { NodeConfig } from '../config/node-config.js';
+import { needsToken } from '../config/token-file.js';
 import { LAST_EVENT_DOC, LAST_EVENT_HEADER } from './last-event.js';
 import { PROBLEM_MEDIA_TYPE, problemSchema } from './problem.js';
 import type { RouteTable } from './registered-routes.js';
@@ -40,9 +41,9 @@ function createOpenApi(app: NestFastifyApplication, routes: RouteTable, http: Ht
     .setLicense('MIT', 'https://opensource.org/license/mit')
     // From where the document is: a proxy may have the node under a path.
     .addServer('.');
-  if (http.writeToken !== undefined) {
+  if (needsToken(http)) {
     // By hand: addBearerAuth says that the token is a JWT.
-    const description = 'The value of `http.write_token` in the configuration of the node.';
+    const description = "The node's `http.write_token`, or a token of its `http.write_tokens_file`.";
     builder.addSecurity('write', { type: 'http', scheme: 'bearer', description });
   }
   const document = SwaggerModule.createDocument(app, builder.build(), {
@@ -56,7 +57,7 @@ function createOpenApi(app: NestFastifyApplication, routes: RouteTable, http: Ht
     const url = path.replace(/\{(\w+)\}/g, ':$1');
     for (const [method, operation] of Object.entries(item) as [string, Operation][]) {
       const declared = routes.operation(method.toUpperCase(), url);
-      if (http.writeToken !== undefined && declared?.effect !== 'read') {
+      if (needsToken(http) && declared?.effect !== 'read') {
         operation.security = [{ write: [] }];
         operation.responses['401'] = problemResponse('The write token is missing or wrong', {
           'WWW-Authenticate': 'Names the scheme, Bearer.',

@@ -1,9 +1,9 @@
-import { statSync } from 'node:fs';
 import type { Hash } from '../../consensus/codec.js';
 import { fingerprintOfFile } from '../../consensus/membership/export.js';
 import { fileKeysOf, votersIn, type FileKey } from '../../consensus/membership/member-file.js';
 import { isWellFormed } from '../../consensus/membership/version.js';
 import type { SignerFile } from '../../consensus/proofs/allowed-signers.js';
+import { FileWatch } from '../common/file-watch.js';
 import { readMemberList } from '../config/member-files.js';
 import { ConfigError } from '../config/node-config.js';
 
@@ -14,12 +14,11 @@ interface Content {
   readonly fingerprint: string;
 }
 
-/** Watches members.txt. It polls, because editors and Kubernetes replace the file or a link to it. */
+/** Watches members.txt. */
 export class ListFile {
   #content: Content;
   #problem: string | undefined;
-  #readStamp: string | undefined;
-  #lastStamp: string | undefined;
+  readonly #watch: FileWatch;
 
   /** @throws ConfigError if the file names no members of this network. */
   constructor(
@@ -30,6 +29,7 @@ export class ListFile {
     const content = this.#contentOf(atStart);
     if (typeof content === 'string') throw new ConfigError([`${path} ${content}`]);
     this.#content = content;
+    this.#watch = new FileWatch(path);
   }
 
   /** Of the last version of the file that was usable. */
@@ -48,12 +48,7 @@ export class ListFile {
 
   /** @returns whether the keys have changed. */
   poll(): boolean {
-    const stamp = this.#stamp();
-    // A file that is still being written could ask for half of a change, so it has to be unchanged for one interval.
-    const isSettled = stamp === this.#lastStamp;
-    this.#lastStamp = stamp;
-    if (!isSettled || stamp === this.#readStamp) return false;
-    this.#readStamp = stamp;
+    if (!this.#watch.hasChanged()) return false;
     const file = readMemberList(this.path);
     const content = typeof file === 'string' ? file : this.#contentOf(file);
     this.#problem = typeof content === 'string' ? `${this.path} ${content}` : undefined;
@@ -65,14 +60,5 @@ export class ListFile {
   #contentOf(file: SignerFile): Content | string {
     const keys = fileKeysOf(file, this.genesis);
     return isWellFormed(votersIn(keys)) ? { keys, fingerprint: fingerprintOfFile(keys, this.genesis) } : NO_LIST;
-  }
-
-  #stamp(): string {
-    try {
-      const { ino, size, mtimeNs, ctimeNs } = statSync(this.path, { bigint: true });
-      return [ino, size, mtimeNs, ctimeNs].join();
-    } catch (error) {
-      return String((error as NodeJS.ErrnoException).code);
-    }
   }
 }

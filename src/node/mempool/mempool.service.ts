@@ -48,6 +48,9 @@ interface ListedEntry extends EntryChoices {
   readonly signed?: KeyAndSignature | undefined;
 }
 
+/** Charges a quota with the size of new entries, or throws to refuse them. @returns a function that takes the charge back. */
+export type Charge = (bytes: number) => () => void;
+
 /**
  * Transactions that wait for a block. What it says yes to is on disk; it never drops one that no block holds, and takes
  * back those whose block leaves the active chain.
@@ -172,9 +175,9 @@ export class MempoolService implements BeforeApplicationShutdown {
    * @throws RuleError `bad-txn-data-encoding`, `bad-txn-data-empty`, `bad-txn-data-length`, `bad-txn-64-bytes`;
    *   MempoolFullError; another Error is a fault of our own, and then the entry is not kept.
    */
-  async submit(data: string, choices: EntryChoices = {}): Promise<DataTransaction> {
+  async submit(data: string, choices: EntryChoices = {}, charge?: Charge): Promise<DataTransaction> {
     const transaction = this.#create(data, choices);
-    await this.#post([transaction]);
+    await this.#postCharged([transaction], charge);
     return transaction;
   }
 
@@ -182,9 +185,9 @@ export class MempoolService implements BeforeApplicationShutdown {
    * As submit, for a string that its author signed: key and signature fix the id.
    * @throws as submit, and RuleError `bad-sig-key`, `bad-sig-encoding`, `bad-sig`.
    */
-  async submitSigned(data: string, signed: KeyAndSignature): Promise<SignedTransaction> {
+  async submitSigned(data: string, signed: KeyAndSignature, charge?: Charge): Promise<SignedTransaction> {
     const transaction = this.#checks.checked(() => encodeSignedTransaction(data, signed));
-    await this.#post([transaction]);
+    await this.#postCharged([transaction], charge);
     return transaction;
   }
 
@@ -197,6 +200,7 @@ export class MempoolService implements BeforeApplicationShutdown {
     data: readonly (string | ListedEntry)[],
     choices: EntryChoices = {},
     caller?: AbortSignal,
+    charge?: Charge,
   ): Promise<Entry[]> {
     const transactions: Entry[] = [];
     let signatures = 0;
@@ -217,7 +221,7 @@ export class MempoolService implements BeforeApplicationShutdown {
       await this.chain.lookUpInTurns(ids, this.#turns, caller);
       await this.#turns.next(caller);
     }
-    await this.#post(transactions);
+    await this.#postCharged(transactions, charge);
     return transactions;
   }
 
@@ -237,6 +241,20 @@ export class MempoolService implements BeforeApplicationShutdown {
   beforeApplicationShutdown(): void {
     this.#queue.close();
     this.#follower.stop();
+  }
+
+  /** Known entries are free, so a caller whose response was lost can repeat its request. */
+  async #postCharged(entries: readonly Entry[], charge: Charge | undefined): Promise<void> {
+    if (charge === undefined) return this.#post(entries);
+    const sizes = new Map(entries.filter(({ id }) => !this.#pool.has(id)).map(({ id, bytes }) => [id, bytes.length]));
+    for (const id of this.chain.hasTransactions([...sizes.keys()])) sizes.delete(id);
+    const refund = charge([...sizes.values()].reduce((sum, bytes) => sum + bytes, 0));
+    try {
+      await this.#post(entries);
+    } catch (error) {
+      refund();
+      throw error;
+    }
   }
 
   async #acceptSlice(transactions: readonly Transaction[], origin: string): Promise<PeerTransactionResult[]> {

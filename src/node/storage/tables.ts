@@ -239,6 +239,8 @@ const META_KEYS = {
   health_probe_ms: 'rebuild',
   // The peers to dial first after a start.
   peer_anchors: 'copy',
+  // What each write token has stored today.
+  token_usage: 'copy',
 } as const satisfies Record<string, KeyMaintenance>;
 
 /** Families of keys of `meta`, by their common prefix. */

@@ -17,10 +17,11 @@ import {
   type Receipts,
   type TransactionStatus,
 } from '../mempool/mempool-schemas.js';
-import { MempoolService } from '../mempool/mempool.service.js';
+import { MempoolService, type Charge } from '../mempool/mempool.service.js';
 import { readArmour } from '../mempool/signature-input.js';
 import { transactionNotFound } from '../mempool/transaction-not-found.js';
 import { TransactionQueries } from '../mempool/transaction-queries.js';
+import { QuotasService } from '../tokens/quotas.service.js';
 import { DEFAULT_WAIT_MS, waitQuerySchema, type WaitQuery } from './wait-schemas.js';
 import { WaitingService } from './waiting.service.js';
 
@@ -41,6 +42,7 @@ export class EntriesController {
     private readonly mempool: MempoolService,
     private readonly queries: TransactionQueries,
     private readonly waiting: WaitingService,
+    private readonly quotas: QuotasService,
   ) {}
 
   @Post('blocks')
@@ -65,13 +67,15 @@ export class EntriesController {
     @Caller() caller: AbortSignal,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<Receipt | Receipts | string> {
+    const { writer } = reply.request;
+    const charge: Charge | undefined = writer && ((bytes) => this.quotas.charge(writer, bytes));
     const isList = typeof entry.data !== 'string';
     if (goal === undefined) {
-      const ids = await this.#post(entry, caller);
+      const ids = await this.#post(entry, caller, charge);
       const status = this.queries.statusOf(ids);
       return isList ? { ids, status } : { id: ids[0]!, status };
     }
-    const outcome = await this.waiting.wait({ goal, timeoutMs, caller }, () => this.#post(entry, caller));
+    const outcome = await this.waiting.wait({ goal, timeoutMs, caller }, () => this.#post(entry, caller, charge));
     const { ids, isReached, progress, proofs } = outcome;
     if (isReached) void reply.status(200);
     if (isList) return { ids: [...ids], ...progress, ...(proofs && { proofs: [...proofs] }) };
@@ -109,12 +113,16 @@ export class EntriesController {
   }
 
   /** Resolves with the ids once the entries are on disk. */
-  async #post({ data, timestamp: timestampMs, salt, signature }: EntryInput, caller: AbortSignal): Promise<Hash[]> {
+  async #post(
+    { data, timestamp: timestampMs, salt, signature }: EntryInput,
+    caller: AbortSignal,
+    charge: Charge | undefined,
+  ): Promise<Hash[]> {
     if (typeof data === 'string') {
       const { id } =
         signature === undefined
-          ? await this.mempool.submit(data, { timestampMs, salt })
-          : await this.mempool.submitSigned(data, readArmour(signature, this.queries.genesis));
+          ? await this.mempool.submit(data, { timestampMs, salt }, charge)
+          : await this.mempool.submitSigned(data, readArmour(signature, this.queries.genesis), charge);
       return [id];
     }
     const entries = data.map((item, index) => {
@@ -123,7 +131,7 @@ export class EntriesController {
       const signed = own === undefined ? own : readArmour(own, this.queries.genesis, `data.${index}.signature`);
       return { data: item.data, timestampMs: item.timestamp ?? timestampMs, salt: item.salt ?? salt, signed };
     });
-    return (await this.mempool.submitAll(entries, {}, caller)).map(({ id }) => id);
+    return (await this.mempool.submitAll(entries, {}, caller, charge)).map(({ id }) => id);
   }
 }
 

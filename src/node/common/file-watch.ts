@@ -1,0 +1,28 @@
+import { statSync } from 'node:fs';
+
+/** Detects changes of a file by polling, because editors and Kubernetes replace the file or a link to it. */
+export class FileWatch {
+  #readStamp: string | undefined;
+  #lastStamp: string | undefined;
+
+  constructor(private readonly path: string) {}
+
+  /** True once for each change, when the file has been unchanged since the last call. Before that it may be half written. */
+  hasChanged(): boolean {
+    const stamp = this.#stamp();
+    const isStable = stamp === this.#lastStamp;
+    this.#lastStamp = stamp;
+    if (!isStable || stamp === this.#readStamp) return false;
+    this.#readStamp = stamp;
+    return true;
+  }
+
+  #stamp(): string {
+    try {
+      const { ino, size, mtimeNs, ctimeNs } = statSync(this.path, { bigint: true });
+      return [ino, size, mtimeNs, ctimeNs].join();
+    } catch (error) {
+      return String((error as NodeJS.ErrnoException).code);
+    }
+  }
+}

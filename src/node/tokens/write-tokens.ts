@@ -1,0 +1,58 @@
+import { createHash } from 'node:crypto';
+import { FileWatch } from '../common/file-watch.js';
+import { ConfigError } from '../config/node-config.js';
+import { UNNAMED_TOKEN, readTokenFile, type NamedToken, type TokenSettings } from '../config/token-file.js';
+
+/** The holder of a write token. */
+export type Writer = Omit<NamedToken, 'token'>;
+
+/** The tokens that permit writes: `http.write_token`, and those of `http.write_tokens_file`. */
+export class WriteTokens {
+  readonly #watch: FileWatch | undefined;
+  /** By the token's hash, so that the time of a lookup reveals nothing about a token. */
+  #writers = new Map<string, Writer>();
+  #problem: string | undefined;
+
+  /** @throws ConfigError if the file is not usable. */
+  constructor(private readonly settings: TokenSettings) {
+    const { writeTokensFile: path } = settings;
+    this.#watch = path === undefined ? undefined : new FileWatch(path);
+    this.#load();
+    if (this.#problem !== undefined) throw new ConfigError([this.#problem]);
+  }
+
+  /** One for each name. */
+  get writers(): Writer[] {
+    return [...new Map([...this.#writers.values()].map((writer) => [writer.name, writer])).values()];
+  }
+
+  /** Why the file is not usable now. The tokens that it last had stay valid. */
+  get problem(): string | undefined {
+    return this.#problem;
+  }
+
+  find(token: string): Writer | undefined {
+    return this.#writers.get(digestOf(token));
+  }
+
+  /** @returns whether the file was read again. */
+  poll(): boolean {
+    if (this.#watch?.hasChanged() !== true) return false;
+    this.#load();
+    return true;
+  }
+
+  #load(): void {
+    const { writeToken, writeTokensFile: path } = this.settings;
+    const named = path === undefined ? [] : readTokenFile(path);
+    this.#problem = typeof named === 'string' ? `${path} ${named}` : undefined;
+    if (typeof named === 'string') return;
+    const unnamed = writeToken === undefined ? [] : [{ name: UNNAMED_TOKEN, token: writeToken, dailyBytes: undefined }];
+    // The file comes last, so that it can give a name and a quota to the value of `http.write_token`.
+    this.#writers = new Map([...unnamed, ...named].map(({ token, ...writer }) => [digestOf(token), writer]));
+  }
+}
+
+function digestOf(token: string): string {
+  return createHash('sha256').update(token).digest('hex');
+}
