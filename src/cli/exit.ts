@@ -6,6 +6,8 @@ export const EXIT = {
   unreachable: 3,
   /** A witness: the chain no longer has a block that it signed. */
   alarm: 4,
+  /** `submit --lines` posted all lines except those that it reported as skipped. */
+  skipped: 5,
   /** As the shell reports a writer that SIGPIPE ended; Node.js ignores that signal. */
   readerGone: 141,
 } as const;

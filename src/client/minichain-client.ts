@@ -31,6 +31,7 @@ import { followEntries, type Followed, type FollowOptions } from './follow.js';
 import { continueHeaders } from './header-file.js';
 import { HeldRequests, type WaitQuery } from './held-requests.js';
 import { Http, type Answer, type RequestOptions } from './http.js';
+import { KeyWarnings } from './key-warnings.js';
 import { mineBlocks } from './mine.js';
 import { MinichainError } from './minichain-error.js';
 import { defaultFetch } from './node-fetch.js';
@@ -84,6 +85,7 @@ export interface OtsOptions extends RequestOptions {
 export class MinichainClient {
   readonly #http: Http | Nodes;
   readonly #held: HeldRequests;
+  readonly #keyWarnings: KeyWarnings;
   readonly #shared = new SharedPosts((entries) => this.#postListForFinal(entries));
 
   /**
@@ -96,6 +98,7 @@ export class MinichainClient {
     const settings = { ...options, fetch: options.fetch ?? defaultFetch };
     this.#http = isOne ? new Http(url, settings) : new Nodes([url].flat(), settings);
     this.#held = new HeldRequests([url].flat().length);
+    this.#keyWarnings = new KeyWarnings(options.onWarning);
   }
 
   /** The address of the node that is in use. */
@@ -265,6 +268,7 @@ export class MinichainClient {
     const text = (data: string): PreparedEntry =>
       signature === undefined ? prepareEntry(data, options) : prepareSigned(data, signature);
     const { id, body } = typeof entry === 'string' ? text(entry) : entry;
+    this.#keyWarnings.check(body);
     const mayShare = final && options.signal === undefined && timeoutMs >= 2 * SHARED_POST_MS;
     if (mayShare && (await this.#shared.add({ id, body }))) return { id, status: 'confirmed' };
     const post: Post = (query, request) => this.#ask('POST /blocks', { query, body }, request);
@@ -286,6 +290,7 @@ export class MinichainClient {
     options: Omit<SubmitOptions, 'signature' | 'final'> = {},
   ): Promise<Receipts> {
     const entries = 'ids' in list ? list : prepareList(list, options);
+    this.#keyWarnings.check(entries.body);
     const post = (request: RequestOptions): Promise<Receipt | Receipts> =>
       this.#ask('POST /blocks', { body: entries.body }, request);
     return this.#post<Receipts>(post, options, ({ ids }) => {

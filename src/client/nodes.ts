@@ -13,6 +13,8 @@ const REFUSALS: ReadonlySet<number | undefined> = new Set([400, 409, 413, 422]);
 export interface ClientOptions extends HttpOptions {
   /** The hash of the network's block 0. Nodes of any other network are not used. By default that of most of the nodes. */
   readonly genesis?: string | undefined;
+  /** Receives each kind of warning once, such as that an entry's `key` is ignored. By default `console.warn`. */
+  readonly onWarning?: ((warning: string) => void) | undefined;
 }
 
 interface Member {

@@ -25,6 +25,7 @@ const NOT_RUN: readonly (readonly [RegExp, string])[] = [
   [/minichain play/, 'nodes of its own: play.spec.ts runs these'],
   [/completion (bash|zsh|fish)/, 'for an interactive shell: src/cli/completion runs these'],
   [/^npx node examples|\.git\/hooks|<id>/, 'examples.spec.ts runs these'],
+  [/submit --lines|private\.log/, 'test/integration/log-recipes.spec.ts runs these'],
   [/^curl -N/, 'does not end'],
 ];
 

@@ -36,7 +36,7 @@ export function nodeCommand(nameAndArguments: string, summary: string): Command 
 }
 
 /** @throws CliError (usage) */
-export function clientOf(options: ClientOptions, { env }: Terminal): NodeClient {
+export function clientOf(options: ClientOptions, { env, stderr }: Terminal): NodeClient {
   const small = Object.keys(env).find((name) => /^minichain_(url|token)$/i.test(name) && !(name.toUpperCase() in env));
   if (small !== undefined) throw new CliError(`${small} has no effect: write ${small.toUpperCase()}`, EXIT.usage);
   const url = options.url ?? (env['MINICHAIN_URL'] || undefined);
@@ -45,7 +45,8 @@ export function clientOf(options: ClientOptions, { env }: Terminal): NodeClient 
   // A token has no blanks, but the file it comes from may end with one.
   const token = (options.token ?? (env['MINICHAIN_TOKEN'] || ownToken || undefined))?.trim();
   const ownPort = env['MINICHAIN_NODE_HTTP_PORT'];
-  return new NodeClient(url ?? (ownPort ? `http://127.0.0.1:${ownPort}` : DEFAULT_URL), token);
+  const warn = (warning: string): void => void stderr.write(`minichain: warning: ${warning}\n`);
+  return new NodeClient(url ?? (ownPort ? `http://127.0.0.1:${ownPort}` : DEFAULT_URL), token, warn);
 }
 
 /** Writes the body as it came, or what `show` makes of it. */

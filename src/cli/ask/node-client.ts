@@ -44,9 +44,9 @@ export class NodeClient {
   readonly #api: MinichainClient;
 
   /** @throws CliError (usage) when `url` is not the address of an HTTP server. */
-  constructor(url: string, token: string | undefined) {
+  constructor(url: string, token: string | undefined, onWarning?: (warning: string) => void) {
     try {
-      this.#api = new MinichainClient(url, { token, fetch: nodeFetch });
+      this.#api = new MinichainClient(url, { token, fetch: nodeFetch, onWarning });
     } catch (error) {
       if (!(error instanceof MinichainError)) throw error;
       if (error.code === 'bad-token')

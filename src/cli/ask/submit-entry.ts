@@ -27,7 +27,7 @@ export async function submitEntry(
 }
 
 /** A connection that broke off may have brought the request. */
-function neverArrived(cause: unknown): boolean {
+export function neverArrived(cause: unknown): boolean {
   const { code } = (cause instanceof AggregateError ? cause.errors[0] : cause) as NodeJS.ErrnoException;
   return code !== 'ECONNRESET' && code !== 'EPIPE';
 }

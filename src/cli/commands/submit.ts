@@ -1,9 +1,11 @@
-import { Option, type Command } from 'commander';
+import { InvalidArgumentError, Option, type Command } from 'commander';
+import { MAX_KEYS, MAX_KEY_BYTES, RESERVED_KEY_PREFIX, isKey } from '../../consensus/history/keys.js';
 import { clientCommand, clientOf, print, wholeNumberArgument, type ClientOptions } from '../ask/client-command.js';
 import { DATA_HELP, FILE_HELP, entryText } from '../files/entry-text.js';
 import { CliError, EXIT } from '../exit.js';
 import { plainText } from '../../consensus/proofs/plain-text.js';
 import { readInput } from '../files/files.js';
+import { submitLines, type LinesOptions } from '../lines/submit-lines.js';
 import { count, duration, printable } from '../output/format.js';
 import { toCliError, type NodeClient } from '../ask/node-client.js';
 import { noMembers } from '../../client/wait-for.js';
@@ -19,6 +21,8 @@ const MAX_SIGNATURE_BYTES = 65_536;
 
 interface SubmitOptions extends ClientOptions {
   readonly file?: string;
+  readonly lines?: boolean;
+  readonly under?: readonly string[];
   readonly key?: string;
   readonly signature?: string;
   readonly wait?: true | string;
@@ -30,6 +34,13 @@ export function submitCommand(terminal: Terminal): Command {
   return clientCommand('submit', 'post an entry; it waits until a node mines it into a block')
     .argument('[data]', DATA_HELP)
     .option('--file <file>', FILE_HELP)
+    .addOption(
+      new Option(
+        '--lines',
+        'post each line of stdin as an entry, and retry for as long as it takes; --json prints the counts',
+      ).conflicts(['file', 'signature', 'mine', 'timeout']),
+    )
+    .option('--under <key>', 'with --lines: store the entries under this history key; may be repeated', addKey)
     .option('--key <file>', 'sign it with this Ed25519 key of OpenSSH, or the .pub file of a key in the agent')
     .option(
       '--signature <file>',
@@ -45,10 +56,15 @@ export function submitCommand(terminal: Terminal): Command {
       'after',
       '\nExamples:\n  minichain submit "Hello, chain" --wait\n  minichain submit "Hello, members" --wait final\n' +
         '  date | minichain submit -\n' +
+        '  tail -F app.log | minichain submit --lines --under app/web\n' +
         '  minichain submit "Signed by me" --key ~/.ssh/id_ed25519\n  minichain submit -- "-starts with a dash"',
     )
     .action(async (argument: string | undefined, options: SubmitOptions) => {
       const client = clientOf(options, terminal);
+      if (options.lines) return submitLines(client, linesOptionsOf(argument, options), terminal);
+      if (options.under) {
+        throw new CliError('--under needs --lines; a single entry names its key itself: {"key": "..."}', EXIT.usage);
+      }
       const { given, final } = readWait(argument, options);
       const data = await entryText(given, options.file, terminal.stdin);
       const signature = await signatureOf(data, options, client, terminal);
@@ -70,6 +86,28 @@ export function submitCommand(terminal: Terminal): Command {
         return `${printable(id)} is ${final ? 'final ' : ''}in block ${count(block.index)} (${printable(block.hash)}) after ${took}\n`;
       });
     });
+}
+
+function addKey(key: string, keys: readonly string[] = []): string[] {
+  if (!isKey(key)) throw new InvalidArgumentError(`A key has 1 to ${MAX_KEY_BYTES} bytes.`);
+  if (key.startsWith(RESERVED_KEY_PREFIX)) {
+    throw new InvalidArgumentError(`Keys that begin with ${RESERVED_KEY_PREFIX} are reserved for members.`);
+  }
+  if (keys.length === MAX_KEYS) throw new InvalidArgumentError(`An entry has at most ${MAX_KEYS} keys.`);
+  return [...keys, key];
+}
+
+function linesOptionsOf(
+  argument: string | undefined,
+  { under = [], key, wait, json = false }: SubmitOptions,
+): LinesOptions {
+  if (argument !== undefined && argument !== '-') {
+    throw new CliError('--lines reads stdin and takes no entry: use `< FILE` for a file', EXIT.usage);
+  }
+  if (key === '-') throw new CliError('--lines reads stdin, so --key must name a file', EXIT.usage);
+  const { final } = readWait('-', options);
+  const goal = final ? 'final' : wait ? 'confirmed' : 'stored';
+  return { keys: under, signingKey: key, goal, json };
 }
 
 /** Before `--wait` took a word, the entry could follow it: a word is `final` only where the entry stands elsewhere. */

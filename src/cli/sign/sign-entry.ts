@@ -30,11 +30,7 @@ export async function signEntry(data: string, keyPath: string, genesis: string, 
   if (refusal !== undefined) throw new CliError(refusal, EXIT.usage);
   const namespace = signatureNamespace(genesis);
   const payload = Buffer.from(data, 'utf8');
-  const bytes = await readInput({ path: keyPath, what: 'the key', most: MAX_KEY_BYTES });
-  const plain = plainText(bytes);
-  const file = readKeyFile(plain.toString('latin1'));
-  if (file.kind === 'refused') throw refusedKey(keyPath, file.reason);
-  if (file.kind !== 'public') checkPermissions(keyPath);
+  const { bytes, plain, file } = await loadKey(keyPath);
   if (file.kind !== 'private') {
     if (!isFile(keyPath)) {
       throw refusedKey(keyPath, 'ssh-keygen has to read it too, which a pipe does not allow: name its file');
@@ -52,6 +48,23 @@ export async function signEntry(data: string, keyPath: string, genesis: string, 
       : await askSshKeygen({ path: keyPath, isLocked: file.kind === 'encrypted' }, payload, namespace, env);
   checkSigned(data, armour, genesis);
   return armour;
+}
+
+interface LoadedKey {
+  readonly bytes: Buffer;
+  /** The same as UTF-8 without a byte order mark. */
+  readonly plain: Buffer;
+  readonly file: Exclude<ReturnType<typeof readKeyFile>, { kind: 'refused' }>;
+}
+
+/** @throws CliError if the file is no usable key, or a private key that others can read. */
+export async function loadKey(keyPath: string): Promise<LoadedKey> {
+  const bytes = await readInput({ path: keyPath, what: 'the key', most: MAX_KEY_BYTES });
+  const plain = plainText(bytes);
+  const file = readKeyFile(plain.toString('latin1'));
+  if (file.kind === 'refused') throw refusedKey(keyPath, file.reason);
+  if (file.kind !== 'public') checkPermissions(keyPath);
+  return { bytes, plain, file };
 }
 
 /**
@@ -147,6 +160,6 @@ async function askSshKeygen(
   }
 }
 
-function refusedKey(path: string, reason: string): CliError {
+export function refusedKey(path: string, reason: string): CliError {
   return new CliError(`the key ${path} cannot be used: ${reason}`, EXIT.failed);
 }

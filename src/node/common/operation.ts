@@ -18,6 +18,8 @@ export interface Operation {
   readonly isStream: boolean;
   /** Can it do damage? Then a page needs an origin that is trusted by name, and has to send JSON. */
   readonly isGuarded: boolean;
+  /** Whether the body may be `application/x-ndjson`, with one entry per line. */
+  readonly acceptsNdjson?: boolean;
 }
 
 declare module 'fastify' {
@@ -39,6 +41,7 @@ interface Declared {
   readonly isUrgent?: boolean;
   readonly isStream?: boolean;
   readonly isGuarded?: boolean;
+  readonly acceptsNdjson?: boolean;
 }
 
 /** Declares that a route changes nothing that its caller could decide on. */
@@ -72,8 +75,23 @@ export function operationOf(request: FastifyRequest): Operation | undefined {
 }
 
 function declare(effect: Operation['effect'], declared: Declared): MethodDecorator {
-  const { query, isRateLimited = true, isUrgent = false, isStream = false, isGuarded = false } = declared;
+  const {
+    query,
+    isRateLimited = true,
+    isUrgent = false,
+    isStream = false,
+    isGuarded = false,
+    acceptsNdjson,
+  } = declared;
   const queryParameters = Object.keys(query?.shape ?? {});
-  const operation: Operation = { effect, queryParameters, isRateLimited, isUrgent, isStream, isGuarded };
+  const operation: Operation = {
+    effect,
+    queryParameters,
+    isRateLimited,
+    isUrgent,
+    isStream,
+    isGuarded,
+    ...(acceptsNdjson && { acceptsNdjson }),
+  };
   return RouteConfig({ operation });
 }

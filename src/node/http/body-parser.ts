@@ -1,6 +1,7 @@
 import type { FastifyAdapter } from '@nestjs/platform-fastify';
 import type { FastifyRequest } from 'fastify';
 import { HttpProblem } from '../common/http-problem.js';
+import { isNdjson, parseNdjson } from './ndjson.js';
 import type { RequestQueue } from './request-queue.js';
 
 /** Strips a byte order mark, which some shells put in front of a body. */
@@ -9,13 +10,15 @@ const utf8 = new TextDecoder('utf-8', { fatal: true });
 /**
  * Makes every body JSON, whatever its Content-Type says: a plain `curl -d` sends a form type, others send none or one
  * that is not even well-formed. An empty body is undefined, and left to the route to judge. A body is parsed, and what it
- * asks for begun, when there is time for it.
+ * asks for begun, when there is time for it. The one exception to JSON is NDJSON, on a route that accepts it.
  */
 export function useJsonBodies(adapter: FastifyAdapter, bodyLimitBytes: number, queue: RequestQueue): void {
   const instance = adapter.getInstance();
+  const ndjsonRequests = new WeakSet<FastifyRequest>();
   instance.removeAllContentTypeParsers();
   instance.addHook('onRequest', (request, _reply, done) => {
     const encoding = request.headers['content-encoding'];
+    if (isNdjson(request)) ndjsonRequests.add(request);
     // Without the header, Fastify takes the one parser below and does not judge the type.
     delete request.raw.headers['content-type'];
     if (encoding === undefined || encoding === 'identity') return done();
@@ -26,14 +29,15 @@ export function useJsonBodies(adapter: FastifyAdapter, bodyLimitBytes: number, q
   adapter.useBodyParser('*', false, { bodyLimit: bodyLimitBytes }, (request: FastifyRequest, body: Buffer, done) => {
     // An unknown route is 404, whatever the body is.
     if (request.is404) return done(null);
-    queue.begin(request, (left) => (left === undefined ? parseInto(done, body) : done(left)));
+    const parse = ndjsonRequests.has(request) ? parseNdjson : parseJson;
+    queue.begin(request, (left) => (left === undefined ? parseInto(done, () => parse(body)) : done(left)));
   });
 }
 
-function parseInto(done: (error: Error | null, body?: unknown) => void, body: Buffer): void {
+function parseInto(done: (error: Error | null, body?: unknown) => void, parse: () => unknown): void {
   let parsed: unknown;
   try {
-    parsed = parseJson(body);
+    parsed = parse();
   } catch (error) {
     return done(error as Error);
   }

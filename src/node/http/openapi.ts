@@ -5,6 +5,7 @@ import { z } from 'zod';
 import { VERSION } from '../../common/version.js';
 import type { NodeConfig } from '../config/node-config.js';
 import { LAST_EVENT_DOC, LAST_EVENT_HEADER } from './last-event.js';
+import { NDJSON_CONTENT, NDJSON_MEDIA_TYPE } from './ndjson.js';
 import { PROBLEM_MEDIA_TYPE, problemSchema } from './problem.js';
 import type { RouteTable } from './registered-routes.js';
 
@@ -13,12 +14,16 @@ const SWAGGER_UI_DIRECTORY = fileURLToPath(new URL('../../../dist/swagger-ui/', 
 
 type JsonSchema = Record<string, unknown>;
 
-type Operation = { responses: Record<string, { headers?: object } | undefined>; security?: Record<string, string[]>[] };
+type Operation = {
+  requestBody?: { content: Record<string, object> };
+  responses: Record<string, { headers?: object } | undefined>;
+  security?: Record<string, string[]>[];
+};
 
 type HttpConfig = NodeConfig['http'];
 
 const DESCRIPTION = `One node of a minichain network. Errors are problem details (RFC 9457); \`code\` names the rule that was broken.
-A JSON body is accepted whatever its Content-Type.`;
+A JSON body is accepted whatever its Content-Type, except that POST /blocks reads ${NDJSON_MEDIA_TYPE} as one entry per line.`;
 
 /** Serves the OpenAPI document at /docs-json and Swagger UI, from files of ours, at /docs. */
 export function serveOpenApi(app: NestFastifyApplication, routes: RouteTable, http: HttpConfig): void {
@@ -62,6 +67,8 @@ function createOpenApi(app: NestFastifyApplication, routes: RouteTable, http: Ht
           'WWW-Authenticate': 'Names the scheme, Bearer.',
         });
       }
+      if (declared?.acceptsNdjson && operation.requestBody)
+        operation.requestBody.content[NDJSON_MEDIA_TYPE] = NDJSON_CONTENT;
       if (declared?.effect === 'read') {
         for (const response of [operation.responses['200'], operation.responses['202']]) {
           if (response !== undefined) response.headers = { [LAST_EVENT_HEADER]: LAST_EVENT_DOC };

@@ -5,7 +5,7 @@ import { MAX_DATA_BYTES } from '../../consensus/data-field.js';
 import { armourSchema } from './signature-input.js';
 
 /** Entries that one request may post. */
-const MAX_POSTED_ENTRIES = 1_000;
+export const MAX_POSTED_ENTRIES = 1_000;
 
 const WHAT_DATA = `a string of 1 to ${MAX_DATA_BYTES} bytes of UTF-8, or a list of 1 to ${MAX_POSTED_ENTRIES} of them`;
 const TEXT = { type: 'string', minLength: 1, maxLength: MAX_DATA_BYTES };

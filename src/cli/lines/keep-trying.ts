@@ -1,0 +1,32 @@
+import { MinichainError } from '../../client/minichain-error.js';
+import { backOff, pause } from '../../client/retry.js';
+import { reasonOf } from '../ask/node-client.js';
+import { duration } from '../output/format.js';
+import type { LineReport } from './line-report.js';
+
+/** Retry-After can be a day, but an operator may raise a quota sooner. */
+const MAX_PAUSE_MS = 60_000;
+const REMINDER_MS = 600_000;
+/** Besides the transient errors: a request timeout, a fault of the node, and a full disk. */
+const RETRIED_STATUSES: ReadonlySet<number | undefined> = new Set([408, 500, 507]);
+
+/** Repeats a request until it succeeds or is refused permanently. Reports each new reason, and the recovery. */
+export async function keepTrying<T>(attempt: () => Promise<T>, report: LineReport, signal: AbortSignal): Promise<T> {
+  let reported: { readonly code: string; readonly atMs: number } | undefined;
+  for (let failures = 0; ; failures++) {
+    try {
+      const result = await attempt();
+      if (failures > 0) report.note('continuing');
+      return result;
+    } catch (error) {
+      if (!(error instanceof MinichainError) || !(error.isTransient || RETRIED_STATUSES.has(error.status))) throw error;
+      const { code, retryAfterMs = 0 } = error;
+      if (reported?.code !== code || performance.now() - reported.atMs > REMINDER_MS) {
+        reported = { code, atMs: performance.now() };
+        const outlook = retryAfterMs > MAX_PAUSE_MS ? `, which may take ${duration(retryAfterMs)}` : '';
+        report.note(`${reasonOf(error)}; trying again until it succeeds${outlook}`);
+      }
+      await pause(Math.max(Math.min(retryAfterMs, MAX_PAUSE_MS), backOff(failures)), signal);
+    }
+  }
+}

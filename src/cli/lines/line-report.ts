@@ -1,0 +1,53 @@
+import type { Output } from '../output/terminal.js';
+
+/** Tracks what happened to the lines of one run, and reports problems on standard error. */
+export class LineReport {
+  posted = 0;
+  skipped = 0;
+  #lastPosted = 0;
+  /** The last line of any request whose outcome is unknown. */
+  #lastInDoubt = 0;
+  #firstAwaited: number | undefined;
+
+  constructor(private readonly stderr: Output) {}
+
+  note(text: string): void {
+    this.stderr.write(`minichain: ${text}\n`);
+  }
+
+  skip(line: number, reason: string): void {
+    this.skipped++;
+    this.note(`line ${line} skipped: ${reason}`);
+  }
+
+  markPosted(entries: number, lastLine: number): void {
+    this.posted += entries;
+    this.#lastPosted = lastLine;
+  }
+
+  markInDoubt(lastLine: number): void {
+    this.#lastInDoubt = Math.max(this.#lastInDoubt, lastLine);
+  }
+
+  /** @param firstLine of the batch that `--wait` waits for; undefined once the wait is over. */
+  markAwaited(firstLine: number | undefined): void {
+    this.#firstAwaited = firstLine;
+  }
+
+  /** Describes where a run ended early, so that the user can resume it. */
+  describeRemainder(): string {
+    const parts = [this.#lastPosted === 0 ? 'No line was acknowledged' : `Posted up to line ${this.#lastPosted}`];
+    if (this.skipped > 0) parts.push(`${this.skipped} skipped`);
+    if (this.#firstAwaited !== undefined)
+      parts.push(`the wait for ${range(this.#firstAwaited, this.#lastPosted)} did not finish`);
+    if (this.#lastInDoubt > this.#lastPosted) {
+      parts.push(`${range(this.#lastPosted + 1, this.#lastInDoubt)} got no response and may be stored`);
+    }
+    parts.push(`nothing from line ${Math.max(this.#lastPosted, this.#lastInDoubt) + 1} on was posted`);
+    return parts.join('; ');
+  }
+}
+
+function range(first: number, last: number): string {
+  return first === last ? `line ${first}` : `lines ${first} to ${last}`;
+}

@@ -1,0 +1,43 @@
+import { signWith } from '../../consensus/ed25519.js';
+import { bytesToSign, encodeArmour, signatureNamespace } from '../../consensus/ssh-signature.js';
+import type { Terminal } from '../output/terminal.js';
+import { loadKey, refusedKey } from './sign-entry.js';
+import { signWithAgent } from './ssh-agent.js';
+
+const PUBLIC_KEY_BYTES = 32;
+
+/** Returns the SSH signature of an entry. The caller ensures that `whyNotToSign` allows the text. */
+export type StreamSigner = (data: string, genesis: string, signal: AbortSignal) => Promise<string>;
+
+/**
+ * Loads a key once to sign many entries, without a process or a passphrase prompt for each.
+ * @throws CliError
+ */
+export async function openStreamSigner(keyPath: string, env: Terminal['env']): Promise<StreamSigner> {
+  const { plain, file } = await loadKey(keyPath);
+  if (file.kind === 'private') {
+    const { publicKey, seed } = file.key;
+    return signerOf(publicKey, (message) => Promise.resolve(signWith(seed, message)));
+  }
+  const encoded = file.kind === 'public' ? /ssh-ed25519\s+(\S+)/.exec(plain.toString('latin1'))?.[1] : undefined;
+  if (encoded === undefined) {
+    throw refusedKey(keyPath, '--lines cannot ask for a passphrase: add the key to ssh-agent, and name its .pub file');
+  }
+  const socketPath = env['SSH_AUTH_SOCK'];
+  if (!socketPath) throw refusedKey(keyPath, 'a public key needs ssh-agent, and SSH_AUTH_SOCK is not set');
+  const blob = Buffer.from(encoded, 'base64');
+  return signerOf(blob.subarray(-PUBLIC_KEY_BYTES), (message, signal) =>
+    signWithAgent(socketPath, blob, message, signal),
+  );
+}
+
+function signerOf(
+  publicKey: Uint8Array,
+  sign: (message: Buffer, signal: AbortSignal) => Promise<Uint8Array>,
+): StreamSigner {
+  return async (data, genesis, signal) => {
+    const namespace = signatureNamespace(genesis);
+    const signature = await sign(bytesToSign(Buffer.from(data), namespace), signal);
+    return encodeArmour({ publicKey, signature }, namespace);
+  };
+}

@@ -1,0 +1,114 @@
+// Runs the recipes of docs/log-pipes.md on files that the test creates. The machine's own logs are never read or written.
+import { execFileSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { startChild, type Child } from '../support/child.js';
+import { MINICHAIN, shellCommand } from '../support/launcher.js';
+import { fencesOf } from '../support/manual.js';
+import { entriesOf, type NodeProcess } from '../support/node-process.js';
+import { useNodeProcesses } from '../support/node-processes.js';
+import { needOf } from '../support/programs.js';
+import { waitFor } from '../support/wait.js';
+
+const journald = needOf('journalctl', 'systemd-journal-remote');
+const rsyslog = needOf('rsyslogd');
+const openssl = needOf('openssl');
+const nodes = useNodeProcesses({ BLOCKCHAIN_DIFFICULTY: '0' });
+let node: NodeProcess;
+
+const at = (name: string): string => join(nodes.path, name);
+const recipe = (part: string): string => fencesOf('docs/log-pipes.md').find(({ text }) => text.includes(part))!.text;
+const environment = (): NodeJS.ProcessEnv => ({ PATH: `${nodes.path}:${process.env['PATH']}` });
+const shell = (script: string): Child => startChild('sh', ['-c', script], { cwd: nodes.path, env: environment() });
+const install = (name: string, script: string): void => writeFileSync(at(name), script, { mode: 0o755 });
+
+async function succeed(script: string): Promise<string> {
+  const child = shell(script);
+  expect(await child.code, child.output).toBe(0);
+  return child.output;
+}
+
+function postedLines(count: number): Promise<string[]> {
+  return waitFor(`${count} entries`, async () => {
+    const entries = entriesOf(await node.chain());
+    return entries.length >= count && entries.map((data) => (JSON.parse(data) as { line: string }).line);
+  });
+}
+
+beforeEach(async () => {
+  node = await (await nodes.create('pipe')).spawn().ready();
+  install('minichain', `#!/bin/sh\nexec ${MINICHAIN} "$@" --url ${node.url}\n`);
+});
+
+it('follows a file', async () => {
+  writeFileSync(at('app.log'), 'one\n');
+  shell(recipe('tail -F'));
+  await postedLines(1);
+  writeFileSync(at('app.log'), 'two\n', { flag: 'a' });
+  expect(await postedLines(2)).toEqual(['one', 'two']);
+});
+
+describe.skipIf(journald.isMissing)(`journald${journald.note}`, () => {
+  let records = 0;
+  function log(identifier: string, message: string): void {
+    const fields = [
+      `__REALTIME_TIMESTAMP=${1_700_000_000_000_000 + ++records}`,
+      `__MONOTONIC_TIMESTAMP=${records}`,
+      `_BOOT_ID=${'ab'.repeat(16)}`,
+      `SYSLOG_IDENTIFIER=${identifier}`,
+      `MESSAGE=${message}`,
+    ];
+    writeFileSync(at('export'), `${fields.join('\n')}\n\n`);
+    execFileSync('/lib/systemd/systemd-journal-remote', ['--output', at('test.journal'), at('export')], {
+      stdio: 'pipe',
+    });
+  }
+
+  it('posts each record once, and keeps its cursor after a failure', async () => {
+    const script = `journalctl() { command journalctl ${shellCommand('--file', at('test.journal'))} "$@"; }\n${recipe('--cursor-file')}`;
+    log('app', 'one');
+    log('other', 'not ours');
+    log('app', 'x'.repeat(20_000));
+    expect(await succeed(script)).toContain('line 2 skipped');
+    expect(await succeed(script)).toContain('0 lines posted');
+    log('app', 'two');
+    expect(await shell(`minichain() { return 1; }\n${script}`).code).toBe(1);
+    await succeed(script);
+    const posted = (await postedLines(2)).map((line): unknown => JSON.parse(line));
+    expect(posted).toMatchObject([{ MESSAGE: 'one' }, { MESSAGE: 'two' }]);
+  });
+});
+
+describe.skipIf(rsyslog.isMissing)(`rsyslog${rsyslog.note}`, () => {
+  it('posts the messages of one program', async () => {
+    install('log-to-minichain', recipe('#!/bin/sh').replace('exec minichain', `exec ${shellCommand(at('minichain'))}`));
+    writeFileSync(at('other.log'), 'not ours\n');
+    writeFileSync(at('app.log'), 'same\nsame\n');
+    const configuration = [
+      `global(workDirectory="${nodes.path}" processInternalMessages="on")`,
+      'module(load="imfile")',
+      ...['other', 'app'].map((name) => `input(type="imfile" file="${at(`${name}.log`)}" tag="${name}:")`),
+      recipe('omprog').replace('/usr/local/bin', nodes.path).replace('/var/log', nodes.path),
+    ];
+    writeFileSync(at('rsyslog.conf'), configuration.join('\n'));
+    // Without this and processInternalMessages, rsyslogd sends its own messages to /dev/log.
+    const env = { RSYSLOG_DFLT_LOG_INTERNAL: '1' };
+    const daemon = startChild('/usr/sbin/rsyslogd', ['-n', '-f', at('rsyslog.conf'), '-i', at('rsyslog.pid')], { env });
+    const line: unknown = expect.stringMatching(/^\d{4}-\S+ \S+ app:same$/);
+    expect(await postedLines(2)).toEqual([line, line]);
+    daemon.process.kill();
+    expect(await daemon.code).toBe(0);
+  });
+});
+
+describe.skipIf(openssl.isMissing)(`salted hashes${openssl.note}`, () => {
+  it('posts only hashes, which the private file reproduces', async () => {
+    writeFileSync(at('visits.log'), 'Ada visited\nAda visited');
+    await succeed(recipe('openssl rand'));
+    const hashes = await postedLines(2);
+    expect(hashes.join(' ')).toMatch(/^([0-9a-f]{64}) (?!\1)[0-9a-f]{64}$/);
+    expect(await succeed(recipe('head -n 1'))).toContain(hashes[0]);
+    expect(readFileSync(at('private.log'), 'utf8')).toMatch(/^([0-9a-f]{32} Ada visited\n){2}$/);
+  });
+});

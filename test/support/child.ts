@@ -1,0 +1,22 @@
+import { spawn, type ChildProcessWithoutNullStreams, type SpawnOptionsWithoutStdio } from 'node:child_process';
+import { onTestFinished } from 'vitest';
+
+export interface Child {
+  readonly process: ChildProcessWithoutNullStreams;
+  /** Standard output and standard error so far. */
+  readonly output: string;
+  readonly code: Promise<number | null>;
+}
+
+/** Starts a process group that is killed when the test ends. */
+export function startChild(program: string, args: readonly string[], options: SpawnOptionsWithoutStdio = {}): Child {
+  const started = spawn(program, args, { ...options, detached: true });
+  const code = new Promise<number | null>((resolve, reject) => started.once('close', resolve).once('error', reject));
+  const child = { process: started, output: '', code };
+  for (const stream of [started.stdout, started.stderr]) stream.on('data', (text) => (child.output += String(text)));
+  onTestFinished(() => {
+    const isRunning = started.exitCode === null && started.signalCode === null;
+    if (isRunning && started.pid !== undefined) process.kill(-started.pid, 'SIGKILL');
+  });
+  return child;
+}
