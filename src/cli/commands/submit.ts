@@ -97,10 +97,8 @@ function addKey(key: string, keys: readonly string[] = []): string[] {
   return [...keys, key];
 }
 
-function linesOptionsOf(
-  argument: string | undefined,
-  { under = [], key, wait, json = false }: SubmitOptions,
-): LinesOptions {
+function linesOptionsOf(argument: string | undefined, options: SubmitOptions): LinesOptions {
+  const { under = [], key, wait, json = false } = options;
   if (argument !== undefined && argument !== '-') {
     throw new CliError('--lines reads stdin and takes no entry: use `< FILE` for a file', EXIT.usage);
   }

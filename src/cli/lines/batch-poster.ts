@@ -13,8 +13,8 @@ export const MAX_BATCH_ENTRIES = 1_000;
 const REQUEST_MS = 30_000;
 /** A batch that exceeds the whole mempool or quota would never be accepted, so these refusals split it. */
 const CAPACITY_CODES: ReadonlySet<string> = new Set(['mempool-full', 'quota-exceeded']);
-/** With these a proxy leaves open whether the node received the request. */
-const GATEWAY_STATUSES: ReadonlySet<number> = new Set([502, 504]);
+/** A fault of the node or of a proxy leaves open whether the request was stored. */
+const UNCERTAIN_STATUSES: ReadonlySet<number> = new Set([500, 502, 504]);
 
 export type Goal = 'stored' | 'confirmed' | 'final';
 
@@ -94,6 +94,6 @@ export class BatchPoster {
 
 function mayBeStored(error: unknown): boolean {
   if (!(error instanceof MinichainError)) return true;
-  if (error.status !== undefined) return GATEWAY_STATUSES.has(error.status);
+  if (error.status !== undefined) return UNCERTAIN_STATUSES.has(error.status);
   return error.code !== 'unreachable' || !neverArrived(error.cause);
 }
