@@ -8,7 +8,7 @@ it('warns once for each kind of wrong key, in lists too', async () => {
   const client = new MinichainClient(url, { onWarning: (warning) => warnings.push(warning) });
   for (const data of ['{"key":"a"}', '{"key":', '{"key":1}', '{"key":2}']) await client.submit(data);
   expect(warnings).toEqual([expect.stringContaining('without a key')]);
-  await expect(client.submitAll(['{"key":["a",1]}'], { signal: AbortSignal.abort() })).rejects.toThrow();
+  await expect(client.submitAll(['{"key":["a",1]}'], { signal: AbortSignal.abort() })).rejects.toThrow('aborted');
   expect(warnings[1]).toContain('only some of its keys');
 });
 

@@ -64,8 +64,9 @@ it('waits until members have made the lines final', async () => {
       stdin: 'a\nb',
     });
     expect([code, out]).toEqual([0, '2 lines final\n']);
-    const { blocks } = await new MinichainClient(cluster.url(1)).chain();
-    expect(blocks.find(({ transactions }) => transactions.some(({ data }) => data === 'b'))?.final).toBe(true);
+    const { blocks, final } = await new MinichainClient(cluster.url(1)).chain();
+    const block = blocks.find(({ transactions }) => transactions.some(({ data }) => data === 'b'));
+    expect(final?.height).toBeGreaterThanOrEqual(block!.index);
   } finally {
     await cluster.stop();
   }
