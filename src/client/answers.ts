@@ -13,6 +13,7 @@ export type {
 } from '../node/chain/views/chain-schemas.js';
 export type { Forks, TreeBlock } from '../node/chain/views/fork-schemas.js';
 export type { EntryEvent, FeedEvent, PeerEvent, TipEvent } from '../node/events/event-schemas.js';
+export type { HistoryPage, HistoryRow } from '../node/history/history-schemas.js';
 export type { AuthorPage, MempoolPage, Receipt, Receipts, TransactionStatus } from '../node/mempool/mempool-schemas.js';
 export type { Members } from '../node/members/members-schemas.js';
 export type { EntrySafety, MinedBlocks } from '../node/miner/miner-schemas.js';

@@ -12,6 +12,7 @@ import type {
   GuestChange,
   HeaderPage,
   Health,
+  HistoryPage,
   LabView,
   LiftedBans,
   LinkInput,
@@ -89,6 +90,18 @@ export interface Routes {
   'GET /transactions/:id': { query: WaitQuery; answer: TransactionStatus };
   'GET /transactions/:id/proof': { query: Pick<ProofQuery, 'headers' | 'signers' | 'block'>; answer: JsonProof };
   'GET /transactions/:id/safety': { answer: EntrySafety };
+  'GET /history': {
+    query: {
+      readonly key?: string | undefined;
+      readonly author?: string | readonly string[] | undefined;
+      /** ISO 8601, or seconds since the epoch. */
+      readonly since?: string | number | undefined;
+      readonly until?: string | number | undefined;
+      readonly after?: string | undefined;
+      readonly limit?: number | undefined;
+    };
+    answer: HistoryPage;
+  };
   'GET /anchors': { answer: Anchors };
   'POST /anchors': { answer: AnchorView };
   'GET /witnesses': {
@@ -156,9 +169,11 @@ export type InputOf<R extends Route> = ParamsOf<NamesIn<R>> &
     : unknown) &
   Pick<Routes[R], keyof Routes[R] & 'body'>;
 
+type QueryValues = Readonly<Record<string, string | number | readonly string[] | undefined>>;
+
 interface AnyInput {
   readonly params?: Readonly<Record<string, string | number>>;
-  readonly query?: Readonly<Record<string, string | number | undefined>> | undefined;
+  readonly query?: QueryValues | undefined;
   readonly body?: unknown;
 }
 
@@ -173,9 +188,10 @@ export function requestOf<R extends Route>(
   return { method, path: path + queryText(query), body };
 }
 
-/** "?from=1&limit=2"; nothing for what is undefined. */
-export function queryText(query: Readonly<Record<string, string | number | undefined>>): string {
-  const given = Object.entries(query).filter(([, value]) => value !== undefined);
-  if (given.length === 0) return '';
-  return `?${given.map(([name, value]) => `${name}=${encodeURIComponent(value!)}`).join('&')}`;
+/** "?from=1&limit=2"; nothing for what is undefined. A list repeats its parameter. */
+export function queryText(query: QueryValues): string {
+  const pairs = Object.entries(query).flatMap(([name, values = []]) =>
+    [values].flat().map((value) => `${name}=${encodeURIComponent(value)}`),
+  );
+  return pairs.length === 0 ? '' : `?${pairs.join('&')}`;
 }

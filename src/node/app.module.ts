@@ -1,6 +1,7 @@
 import { Module } from '@nestjs/common';
 import { ChainModule } from './chain/chain.module.js';
 import { EventsModule } from './events/events.module.js';
+import { HistoryModule } from './history/history.module.js';
 import { LogModule } from './log/log.module.js';
 import { MembersModule } from './members/members.module.js';
 import { MempoolModule } from './mempool/mempool.module.js';
@@ -15,6 +16,7 @@ const modules = [
   StorageModule,
   ChainModule,
   MempoolModule,
+  HistoryModule,
   MembersModule,
   LogModule,
   WaitingModule,

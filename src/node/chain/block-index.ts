@@ -96,6 +96,11 @@ export class BlockIndex {
     return (family.nodes[id % FAMILY] ??= this.#make(id, run).findParentIn(family));
   }
 
+  /** The header time of a stored block, without creating its node. */
+  timeOf(id: number): number {
+    return this.#times.get(id);
+  }
+
   /** All blocks at this height, in the order in which they came. */
   at(height: number): BlockNode[] {
     if (height < 0 || height > this.#topHeight) return [];

@@ -9,6 +9,8 @@ export class ChainState {
   readonly tree: BlockIndex;
   /** Ids of the active chain's blocks; the index is the height. What stands above the tip is left over. */
   readonly #active = new Column();
+  /** By height, the highest header time of the active chain up to that height. */
+  readonly #monotonicTimes = new Column();
   #tip: BlockNode;
 
   constructor(tree: BlockIndex, tip: BlockNode) {
@@ -16,6 +18,7 @@ export class ChainState {
     this.#tip = tip;
     let { height } = tip;
     for (const id of tree.lineOf(tip)) this.#active.set(height--, id);
+    this.#updateTimes(0);
   }
 
   get tip(): BlockNode {
@@ -79,7 +82,22 @@ export class ChainState {
   }
 
   moveTip(tip: BlockNode): void {
-    for (const { height, id } of planReorg(this.#tip, tip).connect) this.#active.set(height, id);
+    const { connect } = planReorg(this.#tip, tip);
+    for (const { height, id } of connect) this.#active.set(height, id);
     this.#tip = tip;
+    this.#updateTimes(tip.height - connect.length + 1);
+  }
+
+  /** The highest header time of the active chain up to `height`, which must not be above the tip. */
+  monotonicTimeAt(height: number): number {
+    return this.#monotonicTimes.get(height);
+  }
+
+  #updateTimes(fromHeight: number): void {
+    let time = fromHeight === 0 ? 0 : this.#monotonicTimes.get(fromHeight - 1);
+    for (let height = fromHeight; height <= this.#tip.height; height++) {
+      time = Math.max(time, this.tree.timeOf(this.#active.get(height)));
+      this.#monotonicTimes.set(height, time);
+    }
   }
 }

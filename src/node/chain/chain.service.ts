@@ -154,6 +154,11 @@ export class ChainService implements BeforeApplicationShutdown {
     return this.#state.nodeAt(height);
   }
 
+  /** The highest header time of the active chain up to `height`, which must not be above the tip. */
+  monotonicTimeAt(height: number): number {
+    return this.#state.monotonicTimeAt(height);
+  }
+
   isActive(node: BlockNode): boolean {
     return this.#state.isActive(node);
   }
@@ -176,6 +181,14 @@ export class ChainService implements BeforeApplicationShutdown {
   /** @throws BlockDamagedError when its bytes changed on disk; it is reported, and fetched again from a peer. */
   getBlockBytes(hash: Hash): Buffer | undefined {
     return this.#reader.blockBytes(hash);
+  }
+
+  /**
+   * Up to `length` bytes of a block's body. This skips the checks of the whole block, so the caller must verify the bytes.
+   * @throws BlockDamagedError if the block is unreadable or known to be corrupt.
+   */
+  getUncheckedBytes(node: BlockNode, offset: number, length: number): Buffer {
+    return this.#reader.uncheckedBytes(node, offset, length);
   }
 
   /** Headers of the active chain, 80 bytes each, from `fromHeight` up. @throws BlockDamagedError, as getBlockBytes. */

@@ -10,6 +10,8 @@ export interface Operation {
   readonly effect: 'read' | 'write';
   /** Names of the query parameters that it knows; others are refused. `any`: it is left to the route. */
   readonly queryParameters: readonly string[] | 'any';
+  /** The query parameters that may appear more than once. */
+  readonly repeatableParameters: readonly string[];
   /** Does it count against the rate limit of its caller? */
   readonly isRateLimited: boolean;
   /** Is it answered before the requests that wait for their turn? Only for what is cheap, whatever the node holds. */
@@ -33,6 +35,7 @@ declare module 'fastify' {
 interface Declared {
   /** The schema of its `@Query`; a route without one takes no query parameters. */
   readonly query?: { readonly shape: object };
+  readonly repeatableParameters?: readonly string[];
   /** false: orchestrators and Prometheus ask for it, and a flood from their address must not make the node look dead. */
   readonly isRateLimited?: boolean;
   /** true: the node has to show that it is alive, and how it is, also while it is flooded. */
@@ -55,6 +58,7 @@ export function Writes(declared: Declared = {}): MethodDecorator {
 export const PLAIN_READ: Operation = {
   effect: 'read',
   queryParameters: 'any',
+  repeatableParameters: [],
   isRateLimited: true,
   isUrgent: false,
   isStream: false,
@@ -72,8 +76,8 @@ export function operationOf(request: FastifyRequest): Operation | undefined {
 }
 
 function declare(effect: Operation['effect'], declared: Declared): MethodDecorator {
-  const { query, isRateLimited = true, isUrgent = false, isStream = false, isGuarded = false } = declared;
+  const { query, repeatableParameters = [], isRateLimited = true, isUrgent = false, isStream = false, isGuarded = false } = declared;
   const queryParameters = Object.keys(query?.shape ?? {});
-  const operation: Operation = { effect, queryParameters, isRateLimited, isUrgent, isStream, isGuarded };
+  const operation: Operation = { effect, queryParameters, repeatableParameters, isRateLimited, isUrgent, isStream, isGuarded };
   return RouteConfig({ operation });
 }

@@ -43,7 +43,8 @@ export function refuseUnknownParameters(instance: FastifyInstance): void {
     const given = Object.entries(request.query as object);
     const unknown = given.map(([name]) => name).filter((name) => !known.includes(name));
     if (unknown.length === 0) {
-      const repeated = given.filter(([, value]) => Array.isArray(value));
+      const repeatable = operationOf(request)?.repeatableParameters ?? [];
+      const repeated = given.filter(([name, value]) => Array.isArray(value) && !repeatable.includes(name));
       if (repeated.length === 0) return done();
       return done(createInvalidRequest(repeated.map(([name]) => ({ path: [name], message: TWICE }))));
     }

@@ -219,6 +219,35 @@ const DECLARATIONS: Readonly<Record<string, TableDeclaration>> = {
       CREATE INDEX IF NOT EXISTS statements_by_height ON statements (height) WHERE fits = 1;
       CREATE INDEX IF NOT EXISTS statements_by_place ON statements (stands_at);`,
   },
+
+  // The positions of entries by key and by author. Rows of blocks that have left the active chain stay, and queries skip them.
+  history_rows: {
+    maintenance: 'rebuild',
+    isRequired: false,
+    ddl: `
+      CREATE TABLE IF NOT EXISTS history_rows (
+        term INTEGER NOT NULL, -- 48 bits of the hash of a key or an author
+        height INTEGER NOT NULL,
+        position INTEGER NOT NULL, -- among the transactions of the block
+        block_id INTEGER NOT NULL,
+        body_offset INTEGER NOT NULL, -- in bytes
+        id_prefix INTEGER NOT NULL, -- as in the table entries
+        PRIMARY KEY (term, height, position, block_id)
+      ) STRICT, WITHOUT ROWID;`,
+  },
+
+  // `history_rows` is complete for this block and its ancestors. This is not a key of `meta`, so that an earlier release, which
+  // knows neither table, keeps both or drops both.
+  history_progress: {
+    maintenance: 'rebuild',
+    isRequired: false,
+    ddl: `
+      CREATE TABLE IF NOT EXISTS history_progress (
+        one INTEGER PRIMARY KEY CHECK (one = 1),
+        block_id INTEGER NOT NULL,
+        hash BLOB NOT NULL
+      ) STRICT;`,
+  },
 };
 
 export interface Table extends TableDeclaration {

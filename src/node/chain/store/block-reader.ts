@@ -62,6 +62,11 @@ export class BlockReader {
     return this.#read(hash, (node) => this.store.loadBlockBytes(node));
   }
 
+  /** See ChainService.getUncheckedBytes. @throws BlockDamagedError */
+  uncheckedBytes(node: BlockNode, offset: number, length: number): Buffer {
+    return this.#guarded(node, () => this.store.loadUncheckedBytes(node, offset, length));
+  }
+
   /** Headers, 80 bytes each, also of blocks whose bodies are damaged. @throws BlockDamagedError */
   headers(nodes: readonly BlockNode[]): Buffer[] {
     return this.#noting(() => this.store.loadHeaderBytes(nodes));

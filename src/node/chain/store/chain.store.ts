@@ -204,6 +204,14 @@ export class ChainStore {
     return this.#naming(node, () => readTransaction(new ByteReader(body.subarray(offset), 'bad-txn-encoding')));
   }
 
+  /** Up to `length` bytes of a body, without any check of their integrity. @throws BlockDamagedError */
+  loadUncheckedBytes(node: BlockNode, offset: number, length: number): Buffer {
+    const cached = this.#bodies.get(node.id)?.subarray(offset, offset + length);
+    const bytes = cached ?? this.#naming(node, () => this.#statements.bodyPart.get(offset + 1, length, node.id));
+    if (bytes === undefined) throw new BlockDamagedError(node, this.file, 'it is missing');
+    return bytes ?? Buffer.alloc(0);
+  }
+
   /** When the block arrived, since the epoch. */
   loadReceivedMs({ id }: BlockNode): number | undefined {
     return this.#statements.receivedMs.get(id);
@@ -327,6 +335,9 @@ function prepareStatements(database: Database) {
     block: database
       .prepare<[number], [Buffer, number]>('SELECT CAST(header || body AS BLOB), body_crc FROM blocks WHERE id = ?')
       .raw(),
+    bodyPart: database
+      .prepare<[number, number, number], Buffer | null>('SELECT substr(body, ?, ?) FROM blocks WHERE id = ?')
+      .pluck(),
     headers: database
       .prepare<[number, number], Buffer>('SELECT header FROM blocks WHERE id BETWEEN ? AND ? ORDER BY id')
       .pluck(),

@@ -1,0 +1,47 @@
+import type { BlockNode } from '../../consensus/block-tree.js';
+import { ByteReader } from '../../consensus/codec.js';
+import { MAX_DATA_BYTES } from '../../consensus/data-field.js';
+import { RuleError } from '../../consensus/rule-error.js';
+import { readTransaction, type Transaction } from '../../consensus/transaction.js';
+import type { ChainService } from '../chain/chain.service.js';
+import { prefixOf } from '../chain/store/entry-rows.js';
+import type { IndexRow } from './history.store.js';
+
+/** The text, and room for the other fields of any kind of entry. */
+const MAX_ENTRY_BYTES = MAX_DATA_BYTES + 256;
+
+/** Reads the transactions that rows of the index point to, for one query. */
+export class EntryReader {
+  #lastBlock: BlockNode | undefined;
+  /** The body of `#lastBlock`, once a second row has pointed into it. */
+  #body: Buffer | undefined;
+
+  constructor(private readonly chain: ChainService) {}
+
+  /** @throws BlockDamagedError */
+  read(block: BlockNode, row: IndexRow): Transaction | undefined {
+    const transaction = decode(this.#bytesAt(block, row.offset));
+    if (transaction !== undefined && prefixOf(transaction.id) === row.idPrefix) return transaction;
+    // Either the block or the row is corrupt. A checked read of the whole block throws in the first case.
+    return Iterator.from(this.chain.transactionsOf(block)).find((_, index) => index === row.index);
+  }
+
+  #bytesAt(block: BlockNode, offset: number): Buffer {
+    if (block !== this.#lastBlock) {
+      this.#lastBlock = block;
+      this.#body = undefined;
+      return this.chain.getUncheckedBytes(block, offset, MAX_ENTRY_BYTES);
+    }
+    this.#body ??= this.chain.getUncheckedBytes(block, 0, this.chain.params.maxBlockBytes);
+    return this.#body.subarray(offset);
+  }
+}
+
+function decode(bytes: Buffer): Transaction | undefined {
+  try {
+    return readTransaction(new ByteReader(bytes, 'bad-txn-encoding'));
+  } catch (error) {
+    if (error instanceof RuleError) return undefined;
+    throw error;
+  }
+}

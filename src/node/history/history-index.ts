@@ -1,0 +1,210 @@
+import type { BeforeApplicationShutdown, OnApplicationBootstrap } from '@nestjs/common';
+import type { Block } from '../../consensus/block.js';
+import type { BlockNode } from '../../consensus/block-tree.js';
+import { varintLength } from '../../consensus/codec.js';
+import { isEntry, type Transaction } from '../../consensus/transaction.js';
+import type { TipChange } from '../chain/chain.events.js';
+import type { ChainService } from '../chain/chain.service.js';
+import { BlockDamagedError } from '../chain/store/block-damaged-error.js';
+import { prefixOf } from '../chain/store/entry-rows.js';
+import type { Clock } from '../common/clock.js';
+import { EventHub, type EventSource } from '../common/event-hub.js';
+import { SteppedJob } from '../common/stepped-job.js';
+import type { Database } from '../storage/database.js';
+import { activeAncestor } from './active-ancestor.js';
+import { HistoryStore } from './history.store.js';
+import { RowBuffer, type BufferLimits } from './row-buffer.js';
+import { TermReader } from './term-reader.js';
+import { termsOf } from './terms.js';
+
+// Work is counted in bytes of entries rather than measured, so that simulations stay reproducible.
+/** One step takes about 5 ms. */
+const STEP_WORK = 1024 * 1024;
+const ROW_WORK = 512;
+const DECODE_WORK = 1024;
+const BLOCK_READ_WORK = 8 * 1024;
+/** New blocks wait in their decoded form up to this size. Further blocks are read from disk. */
+const MAX_ARRIVED_BYTES = 4 * 1024 * 1024;
+const RETRY_MS = 5_000;
+
+export interface HistoryEventMap {
+  /** The index has advanced to this height. */
+  readonly indexed: number;
+}
+
+export interface HistoryIndexParts {
+  readonly chain: ChainService;
+  readonly database: Database;
+  readonly clock: Clock;
+  readonly fault: (error: Error) => void;
+  readonly limits?: BufferLimits;
+}
+
+/** Follows the active chain in bounded steps, and files each entry under its keys and its author. */
+export class HistoryIndex implements OnApplicationBootstrap, BeforeApplicationShutdown {
+  readonly #chain: ChainService;
+  readonly #store: HistoryStore;
+  readonly #buffer: RowBuffer;
+  readonly #events: EventHub<HistoryEventMap>;
+  readonly #reading: SteppedJob;
+  readonly #writing: SteppedJob;
+  readonly #arrived = new Map<BlockNode, Block>();
+  #arrivedBytes = 0;
+  #indexed: BlockNode;
+  /** The block after `#indexed`, if a step ended in the middle of it. */
+  #partial: { readonly block: BlockNode; readonly rest: Iterator<number> } | undefined;
+  #isRunning = false;
+
+  constructor({ chain, database, clock, fault, limits }: HistoryIndexParts) {
+    this.#chain = chain;
+    this.#store = new HistoryStore(database);
+    this.#buffer = new RowBuffer(this.#store, limits);
+    this.#events = new EventHub(fault);
+    this.#indexed = this.#loadProgress();
+    const job = { clock, fault, retryMs: RETRY_MS };
+    this.#reading = new SteppedJob({ ...job, isDue: () => this.#isReadDue, step: () => this.#readStep() });
+    this.#writing = new SteppedJob({
+      ...job,
+      isDue: () => this.#isRunning && this.#buffer.isWriteDue,
+      step: () => {
+        this.#buffer.writeStep(this.indexed);
+        this.#reading.soon();
+      },
+    });
+    chain.events.on('tip', (change) => this.#follow(change));
+    chain.events.on('mended', () => this.#reading.soon());
+  }
+
+  get events(): EventSource<HistoryEventMap> {
+    return this.#events;
+  }
+
+  /** The highest block of the active chain up to which the index is complete. */
+  get indexed(): BlockNode {
+    // Rows name their block, so a reorganisation needs no deletions.
+    this.#indexed = activeAncestor(this.#chain, this.#indexed);
+    return this.#indexed;
+  }
+
+  /** The error of the next block, if the index has to wait until that block is repaired. */
+  get obstacle(): BlockDamagedError | undefined {
+    const next = this.#next;
+    return next && this.#chain.damagedBlocks.get(next);
+  }
+
+  /** The reader is complete up to the block that is indexed now. */
+  readerOf(term: number): TermReader {
+    return new TermReader(term, this.#store, this.#buffer.rowsOf(term));
+  }
+
+  onApplicationBootstrap(): void {
+    this.#isRunning = true;
+    this.#reading.soon();
+  }
+
+  beforeApplicationShutdown(): void {
+    this.#isRunning = false;
+    this.#reading.cancel();
+    this.#writing.cancel();
+    try {
+      this.#buffer.writeAll(this.indexed);
+    } catch {
+      // The next start reads these blocks again.
+    }
+  }
+
+  #loadProgress(): BlockNode {
+    const progress = this.#store.loadProgress();
+    if (progress === undefined) return this.#chain.genesis;
+    const block = this.#chain.node(progress.hash);
+    if (block?.id === progress.id) return block;
+    // Another program has removed or renumbered blocks, so the rows may name the wrong ones.
+    this.#store.clear();
+    return this.#chain.genesis;
+  }
+
+  get #next(): BlockNode | undefined {
+    return this.#chain.nodeAt(this.indexed.height + 1);
+  }
+
+  get #isReadDue(): boolean {
+    return this.#isRunning && this.#next !== undefined && this.obstacle === undefined && !this.#buffer.isFull;
+  }
+
+  #follow({ arrived }: TipChange): void {
+    for (const [node, block] of arrived) {
+      if (this.#arrivedBytes >= MAX_ARRIVED_BYTES) break;
+      this.#arrived.set(node, block);
+      this.#arrivedBytes += block.bytes.length;
+    }
+    // A block that must be read from disk can take long, and this iteration of the event loop has already stored one.
+    const next = this.#next;
+    if (next !== undefined && this.#arrived.has(next)) this.#reading.now();
+    else this.#reading.soon();
+  }
+
+  #readStep(): void {
+    const heightBefore = this.indexed.height;
+    try {
+      this.#readBlocks();
+    } catch (error) {
+      this.#partial = undefined;
+      // The chain has reported a corrupt block, and emits `mended` after its repair.
+      if (!(error instanceof BlockDamagedError)) throw error;
+    }
+    if (this.#next === undefined) {
+      this.#arrived.clear();
+      this.#arrivedBytes = 0;
+    }
+    this.#writing.soon();
+    if (this.#indexed.height > heightBefore) this.#events.emit('indexed', this.#indexed.height);
+  }
+
+  #readBlocks(): void {
+    let work = 0;
+    for (let block = this.#next; block !== undefined; block = this.#next) {
+      if (this.#partial?.block !== block) this.#partial = { block, rest: this.#addRows(block) };
+      const { rest } = this.#partial;
+      for (let step = rest.next(); step.done !== true; step = rest.next()) {
+        work += step.value;
+        if (work >= STEP_WORK) return;
+      }
+      this.#partial = undefined;
+      this.#indexed = block;
+      if (this.#buffer.isFull) return;
+    }
+  }
+
+  /** Adds the rows of a block, and yields the work done. */
+  *#addRows(block: BlockNode): Generator<number> {
+    const transactions = this.#takeArrived(block) ?? (yield* this.#load(block));
+    const { height, id: blockId } = block;
+    let offset = varintLength(transactions.length);
+    for (const [index, transaction] of transactions.entries()) {
+      const terms = isEntry(transaction) ? termsOf(transaction) : [];
+      for (const term of terms) {
+        this.#buffer.add({ term, height, index, blockId, offset, idPrefix: prefixOf(transaction.id) });
+      }
+      offset += transaction.bytes.length;
+      yield transaction.bytes.length + terms.length * ROW_WORK;
+    }
+    this.#buffer.countBlock(offset);
+  }
+
+  #takeArrived(node: BlockNode): readonly Transaction[] | undefined {
+    const block = this.#arrived.get(node);
+    this.#arrived.delete(node);
+    this.#arrivedBytes -= block?.bytes.length ?? 0;
+    return block?.transactions;
+  }
+
+  *#load(block: BlockNode): Generator<number, Transaction[]> {
+    const transactions: Transaction[] = [];
+    yield BLOCK_READ_WORK;
+    for (const transaction of Iterator.from(this.#chain.transactionsOf(block))) {
+      transactions.push(transaction);
+      yield DECODE_WORK + transaction.bytes.length;
+    }
+    return transactions;
+  }
+}

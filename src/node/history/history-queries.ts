@@ -1,0 +1,143 @@
+import { Injectable } from '@nestjs/common';
+import { MAX_BLOCK_TRANSACTIONS } from '../../consensus/block.js';
+import type { BlockNode } from '../../consensus/block-tree.js';
+import { keysOf } from '../../consensus/history/keys.js';
+import { comparePositions, type HistoryEntry, type Position } from '../../consensus/history/line.js';
+import type { HistoryQuery } from '../../consensus/history/query.js';
+import { isEntry, type Transaction } from '../../consensus/transaction.js';
+import { ChainService } from '../chain/chain.service.js';
+import type { EventSource } from '../common/event-hub.js';
+import { EntryReader } from './entry-reader.js';
+import { HistoryIndex, type HistoryEventMap } from './history-index.js';
+import { earliest, type TermReader } from './term-reader.js';
+import { authorOf, termOfAuthor, termOfKey } from './terms.js';
+
+/** Both bounds are exclusive. */
+export interface HistoryRange {
+  readonly after?: Position | undefined;
+  readonly before?: Position | undefined;
+}
+
+/** A search has examined everything up to and including `position`. */
+export interface SearchStep {
+  readonly position: Position;
+  /** The entry at that position, if it matches. */
+  readonly entry?: HistoryEntry | undefined;
+}
+
+/** A reorganisation undid blocks in the range of a paused search. This cannot happen to a range that ends in a final block. */
+export class RangeUndoneError extends Error {
+  override readonly name = 'RangeUndoneError';
+}
+
+/** Finds entries of the active chain by key, author and time. */
+@Injectable()
+export class HistoryQueries {
+  constructor(
+    private readonly chain: ChainService,
+    private readonly index: HistoryIndex,
+  ) {}
+
+  get events(): EventSource<HistoryEventMap> {
+    return this.index.events;
+  }
+
+  get indexedHeight(): number {
+    return this.index.indexed.height;
+  }
+
+  /** The highest time of the active chain's blocks up to this height, in seconds since the epoch. */
+  timeAt(height: number): number {
+    return this.chain.monotonicTimeAt(height);
+  }
+
+  /**
+   * The matching entries up to the indexed height, oldest first. `undefined` marks a point where the caller may pause.
+   * @throws BlockDamagedError, RangeUndoneError
+   */
+  *entries(query: HistoryQuery, range: HistoryRange = {}): Generator<HistoryEntry | undefined> {
+    for (const { entry } of this.search(query, range)) yield entry;
+  }
+
+  /** As entries, but also reports progress between the matches. */
+  *search(query: HistoryQuery, { after, before }: HistoryRange): Generator<SearchStep> {
+    const { key, authors = [], since, until } = query;
+    const top = this.#blockAt(Math.min(this.indexedHeight, before?.height ?? Infinity));
+    const start = { height: since === undefined ? 0 : this.#firstHeightAt(since), index: 0 };
+    const from = after !== undefined && comparePositions(after, start) >= 0 ? successorOf(after) : start;
+    const endHeight = Math.min(top.height + 1, until === undefined ? Infinity : this.#firstHeightAt(until));
+    const end = before !== undefined && before.height < endHeight ? before : { height: endHeight, index: 0 };
+    const filters = [key === undefined ? [] : [termOfKey(key)], authors.map(termOfAuthor)]
+      .filter((terms) => terms.length > 0)
+      .map((terms) => terms.map((term) => this.index.readerOf(term)));
+    for (const step of filters.length === 0 ? this.#scan(from, end) : this.#lookUp(filters, from, end)) {
+      yield step.entry === undefined || isMatch(query, step.entry) ? step : { position: step.position };
+      if (!this.chain.isActive(top)) throw new RangeUndoneError(`block ${top.height} was undone during a search`);
+    }
+  }
+
+  /** Every entry from `from` up to, but not including, `end`. */
+  *#scan(from: Position, end: Position): Generator<SearchStep> {
+    for (let { height } = from; comparePositions({ height, index: 0 }, end) < 0; height++) {
+      let index = 0;
+      for (const transaction of Iterator.from(this.chain.transactionsOf(this.#blockAt(height)))) {
+        const position = { height, index: index++ };
+        if (comparePositions(position, end) >= 0) return;
+        if (comparePositions(position, from) >= 0) yield this.#stepAt(position, transaction);
+        // Skipping to the middle of a full block takes long enough to need pauses.
+        else yield { position: { height, index: from.index - 1 } };
+      }
+    }
+  }
+
+  /** The entries that each filter has under one of its terms. The filters skip ahead to each other, so the rarest sets the cost. */
+  *#lookUp(filters: readonly (readonly TermReader[])[], from: Position, end: Position): Generator<SearchStep> {
+    const entries = new EntryReader(this.chain);
+    for (let position = from; ; position = successorOf(position)) {
+      for (const readers of filters) {
+        const next = earliest(readers.map((reader) => reader.seek(position)));
+        if (next === undefined || comparePositions(next, end) >= 0) return;
+        position = next;
+      }
+      const block = this.#blockAt(position.height);
+      const rows = filters.map((readers) =>
+        readers.map((reader) => reader.rowAt(position, block.id)).find((row) => row !== undefined),
+      );
+      const row = rows.includes(undefined) ? undefined : rows[0];
+      yield this.#stepAt(position, row && entries.read(block, row));
+    }
+  }
+
+  #stepAt({ height, index }: Position, transaction: Transaction | undefined): SearchStep {
+    const position = { height, index };
+    if (transaction === undefined || !isEntry(transaction)) return { position };
+    const { id, data } = transaction;
+    return { position, entry: { height, index, time: this.timeAt(height), id, author: authorOf(transaction), data } };
+  }
+
+  /** The lowest height whose time is at least `seconds`; one above the tip if there is none. */
+  #firstHeightAt(seconds: number): number {
+    let low = 0;
+    for (let high = this.chain.tip.height + 1; low < high; ) {
+      const middle = (low + high) >>> 1;
+      if (this.timeAt(middle) < seconds) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  #blockAt(height: number): BlockNode {
+    const block = this.chain.nodeAt(height);
+    if (block === undefined) throw new RangeError(`the active chain has no block ${height}`);
+    return block;
+  }
+}
+
+function successorOf({ height, index }: Position): Position {
+  return index >= MAX_BLOCK_TRANSACTIONS ? { height: height + 1, index: 0 } : { height, index: index + 1 };
+}
+
+function isMatch({ key, authors = [] }: HistoryQuery, { author, data }: HistoryEntry): boolean {
+  const isByAuthor = authors.length === 0 || (author !== null && authors.includes(author));
+  return isByAuthor && (key === undefined || keysOf(data).includes(key));
+}

@@ -1,0 +1,88 @@
+import type { BlockNode } from '../../consensus/block-tree.js';
+import { append } from '../chain/store/entry-rows.js';
+import type { HistoryStore, IndexRow } from './history.store.js';
+
+export interface BufferLimits {
+  /** A batch is written once it has this many rows. */
+  readonly rows: number;
+  /** Or once it covers this many bytes of blocks, which bounds what a node reads again after a crash. */
+  readonly blockBytes: number;
+  /** Rows in one transaction. Each may change a page of its own. */
+  readonly rowsPerStep: number;
+}
+
+const DEFAULT_LIMITS: BufferLimits = { rows: 50_000, blockBytes: 32 * 1024 * 1024, rowsPerStep: 500 };
+/** Reading even an empty block takes as long as reading this many bytes. */
+const BLOCK_OVERHEAD_BYTES = 4_096;
+
+type RowsByTerm = Map<number, IndexRow[]>;
+
+/** Rows that are being written. They stay readable until all of them are on disk. */
+interface Batch {
+  readonly byTerm: RowsByTerm;
+  readonly sorted: readonly IndexRow[];
+  readonly lastBlock: BlockNode;
+  written: number;
+}
+
+/** Keeps the newest rows in memory. Terms are random, so only large sorted batches let rows share their page writes. */
+export class RowBuffer {
+  #byTerm: RowsByTerm = new Map();
+  #rowCount = 0;
+  #blockBytes = 0;
+  #batch: Batch | undefined;
+
+  constructor(
+    private readonly store: HistoryStore,
+    private readonly limits: BufferLimits = DEFAULT_LIMITS,
+  ) {}
+
+  /** The caller should add no more rows until writeStep has made room. */
+  get isFull(): boolean {
+    return this.#rowCount >= this.limits.rows || this.#blockBytes >= this.limits.blockBytes;
+  }
+
+  get isWriteDue(): boolean {
+    return this.#batch !== undefined || this.isFull;
+  }
+
+  add(row: IndexRow): void {
+    append(this.#byTerm, row.term, row);
+    this.#rowCount += 1;
+  }
+
+  countBlock(bytes: number): void {
+    this.#blockBytes += BLOCK_OVERHEAD_BYTES + bytes;
+  }
+
+  /** Returns a new list. After a reorganisation it may be unordered and have duplicates. */
+  rowsOf(term: number): IndexRow[] {
+    return (this.#batch?.byTerm.get(term) ?? []).concat(this.#byTerm.get(term) ?? []);
+  }
+
+  /** Writes a bounded number of rows. @param indexed the last block whose rows have all been added. */
+  writeStep(indexed: BlockNode): void {
+    const batch = (this.#batch ??= this.#takeBatch(indexed));
+    const end = batch.written + this.limits.rowsPerStep;
+    const isLast = end >= batch.sorted.length;
+    this.store.save(batch.sorted.slice(batch.written, end), isLast ? batch.lastBlock : undefined);
+    batch.written = end;
+    if (isLast) this.#batch = undefined;
+  }
+
+  writeAll(indexed: BlockNode): void {
+    while (this.#batch !== undefined || this.#blockBytes > 0) this.writeStep(indexed);
+  }
+
+  #takeBatch(lastBlock: BlockNode): Batch {
+    const byTerm = this.#byTerm;
+    const sorted: IndexRow[] = [];
+    for (const term of Float64Array.from(byTerm.keys()).sort()) {
+      for (const row of byTerm.get(term) ?? []) sorted.push(row);
+    }
+    this.#byTerm = new Map();
+    this.#rowCount = 0;
+    this.#blockBytes = 0;
+    return { byTerm, sorted, lastBlock, written: 0 };
+  }
+}

@@ -1,0 +1,41 @@
+// A term is what the index files an entry under: 48 bits of the hash of a key or an author. Terms can collide, so a query
+// checks each entry that it finds.
+import { hash } from 'node:crypto';
+import { keysOf } from '../../consensus/history/keys.js';
+import { fingerprintOf } from '../../consensus/ssh-signature.js';
+import type { Entry } from '../../consensus/transaction.js';
+import { BoundedMap } from '../common/bounded-map.js';
+
+const TERM_DIGITS = 12;
+/** Few keys sign many entries, and each fingerprint costs a hash. */
+const fingerprints = new BoundedMap<string, string>(1_000);
+
+export function termOfKey(key: string): number {
+  return termOf(`key ${key}`);
+}
+
+export function termOfAuthor(fingerprint: string): number {
+  return termOf(`author ${fingerprint}`);
+}
+
+export function termsOf(entry: Entry): number[] {
+  const terms = keysOf(entry.data).map(termOfKey);
+  const author = authorOf(entry);
+  if (author !== null) terms.push(termOfAuthor(author));
+  return terms;
+}
+
+/** The fingerprint of the key that signed an entry; null for an unsigned entry. */
+export function authorOf(entry: Entry): string | null {
+  if (entry.kind !== 'signed') return null;
+  const publicKey = entry.publicKey.toString('latin1');
+  const known = fingerprints.get(publicKey);
+  if (known !== undefined) return known;
+  const fingerprint = fingerprintOf(entry.publicKey);
+  fingerprints.set(publicKey, fingerprint);
+  return fingerprint;
+}
+
+function termOf(text: string): number {
+  return Number.parseInt(hash('sha256', text).slice(0, TERM_DIGITS), 16);
+}
