@@ -92,7 +92,9 @@ export class HistoryPages {
       await longAnswerTurns.next(caller);
       slice.restart();
     }
-    const cursor = next ?? cursorAfterBlock(top.hash);
+    // A cursor from another node can be ahead of the index, and must not move backwards.
+    const isAhead = after !== undefined && start !== undefined && start.height > top.height;
+    const cursor = next ?? (isAhead ? writeCursor(after) : cursorAfterBlock(top.hash));
     return { entries, next, cursor, indexedHeight: top.height, height: this.chain.tip.height };
   }
 
@@ -105,7 +107,13 @@ export class HistoryPages {
     const fork = activeAncestor(this.chain, block);
     if (fork === block) return { height: block.height, index };
     const detail = `a reorganisation has undone block ${block.height} of the cursor: discard the entries above height ${fork.height}, and continue with \`resume\` as \`after\``;
-    throw new HttpProblem(409, 'cursor-undone', detail, {}, { forkHeight: fork.height, resume: cursorAfterBlock(fork.hash) });
+    throw new HttpProblem(
+      409,
+      'cursor-undone',
+      detail,
+      {},
+      { forkHeight: fork.height, resume: cursorAfterBlock(fork.hash) },
+    );
   }
 }
 

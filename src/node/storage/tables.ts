@@ -236,8 +236,8 @@ const DECLARATIONS: Readonly<Record<string, TableDeclaration>> = {
       ) STRICT, WITHOUT ROWID;`,
   },
 
-  // `history_rows` is complete for this block and its ancestors. This is not a key of `meta`, so that an earlier release, which
-  // knows neither table, keeps both or drops both.
+  // `history_rows` is complete for this block and its ancestors. An earlier release leaves both tables as they are, or drops
+  // both in a reindex, so the index can always continue from here.
   history_progress: {
     maintenance: 'rebuild',
     isRequired: false,
