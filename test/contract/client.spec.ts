@@ -8,6 +8,7 @@ import {
   storedBlockSchema,
 } from '../../src/node/chain/views/chain-schemas.js';
 import { forksSchema } from '../../src/node/chain/views/fork-schemas.js';
+import { historyPageSchema } from '../../src/node/history/history-schemas.js';
 import { classSchema } from '../../src/playground/class/in-node/class-schemas.js';
 import { MinichainClient, type AnswerOf, type Route } from '../../src/client/client.js';
 import type { BodyOf, QueryOf } from '../../src/client/routes.js';
@@ -51,6 +52,7 @@ const ANSWERS = {
   'GET /transactions/:id': transactionStatusSchema,
   'GET /transactions/:id/proof': jsonProofSchema,
   'GET /transactions/:id/safety': entrySafetySchema,
+  'GET /history': historyPageSchema,
   'GET /anchors': anchorsSchema,
   'POST /anchors': anchorSchema,
   'GET /witnesses': witnessesSchema,
@@ -93,6 +95,7 @@ const QUERIES = {
   'GET /forks': ['from', 'to'],
   'GET /transactions': ['author', 'from', 'limit'],
   'GET /transactions/:id/proof': ['headers', 'signers', 'block'],
+  'GET /history': ['key', 'author', 'since', 'until', 'after', 'limit'],
   'GET /witnesses': ['author', 'from'],
   'GET /mempool': ['offset', 'limit', 'author'],
 } as const;

@@ -84,7 +84,9 @@ class Rig {
   }
 
   catchUp(): void {
-    while (this.index.indexed !== this.chain.tip) expect(this.clock.step(), 'a step is due').toBe(true);
+    while (this.index.indexed !== this.chain.tip) {
+      if (!this.clock.step()) throw new Error('the index is behind, but no step is due');
+    }
   }
 
   stop(): void {
