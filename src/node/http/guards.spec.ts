@@ -7,6 +7,7 @@ import { refuseUnknownParameters } from './validation.js';
 
 const READ: Operation = {
   effect: 'read',
+  repeatableParameters: [],
   queryParameters: [],
   isRateLimited: true,
   isUrgent: false,
