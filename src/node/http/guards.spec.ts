@@ -9,6 +9,7 @@ import { requireWriteToken } from './write-access.js';
 
 const READ: Operation = {
   effect: 'read',
+  repeatableParameters: [],
   queryParameters: [],
   isRateLimited: true,
   isUrgent: false,
