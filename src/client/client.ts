@@ -17,6 +17,8 @@ export type { TlogProven } from '../consensus/proofs/log/tlog-proof.js';
 export { describeProof } from '../consensus/proofs/work/words.js';
 export type { EventsOptions, ReceivedEvent } from './events.js';
 export type { Followed, FollowedEntry, FollowedUndone, FollowOptions } from './follow.js';
+export type { HistoryQuery } from '../consensus/history/query.js';
+export type { HistoryItem, HistoryItemEntry, HistoryItemUndone, HistoryOptions } from './history.js';
 export type { WaitQuery } from './held-requests.js';
 export type { Answer, Fetch, FetchAnswer, FetchInit, HttpOptions, RequestOptions } from './http.js';
 export { MinichainClient, type OtsOptions, type ProofOptions, type SubmitOptions } from './minichain-client.js';

@@ -23,6 +23,7 @@ import type {
   TransactionStatus,
   Witnesses,
 } from './answers.js';
+import type { HistoryQuery } from '../consensus/history/query.js';
 import type { JsonProof } from '../consensus/proofs/work/json-proof.js';
 import { readHeaders } from '../consensus/proofs/work/read-headers.js';
 import type { HeaderSource } from '../consensus/proofs/work/trusted-headers.js';
@@ -30,6 +31,7 @@ import { readEvents, type EventsOptions, type ReceivedEvent } from './events.js'
 import { followEntries, type Followed, type FollowOptions } from './follow.js';
 import { continueHeaders } from './header-file.js';
 import { HeldRequests, type WaitQuery } from './held-requests.js';
+import { readHistory, type HistoryItem, type HistoryOptions } from './history.js';
 import { Http, type Answer, type RequestOptions } from './http.js';
 import { mineBlocks } from './mine.js';
 import { MinichainError } from './minichain-error.js';
@@ -313,6 +315,11 @@ export class MinichainClient {
   /** Every entry of the chain once and in order, then new ones, for `for await`. @throws as followEntries. */
   follow(options: FollowOptions = {}): AsyncGenerator<Followed, void, void> {
     return followEntries(this, options);
+  }
+
+  /** The entries with a key, by authors or in a time range, oldest first, for `for await`. @throws as readHistory. */
+  history(query: HistoryQuery, options: HistoryOptions = {}): AsyncGenerator<HistoryItem, void, void> {
+    return readHistory(this.#http, query, options);
   }
 
   /** A proof that the entry is in the chain, for verifyProof. 409 `entry-pending` while it is in no block. */

@@ -7,6 +7,7 @@
  * - `other-id`: the node made another entry of a post than it was sent.
  * - `not-confirmed`: the time of a wait was up; `cause` is the last failure, if there was one.
  * - `no-members`: somebody wants an entry to be final, and the network has no members to vote.
+ * - `no-history`: the node is too old to have `GET /history`.
  * - `no-blocks`: entries of an outbox wait for confirmations, and no new block comes. Never thrown.
  * - `not-final`: the same where members do not vote.
  */
@@ -19,6 +20,7 @@ export type ClientCode =
   | 'other-id'
   | 'not-confirmed'
   | 'no-members'
+  | 'no-history'
   | 'no-blocks'
   | 'not-final'
   | 'other-network'

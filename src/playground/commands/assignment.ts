@@ -8,6 +8,7 @@ import { isThere } from '../../cli/files/files.js';
 import { checkOut, makeOutDirectory, writeOut } from '../../cli/files/out-file.js';
 import { untilStopped } from '../../cli/live/until-stopped.js';
 import { endWithNpm } from '../../cli/npm-parent.js';
+import { CSV_START, csvCell } from '../../cli/output/csv.js';
 import { pairs, printable, wrapped } from '../../cli/output/format.js';
 import { widthOf, type Terminal } from '../../cli/output/terminal.js';
 import { mineYourName } from '../assignments/mine-your-name.js';
@@ -92,10 +93,10 @@ async function mark(name: Name, options: Options, terminal: Terminal, signal: Ab
       options.json ? `${JSON.stringify({ folder: student, points, passed, marks })}\n` : text + total,
     );
     rows.push(
-      [cell(student), points, passed ? 'yes' : 'no', cell(lines.map(([, reason]) => reason).join('. '))].join(),
+      [csvCell(student), points, passed ? 'yes' : 'no', csvCell(lines.map(([, reason]) => reason).join('. '))].join(),
     );
     // After each student, so that Ctrl-C loses nothing. Excel needs the byte order mark for names.
-    if (markAll !== undefined) writeOut(out, `\ufeff${rows.join('\r\n')}\r\n`);
+    if (markAll !== undefined) writeOut(out, `${CSV_START}${rows.join('\r\n')}\r\n`);
     else if (!passed) throw new CliError('not passed', EXIT.failed);
   }
 }
@@ -106,6 +107,3 @@ function foldersIn(path: string): string[] {
   if (names.length > 0) return names.sort();
   throw new CliError(`${printable(path)} must be a folder with a folder for each student`, EXIT.usage);
 }
-
-/** Spreadsheets would run a name that begins like a formula. */
-const cell = (text: string): string => `"${text.replace(/^[=+@\s-]/, "'$&").replaceAll('"', '""')}"`;

@@ -1,0 +1,50 @@
+import { createHash } from 'node:crypto';
+import type { Readable } from 'node:stream';
+import type { NodeClient } from '../../ask/node-client.js';
+import { CliError, EXIT } from '../../exit.js';
+import { isFile, readInput } from '../../files/files.js';
+import { printable } from '../../output/format.js';
+
+const MAX_KEY_FILE_BYTES = 16_384;
+const PUBLIC_KEY = /^ssh-ed25519 (AAAA[A-Za-z0-9+/]+=*)(?:\s|$)/;
+
+export interface NamedKey {
+  readonly name: string;
+  /** A fingerprint. */
+  readonly key: string;
+}
+
+/** The keys of members in all versions of the list, so that a name also finds entries signed before a key rotation. */
+export async function memberKeys(client: NodeClient): Promise<NamedKey[]> {
+  try {
+    const { body } = await client.ask('GET /members', {});
+    return (body.versions ?? []).flatMap(({ members }) => members);
+  } catch (error) {
+    const isRefusal = error instanceof CliError && error.exitCode === EXIT.failed;
+    if (isRefusal) return [];
+    throw error;
+  }
+}
+
+/** The fingerprints for one --author: a fingerprint, a member's name or a public key file. @throws CliError (usage) */
+export async function fingerprintsOf(author: string, members: readonly NamedKey[], stdin: Readable): Promise<string[]> {
+  if (author.startsWith('SHA256:')) return [author];
+  const keys = members.filter(({ name }) => name === author).map(({ key }) => key);
+  if (keys.length > 0) return keys;
+  if (isFile(author)) return [await fingerprintOfKeyFile(author, stdin)];
+  const names = [...new Set(members.map(({ name }) => name))].join(', ');
+  const member = names === '' ? "a member's name" : `a member (${printable(names)})`;
+  throw new CliError(
+    `--author ${printable(author)} is not a fingerprint (SHA256:...), a public key file or ${member}`,
+    EXIT.usage,
+  );
+}
+
+async function fingerprintOfKeyFile(path: string, stdin: Readable): Promise<string> {
+  const bytes = await readInput({ path, stdin, what: 'the public key', most: MAX_KEY_FILE_BYTES });
+  const [, blob] = PUBLIC_KEY.exec(bytes.toString().trim()) ?? [];
+  if (blob === undefined) {
+    throw new CliError(`${printable(path)} is not an Ed25519 public key: name the file that ends in .pub`, EXIT.usage);
+  }
+  return `SHA256:${createHash('sha256').update(blob, 'base64').digest('base64').replace(/=+$/, '')}`;
+}

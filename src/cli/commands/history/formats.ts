@@ -1,0 +1,92 @@
+import type { HistoryItemEntry } from '../../../client/history.js';
+import { CliError, EXIT } from '../../exit.js';
+import { cellsOf, cutEnd, padEnd, padStart } from '../../output/cells.js';
+import { CSV_START, csvCell } from '../../output/csv.js';
+import { joinCells } from '../../output/fit-columns.js';
+import { count, printable, shortHash, wrapped } from '../../output/format.js';
+import { widthOf, type Output } from '../../output/terminal.js';
+import type { NamedKey } from './authors.js';
+import { utcTime } from './time-argument.js';
+
+type Entry = HistoryItemEntry['entry'];
+
+/** Rows are written as they arrive, so no format may depend on later rows. */
+export interface Format {
+  readonly heading: string;
+  row(entry: Entry): string;
+  /** Reports that the rows above this block height are undone. */
+  undone(height: number): string;
+}
+
+const CELLS = { time: 19, block: 9, state: 7, author: 18, id: 13 } as const;
+/** With less room beside the other columns, the text gets a line of its own. */
+const MIN_TEXT_CELLS = 50;
+const INDENT = '  ';
+/** Characters that JSON.stringify leaves in place and a terminal may interpret. */
+const UNSAFE_IN_JSON = /[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu;
+/** A cell keeps its tabs and line breaks. */
+const UNSAFE_IN_CSV = /(?![\t\n]|\r\n)[\p{Cc}\p{Bidi_Control}]/gu;
+
+export function tableFormat(output: Output, members: readonly NamedKey[]): Format {
+  const names = new Map(members.map(({ key, name }) => [key, name]));
+  const line = (cells: Record<keyof typeof CELLS, string>, text: string): string => {
+    const width = widthOf(output);
+    const columns = joinCells([
+      padEnd(cells.time, CELLS.time),
+      padStart(cells.block, CELLS.block),
+      padEnd(cells.state, CELLS.state),
+      padEnd(cutEnd(cells.author, CELLS.author), CELLS.author),
+      padEnd(cells.id, CELLS.id),
+    ]);
+    const room = width - cellsOf(columns) - INDENT.length;
+    if (room >= MIN_TEXT_CELLS) return `${joinCells([columns, cutEnd(text, room)])}\n`;
+    return `${cutEnd(columns.trimEnd(), width)}\n${cutEnd(INDENT + text, width)}\n`;
+  };
+  return {
+    heading: line({ time: 'time (UTC)', block: 'block', state: 'state', author: 'author', id: 'entry' }, 'text'),
+    row: ({ time, height, final, author, id, data }) =>
+      line(
+        {
+          time: utcTime(time),
+          block: count(height),
+          state: stateOf(final),
+          author: author === null ? 'unsigned' : printable(names.get(author) ?? author),
+          id: shortHash(id),
+        },
+        printable(data),
+      ),
+    undone: (height) => wrapped(`UNDONE: ${undoneText(height)}; those still in the chain follow.`, widthOf(output)),
+  };
+}
+
+export function jsonLinesFormat(): Format {
+  const escaped = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  return {
+    heading: '',
+    row: (entry) => `${JSON.stringify(entry).replace(UNSAFE_IN_JSON, escaped)}\n`,
+    undone: (height) => `${JSON.stringify({ undoneAbove: height })}\n`,
+  };
+}
+
+export function csvFormat({ isTTY = false }: Output): Format {
+  const cell = (text: string): string => csvCell(text.replace(UNSAFE_IN_CSV, (character) => printable(character)));
+  return {
+    heading: `${isTTY ? '' : CSV_START}time_utc,height,index,state,author,id,block,data\r\n`,
+    row: ({ time, height, index, final, author, id, block, data }) =>
+      `${[utcTime(time), height, index, stateOf(final), ...[author ?? '', id, block, data].map(cell)].join()}\r\n`,
+    undone: (height) => {
+      const advice = 'CSV cannot withdraw rows, so run the command again, with --final if the network has members';
+      throw new CliError(`${undoneText(height)}; ${advice}`, EXIT.failed);
+    },
+  };
+}
+
+function undoneText(height: number): string {
+  return `a reorganisation undid the entries after block ${count(height)}`;
+}
+
+/** Without members, no entry becomes final. */
+function stateOf(final: boolean | null): string {
+  if (final === null) return 'mined';
+  return final ? 'final' : 'pending';
+}

@@ -1,0 +1,158 @@
+import type { HistoryQuery } from '../consensus/history/query.js';
+import type { HistoryPage } from './answers.js';
+import type { Http } from './http.js';
+import { MinichainError } from './minichain-error.js';
+import { backOff, pause } from './retry.js';
+
+const FIRST_POLL_MS = 100;
+const MAX_POLL_MS = 1_000;
+const POLL_GROWTH = 1.5;
+/** How long a reader that does not follow waits for a node that has stopped responding. */
+const OUTAGE_MS = 30_000;
+
+export interface HistoryOptions {
+  /** Continue after the item with this `cursor`. By default the history starts with its oldest entry. */
+  readonly after?: string | undefined;
+  /** Wait for new entries at the end of the history. */
+  readonly follow?: boolean | undefined;
+  /** Yield only final entries. Without `follow`, the history ends before the first entry that is not final. */
+  readonly final?: boolean | undefined;
+  /** Entries per request: 100 by default, at most 1,000. */
+  readonly pageSize?: number | undefined;
+  /** Ends the iteration without an error. */
+  readonly signal?: AbortSignal | undefined;
+  /** Called before a request is repeated. The code is `history-indexing` while the node builds its index. */
+  readonly onRetry?: ((error: MinichainError) => void) | undefined;
+}
+
+export interface HistoryItemEntry {
+  readonly type: 'entry';
+  readonly entry: HistoryPage['entries'][number];
+  readonly cursor: string;
+}
+
+/** A reorganisation undid the entries of all blocks above `height`. Entries that the new branch contains are yielded again. */
+export interface HistoryItemUndone {
+  readonly type: 'undone';
+  readonly height: number;
+  readonly cursor: string;
+}
+
+export type HistoryItem = HistoryItemEntry | HistoryItemUndone;
+
+type Node = Pick<Http, 'json' | 'url'>;
+
+/**
+ * The entries that match a query, oldest first, read page by page.
+ * @throws MinichainError `no-history` if the node is too old, `no-members` for `final` in a network without members, the node's
+ *   refusal, or the failure of the first request. Later failures are retried for 30 s, and without limit when following.
+ */
+export async function* readHistory(
+  node: Node,
+  query: HistoryQuery,
+  options: HistoryOptions,
+): AsyncGenerator<HistoryItem, void, void> {
+  const { follow = false, final = false, signal } = options;
+  const reader = new PageReader(node, query, options);
+  let cursor = options.after;
+  // The caller may have entries up to this height. Cursors are opaque, so after a given cursor any height is possible.
+  let yieldedHeight = cursor === undefined ? 0 : Infinity;
+  let pollMs = FIRST_POLL_MS;
+  try {
+    if (final) await checkHasMembers(node, signal);
+    for (;;) {
+      const page = await reader.read(cursor);
+      if ('type' in page) {
+        cursor = page.cursor;
+        if (page.height < yieldedHeight) yield page;
+        yieldedHeight = Math.min(yieldedHeight, page.height);
+        continue;
+      }
+      const heldAt = final ? page.entries.findIndex((entry) => entry.final !== true) : -1;
+      for (const entry of heldAt < 0 ? page.entries : page.entries.slice(0, heldAt)) {
+        signal?.throwIfAborted();
+        cursor = entry.cursor;
+        yieldedHeight = entry.height;
+        pollMs = FIRST_POLL_MS;
+        yield { type: 'entry', entry, cursor };
+      }
+      if (heldAt < 0) cursor = page.next ?? page.cursor ?? cursor;
+      if (heldAt < 0 && page.next !== null) continue;
+      if (!follow) return;
+      await pause(pollMs, signal);
+      pollMs = Math.min(MAX_POLL_MS, pollMs * POLL_GROWTH);
+    }
+  } catch (error) {
+    if (!signal?.aborted) throw error;
+  }
+}
+
+/** The path of a request for one page. */
+export function historyPath({ key, authors = [], since, until }: HistoryQuery, after?: string, limit?: number): string {
+  const parameters = new URLSearchParams();
+  for (const [name, value] of Object.entries({ key, since, until, after, limit })) {
+    if (value !== undefined) parameters.set(name, String(value));
+  }
+  for (const author of authors) parameters.append('author', author);
+  return `/history?${String(parameters)}`;
+}
+
+async function checkHasMembers(node: Node, signal: AbortSignal | undefined): Promise<void> {
+  const { body } = await node.json<{ readonly final?: unknown }>('GET', '/status', undefined, { signal });
+  if (body.final) return;
+  throw new MinichainError({ code: 'no-members', detail: 'this network has no members, so no entry becomes final' });
+}
+
+class PageReader {
+  readonly #node: Node;
+  readonly #query: HistoryQuery;
+  readonly #options: HistoryOptions;
+  #hasResponded = false;
+
+  constructor(node: Node, query: HistoryQuery, options: HistoryOptions) {
+    this.#node = node;
+    this.#query = query;
+    this.#options = options;
+  }
+
+  async read(cursor: string | undefined): Promise<HistoryPage | HistoryItemUndone> {
+    const { follow = false, signal, onRetry } = this.#options;
+    let failingSinceMs: number | undefined;
+    for (let failures = 0; ; failures++) {
+      try {
+        const page = await this.#request(cursor);
+        this.#hasResponded = true;
+        return page;
+      } catch (error) {
+        if (!(error instanceof MinichainError) || !error.isTransient) throw error;
+        if (error.code === 'history-indexing') {
+          this.#hasResponded = true;
+          failingSinceMs = undefined;
+        } else {
+          failingSinceMs ??= performance.now();
+          const isOverdue = !follow && performance.now() - failingSinceMs > OUTAGE_MS;
+          if (!this.#hasResponded || isOverdue) throw error;
+        }
+        onRetry?.(error);
+        await pause(Math.max(error.retryAfterMs ?? 0, backOff(failures, MAX_POLL_MS)), signal);
+      }
+    }
+  }
+
+  async #request(cursor: string | undefined): Promise<HistoryPage | HistoryItemUndone> {
+    const { pageSize, signal } = this.#options;
+    const path = historyPath(this.#query, cursor, pageSize);
+    try {
+      return (await this.#node.json<HistoryPage>('GET', path, undefined, { signal })).body;
+    } catch (error) {
+      if (!(error instanceof MinichainError)) throw error;
+      if (error.code === 'not-found') {
+        const detail = `the node at ${this.#node.url} is too old to read histories: upgrade it, or use another node`;
+        throw new MinichainError({ code: 'no-history', detail, cause: error });
+      }
+      const { forkHeight, resume } = error.problem;
+      if (error.code !== 'cursor-undone' || typeof forkHeight !== 'number' || typeof resume !== 'string') throw error;
+      return { type: 'undone', height: forkHeight, cursor: resume };
+    }
+  }
+}
