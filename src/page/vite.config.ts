@@ -23,7 +23,10 @@ export default defineConfig({
   resolve: { alias: { 'node:crypto': here('../consensus/browser/crypto.ts') } },
   plugins: [
     oneFirstScript,
-    languageFiles({ first: /^(?!about|(phone|learn|proof|class|sheet)\.)/, later: /^(learn|proof|class|sheet)\./ }),
+    languageFiles({
+      first: /^(?!about|(phone|learn|proof|class|sheet|history)\.)/,
+      later: /^(learn|proof|class|sheet|history)\./,
+    }),
   ],
   worker: { format: 'es' },
   build: {

@@ -5,7 +5,7 @@ import { rich, t } from '../model/format.js';
 const SHORT = 18;
 
 /** Who signed an entry, as `ssh-keygen -l` names a key; nothing for an entry that nobody signed. */
-export function Author({ entry: { author } }: { readonly entry: TransactionView }): JSX.Element | null {
+export function Author({ entry: { author } }: { readonly entry: Pick<TransactionView, 'author'> }): JSX.Element | null {
   if (author === undefined) return null;
   return (
     <span class="author" title={t('entry.author.title', { author })}>

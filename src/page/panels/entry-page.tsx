@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import type { TransactionStatus } from '../../client/answers.js';
+import { LazyKeyLinks } from '../history/lazy-history.jsx';
 import { t } from '../model/format.js';
 import { finalBlock, home, HOME_URL, labChanges, nodes } from '../model/network.js';
 import { ask } from '../model/rest.js';
@@ -62,6 +63,7 @@ export function EntryPage({ id }: { readonly id: string }): JSX.Element {
               </dd>
             </div>
           )}
+          <LazyKeyLinks data={value.data ?? ''} />
         </dl>
         <table>
           <thead>

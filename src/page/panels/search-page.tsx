@@ -1,6 +1,8 @@
 import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
 import type { BlockView, ChainPage, TransactionView } from '../../client/answers.js';
 import { fitsHash, foldText, readPastedHash, readPastedHeight, type HashPart } from '../../common/pasted.js';
+import { LazyTimeline } from '../history/lazy-history.jsx';
 import { t } from '../model/format.js';
 import { HOME_URL } from '../model/network.js';
 import { excerpt } from '../model/printable.js';
@@ -27,24 +29,28 @@ interface Result {
   readonly scope: string;
 }
 
-/** What was found by height, hash, id, author, or in the texts of the newest blocks and the mempool. */
+/** What was found by key, height, hash, id, author, or in the texts of the newest blocks and the mempool. */
 export function SearchPage({ query }: { readonly query: string }): JSX.Element {
   const { value, error } = useAnswer(query, () => search(query));
+  const [isKey, setIsKey] = useState(false);
   const title = t('search.title', { query: excerpt(query, 40) });
   return (
-    <Panel title={title} url={`${HOME_URL}/chain`} class="wide">
-      {error !== undefined && <p class="error">{error}</p>}
-      {value === undefined && error === undefined && <p class="faint">{t('search.busy')}</p>}
-      {value?.hits.length === 0 && <p>{t('search.nothing')}</p>}
-      <ol class="hits">
-        {value?.hits.map(({ to, title: name, about }) => (
-          <li key={hrefOf(to)}>
-            <a href={hrefOf(to)}>{name}</a> <bdi>{about}</bdi>
-          </li>
-        ))}
-      </ol>
-      {value !== undefined && <p class="faint">{value.scope}</p>}
-    </Panel>
+    <>
+      <LazyTimeline entryKey={query} onFound={setIsKey} />
+      <Panel title={title} url={`${HOME_URL}/chain`} class="wide">
+        {error !== undefined && <p class="error">{error}</p>}
+        {value === undefined && error === undefined && <p class="faint">{t('search.busy')}</p>}
+        {value?.hits.length === 0 && !isKey && <p>{t('search.nothing')}</p>}
+        <ol class="hits">
+          {value?.hits.map(({ to, title: name, about }) => (
+            <li key={hrefOf(to)}>
+              <a href={hrefOf(to)}>{name}</a> <bdi>{about}</bdi>
+            </li>
+          ))}
+        </ol>
+        {value !== undefined && <p class="faint">{value.scope}</p>}
+      </Panel>
+    </>
   );
 }
 

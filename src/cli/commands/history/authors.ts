@@ -12,13 +12,18 @@ export interface NamedKey {
   readonly name: string;
   /** A fingerprint. */
   readonly key: string;
+  readonly isStolen: boolean;
 }
 
 /** The keys of members in all versions of the list, so that a name also finds entries signed before a key rotation. */
 export async function memberKeys(client: NodeClient): Promise<NamedKey[]> {
   try {
     const { body } = await client.ask('GET /members', {});
-    return (body.versions ?? []).flatMap(({ members }) => members);
+    const { versions = [] } = body;
+    const stolen = new Set(versions.flatMap((version) => version.stolen ?? []));
+    return versions
+      .flatMap(({ members }) => members)
+      .map(({ name, key }) => ({ name, key, isStolen: stolen.has(key) }));
   } catch (error) {
     const isRefusal = error instanceof CliError && error.exitCode === EXIT.failed;
     if (isRefusal) return [];

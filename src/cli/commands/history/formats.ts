@@ -28,7 +28,7 @@ const UNSAFE_IN_JSON = /[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu;
 const UNSAFE_IN_CSV = /(?![\t\n]|\r\n)[\p{Cc}\p{Bidi_Control}]/gu;
 
 export function tableFormat(output: Output, members: readonly NamedKey[]): Format {
-  const names = new Map(members.map(({ key, name }) => [key, name]));
+  const names = new Map(members.map(({ key, name, isStolen }) => [key, isStolen ? `stolen: ${name}` : name]));
   const line = (cells: Record<keyof typeof CELLS, string>, text: string): string => {
     const width = widthOf(output);
     const columns = joinCells([

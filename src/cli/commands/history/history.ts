@@ -50,7 +50,8 @@ export function historyCommand(terminal: Terminal): Command {
     .addHelpText(
       'after',
       '\nTimes are block times, in UTC unless they name a zone: 2026-03-01 (at 00:00),\n' +
-        '"2026-03-01 14:30", 2026-03-01T14:30+01:00, today, yesterday, 90m, 2h or 7d.\n\n' +
+        '"2026-03-01 14:30", 2026-03-01T14:30+01:00, today, yesterday, 90m, 2h or 7d.\n' +
+        'Exit code 1: no entry matches.\n\n' +
         'Examples:\n  minichain history shipment/4711\n  minichain history shipment/4711 --follow --final --json\n' +
         '  minichain history --author acme --since 2026-03-01 --csv > acme.csv',
     )
@@ -114,7 +115,7 @@ async function list({ client, query, format, options, terminal }: Listing, signa
   });
   if (rows > 0 || follow) return;
   if (options.csv) stdout.write(format.heading);
-  note(emptyText(query, final));
+  throw new CliError(emptyText(query, final), EXIT.failed);
 }
 
 function rangeOf({ since, until }: HistoryQuery): string {
@@ -125,7 +126,7 @@ function rangeOf({ since, until }: HistoryQuery): string {
 }
 
 function emptyText({ key }: HistoryQuery, isFinalOnly: boolean): string {
-  const none = `No ${isFinalOnly ? 'final entry' : 'entry in a block'} matches.`;
+  const none = `no ${isFinalOnly ? 'final entry' : 'entry in a block'} matches`;
   if (key === undefined) return none;
-  return `${none} An entry has this key if it is a JSON object with exactly "key":${printable(JSON.stringify(key))}.`;
+  return `${none}; an entry has this key if it is a JSON object with "key":${printable(JSON.stringify(key))}`;
 }

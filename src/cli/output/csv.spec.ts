@@ -1,0 +1,15 @@
+import { expect, it } from 'vitest';
+import { csvCell } from './csv.js';
+
+it.each([
+  ['=1+1', `"'=1+1"`],
+  ['+1', `"'+1"`],
+  ['-1', `"'-1"`],
+  ['@SUM(A1)', `"'@SUM(A1)"`],
+  [' =1', `"' =1"`],
+  ['＝1', `"'＝1"`],
+  ['a;=1\n"=2', `"a;'=1\n'""=2"`],
+  ['Müller, "東京"\r\na-b=c', '"Müller, ""東京""\r\na-b=c"'],
+])('writes %j as a cell that is no formula', (text, cell) => {
+  expect(csvCell(text)).toBe(cell);
+});

@@ -1,0 +1,24 @@
+import '../../consensus/browser/buffer.js';
+import type { JSX } from 'preact';
+import { keysOf } from '../../consensus/history/keys.js';
+import { t } from '../model/format.js';
+import { printable } from '../model/printable.js';
+import { hrefOf } from '../model/route.js';
+
+/** One item of an entry's list of facts; nothing for an entry without keys. */
+export function KeyLinks({ data }: { readonly data: string }): JSX.Element | null {
+  const keys = keysOf(data);
+  if (keys.length === 0) return null;
+  return (
+    <div>
+      <dt>{t('history.keys', { n: keys.length })}</dt>
+      {keys.map((key) => (
+        <dd key={key}>
+          <a href={hrefOf({ name: 'search', id: key })}>
+            <bdi>{printable(key)}</bdi>
+          </a>
+        </dd>
+      ))}
+    </div>
+  );
+}

@@ -1,0 +1,77 @@
+import type { Browser } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
+import { openBrowser, visit } from './browser.js';
+
+const KEY = 'shipment/47 11+ü';
+const event = (text: string, key: string | string[] = KEY): string => JSON.stringify({ key, text });
+
+describe('the timeline of a key', () => {
+  const directory = temporaryDirectory();
+  let browser: Browser;
+  let node: NodeProcess;
+  beforeAll(async () => {
+    node = await NodeProcess.create('node-1', directory.path, {
+      BLOCKCHAIN_DIFFICULTY: '2',
+      BLOCKCHAIN_AUTO_MINE: 'false',
+    });
+    node.spawn([]);
+    browser = await openBrowser();
+    await node.ready(90_000);
+    await node.submit(event('<b>packed</b>\u202E', [KEY, 'order/9']));
+    await node.submit(`a note about ${KEY}`);
+    await node.post('/mine', {});
+    await node.post('/blocks', { data: Array.from({ length: 54 }, (_, n) => event(`scan ${n}`)) });
+    await node.post('/mine', {});
+  });
+  afterAll(async () => {
+    await browser.close();
+    await node.kill('SIGKILL');
+    directory.remove();
+  });
+
+  it('appears beside the text search, shows more on demand and updates live', async () => {
+    const { page, faults } = await visit(browser, node);
+    await page.getByRole('searchbox').fill(KEY);
+    await page.keyboard.press('Enter');
+    const rows = page.locator('.timeline li');
+    await page.getByText('The oldest 50 entries').waitFor();
+    expect(await rows.count()).toBe(50);
+    expect(await rows.first().innerText()).toContain('<b>packed</b>⟨U+202E⟩');
+    await page.locator('.hits a').first().waitFor();
+    await page.getByRole('button', { name: 'Show later entries' }).click();
+    await page.getByText('55 entries have this key').waitFor();
+    await node.submit(event('delivered'));
+    await node.post('/mine', {});
+    await rows.nth(55).getByText('delivered').waitFor();
+    await rows.last().getByRole('link', { name: 'Block 3' }).click();
+    await page.getByRole('heading', { name: 'Block 3', exact: true }).waitFor();
+    expect(faults).toEqual([]);
+    await page.context().close();
+  });
+
+  it('links to an entry, which links to the timelines of its keys, at phone width', async () => {
+    const path = `#/search/${encodeURIComponent(KEY)}`;
+    const { page, faults } = await visit(browser, node, { path, viewport: { width: 390, height: 800 } });
+    const link = page.locator('.timeline').getByRole('link', { name: 'Entry' }).first();
+    await link.waitFor();
+    expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(390);
+    await link.click();
+    await page.getByRole('link', { name: 'order/9' }).click();
+    await page.getByRole('region', { name: 'History of order/9' }).getByText('1 entry has this key').waitFor();
+    expect(faults).toEqual([]);
+    await page.context().close();
+  });
+
+  it('is absent for a text that is no key', async () => {
+    const { page } = await visit(browser, node, { path: '#/search/order%2F9' });
+    await page.locator('.timeline li').waitFor();
+    const response = page.waitForResponse(/\/history\?key=a\+note/);
+    await page.getByRole('searchbox').fill('a note');
+    await page.keyboard.press('Enter');
+    await response;
+    await page.locator('.hits').getByText('a note about').waitFor();
+    expect(await page.locator('.timeline').count()).toBe(0);
+    await page.context().close();
+  });
+});
