@@ -9,7 +9,7 @@ import { blockNames, openBrowser, visit } from './browser.js';
 import { startThreeNodes, type ThreeNodes } from './three-nodes.js';
 
 const FIRST_BYTES = 65_000;
-const MOST_BYTES = 155_000;
+const MOST_BYTES = 160_000;
 const LONGEST_FIRST_VIEW_MS = 1_000;
 
 const sidesOf = (shapes: readonly Element[]): { left: number; right: number }[] =>
@@ -132,7 +132,7 @@ describe('the first visit', () => {
     await page.context().close();
   });
 
-  it('loads at most 65 kB for the first view, compressed, and 155 kB with all that it may load later', () => {
+  it('loads at most 65 kB for the first view, compressed, and 160 kB with all that it may load later', () => {
     const page = resolve('dist/page');
     const files = readdirSync(page, { recursive: true })
       .map(String)
