@@ -4,6 +4,7 @@ export type { Forks, TreeBlock } from './answers.js';
 export type { FeedEvent } from './answers.js';
 export type { LabView } from './answers.js';
 export type { AuthorPage, MempoolPage, Receipt, Receipts, TransactionStatus } from './answers.js';
+export type { HistoryPage, HistoryRow } from './answers.js';
 export type { MinedBlocks } from './answers.js';
 export type { Status } from './answers.js';
 export type { Bans, LiftedBans, PeerLink, Peers, SyncView } from './answers.js';

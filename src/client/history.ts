@@ -1,8 +1,9 @@
 import type { HistoryQuery } from '../consensus/history/query.js';
-import type { HistoryPage } from './answers.js';
+import type { HistoryPage, HistoryRow } from './answers.js';
 import type { Http } from './http.js';
 import { MinichainError } from './minichain-error.js';
 import { backOff, pause } from './retry.js';
+import { queryText } from './routes.js';
 
 const FIRST_POLL_MS = 100;
 const MAX_POLL_MS = 1_000;
@@ -27,7 +28,7 @@ export interface HistoryOptions {
 
 export interface HistoryItemEntry {
   readonly type: 'entry';
-  readonly entry: HistoryPage['entries'][number];
+  readonly entry: HistoryRow;
   readonly cursor: string;
 }
 
@@ -88,13 +89,8 @@ export async function* readHistory(
 }
 
 /** The path of a request for one page. */
-export function historyPath({ key, authors = [], since, until }: HistoryQuery, after?: string, limit?: number): string {
-  const parameters = new URLSearchParams();
-  for (const [name, value] of Object.entries({ key, since, until, after, limit })) {
-    if (value !== undefined) parameters.set(name, String(value));
-  }
-  for (const author of authors) parameters.append('author', author);
-  return `/history?${String(parameters)}`;
+export function historyPath({ key, authors, since, until }: HistoryQuery, after?: string, limit?: number): string {
+  return `/history${queryText({ key, since, until, after, limit, author: authors })}`;
 }
 
 async function checkHasMembers(node: Node, signal: AbortSignal | undefined): Promise<void> {

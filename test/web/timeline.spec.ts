@@ -66,7 +66,7 @@ describe('the timeline of a key', () => {
   it('is absent for a text that is no key', async () => {
     const { page } = await visit(browser, node, { path: '#/search/order%2F9' });
     await page.locator('.timeline li').waitFor();
-    const response = page.waitForResponse(/\/history\?key=a\+note/);
+    const response = page.waitForResponse(/\/history\?key=a%20note/);
     await page.getByRole('searchbox').fill('a note');
     await page.keyboard.press('Enter');
     await response;

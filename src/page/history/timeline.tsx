@@ -1,6 +1,7 @@
 import './timeline.css';
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
+import type { HistoryRow } from '../../client/answers.js';
 import { historyPath } from '../../client/history.js';
 import { t } from '../model/format.js';
 import { HOME_URL } from '../model/network.js';
@@ -10,7 +11,7 @@ import { Author } from '../panels/author.jsx';
 import { EntryText } from '../panels/entry-text.jsx';
 import { FinalTag } from '../panels/final-tag.jsx';
 import { Panel } from '../ui/panel.jsx';
-import { useTimeline, type TimelineEntry } from './use-timeline.js';
+import { useTimeline } from './use-timeline.js';
 
 const STEP_ENTRIES = 50;
 const MAX_TITLE_KEY = 60;
@@ -47,11 +48,7 @@ export function Timeline({ entryKey: key, onFound }: TimelineProps): JSX.Element
   );
 }
 
-function Row({
-  entry: { time, height, block, id, author, data, final },
-}: {
-  readonly entry: TimelineEntry;
-}): JSX.Element {
+function Row({ entry: { time, height, block, id, author, data, final } }: { readonly entry: HistoryRow }): JSX.Element {
   const iso = new Date(time * 1_000).toISOString();
   return (
     <li class={final === true ? 'is-final' : ''}>

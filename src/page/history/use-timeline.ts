@@ -1,5 +1,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { readHistory, type HistoryItemEntry } from '../../client/history.js';
+import type { HistoryRow } from '../../client/answers.js';
+import { readHistory } from '../../client/history.js';
 import { Http } from '../../client/http.js';
 import { pause } from '../../client/retry.js';
 import { MAX_KEY_BYTES } from '../../consensus/history/keys.js';
@@ -11,10 +12,8 @@ import { MinichainError, reasonOf } from '../model/rest.js';
 const REFRESH_MS = 500;
 const MAX_PAGE_ENTRIES = 1_000;
 
-export type TimelineEntry = HistoryItemEntry['entry'];
-
 interface TimelineState {
-  readonly entries: readonly TimelineEntry[];
+  readonly entries: readonly HistoryRow[];
   readonly hasMore: boolean;
   /** Why the entries are missing or may be out of date. */
   readonly notice?: string;
@@ -58,8 +57,8 @@ async function readEntries(
   limit: number,
   signal: AbortSignal,
   onRetry: (error: MinichainError) => void,
-): Promise<TimelineEntry[]> {
-  let entries: TimelineEntry[] = [];
+): Promise<HistoryRow[]> {
+  let entries: HistoryRow[] = [];
   const pageSize = Math.min(limit, MAX_PAGE_ENTRIES);
   for await (const item of readHistory(new Http(HOME_URL), { key }, { pageSize, signal, onRetry })) {
     if (item.type === 'undone') entries = entries.filter(({ height }) => height <= item.height);

@@ -1,4 +1,4 @@
-import type { HistoryItemEntry } from '../../../client/history.js';
+import type { HistoryRow } from '../../../client/answers.js';
 import { CliError, EXIT } from '../../exit.js';
 import { cellsOf, cutEnd, padEnd, padStart } from '../../output/cells.js';
 import { CSV_START, csvCell } from '../../output/csv.js';
@@ -8,12 +8,10 @@ import { widthOf, type Output } from '../../output/terminal.js';
 import type { NamedKey } from './authors.js';
 import { utcTime } from './time-argument.js';
 
-type Entry = HistoryItemEntry['entry'];
-
 /** Rows are written as they arrive, so no format may depend on later rows. */
 export interface Format {
   readonly heading: string;
-  row(entry: Entry): string;
+  row(entry: HistoryRow): string;
   /** Reports that the rows above this block height are undone. */
   undone(height: number): string;
 }
