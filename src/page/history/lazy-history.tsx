@@ -5,17 +5,25 @@ import type { TimelineProps } from './timeline.jsx';
 
 /** The timeline of a key, fetched with the first search. */
 export function LazyTimeline(props: TimelineProps): JSX.Element | null {
-  const { value: part, error } = useAnswer('', () => withTexts(import('./timeline.jsx')));
+  const { value: Timeline, error } = useAnswer('', loadTimeline);
   if (error !== undefined) return <p class="notice">{error}</p>;
-  return part === undefined ? null : <part.Timeline key={props.entryKey} {...props} />;
+  return Timeline === undefined ? null : <Timeline key={props.entryKey} {...props} />;
 }
 
 /** Links to the timelines of an entry's keys, fetched with the first entry. */
 export function LazyKeyLinks({ data }: { readonly data: string }): JSX.Element | null {
-  const { value: part } = useAnswer('', () => withTexts(import('./key-links.jsx')));
-  return part === undefined ? null : <part.KeyLinks data={data} />;
+  const { value: KeyLinks } = useAnswer('', loadKeyLinks);
+  return KeyLinks === undefined ? null : <KeyLinks data={data} />;
 }
 
-async function withTexts<Part>(part: Promise<Part>): Promise<Part> {
-  return (await Promise.all([part, loadTexts('later')]))[0];
+async function loadTimeline(): Promise<typeof import('./timeline.jsx').Timeline> {
+  await loadTexts('later');
+  const { Timeline } = await import('./timeline.jsx');
+  return Timeline;
+}
+
+async function loadKeyLinks(): Promise<typeof import('./key-links.jsx').KeyLinks> {
+  await loadTexts('later');
+  const { KeyLinks } = await import('./key-links.jsx');
+  return KeyLinks;
 }

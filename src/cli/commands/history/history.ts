@@ -39,7 +39,7 @@ export function historyCommand(terminal: Terminal): Command {
     .option(
       '--author <who>',
       'only entries signed by this fingerprint, public key file or member; may be repeated',
-      (author: string, earlier: readonly string[] = []) => [...earlier, author],
+      (author: string, earlier: string[] | undefined) => [...(earlier ?? []), author],
     )
     .option('--since <time>', 'only entries at or after this time', time)
     .option('--until <time>', 'only entries before this time', time)
