@@ -273,6 +273,8 @@ const CALLS: { readonly [M in Method]: (client: MinichainClient) => unknown } = 
   waitFor: (client) => client.waitFor(ID, { timeoutMs: 0 }),
   events: (client) => client.events({ lastEventId: 'a-1', onBreak: giveUp }).next(),
   follow: (client) => client.follow({ onRetry: giveUp }).next(),
+  history: (client) =>
+    client.history({ key: 'k', authors: ['SHA256:+/'], since: 0, until: 1 }, { after: 'c', pageSize: 1 }).next(),
   receipt: (client) => client.receipt(ID),
   proof: (client) => client.proof(ID, { headers: 'signed', signers: 'SHA256:+/', block: ID }),
   tlogProof: (client) => client.tlogProof(ID),
