@@ -12,6 +12,8 @@ import type {
   GuestChange,
   HeaderPage,
   Health,
+  HistoryProof,
+  HistoryProofInput,
   LabView,
   LiftedBans,
   LinkInput,
@@ -24,6 +26,7 @@ import type {
   Pace,
   PartitionInput,
   PeerLink,
+  PendingHistoryProof,
   Peers,
   ProcessInput,
   ProofQuery,
@@ -97,6 +100,8 @@ export interface Routes {
   };
   'GET /members': { answer: Members };
   'POST /members/migrate': { answer: Members };
+  'POST /history/proofs': { query: Pick<WaitQuery, 'timeoutMs'>; body: HistoryProofInput; answer: HistoryProof | PendingHistoryProof };
+  'GET /history/proofs/:id': { query: Pick<WaitQuery, 'timeoutMs'>; answer: HistoryProof | PendingHistoryProof };
   'GET /mempool': {
     query: {
       readonly offset?: number | undefined;

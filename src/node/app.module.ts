@@ -1,6 +1,7 @@
 import { Module } from '@nestjs/common';
 import { ChainModule } from './chain/chain.module.js';
 import { EventsModule } from './events/events.module.js';
+import { HistoryProofsModule } from './history-proofs/history-proofs.module.js';
 import { LogModule } from './log/log.module.js';
 import { MembersModule } from './members/members.module.js';
 import { MempoolModule } from './mempool/mempool.module.js';
@@ -18,6 +19,7 @@ const modules = [
   MembersModule,
   LogModule,
   WaitingModule,
+  HistoryProofsModule,
   MinerModule,
   PeersModule,
   ProofsModule,

@@ -8,6 +8,7 @@ import {
   storedBlockSchema,
 } from '../../src/node/chain/views/chain-schemas.js';
 import { forksSchema } from '../../src/node/chain/views/fork-schemas.js';
+import { historyProofSchema, pendingHistoryProofSchema } from '../../src/node/history-proofs/history-proof-schemas.js';
 import { classSchema } from '../../src/playground/class/in-node/class-schemas.js';
 import { MinichainClient, type AnswerOf, type Route } from '../../src/client/client.js';
 import type { BodyOf, QueryOf } from '../../src/client/routes.js';
@@ -56,6 +57,8 @@ const ANSWERS = {
   'GET /witnesses': witnessesSchema,
   'GET /members': membersSchema,
   'POST /members/migrate': membersSchema,
+  'POST /history/proofs': historyProofSchema.or(pendingHistoryProofSchema),
+  'GET /history/proofs/:id': historyProofSchema.or(pendingHistoryProofSchema),
   'GET /mempool': mempoolPageSchema,
   'POST /mine': minedBlocksSchema,
   'GET /peers': peersSchema,
@@ -94,12 +97,15 @@ const QUERIES = {
   'GET /transactions': ['author', 'from', 'limit'],
   'GET /transactions/:id/proof': ['headers', 'signers', 'block'],
   'GET /witnesses': ['author', 'from'],
+  'POST /history/proofs': ['timeoutMs'],
+  'GET /history/proofs/:id': ['timeoutMs'],
   'GET /mempool': ['offset', 'limit', 'author'],
 } as const;
 
 /** The fields of each body. */
 const BODIES = {
   'POST /blocks': ['data', 'timestamp', 'salt', 'signature'],
+  'POST /history/proofs': ['key', 'authors', 'since', 'until'],
   'POST /mine': ['blocks', 'waitMs', 'requestId'],
   'POST /lab/partition': ['groups', 'seconds', 'lease'],
   'POST /lab/links/:id': ['cut', 'delayMs', 'jitterMs', 'seconds', 'lease'],

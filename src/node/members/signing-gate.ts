@@ -1,5 +1,6 @@
 import type { Hash } from '../../consensus/codec.js';
 import type { Vote, VoteRecord } from '../../consensus/finality.js';
+import { requestText, statementText, type HistoryRequest, type HistoryStatement } from '../../consensus/history/statement.js';
 import { endorsementBytes, type Endorsement } from '../../consensus/membership/endorsement.js';
 import type { MemberKey } from '../../consensus/membership/version.js';
 import type { OwnKey } from '../../consensus/private-key.js';
@@ -35,7 +36,7 @@ export interface SigningGateOptions {
 }
 
 /**
- * Owns the member's key. A new vote, cosignature or approval comes out of this class only if:
+ * Owns the member's key. A new vote, cosignature, approval or history statement comes out of this class only if:
  * 1. its block is synced to disk;
  * 2. the record that contains it is synced to disk;
  * 3. the record has all earlier votes of this member;
@@ -87,12 +88,27 @@ export class SigningGate {
 
   /** @returns undefined if the key may not sign now. */
   approve(text: string, state: VotingState): KeyAndSignature | undefined {
-    return this.#usableKey(state) !== undefined && this.save(state) ? this.approveAsNewcomer(text) : undefined;
+    return this.#signEntryIfOpen(text, state);
+  }
+
+  /** Takes no text, so that no caller can choose what the key signs. @returns undefined if the member may not sign now. */
+  signHistoryRequest(request: HistoryRequest, state: VotingState): KeyAndSignature | undefined {
+    return this.member === undefined ? undefined : this.#signEntryIfOpen(requestText(request), state);
+  }
+
+  /** The key may have left the list since the request. @returns undefined if it may not sign now. */
+  signHistoryStatement(statement: HistoryStatement, state: VotingState): KeyAndSignature | undefined {
+    return this.#signEntryIfOpen(statementText(statement), state);
+  }
+
+  /** Lets callers skip work for a signature that they would not get. Signing can still fail on the disk. */
+  isOpen(state: VotingState): boolean {
+    return this.#usableKey(state) !== undefined && this.diskFailure === undefined;
   }
 
   /** Exempt from the conditions: a key that joins with version 1 may never be able to recover in version 0. */
   approveAsNewcomer(text: string): KeyAndSignature | undefined {
-    return this.#sign(bytesToSign(Buffer.from(text), signatureNamespace(this.#options.network)));
+    return this.#signEntry(text);
   }
 
   /** Exempt, because two recovering members would otherwise wait for each other. */
@@ -136,6 +152,14 @@ export class SigningGate {
       own: recovery.hasGap ? [] : state.own,
       zero: recovery.isComplete || isPinned(keeper.record) ? zero : undefined,
     });
+  }
+
+  #signEntryIfOpen(text: string, state: VotingState): KeyAndSignature | undefined {
+    return this.#usableKey(state) !== undefined && this.save(state) ? this.#signEntry(text) : undefined;
+  }
+
+  #signEntry(text: string): KeyAndSignature | undefined {
+    return this.#sign(bytesToSign(Buffer.from(text), signatureNamespace(this.#options.network)));
   }
 
   #sign(bytes: Uint8Array): KeyAndSignature | undefined {

@@ -17,6 +17,11 @@ function readGoal(text: string): Goal {
   return text === 'confirmed' ? 1 : Number(text);
 }
 
+export const timeoutText = integerText(
+  { min: 0, max: MAX_WAIT_MS },
+  { description: 'Longest wait. After it the response is 202 with the present state.', default: DEFAULT_WAIT_MS },
+);
+
 /** Query of POST /blocks, and part of the query of GET /transactions/:id */
 export const waitQuerySchema = z
   .object({
@@ -33,10 +38,7 @@ export const waitQuerySchema = z
         },
       })
       .optional(),
-    timeoutMs: integerText(
-      { min: 0, max: MAX_WAIT_MS },
-      { description: 'Longest wait. After it the response is 202 with the present state.', default: DEFAULT_WAIT_MS },
-    ).optional(),
+    timeoutMs: timeoutText.optional(),
   })
   .refine(({ wait, timeoutMs }) => wait !== undefined || timeoutMs === undefined, {
     path: ['timeoutMs'],

@@ -32,9 +32,18 @@ describe('the statement of a witness', () => {
     },
   );
 
+  it.each([
+    '{"key":"minichain/request"}',
+    '{"key":["a","minichain/statement/ab"]}',
+    '{"key":"a","\\u006bey":"minichain\\/request"}',
+  ])('is refused like the text with a reserved key %s', (reserved) => {
+    expect(whyNotToSign(reserved)).toContain('could vouch for a history');
+  });
+
   it('does not keep similar texts from being signed', () => {
     expect(whyNotToSign('A minichain witness: what is that?')).toBeUndefined();
     expect(whyNotToSign('minichain witness')).toBeUndefined();
+    expect(whyNotToSign('{"key":"minichain","note":"minichain/request"}')).toBeUndefined();
     expect(whyNotToSign(text)).toBeDefined();
   });
 });

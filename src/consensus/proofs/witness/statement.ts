@@ -1,3 +1,4 @@
+import { RESERVED_KEY_PREFIX, keysOf } from '../../history/keys.js';
 import type { BlockPlace } from '../work/header-tree.js';
 
 /** How every statement begins, to the byte. */
@@ -21,11 +22,14 @@ export function readStatement(text: string): BlockPlace | undefined {
 
 /**
  * Why this text must not be signed as an ordinary entry; undefined if it may be. A key's owner who is asked to sign an entry must
- * not vouch for a block or approve a member list by doing so.
+ * not vouch for a block or a history, or approve a member list, by doing so.
  */
 export function whyNotToSign(text: string): string | undefined {
   if (LIKE_AN_APPROVAL.test(text)) {
     return 'a text that begins with "minichain members:" is not signed, since it could approve a change of members: use `minichain member` for that, or other words';
+  }
+  if (keysOf(text).some((key) => key.startsWith(RESERVED_KEY_PREFIX))) {
+    return `a text with a key that begins with "${RESERVED_KEY_PREFIX}" is not signed, since it could vouch for a history: use another key`;
   }
   if (!LIKE_A_STATEMENT.test(text)) return undefined;
   return 'a text that begins with "minichain witness:" is not signed, since it could vouch for a block: `minichain witness` does that; say it in other words';

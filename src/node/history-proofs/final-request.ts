@@ -1,0 +1,43 @@
+import type { Hash } from '../../consensus/codec.js';
+import type { Position } from '../../consensus/history/line.js';
+import type { HistoryQuery } from '../../consensus/history/query.js';
+import type { HistoryStatement } from '../../consensus/history/statement.js';
+import { stolenIn, type History, type ListedMember, type Version } from '../../consensus/membership/version.js';
+import type { ChainService } from '../chain/chain.service.js';
+import { nowSeconds, type Clock } from '../common/clock.js';
+import type { HistoryDigest } from './history-reader.js';
+import { MAX_REQUEST_AGE_SECONDS } from './limits.js';
+
+/** A member's request in a final block. */
+export interface FinalRequest {
+  readonly id: Hash;
+  readonly query: HistoryQuery;
+  readonly position: Position;
+  readonly time: number;
+  /** The version of the member list that was in force at its position. */
+  readonly version: Version;
+}
+
+/**
+ * The version whose members made the block at this height final. A handover block still belongs to the old version.
+ * @returns undefined for version 0, which can differ between nodes.
+ */
+export function versionAt(height: number, history: History, chain: Pick<ChainService, 'node'>): Version | undefined {
+  return history.slice(1).findLast(({ block }) => (chain.node(block)?.height ?? Infinity) < height);
+}
+
+/** The members of a version, except those whose keys any version declares stolen. */
+export function trustedMembers({ members }: Version, history: History): ListedMember[] {
+  const stolen = stolenIn(history);
+  return members.filter(({ key }) => !stolen.includes(key));
+}
+
+/** The earliest block time of a request that members still answer. */
+export function oldestAnsweredTime(clock: Clock): number {
+  return Math.max(0, nowSeconds(clock) - MAX_REQUEST_AGE_SECONDS);
+}
+
+export function statementFor(request: FinalRequest, digest: HistoryDigest): HistoryStatement {
+  const { id, query, position, time, version } = request;
+  return { requestId: id, query, before: position, time, listVersion: version.number, ...digest };
+}

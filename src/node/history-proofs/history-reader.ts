@@ -1,0 +1,81 @@
+import { createHash } from 'node:crypto';
+import { Inject, Injectable, type OnModuleDestroy } from '@nestjs/common';
+import { historyLine, type HistoryEntry, type Position } from '../../consensus/history/line.js';
+import type { HistoryQuery } from '../../consensus/history/query.js';
+import type { Clock } from '../common/clock.js';
+import { HttpProblem } from '../common/http-problem.js';
+import { CLOCK } from '../common/tokens.js';
+import { Turns } from '../common/turns.js';
+import { HistoryQueries } from '../history/history-queries.js';
+import { MAX_HISTORY_ENTRIES, MAX_HISTORY_MIB } from './limits.js';
+
+/** Entries in one event-loop iteration, unless the index offers a pause earlier. */
+const STEP_ENTRIES = 64;
+
+export interface HistoryDigest {
+  readonly count: number;
+  readonly sha256: string;
+}
+
+interface Range {
+  readonly after?: Position;
+  readonly before?: Position;
+}
+
+interface DigestOptions {
+  readonly before?: Position;
+  readonly onLine?: (line: string) => void;
+  readonly caller?: AbortSignal;
+}
+
+/** Reads the history index in short steps, and stops reading when the node shuts down. */
+@Injectable()
+export class HistoryReader implements OnModuleDestroy {
+  readonly #turns: Turns;
+  readonly #stop = new AbortController();
+
+  constructor(
+    @Inject(CLOCK) clock: Clock,
+    private readonly queries: HistoryQueries,
+  ) {
+    this.#turns = new Turns((task) => clock.after(0, task));
+  }
+
+  get stopped(): AbortSignal {
+    return this.#stop.signal;
+  }
+
+  /** Resolves in a later event-loop iteration. @throws HttpProblem once the node stops or the caller has left. */
+  async pause(caller?: AbortSignal): Promise<void> {
+    await this.#turns.next(caller);
+    this.stopped.throwIfAborted();
+  }
+
+  async *entries(query: HistoryQuery, range: Range, caller?: AbortSignal): AsyncGenerator<HistoryEntry> {
+    let read = 0;
+    for (const entry of this.queries.entries(query, range)) {
+      if (entry !== undefined) yield entry;
+      if (entry === undefined || ++read % STEP_ENTRIES === 0) await this.pause(caller);
+    }
+  }
+
+  /** @returns undefined if the history is too large for a proof. */
+  async digest(query: HistoryQuery, { before, onLine, caller }: DigestOptions): Promise<HistoryDigest | undefined> {
+    const hash = createHash('sha256');
+    let count = 0;
+    let bytes = 0;
+    for await (const entry of this.entries(query, before ? { before } : {}, caller)) {
+      const line = historyLine(entry);
+      count += 1;
+      bytes += Buffer.byteLength(line);
+      if (count > MAX_HISTORY_ENTRIES || bytes > MAX_HISTORY_MIB * 2 ** 20) return undefined;
+      hash.update(line);
+      onLine?.(line);
+    }
+    return { count, sha256: hash.digest('hex') };
+  }
+
+  onModuleDestroy(): void {
+    this.#stop.abort(new HttpProblem(503, 'shutting-down', 'this node is shutting down; ask again when it is back'));
+  }
+}

@@ -1,0 +1,36 @@
+import { count } from '../../common/words.js';
+import { HttpProblem, tryAgainLater } from '../common/http-problem.js';
+import type { HistoryQueries } from '../history/history-queries.js';
+import type { MembersService } from '../members/members.service.js';
+import type { Membership } from '../members/membership.js';
+import { MAX_HISTORY_ENTRIES, MAX_HISTORY_MIB } from './limits.js';
+
+export const RETRY_AFTER_SECONDS = 5;
+
+/** @throws HttpProblem 409 `no-members`, `log-split`, `not-migrated`; 503 `history-indexing` */
+export function provingMembership(members: MembersService, { indexedHeight }: HistoryQueries): Membership {
+  const { membership } = members;
+  if (membership === undefined) {
+    const detail = 'this node has no list of members (members.list), so nobody can sign that a history is complete';
+    throw new HttpProblem(409, 'no-members', detail);
+  }
+  members.checkNotSplit();
+  if (membership.version.number === 0) {
+    const detail = 'history proofs need the member list in the log, and it is not there yet (`minichain status` says why)';
+    throw new HttpProblem(409, 'not-migrated', detail);
+  }
+  const { height } = membership.parts.voting.finalBlock;
+  if (indexedHeight >= height) return membership;
+  const reason = `this node is building its history index, and has reached block ${count(indexedHeight)} of ${count(height)}`;
+  throw tryAgainLater(503, 'history-indexing', reason, RETRY_AFTER_SECONDS);
+}
+
+export function queryTooBroad(advice: string): HttpProblem {
+  const detail = `a proof covers at most ${count(MAX_HISTORY_ENTRIES)} entries and ${MAX_HISTORY_MIB} MiB; ${advice}`;
+  const limits = { maxEntries: MAX_HISTORY_ENTRIES, maxBytes: MAX_HISTORY_MIB * 2 ** 20 };
+  return new HttpProblem(422, 'query-too-broad', detail, {}, limits);
+}
+
+export function historyTooLarge(): HttpProblem {
+  return queryTooBroad('this history is larger, so split it into time ranges with since and until');
+}

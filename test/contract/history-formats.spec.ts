@@ -1,0 +1,34 @@
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { keysOf } from '../../src/consensus/history/keys.js';
+import { historyLine, type HistoryEntry } from '../../src/consensus/history/line.js';
+import { readRequest, readStatement } from '../../src/consensus/history/statement.js';
+
+const manual = readFileSync(new URL('../../docs/history-formats.md', import.meta.url), 'utf8');
+const [keys = '', history = '', escapes = '', request = '', statement = ''] = Array.from(
+  manual.matchAll(/^```text\n([^]*?)^```$/gm),
+  ([, block]) => block,
+);
+const rowsOf = (block: string): string[][] => block.trimEnd().split('\n').map((row) => row.split(/ +=> /));
+const entries = history.trimEnd().split('\n').map((line) => JSON.parse(line) as HistoryEntry);
+
+it.each(rowsOf(keys))('the keys of %s are %s', (text, expected) => {
+  expect(JSON.stringify(keysOf(text))).toBe(expected);
+});
+
+it.each(rowsOf(escapes))('the text %s is written as %s', (text, expected) => {
+  const line = historyLine({ ...entries[0]!, data: Buffer.from(text, 'hex').toString() });
+  expect(Buffer.from(line.split('"data":')[1]!).toString('hex')).toBe(`${expected}7d0a`);
+});
+
+it('the example history has exactly the bytes that nodes write', () => {
+  expect(entries.map(historyLine).join('')).toBe(history);
+});
+
+it('the example statement answers the example request with that history', () => {
+  const { query } = readRequest(request.trimEnd())!;
+  const sha256 = createHash('sha256').update(history).digest('hex');
+  expect(readStatement(statement.trimEnd())).toMatchObject({ query, count: entries.length, sha256 });
+  for (const { data } of entries) expect(keysOf(data)).toContain(query.key);
+});

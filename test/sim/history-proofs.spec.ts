@@ -1,0 +1,204 @@
+import { createHash } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { readStatement, requestText, statementText } from '../../src/consensus/history/statement.js';
+import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
+import type { HistoryProof } from '../../src/node/history-proofs/history-proof-schemas.js';
+import { ANSWER_RATE, REQUEST_RATE } from '../../src/node/history-proofs/limits.js';
+import { HistoryQueries } from '../../src/node/history/history-queries.js';
+import { memberFolder, partsOf } from '../support/members.js';
+import { armourOf, signedEntry, testKey } from '../support/signing.js';
+import { SimNetwork } from '../support/sim-network.js';
+
+const MEMBERS = ['acme', 'bolt', 'corp'];
+const QUERY = { key: 'shipment/4711' };
+let net: SimNetwork;
+
+type Response = HistoryProof & { readonly status: number; readonly code?: string; readonly detail?: string };
+
+const line = (key: string, options = ''): string => `${key} ${options}${publicKeyLine(testKey(key).publicKey)}\n`;
+const listPath = (): string => join(net.directory, 'members.txt');
+const genesis = (): string => net.nodes[0]!.chain.genesis.hash;
+const indexOf = (node: string): HistoryQueries => net.node(node).app.get(HistoryQueries);
+const signersOf = ({ signatures }: Response): string[] => signatures.map(({ member }) => member);
+const request = (number: number): string => requestText({ query: QUERY, nonce: String(number).padStart(32, '0') });
+
+async function call(node: string, url: string, payload?: object): Promise<Response> {
+  const sent = net.node(node).app.inject(payload ? { method: 'POST', url, payload } : { method: 'GET', url });
+  const response = await net.clock.during(`${node} responds`, Promise.resolve(sent));
+  return { ...response.json<HistoryProof>(), status: response.statusCode };
+}
+
+const prove = (node: string, query: object = QUERY, timeoutMs = 20_000): Promise<Response> =>
+  call(node, `/history/proofs?timeoutMs=${timeoutMs}`, query);
+const resume = (node: string, id: string): Promise<Response> => call(node, `/history/proofs/${id}`);
+
+/** Posts texts that are signed outside any node. @returns their ids. */
+async function postAs(key: string, ...texts: string[]): Promise<string[]> {
+  const entries = texts.map((data) => ({ data, signed: signedEntry(data, genesis(), testKey(key)) }));
+  await net.clock.during('the entries are stored', net.node('acme').mempool.submitAll(entries));
+  return entries.map(({ signed }) => signed.id);
+}
+
+async function statementsInLog(): Promise<number> {
+  await net.pass(10_000);
+  return [...indexOf('acme').entries({})].filter((entry) => entry && readStatement(entry.data)).length;
+}
+
+/** Makes a node's index leave out the first event of the shipment. */
+function doctor(node: string): void {
+  const index = indexOf(node);
+  const entries = index.entries.bind(index);
+  vi.spyOn(index, 'entries').mockImplementation(function* (...parameters) {
+    for (const entry of entries(...parameters)) if (entry?.data.includes('loaded') !== true) yield entry;
+  });
+}
+
+function add(name: string, hasKey = true): Promise<unknown> {
+  const folder = hasKey && { MEMBERS_FOLDER: memberFolder(net.directory, `${name}-key`, name) };
+  const settings = { MEMBERS_LIST: listPath(), ...folder };
+  return net.add(name, { bootstrap: MEMBERS, autoMine: true, isDurable: true, settings });
+}
+
+beforeEach(async () => {
+  net = new SimNetwork({ isRecording: true, settings: { NETWORK_NAME: 'members' } });
+  writeFileSync(listPath(), MEMBERS.map((name) => line(name)).join(''));
+  for (const name of MEMBERS) await add(name);
+  await net.inVersion(1);
+  for (const event of ['loaded', 'delivered']) await net.post('acme', JSON.stringify({ ...QUERY, event }));
+  await net.post('bolt', '{"key":"shipment/4712"}');
+  await net.final();
+});
+afterEach(() => net.close());
+
+it('all members sign the history up to the request, and later entries do not change that proof', async () => {
+  const proof = await prove('bolt');
+  expect(proof).toMatchObject({ status: 200, dissenters: [], missing: [] });
+  expect(proof.history).toMatch(/^.*loaded.*\n.*delivered.*\n$/);
+  const sha256 = createHash('sha256').update(proof.history).digest('hex');
+  expect(readStatement(proof.statement)).toMatchObject({ requestId: proof.id, query: QUERY, count: 2, sha256 });
+  expect(proof.signatures).toEqual(
+    MEMBERS.map((member) => ({ member, signature: armourOf(proof.statement, genesis(), testKey(member)) })),
+  );
+  await net.post('acme', JSON.stringify({ ...QUERY, event: 'returned' }));
+  await net.final();
+  expect(await resume('corp', proof.id)).toEqual(proof);
+});
+
+it('an empty history proves absence', async () => {
+  const proof = await prove('acme', { key: 'shipment/0', since: '2020-01-01' });
+  expect(proof).toMatchObject({ status: 200, history: '' });
+  expect(readStatement(proof.statement)).toMatchObject({ count: 0, query: { since: 1_577_836_800 } });
+});
+
+it('a member with a doctored index is outvoted, and named in the response and by every node', async () => {
+  doctor('corp');
+  const proof = await prove('acme');
+  expect(proof).toMatchObject({ status: 200, dissenters: ['corp'], missing: [] });
+  expect(signersOf(proof)).toEqual(['acme', 'bolt']);
+  await net.pass(5_000);
+  expect(net.log.filter((text) => text.includes('corp was outvoted'))).toHaveLength(3);
+  expect(await prove('corp')).toMatchObject({ status: 409, code: 'history-disputed', dissenters: ['corp'] });
+});
+
+it('requests and statements by others have no effect', async () => {
+  const [forged] = await postAs('mallory', request(1));
+  await net.clock.during('it is stored', net.node('acme').mempool.submit(request(2)));
+  expect(await statementsInLog()).toBe(0);
+  expect(await resume('acme', forged!)).toMatchObject({ status: 409, code: 'not-a-member' });
+  await net.stop('corp');
+  const proof = await prove('acme');
+  expect(proof).toMatchObject({ status: 200, missing: ['corp'] });
+  await postAs('mallory', proof.statement, statementText({ ...readStatement(proof.statement)!, count: 1 }));
+  await net.final();
+  expect(await resume('bolt', proof.id)).toEqual(proof);
+});
+
+it('bad and broad queries are refused before anything is posted', async () => {
+  const large = (number: number): string => JSON.stringify({ key: 'large', number }).padEnd(16_000);
+  for (let first = 0; first < 550; first += 50) {
+    await postAs('writer', ...Array.from({ length: 50 }, (_, offset) => large(first + offset)));
+    await net.final();
+  }
+  const { tip } = net.node('acme').chain;
+  for (const query of [{}, { since: 1 }, { key: 'large' }]) {
+    const detail: unknown = expect.stringContaining('10,000 entries and 8 MiB');
+    expect(await prove('acme', query)).toMatchObject({ status: 422, code: 'query-too-broad', detail });
+  }
+  for (const query of [{ key: '' }, { ...QUERY, nonce: '00' }, { ...QUERY, authors: [] }, { ...QUERY, since: 'May' }]) {
+    expect(await prove('acme', query)).toMatchObject({ status: 400, code: 'invalid-request' });
+  }
+  expect(await resume('acme', '00'.repeat(32))).toMatchObject({ status: 404, code: 'request-not-found' });
+  await net.pass(5_000);
+  expect(net.node('acme').chain.tip).toBe(tip);
+});
+
+it('a node limits its requests, and stops posting them while none becomes final', async () => {
+  const burst = await Promise.all(Array.from({ length: REQUEST_RATE.burst + 1 }, () => prove('acme', QUERY, 0)));
+  expect(burst.filter(({ status }) => status !== 202)).toMatchObject([{ status: 429, code: 'rate-limited' }]);
+  await net.pass(300_000);
+  net.partition(['acme'], ['bolt', 'corp']);
+  for (let count = 0; count < REQUEST_RATE.burst; count++) expect((await prove('acme', QUERY, 0)).status).toBe(202);
+  await net.pass(60_000);
+  expect((await prove('acme')).detail).toContain('are not final yet');
+});
+
+it('members answer only a limited number of requests by one member', async () => {
+  await postAs('corp', ...Array.from({ length: ANSWER_RATE.burst + 20 }, (_, number) => request(number)));
+  expect(await statementsInLog()).toBe(3 * ANSWER_RATE.burst);
+  expect((await prove('bolt')).status).toBe(200);
+});
+
+it('a follower refuses and names the members, but serves their proofs', async () => {
+  const proof = await prove('acme');
+  await add('dora', false);
+  await net.inVersion(1);
+  expect(await prove('dora')).toMatchObject({ status: 409, code: 'not-a-member', members: MEMBERS });
+  expect(await resume('dora', proof.id)).toEqual(proof);
+});
+
+it('a member answers recent requests after a restart, but not old ones', async () => {
+  await net.kill('corp');
+  const old = await prove('acme');
+  for (const name of MEMBERS) net.jumpClock(name, 2 * 3_600_000);
+  const recent = await prove('acme');
+  await net.restart('corp');
+  await net.pass(30_000);
+  expect(signersOf(await resume('acme', recent.id))).toEqual(MEMBERS);
+  expect(signersOf(await resume('acme', old.id))).toEqual(['acme', 'bolt']);
+});
+
+it('members sign nothing while their gate is closed or their index is behind, and the 202 names them', async () => {
+  const gate = vi.spyOn(partsOf(net.node('bolt')).gate, 'isOpen').mockReturnValue(false);
+  const index = vi.spyOn(indexOf('corp'), 'indexedHeight', 'get').mockReturnValue(0);
+  expect(await prove('corp')).toMatchObject({ status: 503, code: 'history-indexing' });
+  const pending = await prove('acme');
+  expect(pending.status).toBe(202);
+  expect(pending.detail).toContain('no valid statement by bolt and corp');
+  gate.mockRestore();
+  expect(signersOf(await resume('acme', pending.id))).toEqual(['acme', 'bolt']);
+  index.mockRestore();
+  await net.post('acme', 'another block');
+  expect(await statementsInLog()).toBe(3);
+});
+
+it('the version at the request decides who answers, and a key that was declared stolen does not count', async () => {
+  const gate = vi.spyOn(partsOf(net.node('bolt')).gate, 'isOpen').mockReturnValue(false);
+  const before = await prove('acme');
+  expect(signersOf(before)).toEqual(['acme', 'corp']);
+  const stolen = `# stolen ${line('corp', 'valid-before="20260101Z" ')}`;
+  writeFileSync(listPath(), line('acme') + line('bolt') + line('dora') + stolen);
+  await add('dora');
+  await net.inVersion(2);
+  gate.mockRestore();
+  await net.pass(10_000);
+  const after = await resume('dora', before.id);
+  expect(after).toMatchObject({ statement: before.statement, missing: ['corp'] });
+  expect(signersOf(after)).toEqual(['acme', 'bolt']);
+  await postAs('corp', request(1));
+  expect(await statementsInLog()).toBe(3);
+  const next = await prove('dora');
+  expect(signersOf(next)).toEqual(['acme', 'bolt', 'dora']);
+  expect(readStatement(next.statement)?.listVersion).toBe(2);
+});
