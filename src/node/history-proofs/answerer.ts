@@ -11,7 +11,7 @@ import { MembersService } from '../members/members.service.js';
 import type { Membership } from '../members/membership.js';
 import { MempoolService } from '../mempool/mempool.service.js';
 import { oldestAnsweredTime, statementFor, trustedMembers, type FinalRequest } from './final-request.js';
-import { HistoryReader } from './history-reader.js';
+import { HistoryReader, endOfBlock } from './history-reader.js';
 import { OpenRequests } from './open-requests.js';
 
 const RETRY_MS = 5_000;
@@ -96,15 +96,15 @@ export class Answerer implements OnApplicationBootstrap, OnModuleDestroy {
     const since = oldestAnsweredTime(this.clock);
     this.#open.dropOlderThan(since);
     this.#due = this.#due.filter(({ request }) => request.time >= since);
-    const before = { height: parts.voting.finalBlock.height + 1, index: 0 };
-    if (this.#cursor.height >= before.height) return;
+    const before = endOfBlock(parts.voting.finalBlock.height);
+    if (this.#cursor.height > before.height) return;
     const authors = this.#keysInForceSince(since, history).map(fingerprintOfKey);
     for await (const entry of this.reader.entries({ authors, since }, { after: this.#cursor, before })) {
       const request = this.#open.take(entry, history);
       if (request !== undefined) this.#due.push({ request, author: entry.author });
       this.#cursor = { height: entry.height, index: entry.index };
     }
-    this.#cursor = before;
+    this.#cursor = { height: before.height + 1, index: 0 };
   }
 
   #keysInForceSince(time: number, history: History): MemberKey[] {

@@ -1,12 +1,13 @@
 import { createHash } from 'node:crypto';
 import { Inject, Injectable, type OnModuleDestroy } from '@nestjs/common';
+import { MAX_BLOCK_TRANSACTIONS } from '../../consensus/block.js';
 import { historyLine, type HistoryEntry, type Position } from '../../consensus/history/line.js';
 import type { HistoryQuery } from '../../consensus/history/query.js';
 import type { Clock } from '../common/clock.js';
 import { HttpProblem } from '../common/http-problem.js';
 import { CLOCK } from '../common/tokens.js';
 import { Turns } from '../common/turns.js';
-import { HistoryQueries } from '../history/history-queries.js';
+import { HistoryQueries, type HistoryRange } from '../history/history-queries.js';
 import { MAX_HISTORY_ENTRIES, MAX_HISTORY_MIB } from './limits.js';
 
 /** Entries in one event-loop iteration, unless the index offers a pause earlier. */
@@ -17,15 +18,16 @@ export interface HistoryDigest {
   readonly sha256: string;
 }
 
-interface Range {
-  readonly after?: Position;
-  readonly before?: Position;
-}
-
 interface DigestOptions {
-  readonly before?: Position;
+  /** In a final block, so that no reorganisation interrupts the search. */
+  readonly before: Position;
   readonly onLine?: (line: string) => void;
   readonly caller?: AbortSignal;
+}
+
+/** The exclusive bound that includes all entries up to this height, and touches no later block. */
+export function endOfBlock(height: number): Position {
+  return { height, index: MAX_BLOCK_TRANSACTIONS + 1 };
 }
 
 /** Reads the history index in short steps, and stops reading when the node shuts down. */
@@ -51,7 +53,7 @@ export class HistoryReader implements OnModuleDestroy {
     this.stopped.throwIfAborted();
   }
 
-  async *entries(query: HistoryQuery, range: Range, caller?: AbortSignal): AsyncGenerator<HistoryEntry> {
+  async *entries(query: HistoryQuery, range: HistoryRange, caller?: AbortSignal): AsyncGenerator<HistoryEntry> {
     let read = 0;
     for (const entry of this.queries.entries(query, range)) {
       if (entry !== undefined) yield entry;
@@ -64,7 +66,7 @@ export class HistoryReader implements OnModuleDestroy {
     const hash = createHash('sha256');
     let count = 0;
     let bytes = 0;
-    for await (const entry of this.entries(query, before ? { before } : {}, caller)) {
+    for await (const entry of this.entries(query, { before }, caller)) {
       const line = historyLine(entry);
       count += 1;
       bytes += Buffer.byteLength(line);

@@ -9,7 +9,7 @@ import { ChainService } from '../chain/chain.service.js';
 import type { Clock } from '../common/clock.js';
 import { HttpProblem } from '../common/http-problem.js';
 import { CLOCK } from '../common/tokens.js';
-import { HistoryQueries } from '../history/history-queries.js';
+import { HistoryQueries, RangeUndoneError } from '../history/history-queries.js';
 import { MempoolService } from '../mempool/mempool.service.js';
 import { oldestAnsweredTime, statementFor, trustedMembers, versionAt, type FinalRequest } from './final-request.js';
 import type { HistoryProof } from './history-proof-schemas.js';
@@ -121,10 +121,15 @@ export class ProofCollector {
   async #firstStatement(request: FinalRequest, author: string, caller: AbortSignal): Promise<SignedStatement | undefined> {
     const query = { key: statementKeyOf(request.id), authors: [author] };
     await this.reader.pause(caller);
+    try {
     for await (const { id } of this.reader.entries(query, { after: request.position }, caller)) {
       const entry = this.chain.findTransaction(id)?.transaction;
       if (entry?.kind !== 'signed') continue;
       return { text: entry.data, armour: encodeArmour(entry, signatureNamespace(this.chain.genesis.hash)) };
+    }
+    } catch (error) {
+      // The reorganisation makes the waiting caller search again.
+      if (!(error instanceof RangeUndoneError)) throw error;
     }
     return undefined;
   }

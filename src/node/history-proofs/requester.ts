@@ -13,7 +13,7 @@ import { HistoryQueries } from '../history/history-queries.js';
 import { MembersService } from '../members/members.service.js';
 import type { Membership } from '../members/membership.js';
 import { MempoolService } from '../mempool/mempool.service.js';
-import { HistoryReader } from './history-reader.js';
+import { HistoryReader, endOfBlock } from './history-reader.js';
 import { MAX_UNFINAL_REQUESTS, REQUEST_RATE } from './limits.js';
 import { RETRY_AFTER_SECONDS, historyTooLarge, provingMembership, queryTooBroad } from './refusals.js';
 
@@ -41,12 +41,12 @@ export class Requester {
   /** @returns the id of the request, once it is on disk. @throws HttpProblem, and then nothing was posted. */
   async post(validQuery: HistoryQuery, caller: AbortSignal): Promise<Hash> {
     const query = canonicalQuery(validQuery);
-    this.#checkedMembership();
+    const before = endOfBlock(this.#checkedMembership().parts.voting.finalBlock.height);
     if (query.key === undefined && query.authors === undefined) throw queryTooBroad('name a key or an author');
     await this.#forgetFinalRequests(caller);
     // The limit comes first, because it also has to bound the work of measuring histories.
     this.#checkRate();
-    if ((await this.reader.digest(query, { caller })) === undefined) throw historyTooLarge();
+    if ((await this.reader.digest(query, { before, caller })) === undefined) throw historyTooLarge();
     const request = { query, nonce: Buffer.from(this.random.bytes(NONCE_BYTES)).toString('hex') };
     const { gate, voting } = this.#checkedMembership().parts;
     const signed = gate.signHistoryRequest(request, voting.state);
