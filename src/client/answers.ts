@@ -15,7 +15,11 @@ export type { Forks, TreeBlock } from '../node/chain/views/fork-schemas.js';
 export type { EntryEvent, FeedEvent, PeerEvent, TipEvent } from '../node/events/event-schemas.js';
 export type { HistoryPage, HistoryRow } from '../node/history/history-schemas.js';
 export type { AuthorPage, MempoolPage, Receipt, Receipts, TransactionStatus } from '../node/mempool/mempool-schemas.js';
-export type { HistoryProof, HistoryProofInput, PendingHistoryProof } from '../node/history-proofs/history-proof-schemas.js';
+export type {
+  HistoryProof,
+  HistoryProofInput,
+  PendingHistoryProof,
+} from '../node/history-proofs/history-proof-schemas.js';
 export type { Members } from '../node/members/members-schemas.js';
 export type { EntrySafety, MinedBlocks } from '../node/miner/miner-schemas.js';
 export type { Health, Status } from '../node/ops/status-schemas.js';

@@ -113,7 +113,11 @@ export interface Routes {
   };
   'GET /members': { answer: Members };
   'POST /members/migrate': { answer: Members };
-  'POST /history/proofs': { query: Pick<WaitQuery, 'timeoutMs'>; body: HistoryProofInput; answer: HistoryProof | PendingHistoryProof };
+  'POST /history/proofs': {
+    query: Pick<WaitQuery, 'timeoutMs'>;
+    body: HistoryProofInput;
+    answer: HistoryProof | PendingHistoryProof;
+  };
   'GET /history/proofs/:id': { query: Pick<WaitQuery, 'timeoutMs'>; answer: HistoryProof | PendingHistoryProof };
   'GET /mempool': {
     query: {

@@ -10,8 +10,15 @@ const [keys = '', history = '', escapes = '', request = '', statement = ''] = Ar
   manual.matchAll(/^```text\n([^]*?)^```$/gm),
   ([, block]) => block,
 );
-const rowsOf = (block: string): string[][] => block.trimEnd().split('\n').map((row) => row.split(/ +=> /));
-const entries = history.trimEnd().split('\n').map((line) => JSON.parse(line) as HistoryEntry);
+const rowsOf = (block: string): string[][] =>
+  block
+    .trimEnd()
+    .split('\n')
+    .map((row) => row.split(/ +=> /));
+const entries = history
+  .trimEnd()
+  .split('\n')
+  .map((line) => JSON.parse(line) as HistoryEntry);
 
 it.each(rowsOf(keys))('the keys of %s are %s', (text, expected) => {
   expect(JSON.stringify(keysOf(text))).toBe(expected);

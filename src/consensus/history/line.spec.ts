@@ -7,6 +7,10 @@ it('writes one line with the fields in a fixed order, and no others', () => {
 });
 
 it('orders positions by height, then by index', () => {
-  const ordered = [{ height: 1, index: 2 }, { height: 1, index: 10 }, { height: 2, index: 1 }];
+  const ordered = [
+    { height: 1, index: 2 },
+    { height: 1, index: 10 },
+    { height: 2, index: 1 },
+  ];
   expect(ordered.toReversed().sort(comparePositions)).toEqual(ordered);
 });

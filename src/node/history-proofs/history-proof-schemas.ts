@@ -20,7 +20,9 @@ const queryFields = {
 
 /** Body of POST /history/proofs */
 export const historyProofInputSchema = z
-  .strictObject(queryFields, { error: bodyError(Object.keys(queryFields), 'an object such as {"key":"shipment/4711"}') })
+  .strictObject(queryFields, {
+    error: bodyError(Object.keys(queryFields), 'an object such as {"key":"shipment/4711"}'),
+  })
   .superRefine((query, context) => {
     const message = problemOfQuery(query);
     if (message !== undefined) context.addIssue({ code: 'custom', message });
@@ -34,7 +36,9 @@ export const historyProofSchema = z
   .object({
     id,
     statement: z.string().meta({ description: 'The exact text that the members signed.' }),
-    signatures: z.array(z.object({ member: z.string(), signature: z.string().meta({ description: 'An SSH signature.' }) })),
+    signatures: z.array(
+      z.object({ member: z.string(), signature: z.string().meta({ description: 'An SSH signature.' }) }),
+    ),
     history: z.string().meta({ description: 'JSON Lines. The statement has their SHA-256.' }),
     dissenters: z.array(z.string()).meta({ description: 'Members that signed another statement.' }),
     missing: z.array(z.string()).meta({ description: 'Members without a valid statement.' }),

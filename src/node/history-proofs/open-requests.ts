@@ -85,7 +85,10 @@ export class OpenRequests {
   /** Counts by block time, so that a restart or a slow sync does not change which requests are answered. */
   #isWithinRate(member: string, time: number): boolean {
     const timeMs = time * 1000;
-    const requester = this.#requesters.get(member) ?? { bucket: new TokenBucket(ANSWER_RATE, timeMs), isOverLimit: false };
+    const requester = this.#requesters.get(member) ?? {
+      bucket: new TokenBucket(ANSWER_RATE, timeMs),
+      isOverLimit: false,
+    };
     this.#requesters.set(member, requester);
     const isWithin = requester.bucket.takeWhole(1, timeMs);
     if (!isWithin && !requester.isOverLimit) {

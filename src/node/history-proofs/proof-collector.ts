@@ -118,15 +118,19 @@ export class ProofCollector {
     return { id: request.id, statement, signatures, history: lines.join(''), dissenters, missing };
   }
 
-  async #firstStatement(request: FinalRequest, author: string, caller: AbortSignal): Promise<SignedStatement | undefined> {
+  async #firstStatement(
+    request: FinalRequest,
+    author: string,
+    caller: AbortSignal,
+  ): Promise<SignedStatement | undefined> {
     const query = { key: statementKeyOf(request.id), authors: [author] };
     await this.reader.pause(caller);
     try {
-    for await (const { id } of this.reader.entries(query, { after: request.position }, caller)) {
-      const entry = this.chain.findTransaction(id)?.transaction;
-      if (entry?.kind !== 'signed') continue;
-      return { text: entry.data, armour: encodeArmour(entry, signatureNamespace(this.chain.genesis.hash)) };
-    }
+      for await (const { id } of this.reader.entries(query, { after: request.position }, caller)) {
+        const entry = this.chain.findTransaction(id)?.transaction;
+        if (entry?.kind !== 'signed') continue;
+        return { text: entry.data, armour: encodeArmour(entry, signatureNamespace(this.chain.genesis.hash)) };
+      }
     } catch (error) {
       // The reorganisation makes the waiting caller search again.
       if (!(error instanceof RangeUndoneError)) throw error;

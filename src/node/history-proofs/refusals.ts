@@ -16,7 +16,8 @@ export function provingMembership(members: MembersService, { indexedHeight }: Hi
   }
   members.checkNotSplit();
   if (membership.version.number === 0) {
-    const detail = 'history proofs need the member list in the log, and it is not there yet (`minichain status` says why)';
+    const detail =
+      'history proofs need the member list in the log, and it is not there yet (`minichain status` says why)';
     throw new HttpProblem(409, 'not-migrated', detail);
   }
   const { height } = membership.parts.voting.finalBlock;

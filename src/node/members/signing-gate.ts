@@ -1,6 +1,11 @@
 import type { Hash } from '../../consensus/codec.js';
 import type { Vote, VoteRecord } from '../../consensus/finality.js';
-import { requestText, statementText, type HistoryRequest, type HistoryStatement } from '../../consensus/history/statement.js';
+import {
+  requestText,
+  statementText,
+  type HistoryRequest,
+  type HistoryStatement,
+} from '../../consensus/history/statement.js';
 import { endorsementBytes, type Endorsement } from '../../consensus/membership/endorsement.js';
 import type { MemberKey } from '../../consensus/membership/version.js';
 import type { OwnKey } from '../../consensus/private-key.js';
