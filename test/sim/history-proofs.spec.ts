@@ -183,6 +183,12 @@ it('members sign nothing while their gate is closed or their index is behind, an
   expect(await statementsInLog()).toBe(3);
 });
 
+it('an index that is briefly behind delays a proof, but does not refuse it', async () => {
+  const index = vi.spyOn(indexOf('acme'), 'indexedHeight', 'get').mockReturnValue(0);
+  net.clock.after(500, () => index.mockRestore());
+  expect((await prove('acme')).status).toBe(200);
+});
+
 it('the version at the request decides who answers, and a key that was declared stolen does not count', async () => {
   const gate = vi.spyOn(partsOf(net.node('bolt')).gate, 'isOpen').mockReturnValue(false);
   const before = await prove('acme');

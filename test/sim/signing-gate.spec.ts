@@ -170,4 +170,20 @@ it('after a contradiction a member casts no votes and serves no proofs, also aft
     const response = await app.inject(`/transactions/${id}/proof?format=${format}`);
     expect([response.statusCode, response.json()]).toMatchObject([409, { code: 'log-split' }]);
   }
+  const query = { key: 'shipment/4711' };
+  const refusal = await app.inject({ method: 'POST', url: '/history/proofs', payload: query });
+  expect([refusal.statusCode, refusal.json()]).toMatchObject([409, { code: 'log-split' }]);
+  const { gate, voting } = partsOf(net.node('bolt'));
+  const statement = {
+    requestId: id,
+    query,
+    before: { height: 2, index: 1 },
+    time: 0,
+    listVersion: 1,
+    count: 0,
+    sha256: id,
+  };
+  expect(gate.isOpen(voting.state)).toBe(false);
+  expect(gate.signHistoryRequest({ query, nonce: '00'.repeat(16) }, voting.state)).toBeUndefined();
+  expect(gate.signHistoryStatement(statement, voting.state)).toBeUndefined();
 });

@@ -1,4 +1,5 @@
 import { Inject, Injectable, type OnApplicationBootstrap, type OnModuleDestroy } from '@nestjs/common';
+import type { BlockNode } from '../../consensus/block-tree.js';
 import { statementText } from '../../consensus/history/statement.js';
 import { fingerprintOfKey, stolenIn, type History, type MemberKey } from '../../consensus/membership/version.js';
 import { ChainService } from '../chain/chain.service.js';
@@ -32,6 +33,8 @@ export class Answerer implements OnApplicationBootstrap, OnModuleDestroy {
   /** The position of the last entry that was read, or the start of the first unread block. */
   #cursor = { height: 0, index: 0 };
   #state: 'idle' | 'running' | 'run again' = 'idle';
+  /** Stays true once the index has caught up, because under steady load it can always be a block behind. */
+  #isIndexBuilt = false;
   #retry: Timer | undefined;
 
   constructor(
@@ -87,8 +90,13 @@ export class Answerer implements OnApplicationBootstrap, OnModuleDestroy {
   #hasWork({ parts, version }: Membership): boolean {
     const { finalBlock, contradiction } = parts.voting;
     if (this.reader.stopped.aborted || version.number === 0 || contradiction !== undefined) return false;
-    if (!this.chain.isActive(finalBlock) || this.queries.indexedHeight < finalBlock.height) return false;
-    return this.#cursor.height <= finalBlock.height || this.#due.length > 0;
+    if (!this.chain.isActive(finalBlock)) return false;
+    this.#isIndexBuilt ||= this.queries.indexedHeight >= finalBlock.height;
+    return this.#isIndexBuilt && (this.#cursor.height <= this.#readableHeight(finalBlock) || this.#due.length > 0);
+  }
+
+  #readableHeight(finalBlock: BlockNode): number {
+    return Math.min(finalBlock.height, this.queries.indexedHeight);
   }
 
   /** Selects by author alone, so that entries which others post under the reserved keys are never read. */
@@ -96,7 +104,7 @@ export class Answerer implements OnApplicationBootstrap, OnModuleDestroy {
     const since = oldestAnsweredTime(this.clock);
     this.#open.dropOlderThan(since);
     this.#due = this.#due.filter(({ request }) => request.time >= since);
-    const before = endOfBlock(parts.voting.finalBlock.height);
+    const before = endOfBlock(this.#readableHeight(parts.voting.finalBlock));
     if (this.#cursor.height > before.height) return;
     const authors = this.#keysInForceSince(since, history).map(fingerprintOfKey);
     for await (const entry of this.reader.entries({ authors, since }, { after: this.#cursor, before })) {

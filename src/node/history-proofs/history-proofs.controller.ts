@@ -33,7 +33,7 @@ export class HistoryProofsController {
   })
   @ApiOkResponse(PROVEN)
   @ApiAcceptedResponse(PENDING)
-  async requestProof(
+  async requestHistoryProof(
     @Body({ schema: historyProofInputSchema }) query: z.infer<typeof historyProofInputSchema>,
     @Query({ schema: proofWaitSchema }) { timeoutMs = DEFAULT_WAIT_MS }: z.infer<typeof proofWaitSchema>,
     @Caller() caller: AbortSignal,
@@ -50,7 +50,7 @@ export class HistoryProofsController {
   })
   @ApiOkResponse(PROVEN)
   @ApiAcceptedResponse(PENDING)
-  async getProof(
+  async getHistoryProof(
     @Param('id', { schema: hashText('a request id') }) id: string,
     @Query({ schema: proofWaitSchema }) { timeoutMs = DEFAULT_WAIT_MS }: z.infer<typeof proofWaitSchema>,
     @Caller() caller: AbortSignal,

@@ -10,11 +10,13 @@ import type { FinalRequest } from './final-request.js';
 import type { HistoryProof, PendingHistoryProof } from './history-proof-schemas.js';
 import { HistoryReader } from './history-reader.js';
 import { ProofCollector, type Statements } from './proof-collector.js';
-import { RETRY_AFTER_SECONDS, provingMembership } from './refusals.js';
+import { RETRY_AFTER_SECONDS, provingMembership, stillIndexing } from './refusals.js';
 import { Requester } from './requester.js';
 
 /** How long a proof that has a quorum waits for the remaining members. */
 const GRACE_MS = 400;
+/** Under load the index is briefly behind. One that takes longer is still being built. */
+const INDEX_WAIT_MS = 2_000;
 
 export interface ProofWait {
   readonly timeoutMs: number;
@@ -50,24 +52,35 @@ export class HistoryProofsService {
   }
 
   request(query: HistoryQuery, wait: ProofWait): Promise<ProofOutcome> {
-    return this.#withSlot(async () => this.#waitFor(await this.requester.post(query, wait.caller), wait));
+    return this.#admit(wait.caller, async () => this.#waitFor(await this.requester.post(query, wait.caller), wait));
   }
 
   find(id: Hash, wait: ProofWait): Promise<ProofOutcome> {
-    provingMembership(this.members, this.queries);
-    return this.#withSlot(() => this.#waitFor(id, wait));
+    return this.#admit(wait.caller, () => this.#waitFor(id, wait));
   }
 
-  async #withSlot(work: () => Promise<ProofOutcome>): Promise<ProofOutcome> {
+  async #admit(caller: AbortSignal, work: () => Promise<ProofOutcome>): Promise<ProofOutcome> {
     if (this.#waiting >= this.maxWaiting) {
       const reason = `${this.maxWaiting} requests are waiting for history proofs already (http.max_waiting_requests), so this one had no effect`;
       throw tryAgainLater(503, 'too-many-waiting', reason, RETRY_AFTER_SECONDS);
     }
     this.#waiting += 1;
     try {
+      await this.#untilIndexed(caller);
       return await work();
     } finally {
       this.#waiting -= 1;
+    }
+  }
+
+  async #untilIndexed(caller: AbortSignal): Promise<void> {
+    const { height } = provingMembership(this.members).parts.voting.finalBlock;
+    const endMs = this.clock.monotonicMs() + INDEX_WAIT_MS;
+    while (this.queries.indexedHeight < height) {
+      const leftMs = Math.ceil(endMs - this.clock.monotonicMs());
+      if (leftMs <= 0) throw stillIndexing(this.queries.indexedHeight, height);
+      await this.#sleep(leftMs, caller);
+      await this.reader.pause(caller);
     }
   }
 
@@ -78,7 +91,7 @@ export class HistoryProofsService {
     for (;;) {
       await this.reader.pause(caller);
       const changes = this.#changes;
-      const { history } = provingMembership(this.members, this.queries);
+      const { history } = provingMembership(this.members);
       request ??= this.collector.finalRequest(id, history);
       const tally = request && (await this.collector.collect(request, history, statements, caller));
       const nowMs = this.clock.monotonicMs();

@@ -1,14 +1,13 @@
 import { count } from '../../common/words.js';
 import { HttpProblem, tryAgainLater } from '../common/http-problem.js';
-import type { HistoryQueries } from '../history/history-queries.js';
 import type { MembersService } from '../members/members.service.js';
 import type { Membership } from '../members/membership.js';
 import { MAX_HISTORY_ENTRIES, MAX_HISTORY_MIB } from './limits.js';
 
 export const RETRY_AFTER_SECONDS = 5;
 
-/** @throws HttpProblem 409 `no-members`, `log-split`, `not-migrated`; 503 `history-indexing` */
-export function provingMembership(members: MembersService, { indexedHeight }: HistoryQueries): Membership {
+/** @throws HttpProblem 409 `no-members`, `log-split`, `not-migrated` */
+export function provingMembership(members: MembersService): Membership {
   const { membership } = members;
   if (membership === undefined) {
     const detail = 'this node has no list of members (members.list), so nobody can sign that a history is complete';
@@ -20,10 +19,12 @@ export function provingMembership(members: MembersService, { indexedHeight }: Hi
       'history proofs need the member list in the log, and it is not there yet (`minichain status` says why)';
     throw new HttpProblem(409, 'not-migrated', detail);
   }
-  const { height } = membership.parts.voting.finalBlock;
-  if (indexedHeight >= height) return membership;
+  return membership;
+}
+
+export function stillIndexing(indexedHeight: number, height: number): HttpProblem {
   const reason = `this node is building its history index, and has reached block ${count(indexedHeight)} of ${count(height)}`;
-  throw tryAgainLater(503, 'history-indexing', reason, RETRY_AFTER_SECONDS);
+  return tryAgainLater(503, 'history-indexing', reason, RETRY_AFTER_SECONDS);
 }
 
 export function queryTooBroad(advice: string): HttpProblem {

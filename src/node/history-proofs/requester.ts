@@ -9,7 +9,6 @@ import { HttpProblem, tryAgainLater } from '../common/http-problem.js';
 import type { Random } from '../common/random.js';
 import { TokenBucket } from '../common/token-bucket.js';
 import { CLOCK, RANDOM } from '../common/tokens.js';
-import { HistoryQueries } from '../history/history-queries.js';
 import { MembersService } from '../members/members.service.js';
 import type { Membership } from '../members/membership.js';
 import { MempoolService } from '../mempool/mempool.service.js';
@@ -32,7 +31,6 @@ export class Requester {
     private readonly chain: ChainService,
     private readonly mempool: MempoolService,
     private readonly members: MembersService,
-    private readonly queries: HistoryQueries,
     private readonly reader: HistoryReader,
   ) {
     this.#bucket = new TokenBucket(REQUEST_RATE, clock.monotonicMs());
@@ -60,7 +58,7 @@ export class Requester {
   }
 
   #checkedMembership(): Membership {
-    const membership = provingMembership(this.members, this.queries);
+    const membership = provingMembership(this.members);
     if (membership.parts.gate.member !== undefined) return membership;
     const members = membership.version.members.map(({ name }) => name).sort();
     const detail = `this node only follows the log, and only a member can request a proof; ask the node of one of the members: ${list(members)}`;
