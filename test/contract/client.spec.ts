@@ -9,6 +9,7 @@ import {
 } from '../../src/node/chain/views/chain-schemas.js';
 import { forksSchema } from '../../src/node/chain/views/fork-schemas.js';
 import { historyProofSchema, pendingHistoryProofSchema } from '../../src/node/history-proofs/history-proof-schemas.js';
+import { historyPageSchema } from '../../src/node/history/history-schemas.js';
 import { classSchema } from '../../src/playground/class/in-node/class-schemas.js';
 import { MinichainClient, type AnswerOf, type Route } from '../../src/client/client.js';
 import type { BodyOf, QueryOf } from '../../src/client/routes.js';
@@ -52,6 +53,7 @@ const ANSWERS = {
   'GET /transactions/:id': transactionStatusSchema,
   'GET /transactions/:id/proof': jsonProofSchema,
   'GET /transactions/:id/safety': entrySafetySchema,
+  'GET /history': historyPageSchema,
   'GET /anchors': anchorsSchema,
   'POST /anchors': anchorSchema,
   'GET /witnesses': witnessesSchema,
@@ -96,6 +98,7 @@ const QUERIES = {
   'GET /forks': ['from', 'to'],
   'GET /transactions': ['author', 'from', 'limit'],
   'GET /transactions/:id/proof': ['headers', 'signers', 'block'],
+  'GET /history': ['key', 'author', 'since', 'until', 'after', 'limit'],
   'GET /witnesses': ['author', 'from'],
   'POST /history/proofs': ['timeoutMs'],
   'GET /history/proofs/:id': ['timeoutMs'],
