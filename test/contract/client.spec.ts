@@ -223,7 +223,9 @@ describe('the routes of the client', () => {
     for (const [route, answer] of Object.entries<z.ZodType>(ANSWERS)) {
       const { responses } = operations.get(route)!;
       const [success = ''] = Object.keys(responses);
-      const { schema, components } = toOpenApiSchema(answer, 'output');
+      // These routes give their 202 a schema of its own.
+      const first = route.includes(' /history/proofs') ? historyProofSchema : answer;
+      const { schema, components } = toOpenApiSchema(first, 'output');
       expect([route, schemaOf(responses[success]!.content)]).toEqual([route, whole(schema, components)]);
     }
   });
