@@ -12,6 +12,8 @@ import type {
   GuestChange,
   HeaderPage,
   Health,
+  HistoryProof,
+  HistoryProofInput,
   HistoryPage,
   LabView,
   LiftedBans,
@@ -25,6 +27,7 @@ import type {
   Pace,
   PartitionInput,
   PeerLink,
+  PendingHistoryProof,
   Peers,
   ProcessInput,
   ProofQuery,
@@ -110,6 +113,12 @@ export interface Routes {
   };
   'GET /members': { answer: Members };
   'POST /members/migrate': { answer: Members };
+  'POST /history/proofs': {
+    query: Pick<WaitQuery, 'timeoutMs'>;
+    body: HistoryProofInput;
+    answer: HistoryProof | PendingHistoryProof;
+  };
+  'GET /history/proofs/:id': { query: Pick<WaitQuery, 'timeoutMs'>; answer: HistoryProof | PendingHistoryProof };
   'GET /mempool': {
     query: {
       readonly offset?: number | undefined;

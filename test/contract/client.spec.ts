@@ -8,6 +8,7 @@ import {
   storedBlockSchema,
 } from '../../src/node/chain/views/chain-schemas.js';
 import { forksSchema } from '../../src/node/chain/views/fork-schemas.js';
+import { historyProofSchema, pendingHistoryProofSchema } from '../../src/node/history-proofs/history-proof-schemas.js';
 import { historyPageSchema } from '../../src/node/history/history-schemas.js';
 import { classSchema } from '../../src/playground/class/in-node/class-schemas.js';
 import { MinichainClient, type AnswerOf, type Route } from '../../src/client/client.js';
@@ -58,6 +59,8 @@ const ANSWERS = {
   'GET /witnesses': witnessesSchema,
   'GET /members': membersSchema,
   'POST /members/migrate': membersSchema,
+  'POST /history/proofs': historyProofSchema.or(pendingHistoryProofSchema),
+  'GET /history/proofs/:id': historyProofSchema.or(pendingHistoryProofSchema),
   'GET /mempool': mempoolPageSchema,
   'POST /mine': minedBlocksSchema,
   'GET /peers': peersSchema,
@@ -97,12 +100,15 @@ const QUERIES = {
   'GET /transactions/:id/proof': ['headers', 'signers', 'block'],
   'GET /history': ['key', 'author', 'since', 'until', 'after', 'limit'],
   'GET /witnesses': ['author', 'from'],
+  'POST /history/proofs': ['timeoutMs'],
+  'GET /history/proofs/:id': ['timeoutMs'],
   'GET /mempool': ['offset', 'limit', 'author'],
 } as const;
 
 /** The fields of each body. */
 const BODIES = {
   'POST /blocks': ['data', 'timestamp', 'salt', 'signature'],
+  'POST /history/proofs': ['key', 'authors', 'since', 'until'],
   'POST /mine': ['blocks', 'waitMs', 'requestId'],
   'POST /lab/partition': ['groups', 'seconds', 'lease'],
   'POST /lab/links/:id': ['cut', 'delayMs', 'jitterMs', 'seconds', 'lease'],
@@ -217,7 +223,9 @@ describe('the routes of the client', () => {
     for (const [route, answer] of Object.entries<z.ZodType>(ANSWERS)) {
       const { responses } = operations.get(route)!;
       const [success = ''] = Object.keys(responses);
-      const { schema, components } = toOpenApiSchema(answer, 'output');
+      // These routes give their 202 a schema of its own.
+      const first = route.includes(' /history/proofs') ? historyProofSchema : answer;
+      const { schema, components } = toOpenApiSchema(first, 'output');
       expect([route, schemaOf(responses[success]!.content)]).toEqual([route, whole(schema, components)]);
     }
   });
