@@ -40,6 +40,8 @@ export type { PostedList } from './routes.js';
 export { signEntry, type SigningKey } from './sign-entry.js';
 export { trustHeaders, verifyMerkleBlock, verifyOtsProof, verifyProof, type ProofChecks } from './verify.js';
 export { describeTlogProof, verifyTlogProof, type TlogChecks } from './verify.js';
+export { describeHistoryProof, verifyHistoryProof, type HistoryProofParts } from './verify.js';
+export type { HistoryProven } from '../consensus/proofs/history/history-proof.js';
 export type { Confirmed, WaitOptions } from './wait-for.js';
 
 // Parts of the types above. A declaration file of the user's own can only name what is exported here.

@@ -1,4 +1,6 @@
 import { sha256 } from '../consensus/hash.js';
+import { checkHistoryProof, type HistoryProven } from '../consensus/proofs/history/history-proof.js';
+import { historySentencesOf } from '../consensus/proofs/history/verdict.js';
 import { textOf } from '../consensus/proofs/log/sentence.js';
 import { verdictOf } from '../consensus/proofs/log/verdict.js';
 import type { JsonProof } from '../consensus/proofs/work/json-proof.js';
@@ -89,6 +91,41 @@ export function verifyTlogProof(
 /** What a `.tlog-proof` shows, in sentences. @param fileName of the file that was checked with it. */
 export function describeTlogProof(proof: TlogProven, fileName?: string): string[] {
   return verdictOf(proof, fileName, Date.now() / 1000).map(textOf);
+}
+
+/** What `proveHistory` of the client returns, or the content of a history's files. */
+export interface HistoryProofParts {
+  readonly statement: string | Uint8Array;
+  readonly history: string | Uint8Array;
+  readonly signatures: readonly { readonly signature: string | Uint8Array }[];
+}
+
+/**
+ * Checks offline that a history is complete. Compare `query` of the result with the one that you expect. A weak proof does not
+ * throw: check `grade`.
+ * @param members the content of members.txt, or of `minichain member export`.
+ * @param checks `network` must be a genesis. @throws ProofError
+ */
+export function verifyHistoryProof(
+  proof: HistoryProofParts,
+  members: string | Uint8Array,
+  checks: Omit<TlogChecks, 'file'> = {},
+): HistoryProven {
+  const { need, network, fingerprint } = checks;
+  checkNeed(need);
+  const bytesOf = (part: string | Uint8Array): Uint8Array =>
+    typeof part === 'string' ? new TextEncoder().encode(part) : part;
+  const signatures = proof.signatures.map(({ signature }, at) => ({
+    name: `signature ${at + 1}`,
+    bytes: bytesOf(signature),
+  }));
+  const files = { statement: bytesOf(proof.statement), history: bytesOf(proof.history), signatures };
+  return checkHistoryProof(files, { members, need, network, fingerprint });
+}
+
+/** What the proof of a history shows and does not show, in sentences. */
+export function describeHistoryProof(proof: HistoryProven): string[] {
+  return historySentencesOf(proof, Date.now() / 1000).map(textOf);
 }
 
 function checkNeed(need: number | undefined): void {

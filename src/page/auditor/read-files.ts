@@ -1,5 +1,6 @@
 // Reads what an auditor drops or chooses: files and whole folders.
 import { sha256 } from '@noble/hashes/sha2.js';
+import { HISTORY_FILE, MAX_HISTORY_FILE_BYTES } from '../../consensus/proofs/history/folder.js';
 import type { GivenFile } from '../../consensus/proofs/log/pair-files.js';
 import { MAX_TLOG_BYTES } from '../../consensus/proofs/log/tlog-proof.js';
 
@@ -67,6 +68,10 @@ export async function readFile({ path, open }: Source): Promise<GivenFile> {
     const file = await open();
     const piece = async (at: number): Promise<Buffer> =>
       Buffer.from(await file.slice(at, at + PIECE_BYTES).arrayBuffer());
+    if (path.split('/').at(-1) === HISTORY_FILE && file.size <= MAX_HISTORY_FILE_BYTES) {
+      const bytes = Buffer.from(await file.arrayBuffer());
+      return { path, sha256: Buffer.from(sha256(bytes)), bytes };
+    }
     const first = await piece(0);
     const hash = sha256.create().update(first);
     for (let at = PIECE_BYTES; at < file.size; at += PIECE_BYTES) hash.update(await piece(at));

@@ -9,15 +9,47 @@ import { ASK_MEMBERS, datesOf, findingsOf } from '../../consensus/proofs/log/ver
 /** `open`: valid, but the fingerprint is not pinned. */
 type Tone = 'good' | 'open' | 'weak' | 'bad';
 
-const MARKS: Readonly<Record<Tone, string>> = { good: '✓ ', open: '', weak: '⚠ ', bad: '✗ ' };
+export const MARKS: Readonly<Record<Tone, string>> = { good: '✓ ', open: '', weak: '⚠ ', bad: '✗ ' };
 
-export function Name({ text }: { text: string }): JSX.Element {
-  return <bdi class="name">{visible(text)}</bdi>;
+export function Name({ text, maxChars }: { text: string; maxChars?: number | undefined }): JSX.Element {
+  return <bdi class="name">{visible(text, maxChars)}</bdi>;
 }
 
-function Words({ sentences }: { sentences: readonly Sentence[] }): JSX.Element {
+export function Words({ sentences }: { sentences: readonly Sentence[] }): JSX.Element {
   const parts = sentences.flatMap((sentence, at) => (at === 0 ? sentence : [' ', ...sentence]));
-  return <>{parts.map((part, at) => (typeof part === 'string' ? part : <Name key={at} text={part.name} />))}</>;
+  return (
+    <>
+      {parts.map((part, at) =>
+        typeof part === 'string' ? part : <Name key={at} text={part.name} maxChars={part.maxChars} />,
+      )}
+    </>
+  );
+}
+
+export function Condition({ sentences }: { sentences: readonly Sentence[] }): JSX.Element {
+  return (
+    <p class="condition">
+      <b>
+        <Words sentences={sentences} />
+      </b>{' '}
+      {ASK_MEMBERS} Then enter it above.
+    </p>
+  );
+}
+
+export function Ignored({ files }: { files: Audit['ignored'] }): JSX.Element {
+  return (
+    <>
+      {files.length > 0 && <h3>Ignored files</h3>}
+      <ul>
+        {files.map(({ path, reason }) => (
+          <li key={path}>
+            <Name text={path} /> <small>{reason}</small>
+          </li>
+        ))}
+      </ul>
+    </>
+  );
 }
 
 function toneOfRow(row: AuditRow): Tone {
@@ -35,25 +67,11 @@ export function Report({ audit }: { audit: Audit }): JSX.Element {
   return (
     <>
       <section class={tone} role="status">
-        {conditions.length > 0 && (
-          <p class="condition">
-            <b>
-              <Words sentences={conditions} />
-            </b>{' '}
-            {ASK_MEMBERS} Then enter it above.
-          </p>
-        )}
+        {conditions.length > 0 && <Condition sentences={conditions} />}
         {only === undefined ? <h2>{MARKS[tone] + summaryOf(audit)}</h2> : <Verdict row={only} mark={MARKS[tone]} />}
       </section>
       {only === undefined && <Table rows={rows} />}
-      {ignored.length > 0 && <h3>Ignored files</h3>}
-      <ul>
-        {ignored.map(({ path, reason }) => (
-          <li key={path}>
-            <Name text={path} /> <small>{reason}</small>
-          </li>
-        ))}
-      </ul>
+      <Ignored files={ignored} />
       {listsOf(audit).map((proven) => (
         <Members key={proven.fingerprint} proven={proven} showsTimes={only !== undefined} />
       ))}
@@ -112,31 +130,40 @@ function Table({ rows }: { rows: readonly AuditRow[] }): JSX.Element {
 }
 
 function Members({ proven, showsTimes }: { proven: TlogProven; showsTimes: boolean }): JSX.Element {
-  const { network, fingerprint, isPinned, listed, signed } = proven;
+  const noteOf = (key: string): string | false => {
+    const time = showsTimes ? proven.signed.find((signer) => signer.key === key)?.timeSeconds : undefined;
+    return time !== undefined && `signed on ${momentInWords(time)}`;
+  };
   return (
     <>
       <h3>
-        The member list of network <Name text={network.name} />
+        The member list of network <Name text={proven.network.name} />
       </h3>
+      <ListedKeys list={proven} noteOf={noteOf} />
+    </>
+  );
+}
+
+interface ListedKeysProps {
+  readonly list: Pick<TlogProven, 'fingerprint' | 'isPinned' | 'listed'>;
+  readonly noteOf: (key: string) => string | false;
+}
+
+export function ListedKeys({ list, noteOf }: ListedKeysProps): JSX.Element {
+  return (
+    <>
       <p>
-        {isPinned ? 'It has the fingerprint that you entered:' : 'Its fingerprint is not confirmed yet:'}
-        <code>{fingerprint}</code>
+        {list.isPinned ? 'It has the fingerprint that you entered:' : 'Its fingerprint is not confirmed yet:'}
+        <code>{list.fingerprint}</code>
       </p>
       <ul>
-        {listed.map((line, at) => {
-          const time = showsTimes ? signed.find(({ key }) => key === line.key)?.timeSeconds : undefined;
-          const notes = [
-            time !== undefined && `signed on ${momentInWords(time)}`,
-            line.isStolen && 'stolen',
-            datesOf(line),
-          ];
-          return (
-            <li key={at}>
-              <Name text={line.name} /> <small>{notes.filter(Boolean).join('; ')}</small>
-              <code>{line.key}</code>
-            </li>
-          );
-        })}
+        {list.listed.map((line, at) => (
+          <li key={at}>
+            <Name text={line.name} />{' '}
+            <small>{[noteOf(line.key), line.isStolen && 'stolen', datesOf(line)].filter(Boolean).join('; ')}</small>
+            <code>{line.key}</code>
+          </li>
+        ))}
       </ul>
     </>
   );

@@ -3,11 +3,13 @@ import '../../consensus/browser/buffer.js';
 import { render, type JSX } from 'preact';
 import { readFingerprint } from '../../consensus/membership/export.js';
 import { reportOf } from '../../consensus/proofs/log/audit-report.js';
-import { checkPair, type Audit, type AuditRow } from '../../consensus/proofs/log/audit.js';
+import { checkPair, type AuditOptions, type AuditRow } from '../../consensus/proofs/log/audit.js';
 import type { GivenFile } from '../../consensus/proofs/log/pair-files.js';
 import { momentInWords, visible } from '../../consensus/proofs/log/sentence.js';
+import { checkHistories, historyFilesIn } from './check-histories.js';
+import { HistoryReport, historyReportLines } from './history-report.js';
 import { chosenFiles, droppedFiles, readFile, type Source } from './read-files.js';
-import { Name, Report } from './report.js';
+import { Ignored, Name, Report } from './report.js';
 import { sortFiles, type Sorted } from './sort-files.js';
 
 const files = new Map<string, GivenFile>();
@@ -65,9 +67,12 @@ async function check({ candidates, list, pairs, ignored }: Sorted): Promise<JSX.
     return ask('Several files have the same name. Start again, and add the folder that contains them.');
   if (list === undefined)
     return candidates.length > 0 ? <ListChoice lists={candidates} /> : ask('Now add the member list.');
-  if (!pairs.some(({ proof }) => proof !== undefined)) return ask('Now add the proof, which ends in .tlog-proof.');
   const fingerprint = readFingerprint(typedFingerprint);
   const options = { members: list.bytes!, fingerprint, nowSeconds: Date.now() / 1000 };
+  const histories = historyFilesIn([...files.values()]);
+  if (histories.length > 0) return reportHistories(histories, list, options);
+  if (!pairs.some(({ proof }) => proof !== undefined))
+    return ask('Now add the proof, which ends in .tlog-proof, or the folder of a history.');
   const rows: AuditRow[] = [];
   for (const pair of pairs) {
     // Lets the browser draw and scroll during a long check.
@@ -75,16 +80,43 @@ async function check({ candidates, list, pairs, ignored }: Sorted): Promise<JSX.
   }
   if (rows.length === 1 && rows[0]!.result === 'no-document') return ask('Now add the document.');
   const audit = { rows, ignored };
-  const checkedAt = `Checked on ${momentInWords(options.nowSeconds)}.`;
+  const lines = reportOf(audit).map(({ text, isDetail }) => `${isDetail ? '  ' : ''}${text}`);
+  return withActions(<Report audit={audit} />, lines, options.nowSeconds);
+}
+
+function reportHistories(histories: readonly GivenFile[], list: GivenFile, options: AuditOptions): JSX.Element {
+  const { nowSeconds } = options;
+  const results = checkHistories(histories, options);
+  const ignored = [...files.values()]
+    .filter((file) => file !== list && !histories.includes(file))
+    .map(({ path }) => ({ path, reason: 'not part of a history' }));
+  const report = (
+    <>
+      {results.map((result) => (
+        <HistoryReport key={result.folder} result={result} nowSeconds={nowSeconds} />
+      ))}
+      <Ignored files={ignored} />
+    </>
+  );
+  return withActions(
+    report,
+    results.flatMap((result) => historyReportLines(result, nowSeconds)),
+    nowSeconds,
+  );
+}
+
+/** @param lines the report as text, for saving. */
+function withActions(report: JSX.Element, lines: readonly string[], nowSeconds: number): JSX.Element {
+  const checkedAt = `Checked on ${momentInWords(nowSeconds)}.`;
   return (
     <>
-      <Report audit={audit} />
+      {report}
       <p>
         <small>{checkedAt}</small>
       </p>
       <p class="actions">
         <button onClick={() => print()}>Print</button>
-        <button onClick={() => save(audit, checkedAt)}>Save the report</button>
+        <button onClick={() => save([...lines, checkedAt])}>Save the report</button>
       </p>
     </>
   );
@@ -105,9 +137,8 @@ function ListChoice({ lists }: { lists: readonly GivenFile[] }): JSX.Element {
   );
 }
 
-function save(audit: Audit, checkedAt: string): void {
-  const lines = reportOf(audit).map(({ text, isDetail }) => `${isDetail ? '  ' : ''}${text}\n`);
-  const href = URL.createObjectURL(new Blob([...lines, `${checkedAt}\n`], { type: 'text/plain;charset=utf-8' }));
+function save(lines: readonly string[]): void {
+  const href = URL.createObjectURL(new Blob([`${lines.join('\n')}\n`], { type: 'text/plain;charset=utf-8' }));
   Object.assign(document.createElement('a'), { href, download: 'proof-report.txt' }).click();
 }
 
@@ -145,13 +176,24 @@ function Given({ title, paths, hint }: { title: string; paths: (string | undefin
 function show(next: JSX.Element | undefined): void {
   outcome = next;
   const { list, pairs } = sorted;
+  const histories = historyFilesIn([...files.values()]);
   const isIncomplete = typedFingerprint.trim() !== '' && readFingerprint(typedFingerprint) === undefined;
   render(
     <>
       <div class="drop">
         <ul>
-          <Given title="Documents" paths={pairs.map(({ document }) => document?.path)} hint="such as contract.pdf" />
-          <Given title="Proofs" paths={pairs.map(({ proof }) => proof?.path)} hint="end in .tlog-proof" />
+          {histories.length > 0 ? (
+            <Given title="History" paths={histories.map(({ path }) => path)} hint="its folder" />
+          ) : (
+            <>
+              <Given
+                title="Documents"
+                paths={pairs.map(({ document }) => document?.path)}
+                hint="such as contract.pdf"
+              />
+              <Given title="Proofs" paths={pairs.map(({ proof }) => proof?.path)} hint="end in .tlog-proof" />
+            </>
+          )}
           <Given title="Member list" paths={[list?.path]} hint="such as members.txt" />
         </ul>
         <p class="actions">

@@ -47,22 +47,40 @@ export function viewOf(proof: TlogProven, dataPath: string | undefined): object 
 }
 
 function show(proof: TlogProven, dataPath: string | undefined, width: number): string {
-  const { fingerprint, isPinned, signed, network } = proof;
-  const paragraph = (sentences: readonly string[]): string =>
-    sentences.length === 0 ? '' : wrapped(sentences.join(' '), width);
+  const parts = [
+    paragraph(warningsOf(proof, dataPath, Date.now() / 1000).map(textOf), width),
+    paragraph([...findingsOf(proof, dataPath).map(textOf), ...missingDocument(proof, dataPath)], width),
+  ];
+  return framedByList(proof, parts, `Keys that signed for network ${proof.network.name}`, width);
+}
+
+interface SignedByList extends Pick<TlogProven, 'fingerprint' | 'isPinned'> {
+  readonly signed: readonly { readonly name: string; readonly key: string }[];
+}
+
+/** The paragraphs of a verdict, with the list's fingerprint and the signers' keys around them. */
+export function framedByList(
+  { fingerprint, isPinned, signed }: SignedByList,
+  paragraphs: readonly string[],
+  keysTitle: string,
+  width: number,
+): string {
   // The fingerprint has a line of its own, so that it can be read aloud and copied.
   const about = (before: string, after: string[]): string =>
-    `${paragraph([before])}  ${fingerprint}\n${paragraph(after)}`;
+    `${paragraph([before], width)}  ${fingerprint}\n${paragraph(after, width)}`;
   const keys = signed.map(({ name, key }) => `  ${key}  ${textOf([{ name }])}\n`).join('');
   const advice = [ASK_MEMBERS, 'Then pin it with --fingerprint.'];
   const parts = [
     isPinned ? '' : about('This holds only if the members confirm the fingerprint', advice),
-    paragraph(warningsOf(proof, dataPath, Date.now() / 1000).map(textOf)),
-    paragraph([...findingsOf(proof, dataPath).map(textOf), ...missingDocument(proof, dataPath)]),
-    `Keys that signed for network ${network.name}:\n${keys}`,
+    ...paragraphs,
+    `${keysTitle}:\n${keys}`,
     isPinned ? about('The member list has the fingerprint that you gave:', []) : '',
   ];
   return parts.filter(Boolean).join('\n');
+}
+
+function paragraph(sentences: readonly string[], width: number): string {
+  return sentences.length === 0 ? '' : wrapped(sentences.join(' '), width);
 }
 
 function missingDocument({ entry }: TlogProven, dataPath: string | undefined): string[] {

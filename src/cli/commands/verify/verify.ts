@@ -13,6 +13,7 @@ import { isFile, isFolder, readInput } from '../../files/files.js';
 import { readListFile } from '../../files/signers-file.js';
 import { printable } from '../../output/format.js';
 import type { Terminal } from '../../output/terminal.js';
+import { historyFolderOf, verifyHistory } from './history.js';
 import { verifyMany } from './many.js';
 import { MAX_PROOF_BYTES, type VerifyOptions } from './options.js';
 import { verifyTlogProof } from './tlog-proof.js';
@@ -27,21 +28,27 @@ export function verifyCommand(terminal: Terminal): Command {
   return new Command('verify')
     .summary('check a proof, without a node')
     .description(
-      'Checks a proof of an entry: a .tlog-proof, JSON, an OpenTimestamps file (.ots) or a merkleblock. It asks no node,\n' +
-        'unless you name one with --headers.\n\n' +
+      'Checks a proof of an entry: a .tlog-proof, JSON, an OpenTimestamps file (.ots) or a merkleblock. It also checks\n' +
+        'the folder that `history --prove` wrote. It asks no node, unless you name one with --headers.\n\n' +
         'Exit codes: 0 every proof holds; 1 one fails or is missing, and the message names the check that failed; 2 an option is\n' +
         'missing or wrong; 3 a node that you named with --headers cannot be reached.',
     )
     .argument(
       '<file...>',
-      'files with their .tlog-proof beside them, or a folder of such; or one proof, which - reads from standard input',
+      'files with their .tlog-proof beside them, or a folder of such; the folder of a history; or one proof, which - reads from standard input',
     )
     .option(
       '--members <file>',
       'the list of members, from `member export` or members.txt: enough of them must have signed',
     )
-    .option('--fingerprint <digits>', 'with a .tlog-proof: the fingerprint of the list, as the members confirmed it')
-    .option('--network <name>', 'with a .tlog-proof: name or genesis of the network that it has to be of')
+    .option(
+      '--fingerprint <digits>',
+      'with a .tlog-proof or a history: the fingerprint of the list, as the members confirmed it',
+    )
+    .option(
+      '--network <name>',
+      'with a .tlog-proof: name or genesis of the network that it has to be of; with a history: the genesis',
+    )
     .option(
       '--data <file>',
       'the stamped file, or a file with the entry: its text or its bytes (default for x.ots and x.<network>.ots: x)',
@@ -57,23 +64,30 @@ export function verifyCommand(terminal: Terminal): Command {
       'so many members (default: a quorum; for JSON more than half of the list)',
       wholeNumberArgument(1, 100_000),
     )
-    .option('--strict', 'with a .tlog-proof: reject a weak proof, such as one that only former members signed')
+    .option(
+      '--strict',
+      'with a .tlog-proof or a history: reject a weak proof, such as one that only former members signed',
+    )
     .option('--json', 'print the outcome as JSON')
     .addHelpText(
       'after',
-      '\nExamples:\n  minichain verify contract.pdf --members members.txt\n  minichain verify invoices/ --members members.txt --fingerprint "3f9a 07c2 ..."\n  minichain verify entry.proof.json\n  minichain verify contract.pdf.minichain.ots --headers http://localhost:8091\n  curl -s localhost:8091/headers?from=0 >headers.json && minichain verify entry.merkleblock --headers headers.json\n' +
+      '\nExamples:\n  minichain verify contract.pdf --members members.txt\n  minichain verify invoices/ --members members.txt --fingerprint "3f9a 07c2 ..."\n  minichain verify shipment-4711/ --members members.txt\n  minichain verify entry.proof.json\n  minichain verify contract.pdf.minichain.ots --headers http://localhost:8091\n  curl -s localhost:8091/headers?from=0 >headers.json && minichain verify entry.merkleblock --headers headers.json\n' +
         '\nA page of GET /headers has at most 2,000 headers: save the following ones too (?from=2000), and name all files.',
     )
     .action(async (paths: [string, ...string[]], given: GivenOptions) => {
       const options = await readOptions(given, terminal.stdin);
-      if (paths.length > 1 || isFolder(paths[0])) return verifyMany(paths, options, terminal);
+      const history = historyFolderOf(paths);
+      if (history === undefined && (paths.length > 1 || isFolder(paths[0])))
+        return verifyMany(paths, options, terminal);
       try {
-        await verifyOne(paths[0], options, terminal);
+        await (history === undefined
+          ? verifyOne(paths[0], options, terminal)
+          : verifyHistory(history, options, terminal));
       } catch (error) {
         if (!(error instanceof ProofError)) throw error;
         const { check, message } = error;
         if (options.json) terminal.stdout.write(`${JSON.stringify({ holds: false, check, reason: message })}\n`);
-        const hint = check === 'format' ? proofHint(paths[0], options) : '';
+        const hint = check === 'format' && history === undefined ? proofHint(paths[0], options) : '';
         throw new CliError(`not proven; check "${check}" failed: ${printable(message)}${hint}`, EXIT.failed);
       }
     });

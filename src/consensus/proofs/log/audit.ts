@@ -37,7 +37,7 @@ export function isAllProven({ rows }: Audit): boolean {
 }
 
 /** @throws ProofError `signers` if the proof is weak. */
-export function rejectWeak({ weakness }: TlogProven): void {
+export function rejectWeak({ weakness }: Pick<TlogProven, 'weakness'>): void {
   if (weakness === undefined) return;
   throw new ProofError('signers', `the proof is weak, which --strict rejects: ${WEAKNESSES[weakness]}`);
 }

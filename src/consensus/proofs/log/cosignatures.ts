@@ -1,18 +1,9 @@
 // Checks the signatures of a checkpoint against an export of the member list, or against a plain members.txt.
-import type { Hash } from '../../codec.js';
 import { quorumOf } from '../../finality.js';
-import {
-  fileKeysOfHistory,
-  fingerprintOfFile,
-  fingerprintOfHistory,
-  readExport,
-  readFingerprint,
-} from '../../membership/export.js';
-import { fileKeysOf, type FileKey } from '../../membership/member-file.js';
-import { gradeSignatures, gradeWithNeed, rosterOfFile, rosterOfHistory } from '../../membership/roster.js';
-import type { Grade, Roster, Signature, Weakness } from '../../membership/roster.js';
+import { gradeSignatures, gradeWithNeed } from '../../membership/roster.js';
+import type { Grade, Signature, Weakness } from '../../membership/roster.js';
 import { hasKey, type MemberKey, fingerprintOfKey } from '../../membership/version.js';
-import { membersOf, readSignerFile, type SignerLine } from '../allowed-signers.js';
+import { checkFingerprint, readMemberList, type MemberList } from '../member-list.js';
 import { isCosignedBy, isMislabelled, keyOf, keysNamedBy, type Checkpoint, type Cosignature } from './checkpoint.js';
 import { ProofError } from '../proof-error.js';
 import { textOf } from './sentence.js';
@@ -60,20 +51,12 @@ export interface Cosigned {
   }[];
 }
 
-interface MemberList {
-  readonly keys: readonly FileKey[];
-  readonly roster: Roster;
-  readonly fingerprint: string;
-  /** The lines for this network, including those of stolen keys. */
-  readonly lines: readonly SignerLine[];
-}
-
 type Checked =
   | ({ readonly kind: 'valid'; readonly name: string } & Signature)
   | { readonly kind: 'unknown' | 'stolen' | 'renamed' };
 
 /** They name nobody, because anybody can put any name on a signature that is not checked. */
-const NOT_COUNTED: Readonly<Record<Checked['kind'], string>> = {
+export const NOT_COUNTED: Readonly<Record<Checked['kind'], string>> = {
   valid: 'a signature is by a retired key',
   unknown: 'a signature is by a key that is not in the list',
   stolen: 'a signature is by a key that was declared stolen',
@@ -87,7 +70,7 @@ export function checkCosignatures(checkpoint: Checkpoint, options: CosignatureOp
   if (![undefined, network.name, network.genesis].includes(options.network)) {
     throw new ProofError('network', `${where}, not of ${options.network}`);
   }
-  const list = readList(options.members, network.genesis);
+  const list = readMemberList(options.members, network.genesis);
   const isPinned = options.fingerprint !== undefined;
   if (isPinned) checkFingerprint(list.fingerprint, options.fingerprint);
   refuseDamaged(checkpoint, list);
@@ -122,31 +105,6 @@ export function checkCosignatures(checkpoint: Checkpoint, options: CosignatureOp
   const { time: timeSeconds, needed, grade, weakness } = grading;
   const listed = list.keys.map((line) => ({ ...line, key: fingerprintOfKey(line.key) }));
   return { network, timeSeconds, needed, signed, notCounted, grade, weakness, fingerprint, isPinned, listed };
-}
-
-/** @throws ProofError `fingerprint` */
-function checkFingerprint(actual: string, pinned: string): void {
-  const wanted = readFingerprint(pinned);
-  if (wanted === actual) return;
-  throw new ProofError(
-    'fingerprint',
-    wanted === undefined
-      ? 'a fingerprint has 40 hex digits: copy all of it from `minichain member list`'
-      : `the list has the fingerprint ${actual}, not ${wanted}: ask a member for the list with that fingerprint`,
-  );
-}
-
-function readList(members: Uint8Array | string, genesis: Hash): MemberList {
-  const file = readSignerFile(members);
-  const withKeys = [...file.lines, ...file.stolen].filter(({ fingerprint }) => fingerprint !== undefined);
-  const lines = membersOf(withKeys, genesis).flatMap(({ keys }) => keys);
-  const history = readExport(members, genesis);
-  if (history !== undefined) {
-    const fingerprint = fingerprintOfHistory(history);
-    return { keys: fileKeysOfHistory(history), roster: rosterOfHistory(history), fingerprint, lines };
-  }
-  const keys = fileKeysOf(file, genesis);
-  return { keys, roster: rosterOfFile(keys), fingerprint: fingerprintOfFile(keys, genesis), lines };
 }
 
 /**

@@ -5,6 +5,8 @@ export interface Name {
   readonly name: string;
   /** Quote it even if it is a single word. */
   readonly isText?: boolean;
+  /** Replaces the usual length above which it is shortened. */
+  readonly maxChars?: number;
 }
 
 export type Sentence = readonly (string | Name)[];
@@ -40,7 +42,7 @@ export function textOf(sentence: Sentence): string {
     if (typeof part === 'string') return part;
     if (!part.isText && PLAIN_WORD.test(part.name)) return part.name;
     // Every kind of double quote is escaped, since a reader could take any of them for the end of the name.
-    return `"${visible(part.name.replaceAll(/["\\“”„‟″＂]/g, '\\$&'))}"`;
+    return `"${visible(part.name.replaceAll(/["\\“”„‟″＂]/g, '\\$&'), part.maxChars)}"`;
   });
   return parts.join('');
 }

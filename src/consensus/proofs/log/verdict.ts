@@ -6,7 +6,7 @@ import type { TlogProven } from './tlog-proof.js';
 
 const NUMBERS = ['no', 'one', 'two', 'three', 'four', 'five'];
 /** Honest clocks differ by less. */
-const CLOCK_TOLERANCE_SECONDS = 600;
+export const CLOCK_TOLERANCE_SECONDS = 600;
 
 export const ASK_MEMBERS = 'Ask the members yourself, not through whoever gave you these files.';
 
@@ -32,17 +32,24 @@ export function conditionOf(fingerprint: string): Sentence {
 
 /** Everything that makes a valid proof amber. */
 export function warningsOf(proof: TlogProven, fileName: string | undefined, nowSeconds: number): Sentence[] {
-  const names = [...new Set(proof.listed.map(({ name }) => name))];
   const early = proof.signed.filter(({ timeSeconds }) => timeSeconds > nowSeconds + CLOCK_TOLERANCE_SECONDS);
-  const quoted = (name: string): Sentence => [{ name, isText: true }];
   return [
     ...weaknessOf(proof),
     ...early.map(
       ({ name, timeSeconds }) =>
         say`The signature of ${memberName(name)} is dated in the future, ${momentInWords(timeSeconds)}: its clock or yours is wrong.`,
     ),
+    ...nameWarningsOf(proof, fileName),
+  ];
+}
+
+/** @param otherName of the file or key that the proof is about. */
+export function nameWarningsOf({ listed }: Pick<TlogProven, 'listed'>, otherName: string | undefined): Sentence[] {
+  const names = [...new Set(listed.map(({ name }) => name))];
+  const quoted = (name: string): Sentence => [{ name, isText: true }];
+  return [
     ...lookAlikes(names).map((group) => say`The member names ${listOf(group.map(quoted))} look alike, but differ.`),
-    ...[...names, fileName ?? '']
+    ...[...names, otherName ?? '']
       .filter(isDisguised)
       .map((name) => say`The name ${quoted(name)} has hidden or look-alike characters.`),
   ];
@@ -64,7 +71,11 @@ export function findingsOf(proof: TlogProven, fileName: string | undefined): [Se
   ];
 }
 
-export function signersOf({ signed }: TlogProven): Sentence {
+export function signersOf({
+  signed,
+}: {
+  readonly signed: readonly { readonly name: string; readonly isRetired: boolean }[];
+}): Sentence {
   return listOf(signed.map(({ name, isRetired }) => say`${memberName(name)}${isRetired ? ' (retired key)' : ''}`));
 }
 
@@ -75,7 +86,7 @@ export function datesOf({ validAfter, validBefore }: TlogProven['listed'][number
   return [...from, ...until].join(' ');
 }
 
-function weaknessOf({ weakness, listed }: TlogProven): Sentence[] {
+export function weaknessOf({ weakness, listed }: Pick<TlogProven, 'weakness' | 'listed'>): Sentence[] {
   if (weakness === undefined) return [];
   const dated = weakness === 'below-quorum' ? [] : listed.filter((key) => datesOf(key) !== '');
   return [

@@ -1,0 +1,40 @@
+// The files of a history's folder.
+import { TLOG_SUFFIX } from '../log/tlog-proof.js';
+
+export const STATEMENT_FILE = 'statement.json';
+export const HISTORY_FILE = 'history.jsonl';
+export const SIGNATURE_SUFFIX = '.sig';
+/** Well above the 8 MiB that members sign, so that a history which was saved as UTF-16 is still recognised. */
+export const MAX_HISTORY_FILE_BYTES = 32 * 1024 * 1024;
+
+const MAX_NAME_CHARS = 64;
+/** Windows reserves these names, whatever follows the dot. */
+const DEVICE = /^(?=(con|prn|aux|nul|com\d|lpt\d)(\.|$))/i;
+
+/** A document with a .tlog-proof may be called statement.json too. @param names of files, without their folders. */
+export function isHistoryFolder(names: readonly string[]): boolean {
+  const hasPart = names.includes(STATEMENT_FILE) || names.includes(HISTORY_FILE);
+  return hasPart && !names.some((name) => name.toLowerCase().endsWith(TLOG_SUFFIX));
+}
+
+/** macOS adds a `._` file for each file on some disks and in archives. */
+export function isSignatureName(name: string): boolean {
+  return name.endsWith(SIGNATURE_SUFFIX) && !name.startsWith('._');
+}
+
+export function isPartOfHistory(name: string): boolean {
+  return name === STATEMENT_FILE || name === HISTORY_FILE || isSignatureName(name);
+}
+
+/** A file name that is safe on all systems. @param taken names that it must differ from, even where case is ignored. */
+export function signatureFileName(member: string, taken: readonly string[]): string {
+  const safe =
+    member
+      .replaceAll(/^[.-]|[^\w.@-]/gu, '_')
+      .replace(DEVICE, '_')
+      .slice(0, MAX_NAME_CHARS) || '_';
+  for (let number = 1; ; number++) {
+    const name = `${safe}${number === 1 ? '' : `-${number}`}${SIGNATURE_SUFFIX}`;
+    if (!taken.some((other) => other.toLowerCase() === name.toLowerCase())) return name;
+  }
+}

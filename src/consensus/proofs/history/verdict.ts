@@ -1,0 +1,85 @@
+// What the proof of a history shows, and what it does not, in sentences.
+import { MAX_KEY_BYTES } from '../../history/keys.js';
+import type { HistoryQuery } from '../../history/query.js';
+import { listOf, momentInWords, say, type Sentence } from '../log/sentence.js';
+import { CLOCK_TOLERANCE_SECONDS, conditionOf, nameWarningsOf, signersOf, weaknessOf } from '../log/verdict.js';
+import type { HistoryProven } from './history-proof.js';
+
+/** Block times have 32 bits, but a statement can claim a time that no date can show. */
+const MAX_SECONDS = 2 ** 32;
+
+export interface HistoryVerdict {
+  /** Everything that makes a valid proof amber. */
+  readonly warnings: readonly Sentence[];
+  /** The first sentence has the query and the count. */
+  readonly findings: readonly [Sentence, ...Sentence[]];
+  /** What the proof does not show. */
+  readonly limits: readonly Sentence[];
+}
+
+export function historyVerdictOf(proof: HistoryProven, nowSeconds: number): HistoryVerdict {
+  return { warnings: warningsOf(proof, nowSeconds), findings: findingsOf(proof), limits: limitsOf(proof.query) };
+}
+
+/** The condition, and then the whole verdict. */
+export function historySentencesOf(proof: HistoryProven, nowSeconds: number): Sentence[] {
+  const { warnings, findings, limits } = historyVerdictOf(proof, nowSeconds);
+  return [...(proof.isPinned ? [] : [conditionOf(proof.fingerprint)]), ...warnings, ...findings, ...limits];
+}
+
+function warningsOf(proof: HistoryProven, nowSeconds: number): Sentence[] {
+  const isEarly = proof.time > nowSeconds + CLOCK_TOLERANCE_SECONDS;
+  return [
+    ...weaknessOf(proof),
+    ...(isEarly ? [say`The cut-off is dated in the future: the miner's clock or yours is wrong.`] : []),
+    ...nameWarningsOf(proof, proof.query.key),
+  ];
+}
+
+function findingsOf(proof: HistoryProven): [Sentence, ...Sentence[]] {
+  const { query, count, before, time, signed, needed, grade, notCounted, network, listVersion, hasVersions } = proof;
+  const entries = count === 1 ? '1 entry' : `${count.toLocaleString('en')} entries`;
+  const date = time > MAX_SECONDS ? 'after 2106' : momentInWords(time);
+  return [
+    count === 0
+      ? say`Up to the cut-off, the log has no entry${queryInWords(query)}. The empty history proves that absence.`
+      : say`The history is complete: up to the cut-off, the log has exactly ${entries}${queryInWords(query)}.`,
+    say`The cut-off is position ${before.index} in block ${before.height}, which its miner dated ${date}.`,
+    signed.length === 1
+      ? say`Only ${signersOf(proof)} vouches for this.`
+      : say`${signersOf(proof)} signed this. It is wrong only if ${needed} of them lied or had a faulty index.`,
+    ...(grade === 'earlier' ? [say`They are a quorum of an earlier list of members.`] : []),
+    say`The network has the genesis ${network.genesis}.`,
+    hasVersions
+      ? say`Version ${listVersion} of its member list was in force.`
+      : say`A plain list cannot confirm that version ${listVersion} of the member list was in force, and may fit several networks: prefer a file from \`minichain member export\`.`,
+    ...[...new Set(notCounted)].map((reason) => say`Not counted: ${reason}.`),
+  ];
+}
+
+/** With a leading space. The key is never shortened, because two keys may differ anywhere. */
+function queryInWords({ key, authors, since, until }: HistoryQuery): Sentence {
+  const parts = [
+    key !== undefined && say` under the key ${{ name: key, isText: true, maxChars: 2 * MAX_KEY_BYTES }}`,
+    authors !== undefined &&
+      say` signed by ${authors.length > 1 ? 'one of ' : ''}${listOf(authors.map((author) => [author]))}`,
+    since !== undefined && say` from ${momentInWords(since)}`,
+    until !== undefined && say` before ${momentInWords(until)}`,
+  ];
+  return parts.flatMap((part) => part || []);
+}
+
+function limitsOf({ authors, since, until }: HistoryQuery): Sentence[] {
+  return [
+    say`It does not show events that were never posted, or that do not match the query exactly.`,
+    ...(authors === undefined
+      ? [
+          say`It does not show who may write under a key: anybody who can post may use any key, so check the author of each entry.`,
+        ]
+      : []),
+    say`It does not show anything after the cut-off.`,
+    ...((since ?? until) === undefined
+      ? []
+      : [say`It does not show when events happened: the time range uses block times, which are the miner's claim.`]),
+  ];
+}

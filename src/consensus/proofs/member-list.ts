@@ -1,0 +1,62 @@
+// The member list that an auditor checks proofs against: an export, or a plain members.txt.
+import type { Hash } from '../codec.js';
+import {
+  fileKeysOfHistory,
+  fingerprintOfFile,
+  fingerprintOfHistory,
+  readExport,
+  readFingerprint,
+} from '../membership/export.js';
+import { fileKeysOf, type FileKey } from '../membership/member-file.js';
+import { rosterOfFile, rosterOfHistory, type Roster } from '../membership/roster.js';
+import type { Version } from '../membership/version.js';
+import { membersOf, readSignerFile, type SignerLine } from './allowed-signers.js';
+import { ProofError } from './proof-error.js';
+
+export interface MemberList {
+  readonly keys: readonly FileKey[];
+  readonly roster: Roster;
+  readonly fingerprint: string;
+  /** The lines for this network, including those of stolen keys. */
+  readonly lines: readonly SignerLine[];
+  /** From version 1 on; undefined for a plain members.txt. */
+  readonly versions: readonly Version[] | undefined;
+}
+
+/** @throws ProofError `signers` if the file is invalid, `network` if it is the export of another network. */
+export function readMemberList(members: Uint8Array | string, genesis: Hash): MemberList {
+  const file = readSignerFile(members);
+  const withKeys = [...file.lines, ...file.stolen].filter(({ fingerprint }) => fingerprint !== undefined);
+  const lines = membersOf(withKeys, genesis).flatMap(({ keys }) => keys);
+  const history = readExport(members, genesis);
+  if (history !== undefined) {
+    const fingerprint = fingerprintOfHistory(history);
+    return {
+      keys: fileKeysOfHistory(history),
+      roster: rosterOfHistory(history),
+      fingerprint,
+      lines,
+      versions: history.slice(1),
+    };
+  }
+  const keys = fileKeysOf(file, genesis);
+  return {
+    keys,
+    roster: rosterOfFile(keys),
+    fingerprint: fingerprintOfFile(keys, genesis),
+    lines,
+    versions: undefined,
+  };
+}
+
+/** @throws ProofError `fingerprint` */
+export function checkFingerprint(actual: string, pinned: string): void {
+  const wanted = readFingerprint(pinned);
+  if (wanted === actual) return;
+  throw new ProofError(
+    'fingerprint',
+    wanted === undefined
+      ? 'a fingerprint has 40 hex digits: copy all of it from `minichain member list`'
+      : `the list has the fingerprint ${actual}, not ${wanted}: ask a member for the list with that fingerprint`,
+  );
+}

@@ -1,0 +1,89 @@
+// The result for a history on verify.html: the verdict, the entries and the member list.
+import type { JSX } from 'preact';
+import type { HistoryEntry } from '../../consensus/history/line.js';
+import { historySentencesOf, historyVerdictOf } from '../../consensus/proofs/history/verdict.js';
+import { momentInWords, say, textOf, visible, type Sentence } from '../../consensus/proofs/log/sentence.js';
+import { conditionOf } from '../../consensus/proofs/log/verdict.js';
+import type { HistoryResult } from './check-histories.js';
+import { Condition, ListedKeys, MARKS, Name, Words } from './report.js';
+
+const MAX_SHOWN_ENTRIES = 200;
+const MAX_SHOWN_CHARS = 1_000;
+
+export function HistoryReport({ result, nowSeconds }: { result: HistoryResult; nowSeconds: number }): JSX.Element {
+  if (result.kind !== 'proven') {
+    return (
+      <section class={result.kind === 'failed' ? 'bad' : 'open'} role="status">
+        <h2>
+          {result.kind === 'failed' && MARKS.bad}
+          <Words sentences={[notProven(result)]} />
+        </h2>
+        <p>{problemOf(result)}</p>
+      </section>
+    );
+  }
+  const { proven, folder } = result;
+  const { warnings, findings, limits } = historyVerdictOf(proven, nowSeconds);
+  const [heading, ...rest] = [...warnings, ...findings];
+  const plainTone = proven.isPinned ? 'good' : 'open';
+  const tone = warnings.length > 0 ? 'weak' : plainTone;
+  return (
+    <>
+      <section class={tone} role="status">
+        {!proven.isPinned && <Condition sentences={[conditionOf(proven.fingerprint)]} />}
+        <h2>
+          {MARKS[tone]}
+          <Words sentences={heading === undefined ? [] : [heading]} />
+        </h2>
+        <p>
+          <Words sentences={rest} />
+        </p>
+        <p>
+          <Words sentences={limits} />
+        </p>
+      </section>
+      {proven.count > 0 && <Entries entries={proven.entries} path={`${folder}history.jsonl`} />}
+      <h3>The member list</h3>
+      <ListedKeys list={proven} noteOf={(key) => proven.signed.some((signer) => signer.key === key) && 'signed'} />
+    </>
+  );
+}
+
+/** For the saved report. */
+export function historyReportLines(result: HistoryResult, nowSeconds: number): string[] {
+  if (result.kind !== 'proven') return [textOf(notProven(result)), problemOf(result), ''];
+  const file = say`${{ name: `${result.folder}history.jsonl` }} has the SHA-256 ${result.proven.sha256}.`;
+  const list = say`The member list has the fingerprint ${result.proven.fingerprint}.`;
+  return [...[...historySentencesOf(result.proven, nowSeconds), file, list].map(textOf), ''];
+}
+
+function notProven({ folder }: HistoryResult): Sentence {
+  return folder === '' ? say`Not proven: the history` : say`Not proven: the history in ${{ name: folder }}`;
+}
+
+function problemOf(result: Exclude<HistoryResult, { kind: 'proven' }>): string {
+  if (result.kind === 'incomplete') return `Now add ${result.missing}.`;
+  return `The check "${result.error.check}" failed: ${visible(result.error.message, Infinity)}.`;
+}
+
+function Entries({ entries, path }: { entries: readonly HistoryEntry[]; path: string }): JSX.Element {
+  return (
+    <>
+      <h3>
+        {entries.length > MAX_SHOWN_ENTRIES ? `The first ${MAX_SHOWN_ENTRIES} entries` : 'The entries'} of{' '}
+        <Name text={path} />
+      </h3>
+      <ol>
+        {entries.slice(0, MAX_SHOWN_ENTRIES).map(({ id, height, time, author, data }) => (
+          <li key={id}>
+            <Name text={data} maxChars={MAX_SHOWN_CHARS} />
+            <br />
+            <small>
+              Block {height}, {momentInWords(time)}; {author === null ? 'unsigned' : `signed by ${visible(author)}`}
+            </small>
+          </li>
+        ))}
+      </ol>
+    </>
+  );
+}

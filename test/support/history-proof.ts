@@ -1,0 +1,59 @@
+import { sha256 } from '../../src/consensus/hash.js';
+import { historyLine } from '../../src/consensus/history/line.js';
+import { statementText, type HistoryStatement } from '../../src/consensus/history/statement.js';
+import { GENESIS } from './member-history.js';
+import { armourOf, testKey } from './signing.js';
+
+export interface SignedHistory {
+  readonly statement: string;
+  readonly history: string;
+  readonly signatures: { member: string; signature: string }[];
+}
+
+interface Choices extends Partial<HistoryStatement> {
+  readonly events?: readonly string[];
+  readonly genesis?: string;
+}
+
+/** A history whose statement the test keys of these names have signed. */
+export function signedHistory(
+  signers: readonly string[],
+  { events = ['packed', 'left Zürich', 'delivered'], genesis = GENESIS, ...fields }: Choices = {},
+): SignedHistory {
+  const query = fields.query ?? { key: 'shipment/4711' };
+  const history = events
+    .map((event, at) =>
+      historyLine({
+        height: at + 1,
+        index: 1,
+        time: 900,
+        id: String(at).repeat(64),
+        author: null,
+        data: JSON.stringify({ key: query.key, event }),
+      }),
+    )
+    .join('');
+  const statement = statementText({
+    requestId: 'cd'.repeat(32),
+    query,
+    before: { height: 9, index: 2 },
+    time: 1_000,
+    listVersion: 1,
+    count: events.length,
+    sha256: sha256(Buffer.from(history)).toString('hex'),
+    ...fields,
+  });
+  return {
+    statement,
+    history,
+    signatures: signers.map((member) => ({ member, signature: armourOf(statement, genesis, testKey(member)) })),
+  };
+}
+
+/** Ways to falsify a history of three lines or more. */
+export const TAMPERINGS: Readonly<Record<string, (history: string) => string>> = {
+  removed: (history) => history.replace(/^.*\n/, ''),
+  added: (history) => history.replace(/^.*\n/, '$&$&'),
+  reordered: (history) => history.replace(/^(.*\n)(.*\n)/, '$2$1'),
+  changed: (history) => history.replace('packed', 'broken'),
+};
