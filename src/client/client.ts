@@ -43,6 +43,7 @@ export { signEntry, type SigningKey } from './sign-entry.js';
 export { trustHeaders, verifyMerkleBlock, verifyOtsProof, verifyProof, type ProofChecks } from './verify.js';
 export { describeTlogProof, verifyTlogProof, type TlogChecks } from './verify.js';
 export { describeHistoryProof, verifyHistoryProof, type HistoryProofParts } from './verify.js';
+export type { HistoryProof } from './answers.js';
 export type { HistoryProven } from '../consensus/proofs/history/history-proof.js';
 export type { Confirmed, WaitOptions } from './wait-for.js';
 

@@ -7,6 +7,7 @@ import type {
   EntrySafety,
   Forks,
   HeaderPage,
+  HistoryProof,
   LiftedBans,
   Members,
   MempoolPage,
@@ -45,6 +46,7 @@ import {
   type PreparedEntries,
   type PreparedEntry,
 } from './prepare-entry.js';
+import { requestHistoryProof, type ProofRoutes } from './prove-history.js';
 import { receiptOf } from './receipt.js';
 import { retry, type RetryOptions } from './retry.js';
 import { queryText, requestOf, type AnswerOf, type InputOf, type QueryOf, type Route } from './routes.js';
@@ -320,6 +322,24 @@ export class MinichainClient {
   /** The entries with a key, by authors or in a time range, oldest first, for `for await`. @throws as readHistory. */
   history(query: HistoryQuery, options: HistoryOptions = {}): AsyncGenerator<HistoryItem, void, void> {
     return readHistory(this.#http, query, options);
+  }
+
+  /**
+   * Asks the members to sign that the history of a query is complete, for verifyHistoryProof. The query becomes a permanent, public entry.
+   * @param options with `timeoutMs` for the members' signatures, by default 60 s. @throws as requestHistoryProof.
+   */
+  proveHistory(query: HistoryQuery, options: Partial<RetryOptions> = {}): Promise<HistoryProof> {
+    const routes: ProofRoutes = {
+      post: ({ authors, ...rest }, timeoutMs, request) =>
+        this.#ask(
+          'POST /history/proofs',
+          { query: { timeoutMs }, body: { ...rest, authors: authors && [...authors] } },
+          request,
+        ),
+      get: (id, timeoutMs, request) =>
+        this.#ask('GET /history/proofs/:id', { params: { id }, query: { timeoutMs } }, request),
+    };
+    return requestHistoryProof(routes, query, options);
   }
 
   /** A proof that the entry is in the chain, for verifyProof. 409 `entry-pending` while it is in no block. */

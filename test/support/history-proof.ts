@@ -1,3 +1,5 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { sha256 } from '../../src/consensus/hash.js';
 import { historyLine } from '../../src/consensus/history/line.js';
 import { statementText, type HistoryStatement } from '../../src/consensus/history/statement.js';
@@ -48,6 +50,15 @@ export function signedHistory(
     history,
     signatures: signers.map((member) => ({ member, signature: armourOf(statement, genesis, testKey(member)) })),
   };
+}
+
+/** Writes the folder as `minichain history --prove` does. @returns its path. */
+export function writeHistoryFolder(folder: string, { statement, history, signatures }: SignedHistory): string {
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, 'statement.json'), statement);
+  writeFileSync(join(folder, 'history.jsonl'), history);
+  for (const [at, { signature }] of signatures.entries()) writeFileSync(join(folder, `${at}.sig`), signature);
+  return folder;
 }
 
 /** Ways to falsify a history of three lines or more. */

@@ -1,7 +1,13 @@
 import { Option, type Command } from 'commander';
 import type { MinichainError } from '../../../client/minichain-error.js';
 import { canonicalQuery, problemOfQuery, type HistoryQuery } from '../../../consensus/history/query.js';
-import { clientCommand, clientOf, wholeNumberArgument, type ClientOptions } from '../../ask/client-command.js';
+import {
+  clientCommand,
+  clientOf,
+  wholeNumberArgument,
+  type ClientOptions,
+  directoryArgument,
+} from '../../ask/client-command.js';
 import { reasonOf, type NodeClient } from '../../ask/node-client.js';
 import { CliError, EXIT } from '../../exit.js';
 import { untilStopped } from '../../live/until-stopped.js';
@@ -9,6 +15,7 @@ import { printable, wrapped } from '../../output/format.js';
 import { widthOf, type Terminal } from '../../output/terminal.js';
 import { fingerprintsOf, memberKeys, type NamedKey } from './authors.js';
 import { csvFormat, jsonLinesFormat, tableFormat, type Format } from './formats.js';
+import { proveHistory } from './prove.js';
 import { timeArgument, utcTime } from './time-argument.js';
 
 const MAX_LIMIT = 1_000_000_000;
@@ -22,6 +29,8 @@ interface Options extends ClientOptions {
   readonly final?: boolean;
   readonly limit?: number;
   readonly csv?: boolean;
+  readonly prove?: string;
+  readonly timeout?: number;
 }
 
 interface Listing {
@@ -47,21 +56,39 @@ export function historyCommand(terminal: Terminal): Command {
     .option('--follow', 'keep printing new entries until Ctrl-C')
     .option('--limit <n>', 'stop after this many entries', wholeNumberArgument(1, MAX_LIMIT))
     .addOption(new Option('--csv', 'print CSV that is safe to open in a spreadsheet').conflicts('json'))
+    .addOption(
+      new Option(
+        '--prove <folder>',
+        "write the history into a new folder, with the members' signatures that it is complete; the query becomes permanently public",
+      )
+        .argParser(directoryArgument)
+        .conflicts(['follow', 'limit', 'csv']),
+    )
+    .option(
+      '--timeout <seconds>',
+      'how long --prove waits for the members (default: 60)',
+      wholeNumberArgument(1, 86_400),
+    )
     .addHelpText(
       'after',
       '\nTimes are block times, in UTC unless they name a zone: 2026-03-01 (at 00:00),\n' +
         '"2026-03-01 14:30", 2026-03-01T14:30+01:00, today, yesterday, 90m, 2h or 7d.\n' +
-        'Exit code 1: no entry matches.\n\n' +
+        'Exit code 1: no entry matches. With --prove, an empty history is a success.\n\n' +
         'Examples:\n  minichain history shipment/4711\n  minichain history shipment/4711 --follow --final --json\n' +
+        '  minichain history shipment/4711 --prove shipment-4711\n' +
         '  minichain history --author acme --since 2026-03-01 --csv > acme.csv',
     )
     .action(async (key: string | undefined, options: Options) => {
       if (key === undefined && options.author === undefined) {
         throw new CliError('name a key, or an author with --author', EXIT.usage);
       }
+      if (options.prove === '') throw new CliError('--prove takes the name of a new folder', EXIT.usage);
+      if (options.timeout !== undefined && options.prove === undefined)
+        throw new CliError('--timeout goes with --prove', EXIT.usage);
       const client = clientOf(options, terminal);
       const members = await memberKeys(client);
       const query = await queryOf(key, options, members, terminal);
+      if (options.prove !== undefined) return proveHistory(client, query, options.prove, terminal, options);
       const listing = { client, query, format: formatOf(options, members, terminal), options, terminal };
       // Only a follower ends successfully on Ctrl-C: an interrupted export is incomplete.
       await (options.follow ? untilStopped((signal) => list(listing, signal)) : list(listing));

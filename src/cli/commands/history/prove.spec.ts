@@ -1,0 +1,69 @@
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { ID, run, serve, type Reply } from '../../../../test/support/cli-rig.js';
+import { signedHistory, type SignedHistory } from '../../../../test/support/history-proof.js';
+import { historyOf } from '../../../../test/support/member-history.js';
+import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
+import { writeExport } from '../../../consensus/membership/export.js';
+
+const SIGNERS = ['acme', 'bolt'];
+const PROOF = signedHistory(SIGNERS);
+const PENDING: Reply = { status: 202, body: { id: ID, detail: 'bolt has not signed' } };
+
+const replyOf = (proof: SignedHistory): Reply => ({
+  body: { id: ID, ...proof, dissenters: ['corp'], missing: ['dora'] },
+});
+
+/** The node is not ready at first, and then gives this reply. */
+async function prove(
+  folder: string,
+  reply: Reply,
+  ...options: string[]
+): Promise<Awaited<ReturnType<typeof run>> & { posts: number }> {
+  let posts = 0;
+  const url = await serve({
+    'GET /members': () => ({ body: { members: [] } }),
+    'GET /members/export': () => ({ body: writeExport(historyOf([[...SIGNERS, 'corp']])) }),
+    'POST /history/proofs': () => {
+      posts++;
+      return PENDING;
+    },
+    [`GET /history/proofs/${ID}`]: () => reply,
+  });
+  return { ...(await run(['history', 'shipment/4711', '--prove', folder, '--url', url, ...options])), posts };
+}
+
+it.each(['new', 'empty'])('fills a folder that is %s, and names dissenters and missing members', async (kind) => {
+  const folder = join(temporaryDirectory(), 'proof');
+  if (kind === 'empty') mkdirSync(folder);
+  const { code, out, err, posts } = await prove(folder, replyOf(PROOF));
+  expect(err).toMatch(/permanent entry[^]*corp signed a different history/);
+  expect(out).toContain('No signature had arrived from dora');
+  expect([code, posts]).toEqual([0, 1]);
+  expect(readdirSync(folder)).toEqual(['acme.sig', 'bolt.sig', 'history.jsonl', 'statement.json']);
+});
+
+it.each(['.', 'earlier', 'absent/proof', 'earlier/proof', 'x'.repeat(300)])(
+  'posts nothing if the folder cannot be written (%#)',
+  async (name) => {
+    const directory = temporaryDirectory();
+    writeFileSync(join(directory, 'earlier'), '');
+    expect(await prove(join(directory, name), replyOf(PROOF))).toMatchObject({ code: 2, posts: 0 });
+    expect(readdirSync(directory)).toEqual(['earlier']);
+  },
+);
+
+it.each<[string, Reply]>([
+  ['another query', replyOf(signedHistory(SIGNERS, { query: { key: 'shipment/4711', until: 5 } }))],
+  ['another request', replyOf(signedHistory(SIGNERS, { requestId: 'ef'.repeat(32) }))],
+  ['does not match the statement', replyOf({ ...PROOF, history: '' })],
+  ['too few members', replyOf(signedHistory(['acme']))],
+  ['not the proof of a history', { body: { id: ID } }],
+  ['not signed in time: bolt has not signed', PENDING],
+])('writes nothing after the failure "%s"', async (reason, reply) => {
+  const directory = temporaryDirectory();
+  const { code, err } = await prove(join(directory, 'proof'), reply, '--timeout', '1');
+  expect(err).toContain(reason);
+  expect([code, readdirSync(directory)]).toEqual([1, []]);
+});

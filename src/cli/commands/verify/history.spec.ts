@@ -1,0 +1,51 @@
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { run } from '../../../../test/support/cli-rig.js';
+import { signedHistory, writeHistoryFolder } from '../../../../test/support/history-proof.js';
+import { historyOf } from '../../../../test/support/member-history.js';
+import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
+import { proofSignedAt } from '../../../../test/support/tlog.js';
+import { writeExport } from '../../../consensus/membership/export.js';
+
+function prepare(signers = ['acme', 'bolt']): { folder: string; members: string[] } {
+  const directory = temporaryDirectory();
+  const list = join(directory, 'auditor.txt');
+  writeFileSync(list, writeExport(historyOf([['acme', 'bolt', 'corp']])));
+  return { folder: writeHistoryFolder(join(directory, 'proof'), signedHistory(signers)), members: ['--members', list] };
+}
+
+it.each([[['']], [['statement.json']], [['history.jsonl']], [['0.sig', 'history.jsonl']]])(
+  'checks the history given as %j',
+  async (names) => {
+    const { folder, members } = prepare();
+    writeFileSync(join(folder, 'notes.txt'), '');
+    const { code, out } = await run(['verify', ...names.map((name) => join(folder, name)), ...members]);
+    expect(code).toBe(0);
+    expect(out).toMatch(/^This holds only if[^]*exactly 3 entries[^]*Not part of the proof: notes.txt/);
+  },
+);
+
+it('has the options and exit codes of other proofs', async () => {
+  const { folder, members } = prepare(['acme']);
+  const json = async (...options: string[]): Promise<unknown> => {
+    const { code, out } = await run(['verify', folder, ...members, '--json', ...options]);
+    return { code, ...(JSON.parse(out) as object) };
+  };
+  expect(await json()).toMatchObject({ code: 1, holds: false, check: 'signers' });
+  expect(await json('--need', '1')).toMatchObject({ code: 0, holds: true, form: 'history', grade: 'weak', count: 3 });
+  expect(await json('--need', '1', '--strict')).toMatchObject({ code: 1, check: 'signers' });
+  expect((await run(['verify', folder])).code).toBe(2);
+  expect((await run(['verify', folder, prepare().folder, ...members])).code).toBe(2);
+  rmSync(join(folder, 'history.jsonl'));
+  expect(await json()).toMatchObject({ code: 1, reason: 'the folder has no file history.jsonl' });
+});
+
+it('still checks a stamped document that is called statement.json', async () => {
+  const folder = temporaryDirectory();
+  writeFileSync(join(folder, 'statement.json'), 'balance');
+  writeFileSync(join(folder, 'statement.json.tlog-proof'), proofSignedAt({ acme: 3_000, bolt: 3_000 }, 'balance'));
+  const { members } = prepare();
+  for (const path of [folder, join(folder, 'statement.json')])
+    expect((await run(['verify', path, ...members])).code).toBe(0);
+});

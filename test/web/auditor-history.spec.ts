@@ -1,0 +1,75 @@
+import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { fingerprintOfHistory, writeExport } from '../../src/consensus/membership/export.js';
+import { ClusterProcess } from '../support/cluster-process.js';
+import { TAMPERINGS, signedHistory, writeHistoryFolder } from '../support/history-proof.js';
+import { historyOf } from '../support/member-history.js';
+import { needOf } from '../support/programs.js';
+import { runShipments, tamperedCopy } from '../support/shipments.js';
+import { temporaryDirectory } from '../support/temp-dir.js';
+import { seriousFaults } from './axe.js';
+import { openBrowser } from './browser.js';
+
+const ssh = needOf('ssh-keygen');
+let browser: Browser;
+
+beforeAll(async () => {
+  browser = await openBrowser();
+});
+afterAll(() => browser.close());
+
+async function open(): Promise<Page> {
+  const page = await browser.newPage({ offline: true, bypassCSP: true });
+  await page.goto(pathToFileURL(resolve('dist/auditor/verify.html')).href);
+  return page;
+}
+
+it.skipIf(ssh.isMissing)(
+  `verify.html accepts the shipments example, and no falsified copy${ssh.note}`,
+  { timeout: 180_000 },
+  async () => {
+    const cluster = await ClusterProcess.startTemporary(['--members']);
+    const { folder, members } = await runShipments(cluster, join(temporaryDirectory(), 'audit')).finally(() =>
+      cluster.stop(),
+    );
+    const page = await open();
+    const choose = async (path: string): Promise<void> => {
+      await page.getByLabel('Choose a folder').setInputFiles(path);
+      await page.getByText('Now add the member list.').waitFor();
+      await page.getByLabel('Choose the files').setInputFiles(members);
+    };
+    await choose(folder);
+    await page.getByRole('heading', { name: /exactly 4 entries under the key shipment\/4711/ }).waitFor();
+    expect(await page.locator('ol').innerText()).toContain('too warm');
+    for (const tamper of Object.values(TAMPERINGS)) {
+      await page.getByRole('button', { name: 'Start again' }).click();
+      await choose(tamperedCopy(folder, 'history.jsonl', tamper));
+      await page.locator('section.bad').getByText('is not the history that the statement describes').waitFor();
+    }
+  },
+);
+
+it('verify.html asks for missing files, shows a key as text, and saves the verdict', async () => {
+  const history = historyOf([['acme', 'bolt', 'corp']]);
+  const key = `<b>4711</b>\u202e${'x'.repeat(230)}`;
+  const shown = key.replace('\u202e', '\\u{202e}');
+  const folder = writeHistoryFolder(temporaryDirectory(), signedHistory(['acme', 'bolt'], { query: { key } }));
+  writeFileSync(join(folder, 'members.txt'), writeExport(history));
+  const page = await open();
+  await page.setViewportSize({ width: 360, height: 700 });
+  const add = (names: string[]): Promise<void> =>
+    page.getByLabel('Choose the files').setInputFiles(names.map((name) => join(folder, name)));
+  await add(['members.txt', 'statement.json']);
+  await page.getByText('Now add history.jsonl.').waitFor();
+  await add(readdirSync(folder));
+  await page.getByLabel('Fingerprint').fill(fingerprintOfHistory(history));
+  await page.getByText('It has the fingerprint that you entered').waitFor();
+  expect(await page.locator('section.weak').innerText()).toContain(shown);
+  expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(360);
+  expect(await seriousFaults(page)).toEqual([]);
+  const [download] = await Promise.all([page.waitForEvent('download'), page.getByText('Save the report').click()]);
+  expect(readFileSync(await download.path(), 'utf8')).toContain(`under the key "${shown}"`);
+});
