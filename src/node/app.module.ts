@@ -1,6 +1,7 @@
 import { Module } from '@nestjs/common';
 import { ChainModule } from './chain/chain.module.js';
 import { EventsModule } from './events/events.module.js';
+import { HistoryProofsModule } from './history-proofs/history-proofs.module.js';
 import { HistoryModule } from './history/history.module.js';
 import { LogModule } from './log/log.module.js';
 import { MembersModule } from './members/members.module.js';
@@ -20,6 +21,7 @@ const modules = [
   MembersModule,
   LogModule,
   WaitingModule,
+  HistoryProofsModule,
   MinerModule,
   PeersModule,
   ProofsModule,
