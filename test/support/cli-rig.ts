@@ -119,7 +119,8 @@ export async function serve(routes: Record<string, Route>, ports: readonly numbe
   const own = createServer((request, response) => void answer(request, response));
   async function answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const body = await text(request);
-    const name = `${request.method} ${request.url}`;
+    // How long a request may be held depends on the clock.
+    const name = `${request.method} ${request.url}`.replace(/\?timeoutMs=\d+$/, '');
     const route = routes[name] ?? routes[name.replace(/[0-9a-f]{64}/, ':id')];
     const reply = route?.(body, request) ?? (name.includes('?wait=') ? CANNOT_WAIT : notFound(request));
     response.writeHead(reply.status ?? 200, { 'content-type': 'application/json', ...reply.headers });

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { MinichainClient } from '../../src/client/client.js';
 import { writeExport } from '../../src/consensus/membership/export.js';
 import { ClusterProcess } from '../support/cluster-process.js';
+import { signedHistory } from '../support/history-proof.js';
 import { historyOf } from '../support/member-history.js';
 import { proofSignedAt } from '../support/tlog.js';
 import { waitFor } from '../support/wait.js';
@@ -79,4 +80,14 @@ it('a weak proof is amber, and a node without an export says what to do', async 
     await page.getByRole('alert').getByText(sentence).waitFor();
   }
   await page.context().close();
+});
+
+it('a file of a history is referred to verify.html', async () => {
+  const { statement, history } = signedHistory([]);
+  for (const text of [statement, history]) {
+    const { page } = await visit(browser, node, { path: '#/proof/file' });
+    await choose(page, text);
+    await page.getByRole('alert').getByText('Check the whole folder with verify.html').waitFor();
+    await page.context().close();
+  }
 });

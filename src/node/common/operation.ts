@@ -76,8 +76,23 @@ export function operationOf(request: FastifyRequest): Operation | undefined {
 }
 
 function declare(effect: Operation['effect'], declared: Declared): MethodDecorator {
-  const { query, repeatableParameters = [], isRateLimited = true, isUrgent = false, isStream = false, isGuarded = false } = declared;
+  const {
+    query,
+    repeatableParameters = [],
+    isRateLimited = true,
+    isUrgent = false,
+    isStream = false,
+    isGuarded = false,
+  } = declared;
   const queryParameters = Object.keys(query?.shape ?? {});
-  const operation: Operation = { effect, queryParameters, repeatableParameters, isRateLimited, isUrgent, isStream, isGuarded };
+  const operation: Operation = {
+    effect,
+    queryParameters,
+    repeatableParameters,
+    isRateLimited,
+    isUrgent,
+    isStream,
+    isGuarded,
+  };
   return RouteConfig({ operation });
 }

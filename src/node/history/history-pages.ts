@@ -105,7 +105,13 @@ export class HistoryPages {
     const fork = activeAncestor(this.chain, block);
     if (fork === block) return { height: block.height, index };
     const detail = `a reorganisation has undone block ${block.height} of the cursor: discard the entries above height ${fork.height}, and continue with \`resume\` as \`after\``;
-    throw new HttpProblem(409, 'cursor-undone', detail, {}, { forkHeight: fork.height, resume: cursorAfterBlock(fork.hash) });
+    throw new HttpProblem(
+      409,
+      'cursor-undone',
+      detail,
+      {},
+      { forkHeight: fork.height, resume: cursorAfterBlock(fork.hash) },
+    );
   }
 }
 

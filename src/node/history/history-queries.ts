@@ -118,7 +118,7 @@ export class HistoryQueries {
   /** The lowest height whose time is at least `seconds`; one above the tip if there is none. */
   #firstHeightAt(seconds: number): number {
     let low = 0;
-    for (let high = this.chain.tip.height + 1; low < high; ) {
+    for (let high = this.chain.tip.height + 1; low < high;) {
       const middle = (low + high) >>> 1;
       if (this.timeAt(middle) < seconds) low = middle + 1;
       else high = middle;

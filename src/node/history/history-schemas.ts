@@ -9,7 +9,11 @@ import { readCursor } from './cursor.js';
 export const DEFAULT_LIMIT = 100;
 const MAX_LIMIT = 1_000;
 /** A time of day needs its zone, or the result would depend on the node's. */
-const isoTime = z.union([z.iso.date(), z.iso.datetime({ offset: true }), z.iso.datetime({ offset: true, precision: -1 })]);
+const isoTime = z.union([
+  z.iso.date(),
+  z.iso.datetime({ offset: true }),
+  z.iso.datetime({ offset: true, precision: -1 }),
+]);
 
 /** A query parameter that `read` converts, or refuses by returning undefined. */
 function parsedText<T>(what: string, description: string, read: (text: string) => T | undefined) {

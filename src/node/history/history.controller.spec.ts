@@ -33,7 +33,9 @@ describe('GET /history', () => {
     const first: HistoryPage = (await app.get(`/history${query}&limit=1`)).json;
     const { hash, time } = app.node.app.get(ChainService).tip;
     expect(first).toMatchObject({ indexedHeight: 1, height: 1, cursor: first.next });
-    expect(first.entries).toMatchObject([{ height: 1, index: 1, time, author: null, data: texts[0], block: hash, final: null }]);
+    expect(first.entries).toMatchObject([
+      { height: 1, index: 1, time, author: null, data: texts[0], block: hash, final: null },
+    ]);
     const second: HistoryPage = (await app.get(`/history${query}&limit=1&after=${first.next}`)).json;
     expect(second).toMatchObject({ entries: [{ index: 4 }], next: null });
 
@@ -46,7 +48,10 @@ describe('GET /history', () => {
     const app = await start();
     const genesis = app.node.app.get(ChainService).genesis.hash;
     const names = ['alice', 'bob', 'carol'];
-    await confirm(app, names.map((name) => ({ data: name, signature: armourOf(name, genesis, testKey(name)) })));
+    await confirm(
+      app,
+      names.map((name) => ({ data: name, signature: armourOf(name, genesis, testKey(name)) })),
+    );
     const author = ['carol', 'alice'].map((name) => fingerprintOf(testKey(name).publicKey));
     expect(await textsOf(app, queryText({ author }))).toEqual(['alice', 'carol']);
     expect(await textsOf(app, queryText({ author: author[0] }))).toEqual(['carol']);
@@ -80,7 +85,11 @@ describe('GET /history', () => {
       ['?limit=1001', 'from 1 to 1000'],
     ] as const) {
       const { status, json } = await app.get(`/history${query}`);
-      expect({ query, status, detail: json.detail }).toEqual({ query, status: 400, detail: expect.stringContaining(detail) });
+      expect({ query, status, detail: json.detail }).toEqual({
+        query,
+        status: 400,
+        detail: expect.stringContaining(detail),
+      });
     }
   });
 

@@ -66,7 +66,9 @@ export class HistoryStore {
 function prepareStatements(database: Database) {
   return {
     progress: database.prepare<[], { id: number; hash: Buffer }>('SELECT block_id AS id, hash FROM history_progress'),
-    setProgress: database.prepare<[number, Buffer]>('REPLACE INTO history_progress (one, block_id, hash) VALUES (1, ?, ?)'),
+    setProgress: database.prepare<[number, Buffer]>(
+      'REPLACE INTO history_progress (one, block_id, hash) VALUES (1, ?, ?)',
+    ),
     clearProgress: database.prepare('DELETE FROM history_progress'),
     clearRows: database.prepare('DELETE FROM history_rows'),
     add: database.prepare<[number, number, number, number, number, number]>(

@@ -11,6 +11,7 @@ import {
   verifyOtsProof,
   type Proven,
 } from '../../consensus/proofs/work/verify-proof.js';
+import { t } from '../model/format.js';
 import { HOME_URL } from '../model/network.js';
 import { ask } from '../model/rest.js';
 import { checkTlog } from './check-tlog.js';
@@ -19,6 +20,9 @@ import { judge, type Verdict } from './verdict.js';
 
 /** A browser has a proof in memory several times. That many bytes are a chain of about 600,000 blocks. */
 export const MAX_PROOF_BYTES = 100 * 1024 * 1024;
+
+/** How statement.json and history.jsonl begin. This page takes one file at a time, so it cannot check a history. */
+const HISTORY_START = /^\{"key":"minichain\/statement\/|^\{"height":\d+,"index":\d+,"time":/;
 
 /** A proof that was checked. */
 export type Subject = WorkSubject | { readonly form: ProofForm; readonly signed: TlogProven | ProofError };
@@ -35,6 +39,7 @@ interface WorkSubject {
  * @throws as ask; the reason of `signal`.
  */
 export async function checkProof(file: Uint8Array, signal: AbortSignal): Promise<Subject> {
+  if (HISTORY_START.test(new TextDecoder().decode(file.subarray(0, 100)))) throw new Error(t('proof.historyFile'));
   const { form, bytes } = readProofFile(file);
   const { needs } = PROOF_FORMATS[form];
   if (needs === 'members') return { form, signed: await checkTlog(bytes) };
