@@ -3,7 +3,7 @@ import { TLOG_SUFFIX } from '../log/tlog-proof.js';
 
 export const STATEMENT_FILE = 'statement.json';
 export const HISTORY_FILE = 'history.jsonl';
-export const SIGNATURE_SUFFIX = '.sig';
+const SIGNATURE_SUFFIX = '.sig';
 /** Well above the 8 MiB that members sign, so that a history which was saved as UTF-16 is still recognised. */
 export const MAX_HISTORY_FILE_BYTES = 32 * 1024 * 1024;
 
