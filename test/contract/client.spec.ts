@@ -283,6 +283,7 @@ const CALLS: { readonly [M in Method]: (client: MinichainClient) => unknown } = 
   follow: (client) => client.follow({ onRetry: giveUp }).next(),
   history: (client) =>
     client.history({ key: 'k', authors: ['SHA256:+/'], since: 0, until: 1 }, { after: 'c', pageSize: 1 }).next(),
+  proveHistory: (client) => client.proveHistory({ key: 'k' }),
   receipt: (client) => client.receipt(ID),
   proof: (client) => client.proof(ID, { headers: 'signed', signers: 'SHA256:+/', block: ID }),
   tlogProof: (client) => client.tlogProof(ID),
@@ -296,6 +297,7 @@ const WITHOUT_METHOD: Record<string, string> = {
   'GET /health/live': 'for orchestrators; by ask',
   'GET /health/ready': 'for orchestrators; by ask',
   'GET /log/checkpoint': 'text for monitors',
+  'GET /history/proofs/:id': 'proveHistory asks for it only after a 202',
   'POST /sync': 'does what GET does',
 };
 

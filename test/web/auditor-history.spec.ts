@@ -2,7 +2,7 @@ import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser, Page } from 'playwright-core';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { fingerprintOfHistory, writeExport } from '../../src/consensus/membership/export.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { TAMPERINGS, signedHistory, writeHistoryFolder } from '../support/history-proof.js';
@@ -32,9 +32,8 @@ it.skipIf(ssh.isMissing)(
   { timeout: 180_000 },
   async () => {
     const cluster = await ClusterProcess.startTemporary(['--members']);
-    const { folder, members } = await runShipments(cluster, join(temporaryDirectory(), 'audit')).finally(() =>
-      cluster.stop(),
-    );
+    onTestFinished(async () => void (await cluster.stop()));
+    const { folder, members } = await runShipments(cluster, join(temporaryDirectory(), 'audit'));
     const page = await open();
     const choose = async (path: string): Promise<void> => {
       await page.getByLabel('Choose a folder').setInputFiles(path);

@@ -5,7 +5,7 @@ import type { Position } from './line.js';
 import { canonicalQuery, problemOfQuery, type HistoryQuery } from './query.js';
 
 /** Of the key rule, the history lines and these texts. */
-export const HISTORY_VERSION = 1;
+const HISTORY_VERSION = 1;
 export const REQUEST_KEY = `${RESERVED_KEY_PREFIX}request`;
 export const statementKeyOf = (requestId: Hash): string => `${RESERVED_KEY_PREFIX}statement/${requestId}`;
 

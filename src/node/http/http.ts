@@ -112,7 +112,9 @@ export function configureHttp(
   app.useGlobalPipes(new ValidationPipe());
   shareWithOrigins(app, [...config.http.corsOrigins, ...labOrigins(config)]);
   const instance = app.getHttpAdapter().getInstance();
-  if (needsToken(config.http)) chargeOtherWrites(instance, app.get(QuotasService));
+  const quotas = app.get(QuotasService);
+  health.warnOf(() => quotas.fileWarning);
+  if (needsToken(config.http)) chargeOtherWrites(instance, quotas);
   showLastEvent(instance, app.get(EventFeed));
   const metrics = app.get(OpsMetrics);
   instance.addHook('onResponse', (request, reply, done) => {

@@ -7,7 +7,6 @@ import type { Logger } from '../common/logger.js';
 import { CLOCK, LOGGER, NODE_CONFIG, REGISTRY } from '../common/tokens.js';
 import type { NodeConfig } from '../config/node-config.js';
 import { needsToken } from '../config/token-file.js';
-import { HealthService } from '../ops/health.service.js';
 import { DATABASE } from '../storage/database-token.js';
 import type { Database } from '../storage/database.js';
 import { openTokenUsage, type DailyUsage, type TokenUsageStore } from './token-usage.store.js';
@@ -35,12 +34,10 @@ export class QuotasService implements OnApplicationBootstrap, BeforeApplicationS
     @Inject(REGISTRY) registry: Registry,
     private readonly faults: Faults,
     private readonly tokens: WriteTokens,
-    health: HealthService,
   ) {
     this.#log = logger.child({ module: 'http' });
     this.#store = openTokenUsage(database);
     this.#usage = this.#store.load() ?? { day: 0, bytes: new Map() };
-    health.warnOf(() => this.#fileWarning);
     const gauge = (name: string, help: string, read: (writer: Writer) => number | undefined): Gauge =>
       new Gauge({
         name,
@@ -114,14 +111,14 @@ export class QuotasService implements OnApplicationBootstrap, BeforeApplicationS
     return this.#usage;
   }
 
-  get #fileWarning(): string | undefined {
+  get fileWarning(): string | undefined {
     const { problem } = this.tokens;
     return problem && `${problem}; the earlier write tokens stay valid until the file is corrected`;
   }
 
   #reload(): void {
     if (!this.tokens.poll()) return;
-    const warning = this.#fileWarning;
+    const warning = this.fileWarning;
     const names = this.tokens.writers.map(({ name }) => name);
     if (warning === undefined) this.#log.info(`Write tokens: ${names.join(', ') || 'none'}`);
     else this.#log.warn(warning);
