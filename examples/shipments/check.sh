@@ -33,7 +33,7 @@ listed=$(awk -v wanted="$version" '$1 == "#|" && $4 == "version" { number = $5 }
   $1 == "#|" && $2 == "member" && number == wanted { print $3, $4 }' <"$members")
 [ -n "$listed" ] || fail "the member list is older than the proof, which names version $version"
 
-allowed=$(mktemp)
+allowed=$(mktemp "${TMPDIR:-/tmp}/history.XXXXXX")
 trap 'rm -f "$allowed"' EXIT
 signers=$(printf '%s\n' "$listed" | while read -r name key; do
   if grep -qxF "#| stolen $key" <"$members"; then continue; fi
