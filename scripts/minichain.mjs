@@ -8,6 +8,10 @@ const entry = new URL('../dist/bundle/main.js', import.meta.url);
 /** A node under load makes little that lasts: more room for new objects takes 100 MiB and makes it hardly faster. */
 const LESS_MEMORY = '--max-semi-space-size=4';
 
+/** An install from git is built by a script, which npm skips with `ignore-scripts`. */
+const NOT_BUILT =
+  "is not built, probably because npm ran no install scripts (ignore-scripts): install a release's .tgz file, which needs none, or install again with --ignore-scripts=false";
+
 function stop(message) {
   process.stderr.write(`minichain ${message}\n`);
   process.exitCode = 1;
@@ -22,7 +26,7 @@ function saveMemory() {
 
 if (!existsSync(entry)) {
   const isCheckout = existsSync(new URL('../src', import.meta.url));
-  stop(isCheckout ? 'is not built yet: run `npm run build`' : 'is not complete: install it again');
+  stop(isCheckout ? 'is not built yet: run `npm run build`' : NOT_BUILT);
 } else {
   if (process.argv[2] === 'start') saveMemory();
   module.enableCompileCache();

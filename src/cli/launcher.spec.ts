@@ -34,7 +34,7 @@ describe('scripts', () => {
     expect(await run(process.execPath, [join(copy, 'scripts/minichain.mjs'), 'status'])).toEqual({
       code: 1,
       out: '',
-      err: 'minichain is not complete: install it again\n',
+      err: expect.stringMatching(/^minichain is not built, .*--ignore-scripts=false\n$/),
     });
     mkdirSync(join(copy, 'src'));
     const { err } = await run(process.execPath, [join(copy, 'scripts/minichain.mjs')]);

@@ -40,6 +40,12 @@ describe('the manual', () => {
     expect(named.filter((name) => !known.has(name))).toEqual([]);
   });
 
+  it('uses no option that curl 7.76 lacks', () => {
+    const examples = globSync('examples/**/*.sh').map(textOf).join('\n');
+    const newer = /\bcurl\b.*(--(?:json|url-query|variable|expand-\w+|remove-on-error|no-clobber|rate)\b)/g;
+    expect(found(`${ALL}\n${examples}`.replaceAll('\\\n', ' '), newer)).toEqual([]);
+  });
+
   it('names only settings that there are', () => {
     const named = found(ALL, /`((?:node|network|blockchain|mempool|http|lab|rpc)\.[a-z_]+)(?: = [^`]+)?`/g);
     expect(named.length).toBeGreaterThan(10);

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
+import { readStdinSync } from '../../common/read-stdin.js';
 import { MIN_RETARGET_SECONDS } from '../../consensus/params.js';
 import type { Field } from './field.js';
 import { applyJoin, findJoinProblem } from './join-text.js';
@@ -51,7 +52,7 @@ export function loadConfig(
   if (path === undefined) return parseConfig({ env, ...rest });
   let toml: string;
   try {
-    const bytes = readFileSync(path === '-' ? 0 : path);
+    const bytes = path === '-' ? readStdinSync() : readFileSync(path);
     // PowerShell and editors on Windows write UTF-16, with a mark.
     const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)] ?? 'utf-8';
     toml = new TextDecoder(encoding, { fatal: true }).decode(bytes);

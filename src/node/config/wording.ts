@@ -1,6 +1,6 @@
 import { processUser } from '../../common/process-user.js';
 import { SECTIONS, SETTINGS, TOP_SECTIONS, type Setting } from './schema.js';
-import { shownKey } from './shown.js';
+import { shownKey, codePointOf, firstInvisible } from './shown.js';
 
 /** A word with more wrong characters than this is not taken for a typing error. */
 const LARGEST_SLIP = 3;
@@ -36,11 +36,7 @@ export function unknownVariable(variable: string): string {
  * `reason` is given, only if the parser says so.
  */
 const TOML_SLIPS: readonly (readonly [rest: RegExp, hint: string, reason?: string])[] = [
-  [/^[“”„‘’]|^["'][^"']*[”’]/, 'write straight quotes'],
-  [
-    /^(?![\t ])\s|^[\u00ad\u200b-\u200f\u2060\ufeff]/,
-    'there is a character that looks like a blank or like nothing: type the line again',
-  ],
+  [/^[“”„‘’‚«»]|^["'][^"']*[”’]/, 'write straight quotes'],
   [/^```/, 'leave out the lines with ```'],
   [/^/, 'close the text with a quote', 'control characters are not allowed in strings'],
   [/^[,'’]\d/, 'write numbers without separators'],
@@ -58,6 +54,12 @@ const TOML_SLIPS: readonly (readonly [rest: RegExp, hint: string, reason?: strin
 
 /** What to do about a text that is not TOML, to follow the reason. @param rest of the line, from the place of the mistake. */
 export function tomlHint(rest: string, reason: string): string {
+  // The parser reports a bad value at its start, so look up to its end.
+  const invisible = firstInvisible(/^[ \t]*[^ \t#"']*/.exec(rest)?.[0] ?? '');
+  if (invisible !== undefined) {
+    const name = `U+${codePointOf(invisible)}`;
+    return `; the invisible character ${name} is here, perhaps from a web page: delete it, or type an ordinary space`;
+  }
   const hint = TOML_SLIPS.find(([pattern, , only = '']) => pattern.test(rest) && reason.includes(only))?.[1];
   return hint === undefined ? '' : `; ${hint}`;
 }

@@ -1,39 +1,15 @@
 import { z } from 'zod';
 import { bodyError, expected } from '../common/http-input.js';
-import { MAX_SALT_BYTES, MAX_TIMESTAMP_MS } from '../../consensus/data-transaction.js';
+import { MAX_SALT_BYTES } from '../../consensus/data-transaction.js';
 import { MAX_DATA_BYTES } from '../../consensus/data-field.js';
 import { armourSchema } from './signature-input.js';
+import { timestampSchema } from './timestamp-input.js';
 
 /** Entries that one request may post. */
 export const MAX_POSTED_ENTRIES = 1_000;
 
 const WHAT_DATA = `a string of 1 to ${MAX_DATA_BYTES} bytes of UTF-8, or a list of 1 to ${MAX_POSTED_ENTRIES} of them`;
 const TEXT = { type: 'string', minLength: 1, maxLength: MAX_DATA_BYTES };
-const LATEST = new Date(MAX_TIMESTAMP_MS).toISOString();
-const WHAT_TIMESTAMP =
-  `a time such as "2026-01-01T00:00:00.000Z", or whole milliseconds since 1970, ` +
-  `from 1970-01-01T00:00:00.000Z (0) to ${LATEST} (${MAX_TIMESTAMP_MS})`;
-const TIMESTAMP_PATTERN = /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}(\.\d{3})?Z$/;
-
-const timestampSchema = z
-  .unknown()
-  .transform((timestamp, context): number => {
-    const timestampMs = millisecondsOf(timestamp);
-    if (timestampMs !== undefined && !isInSeconds(timestamp)) return timestampMs;
-    const hint = isInSeconds(timestamp) ? ', which looks like seconds' : '';
-    const message = expected(WHAT_TIMESTAMP)({ input: timestamp }) + hint;
-    context.issues.push({ code: 'custom', input: timestamp, message });
-    return z.NEVER;
-  })
-  .meta({
-    openapi: {
-      oneOf: [
-        { type: 'string', format: 'date-time' },
-        { type: 'integer', minimum: 0, maximum: MAX_TIMESTAMP_MS },
-      ],
-      description: 'Time of the entry, in UTC, or in whole milliseconds since 1970. By default the time of this node.',
-    },
-  });
 
 const saltError = expected(`a salt of 0 to ${MAX_SALT_BYTES} bytes as hex digits, two for each byte`);
 
@@ -132,19 +108,4 @@ function checkSigned(
   for (const [name, value] of Object.entries({ timestamp, salt })) {
     if (value !== undefined) refuse(name, 'expected none with a signature: a signed entry has no such field');
   }
-}
-
-/** From 2001 to 2286 in seconds; taken for milliseconds, some days of 1970. */
-function isInSeconds(timestamp: unknown): boolean {
-  return typeof timestamp === 'number' && timestamp >= 1e9 && timestamp < 1e10;
-}
-
-function millisecondsOf(timestamp: unknown): number | undefined {
-  const isText = typeof timestamp === 'string' && TIMESTAMP_PATTERN.test(timestamp);
-  const milliseconds = isText ? Date.parse(timestamp) : timestamp;
-  if (typeof milliseconds !== 'number' || !Number.isInteger(milliseconds)) return undefined;
-  if (milliseconds < 0 || milliseconds > MAX_TIMESTAMP_MS) return undefined;
-  // The parser takes 30 February for 2 March.
-  const isExact = !isText || new Date(milliseconds).toISOString().startsWith(timestamp.slice(0, 19));
-  return isExact ? milliseconds : undefined;
 }

@@ -272,7 +272,7 @@ describe('POST /blocks with timestamp and salt', () => {
     [{ timestamp: '1969-12-31T23:59:59.999Z' }, 400, /^timestamp: /],
     [{ timestamp: '2026-02-30T00:00:00.000Z' }, 400, /^timestamp: /],
     [{ timestamp: '2026-01-01' }, 400, /^timestamp: /],
-    [{ timestamp: '2026-01-01T00:00:00+01:00' }, 400, /^timestamp: /],
+    [{ timestamp: '2026-01-01T00:00:00' }, 400, /^timestamp: /],
     [{ timestamp: null }, 400, /^timestamp: .*got null$/],
     [{ salt: '0' }, 400, /^salt: expected a salt of 0 to 32 bytes as hex digits, two for each byte, got "0"$/],
     [{ salt: 'ab'.repeat(33) }, 400, /^salt: /],

@@ -1,0 +1,24 @@
+import { readSync } from 'node:fs';
+import { expect, it, vi } from 'vitest';
+import { readStdinSync } from './read-stdin.js';
+
+vi.mock('node:fs', { spy: true });
+
+/** Each step is a text that the pipe delivers, or the code of an error. */
+function pipeGives(...steps: (string | { code: string })[]): void {
+  vi.mocked(readSync).mockImplementation((_handle, buffer) => {
+    const step = steps.shift() ?? '';
+    if (typeof step === 'string') return (buffer as Buffer).write(step);
+    throw Object.assign(new Error(step.code), step);
+  });
+}
+
+it('waits while a non-blocking pipe is empty, and loses nothing that came before', () => {
+  pipeGives('[node]\n', { code: 'EAGAIN' }, { code: 'EAGAIN' }, 'node_id = "acme"');
+  expect(readStdinSync().toString()).toBe('[node]\nnode_id = "acme"');
+});
+
+it('reports other errors', () => {
+  pipeGives({ code: 'EISDIR' });
+  expect(readStdinSync).toThrow('EISDIR');
+});
