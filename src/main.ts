@@ -2,6 +2,8 @@ import 'reflect-metadata';
 import { limitHeapGrowth } from './common/heap-growth.js';
 import { leave } from './common/leave.js';
 import { EXIT } from './cli/exit.js';
+import { wasStopped } from './cli/live/until-stopped.js';
+import { flushStandardOutput, standardOutput } from './cli/output/standard-output.js';
 import { runCli } from './run-cli.js';
 import { sourceStack } from './cli/source-stack.js';
 import { StandardError } from './cli/output/standard-error.js';
@@ -14,9 +16,11 @@ const LINGER_MS = 500;
 
 const stderr = new StandardError(process.stderr);
 
-process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+let isOutputLost = false;
+const stdout = standardOutput((error) => {
   // The reader of a pipe may leave when it has seen enough (`minichain chain | head`), and says nothing about it.
   if (error.code === 'EPIPE') process.exit(EXIT.readerGone);
+  isOutputLost = true;
   void stderr.end(`minichain: cannot write to standard output: ${error.message}\n`, EXIT.failed);
 });
 // Node.js itself would wait until somebody reads its report.
@@ -28,7 +32,10 @@ process.on('uncaughtException', (error: unknown) => {
 // A node has more to load first.
 if (process.argv[2] !== 'start') limitHeapGrowth();
 
-const { env, stdin, stdout } = process;
-const code = await runCli(process.argv.slice(2), { env, stdin, stdout, stderr });
+const { env, stdin } = process;
+const outcome = await runCli(process.argv.slice(2), { env, stdin, stdout, stderr });
+// A slow reader, such as a pager, gets the whole result. A command that was told to stop waits for nobody.
+if (!wasStopped()) await flushStandardOutput();
+const code = isOutputLost ? EXIT.failed : outcome;
 process.exitCode = code;
 setTimeout(() => leave(code), LINGER_MS).unref();

@@ -1,0 +1,42 @@
+import { spawnSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { temporaryDirectory } from '../support/temp-dir.js';
+
+const LAUNCHER = join(import.meta.dirname, '../../scripts/minichain.mjs');
+/** More than a pipe buffers. */
+const SIZE = 900_000;
+
+/** Runs a script in which `show` prints SIZE bytes with a minichain command. */
+function shell(script: string): { status: number | null; stdout: string; stderr: string } {
+  const cwd = temporaryDirectory();
+  writeFileSync(join(cwd, 'large.toml'), 'x'.repeat(SIZE));
+  const text = `show() { "$0" "$LAUNCHER" play large.toml --show; }; set -o pipefail; ${script}`;
+  return spawnSync('bash', ['-c', text, process.execPath], {
+    cwd,
+    env: { ...process.env, LAUNCHER },
+    encoding: 'utf8',
+  });
+}
+
+it('a slow reader gets the whole output', () => {
+  // The pause is the input under test: it starts with the first byte, and outlasts the time that a finished command lingers.
+  const { status, stdout } = shell('show | { read -r -n 1; sleep 2; wc -c; }');
+  expect([status, Number(stdout)]).toEqual([0, SIZE - 1]);
+});
+
+it('a reader that leaves early ends the command with code 141', () => {
+  expect(shell('show | head -c 1').status).toBe(141);
+});
+
+it('a file that takes only part of the output fails the command', () => {
+  expect(shell('ulimit -f 8; show >result')).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining('cannot write to standard output: EFBIG'),
+  });
+});
+
+it('a file gets the whole output, after what it already contains', () => {
+  expect(Number(shell('{ echo; show; show; } >result && wc -c <result').stdout)).toBe(2 * SIZE + 1);
+});
