@@ -5,16 +5,17 @@ import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const NODE = 'http://127.0.0.1:8091';
+const STATUS_TIMEOUT_MS = 5_000;
 const isClass = process.argv.splice(2)[0] === 'class';
 const page = `${NODE}/?${isClass ? 'present' : 'learn'}`;
 
-/** Of the first node; undefined while it does not answer. */
-function countPeers() {
+/** The status of the first node; undefined while no minichain responds. */
+function readStatus() {
   return new Promise((resolve) => {
     const none = () => resolve(undefined);
-    get(`${NODE}/status`, { agent: false }, (answer) => {
+    get(`${NODE}/status`, { agent: false, signal: AbortSignal.timeout(STATUS_TIMEOUT_MS) }, (answer) => {
       json(answer)
-        .then(({ peers }) => resolve(peers.connected))
+        .then((status) => resolve(status.peers === undefined ? undefined : status))
         .catch(none);
     }).on('error', none);
   });
@@ -26,13 +27,21 @@ function openPage() {
 }
 
 async function openWhenConnected() {
-  while ((await countPeers()) !== 2) await sleep(200, undefined, { ref: false });
+  while ((await readStatus())?.peers.connected !== 2) await sleep(200, undefined, { ref: false });
   openPage();
 }
 
-if (!isClass && (await countPeers()) !== undefined) {
+const running = await readStatus();
+if (running !== undefined && (running.class === true) === isClass) {
   // Somebody has closed the page, and wants it back.
   openPage();
+} else if (running !== undefined) {
+  const [wanted, other] = isClass ? ['Class', 'Learn'] : ['Learn', 'Class'];
+  console.error(
+    `${other} is still open, and only one of the two can run at a time.\n` +
+      `First close the ${other} window (the one with text, titled "minichain: ${other}").\nThen open ${wanted} again.`,
+  );
+  process.exitCode = 1;
 } else {
   console.log(`Your browser opens ${page} once three nodes are connected.\nTo end, close this window.\n`);
   if (isClass) {

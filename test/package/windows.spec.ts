@@ -133,9 +133,8 @@ describe.skipIf(runner.isMissing || tools.isMissing)(`on Windows${runner.note}${
     expect(listening).toHaveLength(6);
     for (const address of listening!) expect(address).toMatch(/^0100007F:/);
 
-    // The class needs a network.
-    const text = expect.stringMatching(/Press any key[^]*minichain: this machine is in no network/);
-    expect(await doubleClick('Class.cmd')).toEqual({ code: 2, text });
+    const text = expect.stringMatching(/Press any key[^]*close the Learn window/);
+    expect(await doubleClick('Class.cmd')).toEqual({ code: 1, text });
     await inside(RUNNER!, '--end');
     await learn;
   });

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
+import { STATUS, serve } from '../../../test/support/cli-rig.js';
 import { loadConfig } from '../../node/config/load-config.js';
 import { checkPorts } from './check-ports.js';
 
@@ -33,5 +34,13 @@ it('a port that a server has: says how to find it, whoever runs it', async () =>
   const { port } = server.address() as AddressInfo;
   await expect(checked({ MINICHAIN_NODE_HTTP_PORT: String(port) })).rejects.toThrow(
     `stop what holds them (\`lsof -i :${port}\` or \`ss -ltnp\` tell, of other users with sudo)`,
+  );
+});
+
+it('a cluster on the ports of another minichain: says which window to close, and names no settings', async () => {
+  const { port } = new URL(await serve({ 'GET /status': () => ({ body: STATUS }) }));
+  const env = { MINICHAIN_NODE_P2P_PORT: '0', MINICHAIN_NODE_NODE_ID: 'n1', MINICHAIN_NODE_HTTP_PORT: port };
+  await expect(checkPorts([loadConfig({ env })], 'cluster')).rejects.toThrow(
+    /^a minichain is running already \(node-1, port \d+\): close the Learn window .* Then try again$/,
   );
 });
