@@ -1,10 +1,11 @@
 // Writes a folder with all of its files or none, and never replaces a file.
 import { randomUUID } from 'node:crypto';
-import { lstatSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { lstatSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { CliError, EXIT, type ExitCode } from '../exit.js';
 import { printable } from '../output/format.js';
 import { isFolder } from './files.js';
+import { userFilesIn } from './system-files.js';
 
 /** Leaves nothing behind. @throws CliError (usage) unless writeNewFolder can be expected to succeed. */
 export function checkNewFolder(folder: string): void {
@@ -26,7 +27,7 @@ function withStaging(folder: string, exitCode: ExitCode, use: (staging: string) 
   const staging = join(isFolder(folder) ? folder : dirname(resolve(folder)), `.minichain-${randomUUID()}`);
   try {
     const exists = lstatSync(folder, { throwIfNoEntry: false }) !== undefined;
-    if (isFolder(folder) ? readdirSync(folder).length > 0 : exists) {
+    if (isFolder(folder) ? userFilesIn(folder).length > 0 : exists) {
       throw new CliError(`${printable(folder)} exists and is not an empty folder: choose a new name`, exitCode);
     }
     mkdirSync(staging);

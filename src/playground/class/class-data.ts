@@ -1,6 +1,7 @@
 import { randomBytes, randomInt } from 'node:crypto';
-import { existsSync, readdirSync, rmSync, rmdirSync } from 'node:fs';
+import { existsSync, rmSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { userFilesIn } from '../../cli/files/system-files.js';
 import { loadConfig } from '../../node/config/load-config.js';
 import { CliError, EXIT } from '../../cli/exit.js';
 import { makeOutDirectory, writeOut } from '../../cli/files/out-file.js';
@@ -35,7 +36,7 @@ export class ClassData {
       const config = loadConfig({ path: file, env: { MINICHAIN_NODE_NODE_ID: 'class' } });
       return new ClassData(path, config.network.name, config.class.code ?? newCode(), false);
     }
-    if (existsSync(path) && readdirSync(path).length > 0) {
+    if (existsSync(path) && userFilesIn(path).length > 0) {
       const hint = 'name an empty directory, a new one, or that of an earlier class';
       throw new CliError(`${path} holds something else than a class: ${hint}`, EXIT.usage);
     }
@@ -48,13 +49,13 @@ export class ClassData {
 
   /** Takes back what `open` has made, if no node has begun there. @returns whether it has. */
   removeUnused(): boolean {
-    return this.isNew && readdirSync(this.directory).join() === FILE && this.remove([]);
+    return this.isNew && userFilesIn(this.directory).join() === FILE && this.remove([]);
   }
 
   /**
    * Deletes what a cluster has made here, and nothing else.
    * @param nodeDirectories where its nodes have their data.
-   * @returns whether all is gone.
+   * @returns whether all is gone, apart from files of the operating system.
    */
   remove(nodeDirectories: readonly string[]): boolean {
     for (const path of [...nodeDirectories, ...[...OF_CLUSTER, FILE].map((name) => join(this.directory, name))]) {
@@ -64,8 +65,8 @@ export class ClassData {
       rmdirSync(this.directory);
       return true;
     } catch {
-      // Somebody has put something there.
-      return false;
+      // Somebody has put something there, or the folder is a mount point.
+      return !existsSync(this.directory) || userFilesIn(this.directory).length === 0;
     }
   }
 }

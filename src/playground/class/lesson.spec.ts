@@ -58,6 +58,12 @@ describe('the data of a class', () => {
     expect(readdirSync(directory.path)).toEqual(['node.db']);
   });
 
+  it('may begin beside the files of the operating system, and is taken back if unused', () => {
+    writeFileSync(join(directory.path, '.DS_Store'), '');
+    expect(ClassData.open(directory.path).removeUnused()).toBe(true);
+    expect(readdirSync(directory.path)).toEqual(['.DS_Store']);
+  });
+
   it('belongs to a network of its own, and is found again', () => {
     const [one, other] = ['one', 'other'].map((name) => ClassData.open(join(directory.path, name)));
     expect(one!.network).toMatch(/^class-\d{4}-\d\d-\d\d-\w{6}$/);
