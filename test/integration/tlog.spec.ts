@@ -98,7 +98,9 @@ it('an outbox and minichain proof keep it with the JSON', async () => {
   const id = await outbox.add('pump 3 started');
   await waitFor('it has its receipt', () => outbox.waiting === 0);
   await outbox.close();
+  writeFileSync(at('entry.tlog-proof'), 'an earlier proof');
   await command('proof', id, '--out', at('entry.proof.json'));
+  expect(readFileSync(at('entry.tlog-proof.old1'), 'utf8')).toBe('an earlier proof');
   const files = [`outbox/proofs/${id}.tlog-proof`, 'entry.tlog-proof'].map((name) => readFileSync(at(name)));
   const printed = Buffer.from((await command('proof', id, '--format', 'tlog')).out, 'latin1');
   for (const proof of [...files, printed]) expect(verifyTlogProof(proof, readFileSync(LIST, 'utf8')).id).toBe(id);

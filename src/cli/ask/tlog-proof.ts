@@ -2,7 +2,7 @@ import { MinichainError } from '../../client/minichain-error.js';
 import { ProofError } from '../../consensus/proofs/proof-error.js';
 import { readTlogProof } from '../../consensus/proofs/log/tlog-proof.js';
 import { isFile } from '../files/files.js';
-import { writeOut } from '../files/out-file.js';
+import { replaceProof } from '../files/replace-proof.js';
 import { printable } from '../output/format.js';
 import type { Terminal } from '../output/terminal.js';
 import type { NodeClient } from './node-client.js';
@@ -17,17 +17,20 @@ export function tlogPathBeside(out: string): string | undefined {
  * Writes the proof that members have signed, if the network has any. The command has done its other work by now, so it only
  * says on standard error why there is none. @returns whether it was written.
  */
-export function saveTlogProof(client: NodeClient, id: string, path: string, { stderr }: Terminal): Promise<boolean> {
+export function saveTlogProof(client: NodeClient, id: string, path: string, terminal: Terminal): Promise<boolean> {
   return client.call(async (api) => {
     try {
       if (!(await api.status()).final) return false;
       const proof = await api.tlogProof(id);
       if (readTlogProof(proof).entry.id !== id) throw new ProofError('transaction', 'the node proved another entry');
-      writeOut(path, proof);
+      // The user did not name this path, so a proof that is already there is kept.
+      replaceProof(path, Buffer.from(proof), undefined, terminal);
       return true;
     } catch (error) {
       if (!(error instanceof MinichainError || error instanceof ProofError)) throw error;
-      stderr.write(`minichain: no ${printable(path)} yet: ${printable(error.message)}. Run this again later\n`);
+      terminal.stderr.write(
+        `minichain: no ${printable(path)} yet: ${printable(error.message)}. Run this again later\n`,
+      );
       return false;
     }
   });

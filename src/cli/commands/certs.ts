@@ -53,8 +53,8 @@ function tomlLine([key, value]: readonly [string, string]): string {
   return `${key} = ${JSON.stringify(value)}`;
 }
 
-function nodeIds(value: string): string[] {
-  const ids = value.split(',').map((id) => id.trim());
+function nodeIds(value: string, earlier: readonly string[] = []): string[] {
+  const ids = [...earlier, ...value.split(',').map((id) => id.trim())];
   const bad = ids.find((id) => !isName(id));
   if (bad !== undefined) throw new InvalidArgumentError(`"${bad}" is no node id (A-Z a-z 0-9 . _ -, up to 64).`);
   if (ids.some((id) => id.toLowerCase() === RESERVED))

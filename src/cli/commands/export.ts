@@ -13,6 +13,7 @@ import type { TransactionStatus } from '../../client/answers.js';
 import { clientOf, directoryArgument, nodeCommand, type ClientOptions } from '../ask/client-command.js';
 import { CliError, EXIT } from '../exit.js';
 import { makeOutDirectory, writeOut } from '../files/out-file.js';
+import { replaceProof } from '../files/replace-proof.js';
 import { checkSigned } from '../sign/sign-entry.js';
 import { resolveHash } from '../ask/resolve-hash.js';
 import type { Terminal } from '../output/terminal.js';
@@ -33,7 +34,7 @@ export function exportCommand(terminal: Terminal): Command {
       '\nIt writes <id>.txt, <id>.sig and <id>.allowed_signers, after the same checks as a node makes,\n' +
         'and prints the ssh-keygen command that verifies them.\n\nExample:\n  minichain export 5f1c... --out proofs --as alice',
     )
-    .action(async (given: string, options: ExportOptions) => {
+    .action(async (given: string, options: ExportOptions, command: Command) => {
       if (options.as !== undefined && !/^[\w.@+-]+$/.test(options.as)) {
         throw new CliError('--as takes a name of letters, digits and . _ @ + - only', EXIT.usage);
       }
@@ -51,11 +52,16 @@ export function exportCommand(terminal: Terminal): Command {
       }
       const principal = options.as ?? fingerprintOf(signed.publicKey);
       const path = join(options.out, id);
-      write(options.out, [
+      const contents = [
         [`${path}.txt`, data],
         [`${path}.sig`, armour],
         [`${path}.allowed_signers`, allowedSignersLine(principal, signed.publicKey, namespace)],
-      ]);
+      ] as const;
+      makeOutDirectory(options.out);
+      for (const [file, content] of contents) {
+        if (command.getOptionValueSource('out') === 'cli') writeOut(file, content);
+        else replaceProof(file, Buffer.from(content), undefined, terminal);
+      }
       const verify = [
         `ssh-keygen -Y verify -f ${shellWord(`${path}.allowed_signers`)} -I ${principal} -n ${namespace}`,
         `-s ${shellWord(`${path}.sig`)} < ${shellWord(`${path}.txt`)}`,
@@ -72,9 +78,4 @@ function signedOf({ kind, publicKey = '', signatureHex = '' }: TransactionStatus
   const signed = { publicKey: blob.subarray(-32), signature: Buffer.from(signatureHex, 'hex') };
   if (signed.publicKey.length === 32 && signed.signature.length === 64) return signed;
   throw new CliError('the node shows a key or a signature of a wrong length', EXIT.failed);
-}
-
-function write(directory: string, files: readonly (readonly [string, string])[]): void {
-  makeOutDirectory(directory);
-  for (const [path, content] of files) writeOut(path, content);
 }

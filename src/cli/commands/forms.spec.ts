@@ -1,11 +1,12 @@
 import { existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { run } from '../../../test/support/cli-rig.js';
 import { publicKeyLine } from '../../consensus/ssh-signature.js';
 import { startRestApp, type RestApp } from '../../../test/support/rest-app.js';
 import { armourOf, keyFileOf, testKey } from '../../../test/support/signing.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
+import { MEMBER_VOTES } from '../../node/config/member-files.js';
 
 const TEXT = 'It\u2019s M\u00fcller';
 
@@ -246,5 +247,25 @@ describe('stamp', () => {
     expect([code, err]).toEqual([1, expect.stringMatching(/^minichain: cannot write [^\n]+\n$/)]);
     expect(err).toContain(name);
     expect([rest.node.mempool.size, existsSync(join(directory, 'none'))]).toEqual([before, false]);
+  });
+});
+
+describe('what is already there', () => {
+  it('export keeps a different file, unless --out is given', async () => {
+    const before = process.cwd();
+    process.chdir(directory);
+    onTestFinished(() => process.chdir(before));
+    const text = file(`${signedId}.txt`, 'my notes');
+    expect(await run(['export', signedId, '--url', url])).toMatchObject({ code: 0 });
+    expect([text, `${text}.old1`].map((path) => readFileSync(path, 'utf8'))).toEqual(['signed', 'my notes']);
+    await run(['export', signedId, '--url', url]);
+    await run(['export', signedId, '--url', url, '--as', 'alice', '--out', '.']);
+    expect(readdirSync(directory)).toHaveLength(4);
+  });
+
+  it('member key does not empty the vote record of a key that is missing', async () => {
+    const votes = file(MEMBER_VOTES, '{"height":7}');
+    expect(await run(['member', 'key', 'a', '--folder', directory])).toMatchObject({ code: 1, out: '' });
+    expect(readFileSync(votes, 'utf8')).toBe('{"height":7}');
   });
 });

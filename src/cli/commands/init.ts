@@ -11,6 +11,7 @@ import { commandName } from '../npm-parent.js';
 import { wrapped } from '../output/format.js';
 import { widthOf, type Terminal } from '../output/terminal.js';
 import { settingArgument } from '../setting-argument.js';
+import { warnOfUnused } from '../unused-input.js';
 
 /** One core needs 0.2 s for a block: see docs/shared-log.md. */
 const DIFFICULTY = 5;
@@ -54,7 +55,8 @@ export function initCommand(terminal: Terminal): Command {
       'after',
       `\nExamples:\n  minichain init --name our-log\n  minichain init --name our-log --members members.txt --difficulty ${MEMBER_DIFFICULTY} --fast-blocks\n  minichain init --join 10.0.0.1:9091/our-log/difficulty-5/c0ac5e79`,
     )
-    .action((file: string | undefined, { name, join, members, difficulty, fastBlocks = false, json }: Options) => {
+    .action((file: string | undefined, options: Options, command: Command) => {
+      const { name, join, members, difficulty, fastBlocks = false, json } = options;
       const path = file ?? INIT_FILE;
       const own = {
         MINICHAIN_NETWORK_NAME: name ?? `log-${randomBytes(4).toString('hex')}`,
@@ -68,6 +70,7 @@ export function initCommand(terminal: Terminal): Command {
       const text = networkFile(config, members);
       const { stdout } = terminal;
       if (path === '-') {
+        warnOfUnused(command, ['--json'], 'when the file goes to standard output', terminal);
         stdout.write(text);
         return;
       }

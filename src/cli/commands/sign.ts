@@ -5,6 +5,7 @@ import { writeOut } from '../files/out-file.js';
 import { wholeHashOf } from '../ask/resolve-hash.js';
 import { signEntry } from '../sign/sign-entry.js';
 import type { Terminal } from '../output/terminal.js';
+import { singleInput } from '../unused-input.js';
 
 interface SignOptions extends ClientOptions {
   readonly key: string;
@@ -17,7 +18,7 @@ export function signCommand(terminal: Terminal): Command {
   return nodeCommand('sign', 'sign an entry with an SSH key, and post nothing')
     .argument('[data]', DATA_HELP)
     .requiredOption('--key <file>', 'an Ed25519 key of OpenSSH, or the .pub file of a key in the agent')
-    .option('--file <file>', FILE_HELP)
+    .option('--file <file>', FILE_HELP, singleInput)
     .option('--genesis <hash>', 'hash of block 0 of the network; without it, a node is asked')
     .option('--out <file>', 'write the signature to this file instead of stdout')
     .option('--json', 'print the signature, or the name of its file, as JSON')

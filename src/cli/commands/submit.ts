@@ -14,6 +14,7 @@ import { ProgressLine } from '../output/progress-line.js';
 import { submitEntry } from '../ask/submit-entry.js';
 import type { Terminal } from '../output/terminal.js';
 import { waitForEntry } from '../ask/wait-for-entry.js';
+import { singleInput, warnOfUnused } from '../unused-input.js';
 
 const DEFAULT_TIMEOUT_SECONDS = 60;
 /** The largest RSA signatures, which are refused by name, have 3,000. */
@@ -33,7 +34,7 @@ interface SubmitOptions extends ClientOptions {
 export function submitCommand(terminal: Terminal): Command {
   return clientCommand('submit', 'post an entry; it waits until a node mines it into a block')
     .argument('[data]', DATA_HELP)
-    .option('--file <file>', FILE_HELP)
+    .option('--file <file>', FILE_HELP, singleInput)
     .addOption(
       new Option(
         '--lines',
@@ -45,6 +46,7 @@ export function submitCommand(terminal: Terminal): Command {
     .option(
       '--signature <file>',
       'post it with this SSH signature, as `minichain sign` or `ssh-keygen -Y sign` made it',
+      singleInput,
     )
     .option(
       '--wait [final]',
@@ -59,7 +61,8 @@ export function submitCommand(terminal: Terminal): Command {
         '  tail -F app.log | minichain submit --lines --under app/web\n' +
         '  minichain submit "Signed by me" --key ~/.ssh/id_ed25519\n  minichain submit -- "-starts with a dash"',
     )
-    .action(async (argument: string | undefined, options: SubmitOptions) => {
+    .action(async (argument: string | undefined, options: SubmitOptions, command: Command) => {
+      if (!options.wait) warnOfUnused(command, ['--timeout'], 'without --wait', terminal);
       const client = clientOf(options, terminal);
       if (options.lines) return submitLines(client, linesOptionsOf(argument, options), terminal);
       if (options.under) {

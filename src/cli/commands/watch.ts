@@ -15,6 +15,7 @@ import { renderNetwork } from '../live/render-network.js';
 import { untilStopped } from '../live/until-stopped.js';
 import { watchedNodes, type WatchedNode } from '../live/watched-nodes.js';
 import { hasColours, type Terminal } from '../output/terminal.js';
+import { warnOfUnused } from '../unused-input.js';
 
 const NAME_CELLS = 10;
 
@@ -38,7 +39,8 @@ export function watchCommand(terminal: Terminal): Command {
       '\nExamples:\n  minichain watch\n  minichain watch --node localhost:8091 --node node7.example:8091\n' +
         '  minichain watch --plain | tee events.log\n  minichain watch --json | jq -c \'select(.type == "tip")\'',
     )
-    .action(async (options: WatchOptions) => {
+    .action(async (options: WatchOptions, command: Command) => {
+      if (options.node) warnOfUnused(command, ['--url'], 'with --node', terminal);
       const nodes = await watchedNodes(options.node ?? [], options, terminal);
       const isLive =
         terminal.stdout.isTTY === true && !options.plain && !options.json && terminal.env['TERM'] !== 'dumb';

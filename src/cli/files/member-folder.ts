@@ -30,6 +30,12 @@ export function memberLine(name: string, folder: string): string {
 }
 
 function makeKey(folder: string): void {
+  const votes = join(folder, MEMBER_VOTES);
+  // If its key came back, a member with an emptied record could vote twice.
+  if (existsSync(votes) && ![EMPTY_VOTES, ''].includes(readFileSync(votes, 'utf8'))) {
+    const advice = 'put its key back, or make the new key in an empty folder';
+    throw new CliError(`${printable(votes)} is the vote record of a key that is missing: ${advice}`, EXIT.failed);
+  }
   const handOver = keepOwner(folder, [MEMBER_KEY, MEMBER_VOTES]);
   const seed = randomBytes(32);
   makeDirectory(folder, 0o700);

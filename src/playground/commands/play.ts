@@ -6,6 +6,7 @@ import { isThere, readInput } from '../../cli/files/files.js';
 import { commandName, endWithNpm } from '../../cli/npm-parent.js';
 import { printable, table } from '../../cli/output/format.js';
 import { widthOf, type Terminal } from '../../cli/output/terminal.js';
+import { warnOfUnused } from '../../cli/unused-input.js';
 import { suggest } from '../play/kinds.js';
 import { playScenario } from '../play/play-scenario.js';
 import { readScenario } from '../play/read-scenario.js';
@@ -39,7 +40,9 @@ export function playCommand(terminal: Terminal): Command {
       '\nExamples:\n  minichain play                              list the built-in scenarios\n' +
         '  minichain play double-spend\n  minichain play double-spend --show > mine.toml\n  minichain play mine.toml',
     )
-    .action(async (file: string | undefined, { show, step, logs, json }: Options) => {
+    .action(async (file: string | undefined, { show, step, logs, json }: Options, command: Command) => {
+      if (file === undefined) warnOfUnused(command, ['--show', '--step', '--logs'], 'without a scenario', terminal);
+      else if (show) warnOfUnused(command, ['--step', '--logs', '--json'], 'with --show', terminal);
       if (file === undefined) return list(terminal, json === true);
       const path = pathOf(file);
       const bytes = await readInput({ path, stdin: terminal.stdin, what: 'the scenario', most: MAX_FILE_BYTES });

@@ -67,6 +67,8 @@ function filesBelow(folder: string): string[] {
 
 async function read(path: string, stdin: Readable): Promise<GivenFile> {
   const unread = { path, sha256: Buffer.alloc(0), bytes: undefined };
+  // Node.js decodes such a name with replacement characters, and then cannot open the file.
+  if (path.includes('\uFFFD') && !isThere(path)) return { ...unread, problem: 'its name is not UTF-8: rename it' };
   if (!isFile(path)) return { ...unread, problem: 'it is neither a regular file nor a folder that can be listed' };
   try {
     return { path, ...(await readDataFile(path, stdin, MAX_TLOG_BYTES)) };

@@ -119,3 +119,10 @@ it('does not call an empty folder proven', async () => {
   const { code, out } = await run(['verify', ...folderOf({})]);
   expect([code, out]).toEqual([1, expect.stringContaining('no document or proof')]);
 });
+
+it.runIf(process.platform === 'linux')('reports a file whose name is not UTF-8, and says so', async () => {
+  const [folder, ...options] = folderOf({});
+  writeFileSync(Buffer.concat([Buffer.from(`${folder}/`), Buffer.from('Müller.pdf', 'latin1')]), 'text');
+  const { code, out } = await run(['verify', folder, ...options]);
+  expect([code, out]).toEqual([1, expect.stringContaining('its name is not UTF-8')]);
+});

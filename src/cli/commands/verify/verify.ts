@@ -13,6 +13,7 @@ import { isFile, isFolder, readInput } from '../../files/files.js';
 import { readListFile } from '../../files/signers-file.js';
 import { printable } from '../../output/format.js';
 import type { Terminal } from '../../output/terminal.js';
+import { singleInput } from '../../unused-input.js';
 import { historyFolderOf, verifyHistory } from './history.js';
 import { verifyMany } from './many.js';
 import { MAX_PROOF_BYTES, type VerifyOptions } from './options.js';
@@ -40,6 +41,7 @@ export function verifyCommand(terminal: Terminal): Command {
     .option(
       '--members <file>',
       'the list of members, from `member export` or members.txt: enough of them must have signed',
+      singleInput,
     )
     .option(
       '--fingerprint <digits>',
@@ -52,13 +54,14 @@ export function verifyCommand(terminal: Terminal): Command {
     .option(
       '--data <file>',
       'the stamped file, or a file with the entry: its text or its bytes (default for x.ots and x.<network>.ots: x)',
+      singleInput,
     )
     .option('--tip <hash>', 'hash of a block that you trust: the chain in the proof must contain it')
     .option(
       '--headers <place...>',
       'where to get headers that you trust: nodes (http://host:port), or files with pages of GET /headers; .ots and merkleblock need them',
     )
-    .option('--signers <file>', 'the same as --members')
+    .option('--signers <file>', 'the same as --members', singleInput)
     .option(
       '--need <n>',
       'so many members (default: a quorum; for JSON more than half of the list)',
@@ -98,6 +101,9 @@ async function readOptions(given: GivenOptions, stdin: Readable): Promise<Verify
   const { members, signers, need, fingerprint } = given;
   const tip = given.tip === undefined ? undefined : wholeHashOf(given.tip, '--tip');
   const listPath = members ?? signers;
+  if (signers !== undefined && signers !== listPath) {
+    throw new CliError('--signers is the same as --members: give one list', EXIT.usage);
+  }
   if (need !== undefined && listPath === undefined) {
     throw new CliError('--need goes with --members, the list of members', EXIT.usage);
   }
