@@ -263,9 +263,9 @@ describe('what is already there', () => {
     expect(readdirSync(directory)).toHaveLength(4);
   });
 
-  it('member key does not empty the vote record of a key that is missing', async () => {
+  it('member key keeps the vote record of a key that is missing', async () => {
     const votes = file(MEMBER_VOTES, '{"height":7}');
-    expect(await run(['member', 'key', 'a', '--folder', directory])).toMatchObject({ code: 1, out: '' });
-    expect(readFileSync(votes, 'utf8')).toBe('{"height":7}');
+    expect(await run(['member', 'key', 'a', '--folder', directory])).toMatchObject({ code: 0 });
+    expect(readFileSync(`${votes}.old1`, 'utf8')).toBe('{"height":7}');
   });
 });

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { makeDirectory } from '../../common/make-directory.js';
 import { syncFile } from '../../common/sync-file.js';
@@ -30,12 +30,7 @@ export function memberLine(name: string, folder: string): string {
 }
 
 function makeKey(folder: string): void {
-  const votes = join(folder, MEMBER_VOTES);
-  // If its key came back, a member with an emptied record could vote twice.
-  if (existsSync(votes) && ![EMPTY_VOTES, ''].includes(readFileSync(votes, 'utf8'))) {
-    const advice = 'put its key back, or make the new key in an empty folder';
-    throw new CliError(`${printable(votes)} is the vote record of a key that is missing: ${advice}`, EXIT.failed);
-  }
+  keepOldRecord(join(folder, MEMBER_VOTES));
   const handOver = keepOwner(folder, [MEMBER_KEY, MEMBER_VOTES]);
   const seed = randomBytes(32);
   makeDirectory(folder, 0o700);
@@ -45,4 +40,12 @@ function makeKey(folder: string): void {
     syncFile(join(folder, file));
   }
   handOver();
+}
+
+/** The missing key may be found again, and then needs the record of its votes. */
+function keepOldRecord(path: string): void {
+  if (!existsSync(path) || [EMPTY_VOTES, ''].includes(readFileSync(path, 'utf8'))) return;
+  let number = 1;
+  while (existsSync(`${path}.old${number}`)) number++;
+  renameSync(path, `${path}.old${number}`);
 }

@@ -14,6 +14,7 @@ it.each([
   ['p2p_host = "127.0.0.1\u200b"', '\\u200b'],
   ['log_level = "info\u3000"', '\\u3000'],
   ['log_level = „info“', 'quotes'],
-])('the error for %j names the character', (line, cause) => {
+  ['log_level = info', 'between quotes'],
+])('the error for %j names the cause', (line, cause) => {
   expect(() => parseConfig({ toml: `[node]\nnode_id = "one"\n${line}\n` })).toThrow(cause);
 });

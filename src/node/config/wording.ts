@@ -50,6 +50,8 @@ const TOML_SLIPS: readonly (readonly [rest: RegExp, hint: string, reason?: strin
   [/^$/, 'a value or a closing bracket is missing', 'invalid value'],
   [/^/, 'write a path with backslashes between single quotes', 'escape'],
   [/^[A-Za-z~/]/, 'write text between quotes', 'invalid value'],
+  // The parser reads the start of `info` as the number `inf`.
+  [/^[\w.:/-]+\s*(#|$)/, 'write text between quotes', 'end-of-line'],
 ];
 
 /** What to do about a text that is not TOML, to follow the reason. @param rest of the line, from the place of the mistake. */
