@@ -1,6 +1,6 @@
 import { connectionReason } from './connection-reason.js';
 import { joined } from './bytes.js';
-import { MinichainError } from './minichain-error.js';
+import { MinichainError, ResponseCutError } from './minichain-error.js';
 
 /** Reading answers from the node's memory or its SQLite: far below this even on a busy machine. */
 const TIMEOUT_MS = 10_000;
@@ -112,8 +112,18 @@ export class Http {
     options: RequestOptions,
   ): Promise<{ bytes: Uint8Array; headers: FetchAnswer['headers'] }> {
     return this.#within(options, async (signal, onPart) => {
-      const answer = await this.#open(method, path, body, signal);
-      return { bytes: await readBytes(answer, onPart), headers: answer.headers };
+      // A node that meets a corrupt block in the middle of a response can only close the connection. It reports the
+      // block when the request is repeated, which is safe for GET.
+      for (let mayRepeat = method === 'GET'; ; mayRepeat = false) {
+        const answer = await this.#open(method, path, body, signal);
+        try {
+          return { bytes: await readBytes(answer, onPart), headers: answer.headers };
+        } catch (cause) {
+          if (mayRepeat && !signal.aborted) continue;
+          const detail = `the response of the node at ${this.url} ended early (${connectionReason(cause)})`;
+          throw new ResponseCutError(detail, cause);
+        }
+      }
     });
   }
 

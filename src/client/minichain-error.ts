@@ -1,6 +1,6 @@
 /**
  * What went wrong where no node refused:
- * - `unreachable`: nobody answered. Whether a request arrived is not known.
+ * - `unreachable`: nobody answered, or the response ended early. Whether a request arrived is not known.
  * - `timeout`: as `unreachable`, after the time for one request.
  * - `not-a-node`: what answered is not a minichain node.
  * - `bad-url`, `bad-token`: no request can be made with these.
@@ -73,5 +73,12 @@ export class MinichainError extends Error {
   get isTransient(): boolean {
     if (this.status !== undefined) return BUSY.has(this.status);
     return this.code === 'unreachable' || this.code === 'timeout';
+  }
+}
+
+/** The node began a response and did not finish it. The code is `unreachable`, as for every lost connection. */
+export class ResponseCutError extends MinichainError {
+  constructor(detail: string, cause: unknown) {
+    super({ code: 'unreachable', detail, cause });
   }
 }

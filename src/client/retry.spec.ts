@@ -166,3 +166,12 @@ describe('a request', () => {
     await expect(new MinichainClient('http://node', { fetch }).status()).rejects.toMatchObject({ code: 'not-a-node' });
   });
 });
+
+it('repeats a read once if its response ends early, and then says so', async () => {
+  const fetch = vi.fn<Fetch>(async () => new Response(new ReadableStream({ pull: (body) => body.error(broken) })));
+  await expect(new MinichainClient('http://node', { fetch }).chain()).rejects.toMatchObject({
+    code: 'unreachable',
+    detail: 'the response of the node at http://node ended early (connection lost)',
+  });
+  expect(fetch).toHaveBeenCalledTimes(2);
+});

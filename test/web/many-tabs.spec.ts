@@ -132,8 +132,15 @@ describe('the page in a browser as people have it', () => {
       },
       { timeout: 60_000 },
     );
+    const digest = 'c0ffee12'.repeat(8);
+    const stamp = await node.post<{ id: string }>('/blocks', {
+      data: 'a stamp',
+      salt: digest,
+      timestamp: new Date().toISOString(),
+    });
     const { page } = await visit(browser, node);
     for (const [pasted, href] of [
+      [`sha256:${digest.toUpperCase()}`, `#/entry/${stamp.id}`],
       [`"${id.toUpperCase()}"`, `#/entry/${id}`],
       [`${id.slice(0, 40)}\u200b ${id.slice(40)}`, `#/entry/${id}`],
       [`${id.slice(0, 8)}…${id.slice(-4)}`, `#/entry/${id}`],

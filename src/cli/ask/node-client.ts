@@ -2,7 +2,7 @@ import { connectionReason } from '../../client/connection-reason.js';
 import type { EventsOptions, ReceivedEvent } from '../../client/events.js';
 import type { Answer, RequestOptions } from '../../client/http.js';
 import { MinichainClient } from '../../client/minichain-client.js';
-import { MinichainError } from '../../client/minichain-error.js';
+import { MinichainError, ResponseCutError } from '../../client/minichain-error.js';
 import { nodeFetch } from '../../client/node-fetch.js';
 import type { AnswerOf, InputOf, Route } from '../../client/routes.js';
 import { CliError, EXIT, type ExitCode } from '../exit.js';
@@ -15,6 +15,7 @@ export const DEFAULT_URL = 'http://127.0.0.1:8091';
 /** With these a proxy says that the server behind it does not answer. */
 const PROXY_STATUSES: ReadonlySet<number> = new Set([502, 504]);
 const START_HINT = 'start some with `minichain cluster`, or say where one is with --url';
+const CUT_HINT = "try again; if it happens again, look for a corrupt block in the node's log";
 const HINTS: readonly (readonly [reason: RegExp, hint: string])[] = [
   [/from an authority/, 'set NODE_EXTRA_CA_CERTS to the file with the certificate of that authority (PEM)'],
   [/has expired/, 'it has to be renewed there'],
@@ -94,6 +95,7 @@ function reportOf(error: MinichainError): CliError {
   const detail = printable(error.detail, MAX_SHOWN_DETAIL);
   if (error.status !== undefined) return refusal(error, detail);
   if (error.code === 'not-a-node') return new CliError(`${detail}: check --url`, EXIT.failed);
+  if (error instanceof ResponseCutError) return new NodeBusyError(detail, `: ${CUT_HINT}`, EXIT.failed);
   if (error.code === 'timeout') return new NodeBusyError(detail, '', EXIT.unreachable);
   if (error.code !== 'unreachable') return new CliError(`${detail} (${error.code})`, EXIT.failed);
   return new NodeBusyError(detail, `: ${reachHint(connectionReason(error.cause))}`, EXIT.unreachable);

@@ -1,4 +1,5 @@
 import type { BlockView, TransactionView } from '../../client/answers.js';
+import { mempoolPages } from '../../common/search.js';
 import type { NodeClient } from './node-client.js';
 
 const PAGE_BLOCKS = 500;
@@ -10,7 +11,12 @@ interface FoundEntry {
 }
 
 /** What is read, page by page: the mempool, then blocks of the active chain from the newest on. */
-type Page = { readonly entries: readonly FoundEntry[]; readonly blocks: readonly BlockView[] };
+interface Page {
+  readonly entries: readonly FoundEntry[];
+  readonly blocks: readonly BlockView[];
+  /** Whether the page ends with the genesis block, so that nothing is left to read. */
+  readonly isLast: boolean;
+}
 
 /**
  * Reads the mempool and the newest blocks of a node, the newest first. REST has no search in texts, so this is one; the page
@@ -18,8 +24,9 @@ type Page = { readonly entries: readonly FoundEntry[]; readonly blocks: readonly
  * @param most blocks that are read at the most.
  */
 export async function* newestEntries(client: NodeClient, most: number): AsyncGenerator<Page> {
-  const { body: mempool } = await client.ask('GET /mempool', { query: { limit: 1_000 } });
-  yield { entries: mempool.entries.map((entry) => ({ entry, block: null })), blocks: [] };
+  for await (const entries of mempoolPages(async (query) => (await client.ask('GET /mempool', { query })).body)) {
+    yield { entries: entries.map((entry) => ({ entry, block: null })), blocks: [], isLast: false };
+  }
   let end: number | undefined;
   for (let left = most; left > 0;) {
     const limit = Math.min(PAGE_BLOCKS, left);
@@ -30,6 +37,7 @@ export async function* newestEntries(client: NodeClient, most: number): AsyncGen
     yield {
       entries: blocks.flatMap((block) => block.transactions.map((entry) => ({ entry, block }))),
       blocks,
+      isLast: page.from === 0,
     };
     left -= blocks.length;
     end = page.from - 1;

@@ -138,7 +138,7 @@ describe('search', () => {
       out: '',
       err: 'minichain: nothing found in the mempool and 1 block\n',
     });
-    expect(JSON.parse((await find('nowhere', '--json')).out)).toEqual({ hits: [], blocks: 1 });
+    expect(JSON.parse((await find('nowhere', '--json')).out)).toEqual({ hits: [], blocks: 1, stoppedBy: null });
   });
 
   it('wants something to look for', async () => {

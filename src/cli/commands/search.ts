@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import type { TransactionView } from '../../client/answers.js';
-import { fitsHash, foldText, readPastedHash, readPastedHeight } from '../../common/pasted.js';
+import { readPastedHash, readPastedHeight } from '../../common/pasted.js';
+import { matcherOf } from '../../common/search.js';
 import { clientCommand, clientOf, wholeNumberArgument, type ClientOptions } from '../ask/client-command.js';
 import { CliError, EXIT } from '../exit.js';
 import { count, nodeName, plural, printable, table } from '../output/format.js';
@@ -35,24 +36,26 @@ interface Found {
   readonly hits: readonly Hit[];
   /** Blocks whose texts were read. */
   readonly blocks: number;
+  /** The option that ended the search early; null if everything was searched. */
+  readonly stoppedBy: 'blocks' | 'limit' | null;
 }
 
 export function searchCommand(terminal: Terminal): Command {
   return clientCommand('search', 'find blocks and entries by height, hash, author or text', 'print the hits as JSON')
     .argument(
       '<what>',
-      'a height, a hash or id, the SHA256:... of an author, or part of a text, in upper or lower case',
+      'a height, a hash or id, the SHA-256 of a stamped file, the SHA256:... of an author, or part of a text, in upper or lower case',
     )
     .option(
       '--blocks <n>',
-      'how many of the newest blocks to search for texts',
+      'how many of the newest blocks to search for texts and stamped files',
       wholeNumberArgument(0, MAX_NUMBER),
       DEFAULT_BLOCKS,
     )
     .option('--limit <n>', 'how many hits at most', wholeNumberArgument(1, MAX_NUMBER), DEFAULT_HITS)
     .addHelpText(
       'after',
-      '\nTexts are read from the mempool and the newest blocks. Exit code 1: nothing was found.\n\n' +
+      '\nTexts and stamped files are searched in the mempool and the newest blocks.\nExit code 1: nothing was found.\n\n' +
         'Examples:\n  minichain search contract\n  minichain search 812\n  minichain search 00008e01e0b92fd2 --blocks 100000\n' +
         "  minichain search hello --json | jq -r '.hits[].id'",
     )
@@ -61,16 +64,22 @@ export function searchCommand(terminal: Terminal): Command {
       const found = await search(clientOf(options, terminal), what, options);
       const { stdout } = terminal;
       stdout.write(options.json ? `${JSON.stringify(found)}\n` : show(found, widthOf(stdout)));
+      const omission = omissionOf(found);
       if (found.hits.length === 0) {
-        throw new CliError(`nothing found in the mempool and ${plural(found.blocks, 'block')}`, EXIT.failed);
+        const nothing = `nothing found in the mempool and ${plural(found.blocks, 'block')}`;
+        throw new CliError(omission === undefined ? nothing : `${nothing}; ${omission}`, EXIT.failed);
       }
+      if (omission !== undefined) terminal.stderr.write(`minichain: ${omission}\n`);
     });
 }
 
 async function search(client: NodeClient, what: string, { blocks: most, limit }: SearchOptions): Promise<Found> {
   const hits = new Map<string, Hit>();
+  let hasDroppedHits = false;
   const add = (hit: Hit | undefined): void => {
-    if (hit !== undefined && hits.size < limit) hits.set(hit.id, hits.get(hit.id) ?? hit);
+    if (hit === undefined || hits.has(hit.id)) return;
+    if (hits.size < limit) hits.set(hit.id, hit);
+    else hasDroppedHits = true;
   };
   const height = readPastedHeight(what);
   if (height !== undefined) add(await findBlock(client, String(height)));
@@ -79,22 +88,28 @@ async function search(client: NodeClient, what: string, { blocks: most, limit }:
     add(await findBlock(client, part.start));
     add(await findEntry(client, part.start));
   }
-  const wanted = foldText(what).trim();
-  const isNamed = (hash: string): boolean => part !== undefined && fitsHash(part, hash);
-  const fits = ({ id, data, author }: TransactionView): boolean =>
-    (data !== null && foldText(data).includes(wanted)) ||
-    (author !== undefined && what.includes(author)) ||
-    isNamed(id);
+  const { matchesHash, matchesEntry } = matcherOf(what);
   let read = 0;
-  for await (const { entries, blocks } of newestEntries(client, most)) {
+  let hasReadAll = false;
+  for await (const { entries, blocks, isLast } of newestEntries(client, most)) {
     for (const { hash, index, miner } of blocks) {
-      if (isNamed(hash)) add({ kind: 'block', id: hash, height: index, data: null, miner });
+      if (matchesHash(hash)) add({ kind: 'block', id: hash, height: index, data: null, miner });
     }
-    for (const { entry, block } of entries) if (fits(entry)) add(hitOf(entry, block?.index ?? null));
+    for (const { entry, block } of entries) if (matchesEntry(entry)) add(hitOf(entry, block?.index ?? null));
     read += blocks.length;
+    hasReadAll = isLast;
     if (hits.size >= limit) break;
   }
-  return { hits: [...hits.values()], blocks: read };
+  const isCut = hasDroppedHits || (!hasReadAll && hits.size >= limit);
+  const stoppedBy = isCut ? 'limit' : hasReadAll ? null : 'blocks';
+  return { hits: [...hits.values()], blocks: read, stoppedBy };
+}
+
+/** What a partial search left out, and how to search the rest. */
+function omissionOf({ hits, blocks, stoppedBy }: Found): string | undefined {
+  if (stoppedBy === null) return undefined;
+  if (stoppedBy === 'limit') return `the search stopped at ${plural(hits.length, 'hit')}: raise --limit to see more`;
+  return `only the newest ${plural(blocks, 'block')} ${blocks === 1 ? 'was' : 'were'} searched: raise --blocks to search older ones`;
 }
 
 async function findBlock(client: NodeClient, id: string): Promise<Hit | undefined> {
@@ -122,7 +137,7 @@ async function known<T>(answer: Promise<{ readonly body: T }>): Promise<T | unde
   }
 }
 
-function show({ hits, blocks }: Found, width: number): string {
+function show({ hits, blocks, stoppedBy }: Found, width: number): string {
   if (hits.length === 0) return '';
   const rows = hits.map(({ kind, id, height, data, miner }) => [
     kind,
@@ -132,5 +147,6 @@ function show({ hits, blocks }: Found, width: number): string {
   ]);
   const fit = { width, cuts: { id: 'middle', about: 'end' }, drops: ['kind'] } as const;
   const listed = table([['kind', 'block', 'id', 'about'], ...rows], fit);
+  if (stoppedBy === 'limit') return `${listed}${plural(hits.length, 'hit')}\n`;
   return `${listed}${plural(hits.length, 'hit')}; the mempool and ${plural(blocks, 'block')} were read\n`;
 }

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { FeedEvent } from '../../client/answers.js';
 import { NodeBusyError, type NodeClient } from '../ask/node-client.js';
+import { EXIT } from '../exit.js';
 import type { Terminal } from '../output/terminal.js';
 import { followEvents } from './event-stream.js';
 
@@ -29,6 +30,7 @@ export async function onChange(watch: ChangeWatch): Promise<void> {
   const failed = new AbortController();
   const until = AbortSignal.any([signal, failed.signal]);
   let failure: unknown;
+  let reportedReason: string | undefined;
   let isDue = true;
   let wake = (): void => {};
   const changed = (): void => {
@@ -51,11 +53,17 @@ export async function onChange(watch: ChangeWatch): Promise<void> {
     isDue = false;
     try {
       await refresh();
+      reportedReason = undefined;
     } catch (error) {
       if (!(error instanceof NodeBusyError)) {
         if (!signal.aborted) failure = error;
         failed.abort();
         break;
+      }
+      // The event stream reports a node that is unreachable, but not one that refuses, as it does for a corrupt block.
+      if (error.exitCode !== EXIT.unreachable && error.reason !== reportedReason) {
+        terminal.stderr.write(`minichain: ${error.reason}; still waiting\n`);
+        reportedReason = error.reason;
       }
       isDue = true;
       await sleep(RETRY_MS, undefined, { signal: until }).catch(() => undefined);

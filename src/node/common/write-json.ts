@@ -11,13 +11,11 @@ export const longAnswerTurns = new Turns((task) => void setImmediate(task));
 /**
  * Answers with JSON that is made while it is sent, in bounded turns of the event loop.
  * @param pieces of the text, in order. When making one throws before the first chunk, that becomes an ordinary error answer;
- *   after it, all that is left is to break the answer off.
+ *   after it, all that is left is to break the answer off. Clients then repeat the request, so a route must report a block
+ *   that is known to be corrupt before its first chunk.
  */
 export function answerJson(pieces: Iterable<string>): StreamableFile {
-  const stream: Readable = Readable.from(
-    inChunks(pieces, () => stream.destroyed),
-    { objectMode: false },
-  );
+  const stream: Readable = Readable.from(failingLater(inChunks(pieces, () => stream.destroyed)), { objectMode: false });
   return new StreamableFile(stream, { type: 'application/json; charset=utf-8' });
 }
 
@@ -36,6 +34,26 @@ export function* textWithList(head: object, list: string, items: Iterable<Iterab
 /** The texts of values, made one by one. */
 export function* textsOf(values: Iterable<unknown>): Generator<[string]> {
   for (const value of values) yield [JSON.stringify(value)];
+}
+
+/** Yields empty pieces until the whole text is made, so that an error anywhere in it becomes an ordinary error response. */
+export function* heldBack(pieces: Iterable<string>): Generator<string> {
+  const held: string[] = [];
+  for (const piece of pieces) {
+    if (piece !== '') held.push(piece);
+    yield '';
+  }
+  yield* held;
+}
+
+/** Delays an error until the written chunks have left. Otherwise the client may get no status line, as if no node were there. */
+async function* failingLater(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  try {
+    yield* chunks;
+  } catch (error) {
+    await longAnswerTurns.next();
+    throw error;
+  }
 }
 
 /**

@@ -144,13 +144,13 @@ export class ProblemFilter implements ExceptionFilter {
 }
 
 function refusalOfDamage({ node, isMendable }: BlockDamagedError): Refusal {
-  const facts = { status: 503, code: 'block-damaged' };
+  const facts = { status: 503, code: 'block-damaged', data: { height: node.height } };
   const what = `block ${node.height} is damaged on this node's disk`;
   if (!isMendable) {
     const detail = `${what} and cannot be mended while the node runs: ask another node, or stop this one and run \`minichain reindex\``;
     return { ...facts, detail };
   }
-  const detail = `${what}; it is being fetched from a peer: try again, or ask another node`;
+  const detail = `${what}; it is being fetched from a peer: try again, or ask another node. If no peer has the block, stop the node and restore a backup`;
   return { ...facts, detail, headers: { 'Retry-After': '5' } };
 }
 

@@ -4,6 +4,7 @@ import type { ChainService } from '../chain/chain.service.js';
 import { encodeArmour, signatureNamespace } from '../../consensus/ssh-signature.js';
 import type { Hash } from '../../consensus/codec.js';
 import type { Transaction } from '../../consensus/transaction.js';
+import { heldBack } from '../common/write-json.js';
 import { textOfAuthorSearch, type AuthorSearch } from './author-search.js';
 import type { MempoolPage, TransactionStatus } from './mempool-schemas.js';
 import type { MempoolService } from './mempool.service.js';
@@ -11,7 +12,15 @@ import type { MempoolService } from './mempool.service.js';
 export interface TransactionSources {
   readonly chain: Pick<
     ChainService,
-    'genesis' | 'tip' | 'nodeAt' | 'finalBlock' | 'isFinal' | 'getBlockBytes' | 'findTransaction' | 'hasTransactions'
+    | 'genesis'
+    | 'tip'
+    | 'nodeAt'
+    | 'finalBlock'
+    | 'isFinal'
+    | 'damagedBlocks'
+    | 'getBlockBytes'
+    | 'findTransaction'
+    | 'hasTransactions'
   >;
   readonly mempool: Pick<MempoolService, 'size' | 'bytes' | 'find' | 'has' | 'isSettling' | 'list'>;
 }
@@ -79,7 +88,9 @@ export class TransactionQueries {
 
   /** The JSON of the entries that a key signed, in pieces. */
   textOfEntriesBy(search: AuthorSearch): Iterable<string> {
-    return textOfAuthorSearch(this.#chain, search);
+    const pieces = textOfAuthorSearch(this.#chain, search);
+    // Whether the search reaches a corrupt block is known only at its end.
+    return this.#chain.damagedBlocks.size > 0 ? heldBack(pieces) : pieces;
   }
 
   #find(id: Hash): Transaction | undefined {

@@ -35,6 +35,7 @@ interface ProofSources {
     | 'nodeAt'
     | 'node'
     | 'isActive'
+    | 'damagedBlocks'
     | 'getBlockBytes'
     | 'getHeadersOf'
     | 'findTransaction'
@@ -113,6 +114,8 @@ export class ProofQueries {
     const anchor = this.#anchorOf(node, from);
     const nodes: BlockNode[] = [];
     for (let height = anchor.height + 1; height <= tip.height; height++) nodes.push(this.#chain.nodeAt(height)!);
+    // Report a corrupt header before the response begins. A corrupt body does not affect the proof.
+    this.#chain.getHeadersOf(nodes.filter((later) => this.#chain.damagedBlocks.has(later)));
     const head: JsonProofHead = {
       proof: 'minichain',
       version: vouched === undefined ? 1 : 2,

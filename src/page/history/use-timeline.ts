@@ -6,7 +6,7 @@ import { pause } from '../../client/retry.js';
 import { MAX_KEY_BYTES } from '../../consensus/history/keys.js';
 import { t } from '../model/format.js';
 import { finalBlock, home, HOME_URL } from '../model/network.js';
-import { MinichainError, reasonOf } from '../model/rest.js';
+import { MinichainError, reasonOf, retryNoticeOf } from '../model/rest.js';
 
 /** The shortest time between two reads, however fast blocks arrive. */
 const REFRESH_MS = 500;
@@ -70,5 +70,5 @@ async function readEntries(
 
 function noticeOf(error: unknown): string {
   if (!(error instanceof MinichainError) || !error.isTransient) return reasonOf(error);
-  return t(error.code === 'history-indexing' ? 'history.indexing' : 'ui.askingAgain');
+  return error.code === 'history-indexing' ? t('history.indexing') : retryNoticeOf(error);
 }

@@ -12,9 +12,18 @@ const MISSING_PART = /imported module|importing a module|preload CSS/i;
 
 /** What went wrong, for people. */
 export function reasonOf(error: unknown): string {
-  if (error instanceof MinichainError) return error.detail;
+  if (error instanceof MinichainError) {
+    const { height } = error.problem;
+    const isCorrupt = error.code === 'block-damaged' && typeof height === 'number';
+    return isCorrupt ? t('search.corruptBlock', { height }) : error.detail;
+  }
   const { message } = error as Error;
   return MISSING_PART.test(message) ? t('ui.missingPart') : message;
+}
+
+/** What to show while a request that failed with a transient error is repeated. */
+export function retryNoticeOf(error: MinichainError): string {
+  return error.code === 'block-damaged' ? reasonOf(error) : t('ui.askingAgain');
 }
 
 /**

@@ -1,7 +1,8 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { BlockView, ChainPage, TransactionView } from '../../client/answers.js';
-import { fitsHash, foldText, readPastedHash, readPastedHeight, type HashPart } from '../../common/pasted.js';
+import { readPastedHash, readPastedHeight } from '../../common/pasted.js';
+import { matcherOf, mempoolPages } from '../../common/search.js';
 import { LazyTimeline } from '../history/lazy-history.jsx';
 import { t } from '../model/format.js';
 import { HOME_URL } from '../model/network.js';
@@ -29,7 +30,7 @@ interface Result {
   readonly scope: string;
 }
 
-/** What was found by key, height, hash, id, author, or in the texts of the newest blocks and the mempool. */
+/** What was found by key, height, hash, id, author, SHA-256 of a stamped file, or in the texts of the newest blocks and the mempool. */
 export function SearchPage({ query }: { readonly query: string }): JSX.Element {
   const { value, error } = useAnswer(query, () => search(query));
   const [isKey, setIsKey] = useState(false);
@@ -61,12 +62,13 @@ async function search(query: string): Promise<Result> {
     ...(height === undefined ? [] : await findBlock(String(height))),
     ...(part?.isWhole ? await findHash(part.start) : []),
   ];
-  const { hits, blocks } = await findText(query, part);
+  const { hits, blocks, hasReadAll } = await findText(query);
   const known = new Set(exact.map(({ to }) => hrefOf(to)));
-  return {
-    hits: [...exact, ...hits.filter(({ to }) => !known.has(hrefOf(to)))].slice(0, MOST_HITS),
-    scope: t('search.scope', { n: blocks }),
-  };
+  const all = [...exact, ...hits.filter(({ to }) => !known.has(hrefOf(to)))];
+  const isCut = all.length > MOST_HITS || (!hasReadAll && hits.length >= MOST_HITS);
+  if (isCut) return { hits: all.slice(0, MOST_HITS), scope: t('search.cut', { n: MOST_HITS }) };
+  const scope = t('search.scope', { n: blocks });
+  return { hits: all, scope: hasReadAll ? scope : `${scope} ${t('search.older')}` };
 }
 
 async function findHash(hash: string): Promise<Hit[]> {
@@ -95,22 +97,21 @@ function hitOf(block: BlockView): Hit {
   return { to: { name: 'block', id: block.hash }, title: t('block.title', { height: block.index }), about };
 }
 
-/** Reads the mempool and the newest blocks. @param part of a hash or an id, if the query can be one. */
-async function findText(query: string, part: HashPart | undefined): Promise<{ hits: Hit[]; blocks: number }> {
-  const wanted = foldText(query).trim();
-  const isNamed = (hash: string): boolean => part !== undefined && fitsHash(part, hash);
+/** Reads the mempool and the newest blocks. */
+async function findText(query: string): Promise<{ hits: Hit[]; blocks: number; hasReadAll: boolean }> {
+  const { matchesHash, matchesEntry } = matcherOf(query);
   const hits: Hit[] = [];
-  const look = ({ id, data, author }: TransactionView, where: string): void => {
-    if (
-      isNamed(id) ||
-      (data !== null && foldText(data).includes(wanted)) ||
-      (author !== undefined && query.includes(author))
-    ) {
-      hits.push({ to: { name: 'entry', id }, title: where, about: excerpt(data ?? t('search.coinbase'), MOST_TEXT) });
-    }
+  const seen = new Set<string>();
+  const look = (entry: TransactionView, where: string): void => {
+    const { id, data } = entry;
+    if (seen.has(id) || !matchesEntry(entry)) return;
+    seen.add(id);
+    hits.push({ to: { name: 'entry', id }, title: where, about: excerpt(data ?? t('search.coinbase'), MOST_TEXT) });
   };
-  const mempool = await ask(HOME_URL, 'GET /mempool', { query: { limit: 1000 } });
-  for (const entry of mempool.entries) look(entry, t('search.mempool'));
+  for await (const entries of mempoolPages((page) => ask(HOME_URL, 'GET /mempool', { query: page }))) {
+    for (const entry of entries) look(entry, t('search.mempool'));
+    if (hits.length >= MOST_HITS) break;
+  }
   let read = 0;
   let next: number | undefined;
   while (read < TEXT_BLOCKS && hits.length < MOST_HITS && next !== -1) {
@@ -120,13 +121,13 @@ async function findText(query: string, part: HashPart | undefined): Promise<{ hi
     const page: ChainPage = await ask(HOME_URL, 'GET /chain', { query: { from, limit } });
     for (const block of page.blocks.toReversed()) {
       const { index, hash, transactions } = block;
-      if (isNamed(hash)) hits.push(hitOf(block));
+      if (matchesHash(hash)) hits.push(hitOf(block));
       for (const entry of transactions) look(entry, t('block.title', { height: index }));
     }
     read += page.blocks.length;
     next = page.from - 1;
   }
-  return { hits, blocks: read };
+  return { hits, blocks: read, hasReadAll: next === -1 };
 }
 
 /** The answer, or undefined where the node knows no such thing. */

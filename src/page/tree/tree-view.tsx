@@ -4,6 +4,7 @@ import type { JSX } from 'preact';
 import { t } from '../model/format.js';
 import { blocks, home } from '../model/network.js';
 import { replayed } from '../model/replay.js';
+import { reasonOf } from '../model/rest.js';
 import { goTo, route } from '../model/route.js';
 import { camera, extent, followTip, isFollowing, pan, reveal, viewport, zoom, zoomBy } from './camera.js';
 import { ChipBar, ChipMark } from './chips.jsx';
@@ -83,8 +84,10 @@ export function TreeWindow(): JSX.Element {
     ref.current?.querySelector<SVGElement>(`[data-key="${CSS.escape(focused ?? '')}"]`)?.focus({ preventScroll: true });
   });
 
+  const [failure, setFailure] = useState<string>();
   const activate = (box: Box): void => {
-    if (box.kind === 'capsule') void openCapsule(box);
+    setFailure(undefined);
+    if (box.kind === 'capsule') openCapsule(box).catch((error: unknown) => setFailure(reasonOf(error)));
     if (box.kind === 'block') goTo({ name: 'block', id: box.key });
   };
   const onKeyDown = (event: KeyboardEvent): void => {
@@ -199,6 +202,11 @@ export function TreeWindow(): JSX.Element {
           +
         </button>
       </div>
+      {failure !== undefined && (
+        <p class="error" role="alert">
+          {failure}
+        </p>
+      )}
     </section>
   );
 }

@@ -1,6 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import { t } from '../model/format.js';
-import { MinichainError, reasonOf } from '../model/rest.js';
+import { MinichainError, reasonOf, retryNoticeOf } from '../model/rest.js';
 
 const RETRY_MS = 1_500;
 
@@ -27,10 +26,10 @@ export function useAnswer<T>(key: string, ask: () => Promise<T>): Answer<T> {
         if (isCurrent) setAnswer({ key, value, error: undefined });
       } catch (error) {
         if (!isCurrent) return;
-        const isUnreachable = error instanceof MinichainError && error.isTransient;
-        const message = isUnreachable ? t('ui.askingAgain') : reasonOf(error);
+        const isTransient = error instanceof MinichainError && error.isTransient;
+        const message = isTransient ? retryNoticeOf(error) : reasonOf(error);
         setAnswer({ key, value: undefined, error: message });
-        if (isUnreachable) setTimeout(() => void (isCurrent && attempt()), RETRY_MS);
+        if (isTransient) setTimeout(() => void (isCurrent && attempt()), RETRY_MS);
       }
     };
     void attempt();

@@ -85,6 +85,7 @@ describe('page', () => {
       finalBlock: null,
       isFinal: () => null,
       params: chain.params,
+      damagedBlocks: chain.damagedBlocks,
       getHeaderBytes: (from, limit) => chain.getHeaderBytes(from, limit),
       getBlockBytes: (hash) => (read.push(hash), chain.getBlockBytes(hash)),
     });

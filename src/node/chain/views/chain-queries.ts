@@ -24,7 +24,16 @@ export interface LazyChainPage extends Omit<ChainPage, 'blocks'> {
 
 type Chain = Pick<
   ChainService,
-  'params' | 'tip' | 'node' | 'nodeAt' | 'isActive' | 'finalBlock' | 'isFinal' | 'getBlockBytes' | 'getHeaderBytes'
+  | 'params'
+  | 'tip'
+  | 'node'
+  | 'nodeAt'
+  | 'isActive'
+  | 'finalBlock'
+  | 'isFinal'
+  | 'damagedBlocks'
+  | 'getBlockBytes'
+  | 'getHeaderBytes'
 > &
   Pick<ChainService, 'staleShare'>;
 
@@ -95,7 +104,11 @@ export class ChainQueries {
     const first = this.#firstOf(request);
     const nodes: BlockNode[] = [];
     for (let height = first; height < first + limit && height <= tip.height; height++) {
-      nodes.push(this.#chain.nodeAt(height)!);
+      const node = this.#chain.nodeAt(height)!;
+      // Report a corrupt block before the response begins.
+      const corruption = this.#chain.damagedBlocks.get(node);
+      if (corruption !== undefined) throw corruption;
+      nodes.push(node);
     }
     const final = finalBlock && placeOf(finalBlock);
     return { length: tip.height + 1, tip: tip.hash, final, from: first, blocks: this.#views(nodes) };

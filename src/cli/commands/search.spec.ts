@@ -1,0 +1,93 @@
+import { createHash, generateKeyPairSync } from 'node:crypto';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { run } from '../../../test/support/cli-rig.js';
+import { changedHeader } from '../../../test/support/damage.js';
+import { startRestApp, type RestApp } from '../../../test/support/rest-app.js';
+import { MinichainClient } from '../../client/minichain-client.js';
+import { prepareEntry } from '../../client/prepare-entry.js';
+import { signEntry } from '../../client/sign-entry.js';
+import { DATABASE } from '../../node/storage/database-token.js';
+import type { Database } from '../../node/storage/database.js';
+
+const DIGEST = createHash('sha256').update('a contract').digest();
+const HEX = DIGEST.toString('hex');
+let rest: RestApp;
+let url: string;
+
+beforeEach(async () => {
+  rest = await startRestApp();
+  url = `http://127.0.0.1:${rest.port}`;
+});
+afterEach(() => rest.close());
+
+const search = (...args: string[]) => run(['search', ...args, '--url', url]);
+const stamp = () => new MinichainClient(url).submit(prepareEntry('a stamp', { salt: DIGEST }));
+
+describe('search', () => {
+  it('finds a stamped file by its SHA-256 as tools print it', async () => {
+    await stamp();
+    await rest.post('/mine', { blocks: 1 });
+    for (const pasted of [
+      `${HEX}  contract.txt`,
+      `sha256:${HEX}`,
+      `sha256:${HEX.slice(0, 12)}`,
+      `SHA256   ${HEX.toUpperCase()}   C:\\contract.txt`,
+      `SHA256 hash of file a.txt:\r\n${HEX.replace(/..(?!$)/g, '$& ')}\r\nCertUtil: -hashfile command completed`,
+    ]) {
+      expect(await search(pasted), pasted).toMatchObject({ code: 0, out: expect.stringContaining('a stamp'), err: '' });
+    }
+    expect((await search('0'.repeat(64))).code).toBe(1);
+  });
+
+  it('finds a pending stamp beyond the first page of the mempool', async () => {
+    await rest.post('/blocks', { data: Array.from({ length: 1_000 }, (_, n) => `entry ${n}`) });
+    await stamp();
+    expect((await search(HEX)).out).toMatch(/pending .* a stamp/);
+  });
+
+  it('says when it searched only a part, with or without hits', async () => {
+    await rest.post('/mine', { blocks: 3 });
+    await rest.post('/blocks', { data: ['pay 1', 'pay 2'] });
+    await rest.post('/mine', { blocks: 1 });
+    const older = expect.stringContaining('only the newest 2 blocks were searched: raise --blocks');
+    expect(await search('pay', '--blocks', '2')).toMatchObject({ code: 0, err: older });
+    expect(await search('nowhere', '--blocks', '2')).toMatchObject({ code: 1, err: older });
+    expect((await search('pay', '--limit', '1')).err).toContain('stopped at 1 hit: raise --limit');
+    expect((await search('pay', '--limit', '2')).err).toBe('');
+  });
+});
+
+describe('a corrupt block late in a long response', () => {
+  it.each([['search', 'pay'], ['chain']])('is reported by %s', async (...args) => {
+    await rest.post('/blocks', { data: Array.from({ length: 500 }, (_, n) => `${n} ${'x'.repeat(200)}`) });
+    await rest.post('/mine', { blocks: 3 });
+    rest.node.app.get<Database>(DATABASE).exec(changedHeader('height = 2'));
+    const { code, err } = await run([...args, '--url', url]);
+    expect(err).toMatch(/block 2 is damaged .* restore a backup/);
+    expect(code).toBe(1);
+    expect((await rest.get('/chain')).json).toMatchObject({ code: 'block-damaged', height: 2 });
+  });
+
+  it('is reported by a search for an author', async () => {
+    const client = new MinichainClient(url);
+    const key = generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
+    await rest.post('/mine', { blocks: 2 });
+    for (let n = 0; n < 20; n++) {
+      await client.submit(await signEntry(`${n} ${'x'.repeat(10_000)}`, key, rest.node.chain.genesis.hash));
+    }
+    const { author } = (await rest.get('/mempool')).json.entries[0];
+    await rest.post('/mine', { blocks: 1 });
+    rest.node.app.get<Database>(DATABASE).exec(changedHeader('height = 1'));
+    const search = client.ask('GET /transactions', { query: { author } });
+    await expect(search).rejects.toMatchObject({ code: 'block-damaged', problem: { height: 1 } });
+  });
+
+  it('is reported by a proof that needs its header', async () => {
+    const { id } = await stamp();
+    await rest.post('/mine', { blocks: 1_000 });
+    await rest.post('/mine', { blocks: 1_000 });
+    await rest.post('/mine', { blocks: 200 });
+    rest.node.app.get<Database>(DATABASE).exec(changedHeader('height = 2190'));
+    await expect(new MinichainClient(url).proof(id)).rejects.toMatchObject({ code: 'block-damaged' });
+  });
+});

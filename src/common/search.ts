@@ -1,0 +1,51 @@
+import { fitsHash, foldText, readPastedHash } from './pasted.js';
+
+const MEMPOOL_PAGE_ENTRIES = 1_000;
+const DIGEST_DIGITS = 64;
+/** A SHA-256 in the output of a tool. Older versions of certutil print a space after each byte. */
+const DIGEST = /(?<![\da-z])(?:[\da-f]{64}|(?:[\da-f]{2} ){31}[\da-f]{2})(?![\da-z])/g;
+
+interface SearchedEntry {
+  readonly id: string;
+  readonly data: string | null;
+  readonly salt: string | null;
+  readonly author?: string | undefined;
+}
+
+interface Matcher {
+  readonly matchesHash: (hash: string) => boolean;
+  readonly matchesEntry: (entry: SearchedEntry) => boolean;
+}
+
+/** Decides what a query finds, for the `search` command and the page. */
+export function matcherOf(query: string): Matcher {
+  const text = foldText(query).trim();
+  const part = readPastedHash(text.replace(/^sha-?256[:=]/, ''));
+  const digests = new Set(text.match(DIGEST)?.map((digest) => digest.replaceAll(' ', '')));
+  const matchesHash = (hash: string): boolean => part !== undefined && fitsHash(part, hash);
+  return {
+    matchesHash,
+    matchesEntry: ({ id, data, salt, author }) =>
+      matchesHash(id) ||
+      (data !== null && foldText(data).includes(text)) ||
+      (author !== undefined && query.includes(author)) ||
+      // The salt of a stamp is the SHA-256 of the file.
+      (salt?.length === DIGEST_DIGITS && (digests.has(salt) || matchesHash(salt))),
+  };
+}
+
+/**
+ * Reads the whole mempool in pages; an entry may appear twice. Mining moves entries towards the front, so a mempool of several
+ * pages is read from the back, which skips none.
+ */
+export async function* mempoolPages<Entry>(
+  read: (query: { offset?: number; limit: number }) => Promise<{ transactions: number; entries: readonly Entry[] }>,
+): AsyncGenerator<readonly Entry[]> {
+  const limit = MEMPOOL_PAGE_ENTRIES;
+  const { transactions, entries } = await read({ limit });
+  yield entries;
+  if (transactions <= limit) return;
+  for (let page = Math.ceil(transactions / limit) - 1; page >= 0; page--) {
+    yield (await read({ offset: page * limit, limit })).entries;
+  }
+}
