@@ -22,6 +22,7 @@ const NOT_RUN: readonly (readonly [RegExp, string])[] = [
   [/\.cookie/, 'needs a node with JSON-RPC: opentimestamps.spec.ts and rpc-server.spec.ts run these'],
   [/--members (members|auditor)/, 'needs members: test/integration/tlog.spec.ts runs these'],
   [/wait=proof/, 'needs members: src/node/waiting/waiting.spec.ts runs this'],
+  [/--prove /, 'needs members: the tests of examples/shipments run these'],
   [/minichain play/, 'nodes of its own: play.spec.ts runs these'],
   [/completion (bash|zsh|fish)/, 'for an interactive shell: src/cli/completion runs these'],
   [/^npx node examples|\.git\/hooks|<id>/, 'examples.spec.ts runs these'],
