@@ -1,6 +1,7 @@
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { cpSync, lstatSync, readFileSync, readdirSync, realpathSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { CliError, EXIT } from '../../cli/exit.js';
 import { makeTemporaryDirectory } from '../../cli/files/out-file.js';
 import type { Terminal } from '../../cli/output/terminal.js';
 
@@ -18,6 +19,17 @@ export interface Attempt {
   readonly seconds: number;
   readonly terminal: Terminal;
   readonly signal: AbortSignal;
+  /** Where the log of the run is written. Missing directories are created. */
+  readonly logPath?: string;
+  /** Whether the program's standard error is copied to that of the terminal. */
+  readonly showsStderr: boolean;
+}
+
+/** The run says nothing about the solution. The message gives the reason and says what to do. */
+export class NotMarkedError extends CliError {
+  constructor(reason: string) {
+    super(reason, EXIT.failed);
+  }
 }
 
 export interface Mark {

@@ -77,7 +77,7 @@ async function mark(name: Name, options: Options, terminal: Terminal, signal: Ab
   endWithNpm(terminal);
   for (const student of markAll === undefined ? ['.'] : foldersIn(markAll)) {
     const attempt = { ...options, command, folder: join(markAll ?? '.', student), seconds, seed, terminal, signal };
-    const marks = await run(attempt).catch((error: Error): Mark[] | Promise<never> =>
+    const marks = await run({ ...attempt, showsStderr: markAll === undefined }).catch((error: Error): Mark[] | Promise<never> =>
       signal.aborted ? [] : Promise.reject(error),
     );
     if (signal.aborted && live) return;
