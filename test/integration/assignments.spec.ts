@@ -62,7 +62,7 @@ describe.skipIf(need.isMissing)(`marking${need.note}`, () => {
       code: 0,
     });
     expect(readFileSync(join(home, 'marks.csv'), 'utf8').trim().split('\r\n')).toEqual([
-      'folder,points,passed,reasons',
+      'folder,points,passed,reasons,status,identical,program,notes,log',
       expect.stringMatching(/^"'=big",2,no,.*its hash is too high/),
       expect.stringMatching(/^"Müller, Ada",10,yes,"It joined as ""Your name""/),
       expect.stringMatching(/^"once",5,no,.*took 1 block from it, and 3 are needed/),

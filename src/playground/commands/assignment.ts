@@ -1,20 +1,22 @@
 import { randomInt } from 'node:crypto';
-import { readFileSync, readdirSync, statSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Argument, Command, InvalidArgumentError, Option } from 'commander';
 import { wholeNumberArgument } from '../../cli/ask/client-command.js';
 import { CliError, EXIT } from '../../cli/exit.js';
 import { isThere } from '../../cli/files/files.js';
-import { checkOut, makeOutDirectory, writeOut } from '../../cli/files/out-file.js';
+import { makeOutDirectory, writeOut } from '../../cli/files/out-file.js';
 import { untilStopped } from '../../cli/live/until-stopped.js';
 import { endWithNpm } from '../../cli/npm-parent.js';
-import { CSV_START, csvCell } from '../../cli/output/csv.js';
 import { pairs, printable, wrapped } from '../../cli/output/format.js';
 import { widthOf, type Terminal } from '../../cli/output/terminal.js';
 import { mineYourName } from '../assignments/mine-your-name.js';
 import type { Odds } from '../assignments/race.js';
 import { selfishMiner } from '../assignments/selfish-miner.js';
 import type { Mark } from '../assignments/solution.js';
+import { markClass } from '../marking/mark-class.js';
+import { wantedBy } from '../marking/program.js';
+import { isPassed, pointsOf, totalOf } from '../marking/row.js';
 
 const ASSIGNMENTS = {
   'mine-your-name': { about: 'an hour: find a block, see your name on it', file: 'mine.py', run: mineYourName },
@@ -24,14 +26,24 @@ const OF_MARKING = ['mark', 'markAll', 'live', 'seconds', 'alpha', 'gamma', 'see
 const HINT = '\n`minichain assignment NAME` writes a folder with the text and a starter.\n';
 type Name = keyof typeof ASSIGNMENTS;
 type Options = Omit<Odds, 'seed'> &
-  Partial<{ mark: string; markAll: string; out: string; live: boolean; json: boolean; seconds: number; seed: number }>;
+  Partial<{
+    mark: string;
+    markAll: string;
+    out: string;
+    live: boolean;
+    json: boolean;
+    semicolons: boolean;
+    seconds: number;
+    seed: number;
+  }>;
 
 export function assignmentCommand(terminal: Terminal): Command {
   return new Command('assignment')
     .description('hand out a programming assignment, and mark solutions')
     .addArgument(new Argument('[name]', 'writes its folder (default: list them)').choices(Object.keys(ASSIGNMENTS)))
     .option('--mark <command>', 'run the solution in this folder, with your rights; exit code 0 means passed')
-    .option('--mark-all <folder>', 'mark each folder in this one')
+    .option('--mark-all <path>', 'mark each submission in a folder or zip file; exit code 0 means all were marked')
+    .option('--semicolons', 'with --mark-all: separate the columns with semicolons')
     .option('--out <path>', 'the folder to write (default: its name), or the marks of all (default: marks.csv)')
     .addOption(new Option('--live', 'watch it on the page of three nodes').conflicts(['markAll', 'gamma', 'json']))
     .option('--seconds <n>', 'time for a solution (default: 45, with --live 300)', wholeNumberArgument(1, 600))
@@ -43,6 +55,8 @@ export function assignmentCommand(terminal: Terminal): Command {
     .action(async (name: Name | undefined, options: Options, command: Command) => {
       const isRun = OF_MARKING.some((option) => command.getOptionValueSource(option) === 'cli');
       const list = Object.entries(ASSIGNMENTS).map(([key, { about }]) => [key, about] as const);
+      if (options.semicolons && options.markAll === undefined)
+        throw new CliError('--semicolons needs --mark-all', EXIT.usage);
       if (name === undefined && isRun) throw new CliError(`name ${list.map(([key]) => key).join(' or ')}`, EXIT.usage);
       if (name === undefined)
         terminal.stdout.write(options.json ? `${JSON.stringify(Object.fromEntries(list))}\n` : pairs(list) + HINT);
@@ -60,50 +74,55 @@ const shareUpTo =
 
 function handOut(name: Name, folder: string, { stdout }: Terminal): void {
   if (isThere(folder)) throw new CliError(`${printable(folder)} is there already: name another --out`, EXIT.failed);
-  const source = join(import.meta.dirname, '../assignments/handouts', name);
   makeOutDirectory(folder);
-  for (const file of ['README.md', ASSIGNMENTS[name].file])
-    writeOut(join(folder, file), readFileSync(join(source, file)));
+  for (const file of ['README.md', ASSIGNMENTS[name].file]) writeOut(join(folder, file), handoutOf(name, file));
   stdout.write(`Begin with ${printable(join(folder, 'README.md'))}\n`);
+}
+
+function handoutOf(name: Name, file: string): Buffer {
+  return readFileSync(join(import.meta.dirname, '../assignments/handouts', name, file));
 }
 
 async function mark(name: Name, options: Options, terminal: Terminal, signal: AbortSignal): Promise<void> {
   const { file, run } = ASSIGNMENTS[name];
   const { markAll, live, out = 'marks.csv', seconds = live ? 300 : 45, seed = randomInt(1e9) } = options;
   const command = options.mark ?? `${process.platform === 'win32' ? 'py' : 'python3'} ${file}`;
-  const show = (line: readonly string[]): string => wrapped(line.join('  '), widthOf(terminal.stdout));
-  const rows = ['folder,points,passed,reasons'];
-  if (markAll !== undefined) checkOut(out);
+  const attempt = { ...options, command, seconds, seed, terminal, signal };
   endWithNpm(terminal);
-  for (const student of markAll === undefined ? ['.'] : foldersIn(markAll)) {
-    const attempt = { ...options, command, folder: join(markAll ?? '.', student), seconds, seed, terminal, signal };
-    const marks = await run({ ...attempt, showsStderr: markAll === undefined }).catch((error: Error): Mark[] | Promise<never> =>
-      signal.aborted ? [] : Promise.reject(error),
-    );
-    if (signal.aborted && live) return;
-    if (signal.aborted) throw new CliError('stopped before the end', EXIT.failed);
-    const points = marks.reduce((sum, one) => sum + (one.isEarned ? one.points : 0), 0);
-    const passed = marks.every(({ isEarned }) => isEarned);
-    const lines = marks.map(
-      (one) => [live ? 'Result' : `${one.isEarned ? one.points : 0}/${one.points}`, printable(one.reason)] as const,
-    );
-    const total = live ? '' : `${points} of 10 points${passed ? ', passed' : ''}\n`;
-    const text = markAll === undefined ? lines.map(show).join('') : `${printable(student)}: `;
-    terminal.stdout.write(
-      options.json ? `${JSON.stringify({ folder: student, points, passed, marks })}\n` : text + total,
-    );
-    rows.push(
-      [csvCell(student), points, passed ? 'yes' : 'no', csvCell(lines.map(([, reason]) => reason).join('. '))].join(),
-    );
-    // After each student, so that Ctrl-C loses nothing. Excel needs the byte order mark for names.
-    if (markAll !== undefined) writeOut(out, `${CSV_START}${rows.join('\r\n')}\r\n`);
-    else if (!passed) throw new CliError('not passed', EXIT.failed);
-  }
+  if (markAll === undefined)
+    return markOne(run({ ...attempt, folder: '.', showsStderr: true }), options, terminal, signal);
+  return markClass({
+    path: markAll,
+    wanted: wantedBy(command, handoutOf(name, file), options.mark === undefined),
+    out,
+    separator: options.semicolons ? ';' : ',',
+    isJson: options.json === true,
+    terminal,
+    signal,
+    run: (folder, logPath) => run({ ...attempt, folder, showsStderr: false, ...(logPath && { logPath }) }),
+  });
 }
 
-function foldersIn(path: string): string[] {
-  const isFolder = (name: string): boolean => isThere(join(path, name)) && statSync(join(path, name)).isDirectory();
-  const names = isFolder('') ? readdirSync(path).filter((name) => !/^(\.|__)/.test(name) && isFolder(name)) : [];
-  if (names.length > 0) return names.sort();
-  throw new CliError(`${printable(path)} must be a folder with a folder for each student`, EXIT.usage);
+async function markOne(
+  running: Promise<Mark[]>,
+  { live, json }: Options,
+  { stdout }: Terminal,
+  signal: AbortSignal,
+): Promise<void> {
+  const marks = await running.catch((error: Error): Mark[] | Promise<never> =>
+    signal.aborted ? [] : Promise.reject(error),
+  );
+  if (signal.aborted && live) return;
+  if (signal.aborted) throw new CliError('stopped before the end', EXIT.failed);
+  const passed = isPassed(marks);
+  if (json) {
+    stdout.write(`${JSON.stringify({ folder: '.', points: pointsOf(marks), passed, marks })}\n`);
+  } else {
+    for (const { isEarned, points, reason } of marks) {
+      const label = live ? 'Result' : `${isEarned ? points : 0}/${points}`;
+      stdout.write(wrapped(`${label}  ${printable(reason)}`, widthOf(stdout)));
+    }
+    if (!live) stdout.write(`${totalOf(marks)}\n`);
+  }
+  if (!passed) throw new CliError('not passed', EXIT.failed);
 }

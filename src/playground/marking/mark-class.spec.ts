@@ -1,0 +1,213 @@
+import { execFileSync } from 'node:child_process';
+import { appendFileSync, mkdirSync, readFileSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { needOf } from '../../../test/support/programs.js';
+import { temporaryDirectory } from '../../../test/support/temp-dir.js';
+import type { Terminal } from '../../cli/output/terminal.js';
+import { NotMarkedError } from '../assignments/solution.js';
+import { markClass, type Marking } from './mark-class.js';
+import { wantedBy } from './program.js';
+
+type Files = Record<string, string | Buffer>;
+const need = needOf('python3');
+const FILE = '_assignsubmission_file';
+const STARTER = Buffer.from('starter\n');
+const ZIP = `import sys, json, zipfile
+with zipfile.ZipFile(sys.argv[1], "w", zipfile.ZIP_DEFLATED) as z:
+    for name, data in json.load(sys.stdin):
+        info = zipfile.ZipInfo(name)
+        if data.startswith("2d3e"): info.external_attr = 0o120777 << 16
+        z.writestr(info, bytes.fromhex(data))`;
+
+/** A content that begins with -> makes a symbolic link. */
+function zip(files: Files): Buffer {
+  const path = join(temporaryDirectory(), 'made.zip');
+  const entries = Object.entries(files).map(([name, content]) => [name, Buffer.from(content).toString('hex')]);
+  execFileSync('python3', ['-c', ZIP, path], { input: JSON.stringify(entries) });
+  return readFileSync(path);
+}
+
+/** Changes a field of the first entry in the central directory. */
+function patched(archive: Buffer, offset: number, value: number): Buffer {
+  archive.writeUInt32LE(value, archive.indexOf('PK\x01\x02') + offset);
+  return archive;
+}
+
+function homeWith(files: Files): string {
+  const home = temporaryDirectory();
+  for (const [path, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(home, 'class', path)), { recursive: true });
+    writeFileSync(join(home, 'class', path), content);
+  }
+  return home;
+}
+
+/** Marks with a run that gives 10 points if the file begins with "right". */
+async function mark(home: string, options: Partial<Marking> = {}, file = 'mine.py') {
+  let [out, said] = ['', ''];
+  const terminal = {
+    stdout: { write: (text: string) => (out += text) },
+    stderr: { write: (text: string) => (said += text) },
+  } as unknown as Terminal;
+  const error: unknown = await markClass({
+    path: join(home, 'class'),
+    wanted: wantedBy('python3 mine.py', STARTER, true),
+    out: join(home, 'marks.csv'),
+    separator: ',',
+    isJson: true,
+    terminal,
+    signal: new AbortController().signal,
+    async run(folder, logPath) {
+      writeFileSync(logPath!, 'log');
+      return [{ points: 10, isEarned: readFileSync(join(folder, file), 'utf8').startsWith('right'), reason: 'ran' }];
+    },
+    ...options,
+  }).catch((failure: unknown) => failure);
+  const rows = out
+    .split('\n')
+    .filter(Boolean)
+    .map((line) => JSON.parse(line) as { folder: string; points: number | null; reason?: string; identical: string[] });
+  return { error, said, rows, points: Object.fromEntries(rows.map(({ folder, points }) => [folder, points])) };
+}
+
+describe.skipIf(need.isMissing)(`exports${need.note}`, () => {
+  const exports: [string, () => Files, Record<string, number | null>][] = [
+    [
+      'Moodle',
+      () => ({
+        [`Núñez_1${FILE}/task/Mine (1).PY`]: 'right',
+        [`Núñez_1${FILE}/task/mine.py`]: STARTER,
+        'Núñez_1_assignsubmission_onlinetext/onlinetext.html': 'hello',
+        [`Zoë_2${FILE}_/a.zip`]: zip({ 'a\\mine.py': 'right', '__MACOSX/a/._mine.py': 'x' }),
+        [`Flat_3${FILE}_mine.py`]: 'wrong',
+        [`Flat_3${FILE}_helper.py`]: 'x',
+        'Text_4_assignsubmission_onlinetext/onlinetext.html': 'right',
+      }),
+      { [`Núñez_1${FILE}`]: 10, [`Zoë_2${FILE}_`]: 10, [`Flat_3${FILE}`]: 0, Text_4_assignsubmission_onlinetext: null },
+    ],
+    [
+      'Canvas',
+      () => ({
+        'ada_LATE_1_11_mine-1.py': 'right',
+        'ada_LATE_1_12_report.pdf': 'x',
+        'bob_2_21_work.zip': zip({ 'solution.py': 'right' }),
+        'cy_3_text.html': 'x',
+      }),
+      { ada_1: 10, bob_2: 10, cy_3: null },
+    ],
+    [
+      'GitHub Classroom',
+      () => ({
+        'hw-ada/.git/HEAD': 'x',
+        'hw-ada/src/mine.py': 'right',
+        'hw-bob/.git/HEAD': 'x',
+        'hw-bob/README.md': 'x',
+      }),
+      { 'hw-ada': 10, 'hw-bob': null },
+    ],
+  ];
+  it.each(exports)('%s gives the same rows unpacked, zipped and in a wrapper', async (_, files, expected) => {
+    const wrapped = Object.fromEntries(Object.entries(files()).map(([path, content]) => [`a/b/${path}`, content]));
+    for (const layout of [files(), wrapped, { 'all.zip': zip(wrapped), '.DS_Store': 'x' }])
+      expect((await mark(homeWith(layout))).points).toEqual(expected);
+    const home = homeWith({ 'all.zip': zip(files()) });
+    expect((await mark(home, { path: join(home, 'class/all.zip') })).points).toEqual(expected);
+    expect(readdirSync(join(home, 'class'))).toEqual(['all.zip']);
+  });
+
+  it('tells a single student from a folder around the class', async () => {
+    expect((await mark(homeWith({ 'bob/src/mine.py': 'right', 'bob/tests/a.py': 'x' }))).points).toEqual({ bob: 10 });
+    const { points } = await mark(homeWith({ 'all/ada/mine.py': 'right', 'all/bob/a.pdf': 'x' }));
+    expect(points).toEqual({ 'all/ada': 10, 'all/bob': null });
+  });
+
+  it.skipIf(process.platform !== 'linux')('reads names in Latin-1 and code page 437', async () => {
+    const archive = zip({ 'M#ller/mine.py': 'right' }).toString('latin1').replaceAll('M#ller', 'M\x81ller');
+    const home = homeWith({ 'Jörg/mine.py': 'wrong', 'a.zip': Buffer.from(archive, 'latin1') });
+    const folder = Buffer.concat([Buffer.from(home), Buffer.from('/class/J\xf6rg', 'latin1')]);
+    mkdirSync(folder);
+    writeFileSync(Buffer.concat([folder, Buffer.from('/mine.py')]), 'right');
+    const { points } = await mark(home);
+    expect([points['Jörg'], points['Jörg (2)']]).toEqual(expect.arrayContaining([0, 10]));
+    expect((await mark(home, { path: join(home, 'class/a.zip') })).points).toEqual({ Müller: 10 });
+  });
+
+  const right = { 'mine.py': 'right' };
+  it.each<[string, () => Files]>([
+    ['several files could be', () => ({ 'mine.py': 'a', 'mine (1).py': 'right' })],
+    ['so other.py was run', () => ({ 'other.py': 'wrong' })],
+    ['it has mine.c', () => ({ 'mine.c': 'right' })],
+    ['only zip files', () => ({ 'a.rar': 'x', 'mine.py': STARTER })],
+    ['not a zip file', () => ({ 'a.zip': 'x' })],
+    ['encrypted', () => ({ 'a.zip': patched(zip(right), 8, 0x80001) })],
+    ['damaged', () => ({ 'a.zip': patched(zip(right), 16, 1) })],
+    ['more than 200 MB', () => ({ 'a.zip': patched(patched(zip(right), 8, 0x80000), 24, 3e8) })],
+    ['leaves its folder', () => ({ 'a.zip': zip({ '../mine.py': 'right' }) })],
+    ['symbolic link', () => ({ 'a.zip': zip({ 'mine.py': '->elsewhere' }) })],
+    ['more than 32 deep', () => ({ [`${'a/'.repeat(40)}mine.py`]: 'right' })],
+    ['inside 3 other', () => ({ 'a.zip': zip({ 'b.zip': zip({ 'c.zip': zip({ 'd.zip': zip(right) }) }) }) })],
+  ])('is not marked, and the others are: %s', async (reason, files) => {
+    const own = Object.entries(files()).map(([path, content]) => [`ada/${path}`, content] as const);
+    const home = homeWith({ ...Object.fromEntries(own), 'bob/mine.py': 'right' });
+    const { rows, error, said } = await mark(home);
+    expect(rows).toMatchObject([{ points: null, reason: expect.stringContaining(reason) }, { points: 10 }]);
+    expect(error).toMatchObject({ exitCode: 1 });
+    expect(said).toContain('2 submissions: 1 marked, 1 not marked');
+    expect(readFileSync(join(home, 'marks.csv'), 'utf8')).toContain('"ada",,,"not marked: ');
+  });
+});
+
+it('does not follow a link in a submission', async () => {
+  const home = homeWith({ 'ada/a.pdf': 'x', 'bob/mine.py': 'right' });
+  symlinkSync(join(home, 'class/bob/mine.py'), join(home, 'class/ada/mine.py'));
+  expect((await mark(home)).points).toEqual({ ada: null, bob: 10 });
+});
+
+it.each([
+  ['gcc -o m mine.c && ./m', 'mine.c', { 'ada/x/mine (2).c': 'right' }],
+  ['node "src/a.js"', 'src/a.js', { 'ada/x/src/a.js': 'right' }],
+  ['cd src && node a.js', 'src/a.js', { 'ada/x/src/a.js': 'right' }],
+  ['make run', 'Makefile', { 'ada/x/Makefile': 'right', 'ada/x/src/a.c': 'x', 'ada/report.pdf': 'x' }],
+])('finds the folder for %s', async (command, file, files) => {
+  const { points, error } = await mark(homeWith(files), { wanted: wantedBy(command, STARTER, false) }, file);
+  expect([points, error]).toEqual([{ ada: 10 }, undefined]);
+});
+
+it('does not give 0 points to a program that cannot be started', async () => {
+  const run = () => Promise.reject(new NotMarkedError('it did not start'));
+  const { rows } = await mark(homeWith({ 'ada/mine.py': 'right' }), { run });
+  expect(rows).toMatchObject([{ points: null, reason: 'it did not start' }]);
+});
+
+it('flags identical submissions and the untouched starter', async () => {
+  const files = { 'a/mine.py': 'right\n1', 'b/x/Mine.py': 'right\r\n1', 'c/mine.py': 'right', 'd/mine.py': STARTER };
+  const { rows } = await mark(homeWith(files));
+  expect(rows.map(({ identical }) => identical)).toEqual([['b'], ['a'], [], ['the untouched starter']]);
+});
+
+it('keeps earlier marks, logs and an edit during an interrupted run', async () => {
+  const home = homeWith({ 'ada/mine.py': 'right', 'bob/mine.py': 'x' });
+  const read = (name: string): string => readFileSync(join(home, name), 'utf8');
+  await mark(home);
+  appendFileSync(join(home, 'marks.csv'), 'corrected by hand');
+  const stop = new AbortController();
+  let runs = 0;
+  const run = async () => {
+    if (++runs === 1) appendFileSync(join(home, 'marks.csv'), 'corrected meanwhile');
+    else stop.abort();
+    return [{ points: 10, isEarned: true, reason: 'ran' }];
+  };
+  const { said, error } = await mark(home, { run, signal: stop.signal, separator: ';' });
+  expect([said, error]).toMatchObject([expect.stringContaining('marks.earlier-1.csv'), { exitCode: 1 }]);
+  expect(read('marks.earlier-1.csv')).toMatch(/run-1.001-ada\.log.*corrected by hand/s);
+  expect(read('marks.earlier-2.csv')).toContain('corrected meanwhile');
+  expect(read('marks.csv')).toMatch(/folder;points;.*"ada";10;yes;.*"bob";;;"not marked/s);
+  expect(readdirSync(join(home, 'marks-logs')).sort()).toEqual(['run-1', 'run-2']);
+});
+
+it('does not take its own files for submissions', async () => {
+  const home = homeWith({ 'ada/mine.py': 'right' });
+  for (let round = 0; round < 3; round++)
+    expect((await mark(home, { out: join(home, 'class/marks.csv') })).points).toEqual({ ada: 10 });
+});

@@ -1,0 +1,31 @@
+import type { Item } from './file-tree.js';
+
+const MOODLE = /^(.+_\d+)_assignsubmission_(file|onlinetext|[a-z]+)(?:_(.*))?$/;
+const CANVAS_FILE = /^(\D.*?)_(?:late_)?(\d+)_\d+_(.+)$/i;
+const CANVAS_TEXT = /^(\D.*?)_(?:late_)?(\d+)_((?:text|link)\.html)$/i;
+
+export interface PlatformName {
+  readonly platform: 'moodle' | 'canvas';
+  /** The same for all files and folders of a student. */
+  readonly student: string;
+  readonly rowName: string;
+  /** The name that the student gave it; empty for a folder that the platform made. */
+  readonly ownName: string;
+}
+
+/** Reads the name that a learning platform gave to a file or folder. */
+export function platformNameOf({ kind, name }: Item): PlatformName | undefined {
+  const [, student, plugin, ownName = ''] = MOODLE.exec(name) ?? [];
+  if (student !== undefined) {
+    const rowName = ownName === '' ? name : `${student}_assignsubmission_${plugin}`;
+    return { platform: 'moodle', student, rowName, ownName };
+  }
+  const [, login, id, file] = CANVAS_FILE.exec(name) ?? CANVAS_TEXT.exec(name) ?? [];
+  if (file === undefined || kind === 'folder') return undefined;
+  return { platform: 'canvas', student: `${login}_${id}`, rowName: `${login}_${id}`, ownName: file };
+}
+
+/** Removes what browsers, file managers and Canvas add to a repeated name: `mine (1).py`, `mine copy.py`, `mine-1.py`. */
+export function withoutCopySuffix(name: string): string {
+  return name.replace(/(?: ?\(\d+\)|-\d+|(?: -)? copy(?: \d+)?| \d+)+(?=\.[^.]+$)/i, '');
+}

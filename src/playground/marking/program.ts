@@ -1,0 +1,180 @@
+import { createHash } from 'node:crypto';
+import { posix } from 'node:path';
+import { NotMarkedError } from '../assignments/solution.js';
+import { withoutCopySuffix } from './platform-names.js';
+import type { SubmittedFile, Unpacked } from './unpack.js';
+
+const DOCUMENT = /(\.(pdf|docx?|odt|rtf|md|html?|png|jpe?g|csv|xlsx|ods)|(?<!CMakeLists)\.txt)$/i;
+const NOT_OWN_WORK = /(^|\/)(\.[^/]*|node_modules|site-packages|venv)(\/|$)/;
+const RELATIVE_FILE = /^(?![-/~]|\.\.)[^$*=:]+\.[a-z]\w*$/i;
+/** Scripts that are likely to be the same for the whole class. */
+const LAUNCHER = /\.(sh|bat|cmd|ps1)$/i;
+const MAX_LISTED = 3;
+
+/** What the marking command needs from a submission. */
+export interface Wanted {
+  readonly words: readonly string[];
+  /** The words that look like files. Some may be products of the command. */
+  readonly files: readonly string[];
+  readonly starter: Buffer;
+  readonly isDefaultCommand: boolean;
+}
+
+export interface Program {
+  /** Its file or folder in the submission. */
+  readonly path: string;
+  /** The folder in which the command runs. */
+  readonly files: readonly SubmittedFile[];
+  /** Why it may not be the student's solution. It is then not given 0 points. */
+  readonly doubt: string | undefined;
+  readonly notes: readonly string[];
+  readonly isStarter: boolean;
+  /** Equal for equal source files, whatever their names and line ends. */
+  readonly fingerprint: string;
+}
+
+export function wantedBy(command: string, starter: Buffer, isDefaultCommand: boolean): Wanted {
+  const words = [...command.matchAll(/"([^"]*)"|'([^']*)'|([^\s"';&|<>()]+)/g)].map(([, double, single, bare]) =>
+    (double ?? single ?? bare ?? '').replace(/^\.\//, ''),
+  );
+  return { words, files: words.filter((word) => RELATIVE_FILE.test(word)), starter, isDefaultCommand };
+}
+
+export function isDocument(name: string): boolean {
+  return DOCUMENT.test(name);
+}
+
+export function isProgramName(name: string, { files }: Wanted): boolean {
+  return files.some((file) => isVersionOf(name, posix.basename(file)));
+}
+
+/** Finds the program and the folder to run it in. @throws NotMarkedError if there is none, or several. */
+export function findProgram({ files, problems }: Unpacked, wanted: Wanted): Program {
+  const own = files.filter(({ path }) => !NOT_OWN_WORK.test(path));
+  const isStarter = ({ content }: SubmittedFile): boolean => digestOf(content) === digestOf(wanted.starter);
+  const leftOut = problems.length > 0 ? listed(problems) : undefined;
+  const name = wanted.files.find((file) => own.some(({ path }) => isVersionOf(path, file))) ?? wanted.files[0];
+  const candidates = name === undefined ? [] : candidatesFor(name, own, isStarter);
+
+  if (name === undefined || candidates.length === 0) {
+    const sources = own.filter(({ path }) => !isDocument(path));
+    const missing = `no ${name ?? 'program'} was found: ${leftOut ?? describe(own)}`;
+    if (wanted.isDefaultCommand || sources.length === 0) throw new NotMarkedError(missing);
+    const folder = startFolder(commonFolder(sources), wanted);
+    const doubt = name === undefined ? leftOut : missing;
+    const notes = leftOut === undefined ? [] : [leftOut];
+    const fingerprint = fingerprintOf(sources);
+    return { path: folder || '.', files: below(folder, files), doubt, notes, isStarter: false, fingerprint };
+  }
+
+  const file = choose(candidates, name);
+  if (isStarter(file) && leftOut !== undefined) throw new NotMarkedError(`only the starter was found: ${leftOut}`);
+  const others = candidates.filter(({ content }) => !content.equals(file.content)).map(({ path }) => path);
+  const unused = others.length > 0 ? `not run: ${listed(others)}` : undefined;
+  const guess = hasStemOf(file.path, name) ? undefined : `no ${name} was found, so ${file.path} was run`;
+  const notes = [guess, unused, leftOut].filter((note) => note !== undefined);
+  const home = folderOf(file.path);
+  const hasWantedFolder = `/${home}`.endsWith(`/${folderOf(name)}`);
+  const base = hasWantedFolder ? home.slice(0, home.length - folderOf(name).length) : home;
+  const renamed = { path: base + name, content: file.content, isExecutable: true };
+  // Also in another case, which is the same file on macOS and Windows.
+  const rest = files.filter(({ path }) => path.toLowerCase() !== renamed.path.toLowerCase() && path !== file.path);
+  const isSource = (other: SubmittedFile): boolean =>
+    LAUNCHER.test(name) ? !isDocument(other.path) : extensionOf(other.path) === extensionOf(name) && !isStarter(other);
+  const sources = own.filter((other) => other.path.startsWith(base) && isSource(other));
+  return {
+    path: file.path,
+    files: below(startFolder(base, wanted), [...rest, renamed]),
+    doubt: notes[0],
+    notes,
+    isStarter: isStarter(file),
+    fingerprint: fingerprintOf([file, ...sources]),
+  };
+}
+
+/** The files whose names fit best. The untouched starter counts only if there is nothing else. */
+function candidatesFor(
+  name: string,
+  files: readonly SubmittedFile[],
+  isStarter: (file: SubmittedFile) => boolean,
+): SubmittedFile[] {
+  const sameType = files.filter(({ path }) => extensionOf(path) === extensionOf(name));
+  const changed = sameType.filter((file) => !isStarter(file));
+  const tiers = [
+    changed.filter(({ path }) => isVersionOf(path, name)),
+    changed.filter(({ path }) => hasStemOf(path, name)),
+    changed,
+    sameType,
+  ];
+  return tiers.find((tier) => tier.length > 0) ?? [];
+}
+
+/** Among different versions, only the one with the exact name above all others is a clear choice. */
+function choose(candidates: readonly SubmittedFile[], name: string): SubmittedFile {
+  const isAbove = (file: SubmittedFile, other: SubmittedFile): boolean =>
+    posix.basename(file.path) === posix.basename(name) &&
+    folderOf(other.path) !== folderOf(file.path) &&
+    other.path.startsWith(folderOf(file.path));
+  const sorted = candidates.toSorted((a, b) => a.path.split('/').length - b.path.split('/').length);
+  const [first] = sorted;
+  if (first !== undefined && sorted.every((other) => other.content.equals(first.content) || isAbove(first, other)))
+    return first;
+  throw new NotMarkedError(`several files could be the program: ${listed(sorted.map(({ path }) => path))}`);
+}
+
+function isVersionOf(path: string, name: string): boolean {
+  const file = posix.basename(path).toLowerCase();
+  return [file, withoutCopySuffix(file)].includes(posix.basename(name).toLowerCase());
+}
+
+function hasStemOf(path: string, name: string): boolean {
+  return posix.basename(path).toLowerCase().includes(posix.parse(name).name.toLowerCase());
+}
+
+function extensionOf(path: string): string {
+  return posix.extname(path).toLowerCase();
+}
+
+/** With a slash at the end, or empty. */
+function folderOf(path: string): string {
+  return path.slice(0, path.lastIndexOf('/') + 1);
+}
+
+function commonFolder(files: readonly SubmittedFile[]): string {
+  let folder = folderOf(files[0]?.path ?? '');
+  for (const { path } of files) while (!path.startsWith(folder)) folder = folderOf(folder.slice(0, -1));
+  return folder;
+}
+
+/** A command that names the folder, as in `cd src && make`, starts above it. */
+function startFolder(folder: string, { words }: Wanted): string {
+  const isNamed = (word: string, index: number): boolean =>
+    ['cd', '-C', '-cp'].includes(words[index - 1] ?? '') && `/${folder}`.endsWith(posix.join('/', word, '/'));
+  const named = words.find((word, index) => word !== '.' && isNamed(word, index));
+  return named === undefined ? folder : folder.slice(0, -posix.join(named, '/').length);
+}
+
+function below(folder: string, files: readonly SubmittedFile[]): SubmittedFile[] {
+  return files
+    .filter(({ path }) => path.startsWith(folder))
+    .map((file) => ({ ...file, path: file.path.slice(folder.length) }));
+}
+
+function digestOf(content: Buffer): string {
+  return createHash('sha256').update(content.toString('latin1').replaceAll('\r\n', '\n').trimEnd()).digest('hex');
+}
+
+function fingerprintOf(files: readonly SubmittedFile[]): string {
+  return [...new Set(files.map(({ content }) => digestOf(content)))].sort().join();
+}
+
+function describe(files: readonly SubmittedFile[]): string {
+  if (files.length === 0) return 'the submission is empty';
+  if (files.every(({ path }) => /(onlinetext|^text|^link)\.html$/.test(path))) return 'it has only online text';
+  return `it has ${listed(files.map(({ path }) => path))}`;
+}
+
+function listed(texts: readonly string[]): string {
+  const more = texts.length - MAX_LISTED;
+  return texts.slice(0, MAX_LISTED).join(', ') + (more > 0 ? ` and ${more} more` : '');
+}

@@ -1,0 +1,40 @@
+import type { Mark } from '../assignments/solution.js';
+
+export type Outcome =
+  | { readonly status: 'marked'; readonly marks: readonly Mark[] }
+  | { readonly status: 'not marked'; readonly reason: string };
+
+/** The result for one submission. */
+export interface Row {
+  readonly folder: string;
+  readonly outcome: Outcome;
+  /** The other submissions with the same program, or the starter. */
+  readonly identical: readonly string[];
+  readonly program?: string;
+  readonly notes: readonly string[];
+  readonly log?: string;
+}
+
+export function pointsOf(marks: readonly Mark[]): number {
+  return marks.reduce((sum, { isEarned, points }) => sum + (isEarned ? points : 0), 0);
+}
+
+export function isPassed(marks: readonly Mark[]): boolean {
+  return marks.every(({ isEarned }) => isEarned);
+}
+
+export function totalOf(marks: readonly Mark[]): string {
+  return `${pointsOf(marks)} of 10 points${isPassed(marks) ? ', passed' : ''}`;
+}
+
+export function lineOf({ folder, outcome, identical }: Row): string {
+  const result = outcome.status === 'marked' ? totalOf(outcome.marks) : `not marked: ${outcome.reason}`;
+  const more = identical.length > 1 ? ` and ${identical.length - 1} more` : '';
+  return `${folder}: ${result}${identical.length > 0 ? ` (identical to ${identical[0]}${more})` : ''}`;
+}
+
+export function jsonOf({ folder, outcome, ...details }: Row): object {
+  if (outcome.status === 'not marked')
+    return { folder, points: null, passed: false, marks: [], ...outcome, ...details };
+  return { folder, points: pointsOf(outcome.marks), passed: isPassed(outcome.marks), ...outcome, ...details };
+}

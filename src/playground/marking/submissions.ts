@@ -1,0 +1,139 @@
+import { basename, extname, resolve } from 'node:path';
+import { CliError, EXIT } from '../../cli/exit.js';
+import { printable } from '../../cli/output/format.js';
+import { isClutter, itemOnDisk, unreadable, type Item } from './file-tree.js';
+import { platformNameOf, withoutCopySuffix } from './platform-names.js';
+import { isDocument, isProgramName, type Wanted } from './program.js';
+import { isZip, openZip } from './zip.js';
+
+const MAX_WRAPPERS = 5;
+const PART_OF_PROJECT = /^(src|lib|tests?|docs?|venv|node_modules|Makefile|mine-your-name|selfish-miner)$/i;
+
+/** What one student handed in. */
+export interface Submission {
+  readonly name: string;
+  readonly items: readonly Item[];
+}
+
+interface Search {
+  readonly wanted: Wanted;
+  /** Whether marking wrote this file or folder of the class's folder. */
+  isOutput(name: string): boolean;
+  onSkipped(name: string): void;
+}
+
+/** Divides the export of a class, a folder or a zip file, into submissions with distinct names. */
+export async function findSubmissions(path: string, search: Search): Promise<Submission[]> {
+  const root = itemOnDisk(Buffer.from(resolve(path)), basename(path), true);
+  const refuse = (why: string): CliError =>
+    new CliError(`${printable(`${path} ${why}`)}: name the folder or the zip file with the submissions`, EXIT.usage);
+  if (root.kind === 'unusable') throw refuse(root.reason);
+  let items: Item[];
+  try {
+    items = (root.kind === 'folder' ? root : await openZip(root)).list();
+  } catch (error) {
+    throw refuse(unreadable(error));
+  }
+  const found = await submissionsIn(
+    items.filter(({ name }) => !search.isOutput(name)),
+    search,
+    0,
+  );
+  if (found.length === 0) throw refuse('is empty');
+  const names = new Set<string>();
+  return found.map((submission) => {
+    let { name } = submission;
+    for (let number = 2; names.has(name); number++) name = `${submission.name} (${number})`;
+    names.add(name);
+    return { ...submission, name };
+  });
+}
+
+async function submissionsIn(all: readonly Item[], search: Search, depth: number): Promise<Submission[]> {
+  const items = visible(all).sort((a, b) => (a.name < b.name ? -1 : 1));
+  for (const item of all) if (!isClutter(item) && isHidden(item)) search.onSkipped(item.name);
+  const isAlone = items.filter(({ name, kind }) => kind !== 'file' || !isDocument(name)).length === 1;
+  const byStudent = Map.groupBy(items, (item) => platformNameOf(item)?.student ?? item);
+  const found: Submission[] = [];
+  for (const [key, group] of byStudent) {
+    if (typeof key === 'string') {
+      found.push(fromPlatform(group));
+    } else if (await isClass(key, isAlone, search.wanted, depth)) {
+      const inside = await submissionsIn(await contentsOf(key), search, depth + 1);
+      found.push(
+        ...inside.map((one) => (isAlone && hasOwnName(one) ? one : { ...one, name: `${key.name}/${one.name}` })),
+      );
+    } else {
+      found.push({ name: key.name, items: opened(key) });
+    }
+  }
+  return found;
+}
+
+/** Joins the files and folders of one student, under the names that the student gave them. */
+function fromPlatform(group: readonly Item[]): Submission {
+  const named = group.flatMap((item) => {
+    const name = platformNameOf(item);
+    return name === undefined ? [] : { item, ...name };
+  });
+  const items = named.flatMap(({ item, platform, ownName }) => {
+    if (ownName === '') return opened(item);
+    // Canvas numbers every file that is handed in again, which would break imports.
+    const original = withoutCopySuffix(ownName);
+    const isOnlyVersion = named.filter((other) => withoutCopySuffix(other.ownName) === original).length === 1;
+    return { ...item, name: platform === 'canvas' && isOnlyVersion ? original : ownName };
+  });
+  const main = named.find(({ rowName }) => rowName.includes('_assignsubmission_file')) ?? named[0];
+  return { name: main?.rowName ?? '', items };
+}
+
+/** Whether a folder or zip file holds submissions, rather than the work of one student. */
+async function isClass(item: Item, isAlone: boolean, wanted: Wanted, depth: number): Promise<boolean> {
+  if (depth >= MAX_WRAPPERS || platformNameOf(item) !== undefined) return false;
+  const all = await contentsOf(item);
+  const items = visible(all);
+  const names = items.flatMap((inside) => platformNameOf(inside) ?? []);
+  if (names.some(({ platform }) => platform === 'moodle')) return true;
+  // A student's own file with a date in its name can look like one from Canvas.
+  const students = new Set(names.map(({ student }) => student)).size;
+  if (students > 1 && (isAlone || names.length === items.length)) return true;
+  if (all.some(({ name }) => name === '.git')) return false;
+  if (items.some(({ name }) => isProgramName(name, wanted))) return false;
+  const [only, second] = items.filter(({ name, kind }) => kind !== 'file' || !isDocument(name));
+  if (only === undefined) return false;
+  if (second === undefined) return isClass(only, isAlone, wanted, depth + 1);
+  let repositories = 0;
+  for (const inside of items) if ((await contentsOf(inside)).some(({ name }) => name === '.git')) repositories++;
+  if (repositories > 1) return true;
+  if (!isAlone || items.some(({ name }) => PART_OF_PROJECT.test(name))) return false;
+  const isSource = (name: string): boolean => wanted.files.some((file) => extname(file) === extname(name));
+  return items.filter((inside) => inside.kind === 'folder' || isZip(inside) || isSource(inside.name)).length > 1;
+}
+
+/** Whether its name comes from a platform. Otherwise the folder around it may be what names the student. */
+function hasOwnName({ name, items }: Submission): boolean {
+  return /_\d+(_assignsubmission_\w+)?$/.test(name) || items.some((item) => item.name === '.git');
+}
+
+/** Empty for what cannot be opened: its row gives the reason later. */
+async function contentsOf(item: Item): Promise<Item[]> {
+  if (item.kind === 'folder') return opened(item);
+  if (item.kind === 'unusable' || !isZip(item)) return [];
+  return openZip(item).then(opened, () => []);
+}
+
+function opened(item: Item): Item[] {
+  try {
+    return item.kind === 'folder' ? item.list() : [item];
+  } catch (error) {
+    return [{ kind: 'unusable', name: item.name, reason: unreadable(error) }];
+  }
+}
+
+function isHidden({ kind, name }: Item): boolean {
+  return kind !== 'unusable' && name.startsWith('.');
+}
+
+function visible(items: readonly Item[]): Item[] {
+  return items.filter((item) => !isClutter(item) && !isHidden(item));
+}
