@@ -89,9 +89,9 @@ describe.skipIf(need.isMissing)(`marking${need.note}`, () => {
 
   it.each([
     ['does not start', 'no-such-program', 60, /it did not start: .*no-such-program/],
-    ['never answers', 'sleep 600', 1, /its 1 seconds are over/],
+    ['never answers', 'sleep 600', 1, /it did nothing for 20 seconds/],
     ['prints nonsense', 'echo hello; sleep 600', 60, /it printed `hello`, not \{"action"/],
-    ['prints without end', 'cat /dev/zero', 1, /seconds are over/],
+    ['prints without end', 'cat /dev/zero', 1, /1 second of CPU time/],
     ['fills the disk', 'for n in 1 2 3; do head -c 70000000 /dev/zero >$n; done; sleep 600', 60, /more than 200 MB/],
   ])('a program that %s says what happened', async (_, command, seconds, said) => {
     const folder = temporaryDirectory();

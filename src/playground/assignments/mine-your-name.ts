@@ -1,7 +1,11 @@
+import { NodeBusyError } from '../../cli/ask/node-client.js';
+import { CliError } from '../../cli/exit.js';
 import { guestLabel } from '../../common/guest-label.js';
 import { plural } from '../../common/words.js';
 import { begin, onStage } from '../play/play-scenario.js';
-import { withSolution, type Attempt, type Mark } from './solution.js';
+import type { Stage } from '../play/stage.js';
+import { withLog } from './run-log.js';
+import { NotMarkedError, withSolution, type Attempt, type Mark, type RunRecord } from './solution.js';
 
 const BLOCKS = 3;
 const nodeIds = ['node-1', 'node-2', 'node-3'];
@@ -12,37 +16,81 @@ const settings = {
   MINICHAIN_CLASS_PORT: '0',
   MINICHAIN_CLASS_SPACING_SECONDS: '1',
 };
+/** How long the nodes may take to answer or to pass on a block. Generous, for a busy machine. */
+const NODE_WAIT_MS = 120_000;
+/** If the node takes longer to answer the marker, it probably keeps the program waiting too. */
+const SLOW_ANSWER_MS = 1_000;
+/** Another program can take a port between the search for free ones and the start of the nodes. */
+const NODE_STARTS = 3;
+
+type LiveAttempt = Attempt & { readonly live?: boolean };
 
 /** Lets the program mine for three nodes, until it has its blocks; with `live` the nodes then stay, to be looked at. */
-export function mineYourName(attempt: Attempt & { readonly live?: boolean }): Promise<Mark[]> {
-  return onStage({ nodeIds, settings }, attempt, async (stage) => {
-    await begin({ nodeIds, first: nodeIds }, stage);
-    const { url } = await stage.ask('node-1', 'POST /class/settings', { body: { mode: 'fastest' } });
-    if (attempt.live) attempt.terminal.stdout.write(`Watch it at ${stage.client('node-1').url} (Ctrl-C ends it)\n`);
-    const best = async () =>
-      (await stage.ask('node-1', 'GET /class', {})).guests.sort((a, b) => b.blocks - a.blocks)[0];
-    const fault = await withSolution(attempt, { ROOM: url }, async (solution) => {
-      const isDone = async (): Promise<boolean> =>
-        ((await best())?.blocks ?? 0) >= BLOCKS || solution.fault !== undefined;
-      await stage.until(Infinity, isDone);
-      return solution.fault;
-    });
-    const { name, number = 0, shares = 0, blocks = 0 } = (await best()) ?? {};
-    let taken = 0;
-    await stage.until(5_000, async () => {
-      const chains = await Promise.all(nodeIds.map((id) => stage.ask(id, 'GET /chain', { query: { limit: 1_000 } })));
-      taken = Math.min(
-        ...chains.map((chain) => chain.blocks.filter(({ miner }) => miner === guestLabel(number)).length),
-      );
-      return taken >= blocks;
-    });
-    if (attempt.live && taken > 0) await stage.until(attempt.seconds * 1000, async () => false);
-    const why = taken < BLOCKS ? `, and ${BLOCKS} are needed; ${fault ?? 'a node lacks some'}` : '';
-    const hint = name && shares === 0 ? ': read what POST /found answers, and check the order of bytes' : '';
-    return [
-      { points: 2, isEarned: name !== undefined, reason: name ? `It joined as "${name}"` : 'It did not join' },
-      { points: 3, isEarned: shares > 0, reason: `${plural(shares, 'nonce')} met the target${hint}` },
-      { points: 5, isEarned: taken >= BLOCKS, reason: `All nodes took ${plural(taken, 'block')} from it${why}` },
-    ];
+export function mineYourName(attempt: LiveAttempt): Promise<Mark[]> {
+  return withLog(attempt, async (record) => {
+    for (let starts = 1; ; starts++) {
+      try {
+        return await onStage({ nodeIds, settings }, attempt, (stage) => markOn(stage, attempt, record));
+      } catch (error) {
+        if (attempt.signal.aborted || error instanceof NotMarkedError || !(error instanceof CliError)) throw error;
+        const hasRun = record.wallSeconds !== undefined;
+        if (hasRun || starts === NODE_STARTS) throw nodesFailed(error.message);
+      }
+    }
   });
+}
+
+function nodesFailed(why: string): NotMarkedError {
+  return new NotMarkedError(`the marker's nodes failed (${why}); mark it again on a less busy machine`);
+}
+
+/** Repeats a request while the node is too busy to answer. */
+async function patiently<T>(stage: Stage, ask: () => Promise<T>): Promise<T> {
+  let answer: T | undefined;
+  await stage.until(NODE_WAIT_MS, async () => {
+    answer = await ask();
+    return true;
+  });
+  return answer!;
+}
+
+async function markOn(stage: Stage, attempt: LiveAttempt, record: RunRecord): Promise<Mark[]> {
+  await begin({ nodeIds, first: nodeIds }, stage);
+  const { url } = await patiently(stage, () =>
+    stage.ask('node-1', 'POST /class/settings', { body: { mode: 'fastest' } }),
+  );
+  if (attempt.live) attempt.terminal.stdout.write(`Watch it at ${stage.client('node-1').url} (Ctrl-C ends it)\n`);
+  const best = async () => (await stage.ask('node-1', 'GET /class', {})).guests.sort((a, b) => b.blocks - a.blocks)[0];
+  const fault = await withSolution(attempt, record, { ROOM: url }, async (solution) => {
+    let answeredMs = performance.now();
+    solution.isHeldUp = (): boolean => performance.now() - answeredMs > SLOW_ANSWER_MS;
+    await stage.until(Infinity, async () => {
+      // Read before the request, so that the answer includes all that the program did.
+      const hasEnded = solution.fault !== undefined;
+      const guest = await patiently(stage, best).catch((error: unknown): never => {
+        // `until` would repeat the request for ever.
+        throw error instanceof NodeBusyError ? nodesFailed(error.reason) : error;
+      });
+      answeredMs = performance.now();
+      solution.hasStarted = guest !== undefined;
+      return hasEnded || (guest?.blocks ?? 0) >= BLOCKS;
+    });
+    return solution.fault;
+  });
+  const { name, number = 0, shares = 0, blocks = 0 } = (await patiently(stage, best)) ?? {};
+  let taken = 0;
+  const haveAll = await stage.until(NODE_WAIT_MS, async () => {
+    const chains = await Promise.all(nodeIds.map((id) => stage.ask(id, 'GET /chain', { query: { limit: 1_000 } })));
+    taken = Math.min(...chains.map((chain) => chain.blocks.filter(({ miner }) => miner === guestLabel(number)).length));
+    return taken >= Math.min(blocks, BLOCKS);
+  });
+  if (!haveAll) throw nodesFailed('they did not pass on its blocks');
+  if (attempt.live && taken > 0) await stage.until(attempt.seconds * 1000, async () => false);
+  const why = taken < BLOCKS ? `, and ${BLOCKS} are needed; ${fault}` : '';
+  const hint = name && shares === 0 ? ': read what POST /found answers, and check the order of bytes' : '';
+  return [
+    { points: 2, isEarned: name !== undefined, reason: name ? `It joined as "${name}"` : 'It did not join' },
+    { points: 3, isEarned: shares > 0, reason: `${plural(shares, 'nonce')} met the target${hint}` },
+    { points: 5, isEarned: taken >= BLOCKS, reason: `All nodes took ${plural(taken, 'block')} from it${why}` },
+  ];
 }

@@ -3,18 +3,24 @@ import { pause } from '../../client/retry.js';
 import { count } from '../../common/words.js';
 import { begin, onStage } from '../play/play-scenario.js';
 import { ACTIONS, RACE_BLOCKS, Race, marginOf, selfishShare, type Action, type Odds, type RaceEvent } from './race.js';
-import { withSolution, type Attempt, type Mark, type Solution } from './solution.js';
+import { withLog } from './run-log.js';
+import { withSolution, type Attempt, type Mark, type RunRecord, type Solution } from './solution.js';
 
 const nodeIds = ['selfish', 'honest-1', 'honest-2'];
 const settings = { MINICHAIN_BLOCKCHAIN_DIFFICULTY: '3', MINICHAIN_BLOCKCHAIN_AUTO_MINE: 'false' };
 /** Between blocks on real nodes, so that people can follow. */
 const PAUSE_MS = 700;
+/** Generous, for a busy machine. */
+const AGREE_MS = 120_000;
 const percent = (share: number): string => `${(100 * share).toFixed(1)} %`;
 
 export function selfishMiner(attempt: Attempt & Odds & { readonly live?: boolean }): Promise<Mark[]> {
-  if (attempt.live) return playLive(attempt);
+  return withLog(attempt, (record) => (attempt.live ? playLive : markRace)(attempt, record));
+}
+
+function markRace(attempt: Attempt & Odds, record: RunRecord): Promise<Mark[]> {
   const { alpha, gamma, seed } = attempt;
-  return withSolution(attempt, { ALPHA: `${alpha}`, GAMMA: `${gamma}` }, async (solution) => {
+  return withSolution(attempt, record, { ALPHA: `${alpha}`, GAMMA: `${gamma}` }, async (solution) => {
     const race = new Race(attempt);
     while (race.found < RACE_BLOCKS) {
       const action = await actionOf(solution, race.next());
@@ -55,18 +61,18 @@ async function actionOf(solution: Solution, event: RaceEvent): Promise<Action | 
 }
 
 /** The dice say which node mines. The selfish one is cut off while it has a secret, and the nodes choose their chain themselves. */
-function playLive(attempt: Attempt & Odds): Promise<Mark[]> {
+function playLive(attempt: Attempt & Odds, record: RunRecord): Promise<Mark[]> {
   const { stdout } = attempt.terminal;
   return onStage({ nodeIds, settings }, attempt, async (stage) => {
     await begin({ nodeIds, first: nodeIds }, stage);
     stdout.write(`Watch it at ${stage.client('honest-1').url} (Ctrl-C ends it)\n`);
     stdout.write('No points are given. 2:1 means two blocks in your branch, one in theirs.\n');
     const agree = async (ids: readonly string[]): Promise<void> => {
-      if (await stage.until(30_000, async () => new Set((await stage.look(ids)).map(({ hash }) => hash)).size === 1))
+      if (await stage.until(AGREE_MS, async () => new Set((await stage.look(ids)).map(({ hash }) => hash)).size === 1))
         return;
       throw new CliError(`${ids.join(', ')} have not come to one chain`, EXIT.failed);
     };
-    return withSolution(attempt, { ALPHA: `${attempt.alpha}`, GAMMA: '0' }, async (solution) => {
+    return withSolution(attempt, record, { ALPHA: `${attempt.alpha}`, GAMMA: '0' }, async (solution) => {
       const race = new Race({ ...attempt, gamma: 0 });
       const endMs = performance.now() + attempt.seconds * 1000 - PAUSE_MS;
       while (performance.now() < endMs) {

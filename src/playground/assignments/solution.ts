@@ -1,21 +1,26 @@
-import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
-import { cpSync, lstatSync, readFileSync, readdirSync, realpathSync, rmSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { spawn } from 'node:child_process';
+import { realpathSync, rmSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { CliError, EXIT } from '../../cli/exit.js';
 import { makeTemporaryDirectory } from '../../cli/files/out-file.js';
+import { printable } from '../../cli/output/format.js';
 import type { Terminal } from '../../cli/output/terminal.js';
+import { ErrorOutput } from './error-output.js';
+import { MOST_BYTES, TOO_LARGE, copyFolder, isTooLarge } from './folder-copy.js';
+import { CpuMeter, IS_WINDOWS, killAll, processesOf, quietly, type Usage } from './processes.js';
+import { startFailure } from './start-failure.js';
+import { CHECK_EVERY_MS, TimeLimits } from './time-limits.js';
 
-const MOST_BYTES = 200e6;
-/** What each file counts at least, so that there are at most 10,000. */
-const FILE_BYTES = 20_000;
-const TOO_LARGE = 'its folder has more than 200 MB or 10,000 files';
 const KEPT_CHARS = 4_096;
-const IS_WINDOWS = process.platform === 'win32';
+/** For the rest of standard error, if a process that could not be ended keeps the pipe open. */
+const DRAIN_MS = 5_000;
 
 /** A student's program, and the limits within which it is marked. */
 export interface Attempt {
   readonly command: string;
   readonly folder: string;
+  /** Of CPU time, for all its processes and threads together. */
   readonly seconds: number;
   readonly terminal: Terminal;
   readonly signal: AbortSignal;
@@ -38,112 +43,144 @@ export interface Mark {
   readonly reason: string;
 }
 
+/** What is known of a run, for its log. */
+export interface RunRecord {
+  cpuSeconds?: number | undefined;
+  wallSeconds?: number;
+  exit?: string;
+  errorLines: readonly string[];
+}
+
 /** The program while it runs. */
 export interface Solution {
   /** Why it can do no more. */
   fault: string | undefined;
+  /** It has shown that it runs, so no exit code means that it did not start. */
+  hasStarted: boolean;
+  /** True while it may be waiting for the marker, which does not count as idle time. */
+  isHeldUp: () => boolean;
   /** Gives it a line, and waits for one; undefined after a fault. */
   ask(line: string): Promise<string | undefined>;
 }
 
-/** Runs the program in a copy of its folder. Afterwards the copy is gone, and all that the program has started. */
+/**
+ * Runs the program in a copy of its folder. Afterwards the copy is gone, and all that the program has started.
+ * @throws NotMarkedError
+ */
 export async function withSolution<T>(
-  { command, folder, seconds, terminal, signal }: Attempt,
+  { command, folder, seconds, terminal, signal, showsStderr }: Attempt,
+  record: RunRecord,
   variables: Readonly<Record<string, string>>,
   use: (solution: Solution) => Promise<T>,
 ): Promise<T> {
-  const cwd = makeTemporaryDirectory();
-  let [output, errors, wake] = ['', '', (): void => {}];
+  const cwd = realpathSync(makeTemporaryDirectory());
+  const removeCopy = (): void => quietly(() => rmSync(cwd, { recursive: true, force: true, maxRetries: 5 }));
+  const copyProblem = copyFolder(folder, cwd);
+  if (copyProblem !== undefined) {
+    removeCopy();
+    throw new NotMarkedError(printable(copyProblem));
+  }
+  const [limits, meter, startMs] = [new TimeLimits(seconds), new CpuMeter(), performance.now()];
+  const errors = new ErrorOutput((line) => showsStderr && terminal.stderr.write(`| ${line}\n`));
+  let [output, isAnswered, isStopped, wake] = ['', false, false, (): void => {}];
+  let notMarked: string | undefined;
+  let notStarted: string | undefined;
+
+  const lastError = (): string | undefined => errors.lines.findLast((line) => line.trim() !== '')?.slice(0, 200);
   const fail = (why: string): void => {
-    solution.fault ??= [why, errors.trim().split('\n').at(-1)!.replaceAll(cwd, resolve(folder)).slice(0, 200)]
-      .filter(Boolean)
-      .join(': ');
+    solution.fault ??= [why, lastError()].filter(Boolean).join(': ');
     wake();
   };
+  const giveUp = (why: string): void => {
+    if (solution.fault === undefined) notMarked = why;
+    fail(why);
+  };
   const solution: Solution = {
-    fault: copyFolder(folder, cwd),
+    fault: undefined,
+    hasStarted: false,
+    isHeldUp: () => isAnswered,
     async ask(line) {
       if (output !== '') fail(`it printed more than one line for an event: ${JSON.stringify(output.slice(0, 60))}`);
+      isAnswered = false;
       child.stdin.write(`${line}\n`);
       while (solution.fault === undefined && !output.includes('\n')) await new Promise<void>((done) => (wake = done));
+      if (solution.fault !== undefined) return undefined;
       const answer = output.slice(0, output.indexOf('\n') + 1);
       output = output.slice(answer.length);
-      return solution.fault === undefined ? answer.trim() : undefined;
+      solution.hasStarted = isAnswered = true;
+      limits.resetIdleTime();
+      return answer.trim();
     },
   };
+
   const env = { ...terminal.env, ...variables, TMPDIR: cwd, PYTHONUNBUFFERED: '1' };
   // Also bounds a file outside of the folder. The unit is 512 bytes.
   const limited = IS_WINDOWS ? command : `ulimit -c 0; ulimit -f ${MOST_BYTES / 512}; ${command}`;
-  const child = spawn(solution.fault === undefined ? limited : 'exit', {
-    cwd,
-    env,
-    shell: true,
-    detached: !IS_WINDOWS,
-  });
+  const child = spawn(limited, { cwd, env, shell: true, detached: !IS_WINDOWS });
+  const closed = new Promise<void>((done) => child.on('close', () => done()));
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
     output = (output + text).slice(-KEPT_CHARS);
     wake();
   });
-  child.stderr.setEncoding('utf8').on('data', (text: string) => (errors = (errors + text).slice(-KEPT_CHARS)));
+  child.stderr
+    .setEncoding('utf8')
+    .on('data', (text: string) => errors.add(text.replaceAll(cwd, () => resolve(folder))));
   // Its end says more than a broken pipe.
   child.stdin.on('error', () => {});
-  child.on('error', (error) => fail(`it did not start (${error.message})`));
-  child.on('exit', () => killAll(child, cwd));
-  child.on('close', (code, by) =>
-    fail(code === 127 ? 'it did not start' : `it ended with ${by ?? `exit code ${code}`}`),
-  );
-  const endMs = performance.now() + seconds * 1000;
-  const watch = setInterval(() => {
-    if (signal.aborted || performance.now() > endMs) fail(`its ${seconds} seconds are over`);
-    if (roomLeft(cwd) < 0) fail(TOO_LARGE);
-    if (solution.fault !== undefined) killAll(child, cwd);
-  }, 200);
-  const cleanUp = (): void => {
-    clearInterval(watch);
+  child.on('error', (error) => giveUp(`it did not start (${error.message}); check the machine, and mark it again`));
+  child.on('exit', (code, by) => {
+    record.exit = isStopped && (by !== null || IS_WINDOWS) ? 'stopped by the marker' : (by ?? `code ${code}`);
     killAll(child, cwd);
+  });
+  child.on('close', (code, by) => {
+    if (isStopped) return;
+    if (by === 'SIGKILL' || code === 137)
+      return giveUp('it was killed, probably because memory ran out; mark it again with more free memory');
+    const advice = startFailure(command, cwd, code, errors.lines.join('\n'));
+    if (advice !== undefined) notStarted = `it did not start: ${lastError() ?? `exit code ${code}`}; ${advice}`;
+    fail(`it ended with ${by ?? `exit code ${code}`}`);
+  });
+
+  const measure = (): Usage | undefined => {
+    const processes = child.pid === undefined ? undefined : processesOf(child.pid, cwd);
+    const usage = processes && meter.add(processes);
+    record.cpuSeconds = usage?.cpuSeconds ?? record.cpuSeconds;
+    record.wallSeconds = (performance.now() - startMs) / 1000;
+    return usage;
+  };
+  const stop = (): void => {
+    clearInterval(watch);
+    isStopped = true;
+    killAll(child, cwd);
+  };
+  const watch = setInterval(() => {
+    if (solution.isHeldUp()) limits.resetIdleTime();
+    const usage = measure();
+    const overrun = limits.check(record.wallSeconds!, usage);
+    if (signal.aborted) fail('it was stopped');
+    if (overrun !== undefined) (overrun.isOwnFault ? fail : giveUp)(overrun.reason);
+    if (isTooLarge(cwd)) fail(TOO_LARGE);
+    if (solution.fault !== undefined) stop();
+  }, CHECK_EVERY_MS);
+  const cleanUp = (): void => {
+    stop();
     for (const stream of child.stdio) stream?.destroy();
-    quietly(() => rmSync(cwd, { recursive: true, force: true, maxRetries: 5 }));
+    removeCopy();
     process.off('exit', cleanUp);
   };
   process.once('exit', cleanUp);
-  return use(solution).finally(cleanUp);
-}
 
-/** @returns what is wrong. */
-function copyFolder(folder: string, to: string): string | undefined {
   try {
-    if (roomLeft(folder) < 0) return TOO_LARGE;
-    cpSync(realpathSync(folder), to, { recursive: true });
-    return undefined;
-  } catch (error) {
-    return `its folder cannot be copied (${(error as Error).message})`;
-  }
-}
-
-function roomLeft(folder: string, room = MOST_BYTES): number {
-  return (quietly(() => readdirSync(folder)) ?? []).reduce((left, name) => {
-    const stats = left < 0 ? undefined : quietly(() => lstatSync(join(folder, name)));
-    const rest = left - Math.max(FILE_BYTES, stats?.size ?? 0);
-    return stats?.isDirectory() ? roomLeft(join(folder, name), rest) : rest;
-  }, room);
-}
-
-/** Its process group; on Linux also those that have left it, which are known by their environment. */
-function killAll({ pid, exitCode }: ChildProcess, folder: string): void {
-  // Windows soon gives the id of a process that has ended to another one.
-  if (pid === undefined || (IS_WINDOWS && exitCode !== null)) return;
-  if (IS_WINDOWS) return void spawnSync('taskkill', ['/pid', String(pid), '/t', '/f']);
-  quietly(() => process.kill(-pid, 'SIGKILL'));
-  for (const id of (quietly(() => readdirSync('/proc')) ?? []).map(Number).filter(Boolean)) {
-    quietly(() => readFileSync(`/proc/${id}/environ`).includes(`TMPDIR=${folder}\0`) && process.kill(id, 'SIGKILL'));
-  }
-}
-
-/** For processes and files that may be gone at any moment. */
-function quietly<T>(act: () => T): T | undefined {
-  try {
-    return act();
-  } catch {
-    return undefined;
+    const result = await use(solution);
+    const reason = notMarked ?? (solution.hasStarted ? undefined : notStarted);
+    if (reason !== undefined) throw new NotMarkedError(printable(reason));
+    return result;
+  } finally {
+    if (!isStopped) measure();
+    stop();
+    await Promise.race([closed, sleep(DRAIN_MS, undefined, { ref: false })]);
+    cleanUp();
+    errors.end();
+    record.errorLines = errors.lines;
   }
 }

@@ -77,8 +77,8 @@ async function mark(name: Name, options: Options, terminal: Terminal, signal: Ab
   endWithNpm(terminal);
   for (const student of markAll === undefined ? ['.'] : foldersIn(markAll)) {
     const attempt = { ...options, command, folder: join(markAll ?? '.', student), seconds, seed, terminal, signal };
-    const marks = await run({ ...attempt, showsStderr: markAll === undefined }).catch((error: Error): Mark[] | Promise<never> =>
-      signal.aborted ? [] : Promise.reject(error),
+    const marks = await run({ ...attempt, showsStderr: markAll === undefined }).catch(
+      (error: Error): Mark[] | Promise<never> => (signal.aborted ? [] : Promise.reject(error)),
     );
     if (signal.aborted && live) return;
     if (signal.aborted) throw new CliError('stopped before the end', EXIT.failed);

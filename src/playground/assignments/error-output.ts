@@ -1,0 +1,42 @@
+import { printable } from '../../cli/output/format.js';
+
+/** Kept from the beginning, and again from the end, where a stack trace is. */
+const KEPT_LINES = 50;
+const LINE_CHARS = 400;
+
+/** A program's standard error as a bounded number of lines that are safe to print. */
+export class ErrorOutput {
+  readonly #first: string[] = [];
+  readonly #last: string[] = [];
+  #omitted = 0;
+  #unfinished = '';
+
+  /** @param show gets the first lines as they arrive, and the others from `end`. */
+  constructor(private readonly show: (line: string) => void) {}
+
+  get lines(): string[] {
+    const gap = this.#omitted > 0 ? [`[lines left out: ${this.#omitted}]`] : [];
+    const lines = [...this.#first, ...gap, ...this.#last, ...(this.#unfinished === '' ? [] : [this.#unfinished])];
+    return lines.map(safeLine);
+  }
+
+  add(text: string): void {
+    const lines = (this.#unfinished + text).split('\n').map((line) => line.slice(0, LINE_CHARS + 1));
+    this.#unfinished = lines.pop()!;
+    for (const line of lines.splice(0, KEPT_LINES - this.#first.length)) {
+      this.#first.push(line);
+      this.show(safeLine(line));
+    }
+    const last = [...this.#last.splice(0), ...lines];
+    this.#last.push(...last.slice(-KEPT_LINES));
+    this.#omitted += last.length - this.#last.length;
+  }
+
+  end(): void {
+    for (const line of this.lines.slice(this.#first.length)) this.show(line);
+  }
+}
+
+function safeLine(line: string): string {
+  return printable(line.replace(/\r$/, '').replaceAll('\t', '    '), LINE_CHARS);
+}

@@ -1,0 +1,31 @@
+import { cpSync, lstatSync, readdirSync, realpathSync } from 'node:fs';
+import { join } from 'node:path';
+import { quietly } from './processes.js';
+
+export const MOST_BYTES = 200e6;
+/** What each file counts at least, so that there are at most 10,000. */
+const FILE_BYTES = 20_000;
+export const TOO_LARGE = 'its folder has more than 200 MB or 10,000 files';
+
+/** @returns what is wrong, and what to do. */
+export function copyFolder(folder: string, to: string): string | undefined {
+  try {
+    if (isTooLarge(folder)) return `${TOO_LARGE}; remove what the program does not need`;
+    cpSync(realpathSync(folder), to, { recursive: true });
+    return undefined;
+  } catch (error) {
+    return `its folder cannot be copied (${(error as Error).message}); check its files and the space in TMPDIR`;
+  }
+}
+
+export function isTooLarge(folder: string): boolean {
+  return roomLeft(folder, MOST_BYTES) < 0;
+}
+
+function roomLeft(folder: string, room: number): number {
+  return (quietly(() => readdirSync(folder)) ?? []).reduce((left, name) => {
+    const stats = left < 0 ? undefined : quietly(() => lstatSync(join(folder, name)));
+    const rest = left - Math.max(FILE_BYTES, stats?.size ?? 0);
+    return stats?.isDirectory() ? roomLeft(join(folder, name), rest) : rest;
+  }, room);
+}

@@ -1,0 +1,111 @@
+// The processes of a solution: finds them, adds up their CPU time, and ends them.
+import { execFileSync, spawnSync, type ChildProcess } from 'node:child_process';
+import { readFileSync, readdirSync } from 'node:fs';
+
+export const IS_WINDOWS = process.platform === 'win32';
+/** The unit of /proc, which does not depend on the kernel's own tick rate. */
+const TICKS_PER_SECOND = 100;
+
+export interface ProcessInfo {
+  readonly pid: number;
+  readonly parent: number;
+  readonly group: number;
+  /** Includes its threads, and the children that it has waited for. */
+  readonly cpuSeconds: number;
+  /** False while it runs, waits for a core or a disk, or is suspended. */
+  readonly isAsleep: boolean;
+}
+
+export interface Usage {
+  readonly cpuSeconds: number;
+  readonly isAsleep: boolean;
+}
+
+/** Adds up CPU time over successive lists of processes, including those that have ended. */
+export class CpuMeter {
+  #previous = new Map<number, ProcessInfo>();
+  #endedSeconds = 0;
+  #seconds = 0;
+
+  add(processes: readonly ProcessInfo[]): Usage {
+    const current = new Map(processes.map((info) => [info.pid, info]));
+    for (const info of this.#previous.values()) {
+      // The time of an ended process moves to the ancestor that waits for it. An orphan has none.
+      let heir: ProcessInfo | undefined = info;
+      while (heir !== undefined && !current.has(heir.pid)) heir = this.#previous.get(heir.parent);
+      if (heir === undefined) this.#endedSeconds += info.cpuSeconds;
+    }
+    this.#previous = current;
+    const seconds = processes.reduce((sum, info) => sum + info.cpuSeconds, this.#endedSeconds);
+    this.#seconds = Math.max(this.#seconds, seconds);
+    return { cpuSeconds: this.#seconds, isAsleep: processes.every((info) => info.isAsleep) };
+  }
+}
+
+/**
+ * The process group of `leader` and its descendants. On Linux also the processes that have `folder` as their TMPDIR.
+ * @returns undefined where processes cannot be listed.
+ */
+export function processesOf(leader: number, folder: string): ProcessInfo[] | undefined {
+  if (IS_WINDOWS) return undefined;
+  const all = quietly(process.platform === 'linux' ? listFromProc : listFromPs);
+  if (all === undefined) return undefined;
+  const hasFolder = (pid: number): boolean | undefined =>
+    quietly(() => readFileSync(`/proc/${pid}/environ`).includes(`TMPDIR=${folder}\0`));
+  const found = new Set(all.filter(({ pid, group }) => group === leader || hasFolder(pid)));
+  // The loop also visits the entries that it adds.
+  for (const { pid } of found) for (const info of all) if (info.parent === pid) found.add(info);
+  return [...found];
+}
+
+function listFromProc(): ProcessInfo[] {
+  const pids = readdirSync('/proc').map(Number).filter(Boolean);
+  return pids.flatMap((pid) => {
+    const stat = quietly(() => readFileSync(`/proc/${pid}/stat`, 'latin1'));
+    if (stat === undefined) return [];
+    // The fields of proc_pid_stat(5) that follow the name, which can contain anything.
+    const [state, parent, group, ...rest] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+    const cpuSeconds = rest.slice(8, 12).reduce((sum, ticks) => sum + Number(ticks), 0) / TICKS_PER_SECOND;
+    return { pid, parent: Number(parent), group: Number(group), cpuSeconds, isAsleep: 'SZ'.includes(state!) };
+  });
+}
+
+function listFromPs(): ProcessInfo[] {
+  const columns = ['pid', 'ppid', 'pgid', 'state', 'time'].flatMap((name) => ['-o', `${name}=`]);
+  const env = { ...process.env, LC_ALL: 'C' };
+  return parsePs(execFileSync('ps', ['-A', '-S', ...columns], { encoding: 'utf8', env, timeout: 10_000 }));
+}
+
+/** Reads lines of process id, parent, group, state, and time as [hours:]minutes:seconds. */
+export function parsePs(text: string): ProcessInfo[] {
+  return [...text.matchAll(/^ *(\d+) +(\d+) +(\d+) +(\S+) +([\d:.]+) *$/gm)].map(
+    ([, pid, parent, group, state, time]) => ({
+      pid: Number(pid),
+      parent: Number(parent),
+      group: Number(group),
+      cpuSeconds: time!.split(':').reduce((sum, part) => sum * 60 + Number(part), 0),
+      isAsleep: /^[SIZ]/.test(state!),
+    }),
+  );
+}
+
+/** Ends the child and all that it has started. */
+export function killAll({ pid, exitCode }: ChildProcess, folder: string): void {
+  // Windows soon gives the id of a process that has ended to another one.
+  if (pid === undefined || (IS_WINDOWS && exitCode !== null)) return;
+  if (IS_WINDOWS) return void spawnSync('taskkill', ['/pid', String(pid), '/t', '/f']);
+  const processes = processesOf(pid, folder) ?? [];
+  quietly(() => process.kill(-pid, 'SIGKILL'));
+  // The second list has those that were started in the meantime.
+  for (const info of [...processes, ...(processesOf(pid, folder) ?? [])])
+    quietly(() => process.kill(info.pid, 'SIGKILL'));
+}
+
+/** For processes and files that may be gone at any moment. */
+export function quietly<T>(act: () => T): T | undefined {
+  try {
+    return act();
+  } catch {
+    return undefined;
+  }
+}

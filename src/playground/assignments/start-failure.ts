@@ -1,0 +1,29 @@
+import { existsSync } from 'node:fs';
+import { basename, resolve } from 'node:path';
+
+/** The shell's codes for a command that is not executable or not found, and that of Windows. */
+const NOT_STARTED_CODES = new Set([126, 127, 9009]);
+/** cmd.exe and Java exit with 1, as any failing program does. */
+const NOT_STARTED_TEXT = /is not recognized as an internal or external command|Could not find or load main class/;
+
+/** Why a command that ended without any sign of work never ran the solution; undefined if it did run it. */
+export function startFailure(command: string, cwd: string, code: number | null, errors: string): string | undefined {
+  if (code === null || code === 0) return undefined;
+  // Interpreters have no common exit code for a missing script, but all of them name it.
+  const words = [...command.matchAll(/"([^"]*)"|'([^']*)'|[^\s;&|<>]+/g)].map(
+    (match) => match[1] ?? match[2] ?? match[0],
+  );
+  const isScript = (word: string): boolean => /^[^-$][^=$*]*\.[a-z]+$/i.test(word);
+  const saysMissing = (word: string): boolean =>
+    errors
+      .split('\n')
+      .some(
+        (line) =>
+          line.includes(basename(word)) &&
+          /no such|not found|not exist|can(no|')t (open|find)|unable to access/i.test(line),
+      );
+  const missing = words.find((word) => isScript(word) && !existsSync(resolve(cwd, word)) && saysMissing(word));
+  if (missing !== undefined) return `${missing} is missing; add it, or give the right command with --mark`;
+  if (!NOT_STARTED_CODES.has(code) && !NOT_STARTED_TEXT.test(errors)) return undefined;
+  return 'install what it needs, make it executable, or give the right command with --mark';
+}

@@ -1,0 +1,32 @@
+import { expect, it } from 'vitest';
+import type { Usage } from './processes.js';
+import { CHECK_EVERY_MS, TimeLimits } from './time-limits.js';
+
+/** After how many seconds a program with this usage and 45 seconds is stopped, and why. */
+function endOf(usageAt: (seconds: number) => Usage | undefined): unknown[] {
+  const limits = new TimeLimits(45);
+  for (let seconds = 0; ; seconds += CHECK_EVERY_MS / 1000) {
+    const overrun = limits.check(seconds, usageAt(seconds));
+    if (overrun !== undefined) return [Math.floor(seconds), overrun.isOwnFault, overrun.reason];
+  }
+}
+
+it.each([
+  ['has a whole core', 1, false, 45, true, '45 seconds of CPU time'],
+  ['has a fifth of a core', 0.2, false, 225, true, '45 seconds of CPU time'],
+  ['has three cores', 3, false, 15, true, '45 seconds of CPU time'],
+  ['hangs', 0, true, 45, true, 'did nothing for 45 seconds'],
+  ['only polls', 0.001, true, 45, true, 'did nothing for 45 seconds'],
+  ['mostly sleeps but works', 0.05, true, 450, false, 'mark it again'],
+  ['never gets a core', 0, false, 450, false, 'mark it again'],
+])('a program that %s', (_, cores, isAsleep, seconds, isOwnFault, reason) => {
+  expect(endOf((at) => ({ cpuSeconds: at * cores, isAsleep }))).toEqual([
+    seconds,
+    isOwnFault,
+    expect.stringContaining(reason),
+  ]);
+});
+
+it('only the wall clock applies where CPU time cannot be measured', () => {
+  expect(endOf(() => undefined)).toEqual([135, false, expect.stringContaining('--seconds')]);
+});

@@ -1,0 +1,54 @@
+import { plural } from '../../common/words.js';
+import type { Usage } from './processes.js';
+
+export const CHECK_EVERY_MS = 250;
+const LEAST_IDLE_SECONDS = 20;
+/** A program that has used this much CPU time is not idle. One that only wakes up to poll uses less. */
+const ACTIVE_CPU_SECONDS = 0.1;
+const BACKSTOP = { factor: 10, unmeasuredFactor: 3, leastSeconds: 120 };
+
+export interface Overrun {
+  readonly reason: string;
+  /** False if a busy machine could be the cause. */
+  readonly isOwnFault: boolean;
+}
+
+/** Decides when a program has had enough time: by its CPU time, by how long it is idle, and by the wall clock. */
+export class TimeLimits {
+  #idleMs = 0;
+  #activeAtCpuSeconds = 0;
+  #isMeasured = false;
+
+  constructor(private readonly seconds: number) {}
+
+  /** The program has answered, or is waiting for the marker. */
+  resetIdleTime(): void {
+    this.#idleMs = 0;
+  }
+
+  /** To be called every CHECK_EVERY_MS. `usage` is undefined where it cannot be measured. */
+  check(wallSeconds: number, usage: Usage | undefined): Overrun | undefined {
+    const reason = usage && this.#checkUsage(usage);
+    if (reason !== undefined) return { reason, isOwnFault: true };
+    const factor = this.#isMeasured ? BACKSTOP.factor : BACKSTOP.unmeasuredFactor;
+    const backstop = Math.max(BACKSTOP.leastSeconds, factor * this.seconds);
+    if (wallSeconds <= backstop) return undefined;
+    return {
+      reason: `it had not finished after ${backstop} seconds on the clock; mark it again on a less busy machine, or with more --seconds`,
+      isOwnFault: false,
+    };
+  }
+
+  #checkUsage({ cpuSeconds, isAsleep }: Usage): string | undefined {
+    this.#isMeasured = true;
+    if (cpuSeconds > this.seconds) return `it used up its ${plural(this.seconds, 'second')} of CPU time (--seconds)`;
+    if (cpuSeconds >= this.#activeAtCpuSeconds + ACTIVE_CPU_SECONDS) {
+      this.#activeAtCpuSeconds = cpuSeconds;
+      this.resetIdleTime();
+    }
+    // Counts checks instead of reading the clock, so that a delay of the marker itself does not count.
+    if (isAsleep) this.#idleMs += CHECK_EVERY_MS;
+    const idleSeconds = Math.max(LEAST_IDLE_SECONDS, this.seconds);
+    return this.#idleMs > idleSeconds * 1000 ? `it did nothing for ${idleSeconds} seconds (--seconds)` : undefined;
+  }
+}
