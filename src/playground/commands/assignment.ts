@@ -46,7 +46,7 @@ export function assignmentCommand(terminal: Terminal): Command {
     .option('--semicolons', 'with --mark-all: separate the columns with semicolons')
     .option('--out <path>', 'the folder to write (default: its name), or the marks of all (default: marks.csv)')
     .addOption(new Option('--live', 'watch it on the page of three nodes').conflicts(['markAll', 'gamma', 'json']))
-    .option('--seconds <n>', 'time for a solution (default: 45, with --live 300)', wholeNumberArgument(1, 600))
+    .option('--seconds <n>', 'CPU time for a solution (default: 45, with --live 300)', wholeNumberArgument(1, 600))
     .option('--alpha <share>', "selfish-miner: the miner's share of all hashes", shareUpTo(0.45), 0.4)
     .option('--gamma <share>', 'selfish-miner: the share of the others that follows it in a tie', shareUpTo(1), 0)
     .option('--seed <n>', 'selfish-miner: repeat the luck of a race', wholeNumberArgument(0, 1e9))
