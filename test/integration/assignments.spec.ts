@@ -62,7 +62,7 @@ describe.skipIf(need.isMissing)(`marking${need.note}`, () => {
       code: 0,
     });
     expect(readFileSync(join(home, 'marks.csv'), 'utf8').trim().split('\r\n')).toEqual([
-      'folder,points,passed,reasons',
+      'folder,points,passed,reasons,status,identical,program,notes,log',
       expect.stringMatching(/^"'=big",2,no,.*its hash is too high/),
       expect.stringMatching(/^"Müller, Ada",10,yes,"It joined as ""Your name""/),
       expect.stringMatching(/^"once",5,no,.*took 1 block from it, and 3 are needed/),
@@ -89,9 +89,9 @@ describe.skipIf(need.isMissing)(`marking${need.note}`, () => {
 
   it.each([
     ['does not start', 'no-such-program', 60, /it did not start: .*no-such-program/],
-    ['never answers', 'sleep 600', 1, /its 1 seconds are over/],
+    ['never answers', 'sleep 600', 1, /it did nothing for 20 seconds/],
     ['prints nonsense', 'echo hello; sleep 600', 60, /it printed `hello`, not \{"action"/],
-    ['prints without end', 'cat /dev/zero', 1, /seconds are over/],
+    ['prints without end', 'cat /dev/zero', 1, /1 second of CPU time/],
     ['fills the disk', 'for n in 1 2 3; do head -c 70000000 /dev/zero >$n; done; sleep 600', 60, /more than 200 MB/],
   ])('a program that %s says what happened', async (_, command, seconds, said) => {
     const folder = temporaryDirectory();
