@@ -81,7 +81,10 @@ export async function withSolution<T>(
     throw new NotMarkedError(printable(copyProblem));
   }
   const [limits, meter, startMs] = [new TimeLimits(seconds), new CpuMeter(), performance.now()];
-  const errors = new ErrorOutput((line) => showsStderr && terminal.stderr.write(`| ${line}\n`));
+  let lastWrite: unknown;
+  const errors = new ErrorOutput((line) => {
+    if (showsStderr) lastWrite = terminal.stderr.write(`| ${line}\n`);
+  });
   let [output, isAnswered, isStopped, wake] = ['', false, false, (): void => {}];
   let notMarked: string | undefined;
   let notStarted: string | undefined;
@@ -182,5 +185,7 @@ export async function withSolution<T>(
     cleanUp();
     errors.end();
     record.errorLines = errors.lines;
+    // Otherwise the marks can appear in the middle of a stack trace.
+    await lastWrite;
   }
 }
