@@ -2,4 +2,6 @@
 import { readFileSync } from 'node:fs';
 import { addTexts } from './texts.js';
 
-addTexts(JSON.parse(readFileSync(new URL('languages/en.json', import.meta.url), 'utf8')) as Record<string, string>);
+addTexts(
+  JSON.parse(readFileSync(new URL('languages/en.json', import.meta.url), 'utf8').trim()) as Record<string, string>,
+);

@@ -1,7 +1,8 @@
 import { readdirSync, statSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { CODES, readLanguage } from '../../src/page/language/language-files.js';
+import { CODES } from '../../src/page/language/language-files.js';
+import { readLanguage } from '../../src/page/language/language-folder.js';
 import type { ClassView } from '../../src/playground/class/in-node/class-schemas.js';
 import { openBrowser, visit } from './browser.js';
 import { startThreeNodes, type ThreeNodes } from './three-nodes.js';

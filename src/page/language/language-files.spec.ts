@@ -1,7 +1,8 @@
 import { globSync, readFileSync } from 'node:fs';
 import { afterEach, expect, it } from 'vitest';
 import { addTexts, t } from '../../common/texts.js';
-import { CODES, faultOf, readLanguage, textsOf } from './language-files.js';
+import { CODES, faultOf, textsOf } from './language-files.js';
+import { readLanguage } from './language-folder.js';
 
 const english = readLanguage('en');
 afterEach(() => addTexts(english));

@@ -1,14 +1,8 @@
-import { readFileSync, readdirSync } from 'node:fs';
 import type { Plugin } from 'vite';
 import { FORM, PLACE } from '../../common/texts.js';
+import { listLanguages, readLanguage, type Texts } from './language-folder.js';
 
-type Texts = Record<string, string>;
-const FOLDER = new URL('../../common/languages/', import.meta.url);
-
-export const CODES = readdirSync(FOLDER).flatMap((name) => /^([a-z]{2,3})\.json$/.exec(name)?.[1] ?? []);
-/** Trimmed, since editors put a byte order mark in front. */
-export const readLanguage = (code: string): Texts =>
-  JSON.parse(readFileSync(new URL(`${code}.json`, FOLDER), 'utf8').trim()) as Texts;
+export const CODES = listLanguages().codes;
 
 /** Why a translation cannot stand for this English text. */
 export function faultOf(text: string | undefined, english: string): string | undefined {
@@ -41,10 +35,21 @@ export function languageFiles(parts: Readonly<Record<string, RegExp>>): Plugin {
   };
   return {
     name: 'languages',
+    // Before the build empties its folder, so that a broken file leaves the earlier pages in place.
+    configResolved({ logger }) {
+      for (const warning of listLanguages().warnings) logger.warn(warning);
+      try {
+        for (const code of CODES) readLanguage(code);
+      } catch (error) {
+        // Vite prints the stack, which is of no use to a translator.
+        const { message } = error as Error;
+        throw Object.assign(new Error(message), { stack: message });
+      }
+    },
     resolveId: (id) => (id.startsWith('virtual:languages') ? `\0${id}` : undefined),
     load(id) {
       if (id === '\0virtual:languages') return `export default [${CODES.map(entryOf).join()}]`;
-      const [, part, code] = /virtual:languages\/(\w+)-(\w+)$/.exec(id) ?? [];
+      const [, part, code] = /virtual:languages\/(\w+)-([\w-]+)$/.exec(id) ?? [];
       return code && `export default ${JSON.stringify(textsOf(readLanguage(code), parts[part!]!))}`;
     },
   };

@@ -1,12 +1,11 @@
 import type { JSX } from 'preact';
 import languages from 'virtual:languages';
 import { addTexts, t } from '../../common/texts.js';
+import { bestLanguage } from './best-language.js';
 import { keep, recall } from './kept.js';
 
 const wishes = [new URLSearchParams(location.search).get('lang'), recall('language'), ...navigator.languages, 'en'];
-const language = wishes.flatMap(
-  (wish) => languages.find(({ code }) => code === wish?.toLowerCase().split('-')[0]) ?? [],
-)[0]!;
+const language = bestLanguage(languages, wishes)!;
 
 /** Fetches the texts of the first view, or those of the parts that are loaded later. */
 export async function loadTexts(part: 'first' | 'later'): Promise<void> {

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { EntrySafety } from '../../client/answers.js';
 import { addTexts } from '../../common/texts.js';
-import { readLanguage } from '../language/language-files.js';
+import { readLanguage } from '../language/language-folder.js';
 import { safetyText } from './safety-text.js';
 
 const SAFETY: EntrySafety = {

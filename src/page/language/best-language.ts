@@ -1,0 +1,26 @@
+/**
+ * The language for the first wish that can be met, such as `zh-CN` for the wish `zh-Hans-SG`.
+ * Among the variants of a language, the exact code counts most, then the script, then the region.
+ */
+export function bestLanguage<T extends { readonly code: string }>(
+  languages: readonly T[],
+  wishes: readonly (string | null | undefined)[],
+): T | undefined {
+  return wishes.flatMap((wish) => {
+    const wanted = (wish ?? '').toLowerCase().replace(/_/g, '-');
+    const variants = languages.filter(({ code }) => code.split('-')[0] === wanted.split('-')[0]);
+    return variants.sort((a, b) => fit(b.code, wanted) - fit(a.code, wanted));
+  })[0];
+}
+
+function fit(code: string, wanted: string): number {
+  if (code.toLowerCase() === wanted) return 8;
+  const general = code.includes('-') ? 0 : 1;
+  try {
+    const [own, other] = [new Intl.Locale(code).maximize(), new Intl.Locale(wanted).maximize()];
+    return (own.script === other.script ? 4 : 0) + (own.region === other.region ? 2 : 0) + general;
+  } catch {
+    // The wish is malformed, or the browser has no Intl.Locale.
+    return general;
+  }
+}
