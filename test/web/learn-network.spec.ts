@@ -1,5 +1,6 @@
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { MAX } from '../../src/client/lab-limits.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { waitFor } from '../support/wait.js';
 import { openBrowser, visit } from './browser.js';
@@ -45,13 +46,35 @@ describe('the chapters that use the lab', () => {
     await page.context().close();
   });
 
+  it('do not blame the network for a long wait, but report a real change', async () => {
+    const { page } = await visit(browser, { url: cluster.url(1) }, { path: '?learn=3' });
+    await page.getByRole('button', { name: 'Write it into the chain' }).click();
+    await page.locator('.learn input[name=guess]').last().check();
+    await page.getByRole('button', { name: 'Open the old block' }).click();
+    await page.locator('#past-text').waitFor();
+    await page.evaluate(() => {
+      const now = performance.now.bind(performance);
+      performance.now = () => now() + 300_000;
+    });
+    // The chapter looks at its step several times while two blocks are mined and drawn.
+    const height = async (): Promise<number> => (await cluster.get<{ height: number }>(1, '/status')).height;
+    const before = await height();
+    await waitFor('two more blocks', async () => (await height()) >= before + 2, 90_000);
+    expect(await page.locator('.learn .late').count()).toBe(0);
+    await cluster.post(1, '/lab/partition', { groups: [['node-1'], ['node-2', 'node-3']] });
+    await page.getByText('somebody has changed the network').waitFor({ timeout: 20_000 });
+    await page.getByRole('link', { name: 'Close' }).click();
+    await waitFor('the network is whole', async () => (await cluster.lab(1)).groups === null);
+    await page.context().close();
+  });
+
   it('hold while their tab is open, and leave nothing behind when it is closed', async () => {
     const { page } = await visit(browser, { url: cluster.url(1) }, { path: '?learn=7' });
     await page.getByRole('button', { name: 'Cut the cable' }).click();
     await waitFor('the network is cut', async () => (await cluster.lab(1)).groups !== null);
     await cluster.post(2, '/lab/mining', { hashRate: 77 });
     // Longer than that holds without news of the page.
-    const isOld = async (): Promise<boolean> => ((await cluster.lab(3)).groupsEndInSeconds ?? 0) < 565;
+    const isOld = async (): Promise<boolean> => ((await cluster.lab(3)).groupsEndInSeconds ?? 0) < MAX.seconds - 35;
     await waitFor('the cut is old', isOld, GONE_MS);
     for (const n of [1, 2, 3]) expect((await cluster.lab(n)).groups).toHaveLength(2);
     await page.context().close();

@@ -37,13 +37,16 @@ describe('the chapters of the guided mode', () => {
     const { page, faults } = await visit(
       browser,
       { url: cluster.url(1) },
-      { bypassCSP: true, locale: 'de-AT', path: `?learn=${number}` },
+      { bypassCSP: true, locale: 'de-AT', path: `?learn=${number}`, viewport: { width: 1024, height: 768 } },
     );
     await page.getByRole('heading', { name: `${number} ${title}` }).waitFor();
     const text = await play(page);
     expect(text).toMatch(told);
     expect(text).not.toMatch(/undefined|NaN|Infinity|\[object|[{}]|\b(the|and)\b/);
     expect(text).toMatch(/geraten/);
+    await page.evaluate(() => scrollTo(0, 0));
+    const next = (await page.locator('.learn .onward button').first().boundingBox())!;
+    expect(next.y + next.height).toBeLessThanOrEqual(768);
     expect(await seriousFaults(page)).toEqual([]);
     // The nodes start again for a new chain.
     expect(faults.filter((fault) => number !== 10 || !/503|ERR_CONNECTION/.test(fault))).toEqual([]);

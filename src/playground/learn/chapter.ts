@@ -22,8 +22,6 @@ export interface Step {
   hasHappened(): boolean | Promise<boolean>;
   /** What the page says until then. */
   waiting?(): string;
-  /** True if it may take minutes while all is well. */
-  readonly isLong?: boolean;
   /** Stands above the button. */
   view?(): ComponentChildren;
 }

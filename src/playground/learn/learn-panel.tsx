@@ -1,12 +1,14 @@
 import { useEffect, useRef } from 'preact/hooks';
 import type { JSX } from 'preact';
 import { Action } from '../lab/page/action.jsx';
-import { chainBefore, labNodes, toChain } from '../lab/page/lab.js';
+import { chainBefore, toChain } from '../lab/page/lab.js';
 import { learn, learnHref, sheetHref } from '../../page/model/route.js';
 import { rich, t } from '../../page/model/format.js';
 import type { Guess } from './chapter.js';
 import { CHAPTERS } from './chapters.js';
 import { begin, end, guess, lesson, press, type Lesson } from './lesson.js';
+import { troubleOf } from './trouble.js';
+import { WithBadges } from './with-badges.jsx';
 import './learn.css';
 
 /** The guided mode: one chapter at a time, beside the live page. */
@@ -74,14 +76,18 @@ function Played({ now }: { readonly now: Lesson }): JSX.Element {
       {phase === 'no-lab' && (
         <p>{rich('learn.noLab', { start: <code>npm start</code>, cluster: <code>minichain cluster</code> })}</p>
       )}
-      {at === 0 && setUp.length > 0 && phase !== 'over' && <p class="faint">{setUp.join(' ')}</p>}
+      {at === 0 && setUp.length > 0 && phase !== 'over' && (
+        <p class="faint">
+          <WithBadges text={setUp.join(' ')} />
+        </p>
+      )}
       {phase === 'over' ? <Over now={now} /> : phase !== 'setting-up' && phase !== 'no-lab' && <Task now={now} />}
       {now.error !== '' && (
         <p class="error" role="alert">
           {now.error}
         </p>
       )}
-      {(now.isLate || now.error !== '') && phase !== 'over' && <Late now={now} />}
+      {(now.isLate || now.error !== '') && phase !== 'over' && <Restart now={now} />}
       {phase === 'over' && play.more?.()}
       {phase === 'over' && <Next now={now} />}
     </>
@@ -93,17 +99,19 @@ function Task({ now: { play, at, phase, guesses } }: { readonly now: Lesson }): 
   const isOpen = step.guess === undefined || guesses.has(at);
   return (
     <div class="task">
-      <p>{step.text()}</p>
+      <p>
+        <WithBadges text={step.text()} />
+      </p>
       {step.guess !== undefined && <Question guess={step.guess} chosen={guesses.get(at)} isOver={phase !== 'ready'} />}
       {step.view?.()}
       {step.button !== undefined && (phase === 'ready' || phase === 'acting') && (
         <button type="button" class="primary" disabled={!isOpen || phase === 'acting'} onClick={() => void press()}>
-          {step.button}
+          <WithBadges text={step.button} />
         </button>
       )}
       {phase === 'waiting' && step.waiting !== undefined && (
         <p class="waiting" role="status">
-          {step.waiting()}
+          <WithBadges text={step.waiting()} />
         </p>
       )}
     </div>
@@ -119,10 +127,13 @@ interface QuestionProps {
 function Question({ guess: { question, answers }, chosen, isOver }: QuestionProps): JSX.Element {
   return (
     <fieldset disabled={isOver}>
-      <legend>{t('learn.guess', { question })}</legend>
+      <legend>
+        <WithBadges text={t('learn.guess', { question })} />
+      </legend>
       {answers.map((answer, i) => (
         <label key={answer}>
-          <input type="radio" name="guess" checked={i === chosen} onChange={() => guess(i)} /> {answer}
+          <input type="radio" name="guess" checked={i === chosen} onChange={() => guess(i)} />{' '}
+          <WithBadges text={answer} />
         </label>
       ))}
     </fieldset>
@@ -134,7 +145,9 @@ function Over({ now: { play, chapter, guesses } }: { readonly now: Lesson }): JS
     <div class="over">
       <h3>{t('learn.happened')}</h3>
       {play.explain().map((sentence) => (
-        <p key={sentence}>{sentence}</p>
+        <p key={sentence}>
+          <WithBadges text={sentence} />
+        </p>
       ))}
       {play.steps.map(({ guess: asked }, i) => {
         const chosen = guesses.get(i);
@@ -142,10 +155,12 @@ function Over({ now: { play, chapter, guesses } }: { readonly now: Lesson }): JS
         const isRight = chosen === asked.right;
         return (
           <p key={asked.question} class={isRight ? 'good' : ''}>
-            {t(isRight ? 'learn.right' : 'learn.wrong', {
-              chosen: asked.answers[chosen]!,
-              answer: asked.answers[asked.right]!,
-            })}
+            <WithBadges
+              text={t(isRight ? 'learn.right' : 'learn.wrong', {
+                chosen: asked.answers[chosen]!,
+                answer: asked.answers[asked.right]!,
+              })}
+            />
           </p>
         );
       })}
@@ -165,7 +180,7 @@ function Over({ now: { play, chapter, guesses } }: { readonly now: Lesson }): JS
 function Next({ now: { number } }: { readonly now: Lesson }): JSX.Element {
   const next = CHAPTERS[number];
   return (
-    <p class="row">
+    <p class="row onward">
       {next !== undefined && (
         <button type="button" class="primary" onClick={() => learn(number + 1)}>
           {t('learn.next', { title: next.title })}
@@ -189,15 +204,17 @@ function OldChain(): JSX.Element | null {
   );
 }
 
-/** The chapter never ends by itself, and never waits without a word. */
-function Late({ now: { number, play, at, error } }: { readonly now: Lesson }): JSX.Element | null {
-  const down = labNodes.value.filter(({ state }) => state !== 'running').map(({ nodeId }) => nodeId);
-  if (play.steps[at]?.isLong === true && down.length === 0 && error === '') return null;
+/** Offers a new start after an error, or when the network is not as the chapter needs it. */
+function Restart({ now: { number, chapter, error } }: { readonly now: Lesson }): JSX.Element | null {
+  const trouble = troubleOf(chapter);
+  if (trouble === undefined && error === '') return null;
   return (
     <div class="late" role="status">
-      <p>
-        {down.length > 0 ? t('learn.down', { nodes: down }) : t('learn.late')} {t('learn.restartHint')}
-      </p>
+      {trouble !== undefined && (
+        <p>
+          <WithBadges text={trouble} /> {t('learn.restartHint')}
+        </p>
+      )}
       <button type="button" onClick={() => begin(number)}>
         {t('learn.restart')}
       </button>

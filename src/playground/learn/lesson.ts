@@ -10,7 +10,7 @@ import { setUp, tidyUp } from './set-up.js';
 
 /** How often the page looks whether it has happened. */
 const LOOK_MS = 250;
-/** No step ends by the clock. But after so long the reader is told what may be wrong. */
+/** No step has a time limit. After this time the reader is told if something is wrong with the network. */
 const LATE_MS = 30_000;
 
 /** A chapter that is being played. */

@@ -1,6 +1,7 @@
 import { t } from '../../page/model/format.js';
 import { isCut, triesPerBlock } from '../../page/model/network.js';
 import { labNodes, labs, leave, perform, reset, setMining, stay, steady } from '../lab/page/lab.js';
+import { arrange, forgetArrangement } from './arrange.js';
 import type { Mining } from './chapter.js';
 import { agree, members, mineAt } from './world.js';
 
@@ -20,6 +21,7 @@ export async function setUp(mining: Mining, signal: AbortSignal): Promise<readon
   // A node that is starting takes no orders yet.
   await until(() => members().length === labNodes.peek().length, signal);
   if (signal.aborted) return said;
+  forgetArrangement();
   await mineLike('off');
   if (!(await until(agree, signal, DECIDE_AFTER_MS))) {
     await mineAt(members()[0]!);
@@ -36,12 +38,12 @@ export async function tidyUp(): Promise<void> {
 
 /** All nodes that run, together. @throws MinichainError */
 export async function mineLike(mining: Mining): Promise<void> {
-  if (mining !== 'off' && mining.mode === 'always') return perform(steady(mining.seconds));
+  if (mining !== 'off' && mining.mode === 'always') return arrange(steady(mining.seconds));
   const running = labNodes.peek().filter(({ state }) => state === 'running');
   // Where nodes do not mine by themselves, a block that a chapter asks for comes at once.
   const rate = mining === 'off' ? 0 : Math.max(1, Math.round(triesPerBlock.peek() / mining.seconds / running.length));
   const settings = { mode: mining === 'off' ? mining : mining.mode, hashRate: rate };
-  await perform(running.flatMap((node) => setMining(node, settings)));
+  await arrange(running.flatMap((node) => setMining(node, settings)));
 }
 
 /** @returns false once `patienceMs` are over. @throws Error after the longest time that this may take. */

@@ -2,8 +2,9 @@ import { signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { undoChance } from '../../../common/undo-chance.js';
 import { t } from '../../../page/model/format.js';
-import { cutOff, heal, perform, steady } from '../../lab/page/lab.js';
+import { cutOff, heal, steady } from '../../lab/page/lab.js';
 import { reasonOf } from '../../../page/model/rest.js';
+import { arrange } from '../arrange.js';
 import type { Chapter, Play } from '../chapter.js';
 import { lengthsOf, Race } from '../race.jsx';
 import { mineLike } from '../set-up.js';
@@ -54,7 +55,7 @@ function play(): Play {
     try {
       await mineLike('off');
       final = lengthsOf(race());
-      await perform(heal());
+      await arrange(heal());
       await mineLike({ mode: 'entries', seconds: SECONDS });
       end.value = how;
     } catch (refusal) {
@@ -91,10 +92,10 @@ function play(): Play {
         button: t('learn.cheating.pay'),
         async act() {
           forkHeight = heightOf(nodeOf(shop));
-          await perform(cutOff(eve));
+          await arrange(cutOff(eve));
           honestId = await postTo(nodeOf(shop), TO_SHOP);
           secretId = await postTo(nodeOf(eve), TO_EVE);
-          await perform(steady(SECONDS, { [eve]: share.peek() }));
+          await arrange(steady(SECONDS, { [eve]: share.peek() }));
         },
         hasHappened: async () =>
           heightOf(nodeOf(shop)) > forkHeight && (await blockOf(nodeOf(shop), honestId)) !== undefined,
@@ -139,7 +140,6 @@ function play(): Play {
           await mineLike('off');
           return true;
         },
-        isLong: true,
         waiting: () => (!isEnding.value ? t('learn.cheating.racing') : t('learn.cheating.comparing')),
       },
     ],

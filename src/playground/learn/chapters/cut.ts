@@ -1,6 +1,7 @@
 import { signal } from '@preact/signals';
 import { duration, t } from '../../../page/model/format.js';
-import { cutOff, heal, perform, steady } from '../../lab/page/lab.js';
+import { cutOff, heal, steady } from '../../lab/page/lab.js';
+import { arrange } from '../arrange.js';
 import type { Chapter, Play } from '../chapter.js';
 import { mineLike } from '../set-up.js';
 import { blockOf, heightOf, isSettled, members, namesOf, postTo } from '../world.js';
@@ -49,14 +50,14 @@ function play(): Play {
         button: t('learn.cut.cut'),
         async act() {
           forkHeight = heightOf(members()[0]!);
-          await perform(cutOff(alone));
+          await arrange(cutOff(alone));
           cutMs = performance.now();
           sides.value = [
             await post(rest[0]!.nodeId, t('learn.cut.example1')),
             await post(alone, t('learn.cut.example2')),
           ];
           // Both sides should have blocks soon.
-          await perform(steady(2, { [alone]: 45 }));
+          await arrange(steady(2, { [alone]: 45 }));
         },
         async hasHappened() {
           const found = await Promise.all(sides.peek().map(({ nodeId, id }) => blockOf(nodeOf(nodeId), id)));
@@ -76,7 +77,7 @@ function play(): Play {
         button: t('learn.cut.repair'),
         async act() {
           for (const { nodeId } of sides.peek()) lengths.set(nodeId, heightOf(nodeOf(nodeId)) - forkHeight);
-          await perform(heal());
+          await arrange(heal());
           healedMs = performance.now();
           await mineLike({ mode: 'entries', seconds: 3 });
         },

@@ -1,7 +1,8 @@
 import { clockTime, duration, t } from '../../../page/model/format.js';
 import type { KnownBlock } from '../../../page/model/block-store.js';
 import { blocks } from '../../../page/model/network.js';
-import { labNodes, perform, slowAll } from '../../lab/page/lab.js';
+import { labNodes, slowAll } from '../../lab/page/lab.js';
+import { arrange } from '../arrange.js';
 import type { Chapter, Play } from '../chapter.js';
 import { mineLike } from '../set-up.js';
 import { heightOf, members } from '../world.js';
@@ -37,7 +38,7 @@ function play(): Play {
         button: t('learn.fork.mine'),
         async act() {
           from = Math.max(...members().map(heightOf));
-          await perform(
+          await arrange(
             slowAll(
               labNodes.peek().find(({ nodeId }) => nodeId === far)!,
               SLOW_MS,

@@ -1,7 +1,8 @@
 import { computed, signal } from '@preact/signals';
 import { duration, t } from '../../../page/model/format.js';
 import { blocks, home } from '../../../page/model/network.js';
-import { labNodes, perform, slowAll } from '../../lab/page/lab.js';
+import { labNodes, slowAll } from '../../lab/page/lab.js';
+import { arrange } from '../arrange.js';
 import type { Chapter, Play } from '../chapter.js';
 import { LinksPicture } from '../links-picture.jsx';
 import { agree, heightOf, members, mineAt } from '../world.js';
@@ -33,7 +34,7 @@ function play(): Play {
         text: () => t('learn.news.makeSlow', { node: far }),
         button: t('learn.news.slowDown', { node: far }),
         act: () =>
-          perform(
+          arrange(
             slowAll(
               labNodes.peek().find(({ nodeId }) => nodeId === far)!,
               SLOW_MS,

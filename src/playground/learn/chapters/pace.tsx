@@ -2,8 +2,9 @@ import type { Pace } from '../../../client/answers.js';
 import { t } from '../../../page/model/format.js';
 import { home, HOME_URL } from '../../../page/model/network.js';
 import { ask } from '../../../page/model/rest.js';
-import { labNodes, labs, newChain, perform, setMining, steady } from '../../lab/page/lab.js';
+import { labNodes, labs, newChain, setMining, steady } from '../../lab/page/lab.js';
 import { PacePanel } from '../../../page/panels/pace-panel.jsx';
+import { arrange, forgetArrangement } from '../arrange.js';
 import type { Chapter, Play } from '../chapter.js';
 import { agree, heightOf, members } from '../world.js';
 
@@ -37,7 +38,11 @@ function play(): Play {
       {
         text: () => t('learn.pace.rule', { seconds: SPACING, blocks: INTERVAL }),
         button: t('learn.pace.newChain'),
-        act: () => perform(newChain({ retargetInterval: INTERVAL, targetSpacingSeconds: SPACING })),
+        async act() {
+          await arrange(newChain({ retargetInterval: INTERVAL, targetSpacingSeconds: SPACING }));
+          // The nodes restart, and lose their lab settings.
+          forgetArrangement();
+        },
         hasHappened: () =>
           home.peek()?.status?.network !== oldNetwork &&
           members().length === nodeCount &&
@@ -48,7 +53,7 @@ function play(): Play {
       {
         text: () => t('learn.pace.dots'),
         button: t('learn.pace.mine'),
-        act: () => perform(steady(SPACING)),
+        act: () => arrange(steady(SPACING)),
         hasHappened: () => heightOf(first()) >= INTERVAL,
         waiting: () => t('learn.pace.progress', { n: heightOf(first()), blocks: INTERVAL }),
         view: () => <PacePanel />,
@@ -65,7 +70,7 @@ function play(): Play {
           before = await read(INTERVAL);
           const running = labNodes.peek().filter(({ state }) => state === 'running');
           const rateOf = (nodeId: string): number => labs.peek().get(nodeId)?.mining.hashRate ?? 1;
-          await perform(running.flatMap((node) => setMining(node, { hashRate: 2 * rateOf(node.nodeId) })));
+          await arrange(running.flatMap((node) => setMining(node, { hashRate: 2 * rateOf(node.nodeId) })));
         },
         async hasHappened() {
           after = await read(INTERVAL);

@@ -1,6 +1,7 @@
 import { t } from '../../../page/model/format.js';
 import { blocks } from '../../../page/model/network.js';
-import { cutOff, heal, perform } from '../../lab/page/lab.js';
+import { cutOff, heal } from '../../lab/page/lab.js';
+import { arrange } from '../arrange.js';
 import type { Chapter, Play } from '../chapter.js';
 import { mineLike } from '../set-up.js';
 import { blockOf, isSettled, members, mineAt, postTo } from '../world.js';
@@ -43,9 +44,9 @@ function play(): Play {
         text: () => t('learn.winner.first', { node: one, rival: other }),
         button: t('learn.winner.twoBlocks'),
         async act() {
-          await perform(cutOff(other));
+          await arrange(cutOff(other));
           rivals = [await rivalAt(one), await rivalAt(other)];
-          await perform(heal());
+          await arrange(heal());
         },
         hasHappened: () => rivals.every(({ hash }) => (blocks.get(hash)?.receivedMs.size ?? 0) > 0),
       },

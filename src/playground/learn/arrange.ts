@@ -1,0 +1,55 @@
+// Remembers how a chapter has set up the network, so that a change by somebody else can be told from a long wait.
+import { MAX } from '../../client/lab-limits.js';
+import { lab, labs, perform, type LabCall } from '../lab/page/lab.js';
+
+/** Settings of the lab by name, each as text that can be compared. */
+type Settings = Map<string, string>;
+
+let expected: Settings = new Map();
+
+/** Changes the network for a chapter, and remembers the result. @throws MinichainError */
+export async function arrange(calls: readonly LabCall[]): Promise<void> {
+  const before = settings();
+  const beganMs = Date.now();
+  try {
+    await perform(calls.map(lasting));
+  } finally {
+    // A setting that these calls left alone keeps its expected value, even if somebody else has changed it.
+    const kept = (name: string, value: string): string =>
+      before.get(name) === value ? (expected.get(name) ?? value) : value;
+    expected = new Map([...settings(beganMs)].map(([name, value]) => [name, kept(name, value)]));
+  }
+}
+
+/** Expects nothing until the next call of `arrange`. */
+export function forgetArrangement(): void {
+  expected = new Map();
+}
+
+/** Whether the lab's settings differ from those that the chapter made. */
+export function wasChanged(): boolean {
+  return [...settings()].some(([name, value]) => (expected.get(name) ?? value) !== value);
+}
+
+/** A cut or a delay must not expire while the teacher talks. Its lease still ends it when the page is closed. */
+function lasting(call: LabCall): LabCall {
+  const isFault = call.body !== undefined && /\/lab\/(partition|links)/.test(call.url);
+  return isFault ? { ...call, body: { ...(call.body as object), seconds: MAX.seconds } } : call;
+}
+
+/** Leaves out the nodes that have not answered since `sinceMs`. */
+function settings(sinceMs = 0): Settings {
+  const found: Settings = new Map();
+  const chain = lab.value?.chains?.find(({ isCurrent }) => isCurrent);
+  if (chain !== undefined) found.set('chain', chain.name);
+  for (const [nodeId, { groups, links, mining, readAtMs }] of labs.value) {
+    if (readAtMs < sinceMs) continue;
+    found.set(`groups ${nodeId}`, JSON.stringify(groups));
+    found.set(
+      `links ${nodeId}`,
+      JSON.stringify(links, (key, value: unknown) => (key === 'endsInSeconds' ? undefined : value)),
+    );
+    found.set(`mining ${nodeId}`, `${mining.mode} ${mining.hashRate}`);
+  }
+  return found;
+}

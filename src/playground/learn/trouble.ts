@@ -1,0 +1,18 @@
+import { t } from '../../page/model/format.js';
+import { nodes } from '../../page/model/network.js';
+import { labNodes } from '../lab/page/lab.js';
+import { wasChanged } from './arrange.js';
+import type { Chapter } from './chapter.js';
+
+/**
+ * What is wrong with the network of a chapter, if anything. Time alone is no evidence:
+ * a step may wait for the reader, for a slow search or for luck.
+ */
+export function troubleOf({ mining }: Chapter): string | undefined {
+  const usesNetwork = mining !== undefined;
+  if (!usesNetwork) return undefined;
+  const isSilent = (id: string): boolean => nodes.value.some(({ nodeId, link }) => nodeId === id && link === 'down');
+  const down = labNodes.value.filter(({ nodeId, state }) => state !== 'running' || isSilent(nodeId));
+  if (down.length > 0) return t('learn.down', { nodes: down.map(({ nodeId }) => nodeId) });
+  return wasChanged() ? t('learn.late') : undefined;
+}

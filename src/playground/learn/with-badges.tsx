@@ -1,0 +1,24 @@
+import type { JSX } from 'preact';
+import { badgeOf } from '../../page/model/letters.js';
+import { nodeTips } from '../../page/model/network.js';
+import { nodeColour } from '../../page/ui/node-badge.jsx';
+
+/** A text in which each node has the letter and colour that it has in the tree. */
+export function WithBadges({ text }: { readonly text: string }): JSX.Element {
+  const ids = nodeTips.value.map(({ nodeId }) => nodeId).filter((id) => id !== '');
+  if (ids.length === 0) return <>{text}</>;
+  const names = ids.toSorted((a, b) => b.length - a.length).map((id) => id.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&'));
+  // Splitting at a group leaves the names at the odd places.
+  const parts = text.split(new RegExp(`\\b(${names.join('|')})\\b`));
+  return <>{parts.map((part, i) => (i % 2 === 0 ? part : <Named key={i} id={part} />))}</>;
+}
+
+/** The style sheet draws the letter, so that a copied sentence does not contain it. */
+function Named({ id }: { readonly id: string }): JSX.Element {
+  return (
+    <span class="whole">
+      <span class={`badge ${nodeColour(id)}`} data-letter={badgeOf(id).letter} aria-hidden="true" />
+      {id}
+    </span>
+  );
+}
