@@ -77,7 +77,7 @@ function play(): Play {
       },
     ],
     explain: () => [
-      t('learn.proof.signed', { text: text.value, height, key: shortKey(author.value) }),
+      t('learn.proof.signed', { text: text.value, height, key: author.value }),
       t('learn.proof.contents', { headers: taken.value!.headers.length, hashes: taken.value!.merkle.length }),
       t('learn.proof.refused', { text: refused.value!.text, why: refused.value!.why }),
     ],
@@ -99,10 +99,4 @@ function play(): Play {
 function changed(text: string): string {
   const last = text.at(-1) === 'x' ? 'y' : 'x';
   return text.slice(0, -1) + last;
-}
-
-/** All Ed25519 keys begin with the same 25 characters, so this keeps the end. */
-function shortKey(author: string): string {
-  const [type, key = ''] = author.split(' ');
-  return `${type} …${key.slice(-12)}`;
 }
