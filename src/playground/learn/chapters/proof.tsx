@@ -77,7 +77,7 @@ function play(): Play {
       },
     ],
     explain: () => [
-      t('learn.proof.signed', { text: text.value, height, key: author.value.slice(0, 32) }),
+      t('learn.proof.signed', { text: text.value, height, key: author.value }),
       t('learn.proof.contents', { headers: taken.value!.headers.length, hashes: taken.value!.merkle.length }),
       t('learn.proof.refused', { text: refused.value!.text, why: refused.value!.why }),
     ],
