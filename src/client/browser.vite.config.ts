@@ -8,6 +8,8 @@ export default defineConfig({
   root: here('.'),
   // The rules of consensus/ use Node's Buffer and hash; in a browser these stand in for them.
   resolve: { alias: { 'node:crypto': here('../consensus/browser/crypto.ts') } },
+  // Lets the build drop the transport for Node.js.
+  define: { 'globalThis.process': 'undefined' },
   build: {
     outDir: here('../../dist/client'),
     emptyOutDir: false,
