@@ -8,8 +8,8 @@ shipper=${SHIPPER_URL:-http://127.0.0.1:8091}
 carrier=${CARRIER_URL:-http://127.0.0.1:8092}
 receiver=${RECEIVER_URL:-http://127.0.0.1:8093}
 
-# MINICHAIN may have several words.
-minichain() { command ${MINICHAIN:-npx minichain} "$@"; }
+# MINICHAIN is a shell command, so it may have several words and quotes.
+minichain() { eval "command ${MINICHAIN:-npx minichain}" '"$@"'; }
 
 mkdir "$out" "$out/keys"
 for company in shipper carrier receiver; do

@@ -3,7 +3,7 @@ import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import type { ClusterProcess } from './cluster-process.js';
-import { LAUNCHER } from './launcher.js';
+import { MINICHAIN } from './launcher.js';
 import { temporaryDirectory } from './temp-dir.js';
 
 export interface Handover {
@@ -16,7 +16,7 @@ export interface Handover {
 export async function runShipments(cluster: ClusterProcess, out: string): Promise<Handover> {
   const env = {
     PATH: process.env['PATH'],
-    MINICHAIN: `${process.execPath} ${LAUNCHER}`,
+    MINICHAIN,
     SHIPPER_URL: cluster.url(1),
     CARRIER_URL: cluster.url(2),
     RECEIVER_URL: cluster.url(3),
