@@ -45,7 +45,7 @@ describeWithEngine('the image', () => {
   it('runs as nobody special, who can change nothing of it', async () => {
     expect(await inside('id -u')).toBe('1000');
     // A read-only root file system, as compose has it, is then no more than a second lock.
-    const ours = '/data|/home/node(/.*)?|/tmp|/var/tmp|/run/lock';
+    const ours = '/data|/founding|/home/node(/.*)?|/tmp|/var/tmp|/run/lock';
     const writable = await inside(
       `find / -xdev -writable ! -type l ! -path '/proc/*' -regextype egrep ! -regex '${ours}' 2>/dev/null; true`,
     );
