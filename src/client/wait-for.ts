@@ -11,6 +11,8 @@ const MAX_POLL_MS = 1_000;
 const POLL_GROWTH = 1.5;
 /** A node holds one request for at most this long, so that progress and stalls are reported. */
 const MAX_HOLD_MS = 1_000;
+/** An entry that was just posted to another node may take this long to arrive. */
+const GOSSIP_MS = 1_000;
 /** A question for which the time is nearly up has so long. */
 const LEAST_REQUEST_MS = 1_000;
 const MOST_REQUEST_MS = 10_000;
@@ -60,6 +62,7 @@ export async function waitForEntry(
   { confirmations = 1, final = false, timeoutMs = 60_000, signal, onProgress, onRetry, onNoBlocks }: WaitOptions = {},
 ): Promise<Confirmed> {
   const endMs = performance.now() + timeoutMs;
+  const gossipEndMs = performance.now() + Math.min(GOSSIP_MS, timeoutMs);
   const watch = new NoBlocksWatch(node);
   let last: TransactionStatus | undefined;
   let reason: string | undefined;
@@ -98,7 +101,8 @@ export async function waitForEntry(
       if (!(error instanceof MinichainError)) throw error;
       if (error.code === 'no-members') throw noMembers();
       // While a reorganisation gives back the entries of its old branch, one may be in no block and not yet in the mempool.
-      const isOnItsWay = error.code === 'transaction-not-found' && (isKept || last !== undefined);
+      const mayArrive = isKept || last !== undefined || performance.now() + pollMs < gossipEndMs;
+      const isOnItsWay = error.code === 'transaction-not-found' && mayArrive;
       if (!error.isTransient && !isOnItsWay) throw error;
       failure = error;
       if (error.isTransient) onRetry?.(error);

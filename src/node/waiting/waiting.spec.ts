@@ -9,7 +9,7 @@ import { needOf } from '../../../test/support/programs.js';
 import { copyBlocks, startRestApp, type RestApp } from '../../../test/support/rest-app.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
 import { waitFor } from '../../../test/support/wait.js';
-import { MinichainClient, openOutbox, type Fetch } from '../../client/client.js';
+import { MinichainClient, openOutbox, type Fetch, prepareEntry } from '../../client/client.js';
 import { readTlogProof } from '../../consensus/proofs/log/tlog-proof.js';
 import { MembersService } from '../members/members.service.js';
 
@@ -219,6 +219,17 @@ it('concurrent writers of one client share a request, and a refused entry fails 
   const bad = { id: '00'.repeat(32), body: { data: 'bad', salt: 'not hex' } };
   const outcomes = await Promise.allSettled([bad, 'good'].map((entry) => client.submit(entry, { final: true })));
   expect(outcomes).toMatchObject([{ reason: { status: 400 } }, { value: { status: 'confirmed' } }]);
+});
+
+it('the client waits for an entry that reaches the node just after the first request', async () => {
+  const url = urlOf(await startNode(['alice'], AUTO_MINE));
+  const entry = prepareEntry('posted elsewhere');
+  const late: typeof fetch = async (address, init) => {
+    const response = await fetch(address, init);
+    if (response.status === 404) setImmediate(() => void new MinichainClient(url).submit(entry));
+    return response;
+  };
+  expect(await new MinichainClient(url, { fetch: late }).waitFor(entry.id)).toMatchObject({ status: 'confirmed' });
 });
 
 it('the client polls a node that cannot wait, and tries to wait only once', async () => {
