@@ -33,10 +33,15 @@ async function metric(rest: RestApp, name: string): Promise<number> {
   return Number(new RegExp(`^minichain_${name}\\{.*\\} (.*)$`, 'm').exec((await rest.get('/metrics')).text)?.[1]);
 }
 
+/** The pending entries, without the member's signed approval of its list. */
+function postedIds({ node: { mempool } }: RestApp): string[] {
+  return mempool.ids().filter((id) => mempool.get(id)?.kind === 'data');
+}
+
 async function untilWaiting(rest: RestApp, requests: number, entries = 1): Promise<void> {
   await waitFor(
     `${requests} requests wait`,
-    async () => (await metric(rest, 'waiting_requests')) === requests && rest.node.mempool.size >= entries,
+    async () => (await metric(rest, 'waiting_requests')) === requests && postedIds(rest).length >= entries,
   );
 }
 
@@ -53,7 +58,7 @@ it('a post and a read are answered when the entry is final', async () => {
   const rest = await startNode(['alice']);
   const post = rest.post('/blocks?wait=final', { data: 'Hello' });
   await untilWaiting(rest, 1);
-  const id = rest.node.mempool.ids().at(-1);
+  const id = postedIds(rest).at(-1);
   const read = rest.get(`/transactions/${id}?wait=final`);
   await untilWaiting(rest, 2);
   await rest.post('/mine');
