@@ -131,3 +131,10 @@ function unreadable(path: string, what: string, error: unknown): CliError {
     EXIT.usage,
   );
 }
+
+/** The first of `<path>.old1`, `<path>.old2`, ... that does not exist. */
+export function unusedOldPath(path: string): string {
+  let number = 1;
+  while (isThere(`${path}.old${number}`)) number++;
+  return `${path}.old${number}`;
+}

@@ -10,6 +10,7 @@ import { EMPTY_VOTES, MEMBER_KEY, MEMBER_VOTES } from '../../node/config/member-
 import { keepOwner } from '../../node/storage/keep-owner.js';
 import { CliError, EXIT } from '../exit.js';
 import { printable } from '../output/format.js';
+import { unusedOldPath } from './files.js';
 import { unwritable } from './out-file.js';
 
 /**
@@ -45,7 +46,5 @@ function makeKey(folder: string): void {
 /** The missing key may be found again, and then needs the record of its votes. */
 function keepOldRecord(path: string): void {
   if (!existsSync(path) || [EMPTY_VOTES, ''].includes(readFileSync(path, 'utf8'))) return;
-  let number = 1;
-  while (existsSync(`${path}.old${number}`)) number++;
-  renameSync(path, `${path}.old${number}`);
+  renameSync(path, unusedOldPath(path));
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { printable } from '../output/format.js';
 import type { Terminal } from '../output/terminal.js';
-import { isFile, isThere } from './files.js';
+import { isFile, unusedOldPath } from './files.js';
 import { writeOut } from './out-file.js';
 
 /**
@@ -12,11 +12,10 @@ export function replaceProof(path: string, content: Buffer, fault: string | unde
   if (isFile(path) && path !== '-' && !/^\/(dev\/(std|fd)|proc\/)/.test(path)) {
     const old = readFileSync(path);
     if (old.equals(content)) return;
-    let number = 1;
-    while (isThere(`${path}.old${number}`)) number++;
-    writeOut(`${path}.old${number}`, old);
+    const oldPath = unusedOldPath(path);
+    writeOut(oldPath, old);
     if (fault !== undefined) stderr.write(`minichain: ${printable(path)} did not verify: ${printable(fault)}\n`);
-    stderr.write(`minichain: the previous file is kept as ${printable(path)}.old${number}\n`);
+    stderr.write(`minichain: the previous file is kept as ${printable(oldPath)}\n`);
   }
   writeOut(path, content);
 }
