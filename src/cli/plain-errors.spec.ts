@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { temporaryDirectory } from '../../test/support/temp-dir.js';
 import * as loadChain from '../node/chain/store/load-chain.js';
 import * as nodeKey from '../node/peers/link/node-key.js';
-import * as reindex from '../node/reindex.js';
+import * as reindex from '../node/maintenance/reindex.js';
 import * as backupFile from '../node/storage/backup-file.js';
 import * as dataDir from '../node/storage/data-dir.js';
 import * as storageErrors from '../node/storage/storage-errors.js';

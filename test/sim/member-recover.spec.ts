@@ -8,9 +8,14 @@ import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
 import { parseConfig } from '../../src/node/config/load-config.js';
 import type { NodeConfig } from '../../src/node/config/node-config.js';
 import { MembersService } from '../../src/node/members/members.service.js';
-import { readPlan, writePlan } from '../../src/node/recover/plan-file.js';
-import { installRecovery, planRecovery, reviewRecovery, signRecovery } from '../../src/node/recover/recover-members.js';
-import type { RecoveryRequest } from '../../src/node/recover/recover-members.js';
+import { readPlan, writePlan } from '../../src/node/maintenance/recover/plan-file.js';
+import {
+  installRecovery,
+  planRecovery,
+  reviewRecovery,
+  signRecovery,
+} from '../../src/node/maintenance/recover/recover-members.js';
+import type { RecoveryRequest } from '../../src/node/maintenance/recover/recover-members.js';
 import { runCli } from '../../src/run-cli.js';
 import { run } from '../support/cli-rig.js';
 import { memberFolder } from '../support/members.js';

@@ -4,7 +4,7 @@ import { hash256 } from '../../src/consensus/hash.js';
 import { RuleError } from '../../src/consensus/rule-error.js';
 import { TRANSACTION_KINDS, decodeTransaction, type Entry } from '../../src/consensus/transaction.js';
 import type { Node } from '../../src/node/node.js';
-import { reindex } from '../../src/node/reindex.js';
+import { reindex } from '../../src/node/maintenance/reindex.js';
 import { silentLog } from '../support/chain-builders.js';
 import { SimNetwork } from '../support/sim-network.js';
 import { temporaryDirectory } from '../support/temp-dir.js';

@@ -16,7 +16,7 @@ export function checkDataCommand(terminal: Terminal): Command {
     .addHelpText('after', '\nExamples:\n  minichain check-data --config config/node1.toml')
     .action(async (options: DatabaseOptions & { json?: boolean }) => {
       const { dataDir } = locateDatabase(options, terminal);
-      const { checkData } = await import('../../node/check-data.js');
+      const { checkData } = await import('../../node/maintenance/check-data.js');
       const line = new ProgressLine(terminal, QUIET_MS);
       const onProgress = (done: number, total: number): void =>
         line.show(`check-data: ${percent(done / total)}, ${count(done)} of ${count(total)} blocks`);

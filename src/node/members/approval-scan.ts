@@ -9,7 +9,7 @@ import {
 } from '../../consensus/membership/approvals.js';
 import { PROPOSAL_PREFIX, inForce, type History, type Proposal } from '../../consensus/membership/version.js';
 import type { ChainService } from '../chain/chain.service.js';
-import type { StoredText } from './member-state.store.js';
+import type { StoredText } from '../storage/stored-text.js';
 
 /** The work of one event-loop iteration. */
 const STEP_BLOCKS = 128;

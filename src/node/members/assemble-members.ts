@@ -8,7 +8,7 @@ import type { NodeConfig } from '../config/node-config.js';
 import type { Database } from '../storage/database.js';
 import type { Alarms } from './alarms.js';
 import { ApprovalScan } from './approval-scan.js';
-import { openStoredText } from './member-state.store.js';
+import { openStoredText } from '../storage/stored-text.js';
 import type { MembersEvents } from './members.events.js';
 import { Obstacles } from './obstacles.js';
 import { openPastVotes } from './past-votes.store.js';

@@ -14,7 +14,7 @@ import type { SignedVote } from '../../consensus/vote.js';
 import { ConfigError } from '../config/node-config.js';
 import { whyUnreadable } from '../config/wording.js';
 import type { Database } from '../storage/database.js';
-import { openStoredText, type StoredText } from './member-state.store.js';
+import { openStoredText, type StoredText } from '../storage/stored-text.js';
 import { voteSchema } from './vote-file.js';
 
 export const HISTORY_FILE = 'versions.json';

@@ -1,5 +1,5 @@
 import type { Database } from '../storage/database.js';
-import { openStoredText } from './member-state.store.js';
+import { openStoredText } from '../storage/stored-text.js';
 
 /** Marks the time in which `member recover --install` has not yet written both the versions and the vote record. */
 export class UnfinishedInstall {

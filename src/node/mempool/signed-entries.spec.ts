@@ -16,7 +16,7 @@ import { VirtualClock } from '../../../test/support/virtual-clock.js';
 import { encodeSignedTransaction } from '../../consensus/signed-entry.js';
 import { encodeArmour, fingerprintOf, publicKeyLine, signatureNamespace } from '../../consensus/ssh-signature.js';
 import type { Transaction } from '../../consensus/transaction.js';
-import { reindex } from '../reindex.js';
+import { reindex } from '../maintenance/reindex.js';
 import { silentLog } from '../../../test/support/chain-builders.js';
 
 describe('signed entries in the mempool', () => {

@@ -14,7 +14,7 @@ import { easyParams, silentLog } from '../../../test/support/chain-builders.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
 import { loadChain } from '../chain/store/load-chain.js';
 import { systemClock } from '../common/clock.js';
-import { reindex } from '../reindex.js';
+import { reindex } from '../maintenance/reindex.js';
 import { backUp } from './backup.js';
 import { DATABASE_FILE, NODE_KEY_FILE } from './data-files.js';
 import { openDatabase } from './database.js';

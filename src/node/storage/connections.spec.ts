@@ -7,7 +7,7 @@ import { temporaryDirectory } from '../../../test/support/temp-dir.js';
 import { waitFor } from '../../../test/support/wait.js';
 import { loadChain } from '../chain/store/load-chain.js';
 import { systemClock } from '../common/clock.js';
-import { reindex } from '../reindex.js';
+import { reindex } from '../maintenance/reindex.js';
 import { backUp } from './backup.js';
 import { FULL_SYNC } from './database-file.js';
 import { openDatabase } from './database.js';

@@ -5,8 +5,8 @@ import { acceptBatch, easyParams, mineChain, openChain, silentLog } from '../../
 import { run } from '../../../test/support/cli-rig.js';
 import { brokenRow, overwrittenPage } from '../../../test/support/damage.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
-import { checkData } from '../check-data.js';
-import { reindex, type ReindexSummary } from '../reindex.js';
+import { checkData } from '../maintenance/check-data.js';
+import { reindex, type ReindexSummary } from '../maintenance/reindex.js';
 import { backUp } from './backup.js';
 import { copyTables } from './copy-tables.js';
 import { DATABASE_FILE } from './data-files.js';

@@ -1,8 +1,5 @@
 import type { Database } from '../storage/database.js';
-import type { MetaKey } from '../storage/tables.js';
-import { createTransact } from '../storage/transact.js';
-
-const KEY: MetaKey = 'token_usage';
+import { openStoredText } from '../storage/stored-text.js';
 
 /** What the write tokens have used on one day. */
 export interface DailyUsage {
@@ -18,16 +15,14 @@ export interface TokenUsageStore {
 }
 
 export function openTokenUsage(database: Database): TokenUsageStore {
-  const select = database.prepare<[MetaKey], string>('SELECT value FROM meta WHERE key = ?').pluck();
-  const replace = database.prepare<[MetaKey, string]>('REPLACE INTO meta (key, value) VALUES (?, ?)');
-  const transact = createTransact(database);
+  const stored = openStoredText(database, 'token_usage');
   return {
     load() {
-      const json = select.get(KEY);
+      const json = stored.load();
       if (json === undefined) return undefined;
       const { day, bytes } = JSON.parse(json) as { day: number; bytes: [name: string, bytes: number][] };
       return { day, bytes: new Map(bytes) };
     },
-    save: ({ day, bytes }) => transact(() => replace.run(KEY, JSON.stringify({ day, bytes: [...bytes] })), 'soon'),
+    save: ({ day, bytes }) => stored.save(JSON.stringify({ day, bytes: [...bytes] }), 'soon'),
   };
 }

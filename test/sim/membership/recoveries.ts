@@ -2,8 +2,8 @@
 import { quorumOf } from '../../../src/consensus/finality.js';
 import { missingSigners } from '../../../src/consensus/membership/recovery-plan.js';
 import { inForce } from '../../../src/consensus/membership/version.js';
-import { installRecovery, planRecovery, signRecovery } from '../../../src/node/recover/recover-members.js';
-import type { RecoveryRequest } from '../../../src/node/recover/recover-members.js';
+import { installRecovery, planRecovery, signRecovery } from '../../../src/node/maintenance/recover/recover-members.js';
+import type { RecoveryRequest } from '../../../src/node/maintenance/recover/recover-members.js';
 import type { Companies } from './companies.js';
 import { keyOf, lineOf } from './list-files.js';
 import { heal } from './mishaps.js';

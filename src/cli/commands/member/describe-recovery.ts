@@ -6,8 +6,8 @@ import type { RecoveryPlan, RecoveryStart } from '../../../consensus/membership/
 import type { Amendment } from '../../../consensus/membership/recovery-review.js';
 import { everyoneIn, hasKey, inForce, fingerprintOfKey } from '../../../consensus/membership/version.js';
 import type { DatedMember, ListedMember, Version } from '../../../consensus/membership/version.js';
-import type { Losses } from '../../../node/recover/losses.js';
-import type { Review } from '../../../node/recover/recover-members.js';
+import type { Losses } from '../../../node/maintenance/recover/losses.js';
+import type { Review } from '../../../node/maintenance/recover/recover-members.js';
 import { printable, wrapped } from '../../output/format.js';
 
 const AMENDMENTS: Readonly<Record<Amendment, string>> = {

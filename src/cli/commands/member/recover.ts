@@ -91,14 +91,14 @@ async function makePlan(job: Job): Promise<void> {
   if (existsSync(regularTarget(out))) {
     throw new CliError(`${printable(out)} exists, and may contain signatures: choose another --out`, EXIT.usage);
   }
-  const { planRecovery } = await import('../../../node/recover/recover-members.js');
+  const { planRecovery } = await import('../../../node/maintenance/recover/recover-members.js');
   await signPlan(job, planRecovery(job.config, { add: add.map(readKeyLine), at, before, without }), out);
 }
 
 async function signPlan(job: Job, original: RecoveryPlan, path: string): Promise<void> {
   const { config, options, terminal } = job;
-  const { reviewRecovery, signRecovery } = await import('../../../node/recover/recover-members.js');
-  const { writePlan } = await import('../../../node/recover/plan-file.js');
+  const { reviewRecovery, signRecovery } = await import('../../../node/maintenance/recover/recover-members.js');
+  const { writePlan } = await import('../../../node/maintenance/recover/plan-file.js');
   checkOut(regularTarget(path));
   const review = reviewRecovery(config, original);
   const { signer } = review;
@@ -119,7 +119,7 @@ async function signPlan(job: Job, original: RecoveryPlan, path: string): Promise
 }
 
 async function installPlan(job: Job, plan: RecoveryPlan): Promise<void> {
-  const { installRecovery } = await import('../../../node/recover/recover-members.js');
+  const { installRecovery } = await import('../../../node/maintenance/recover/recover-members.js');
   const outcome = installRecovery(job.config, plan);
   const { number } = recoveredVersion(plan);
   if (outcome.kind === 'unchanged') {
@@ -162,7 +162,7 @@ async function confirm({ stdin, stderr }: Terminal, action: string): Promise<voi
 }
 
 async function loadPlan(path: string): Promise<RecoveryPlan> {
-  const { readPlan } = await import('../../../node/recover/plan-file.js');
+  const { readPlan } = await import('../../../node/maintenance/recover/plan-file.js');
   return readPlan(decodeSignerText(await readInput({ path, what: 'the plan', most: MAX_PLAN_BYTES })));
 }
 

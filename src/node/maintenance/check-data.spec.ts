@@ -1,14 +1,14 @@
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { acceptBatch, mineChain, openChain } from '../../test/support/chain-builders.js';
-import { changedHeader, flippedBit, forgedBody, overwrittenPage, type Damage } from '../../test/support/damage.js';
-import { temporaryDirectory } from '../../test/support/temp-dir.js';
-import { VirtualClock } from '../../test/support/virtual-clock.js';
-import { PAGE, type TreePage } from './chain/block-index.js';
+import { acceptBatch, mineChain, openChain } from '../../../test/support/chain-builders.js';
+import { changedHeader, flippedBit, forgedBody, overwrittenPage, type Damage } from '../../../test/support/damage.js';
+import { temporaryDirectory } from '../../../test/support/temp-dir.js';
+import { VirtualClock } from '../../../test/support/virtual-clock.js';
+import { PAGE, type TreePage } from '../chain/block-index.js';
 import { checkData, type DataCheck } from './check-data.js';
-import { DATABASE_FILE } from './storage/data-files.js';
-import { Connection } from './storage/database-file.js';
+import { DATABASE_FILE } from '../storage/data-files.js';
+import { Connection } from '../storage/database-file.js';
 
 const BLOCKS = PAGE + 20;
 

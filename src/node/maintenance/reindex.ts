@@ -2,26 +2,32 @@ import { copyFileSync, existsSync, linkSync, renameSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Registry } from 'prom-client';
-import { ChainMetrics } from './chain/chain.metrics.js';
-import { ChainService } from './chain/chain.service.js';
-import { WrongNetworkError, loadChain } from './chain/store/load-chain.js';
-import { systemClock } from './common/clock.js';
-import { Faults } from './common/faults.js';
-import { createLogger, type Logger } from './common/logger.js';
-import { renameForGood, syncFile } from '../common/sync-file.js';
-import { decodeBlock, type Block } from '../consensus/block.js';
-import { ZERO_HASH, type Hash } from '../consensus/codec.js';
-import type { ConsensusParams } from '../consensus/params.js';
-import { RuleError } from '../consensus/rule-error.js';
-import { checkSignature, checkTransaction, decodeTransaction, isEntry, type Entry } from '../consensus/transaction.js';
-import type { VerifiedBlock } from '../consensus/verify-block.js';
-import { MempoolStore } from './mempool/mempool.store.js';
-import type { LostRows, UnknownData } from './storage/copy-tables.js';
-import { hasDatabase, removeDatabaseFile } from './storage/database-file.js';
-import { DATABASE_FILE } from './storage/data-files.js';
-import { lockDirectory, openSpareDatabase, type Database } from './storage/database.js';
-import { keepOwner } from './storage/keep-owner.js';
-import { Salvage, type FoundBlock } from './storage/salvage.js';
+import { ChainMetrics } from '../chain/chain.metrics.js';
+import { ChainService } from '../chain/chain.service.js';
+import { WrongNetworkError, loadChain } from '../chain/store/load-chain.js';
+import { systemClock } from '../common/clock.js';
+import { Faults } from '../common/faults.js';
+import { createLogger, type Logger } from '../common/logger.js';
+import { renameForGood, syncFile } from '../../common/sync-file.js';
+import { decodeBlock, type Block } from '../../consensus/block.js';
+import { ZERO_HASH, type Hash } from '../../consensus/codec.js';
+import type { ConsensusParams } from '../../consensus/params.js';
+import { RuleError } from '../../consensus/rule-error.js';
+import {
+  checkSignature,
+  checkTransaction,
+  decodeTransaction,
+  isEntry,
+  type Entry,
+} from '../../consensus/transaction.js';
+import type { VerifiedBlock } from '../../consensus/verify-block.js';
+import { MempoolStore } from '../mempool/mempool.store.js';
+import type { LostRows, UnknownData } from '../storage/copy-tables.js';
+import { hasDatabase, removeDatabaseFile } from '../storage/database-file.js';
+import { DATABASE_FILE } from '../storage/data-files.js';
+import { lockDirectory, openSpareDatabase, type Database } from '../storage/database.js';
+import { keepOwner } from '../storage/keep-owner.js';
+import { Salvage, type FoundBlock } from '../storage/salvage.js';
 
 /** Bodies that share a commit. */
 const BATCH_BLOCKS = 256;

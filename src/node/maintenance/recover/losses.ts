@@ -1,9 +1,9 @@
-import { findForkPoint, locatorHeights, type BlockNode } from '../../consensus/block-tree.js';
-import { decodeBlock } from '../../consensus/block.js';
-import type { Hash } from '../../consensus/codec.js';
-import type { RecoveryStart } from '../../consensus/membership/recovery-plan.js';
-import { isEntry } from '../../consensus/transaction.js';
-import type { ChainService } from '../chain/chain.service.js';
+import { findForkPoint, locatorHeights, type BlockNode } from '../../../consensus/block-tree.js';
+import { decodeBlock } from '../../../consensus/block.js';
+import type { Hash } from '../../../consensus/codec.js';
+import type { RecoveryStart } from '../../../consensus/membership/recovery-plan.js';
+import { isEntry } from '../../../consensus/transaction.js';
+import type { ChainService } from '../../chain/chain.service.js';
 
 /** What a recovery does to the final blocks of one node. */
 export type Losses =

@@ -1,14 +1,19 @@
 // The steps of `minichain member recover`. Each works on a stopped node, and only `installRecovery` changes it.
-import { list } from '../../common/words.js';
-import type { BlockNode } from '../../consensus/block-tree.js';
-import { RecoveryError, checkSignatures, missingSigners } from '../../consensus/membership/recovery-plan.js';
-import { placeOf, recoveredVersion, recoveryBytes, unknownKeys } from '../../consensus/membership/recovery-plan.js';
-import type { RecoveryPlan, RecoveryStart } from '../../consensus/membership/recovery-plan.js';
-import { amend, checkApplies, versionsMissingFrom, type Amended } from '../../consensus/membership/recovery-review.js';
-import { hasKey, inForce, lastRecoveryTime } from '../../consensus/membership/version.js';
-import type { ListedMember, Version } from '../../consensus/membership/version.js';
-import { nowSeconds, systemClock } from '../common/clock.js';
-import type { NodeConfig } from '../config/node-config.js';
+import { list } from '../../../common/words.js';
+import type { BlockNode } from '../../../consensus/block-tree.js';
+import { RecoveryError, checkSignatures, missingSigners } from '../../../consensus/membership/recovery-plan.js';
+import { placeOf, recoveredVersion, recoveryBytes, unknownKeys } from '../../../consensus/membership/recovery-plan.js';
+import type { RecoveryPlan, RecoveryStart } from '../../../consensus/membership/recovery-plan.js';
+import {
+  amend,
+  checkApplies,
+  versionsMissingFrom,
+  type Amended,
+} from '../../../consensus/membership/recovery-review.js';
+import { hasKey, inForce, lastRecoveryTime } from '../../../consensus/membership/version.js';
+import type { ListedMember, Version } from '../../../consensus/membership/version.js';
+import { nowSeconds, systemClock } from '../../common/clock.js';
+import type { NodeConfig } from '../../config/node-config.js';
 import { lossesOf, type Losses } from './losses.js';
 import { ownKeyOf, withStoppedNode, type StoppedNode } from './stopped-node.js';
 

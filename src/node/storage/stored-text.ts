@@ -1,13 +1,14 @@
-import type { Database } from '../storage/database.js';
-import { createTransact, type Durability } from '../storage/transact.js';
+import type { Database } from './database.js';
+import type { MetaKey } from './tables.js';
+import { createTransact, type Durability } from './transact.js';
 
-/** One text in the database. */
+/** The value of one key in the `meta` table. */
 export interface StoredText {
   load(): string | undefined;
   save(text: string, durability: Durability): void;
 }
 
-export function openStoredText(database: Database, key: `member_${string}`): StoredText {
+export function openStoredText(database: Database, key: MetaKey): StoredText {
   const select = database.prepare<[string], string>('SELECT value FROM meta WHERE key = ?').pluck();
   const replace = database.prepare<[string, string]>('REPLACE INTO meta (key, value) VALUES (?, ?)');
   const transact = createTransact(database);

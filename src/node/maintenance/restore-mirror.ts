@@ -1,18 +1,18 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { count } from '../common/words.js';
-import type { ConsensusParams } from '../consensus/params.js';
-import { readCheckpoint } from '../consensus/proofs/log/checkpoint.js';
-import { checkCosignatures } from '../consensus/proofs/log/cosignatures.js';
-import { ProofError } from '../consensus/proofs/proof-error.js';
-import { RuleError } from '../consensus/rule-error.js';
-import { createLogger } from './common/logger.js';
-import { ChainLog } from './log/chain-log.js';
-import { openLogStore } from './log/log.store.js';
-import { readMirror } from './log/read-mirror.js';
+import { count } from '../../common/words.js';
+import type { ConsensusParams } from '../../consensus/params.js';
+import { readCheckpoint } from '../../consensus/proofs/log/checkpoint.js';
+import { checkCosignatures } from '../../consensus/proofs/log/cosignatures.js';
+import { ProofError } from '../../consensus/proofs/proof-error.js';
+import { RuleError } from '../../consensus/rule-error.js';
+import { createLogger } from '../common/logger.js';
+import { ChainLog } from '../log/chain-log.js';
+import { openLogStore } from '../log/log.store.js';
+import { readMirror } from '../log/read-mirror.js';
 import { offlineChain } from './reindex.js';
-import { BackupError } from './storage/backup-file.js';
-import { openSpareDatabase } from './storage/database.js';
+import { BackupError } from '../storage/backup-file.js';
+import { openSpareDatabase } from '../storage/database.js';
 
 interface MirrorOptions {
   /** A copy of /log/. */

@@ -1,18 +1,18 @@
 import { join, resolve } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { linkHeader } from '../consensus/block-tree.js';
-import { decodeBlock } from '../consensus/block.js';
-import { isHashBelowTarget } from '../consensus/target.js';
-import { isEntry } from '../consensus/transaction.js';
-import { BlockIndex, PAGE } from './chain/block-index.js';
-import { BlockDamagedError } from './chain/store/block-damaged-error.js';
-import { ChainStore, type BlockLink } from './chain/store/chain.store.js';
-import { MempoolStore } from './mempool/mempool.store.js';
-import { openToRead } from './storage/backup.js';
-import { DATABASE_FILE } from './storage/data-files.js';
-import { checkPages } from './storage/database.js';
-import { DatabaseDamagedError, checkSchema } from './storage/storage-errors.js';
-import { findTableProblem } from './storage/table-schema.js';
+import { linkHeader } from '../../consensus/block-tree.js';
+import { decodeBlock } from '../../consensus/block.js';
+import { isHashBelowTarget } from '../../consensus/target.js';
+import { isEntry } from '../../consensus/transaction.js';
+import { BlockIndex, PAGE } from '../chain/block-index.js';
+import { BlockDamagedError } from '../chain/store/block-damaged-error.js';
+import { ChainStore, type BlockLink } from '../chain/store/chain.store.js';
+import { MempoolStore } from '../mempool/mempool.store.js';
+import { openToRead } from '../storage/backup.js';
+import { DATABASE_FILE } from '../storage/data-files.js';
+import { checkPages } from '../storage/database.js';
+import { DatabaseDamagedError, checkSchema } from '../storage/storage-errors.js';
+import { findTableProblem } from '../storage/table-schema.js';
 
 const PROGRESS_BLOCKS = 256;
 

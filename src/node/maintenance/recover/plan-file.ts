@@ -1,8 +1,8 @@
 // The file that carries the plan of a recovery between companies (docs/member-formats.md).
 import { z } from 'zod';
-import { RecoveryError, type RecoveryPlan } from '../../consensus/membership/recovery-plan.js';
-import { isMemberName, readHistory, readVersion, versionText } from '../../consensus/membership/version.js';
-import { versionZero, type Version } from '../../consensus/membership/version.js';
+import { RecoveryError, type RecoveryPlan } from '../../../consensus/membership/recovery-plan.js';
+import { isMemberName, readHistory, readVersion, versionText } from '../../../consensus/membership/version.js';
+import { versionZero, type Version } from '../../../consensus/membership/version.js';
 
 const FORMAT = 'minichain recovery 1';
 

@@ -1,19 +1,19 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { memberFolder, writeMembers } from '../../test/support/members.js';
-import { startRestApp, type RestApp } from '../../test/support/rest-app.js';
-import { keyFileOf, testKey } from '../../test/support/signing.js';
-import { temporaryDirectory } from '../../test/support/temp-dir.js';
-import { TimeServers } from '../../test/support/time-servers.js';
-import { waitFor } from '../../test/support/wait.js';
-import { paramsOf } from './config/consensus-params.js';
-import { WitnessService } from './proofs/witness/witness.service.js';
+import { memberFolder, writeMembers } from '../../../test/support/members.js';
+import { startRestApp, type RestApp } from '../../../test/support/rest-app.js';
+import { keyFileOf, testKey } from '../../../test/support/signing.js';
+import { temporaryDirectory } from '../../../test/support/temp-dir.js';
+import { TimeServers } from '../../../test/support/time-servers.js';
+import { waitFor } from '../../../test/support/wait.js';
+import { paramsOf } from '../config/consensus-params.js';
+import { WitnessService } from '../proofs/witness/witness.service.js';
 import { reindex } from './reindex.js';
-import { DATABASE_FILE } from './storage/data-files.js';
-import { Connection } from './storage/database-file.js';
-import { tableNames } from './storage/table-schema.js';
-import { TABLES, maintenanceOfKey } from './storage/tables.js';
+import { DATABASE_FILE } from '../storage/data-files.js';
+import { Connection } from '../storage/database-file.js';
+import { tableNames } from '../storage/table-schema.js';
+import { TABLES, maintenanceOfKey } from '../storage/tables.js';
 
 type Settings = Record<string, string>;
 
