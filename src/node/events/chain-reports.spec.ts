@@ -47,7 +47,7 @@ beforeEach(() => {
 
 afterEach(() => node.close());
 
-/** What was told since the last call, in few words. */
+/** Returns a short summary of each event emitted since the last call. */
 function words(): string[] {
   return told.splice(0).map((event) => {
     if (event.type === 'block') return `block ${event.block.height} ${event.block.status}`;
@@ -68,7 +68,7 @@ async function post(data: string | string[]): Promise<string[]> {
 }
 
 describe('ChainReports', () => {
-  it('tells of a block, then of the tip, then of its entries', async () => {
+  it('emits the block, then the tip, then the confirmed entries', async () => {
     const [id] = await post('hello');
     expect(words()).toEqual(['1 pending']);
     const block = mineOn(node.chain.genesis, [node.mempool.get(id!)!]);
@@ -101,7 +101,7 @@ describe('ChainReports', () => {
     expect(words()).toEqual(['block 1 active', 'tip 1', '1 confirmed']);
   });
 
-  it('tells that a block is final after its tip, also where the votes came before the block', () => {
+  it('emits the final event after the tip event, even if the votes arrived before the block', () => {
     const unsubscribe = node.chain.events.on('committed', ({ tip }) => members.emit('final', tip));
     accept(node.chain, mineOn(node.chain.tip, ['hello']));
     expect(words()).toEqual(['block 1 active', 'tip 1', '1 confirmed', 'final']);
@@ -113,14 +113,14 @@ describe('ChainReports', () => {
     expect(words()).toEqual(['block 2 active', 'tip 2', 'final', 'alarm']);
   });
 
-  it('says from which peer entries came', async () => {
+  it('names the peer that sent the entries', async () => {
     const accepted = node.mempool.acceptFromPeer([entry('x')], 'node-7');
     await clock.advance(100);
     await accepted;
     expect(only('entry')).toMatchObject([{ state: 'pending', from: 'node-7', block: null }]);
   });
 
-  it('tells of a reorganisation: depth, fork and entries returned, and what the new branch confirms', async () => {
+  it('reports the depth, fork point and returned entries of a reorganisation, and the entries that the new branch confirms', async () => {
     const { genesis } = node.chain;
     const [kept] = await post('only on the old branch');
     const both = entry('on both branches');
@@ -146,7 +146,7 @@ describe('ChainReports', () => {
     expect(words()).toEqual(['block 2 active', 'tip 2', '2 confirmed', '1 returned']);
   });
 
-  it('leaves the number of entries returned open where counting them takes longer', async () => {
+  it('reports null as the number of returned entries while the mempool is still being reconciled', async () => {
     const { genesis } = node.chain;
     const ids = await post(Array.from({ length: 2_500 }, (_, i) => `entry ${i}`));
     accept(
@@ -165,7 +165,7 @@ describe('ChainReports', () => {
     expect(returned.reduce((sum, { count }) => sum + count, 0)).toBe(2_500);
   });
 
-  it('makes few events of many entries, which name the first of them', async () => {
+  it('combines many entries into a few events', async () => {
     const ids = await post(Array.from({ length: 5_000 }, (_, i) => `entry ${i}`));
     const pending = only('entry');
     expect(pending.reduce((sum, { count }) => sum + count, 0)).toBe(5_000);
@@ -182,7 +182,7 @@ describe('ChainReports', () => {
     expect(words()).toEqual(['block 1 active', 'tip 1', '5000 confirmed']);
   });
 
-  it('tells of an orphan, and of the blocks that its parent brings', () => {
+  it('reports an orphan, and reports it again as active when its parent arrives', () => {
     const [parent, child] = mineChain(node.chain.genesis, 2).blocks;
     accept(node.chain, child!);
     expect(only('block')).toMatchObject([
@@ -195,7 +195,7 @@ describe('ChainReports', () => {
     expect(words()).toEqual(['block 1 active', 'block 2 active', 'tip 2']);
   });
 
-  it('tells of no block during a long sync, and once at its end where it led', () => {
+  it('emits no block events during a long sync, and one tip event at its end', () => {
     const { genesis } = node.chain;
     const old = mineChain(genesis, 3);
     acceptBatch(node.chain, old.blocks);
@@ -217,7 +217,7 @@ describe('ChainReports', () => {
     expect(words()).toEqual(['block 303 active', 'tip 303']);
   });
 
-  it('looks at none of the blocks of a sync to tell where it led: a million would take seconds', () => {
+  it('reports the result of a sync without walking the synced blocks', () => {
     isCatchingUp = true;
     acceptBatch(node.chain, mineChain(node.chain.genesis, 20).blocks);
     const parent = vi.spyOn(node.chain.tip, 'parent', 'get');
@@ -227,7 +227,7 @@ describe('ChainReports', () => {
     expect(parent).not.toHaveBeenCalled();
   });
 
-  it('does not tell twice of a tip that came between the last block and the end of a sync', () => {
+  it('reports a tip only once if it arrives between the last synced block and the end of the sync', () => {
     isCatchingUp = true;
     acceptBatch(node.chain, mineChain(node.chain.genesis, 20).blocks);
     isCatchingUp = false;
@@ -237,14 +237,14 @@ describe('ChainReports', () => {
     expect(tips).toEqual([[0, 21, 21]]);
   });
 
-  it('tells nothing after its end', async () => {
+  it('emits nothing after stop()', async () => {
     reports.stop();
     await post('x');
     accept(node.chain, mineOn(node.chain.genesis));
     expect(told).toEqual([]);
   });
 
-  it('names at most 100 ids', async () => {
+  it('lists at most 100 ids in an event', async () => {
     await post(Array.from({ length: 300 }, (_, i) => `entry ${i}`));
     const [event] = only('entry') as EntryEvent[];
     expect([event?.count, event?.ids.length]).toEqual([300, 100]);

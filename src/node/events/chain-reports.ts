@@ -9,12 +9,12 @@ import type { MempoolService } from '../mempool/mempool.service.js';
 import type { ToldEvent } from './event-feed.js';
 import { MAX_NAMED_IDS, type EntryEvent } from './event-schemas.js';
 
-/** Blocks of one commit whose entries are told; a reorganisation may connect thousands. */
+/** Maximum number of blocks per commit whose entries are reported. A reorganisation may connect thousands. */
 const MAX_CONFIRMED_BLOCKS = 100;
-/** Blocks whose entries are remembered: those of a side branch are told when it becomes active. */
+/** Number of blocks whose entries are cached, so that they can be reported if a side branch becomes active. */
 const MAX_REMEMBERED_BLOCKS = 200;
 
-/** The entries of a block, as far as an event names them. */
+/** The part of an event that describes a block's entries: their count and the first ids. */
 type Entries = Pick<EntryEvent, 'count' | 'ids'>;
 
 export interface ChainReportsInit {
@@ -22,22 +22,25 @@ export interface ChainReportsInit {
   readonly forks: Pick<ForkQueries, 'view'>;
   readonly members: Pick<MembersService, 'events'>;
   readonly mempool: Pick<MempoolService, 'events' | 'isSettling'>;
-  /** Blocks that a long sync fetches have no events of their own; `syncEnded` tells where they led. */
+  /** Whether a long sync is running. Its blocks get no events of their own; `syncEnded` reports the resulting tip. */
   readonly isCatchingUp: () => boolean;
   readonly tell: (event: ToldEvent) => void;
 }
 
-/** Tells of blocks, tips and entries. The order is: blocks that came, the tip, the entries that it confirms and returns, what is final. */
+/**
+ * Emits events about blocks, tips and entries, in this order: new blocks, the new tip, confirmed entries, returned
+ * entries, the final block.
+ */
 export class ChainReports {
   readonly #given: ChainReportsInit;
   readonly #subscriptions: (() => void)[];
-  /** The last tip that was told. */
+  /** The tip in the most recent tip event. */
   #told: BlockNode;
-  /** Blocks that were told with the last tip. */
+  /** Blocks that arrived with the last tip change and need no separate block event. */
   #toldBlocks: ReadonlyMap<BlockNode, unknown> = new Map();
-  /** Returned before the tip was told by which they returned. */
+  /** Entries that returned to the mempool, held back until the tip that caused their return has been reported. */
   #returned: Hash[] = [];
-  /** Became final before the tip was told that brought it. */
+  /** The new final block, held back until the current tip has been reported. */
   #final: BlockNode | undefined;
   readonly #entriesOf = new Map<BlockNode, Entries>();
 
@@ -67,14 +70,14 @@ export class ChainReports {
     for (const unsubscribe of this.#subscriptions) unsubscribe();
   }
 
-  /** A sync is over: one event for all that it changed. */
+  /** Emits a single tip event for everything that a finished sync changed. */
   syncEnded(): void {
     const { chain } = this.#given;
     const { tip } = chain;
     const previous = this.#told;
     if (tip === previous) return;
     let fork = previous;
-    // From the old tip down, since there may be a million blocks between it and the new one.
+    // Search from the old tip, because the new tip may be a million blocks above the fork point.
     while (!chain.isActive(fork)) fork = fork.parent!;
     this.#tellTip({ tip, previousTip: previous, forkPoint: fork, afterSync: true });
     this.#tellLast();
@@ -85,7 +88,7 @@ export class ChainReports {
     this.#toldBlocks = arrived;
     for (const [node, { transactions }] of arrived) this.#remember(node, transactions);
     if (this.#given.isCatchingUp()) return;
-    // A sync is over, or is about to say so.
+    // Earlier tip changes went unreported, so a sync has just ended, even if that has not been signalled yet.
     if (change.previousTip !== this.#told) return this.syncEnded();
     for (const [node, block] of arrived) {
       this.#given.tell({ type: 'block', block: this.#given.forks.view(node, 'active', block) });
@@ -124,7 +127,7 @@ export class ChainReports {
     });
   }
 
-  /** What comes after the tip and the entries that it confirms. */
+  /** Emits the held-back events, which must follow the tip and the entries that it confirms. */
   #tellLast(): void {
     if (this.#returned.length > 0) this.#given.tell(entryEvent('returned', named(this.#returned)));
     this.#returned = [];
@@ -135,7 +138,7 @@ export class ChainReports {
   #remember(node: BlockNode, transactions: readonly { readonly id: Hash }[]): void {
     const entriesOf = this.#entriesOf;
     if (entriesOf.size >= MAX_REMEMBERED_BLOCKS) entriesOf.delete(entriesOf.keys().next().value!);
-    // The coinbase comes first.
+    // Skip the coinbase.
     const ids = transactions.slice(1, 1 + MAX_NAMED_IDS).map(({ id }) => id);
     entriesOf.set(node, { count: transactions.length - 1, ids });
   }

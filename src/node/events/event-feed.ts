@@ -10,22 +10,22 @@ import type { FeedEvent } from './event-schemas.js';
 import { EventStreams } from './event-streams.js';
 import { EventsMetrics } from './events.metrics.js';
 
-/** Events that a client can have missed without having to fetch all anew. */
+/** Number of events that a client can miss and still resume without reloading all state. */
 export const RING_EVENTS = 1_000;
 export const MAX_STREAMS = 100;
-/** Of one host, so that no host takes them all. */
+/** Per-host limit, so that a single host cannot occupy all streams. */
 export const MAX_STREAMS_OF_HOST = 16;
-/** Ten are kept for this machine, so that whoever runs the node can always watch it. */
+/** Ten streams are reserved for local clients, so that the operator can always watch the node. */
 const LIMITS = { total: MAX_STREAMS, perClient: MAX_STREAMS_OF_HOST, local: MAX_STREAMS, remote: MAX_STREAMS - 10 };
-/** How soon a browser connects again after it lost the connection. */
+/** Delay before a browser reconnects after losing the connection. */
 const RETRY_MS = 1_000;
 const RETRY_AFTER_SECONDS = 5;
 
-/** An event as it is told; the feed adds the time. */
+/** An event without its timestamp, which the feed adds. */
 type Untimed<E> = E extends unknown ? Omit<E, 'atMs'> : never;
 export type ToldEvent = Untimed<Exclude<FeedEvent, { type: 'reset' }>>;
 
-/** What happens on this node, as numbered events for everybody who listens to GET /events. */
+/** Publishes this node's activity as numbered events to the clients of GET /events. */
 @Injectable()
 export class EventFeed implements BeforeApplicationShutdown {
   readonly #clock: Clock;
@@ -48,7 +48,7 @@ export class EventFeed implements BeforeApplicationShutdown {
     this.#streams.end();
   }
 
-  /** Id of the newest event: whatever is read of this node from now on is at least as new. */
+  /** Id of the newest event. Any state read from this node afterwards is at least as recent as that event. */
   get lastId(): string {
     return this.#ring.idOf(this.#ring.last);
   }
@@ -59,22 +59,22 @@ export class EventFeed implements BeforeApplicationShutdown {
   }
 
   /**
-   * Refuses a stream for which there is no room.
-   * @param host as clientOf() gives it.
-   * @throws HttpProblem 503 when all streams that this host may have are taken, or the node stops.
+   * Checks that there is capacity for another stream.
+   * @param host the client's host, as returned by clientOf().
+   * @throws HttpProblem 503 if no stream is available to this host, or the node is shutting down.
    */
   checkRoom(host: string | undefined): void {
     if (this.#isEnded) throw tryAgainLater(503, 'shutting-down', 'the node is shutting down', RETRY_AFTER_SECONDS);
     if (this.#places.hasFree(host)) return;
-    const taken = `all ${MAX_STREAMS} event streams of this node, or all ${MAX_STREAMS_OF_HOST} that one host may have, are taken`;
+    const taken = `all ${MAX_STREAMS} event streams of this node, or all ${MAX_STREAMS_OF_HOST} allowed per host, are in use`;
     throw tryAgainLater(503, 'too-many-streams', taken, RETRY_AFTER_SECONDS);
   }
 
   /**
-   * Writes events to `sink` until it closes, or its client does not read. The caller asks `checkRoom` first.
-   * @param host as clientOf() gives it.
-   * @param lastId the last event that the client has: it gets what came after it, or a `reset` if that is not here any
-   *   more. Without it, the client gets what happens from now on.
+   * Writes events to `sink` until it closes or its client stops reading. Call `checkCapacity` first.
+   * @param host the client's host, as returned by clientOf().
+   * @param lastId id of the last event that the client received. The stream resumes after that event, or starts with a
+   * `reset` if the missed events are no longer buffered. If undefined, only future events are sent.
    */
   open(sink: Writable, host: string | undefined, lastId: string | undefined): void {
     this.#places.take(host, sink);
@@ -84,12 +84,12 @@ export class EventFeed implements BeforeApplicationShutdown {
     const resumed = lastId === undefined ? undefined : this.#ring.resume(lastId);
     if (resumed !== undefined) return this.#streams.open({ sink, head: `${retry}\n`, number: resumed });
     const reset = { type: 'reset', atMs: this.#clock.nowMs(), id: this.lastId } satisfies FeedEvent;
-    // Without data this is no event, but a client that loses the connection before the first one knows where it was.
+    // An id without data is not an event, but it lets a client resume if it disconnects before the first event.
     const head = lastId === undefined ? '\n' : textOf(reset);
     this.#streams.open({ sink, head: retry + present + head, number: this.#ring.last });
   }
 
-  /** Drawn when first needed, so that simulations, which have no readers, draw the same numbers as without a feed. */
+  /** Generated lazily, so that the feed consumes no random numbers in simulations, which have no event clients. */
   get #bootId(): string {
     return (this.#boot ??= Buffer.from(this.#random.bytes(6)).toString('hex'));
   }

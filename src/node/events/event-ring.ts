@@ -1,4 +1,4 @@
-/** An event; what else is in it is for its clients. */
+/** The fields that every event has. Other fields are passed to clients unchanged. */
 interface Event {
   readonly type: string;
   readonly atMs: number;
@@ -6,27 +6,27 @@ interface Event {
 
 interface Kept {
   readonly event: Event;
-  /** As it is written to streams, without its id; made when the first stream needs it. */
+  /** The serialised event without its id. Computed when the first stream needs it. */
   text?: string;
 }
 
-/** The last events, numbered from 1. A stream that knows which one it had last goes on from there. */
+/** A ring buffer of the most recent events, numbered from 1. A stream resumes from the number of its last event. */
 export class EventRing {
   readonly #kept: Kept[] = [];
   #last = 0;
 
-  /** @param bootId names this run of the node: numbers begin anew in the next. */
+  /** @param bootId identifies this run of the node, because numbering restarts with each run. */
   constructor(
     private readonly size: number,
     private readonly bootId: () => string,
   ) {}
 
-  /** Number of the newest event; 0 before the first. */
+  /** Number of the newest event, or 0 if there is none yet. */
   get last(): number {
     return this.#last;
   }
 
-  /** Number of the oldest event that is still here. */
+  /** Number of the oldest event still in the buffer. */
   get first(): number {
     return Math.max(1, this.#last - this.size + 1);
   }
@@ -36,12 +36,12 @@ export class EventRing {
     this.#kept[this.#last % this.size] = { event };
   }
 
-  /** The id of the event with this number: `<bootId>-<number>`. */
+  /** Returns the id of the event with this number: `<bootId>-<number>`. */
   idOf(number: number): string {
     return `${this.bootId()}-${number}`;
   }
 
-  /** The number in an id, if all that came after it is still here; otherwise undefined. */
+  /** Returns the event number in `id` if all later events are still buffered, and undefined otherwise. */
   resume(id: string): number | undefined {
     const [, boot, digits] = /^([0-9a-z]+)-(0|[1-9]\d{0,14})$/.exec(id) ?? [];
     const number = Number(digits);
@@ -49,8 +49,8 @@ export class EventRing {
   }
 
   /**
-   * What comes after event `number`, as text for a stream: about `maxChars` of it, at least one event.
-   * @returns also the number of the last event in it.
+   * Serialises the events after event `number`: roughly `maxChars` characters, but at least one event if there is any.
+   * @returns the text and the number of the last event in it.
    */
   textAfter(number: number, maxChars: number): { readonly text: string; readonly last: number } {
     let [text, last] = ['', number];
@@ -63,7 +63,10 @@ export class EventRing {
   }
 }
 
-/** As the HTML standard has it, without an id. JSON has no line breaks of its own. */
+/**
+ * Formats an event as a server-sent event without an id. JSON.stringify emits no line breaks, so one data line is
+ * enough.
+ */
 export function textOf(event: Event): string {
   return `event: ${event.type}\ndata: ${JSON.stringify(event)}\n\n`;
 }

@@ -4,14 +4,16 @@ import { treeBlockSchema } from '../chain/views/fork-schemas.js';
 import { SEARCH_ENDS } from '../miner/miner.events.js';
 import { syncSchema } from '../peers/peers-schemas.js';
 
-/** Ids that one `entry` event names at the most: a block of 10,000 entries is one event, not 10,000. */
+/** Maximum number of ids in an `entry` event. A block of 10,000 entries produces one event, not 10,000. */
 export const MAX_NAMED_IDS = 100;
 
-const workSchema = z.string().meta({ description: 'Expected number of hashes behind it, as 64 hex digits.' });
+const workSchema = z
+  .string()
+  .meta({ description: 'Expected number of hashes needed to produce the chain up to this block, as 64 hex digits.' });
 
 const tipSchema = placeSchema.extend({ chainWork: workSchema });
 
-/** Every event says when it happened. */
+/** Fields common to all events. */
 const base = { atMs: z.int().meta({ description: "Milliseconds since the epoch, by this node's clock." }) };
 
 const blockEventSchema = z
@@ -23,7 +25,7 @@ const tipEventSchema = z
     type: z.literal('tip'),
     ...base,
     tip: tipSchema,
-    previous: placeSchema.meta({ description: 'The tip before.' }),
+    previous: placeSchema.meta({ description: 'The previous tip.' }),
     connected: z.int().meta({ description: 'Number of blocks that entered the active chain.' }),
     reorg: z
       .object({
@@ -31,14 +33,14 @@ const tipEventSchema = z
         fork: placeSchema.meta({ description: 'The last block that both branches have in common.' }),
         returned: z.int().nullable().meta({
           description:
-            'Entries that went back to the mempool; null if that takes longer: `entry` events with `returned` follow.',
+            'Number of entries that returned to the mempool. Null if they are still being returned; `entry` events with state `returned` follow.',
         }),
       })
       .nullable()
       .meta({ description: 'Null if no block left the active chain.' }),
     afterSync: z
       .boolean()
-      .meta({ description: 'True at the end of a sync, whose blocks may have had no events of their own.' }),
+      .meta({ description: 'True at the end of a sync. The synced blocks may not have had events of their own.' }),
   })
   .meta({ id: 'TipEvent', description: 'The tip of the active chain changed.' });
 
@@ -48,20 +50,22 @@ const entryEventSchema = z
     ...base,
     state: z.enum(['pending', 'confirmed', 'returned']).meta({
       description:
-        '`pending`: in the mempool; `confirmed`: in a block of the active chain; `returned`: back in the mempool, since a reorganisation took their block out of it.',
+        '`pending`: in the mempool; `confirmed`: in a block of the active chain; `returned`: back in the mempool because a reorganisation removed their block from the active chain.',
     }),
     count: z.int().meta({ description: 'Number of entries.' }),
     ids: z
       .array(hashSchema)
       .max(MAX_NAMED_IDS)
-      .meta({ description: `The first ${MAX_NAMED_IDS} of them.` }),
-    block: placeSchema.nullable().meta({ description: 'Confirmed: the block that holds them.' }),
+      .meta({ description: `Ids of the first ${MAX_NAMED_IDS} entries.` }),
+    block: placeSchema.nullable().meta({ description: 'For `confirmed`: the block that contains the entries.' }),
     from: z
       .string()
       .nullable()
-      .meta({ description: 'Pending: node id of the peer that sent them; null if they were posted here.' }),
+      .meta({
+        description: 'For `pending`: node id of the peer that sent the entries; null if they were posted to this node.',
+      }),
   })
-  .meta({ id: 'EntryEvent', description: 'Entries that changed together.' });
+  .meta({ id: 'EntryEvent', description: 'A group of entries changed state.' });
 
 const peerEventSchema = z
   .object({
@@ -69,31 +73,37 @@ const peerEventSchema = z
     ...base,
     state: z.enum(['connected', 'disconnected', 'tip']),
     id: z.string().meta({ description: 'Node id.' }),
-    tip: tipSchema.nullable().meta({ description: 'Its tip, as it says; null for `disconnected`.' }),
-    direction: z.enum(['inbound', 'outbound']).nullable().meta({ description: 'Connected: who dialled.' }),
-    address: z.string().nullable().meta({ description: 'Connected: where it can be dialled, if it can.' }),
-    reason: z.string().nullable().meta({ description: 'Disconnected: why, for people.' }),
+    tip: tipSchema.nullable().meta({ description: 'The tip that the peer claims; null for `disconnected`.' }),
+    direction: z.enum(['inbound', 'outbound']).nullable().meta({ description: 'For `connected`: which side dialled.' }),
+    address: z
+      .string()
+      .nullable()
+      .meta({ description: 'For `connected`: the address at which the peer can be dialled, if any.' }),
+    reason: z.string().nullable().meta({ description: 'For `disconnected`: a human-readable reason.' }),
   })
-  .meta({ id: 'PeerEvent', description: 'A session began or ended, or a peer showed another tip.' });
+  .meta({ id: 'PeerEvent', description: 'A session began or ended, or a peer announced a new tip.' });
 
 const miningEventSchema = z
   .object({
     type: z.literal('mining'),
     ...base,
     state: z.enum(['started', 'found', 'cancelled']),
-    parent: placeSchema.meta({ description: 'The block on which this node searches for the next.' }),
+    parent: placeSchema.meta({ description: 'The block on which this node is mining.' }),
     entries: z.int().meta({ description: 'Number of entries in the block.' }),
     reason: z
       .enum(['request', 'own-entries', 'others-entries', 'always', 'tie', 'settling'])
-      .meta({ description: 'Why it searches.' }),
-    block: placeSchema.nullable().meta({ description: 'Found: the block.' }),
+      .meta({ description: 'Why the node is mining.' }),
+    block: placeSchema.nullable().meta({ description: 'For `found`: the new block.' }),
     end: z
       .enum(SEARCH_ENDS)
       .exclude(['found'])
       .nullable()
-      .meta({ description: 'Cancelled: why. `stale`: the tip changed; `refreshed`: it takes in new entries.' }),
+      .meta({
+        description:
+          'For `cancelled`: the reason. `stale`: the tip changed; `refreshed`: the search restarts to include new entries.',
+      }),
   })
-  .meta({ id: 'MiningEvent', description: 'A search for a nonce of this node began or ended.' });
+  .meta({ id: 'MiningEvent', description: 'This node started or ended a search for a nonce.' });
 
 const syncEventSchema = syncSchema
   .extend({ type: z.literal('sync'), ...base })
@@ -105,11 +115,13 @@ const labEventSchema = z
     ...base,
     change: z.enum(['partition', 'link', 'mining', 'process', 'chain', 'heal', 'reset', 'end']).meta({
       description:
-        '`end`: a fault has ended by itself; `process`: one of the cluster; `chain`: where the nodes go, or are.',
+        '`end`: a fault expired; `process`: a process of the cluster changed state; `chain`: the nodes are switching, or have switched, to another chain.',
     }),
-    text: z.string().meta({ description: 'What happened, for people. GET /lab shows what holds now.' }),
+    text: z
+      .string()
+      .meta({ description: 'Human-readable description of the change. GET /lab shows the current state.' }),
   })
-  .meta({ id: 'LabEvent', description: 'A fault was caused on purpose, or has ended.' });
+  .meta({ id: 'LabEvent', description: 'A fault was injected, or has ended.' });
 
 const classEventSchema = z
   .object({
@@ -117,22 +129,23 @@ const classEventSchema = z
     ...base,
     change: z
       .enum(['guests', 'message', 'settings'])
-      .meta({ description: '`guests`: who is there, or what they have found; at most once a second.' }),
-    number: z.int().nullable().meta({ description: 'Message: the number of the guest.' }),
+      .meta({ description: '`guests`: the list of guests or their results changed; sent at most once a second.' }),
+    number: z.int().nullable().meta({ description: 'For `message`: the number of the guest.' }),
   })
-  .meta({ id: 'ClassEvent', description: 'Something has changed in the class. GET /class shows what holds now.' });
+  .meta({ id: 'ClassEvent', description: 'Something changed in the class. GET /class shows the current state.' });
 
 const witnessEventSchema = z
   .object({
     type: z.literal('witness'),
     ...base,
     state: z.enum(['signed', 'alarm']).meta({
-      description: '`signed`: this node has signed the block; `alarm`: the chain no longer has a block that it signed.',
+      description:
+        '`signed`: this node has signed the block; `alarm`: a block that this node signed is no longer in the chain.',
     }),
     block: placeSchema,
-    entry: hashSchema.nullable().meta({ description: 'Signed: id of the entry that says so.' }),
+    entry: hashSchema.nullable().meta({ description: 'For `signed`: id of the entry that contains the statement.' }),
   })
-  .meta({ id: 'WitnessEvent', description: 'What the witness of this node did (`witness.key`).' });
+  .meta({ id: 'WitnessEvent', description: 'An action of this node as a witness (`witness.key`).' });
 
 const finalEventSchema = z
   .object({ type: z.literal('final'), ...base, block: placeSchema })
@@ -142,7 +155,9 @@ const alarmEventSchema = z
   .object({
     type: z.literal('alarm'),
     ...base,
-    text: z.string().meta({ description: 'What is wrong, for people. `problems` of GET /status shows it too.' }),
+    text: z
+      .string()
+      .meta({ description: 'Human-readable description of the problem. Also shown in `problems` of GET /status.' }),
   })
   .meta({ id: 'AlarmEvent', description: 'A member broke the rules, or two final blocks contradict each other.' });
 
@@ -154,7 +169,7 @@ const resetEventSchema = z
   })
   .meta({
     id: 'ResetEvent',
-    description: 'This node no longer has the events after the given id: fetch all state anew.',
+    description: 'This node no longer has the events after the given id. Fetch all state again.',
   });
 
 /** The data of one event of GET /events. */

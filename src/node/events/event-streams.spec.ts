@@ -6,7 +6,7 @@ import { waitFor } from '../../../test/support/wait.js';
 import { EventRing } from './event-ring.js';
 import { EventStreams } from './event-streams.js';
 
-/** A client that reads, or not; what it does not read waits here. */
+/** A client that can stop reading. Unread data stays in the Writable's buffer. */
 class Client extends Writable {
   received = '';
   #pause: (() => void) | undefined;
@@ -63,7 +63,7 @@ beforeEach(() => {
 });
 
 describe('EventStreams', () => {
-  it('writes what comes to all of them, in one piece for each turn', async () => {
+  it('writes new events to every stream, with one write per event-loop iteration', async () => {
     const writes: string[] = [];
     const clients = [open(new Client()), open(new Client())];
     vi.spyOn(clients[0]!, 'write').mockImplementation((chunk: string) => {
@@ -79,14 +79,14 @@ describe('EventStreams', () => {
     expect(sent).toBe(10);
   });
 
-  it('begins with the head, then with what came after the number', () => {
+  it('writes the head first, then the events after the given number', () => {
     tell(7);
     const client = open(new Client(), 4);
     expect(client.received).toMatch(/^head\n\nid: b-5\n/);
     expect(client.numbers).toEqual([5, 6, 7]);
   });
 
-  it('gives a client that reads late all that the ring has, in order', async () => {
+  it('sends all buffered events in order to a client that starts reading late', async () => {
     const client = open(new Client(false));
     for (let i = 0; i < 90; i++) {
       tell();
@@ -94,18 +94,18 @@ describe('EventStreams', () => {
     }
     expect(client.numbers.length).toBeLessThan(40);
     client.read();
-    await waitFor('it has all', () => client.numbers.length === 90);
+    await waitFor('the client has all events', () => client.numbers.length === 90);
     expect(client.numbers).toEqual(range(1, 90));
     expect(dropped).toBe(0);
   });
 
-  it('drops a slow reader when the ring has lost its next event, and keeps nothing for it', async () => {
+  it('drops a slow client once its next event has left the ring, and buffers nothing for it', async () => {
     const slow = open(new Client(false));
     const quick = open(new Client());
     for (let i = 0; i < 5_000; i++) {
       tell();
       if (i % 50 === 0) await nextTurn();
-      // One write, beyond the mark at which it is told to wait.
+      // At most one write beyond the high-water mark is buffered.
       expect(slow.writableLength).toBeLessThan(5_000);
     }
     await nextTurn();
@@ -113,15 +113,15 @@ describe('EventStreams', () => {
     expect(quick.numbers).toEqual(range(1, 5_000));
   });
 
-  it('loses nothing of many events in one turn', async () => {
+  it('loses no events when many arrive in one event-loop iteration', async () => {
     const client = open(new Client());
     tell(60);
     for (let i = 0; i < 500; i++) tell();
-    await waitFor('it has all', () => client.numbers.length === 560);
+    await waitFor('the client has all events', () => client.numbers.length === 560);
     expect(dropped).toBe(0);
   });
 
-  it('drops a reader that reads nothing from one heartbeat to the next, and not one that is idle', async () => {
+  it('drops a client that reads nothing between two heartbeats, but keeps an idle one', async () => {
     const slow = open(new Client(false));
     const idle = open(new Client());
     tell(20);
@@ -133,7 +133,7 @@ describe('EventStreams', () => {
     expect(idle.destroyed).toBe(false);
   });
 
-  it('keeps a reader that reads a little between two heartbeats', async () => {
+  it('keeps a client that reads something between two heartbeats', async () => {
     const client = open(new Client(false));
     tell(20);
     await nextTurn();
@@ -144,7 +144,7 @@ describe('EventStreams', () => {
     expect([streams.size, dropped]).toEqual([1, 0]);
   });
 
-  it('sends a comment every 15 seconds, which takes no number, and needs no timer without streams', async () => {
+  it('sends an unnumbered comment every 15 seconds, and runs no timer while there are no streams', async () => {
     expect(clock.pendingTimers).toBe(0);
     const client = open(new Client());
     await clock.advance(46_000);
@@ -163,7 +163,7 @@ describe('EventStreams', () => {
     await nextTurn();
     streams.end();
     expect([streams.size, clock.pendingTimers]).toEqual([0, 0]);
-    await waitFor('they are closed', () => clients.every(({ closed }) => closed));
+    await waitFor('all streams are closed', () => clients.every(({ closed }) => closed));
     expect(dropped).toBe(0);
   });
 });

@@ -3,25 +3,28 @@ import type { Writable } from 'node:stream';
 import { every, type Clock, type Timer } from '../common/clock.js';
 import type { EventRing } from './event-ring.js';
 
-/** A comment so often shows both sides that the connection is still there. */
+/** Interval between heartbeat comments, which show both sides that the connection is alive. */
 const HEARTBEAT_MS = 15_000;
 const HEARTBEAT = ':\n\n';
-/** Of one write; what a client has not read waits in the ring, not in a buffer of its own. */
+/** Approximate size of one write. Unread events wait in the ring, not in a per-client buffer. */
 const WRITE_CHARS = 65_536;
-/** More events than this do not wait for the end of the turn: the ring could lose them before they are written. */
+/**
+ * This many unwritten events trigger an immediate flush. Otherwise the ring could overwrite them before the next
+ * event-loop iteration.
+ */
 const MAX_UNWRITTEN = 50;
 
-/** What the streams count. */
+/** Counters that the streams update. */
 export interface StreamMeter {
-  /** Events written to a stream. */
+  /** Counts events written to a stream. */
   sent(events: number): void;
-  /** A stream was ended because its client did not read. */
+  /** Counts a stream that was closed because its client did not read. */
   dropped(): void;
 }
 
 export interface StreamStart {
   readonly sink: Writable;
-  /** Written first. */
+  /** Text that is written before any event. */
   readonly head: string;
   /** Number of the last event that the client has. */
   readonly number: number;
@@ -31,22 +34,23 @@ interface Stream {
   readonly sink: Writable;
   /** Number of the last event written. */
   sent: number;
-  /** Its client has to read before more is written. */
+  /** Whether the sink has to drain before more is written. */
   isFull: boolean;
-  /** It was full at the last heartbeat, and has been since. */
+  /** Whether the sink has been full since the last heartbeat. */
   isLate: boolean;
 }
 
 /**
- * The open event streams. Each is only a place in the ring, from which it is written as fast as its client reads, so that a
- * slow reader costs no memory and holds up nobody. It is dropped when the ring no longer has what comes next, or when it
- * has read nothing from one heartbeat to the next. Nest's @Sse() would keep a queue for each, and writes each event by itself.
+ * The open event streams. Each stream is only a cursor into the ring and advances as fast as its client reads, so a
+ * slow client uses no extra memory and delays no other client. A stream is dropped if its next event has left the ring,
+ * or if its client reads nothing between two heartbeats. Nest's @Sse() is not used because it keeps a queue per client
+ * and writes each event separately.
  */
 export class EventStreams {
   readonly #open = new Set<Stream>();
   #heartbeat: Timer | undefined;
   #isFlushDue = false;
-  /** Number of the last event at the last flush. */
+  /** Number of the newest event at the time of the last flush. */
   #flushed = 0;
 
   constructor(
@@ -59,7 +63,7 @@ export class EventStreams {
     return this.#open.size;
   }
 
-  /** Opens a stream: first its head, then all events after the last one that the client has, as long as the client reads. */
+  /** Opens a stream. Writes the head, then every event after `number`, for as long as the client reads. */
   open({ sink, head, number }: StreamStart): void {
     const stream: Stream = { sink, sent: number, isFull: false, isLate: false };
     this.#open.add(stream);
@@ -74,7 +78,9 @@ export class EventStreams {
     if (!stream.isFull) this.#write(stream);
   }
 
-  /** The ring has a new event. Those that come in one turn of the event loop make one write to each stream. */
+  /**
+   * Signals that the ring has a new event. Events from one event-loop iteration are combined into one write per stream.
+   */
   notify(): void {
     if (this.#open.size === 0) return;
     if (this.ring.last - this.#flushed >= MAX_UNWRITTEN) this.#flush();
@@ -86,7 +92,6 @@ export class EventStreams {
     });
   }
 
-  /** Ends all streams. */
   end(): void {
     for (const stream of this.#open) {
       if (stream.isFull) stream.sink.destroy();

@@ -23,7 +23,7 @@ async function open(options?: EventClientOptions): Promise<EventClient> {
   return client;
 }
 
-/** Something that happened. @param chars of text in it. */
+/** Returns an arbitrary event that contains `chars` characters of text. */
 function happening(chars = 1): ToldEvent {
   const nothing = { tip: null, direction: null, address: null };
   return { type: 'peer', state: 'disconnected', id: 'n2', ...nothing, reason: 'x'.repeat(chars) };
@@ -35,7 +35,7 @@ async function metric(name: string): Promise<number> {
 }
 
 describe('GET /events', () => {
-  it('tells of an entry, its block and the tip, as the schemas say', async () => {
+  it('emits entry, block and tip events that match the schemas', async () => {
     rest = await startRestApp();
     const client = await open();
     const { json } = await rest.post('/blocks', { data: 'hello' });
@@ -54,7 +54,7 @@ describe('GET /events', () => {
     expect(client.numbers).toEqual(client.numbers.map((_, index) => index + 1));
   });
 
-  it('is a stream that proxies and caches leave alone', async () => {
+  it('sets headers that keep proxies and caches from buffering the stream', async () => {
     rest = await startRestApp({ MINICHAIN_HTTP_CORS_ORIGINS: 'http://page.example' });
     const { response } = await open({ headers: { origin: 'http://page.example' } });
     expect(response.headers).toMatchObject({
@@ -71,26 +71,29 @@ describe('GET /events', () => {
   it.each([
     ['the header', (id: string) => ({ headers: { 'last-event-id': id } })],
     ['the query', (id: string) => ({ query: `?lastEventId=${id}` })],
-    ['the header before the query', (id: string) => ({ headers: { 'last-event-id': id }, query: '?lastEventId=x-1' })],
-  ])('resumes after the id in %s, and loses nothing', async (_, options) => {
+    [
+      'the header in preference to the query',
+      (id: string) => ({ headers: { 'last-event-id': id }, query: '?lastEventId=x-1' }),
+    ],
+  ])('resumes after the id in %s without losing events', async (_, options) => {
     rest = await startRestApp();
     const feed = rest.node.app.get(EventFeed);
     const first = await open();
-    // Before the first event too.
+    // The client has an id to resume from even before the first event.
     const start = first.lastId;
     for (let i = 0; i < 500; i++) feed.tell(happening(200));
-    await waitFor('it has some', () => first.events.length >= 500);
+    await waitFor('the client has the first events', () => first.events.length >= 500);
     const id = first.events[99]!.id;
     first.close();
     for (let i = 0; i < 400; i++) feed.tell(happening(200));
     const [again, fromStart] = [await open(options(id)), await open(options(start))];
-    await waitFor('they have all', () => again.events.length >= 800 && fromStart.events.length >= 900);
+    await waitFor('both clients have all events', () => again.events.length >= 800 && fromStart.events.length >= 900);
     expect(again.numbers).toEqual(Array.from({ length: 800 }, (__, i) => 101 + i));
     expect(fromStart.numbers).toEqual(Array.from({ length: 900 }, (__, i) => 1 + i));
     expect(await metric('event_streams_dropped_total')).toBe(0);
   });
 
-  it('sends a reset where it does not have what was missed, then goes on', async () => {
+  it('sends a reset if the missed events are unavailable, then continues', async () => {
     rest = await startRestApp();
     const feed = rest.node.app.get(EventFeed);
     const { lastId: start } = await open();
@@ -105,7 +108,7 @@ describe('GET /events', () => {
     }
     const client = clients.at(-1)!;
     feed.tell(happening());
-    await waitFor('it goes on', () => client.events.length === 2);
+    await waitFor('the next event arrives', () => client.events.length === 2);
     expect(client.numbers).toEqual([RING_EVENTS + 1, RING_EVENTS + 2]);
   });
 
@@ -117,22 +120,28 @@ describe('GET /events', () => {
     expect(refused.headers.get('retry-after')).toBe('5');
     expect(await metric('event_streams')).toBe(MAX_STREAMS);
     clients[50]!.close();
-    await waitFor('there is room again', async () => (await metric('event_streams')) < MAX_STREAMS);
+    await waitFor('a stream is free again', async () => (await metric('event_streams')) < MAX_STREAMS);
     await open();
     rest.node.app.get(EventFeed).tell(happening());
-    await waitFor('all have it', () => clients.filter(({ events }) => events.length === 1).length === MAX_STREAMS);
+    await waitFor(
+      'all clients have the event',
+      () => clients.filter(({ events }) => events.length === 1).length === MAX_STREAMS,
+    );
     expect(await metric('events_sent_total')).toBe(MAX_STREAMS);
   });
 
   it.skipIf(linux.isMissing)(
-    `lets no host take all streams, and keeps some for this machine${linux.note}`,
+    `limits the streams per host, and reserves some for local clients${linux.note}`,
     async () => {
       rest = await startRestApp();
       const from = (n: number): EventClientOptions => ({ from: `127.0.1.${n}` });
       for (let i = 0; i < MAX_STREAMS_OF_HOST; i++) await open(from(1));
       await expect(open(from(1))).rejects.toThrow('503');
       clients[0]!.close();
-      await waitFor('it has room again', async () => (await metric('event_streams')) < MAX_STREAMS_OF_HOST);
+      await waitFor(
+        'the host is below its limit again',
+        async () => (await metric('event_streams')) < MAX_STREAMS_OF_HOST,
+      );
       await open(from(1));
       for (let i = MAX_STREAMS_OF_HOST; i < 90; i++) await open(from(2 + Math.floor(i / MAX_STREAMS_OF_HOST)));
       await expect(open(from(99))).rejects.toThrow('503');
@@ -142,7 +151,7 @@ describe('GET /events', () => {
     },
   );
 
-  it('drops a client that does not read, while the others have all, and keeps nothing for it', async () => {
+  it('drops a client that does not read without buffering for it, while other clients get every event', async () => {
     rest = await startRestApp();
     const feed = rest.node.app.get(EventFeed);
     const client = await open();
@@ -151,11 +160,11 @@ describe('GET /events', () => {
     const slow = connect(rest.port, '127.0.0.1').pause();
     slow.on('error', () => {});
     slow.write('GET /events HTTP/1.1\r\nHost: x\r\n\r\n');
-    await waitFor('both are open', async () => (await metric('event_streams')) === 2);
+    await waitFor('both streams are open', async () => (await metric('event_streams')) === 2);
     const theirs = sockets[0]!;
     let [told, most] = [0, 0];
     await waitFor(
-      'it is dropped',
+      'the slow client is dropped',
       async () => {
         for (let i = 0; i < 200; i++) {
           for (let j = 0; j < 10; j++) feed.tell(happening(8_000));
@@ -168,14 +177,14 @@ describe('GET /events', () => {
       60_000,
     );
     slow.destroy();
-    await waitFor('the other has all', () => client.events.length === told);
+    await waitFor('the other client has all events', () => client.events.length === told);
     expect(client.numbers).toEqual(Array.from({ length: told }, (_, i) => i + 1));
-    // One write over the mark of the socket.
+    // At most one write beyond the socket's high-water mark was buffered.
     expect(most).toBeLessThan(400_000);
     expect(await metric('event_streams_dropped_total')).toBe(1);
   });
 
-  it('sends comments by the clock of the node', async () => {
+  it("times heartbeat comments by the node's clock", async () => {
     const clock = new VirtualClock();
     rest = await startRestApp({}, { clock });
     const client = await open();
@@ -192,10 +201,10 @@ describe('GET /events', () => {
     expect(client.response.complete).toBe(true);
   });
 
-  it('stays out of the histogram of durations, its refusals do not', async () => {
+  it('records rejected requests, but not streams, in the duration histogram', async () => {
     rest = await startRestApp();
     (await open()).close();
-    await waitFor('it is closed', async () => (await metric('event_streams')) === 0);
+    await waitFor('the stream is closed', async () => (await metric('event_streams')) === 0);
     expect((await rest.get('/events?unknown=1')).status).toBe(400);
     const { text } = await rest.get('/metrics');
     const counts = text.split('\n').filter((line) => /_duration_seconds_count.*"\/events"/.test(line));
@@ -204,7 +213,7 @@ describe('GET /events', () => {
 });
 
 describe('X-Event-Id', () => {
-  it('says in answers to reads which event came last', async () => {
+  it('carries the id of the latest event in responses to read requests', async () => {
     rest = await startRestApp();
     const client = await open();
     const idOf = async (path: string): Promise<string | null> => (await rest.get(path)).headers.get('x-event-id');
@@ -216,6 +225,6 @@ describe('X-Event-Id', () => {
       expect([path, await idOf(path)]).toEqual([path, lastId]);
     }
     expect((await rest.post('/mine')).headers.get('x-event-id')).toBeNull();
-    await waitFor('the client has it too', () => client.events.some(({ id }) => id === lastId));
+    await waitFor('the client has received the event', () => client.events.some(({ id }) => id === lastId));
   });
 });

@@ -11,13 +11,15 @@ const querySchema = z.object({
   lastEventId: z
     .string()
     .optional()
-    .meta({ description: 'As the header Last-Event-ID, for a new EventSource, which cannot set headers.' }),
+    .meta({
+      description: 'Same as the Last-Event-ID header. Use it with a new EventSource, which cannot set headers.',
+    }),
 });
 
 const HEADERS = {
   'Content-Type': 'text/event-stream',
   'Cache-Control': 'no-cache, no-transform',
-  // nginx would hold events back.
+  // Without this header, nginx buffers the events.
   'X-Accel-Buffering': 'no',
 };
 
@@ -29,15 +31,15 @@ export class EventsController {
   @Get()
   @Reads({ query: querySchema, isStream: true })
   @ApiOperation({
-    summary: 'What happens on this node, as server-sent events',
+    summary: 'Activity of this node, as server-sent events',
     description:
       `Each message has the event's type as \`event\` and the event as JSON in \`data\`. Docs: docs/events.md. ` +
-      `The last ${RING_EVENTS} events can be had again; if more were missed, there is one \`reset\`. At most ${MAX_STREAMS} streams, and ${MAX_STREAMS_OF_HOST} of one host; above that the answer is 503 with Retry-After.`,
+      `The last ${RING_EVENTS} events can be replayed; a client that missed more gets one \`reset\`. The node serves at most ${MAX_STREAMS} streams, and ${MAX_STREAMS_OF_HOST} per host; beyond that it responds with 503 and Retry-After.`,
   })
   @ApiHeader({
     name: 'Last-Event-ID',
     required: false,
-    description: 'Id of the last event that the client has; browsers send it when they connect again.',
+    description: 'Id of the last event that the client received. Browsers send it when they reconnect.',
     schema: { type: 'string' },
   })
   @ApiProduces('text/event-stream')
@@ -50,7 +52,7 @@ export class EventsController {
     const host = clientOf(request.ip);
     this.feed.checkRoom(host);
     const { raw } = reply.hijack();
-    // Hooks have set those of CORS and others.
+    // Keep the headers that hooks have already set, such as those for CORS.
     const given = Object.entries(reply.getHeaders()).filter(([, value]) => value !== undefined);
     raw.writeHead(200, { ...Object.fromEntries(given), ...HEADERS });
     if (request.method === 'HEAD') return void raw.end();

@@ -33,7 +33,7 @@ beforeEach(() => {
 });
 
 describe('MiningReports', () => {
-  it('tells of a search and of how it ended', async () => {
+  it('reports the start and the outcome of a search', async () => {
     const place = { height: parent.height, hash: parent.hash };
     const common = { type: 'mining', parent: place, entries: 2, reason: 'own-entries' };
     miner.emit('started', started);
@@ -49,7 +49,7 @@ describe('MiningReports', () => {
     ]);
   });
 
-  it('tells of ten searches a second at the most, each with its end', async () => {
+  it('reports at most ten searches a second, each with its outcome', async () => {
     for (let i = 0; i < 1_000; i++) {
       miner.emit('started', started);
       miner.emit('found', { node: block, entries: 2 });
@@ -60,7 +60,7 @@ describe('MiningReports', () => {
     expect(seen).toEqual(Array.from({ length: 10 }, () => ['started', 'found']).flat());
   });
 
-  it('tells of a search that lasts, also when it began right after another', async () => {
+  it('reports a long search even if it started right after another', async () => {
     miner.emit('started', started);
     miner.emit('cancelled', { ...started, end: 'refreshed' });
     miner.emit('started', started);
@@ -71,7 +71,7 @@ describe('MiningReports', () => {
     expect(states()).toEqual(['found']);
   });
 
-  it('tells nothing after its end', async () => {
+  it('emits nothing after stop()', async () => {
     miner.emit('started', started);
     miner.emit('cancelled', { ...started, end: 'refreshed' });
     miner.emit('started', started);

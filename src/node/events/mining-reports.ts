@@ -5,17 +5,20 @@ import type { ToldEvent } from './event-feed.js';
 import type { MiningEvent } from './event-schemas.js';
 import { Throttle } from './throttle.js';
 
-/** At difficulty 0 a node begins thousands of searches a second. */
+/** Minimum interval between reported searches. At difficulty 0 a node starts thousands of searches a second. */
 const SEARCHES_PERIOD_MS = 100;
 
-/** Tells of searches for a nonce: of each that begins 100 ms after the last one told, and of those that last until then. */
+/**
+ * Emits events about nonce searches, for at most one search per 100 ms. A search that starts sooner is reported only if
+ * it is still running when the interval ends.
+ */
 export class MiningReports {
   readonly #tell: (event: ToldEvent) => void;
   readonly #starts: Throttle;
   readonly #subscriptions: (() => void)[];
-  /** The search that runs. */
+  /** The running search, if any. */
   #search: SearchStarted | undefined;
-  /** Was its start told? */
+  /** Whether the start of the running search has been reported. */
   #isTold = false;
 
   constructor(miner: Pick<MinerService, 'events'>, clock: Clock, tell: (event: ToldEvent) => void) {

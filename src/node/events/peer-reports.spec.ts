@@ -39,7 +39,7 @@ function sync(state: SyncStatus['state'], height = 0): void {
 }
 
 describe('PeerReports', () => {
-  it('tells of sessions', () => {
+  it('reports the start and end of sessions', () => {
     peers.emit('connected', { nodeId: 'n2', direction: 'inbound', address: '127.0.0.1:9092', tip: tipAt(3) });
     peers.emit('disconnected', { nodeId: 'n2', reason: 'x'.repeat(100_000) });
     const common = { type: 'peer', id: 'n2', ...nothing };
@@ -49,7 +49,7 @@ describe('PeerReports', () => {
     ]);
   });
 
-  it('tells of the tips of each peer four times a second at the most, and always of the last', async () => {
+  it("reports each peer's tip at most four times a second, and always reports the latest", async () => {
     for (let height = 1; height <= 100; height++) {
       peers.emit('tip', { nodeId: 'n2', tip: tipAt(height) });
       peers.emit('tip', { nodeId: 'n3', tip: tipAt(height + 1) });
@@ -63,7 +63,7 @@ describe('PeerReports', () => {
     ]);
   });
 
-  it('does not tell of the tip of a peer that has gone', async () => {
+  it('does not report the tip of a peer that has disconnected', async () => {
     peers.emit('tip', { nodeId: 'n2', tip: tipAt(1) });
     peers.emit('tip', { nodeId: 'n2', tip: tipAt(2) });
     peers.emit('disconnected', { nodeId: 'n2', reason: 'gone' });
@@ -71,7 +71,7 @@ describe('PeerReports', () => {
     expect(told.map((event) => event.type === 'peer' && event.state)).toEqual(['tip', 'disconnected']);
   });
 
-  it('tells of a sync that lasts, four times a second, and of its end', async () => {
+  it('reports the progress of a long sync four times a second, and then its end', async () => {
     sync('headers');
     await clock.advance(100);
     sync('blocks', 10);
@@ -89,7 +89,7 @@ describe('PeerReports', () => {
     expect(ended).toBe(1);
   });
 
-  it('does not tell of a short sync, only of its end where that belongs', async () => {
+  it('emits no events for a short sync, but calls syncEnded', async () => {
     for (let i = 0; i < 10; i++) {
       sync('headers');
       sync('blocks');
@@ -102,7 +102,7 @@ describe('PeerReports', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  it('tells nothing after its end', async () => {
+  it('emits nothing after stop()', async () => {
     sync('blocks');
     peers.emit('tip', { nodeId: 'n2', tip: tipAt(1) });
     peers.emit('tip', { nodeId: 'n2', tip: tipAt(2) });

@@ -6,27 +6,27 @@ import type { ToldEvent } from './event-feed.js';
 import type { PeerEvent } from './event-schemas.js';
 import { Throttle } from './throttle.js';
 
-/** Tips of peers, and the progress of a sync, are told four times a second. */
+/** Interval between reports of peers' tips and of sync progress. */
 const PERIOD_MS = 250;
-/** The peer chooses the words, and how many. */
+/** The reason is untrusted text from the peer, so its length is limited. */
 const MAX_REASON_CHARS = 200;
 
 type Tip = PeersEventMap['tip']['tip'];
 
-/** Tells of sessions, of the tips of peers, and of syncs that last. */
+/** Emits events about sessions, peers' tips and long syncs. */
 export class PeerReports {
   readonly #peers: Pick<PeersService, 'events' | 'syncStatus'>;
   readonly #clock: Clock;
   readonly #tell: (event: ToldEvent) => void;
   readonly #subscriptions: (() => void)[];
-  /** Tips that are still to be told, by node id. */
+  /** Tips that have not been reported yet, by node id. */
   readonly #tips = new Map<string, Tip>();
   readonly #tellTips: Throttle;
-  /** Runs while there is a sync. */
+  /** Timer for progress reports. Set only during a sync. */
   #syncTimer: Timer | undefined;
   #isSyncTold = false;
 
-  /** @param syncEnded called when a sync is over, before the event that says so. */
+  /** @param syncEnded called when a sync ends, before the corresponding event is emitted. */
   constructor(
     peers: Pick<PeersService, 'events' | 'syncStatus'>,
     clock: Clock,
@@ -69,7 +69,10 @@ export class PeerReports {
     for (const unsubscribe of this.#subscriptions) unsubscribe();
   }
 
-  /** A sync of a few blocks, as with every tie, is over before it is told. */
+  /**
+   * Schedules the next progress report. A sync of a few blocks, as happens with every tie, ends before the first
+   * report.
+   */
   #awaitSync(): void {
     this.#syncTimer ??= this.#clock.after(PERIOD_MS, () => {
       this.#isSyncTold = true;

@@ -12,7 +12,7 @@ import { EventFeed, type ToldEvent } from './event-feed.js';
 import { MiningReports } from './mining-reports.js';
 import { PeerReports } from './peer-reports.js';
 
-/** Tells the feed what the modules below it do, from the start of the application to its end. */
+/** Forwards events from the lower-level modules to the feed for the lifetime of the application. */
 @Injectable()
 export class Reporters implements OnApplicationBootstrap, BeforeApplicationShutdown {
   #reports: readonly { stop(): void }[] = [];

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { VirtualClock } from '../../../test/support/virtual-clock.js';
 import { Throttle } from './throttle.js';
 
-it('runs at once, then once for each period with requests', async () => {
+it('runs the task immediately, then once per period that has requests', async () => {
   const clock = new VirtualClock();
   const startMs = clock.monotonicMs();
   const runs: number[] = [];
@@ -19,7 +19,7 @@ it('runs at once, then once for each period with requests', async () => {
   expect(clock.pendingTimers).toBe(0);
 });
 
-it('does not run what was taken back', async () => {
+it('does not run a cancelled request', async () => {
   const clock = new VirtualClock();
   let runs = 0;
   const paced = new Throttle(clock, 100, () => (runs += 1));

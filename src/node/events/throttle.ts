@@ -1,6 +1,9 @@
 import type { Clock, Timer } from '../common/clock.js';
 
-/** Runs a task as soon as it is requested, but so that `periodMs` lie between two runs: requests in between make one run. */
+/**
+ * Runs a task on request, with at least `periodMs` between runs. Requests made during that period are merged into one
+ * run.
+ */
 export class Throttle {
   #lastMs = -Infinity;
   #timer: Timer | undefined;
@@ -18,7 +21,7 @@ export class Throttle {
     else this.#timer = this.clock.after(waitMs, () => this.#run());
   }
 
-  /** Takes back a request that waits for its time. */
+  /** Cancels the pending run, if any. */
   cancel(): void {
     this.#timer?.cancel();
     this.#timer = undefined;
