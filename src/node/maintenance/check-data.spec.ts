@@ -20,7 +20,7 @@ function sql(statement: string): Damage {
   };
 }
 
-/** Another time for a block, and the CRC-32 that fits it. */
+/** Changes a block's time in a tree page and updates the page's CRC-32 to match. */
 const forgedPage: Damage = (file) => {
   const database = new Connection(file);
   const { hashes, links } = database.prepare<[], TreePage>('SELECT hashes, links FROM tree_pages').get()!;
@@ -29,7 +29,10 @@ const forgedPage: Damage = (file) => {
   database.close();
 };
 
-/** Checks the database of a node that was stopped and changed, or of one that runs if there is no damage. */
+/**
+ * Stops a node, applies `damage` to its database and checks it. Without `damage`, checks the database while the node
+ * runs.
+ */
 async function checked(damage?: Damage): Promise<DataCheck> {
   const dataDir = temporaryDirectory();
   const clock = new VirtualClock();
@@ -37,7 +40,7 @@ async function checked(damage?: Damage): Promise<DataCheck> {
   acceptBatch(node.chain, mineChain(node.chain.genesis, BLOCKS, (index) => [`entry number ${index}.`]).blocks);
   try {
     if (damage === undefined) return await checkData(dataDir, () => undefined);
-    // It writes the first page of the tree meanwhile.
+    // Give the node time to write the first page of the tree.
     await clock.advance(1_000);
   } finally {
     node.close();
@@ -46,8 +49,8 @@ async function checked(damage?: Damage): Promise<DataCheck> {
   return checkData(dataDir, () => undefined);
 }
 
-describe('a check of all data', () => {
-  it('finds nothing in the database of a running node', async () => {
+describe('checkData', () => {
+  it('finds no problems in the database of a running node', async () => {
     expect(await checked()).toEqual({ blocks: BLOCKS + 1, damaged: [] });
   });
 
@@ -57,21 +60,25 @@ describe('a check of all data', () => {
     [
       'a changed header',
       sql(changedHeader('height = 4')),
-      // Nearly every nonce is good here, so the work does not show it.
-      [/^block 5 .* no stored header is that of its parent/],
+      // Nearly every nonce is valid at this difficulty, so the proof-of-work check does not detect the change.
+      [/^block 5 .* its parent's header is not stored/],
     ],
-    ['a missing row of the index', sql('DELETE FROM entries WHERE place / 1048576 = 8'), [/^block 7 .* index lacks/]],
-  ])('names the block with %s', async (_, damage, messages) => {
+    ['a missing index row', sql('DELETE FROM entries WHERE place / 1048576 = 8'), [/^block 7 .* index lacks/]],
+  ])('identifies the block with %s', async (_, damage, messages) => {
     const { damaged } = await checked(damage);
     expect(damaged.map(({ message }) => message)).toEqual(messages.map((text) => expect.stringMatching(text)));
   });
 
   it.each<[string, Damage, RegExp]>([
-    ['another tip', sql('UPDATE chain_tip SET hash = zeroblob(32)'), /the tip 0+ is missing/],
-    ['a forged page of the tree', forgedPage, /page 0 of the tree/],
-    ['an entry that waits and is another', sql("INSERT INTO mempool VALUES (1, zeroblob(32), 1, x'01')"), /mempool/],
+    ['a wrong tip', sql('UPDATE chain_tip SET hash = zeroblob(32)'), /the tip 0+ is missing/],
+    ['a forged tree page', forgedPage, /page 0 of the tree/],
+    [
+      'a pending entry that does not match its id',
+      sql("INSERT INTO mempool VALUES (1, zeroblob(32), 1, x'01')"),
+      /mempool/,
+    ],
     ['a page that SQLite cannot read', overwrittenPage('entry number 12.'), /damaged/],
-  ])('fails where something else is wrong: %s', async (_, damage, message) => {
+  ])('throws if something other than a block is corrupt: %s', async (_, damage, message) => {
     await expect(checked(damage)).rejects.toThrow(message);
   });
 });

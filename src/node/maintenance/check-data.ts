@@ -18,15 +18,16 @@ const PROGRESS_BLOCKS = 256;
 
 export interface DataCheck {
   readonly blocks: number;
-  /** What is wrong with which block, in order of arrival. */
+  /** One error per corrupt block, in the order in which the blocks arrived. */
   readonly damaged: readonly BlockDamagedError[];
 }
 
 /**
- * Holds each stored block against its header, each header against its parent and its work, and what is derived of them
- * against both. It only reads, so a node may run on the database.
- * @param onProgress told of blocks.
- * @throws DatabaseDamagedError when something else than single blocks is damaged; BackupError when it cannot be read.
+ * Verifies each stored block against its header, each header against its parent and its proof of work, and the derived
+ * data against both. The check is read-only, so a node may be running on the database.
+ * @param onProgress called periodically with the number of blocks checked.
+ * @throws DatabaseDamagedError if anything other than individual blocks is corrupt; BackupError if the database cannot
+ * be read.
  */
 export async function checkData(
   dataDir: string,
@@ -43,7 +44,7 @@ export async function checkData(
     const store = new ChainStore(database);
     const [tip, { indexedTo, lastId }] = [store.loadTip(), store];
     const [first] = store.loadLinks(0, 1);
-    if (first === undefined || tip === undefined) throw new DatabaseDamagedError(file, 'it holds no chain');
+    if (first === undefined || tip === undefined) throw new DatabaseDamagedError(file, 'it contains no chain');
     const tree = new BlockIndex(linkHeader(first.hash, first, undefined, first.id), lastId);
     const damaged: BlockDamagedError[] = [];
     let blocks = 0;
@@ -72,7 +73,8 @@ function checkBlock(link: BlockLink, tree: BlockIndex, store: ChainStore, indexe
     throw new DatabaseDamagedError(store.file, `block ${link.hash} is stored twice`);
   }
   if (link.id !== tree.genesis.id) {
-    // Below an unknown parent it follows the block that came before it, so that its own children have a place.
+    // If the parent is unknown, attach the block to the previously stored one, so that its children can still be
+    // linked.
     tree.add(linkHeader(link.hash, link, parent ?? tree.byId(tree.lastId)!, link.id));
   }
   const node = tree.byId(link.id)!;
@@ -80,7 +82,7 @@ function checkBlock(link: BlockLink, tree: BlockIndex, store: ChainStore, indexe
     throw new BlockDamagedError(node, store.file, what);
   };
   if (node !== tree.genesis) {
-    if (parent === undefined) fail('no stored header is that of its parent');
+    if (parent === undefined) fail("its parent's header is not stored");
     if (!isHashBelowTarget(link.hash, link.bits)) fail('its header has no proof of work');
   }
   const entries = decodeBlock(store.loadBlockBytes(node)).transactions.filter(isEntry);
@@ -91,7 +93,7 @@ function checkBlock(link: BlockLink, tree: BlockIndex, store: ChainStore, indexe
   }
 }
 
-/** @throws DatabaseDamagedError when the tip or the pages of the tree do not fit the blocks. */
+/** @throws DatabaseDamagedError if the tip or the tree pages do not match the blocks. */
 function checkDerived(tree: BlockIndex, store: ChainStore, tip: Pick<BlockLink, 'id' | 'hash'>): void {
   if (tree.get(tip.hash)?.id !== tip.id) throw new DatabaseDamagedError(store.file, `the tip ${tip.hash} is missing`);
   const paged = new BlockIndex(tree.genesis, store.lastId);
@@ -99,6 +101,6 @@ function checkDerived(tree: BlockIndex, store: ChainStore, tip: Pick<BlockLink, 
   for (let number = 0; number < pages; number++) {
     const [{ hashes, links }, found] = [tree.page(number), paged.page(number)];
     if (hashes.equals(found.hashes) && links.equals(found.links)) continue;
-    throw new DatabaseDamagedError(store.file, `page ${number} of the tree does not fit the headers`);
+    throw new DatabaseDamagedError(store.file, `page ${number} of the tree does not match the headers`);
   }
 }

@@ -52,7 +52,7 @@ function checkpointOf(rest: RestApp): Promise<string> {
   });
 }
 
-/** Makes the node vote, sign its log, sign as a witness and anchor. @returns the signed checkpoint. */
+/** Makes the node vote, sign its log, sign as a witness and create an anchor. Returns the signed checkpoint. */
 async function useEveryFeature(rest: RestApp): Promise<string> {
   await rest.post('/blocks', { data: 'Hello' });
   await rest.post('/mine', { blocks: 7 });
@@ -74,7 +74,10 @@ function read<T>(dataDir: string, query: (database: Connection) => T): T {
   }
 }
 
-/** Listed by name, not taken from the registry, so that a wrong entry there fails the test. */
+/**
+ * Reads the rows that cannot be rebuilt. The tables are listed here, not taken from the registry, so that a wrong
+ * registry entry fails the test.
+ */
 function irreplaceableRows(database: Connection): Record<string, unknown[]> {
   const sources = ['past_votes', 'log_signed', 'anchors', `meta WHERE key LIKE 'witness:%'`];
   return Object.fromEntries(sources.map((from) => [from, database.prepare(`SELECT * FROM ${from}`).all()]));

@@ -65,7 +65,10 @@ function imageOf({ chain, mempool, database }: TestChain) {
   };
 }
 
-/** A data directory with a chain, a side branch of equal work, waiting entries (posted, from a peer, given back) and a ban. */
+/**
+ * Creates a data directory with a chain, a side branch of equal work, pending entries (posted, received and returned)
+ * and a ban.
+ */
 async function buildNode(): Promise<Built> {
   const dataDir = temporaryDirectory();
   const node = openChain({ dataDir });
@@ -119,7 +122,7 @@ function overwrite(file: string, position: number, bytes: Buffer): void {
 }
 
 describe('reindex', () => {
-  it('of a sound database changes nothing, and keeps the old file', async () => {
+  it('preserves the content of an intact database, and keeps the old file', async () => {
     const { dataDir, file, image } = await buildNode();
     const before = readFileSync(file);
     const told: ReindexProgress[] = [];
@@ -138,7 +141,7 @@ describe('reindex', () => {
     expect(readdirSync(dataDir).filter((name) => name.includes('.reindex'))).toEqual([]);
   });
 
-  it('of a long chain says how many headers it has read, before it begins with the blocks', async () => {
+  it('reports header progress on a long chain before it starts on the blocks', async () => {
     const dataDir = temporaryDirectory();
     const node = openChain({ dataDir });
     acceptBatch(node.chain, mineChain(node.chain.genesis, 5_000).blocks);
@@ -151,22 +154,22 @@ describe('reindex', () => {
   });
 
   it.each([
-    ['rows of the index of entries are gone', `DELETE FROM entries WHERE place / ${2 ** 20} BETWEEN 20 AND 60`],
+    ['rows of the entry index are missing', `DELETE FROM entries WHERE place / ${2 ** 20} BETWEEN 20 AND 60`],
     [
-      'the index of entries has wrong places',
+      'the entry index has wrong positions',
       `UPDATE entries SET place = 3 * ${2 ** 20} + 9 WHERE place / ${2 ** 20} = 40`,
     ],
-    ['another block is marked as the tip', 'UPDATE chain_tip SET block_id = 100'],
+    ['the wrong block is marked as the tip', 'UPDATE chain_tip SET block_id = 100'],
     ['nothing is marked as the tip', 'DELETE FROM chain_tip'],
     ['heights are wrong', 'UPDATE blocks SET height = 7 WHERE height > 30'],
-  ])('repairs a database where %s', async (_what, sql) => {
+  ])('repairs a database in which %s', async (_what, sql) => {
     const { dataDir, file, image } = await buildNode();
     tamper(file, sql);
     await rebuild(dataDir);
     reopened(dataDir, (node) => expect(imageOf(node)).toEqual(image));
   });
 
-  it('drops waiting entries that are mined, and those whose bytes are damaged', async () => {
+  it('drops pending entries that are already mined or corrupt', async () => {
     const { dataDir, image } = await buildNode();
     reopened(dataDir, ({ chain, database }) => {
       const mined = activeBlocks(chain, 12, 1)[0]!.transactions[1]!;
@@ -178,7 +181,7 @@ describe('reindex', () => {
     reopened(dataDir, (node) => expect(imageOf(node)).toEqual(image));
   });
 
-  it('takes what can be read past pages that were overwritten, and the rest from a peer', async () => {
+  it('salvages the readable blocks around overwritten pages, and accepts the rest from a peer', async () => {
     const { dataDir, file, image } = await buildNode();
     const blocks = reopened(dataDir, ({ chain }) => activeBlocks(chain));
     const pages = statSync(file).size / PAGE_BYTES;
@@ -197,7 +200,7 @@ describe('reindex', () => {
     });
   });
 
-  it.each([0.9, 0.5, 0.3])('takes what is left of a file that was cut to %d of its length', async (part) => {
+  it.each([0.9, 0.5, 0.3])('salvages the blocks of a file that was truncated to %d of its length', async (part) => {
     const { dataDir, file } = await buildNode();
     const blocks = reopened(dataDir, ({ chain }) => activeBlocks(chain));
     const handle = openSync(file, 'r+');
@@ -214,7 +217,7 @@ describe('reindex', () => {
     });
   });
 
-  it('of bytes changed within bodies refuses those blocks and sets their descendants aside', async () => {
+  it('rejects a block whose body was changed, and counts its descendants as detached', async () => {
     const { dataDir, file } = await buildNode();
     const content = readFileSync(file);
     const at = content.indexOf('entry 60 ');
@@ -225,18 +228,18 @@ describe('reindex', () => {
     reopened(dataDir, ({ chain }) => expect(chain.tip.height).toBe(60));
   });
 
-  it('of a file that holds nothing readable leaves an empty chain, to be fetched anew', async () => {
+  it('produces an empty chain from a file with no readable data', async () => {
     const { dataDir, file } = await buildNode();
     overwrite(file, 0, Buffer.alloc(statSync(file).size, 0xab));
     expect(await rebuild(dataDir)).toMatchObject({ blocks: 0, height: 0, entries: 0 });
     reopened(dataDir, ({ chain }) => expect(chain.tip).toBe(chain.genesis));
   });
 
-  it('does not let go of commits that are in the write-ahead log alone', async () => {
+  it('keeps commits that exist only in the write-ahead log', async () => {
     const dataDir = temporaryDirectory();
     const node = openChain({ dataDir });
     acceptBatch(node.chain, mineChain(node.chain.genesis, 5).blocks);
-    // As a kill -9 leaves it: the log is not brought into the file.
+    // Copy the files as kill -9 would leave them, without a WAL checkpoint.
     const crashed = temporaryDirectory();
     node.database.exec(`VACUUM INTO '${join(crashed, 'unused')}'`);
     const files = ['', '-wal'].map((part) => [part, readFileSync(join(dataDir, DATABASE_FILE) + part)] as const);
@@ -250,14 +253,14 @@ describe('reindex', () => {
     expect(existsSync(`${join(crashed, DATABASE_FILE)}-wal`)).toBe(false);
   });
 
-  it('removes what a reindex that was killed left behind', async () => {
+  it('removes the files left behind by a killed reindex', async () => {
     const { dataDir, file, image } = await buildNode();
     for (const part of ['', '-wal', '-shm']) closeSync(openSync(`${file}.reindex${part}`, 'w'));
     await rebuild(dataDir);
     reopened(dataDir, (node) => expect(imageOf(node)).toEqual(image));
   });
 
-  it('refuses a directory in use, another network, a newer schema and an empty directory, and changes nothing', async () => {
+  it('rejects a directory in use, another network, a newer schema and an empty directory without changing anything', async () => {
     const { dataDir, file, image } = await buildNode();
     const running = openChain({ dataDir });
     await expect(rebuild(dataDir)).rejects.toThrow(DataDirInUseError);
@@ -274,7 +277,7 @@ describe('reindex', () => {
     await expect(rebuild(temporaryDirectory())).rejects.toThrow(/there is no database/);
   });
 
-  it('keeps the active one of two equal tips, and a branch that max_reorg_depth refused aside', async () => {
+  it('keeps the active tip, and does not switch to a branch that max_reorg_depth rejected', async () => {
     const dataDir = temporaryDirectory();
     const guarded = createParams({ network: 'test', difficulty: 0, maxReorgDepth: 2 });
     const node = openChain({ dataDir, params: guarded });

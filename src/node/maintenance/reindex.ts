@@ -29,31 +29,31 @@ import { lockDirectory, openSpareDatabase, type Database } from '../storage/data
 import { keepOwner } from '../storage/keep-owner.js';
 import { Salvage, type FoundBlock } from '../storage/salvage.js';
 
-/** Bodies that share a commit. */
+/** Maximum number of blocks per database commit. */
 const BATCH_BLOCKS = 256;
 const BATCH_BYTES = 16 * 1024 * 1024;
 
-/** What a rebuilt database holds, and what of the old one it does not. */
+/** What was copied to the rebuilt database, and what was lost. */
 export interface ReindexSummary {
-  /** Blocks taken over, the genesis not counted. */
+  /** Number of blocks copied, excluding the genesis. */
   readonly blocks: number;
-  /** Readable blocks that break a rule; a block whose bytes were damaged is among them. */
+  /** Number of readable blocks that break a rule, including blocks with corrupt bytes. */
   readonly refused: number;
-  /** Readable blocks whose ancestors are lost. */
+  /** Number of readable blocks whose ancestors are lost. */
   readonly detached: number;
-  /** Stretches of the old file that could not be read. */
+  /** Number of unreadable ranges in the old file. */
   readonly unreadable: number;
   readonly height: number;
   readonly chainWork: bigint;
-  /** Waiting entries taken over. */
+  /** Number of pending entries copied. */
   readonly entries: number;
-  /** Waiting entries whose bytes were damaged. */
+  /** Number of pending entries that were corrupt. */
   readonly lostEntries: number;
   /** Rows of copied tables that were unreadable or invalid. */
   readonly lostRows: readonly LostRows[];
-  /** What the table registry does not declare. It remains in the old file only. */
+  /** Data that the table registry does not declare. Such data remains only in the old file. */
   readonly unknown: readonly UnknownData[];
-  /** Where the old file is now. */
+  /** Path under which the old file is kept. */
   readonly keptAs: string;
 }
 
@@ -62,30 +62,33 @@ export interface ReindexOptions {
   readonly params: ConsensusParams;
   /** Nothing is logged by default. */
   readonly log?: Logger;
-  /** Told now and then how far it is. */
+  /** Called periodically to report progress. */
   readonly onProgress?: (progress: ReindexProgress) => void;
 }
 
-/** First the headers of all blocks are read, then the blocks are validated again. */
+/** Progress of a reindex, which first reads all headers and then revalidates the blocks. */
 export interface ReindexProgress {
   readonly part: 'headers' | 'blocks';
   readonly done: number;
-  /** About how many there are. */
+  /** Approximate number of blocks. */
   readonly total: number;
 }
 
-/** None of the stored blocks belongs to the configured network: most likely the configuration is not this directory's. */
+/**
+ * Thrown if there is no database, or none of its blocks belongs to the configured network. The latter usually means
+ * that the configuration belongs to another directory.
+ */
 export class NothingToReindexError extends Error {
   override readonly name = 'NothingToReindexError';
 }
 
 /**
- * Builds a node's database anew from the blocks in the old one, each validated again from the genesis on, and puts it
- * in the old one's place by one rename; a crash at any moment leaves either the old or the new one there, whole. What is
- * derived (active chain, transaction index, heights, work) is taken over from nowhere, so whatever was wrong with it is
- * right afterwards. Waiting entries are validated again, and the table registry decides what else is copied.
- * @throws DataDirInUseError while a node runs, NothingToReindexError, WrongNetworkError, DatabaseTooNewError: then nothing
- *   has changed.
+ * Rebuilds a node's database from the blocks in the old one, revalidating every block from the genesis on. A single
+ * rename replaces the old file, so a crash leaves either the complete old database or the complete new one. Derived
+ * data (active chain, transaction index, heights, work) is recomputed, which repairs any errors in it. Pending entries
+ * are revalidated, and the table registry decides what else is copied.
+ * @throws DataDirInUseError if a node is running, NothingToReindexError, WrongNetworkError or DatabaseTooNewError. In
+ * each case nothing has changed.
  */
 export async function reindex(options: ReindexOptions): Promise<ReindexSummary> {
   const { dataDir } = options;
@@ -140,7 +143,7 @@ async function build(file: string, spare: string, options: Options): Promise<Omi
   }
 }
 
-/** The chain of a database, without a node around it. */
+/** Opens the chain in a database without starting a node. */
 export function offlineChain(database: Database, params: ConsensusParams, log: Logger): ChainService {
   const registry = new Registry();
   const faults = new Faults(log, registry);
@@ -148,7 +151,7 @@ export function offlineChain(database: Database, params: ConsensusParams, log: L
   return new ChainService(stored, params, systemClock, log, faults, new ChainMetrics(registry, systemClock));
 }
 
-/** A block that obeys every context-free rule, and when it arrived, since the epoch. */
+/** A block that passes all context-free rules, with its arrival time in milliseconds since the epoch. */
 interface Candidate {
   readonly block: VerifiedBlock;
   readonly receivedMs: number;
@@ -162,20 +165,21 @@ interface TakenBlocks {
 }
 
 /**
- * The old active chain goes first, so that of two branches with equal work it stays the active one, and no reorganisation
- * has to be undone that max_reorg_depth would not allow; then the rest, in order of arrival.
+ * Copies the valid blocks to the new database: first the old active chain, then the rest in order of arrival. This
+ * order keeps the same branch active if two have equal work, and avoids reorganisations that max_reorg_depth would
+ * forbid.
  */
 async function takeBlocks(old: Salvage, database: Database, options: Options): Promise<TakenBlocks> {
   const { params, log, onProgress = () => undefined } = options;
   const chain = offlineChain(database, params, log);
-  // All but the genesis.
+  // The genesis is not counted.
   const total = Math.max(1, old.blockCount - 1);
   const refused = new Set<Hash>();
   const detached = new Set<Hash>();
   const batch = new Map<Hash, Candidate>();
   let batchBytes = 0;
   let taken = 0;
-  // What is reported is only written between turns.
+  // Yield to the event loop after each report, so that the progress output is written.
   const report = (part: ReindexProgress['part'], done: number): Promise<void> => {
     onProgress({ part, done: Math.min(done, total), total });
     return nextTurn();
@@ -234,15 +238,15 @@ async function takeBlocks(old: Salvage, database: Database, options: Options): P
   }
   if (taken === 0 && detached.size + refused.size > 0) {
     throw new NothingToReindexError(
-      `none of the ${detached.size + refused.size} blocks that can be read in ${old.file} can be taken over into network ` +
-        `"${params.network}" as it is configured. Give the configuration that this data directory was made with; ` +
-        'if it is this one, move the file away, and the node fetches the chain anew',
+      `none of the ${detached.size + refused.size} readable blocks in ${old.file} is valid in network ` +
+        `"${params.network}" as it is configured. Use the configuration that this data directory was created with. ` +
+        'If this is that configuration, move the file away, and the node will download the chain again',
     );
   }
   return { chain, taken, refused: refused.size + undecodable, detached: detached.size };
 }
 
-/** Undefined when the block breaks a rule. */
+/** Returns undefined if the block breaks a rule. */
 function verifiedOrNone(block: Block, chain: ChainService): VerifiedBlock | undefined {
   try {
     return chain.verify(block);
@@ -295,17 +299,20 @@ function validEntry(bytes: Buffer, genesis: Hash): Entry | undefined {
   }
 }
 
-/** @returns the name under which the old file is kept. */
+/** Replaces `file` with `spare`. Returns the path under which the old file is kept. */
 function swap(file: string, spare: string): string {
   const keptAs = `${file}.before-reindex-${new Date(systemClock.nowMs()).toISOString().replaceAll(/[-:]|\.\d+/g, '')}`;
   keepUnder(file, keptAs);
-  // Salvage has brought what it could of it into the file; beside another database it would be read as a part of that.
+  // Salvage has already merged what it could of the old WAL. Move the WAL away, or SQLite would apply it to the new
+  // database.
   for (const part of ['-wal', '-shm']) if (existsSync(file + part)) renameSync(file + part, keptAs + part);
   renameForGood(spare, file);
   return keptAs;
 }
 
-/** A second name for the same file, so that there is no moment without a database; a copy where links are not to be had. */
+/**
+ * Hard-links `file` as `name`, so that the database is never missing. Falls back to a copy if links are not supported.
+ */
 function keepUnder(file: string, name: string): void {
   try {
     linkSync(file, name);

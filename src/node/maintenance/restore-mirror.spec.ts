@@ -20,7 +20,7 @@ const queries = (): LogQueries => net.node('acme').app.get(LogQueries);
 const restore = (name: string, options = ['--members', list], env = ENV): ReturnType<typeof run> =>
   run(['restore', at('mirror'), '--data-dir', at(name), ...options], { env });
 
-/** Mines so many entries into one block, and copies the log. */
+/** Mines a block with this many entries, and copies the log to the mirror folder. */
 async function mirror(entries: number): Promise<void> {
   for (let n = 0; n < entries; n++) id = await net.post('acme', `entry ${n}`);
   await net.mine('acme', 1);
@@ -48,7 +48,7 @@ beforeEach(async () => {
 });
 afterEach(() => net.close());
 
-it('members that lost all databases go on from a mirror, and proofs keep its time', async () => {
+it('members that lost all databases continue from a mirror, and proofs keep their original time', async () => {
   await mirror(260);
   const proven = (): unknown =>
     verifyTlogProof(queries().proof(net.node('acme').chain.findTransaction(id)!), readFileSync(list, 'utf8'));
@@ -84,19 +84,19 @@ function signOtherLog(): void {
 }
 
 it.each<[string, () => void, RegExp]>([
-  ['a changed entry', edit(TILE, (text) => text.replace('entry 1', 'entry 9')), /no sound mirror.*merkle/is],
-  ['a tile that is cut off', edit(TILE, (text) => text.slice(0, -1)), /no sound mirror/],
+  ['a changed entry', edit(TILE, (text) => text.replace('entry 1', 'entry 9')), /not a valid mirror.*merkle/is],
+  ['a truncated tile', edit(TILE, (text) => text.slice(0, -1)), /not a valid mirror/],
   ['a missing tile', () => rmSync(at(TILE)), /000\.p.5 is not there/],
   ['too few signatures', edit('mirror/checkpoint', (text) => text.replace(/.+\n$/, '')), /too few members/],
   ['a changed checkpoint', edit('mirror/checkpoint', (text) => text.replace('\n5\n', '\n1\n')), /has not signed/],
   ['valid blocks that the members did not sign', signOtherLog, /not the 5 leaves that the members signed/],
-])('a mirror with %s is refused, and leaves no database', async (_, damage, reason) => {
+])('a mirror with %s is rejected and leaves no database', async (_, damage, reason) => {
   damage();
   expect(await restore('new')).toMatchObject({ code: 1, err: expect.stringMatching(reason) });
   expect(readdirSync(at('new')).filter((name) => name.startsWith('node.db'))).toEqual([]);
 });
 
-it('says what is wrong without a list, with another network, and without a checkpoint', async () => {
+it('explains the error for a missing member list, a wrong network and a missing checkpoint', async () => {
   expect((await restore('new', [])).err).toContain('add --members members.txt');
   expect((await restore('new', undefined, { ...ENV, MINICHAIN_NETWORK_NAME: 'x' })).err).toContain(
     'of network members',

@@ -15,18 +15,19 @@ import { BackupError } from '../storage/backup-file.js';
 import { openSpareDatabase } from '../storage/database.js';
 
 interface MirrorOptions {
-  /** A copy of /log/. */
+  /** Folder that contains a copy of /log/. */
   readonly folder: string;
   readonly params: ConsensusParams;
   /** The content of members.txt or of an export. */
   readonly members: Uint8Array | undefined;
-  /** Told of the part that is done, from 0 to 1. */
+  /** Called with the completed fraction, from 0 to 1. */
   readonly onProgress: (part: number) => void;
 }
 
 /**
- * Makes a database of a mirror of the log, which need not be trusted: each block has to keep the rules, and together they have to
- * give the checkpoint that the members signed. @throws BackupError, faults of storage.
+ * Builds a database from a mirror of the log. The mirror need not be trusted: every block must be valid, and together
+ * the blocks must produce the checkpoint that the members signed.
+ * @throws BackupError or a storage error.
  */
 export async function buildFromMirror(
   file: string,
@@ -55,7 +56,7 @@ export async function buildFromMirror(
     chain.finishIndex();
   } catch (error) {
     if (!(error instanceof ProofError || error instanceof RuleError)) throw error;
-    throw new BackupError(`${folder} is no sound mirror of this network's log: ${error.message}`, { cause: error });
+    throw new BackupError(`${folder} is not a valid mirror of this network's log: ${error.message}`, { cause: error });
   } finally {
     database.close();
   }

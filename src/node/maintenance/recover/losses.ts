@@ -5,7 +5,7 @@ import type { RecoveryStart } from '../../../consensus/membership/recovery-plan.
 import { isEntry } from '../../../consensus/transaction.js';
 import type { ChainService } from '../../chain/chain.service.js';
 
-/** What a recovery does to the final blocks of one node. */
+/** The effect of a recovery on one node's final blocks. */
 export type Losses =
   | { readonly kind: 'none' }
   /** The node lacks its own final block, so it cannot count what is lost. */
@@ -33,7 +33,8 @@ export function lossesOf(chain: ChainService, finalHash: Hash, start: RecoverySt
   const range = { from: fork.height + 1, to: final.height, entries: countEntries(chain, fork, final) };
   if (fork.hash !== stored.hash) return { kind: 'dropped', ...range };
   if (stored.hash !== hash) {
-    // The node lacks the next block of the locator. If that is not the child, the fork may be in between.
+    // The node lacks the next higher block of the locator. Unless that block is the child of `fork`, the real fork
+    // point may be between the two.
     return { kind: locatorHeights(height).includes(fork.height + 1) ? 'dropped' : 'at-most', ...range };
   }
   const barred = start.kind === 'before' ? chain.node(start.droppedChild) : undefined;

@@ -1,4 +1,4 @@
-// The file that carries the plan of a recovery between companies (docs/member-formats.md).
+// The file format in which companies exchange a recovery plan (docs/member-formats.md).
 import { z } from 'zod';
 import { RecoveryError, type RecoveryPlan } from '../../../consensus/membership/recovery-plan.js';
 import { isMemberName, readHistory, readVersion, versionText } from '../../../consensus/membership/version.js';
@@ -59,7 +59,10 @@ export function writePlan(plan: RecoveryPlan): string {
   return `${JSON.stringify(content, undefined, 2)}\n`;
 }
 
-/** Checks the form, but not the signatures. @throws RecoveryError */
+/**
+ * Parses a plan. Validates its structure, but not its signatures.
+ * @throws RecoveryError
+ */
 export function readPlan(text: string): RecoveryPlan {
   const parsed = schema.safeParse(parseJson(text));
   if (!parsed.success) throw malformed(`check its field "${parsed.error.issues[0]?.path.join('.') || 'format'}"`);

@@ -1,4 +1,5 @@
-// The steps of `minichain member recover`. Each works on a stopped node, and only `installRecovery` changes it.
+// The steps of `minichain member recover`. Each step works on a stopped node, and only `installRecovery` modifies the
+// node.
 import { list } from '../../../common/words.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import { RecoveryError, checkSignatures, missingSigners } from '../../../consensus/membership/recovery-plan.js';
@@ -18,17 +19,20 @@ import { lossesOf, type Losses } from './losses.js';
 import { ownKeyOf, withStoppedNode, type StoppedNode } from './stopped-node.js';
 
 export interface RecoveryRequest {
-  /** A height of the active chain, or the hash of any stored block. Without `at` and `before`: the final block. */
+  /**
+   * A height in the active chain, or the hash of any stored block. If neither `at` nor `before` is set, the recovery
+   * starts at the final block.
+   */
   readonly at?: string | undefined;
   readonly before?: string | undefined;
   readonly without?: readonly string[] | undefined;
   readonly add?: readonly ListedMember[] | undefined;
 }
 
-/** A plan as one node would sign it, and what it means for that node. */
+/** A plan as one node would sign it, and its consequences for that node. */
 export interface Review extends Amended {
   readonly losses: Losses;
-  /** What the node has to take on trust from the plan's author. */
+  /** Versions and keys that this node does not know and has to accept on the word of the plan's author. */
   readonly unknownVersions: readonly Version[];
   readonly unknownKeys: readonly ListedMember[];
   /** The name of this node's key in the new list. */
@@ -37,7 +41,11 @@ export interface Review extends Amended {
 
 export type Installation = { readonly kind: 'installed'; readonly losses: Losses } | { readonly kind: 'unchanged' };
 
-/** @param time in seconds since the epoch. @returns an unsigned plan. @throws RecoveryError, DataDirInUseError */
+/**
+ * Creates an unsigned plan.
+ * @param time seconds since the epoch.
+ * @throws RecoveryError, DataDirInUseError
+ */
 export function planRecovery(
   config: NodeConfig,
   request: RecoveryRequest,
@@ -50,7 +58,7 @@ export function planRecovery(
     const unknown = without.find((name) => !names.includes(name));
     if (unknown !== undefined) throw new RecoveryError(`${unknown} is not a member: the list has ${list(names)}`);
     const plan: RecoveryPlan = {
-      // The times of recoveries give their order, even if a clock was wrong.
+      // Recoveries are ordered by time, so the time must increase even if a clock was wrong.
       time: Math.max(time, lastRecoveryTime(node.history) + 1),
       start: startOf(node, request),
       without: [...new Set(without)],
@@ -77,7 +85,7 @@ export function reviewRecovery(config: NodeConfig, plan: RecoveryPlan): Review {
 }
 
 /**
- * Amends the plan if this node knows more, and signs it if the node's key is in the new list.
+ * Amends the plan with anything that only this node knows, and signs it if the node's key is in the new list.
  * @throws RecoveryError, DataDirInUseError
  */
 export function signRecovery(config: NodeConfig, original: RecoveryPlan): RecoveryPlan {
@@ -91,7 +99,10 @@ export function signRecovery(config: NodeConfig, original: RecoveryPlan): Recove
   });
 }
 
-/** Running it again completes an interrupted installation. @throws RecoveryError, DataDirInUseError */
+/**
+ * Installs a fully signed plan. Calling it again completes an interrupted installation.
+ * @throws RecoveryError, DataDirInUseError
+ */
 export function installRecovery(config: NodeConfig, plan: RecoveryPlan): Installation {
   checkSignatures(plan);
   const missing = missingSigners(plan).map(({ name }) => name);
@@ -126,7 +137,7 @@ function review(config: NodeConfig, node: StoppedNode, original: RecoveryPlan): 
   };
 }
 
-/** @throws RecoveryError if the node has learnt something since the plan was signed. */
+/** @throws RecoveryError if the node's member list or final block has changed since the plan was signed. */
 function checkIsCurrent(config: NodeConfig, node: StoppedNode, plan: RecoveryPlan): void {
   checkApplies(plan, node);
   const missing = versionsMissingFrom(plan, node.history).at(-1);
@@ -145,7 +156,9 @@ function isInstalled({ history }: StoppedNode, version: Version): boolean {
   return history[version.number]?.id === version.id;
 }
 
-/** The node of an added key may never have run. */
+/**
+ * Reports whether the plan adds this node's key. In that case the node may never have run, and may have no database.
+ */
 function isAdded(config: NodeConfig, { add }: RecoveryPlan): boolean {
   return hasKey(add, ownKeyOf(config) ?? '');
 }

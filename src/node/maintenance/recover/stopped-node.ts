@@ -50,7 +50,7 @@ export class StoppedNode implements NodeKnowledge {
     this.history = this.#histories.load()?.history ?? [versionZero(network, pinned?.members ?? votersIn(this.file))];
     const version = inForce(this.history);
     const record = this.#record?.genesis === version.id ? this.#record : undefined;
-    // Either the record or the database may be an old copy.
+    // Either the vote record or the database may be an old copy, so use whichever has the later final block.
     const [commit] = openPastVotes(database, version.id, network).lastFinal();
     const isDatabaseAhead = commit !== undefined && commit.round > (record?.final.round ?? 0);
     this.final = isDatabaseAhead ? commit.hash : (record?.final.hash ?? version.block);
@@ -62,13 +62,16 @@ export class StoppedNode implements NodeKnowledge {
     return new UnfinishedInstall(this.database).versionId;
   }
 
-  /** Puts the last version of the history in force. The node refuses to start until this has run to its end. */
+  /**
+   * Activates the last version in `history`. If this method is interrupted, the node refuses to start until it is run
+   * again.
+   */
   install(history: History): void {
     const { id, block, members } = inForce(history);
     const marker = new UnfinishedInstall(this.database);
     marker.begin(id);
     this.#histories.save({ history, commits: this.#histories.load()?.commits ?? {} });
-    // A record of this version may contain votes, if only the versions were lost.
+    // Keep an existing record of this version: if only the version history was lost, the record may contain votes.
     if (this.#record?.genesis !== id) {
       const counter = openSaveCounter(this.database);
       const saves = Math.max(counter.load(), this.#record?.saves ?? 0) + 1;
@@ -90,15 +93,16 @@ export class StoppedNode implements NodeKnowledge {
   }
 }
 
-/** Undefined on a node that only follows. */
+/** Returns this node's public member key, or undefined if the node is not a member. */
 export function ownKeyOf({ members: { key } }: NodeConfig): MemberKey | undefined {
   return key && Buffer.from(key.publicKey).toString('hex');
 }
 
 /**
- * Locks the data directory while `work` runs.
- * @param mayBeNew whether a missing database is created. Otherwise it is taken as the sign of a wrong directory.
- * @throws DataDirInUseError while the node runs, RecoveryError, ConfigError
+ * Runs `work` with the data directory locked.
+ * @param mayBeNew whether to create a missing database. If false, a missing database is assumed to mean a wrong
+ * directory.
+ * @throws DataDirInUseError if the node is running; RecoveryError; ConfigError
  */
 export function withStoppedNode<T>(config: NodeConfig, mayBeNew: boolean, work: (node: StoppedNode) => T): T {
   const { list } = config.members;
