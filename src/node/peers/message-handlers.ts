@@ -14,7 +14,7 @@ import type { VoteGossip } from './relay/votes.js';
 import type { HandlerTable } from './link/session.js';
 import { LIMITS, decodeHash, decodeHashes, encodeTip } from './link/wire.js';
 
-/** What an id costs, with its place in a message. */
+/** Budget cost of one id, including its overhead in a message. */
 const ID_BYTES = 64;
 
 export interface MessageHandlersInit {
@@ -26,7 +26,7 @@ export interface MessageHandlersInit {
   readonly votes: VoteGossip | undefined;
 }
 
-/** What only ever answers a request, or belongs to the handshake. */
+/** Messages that are only sent as responses or during the handshake. */
 type Unhandled =
   | 'hello'
   | 'proof'
@@ -37,15 +37,18 @@ type Unhandled =
   | 'transactions'
   | 'mempool'
   | 'verdict';
-/** These are handled by Connections. */
+/** Messages that Connections handles. */
 type OfConnections = 'ping' | 'goodbye';
-/** The compiler asks for a handler of each other message: a peer that sends one without a handler is blamed. */
+/**
+ * Makes the compiler require a handler for every other message, because a peer is penalised for sending a message that
+ * has none.
+ */
 type Handlers = Required<Omit<HandlerTable, Unhandled | 'unsupported' | 'blockEntries' | OfConnections>>;
 
-/** Every message that a peer may send once both have proved their keys, and who handles it. */
+/** Returns the handlers for all messages that a peer may send after the handshake. */
 export function messageHandlers(peer: Peer, init: MessageHandlersInit): Handlers {
   const { chain, discovery, receiver, entries, compactBlocks, votes } = init;
-  // Without an answer in time the peer asks again, or somebody else.
+  // Sends no response if the budget delays it too long. The peer then retries or asks another node.
   const none = (): undefined => {};
   return {
     getPeers: () => ({ $case: 'peers', value: discovery.serve() }),
@@ -53,7 +56,7 @@ export function messageHandlers(peer: Peer, init: MessageHandlersInit): Handlers
     getChainLength: () => ({ $case: 'chainLength', value: { tip: encodeTip(chain.tip) } }),
     getHeaders: (message) => peer.budget.answer(() => headersFor(chain, message), none),
     getBlocks: (message) => {
-      // To have nothing is no fault, but to be silent is one.
+      // Respond even when late: the peer penalises a missing response, but not an empty one.
       const late = (): Body => ({ $case: 'blocks', value: { blocks: [] } });
       return peer.budget.answer(() => blocksFor(chain, message), late);
     },
@@ -68,7 +71,7 @@ export function messageHandlers(peer: Peer, init: MessageHandlersInit): Handlers
     },
     votes: (message) => {
       if (votes !== undefined && peer.supports('finality')) return votes.receive(peer, message);
-      throw new WireError('unexpected-message', 'Votes between nodes that do not both name the feature');
+      throw new WireError('unexpected-message', 'Votes between nodes that do not both support the feature');
     },
     newTransactions: (message) => entries.receiveTransactions(peer, message),
     getTransactions: (message) => peer.budget.answer(() => entriesFor(peer, entries, message), none),
@@ -88,7 +91,7 @@ function headersFor(chain: ChainService, { locator, stopHash }: BodyOf<'getHeade
     return { answer: { $case: 'headers', value: { headers } }, bytes: sizeOf(headers) };
   } catch (error) {
     if (!(error instanceof BlockDamagedError)) throw error;
-    // Headers up to the damaged one would look as if this node's claim of its work were a lie.
+    // Sending only the headers before the corrupt one would make this node's claimed chain work look false.
     return { answer: { $case: 'unsupported', value: {} }, bytes: LIMITS.headers * HEADER_BYTES };
   }
 }

@@ -4,27 +4,33 @@ import { hashSchema } from '../chain/views/chain-schemas.js';
 const peerSchema = z
   .object({
     id: z.string().nullable().meta({
-      description: 'Node id, a label that two nodes may share; null until this node has had a session with it.',
+      description: 'Node id, a label that two nodes may share; null until this node has had a session with the peer.',
     }),
     key: z.string().nullable().meta({
-      description: 'Ed25519 public key that the node proved, 64 hex digits: its identity. Null as for the id.',
+      description:
+        "The peer's identity: its verified Ed25519 public key, as 64 hex digits. Null until this node has had a session with the peer.",
     }),
-    address: z.string().meta({ description: 'Empty for a refused node that this one has not seen.' }),
+    address: z.string().meta({ description: 'Empty for a refused node that this node has never seen.' }),
     connected: z.boolean(),
-    refused: z.boolean().meta({ description: 'Whether this node refuses links with it: POST /peers/:id/disconnect.' }),
+    refused: z
+      .boolean()
+      .meta({ description: 'Whether this node refuses links with the peer (see POST /peers/:id/disconnect).' }),
     lastSeen: z.iso.datetime().nullable(),
-    direction: z.enum(['inbound', 'outbound']).nullable().meta({ description: 'Who dialled; null without a session.' }),
+    direction: z
+      .enum(['inbound', 'outbound'])
+      .nullable()
+      .meta({ description: 'Which side dialled; null without a session.' }),
     latencyMs: z.number().nullable(),
-    height: z.int().nullable().meta({ description: 'Height of its tip, as it says; null without a session.' }),
-    tip: hashSchema.nullable().meta({ description: 'Hash of its tip, as it says.' }),
+    height: z.int().nullable().meta({ description: 'Height of the tip that the peer claims; null without a session.' }),
+    tip: hashSchema.nullable().meta({ description: 'Hash of the tip that the peer claims.' }),
     chainWork: z
       .string()
       .nullable()
-      .meta({ description: 'Expected number of hashes behind its chain, as it says, as 64 hex digits.' }),
+      .meta({ description: 'Chain work that the peer claims (expected number of hashes), as 64 hex digits.' }),
     score: z.number().meta({ description: 'Misbehaviour score; at 100 the peer is banned.' }),
     problem: z.string().nullable().meta({
       description:
-        'Why the last dial led to no session, or that a connected node follows another branch than the members. For people.',
+        'Human-readable problem: why the last dial failed, or that the connected peer follows a different branch from the members.',
     }),
   })
   .meta({ id: 'Peer' });
@@ -42,7 +48,7 @@ export const linkSchema = z
   .object({
     id: z.string(),
     connected: z.boolean().meta({ description: 'Whether there is a session now.' }),
-    refused: z.boolean().meta({ description: 'Whether this node refuses links with it.' }),
+    refused: z.boolean().meta({ description: 'Whether this node refuses links with the peer.' }),
   })
   .meta({ id: 'PeerLink' });
 
@@ -56,7 +62,7 @@ const banSchema = z
 
 /** GET /peers/bans */
 export const bansSchema = z
-  .object({ bans: z.array(banSchema).meta({ description: 'Bans in force, oldest first.' }) })
+  .object({ bans: z.array(banSchema).meta({ description: 'Active bans, oldest first.' }) })
   .meta({ id: 'Bans' });
 
 /** DELETE /peers/bans/:subject */

@@ -12,7 +12,7 @@ afterEach(async () => {
 });
 
 describe('GET /peers', () => {
-  it('lists known nodes, those without a session too', async () => {
+  it('lists known nodes, including those without a session', async () => {
     rest = await startRestApp({ MINICHAIN_NETWORK_BOOTSTRAP_NODES: '127.0.0.1:9' });
     const { status, json } = await waitFor('the dial has failed', async () => {
       const answer = await rest.get('/peers');
@@ -45,7 +45,7 @@ describe('GET /peers', () => {
 describe('/peers/:id', () => {
   const post = (path: string, headers = {}): Promise<Answer> => rest.fetch(path, { method: 'POST', headers });
 
-  it.each(['disconnect', 'connect'])('%s of a node that nobody knows is 404', async (verb) => {
+  it.each(['disconnect', 'connect'])('responds with 404 to %s for an unknown node', async (verb) => {
     rest = await startRestApp();
     const { status, headers, json } = await post(`/peers/node-9/${verb}`);
     expect(status).toBe(404);
@@ -71,7 +71,7 @@ describe('/peers/:id', () => {
     ]);
   });
 
-  it('needs the write token where one is set', async () => {
+  it('requires the write token if one is set', async () => {
     rest = await startRestApp({ MINICHAIN_HTTP_WRITE_TOKEN: 'secret-token-of-the-test' });
     for (const verb of ['connect', 'disconnect']) {
       expect((await post(`/peers/node-9/${verb}`)).status).toBe(401);
@@ -85,11 +85,11 @@ describe('/peers/bans', () => {
   it('lists bans, and lifts them by host, node id or subject', async () => {
     rest = await startRestApp();
     expect((await rest.get('/peers/bans')).json).toEqual({ bans: [] });
-    // What is not a Hello from a stranger far away.
+    // An unknown remote peer sends garbage instead of a Hello.
     const stranger = new FakeChannel('203.0.113.7');
     rest.node.peers.acceptInbound(stranger);
     stranger.deliverBytes(Uint8Array.of(1, 2, 3));
-    // The end of a ban is a moment of the monotonic clock, so what the wall clock says of it may differ by a millisecond.
+    // Bans expire on the monotonic clock, so `until` may vary by a millisecond between requests.
     const ban = { subject: 'host:203.0.113.7', until: expect.stringMatching(/Z$/), code: 'malformed-message' };
     expect((await rest.get('/peers/bans')).json).toEqual({ bans: [ban] });
     const unknown = await rest.fetch('/peers/bans/203.0.113.8', { method: 'DELETE' });
@@ -104,7 +104,7 @@ describe('/sync', () => {
   it.each([
     ['GET', 200],
     ['POST', 202],
-  ])('%s starts a sync and says how far it is', async (method, expectedStatus) => {
+  ])('%s starts a sync and reports its progress', async (method, expectedStatus) => {
     rest = await startRestApp();
     const startSync = vi.spyOn(rest.node.peers, 'startSync');
     const { status, json } = await rest.fetch('/sync', { method });

@@ -34,7 +34,7 @@ export class PeersController {
 
   @Get('peers')
   @Reads()
-  @ApiOperation({ summary: 'Nodes that this one is connected to or knows of' })
+  @ApiOperation({ summary: 'Connected and known nodes' })
   @ApiOkResponse({ description: 'The peers', standardSchema: peersSchema })
   getPeers(): Peers {
     return { connected: this.peers.summary().connected, peers: this.peers.list() };
@@ -46,7 +46,7 @@ export class PeersController {
   @ApiOperation({
     summary: 'End the session with a node, and refuse links with it',
     description:
-      'Neither dials the node nor accepts it, until POST /peers/:id/connect or the end of the process. 404 if unknown.',
+      'This node neither dials nor accepts the node until POST /peers/:id/connect or a restart. 404 if the node is unknown.',
   })
   @ApiOkResponse({ description: 'The link', standardSchema: linkSchema })
   disconnect(@Param('id', { schema: nodeIdSchema }) id: string): PeerLink {
@@ -59,14 +59,15 @@ export class PeersController {
   @Writes()
   @HttpCode(202)
   @ApiOperation({
-    summary: 'Allow links with a node again, and dial it at once',
-    description: 'A node that cannot be dialled has to dial this one. A ban stays in force. 404 if unknown.',
+    summary: 'Allow links with a node again, and dial it immediately',
+    description:
+      'A node that cannot be dialled has to dial this one. A ban stays in force. 404 if the node is unknown.',
   })
-  @ApiAcceptedResponse({ description: 'The link, before the dial has ended', standardSchema: linkSchema })
+  @ApiAcceptedResponse({ description: 'State of the link before the dial completes', standardSchema: linkSchema })
   connect(@Param('id', { schema: nodeIdSchema }) id: string): PeerLink {
     const { connected } = this.#linkOf(id);
     this.peers.allow(id);
-    // The lab may still refuse it. A node that was known only by its refusal is not known any more.
+    // The lab may still refuse the node. A node that was known only because it was refused is now unknown.
     return { id, connected, refused: this.peers.linkOf(id)?.refused ?? false };
   }
 
@@ -81,7 +82,7 @@ export class PeersController {
   @Delete('peers/bans/:subject')
   @Writes()
   @ApiOperation({
-    summary: 'Lift a ban, and forget the misbehaviour score',
+    summary: 'Lift a ban, and reset the misbehaviour score',
     description: '404 if there is no such ban.',
   })
   @ApiOkResponse({ description: 'The bans that were lifted', standardSchema: liftedBansSchema })
@@ -96,8 +97,8 @@ export class PeersController {
   }
 
   /**
-   * A read, although it makes the node ask its peers: it asks them only what each heartbeat makes it ask anyway, and
-   * nothing in the request decides what the node then stores.
+   * Counts as a read although it queries the peers: it sends only the requests that every heartbeat triggers anyway,
+   * and nothing in the HTTP request affects what the node stores.
    */
   @Get('sync')
   @Reads()
@@ -107,7 +108,7 @@ export class PeersController {
     return this.#sync();
   }
 
-  /** Does what GET does, but counts as a write: with a write token set, this node answers no POST without it. */
+  /** Same as GET, but counts as a write, because every POST requires the write token if one is set. */
   @Post('sync')
   @HttpCode(202)
   @Writes()
@@ -121,7 +122,7 @@ export class PeersController {
   #linkOf(id: string): PeerLink {
     const link = this.peers.linkOf(id);
     if (link !== undefined) return { id, ...link };
-    const detail = `this node knows no node ${JSON.stringify(id)}; GET /peers lists those that it knows`;
+    const detail = `node ${JSON.stringify(id)} is unknown; GET /peers lists the known nodes`;
     throw new HttpProblem(404, 'unknown-peer', detail);
   }
 

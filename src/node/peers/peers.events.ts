@@ -3,21 +3,24 @@ import type { SyncState } from './sync/sync.js';
 import type { PeerTip } from './link/wire.js';
 
 export interface PeersEventMap {
-  /** A session is open: both nodes have proved their keys. */
+  /** A session has opened: both nodes have proved their keys. */
   readonly connected: {
     readonly nodeId: string;
     readonly direction: Direction;
     readonly address: string;
     readonly tip: PeerTip;
   };
-  /** The session is over; `reason` is for people, in the peer's own words if it said why. */
+  /** A session has ended. `reason` is human-readable, and is the peer's own text if the peer sent one. */
   readonly disconnected: { readonly nodeId: string; readonly reason: string };
-  /** A message of a connected peer shows another tip than before. */
+  /** A connected peer has reported a different tip. */
   readonly tip: { readonly nodeId: string; readonly tip: PeerTip };
   /** The state of the sync changed. */
   readonly sync: SyncState;
   /** See PeersService.isCatchingUp. */
   readonly catchingUp: boolean;
-  /** Whether this node has a majority (see Majority), and its chain, changed; at first it has none. */
+  /**
+   * Whether this node is connected to a majority (see Majority) and has caught up with its chain. Emitted on change;
+   * initially false.
+   */
   readonly majority: boolean;
 }

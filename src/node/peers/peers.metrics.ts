@@ -12,10 +12,10 @@ const MESSAGE_TYPES = [...Object.keys(MESSAGES), 'unknown'];
 
 const UNKNOWN_ROLES: readonly UnknownRole[] = ['notification', 'request', 'answer'];
 
-/** The shortest is a neighbour on the same machine, the longest a large block over a slow line around the world. */
+/** The buckets range from a peer on the same machine to a large block over a slow intercontinental link. */
 const PROPAGATION_BUCKETS_SECONDS = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
-/** What the gauges read of one peer. */
+/** The fields of a peer that the gauges read. */
 interface PeerGauges {
   readonly nodeId: string;
   readonly direction: string;
@@ -24,13 +24,13 @@ interface PeerGauges {
   readonly known: { readonly size: number };
 }
 
-/** What the gauges read at each scrape. */
+/** The state that the gauges read at each scrape. */
 export interface PeersMetricsSource {
   peers(): Iterable<PeerGauges>;
   knownAddresses(): number;
   bannedSubjects(): number;
   syncStatus(): SyncStatus;
-  /** Since the start. */
+  /** Number of failed syncs since the node started. */
   failedSyncs(): number;
 }
 
@@ -75,7 +75,7 @@ export class PeersMetrics implements TrafficMeter {
     });
     this.#dropped = new Counter({
       name: 'minichain_peer_messages_dropped_total',
-      help: 'Messages of peers ignored because they exceeded the rate limits, by type.',
+      help: 'Messages from peers ignored because they exceeded the rate limits, by type.',
       labelNames: ['type'],
       registers,
     });
@@ -86,17 +86,17 @@ export class PeersMetrics implements TrafficMeter {
     });
     this.#propagation = new Histogram({
       name: 'minichain_block_propagation_seconds',
-      help: 'Time from sending a new block to a peer until the peer confirmed it, by our own clock alone.',
+      help: 'Time from sending a new block to a peer until the peer confirmed it, measured on the local clock.',
       buckets: PROPAGATION_BUCKETS_SECONDS,
       registers,
     });
     this.#rebuilds = new Counter({
       name: 'minichain_compact_blocks_total',
-      help: 'Compact blocks received, by what rebuilding them took: mempool alone, missing or all entries asked for, failed.',
+      help: 'Compact blocks received, by how they were rebuilt: from the mempool, by requesting the missing entries or all entries, or failed.',
       labelNames: ['from'],
       registers,
     });
-    // rate() and increase() do not see the first event of a series that begins with it.
+    // Start every series at zero. Otherwise rate() and increase() miss its first event.
     for (const type of MESSAGE_TYPES) {
       for (const direction of ['sent', 'received'] as const) this.#count(type, direction, 0, 0);
       this.#dropped.inc({ type }, 0);
@@ -131,12 +131,12 @@ export class PeersMetrics implements TrafficMeter {
     this.#evictions.inc();
   }
 
-  /** A peer has accepted a block that we announced, or had it already. */
+  /** Records how long a peer took to confirm an announced block as accepted or already known. */
   delivered(tookMs: number): void {
     this.#propagation.observe(tookMs / 1000);
   }
 
-  /** A block that came without its entries was rebuilt, or could not be. */
+  /** Records the outcome of rebuilding a compact block. */
   rebuilt(from: Rebuild): void {
     this.#rebuilds.inc({ from });
   }
@@ -172,7 +172,7 @@ export class PeersMetrics implements TrafficMeter {
       mirrorGauge(this.registry, name, help, read);
     const total = (read: (peer: PeerGauges) => number): number =>
       [...source.peers()].reduce((sum, peer) => sum + read(peer), 0);
-    mirror('minichain_peer_requests_pending', 'Requests to peers that wait for an answer.', () =>
+    mirror('minichain_peer_requests_pending', 'Requests to peers that await a response.', () =>
       total(({ session }) => session.pendingRequests),
     );
     mirror('minichain_peer_outgoing_bytes', 'Bytes queued until peers read them.', () =>
@@ -189,22 +189,22 @@ export class PeersMetrics implements TrafficMeter {
     mirrorCounter(
       this.registry,
       'minichain_syncs_failed_total',
-      'Syncs that brought no block of the better chain that a peer showed.',
+      'Syncs that delivered no block of the better chain that a peer advertised.',
       () => source.failedSyncs(),
     );
     mirror(
       'minichain_sync_progress_ratio',
-      'Completed share of the present sync, 0 to 1.',
+      'Completed fraction of the current sync, 0 to 1.',
       () => source.syncStatus().progress,
     );
     mirror(
       'minichain_sync_target_height',
-      'Target height of the present sync.',
+      'Target height of the current sync.',
       () => source.syncStatus().targetHeight,
     );
     mirror(
       'minichain_sync_blocks_per_second',
-      'Blocks connected per second in the present or last sync.',
+      'Blocks connected per second in the current or last sync.',
       () => source.syncStatus().blocksPerSecond,
     );
   }

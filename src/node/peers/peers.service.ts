@@ -38,8 +38,8 @@ export interface LinkState {
 const LOOK_AGAIN_MS = 1_000;
 
 /**
- * The node's place in the network: runs sessions, gossip, sync and discovery from the start of the application to its end,
- * and is what other modules know of them.
+ * The peer-to-peer layer's interface to other modules. Runs sessions, gossip, sync and discovery for the lifetime of
+ * the application.
  */
 @Injectable()
 export class PeersService implements OnApplicationBootstrap, BeforeApplicationShutdown {
@@ -94,7 +94,7 @@ export class PeersService implements OnApplicationBootstrap, BeforeApplicationSh
     connections.start();
     wakeWatch.start();
     aloneReport.start();
-    // A new peer may show at once that others have gone on without this node.
+    // A new peer or tip may reveal that this node has fallen behind, so check immediately.
     this.#events.on('tip', () => this.#noteMajority());
     this.#events.on('connected', () => this.#noteMajority());
     this.#timer = every(this.clock, LOOK_AGAIN_MS, () => {
@@ -104,7 +104,7 @@ export class PeersService implements OnApplicationBootstrap, BeforeApplicationSh
     });
   }
 
-  /** Before the servers close: gRPC's waits for open streams, so the sessions must end first. */
+  /** Ends the sessions before the servers close, because the gRPC server waits for open streams. */
   beforeApplicationShutdown(): void {
     const { aloneReport, connections, entries, announcer, repair, store, sync, votes, wakeWatch } = this.#parts;
     votes?.stop();
@@ -123,12 +123,12 @@ export class PeersService implements OnApplicationBootstrap, BeforeApplicationSh
     return this.#events;
   }
 
-  /** This node's identity for others. */
+  /** The public key that identifies this node to its peers. */
   get key(): KeyId {
     return this.#parts.key.id;
   }
 
-  /** Sends a block that this node found on its tip to its peers, before it is stored here. */
+  /** Sends a block that this node mined on its tip to the peers, before the block is stored locally. */
   announce(block: VerifiedBlock): void {
     this.#parts.announcer.announceFound(block);
   }
@@ -145,7 +145,7 @@ export class PeersService implements OnApplicationBootstrap, BeforeApplicationSh
     return this.#parts.views.summary();
   }
 
-  /** Undefined: this node knows no node with this name (a node id or a key). */
+  /** Returns undefined if no known node has this name (a node id or a key). */
   linkOf(name: string): LinkState | undefined {
     if (!this.#parts.views.has(name)) return undefined;
     const { peers, refusals } = this.#parts.connections;
@@ -153,28 +153,28 @@ export class PeersService implements OnApplicationBootstrap, BeforeApplicationSh
   }
 
   /**
-   * Ends the session with this node, if there is one, and from now on neither dials nor accepts it, until `allow` or the
-   * end of the process. Also for nodes that this one does not know yet.
-   * @param name a node id, which stands for all nodes that have it, or a key.
+   * Ends any session with the named node, and neither dials nor accepts it until `allow` is called or the process
+   * exits. The node need not be known yet.
+   * @param name a key, or a node id, which applies to all nodes that have that id.
    */
   refuse(name: string, by: Refuser = 'operator'): void {
     this.#parts.connections.refuse(name, by);
   }
 
   /**
-   * Ends a refusal, and dials the node's known addresses at once. A ban stays in force, and so does the refusal of
-   * another one: the lab does not lift what the operator wants, nor the operator what the lab does.
+   * Lifts a refusal and dials the node's known addresses immediately. Bans stay in force. Refusals by the lab and by
+   * the operator are independent, so neither can lift the other's.
    */
   allow(name: string, by: Refuser = 'operator'): void {
     this.#parts.connections.allow(name, by);
   }
 
-  /** Dials all known addresses that are to be dialled at once, whatever their back-off. */
+  /** Dials all eligible addresses immediately, ignoring their back-off. */
   redial(): void {
     this.#parts.connections.redial();
   }
 
-  /** What is wrong with our clock. */
+  /** Describes the problem with this node's clock, or undefined if there is none. */
   get clockProblem(): string | undefined {
     return this.#parts.clockWatch.problem;
   }
@@ -183,31 +183,31 @@ export class PeersService implements OnApplicationBootstrap, BeforeApplicationSh
     return this.#parts.sync.status;
   }
 
-  /** Blocks of a better chain are coming in quickly: blocks mined on the present tip meanwhile would be wasted. */
+  /** Whether blocks of a better chain are arriving quickly, so that mining on the current tip would be wasted. */
   get isCatchingUp(): boolean {
     return this.#parts.sync.isCatchingUp;
   }
 
-  /** Bans in force. */
+  /** Returns the active bans. */
   bans(): readonly Ban[] {
     return this.#parts.scoring.bans;
   }
 
-  /** Lifts the bans of a node id, key or host, or of a subject from `bans`. Returns the bans that it lifted. */
+  /** Lifts the bans on a node id, key, host, or a subject from `bans`. Returns the lifted bans. */
   pardon(name: string): readonly Ban[] {
     const lifted = this.#parts.scoring.pardon(name, ...this.#parts.book.keysOf(name));
     for (const { subject, code } of lifted) this.#log.info({ subject, code }, `Ban of ${subject} lifted`);
     return lifted;
   }
 
-  /** Looks at all peers again for a better chain. */
+  /** Checks all peers again for a better chain. */
   startSync(): void {
     this.#parts.sync.restart();
   }
 
   /**
-   * Are there blocks in the chain that were made while our clock was ahead? Only if peers refuse them as too new, too: otherwise
-   * it is our clock that is wrong now.
+   * Handles blocks in the chain whose time is in the future. The chain drops them only if peers also reject them as too
+   * new, which shows that they were mined while our clock was ahead. Otherwise our clock is wrong now.
    */
   #checkFuture(): void {
     const first = this.chain.fromFuture;

@@ -32,18 +32,18 @@ describe('A node under attack', () => {
   };
 
   describe('by a flood of messages', () => {
-    it('drops the flooder, and goes on with the others', async () => {
+    it('drops the flooding peer, and keeps the others', async () => {
       const host = open('a');
       const honest = await greet(net, host, 'honest');
       const flooder = await greet(net, host, 'flooder');
       for (let count = 0; count < 2_100; count++) flooder.session.notify({ $case: 'getPeers', value: {} });
-      await clock.until('it is dropped', () => flooder.closedBecause !== undefined);
+      await clock.until('the peer is dropped', () => flooder.closedBecause !== undefined);
       expect(flooder.closedBecause).toBe('flood of getPeers');
       expect([host.connected(), scoreOf(host, 'honest')]).toEqual([['honest'], 0]);
       expect(honest.closedBecause).toBeUndefined();
     });
 
-    it('blames who announces one block again and again, and does nothing for it', async () => {
+    it('penalises a peer that keeps announcing the same block', async () => {
       const host = open('a');
       const stubborn = await greet(net, host, 'stubborn');
       const { bytes: raw } = mineOn(host.chain.genesis);
@@ -55,12 +55,12 @@ describe('A node under attack', () => {
       expect(stubborn.closedBecause).toMatch(/too-many-messages|flood of newBlock/);
     });
 
-    it('does not look into big blocks without a parent', async () => {
+    it('does not verify the body of a large block with an unknown parent', async () => {
       const host = open('a');
       const peer = await greet(net, host, 'peer');
       const data = Array.from({ length: 5 }, (_, n) => `${n}`.padEnd(16_000, 'x'));
       const unknown = mineChain(host.chain.genesis, 2, () => data).blocks[1]!;
-      // The node would ban for a wrong body.
+      // Corrupt the body. The node would ban the peer if it verified the block.
       const raw = Buffer.concat([unknown.bytes.subarray(0, -1), Buffer.of(0xff)]);
       const value = { block: { raw }, tip: encodeTip(host.chain.genesis) };
       const request = peer.session.request({ $case: 'newBlock', value }, 'verdict', 5_000);
@@ -70,7 +70,7 @@ describe('A node under attack', () => {
       expect([host.connected(), scoreOf(host, 'peer')]).toEqual([['peer'], 0]);
     });
 
-    it('bans who keeps above the limits for long', async () => {
+    it('bans a peer that exceeds the rate limits for a long time', async () => {
       const host = open('a');
       const pushy = await greet(net, host, 'pushy');
       const knock = async (): Promise<void> => {
@@ -85,16 +85,16 @@ describe('A node under attack', () => {
       expect(pushy.closedBecause).toBe('banned: too-many-messages');
     });
 
-    it('drops who sends answers that nobody waits for', async () => {
+    it('drops a peer that floods it with unsolicited responses', async () => {
       const host = open('a');
       const flooder = await greet(net, host, 'flooder');
       for (let count = 0; count < 2_000; count++) {
         flooder.session.notify({ $case: 'mempool', value: { ids: [] } });
       }
-      await clock.until('it is dropped', () => flooder.closedBecause !== undefined);
+      await clock.until('the peer is dropped', () => flooder.closedBecause !== undefined);
     });
 
-    it('does not hold the load of its users against a node that relays it', async () => {
+    it('does not penalise a node for relaying heavy traffic from its users', async () => {
       const [a, b] = [open('a'), open('b', { bootstrap: ['a:9000'] })];
       await clock.until('connected', () => b.connected().length === 1);
       for (let tick = 0; tick < 25; tick++) {
@@ -106,7 +106,7 @@ describe('A node under attack', () => {
       expect([b.connected(), scoreOf(b, 'a'), scoreOf(a, 'b')]).toEqual([['a'], 0, 0]);
     });
 
-    it('believes 60 addresses a minute of a peer, and does not blame it for more', async () => {
+    it('accepts 60 addresses a minute from a peer, and ignores more without a penalty', async () => {
       const host = open('a');
       const liar = await greet(net, host, 'liar');
       for (let round = 0; round < 5; round++) {
@@ -118,7 +118,7 @@ describe('A node under attack', () => {
       expect([host.connected(), scoreOf(host, 'liar')]).toEqual([['liar'], 0]);
     });
 
-    it('is not made to flood an honest peer by somebody who uses that one’s name', async () => {
+    it('cannot be made to flood an honest peer by an impostor that uses its node id', async () => {
       const host = open('a');
       const honest = await greet(net, host, 'x');
       await clock.advance(100);
@@ -135,7 +135,7 @@ describe('A node under attack', () => {
   });
 
   describe('by claims of work', () => {
-    it('bans who claims again and again what its headers do not show, and syncs with the honest meanwhile', async () => {
+    it('bans a peer that keeps claiming work its headers do not show, and syncs with an honest peer meanwhile', async () => {
       const host = open('a');
       const source = open('s');
       acceptBatch(source.chain, mineChain(source.chain.genesis, 20).blocks);
@@ -147,13 +147,13 @@ describe('A node under attack', () => {
       await clock.advance(10_000);
       expect(liar.closedBecause).toBeUndefined();
       await greet(net, host, 'honest', serving(source.chain));
-      await clock.until('it has the chain', () => host.chain.tip.hash === source.chain.tip.hash);
-      await clock.until('the liar is banned', () => liar.closedBecause !== undefined, 5 * MINUTE_MS);
+      await clock.until('the node has the chain', () => host.chain.tip.hash === source.chain.tip.hash);
+      await clock.until('the lying peer is banned', () => liar.closedBecause !== undefined, 5 * MINUTE_MS);
       expect(liar.closedBecause).toBe('banned: unproven-work');
       expect([host.connected(), scoreOf(host, 'honest')]).toEqual([['honest'], 0]);
     });
 
-    it('keeps no block of a branch that is far behind, and takes one of a fork that is not', async () => {
+    it('rejects a block on a branch that is far behind, but accepts one on a recent fork', async () => {
       const host = open('a');
       const { blocks, nodes } = mineChain(host.chain.genesis, 200);
       acceptBatch(host.chain, blocks);
@@ -170,7 +170,7 @@ describe('A node under attack', () => {
   });
 
   describe('for its slots', () => {
-    it('leaves one host few places to say nothing in', async () => {
+    it('limits the silent connections from one host', async () => {
       const host = open('a');
       for (let index = 0; index < 100; index++) new ScriptedPeer(net, 'evil').dial(host.address);
       await clock.advance(50);
@@ -178,7 +178,7 @@ describe('A node under attack', () => {
       expect(honest.closedBecause).toBeUndefined();
     });
 
-    it('keeps a quarter of them for nodes that it dials', async () => {
+    it('reserves a quarter of the slots for outbound peers', async () => {
       const host = open('a', { maxPeers: 8 });
       const crowd: ScriptedPeer[] = [];
       for (let index = 0; index < 6; index++) crowd.push(await greet(net, host, `evil${index}`));
@@ -190,11 +190,11 @@ describe('A node under attack', () => {
       for (const name of ['b', 'c']) open(name);
       const value = { peers: [{ address: 'b:9000' }, { address: 'c:9000' }] };
       crowd[0]!.session.notify({ $case: 'peers', value });
-      await clock.until('it has dialled both', () => host.connected().length === 8);
+      await clock.until('the node has dialled both peers', () => host.connected().length === 8);
       expect(host.connected()).toEqual(expect.arrayContaining(['b', 'c']));
     });
 
-    it('makes room for a newcomer by an inbound peer that brought nothing, never by one that brought a block', async () => {
+    it('evicts an idle inbound peer for a newcomer, never one that delivered a block', async () => {
       const host = open('a', { maxPeers: 4 });
       const useful = await greet(net, host, 'useful');
       const idle = [await greet(net, host, 'idle0'), await greet(net, host, 'idle1')];
@@ -209,10 +209,10 @@ describe('A node under attack', () => {
   });
 
   describe('through its address book', () => {
-    it('finds its anchors first after a restart, though hundreds of silent addresses stand in the book', async () => {
+    it('dials its protected peers first after a restart, despite hundreds of silent addresses in the book', async () => {
       const dataDir = temporaryDirectory();
       const source = open('source');
-      // They are dialled and do not dial.
+      // These peers accept connections but never dial.
       const [b, c] = ['b', 'c'].map((name) => {
         const peer = new ScriptedPeer(net, name, serving(source.chain));
         peer.handlers = { ...peer.handlers, hello: () => peer.sayHello(source.chain.genesis) };
@@ -232,12 +232,12 @@ describe('A node under attack', () => {
       database.close();
       await clock.advance(1_000);
       const again = open('a', { dataDir });
-      await clock.until('both are back', () => again.connected().join() === 'b,c', 1_000);
+      await clock.until('both peers are connected again', () => again.connected().join() === 'b,c', 1_000);
     });
   });
 
   describe('and a restart in the middle of a sync', () => {
-    it('goes on from what it has', async () => {
+    it('resumes from the blocks that it already has', async () => {
       const dataDir = temporaryDirectory();
       const source = open('s');
       acceptBatch(source.chain, mineChain(source.chain.genesis, 1_500).blocks);
@@ -248,7 +248,7 @@ describe('A node under attack', () => {
         ...serving(source.chain),
         ping: () => ({ $case: 'pong', value: { tip: encodeTip(source.chain.tip) } }),
       });
-      await clock.until('some blocks are there', () => greeted.tip.height > 0, MINUTE_MS);
+      await clock.until('some blocks are connected', () => greeted.tip.height > 0, MINUTE_MS);
       const reached = greeted.tip.height;
       expect(reached).toBeLessThan(1_500);
       first.close();
@@ -257,7 +257,7 @@ describe('A node under attack', () => {
       const again = open('a', { dataDir });
       expect(again.chain.tip.height).toBeGreaterThanOrEqual(reached);
       const resumed = await greet(net, again, 'z', serving(source.chain));
-      await clock.until('it has all', () => again.chain.tip.hash === source.chain.tip.hash, MINUTE_MS);
+      await clock.until('the node has all blocks', () => again.chain.tip.hash === source.chain.tip.hash, MINUTE_MS);
       const asked = resumed.received.flatMap((body) => (body.$case === 'getBlocks' ? body.value.hashes : []));
       expect(asked).toHaveLength(1_500 - reached);
       expect(again.peers.syncStatus().state).toBe('idle');

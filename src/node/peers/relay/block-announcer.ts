@@ -15,26 +15,28 @@ import type { Peer } from '../link/peer.js';
 import { intactBlock } from './serve-blocks.js';
 import { encodeTip } from '../link/wire.js';
 
-/** A longer reorganisation is announced by its tip alone; whoever lacks the rest asks for headers. */
+/**
+ * If more blocks than this are connected together, only the tip is announced. Peers that lack the rest request headers.
+ */
 const MAX_ANNOUNCED_BLOCKS = 8;
 const VERDICT_MS = 30_000;
-/** At the lowest difficulties blocks are found faster than a peer takes pings. */
+/** Minimum interval between tip pings. At the lowest difficulties, blocks are mined faster than peers accept pings. */
 const TELL_TIP_EVERY_MS = 200;
-/** Texts of a peer are cut to this in the log. */
+/** Text from a peer is truncated to this length in the log. */
 const MAX_LOGGED_CHARS = 200;
 
-/** What the announcer needs of the rest of the module. */
+/** Callbacks from the announcer into the rest of the module. */
 export interface BlockAnnouncerPorts {
   peers(): Iterable<Peer>;
-  /** The peer took a fresh block of ours. */
+  /** Called when the peer accepts a recently mined block from us. */
   clockAgreed(peer: Peer): void;
-  /** The peer refused a block of ours because it lies in its future. */
+  /** Called when the peer rejects our block because its time is in the peer's future. */
   refusedAsTooNew(peer: Peer): void;
-  /** A peer has a block now that we announced, so long after that. */
+  /** Called with the time that a peer took to confirm an announced block. */
   delivered(tookMs: number): void;
-  /** Tells all peers the present tip. */
+  /** Sends the current tip to all peers. */
   tellTip(): void;
-  /** While many blocks are being fetched nothing is announced: they are old to everybody else. */
+  /** Whether a long sync is running. Its blocks are not announced, because other nodes already have them. */
   isCatchingUp(): boolean;
 }
 
@@ -47,8 +49,8 @@ export interface BlockAnnouncerInit {
 }
 
 /**
- * Tells peers of new blocks. A block of others is committed before it is passed on, one that this node
- * found leaves while it is being stored. Each goes once to each peer that is not known to have it.
+ * Announces new blocks, once to each peer that is not known to have them. A received block is committed before it is
+ * relayed. A block that this node mined is sent while it is being stored.
  */
 export class BlockAnnouncer {
   readonly #chain: ChainService;
@@ -57,10 +59,10 @@ export class BlockAnnouncer {
   readonly #compactBlocks: CompactBlocks;
   readonly #ports: BlockAnnouncerPorts;
   #unsubscribe: (() => void) | undefined;
-  /** The last block that peers got before it was stored here. */
+  /** The last block that was sent to peers before it was stored locally. */
   #sentEarly: Hash | undefined;
   #tellTimer: Timer | undefined;
-  /** When peers may be told the tip again, in monotonic time. */
+  /** Earliest monotonic time at which the tip may be sent again. */
   #tellDueMs = 0;
   readonly #lines: LogLimiter;
 
@@ -82,20 +84,20 @@ export class BlockAnnouncer {
     this.#tellTimer?.cancel();
   }
 
-  /** Announces a block to peers that do not know it, as `announceTip`. */
+  /** Announces an existing block to the peers that are not known to have it. */
   announceAgain(node: BlockNode): void {
     this.#announceBlocks([node]);
   }
 
-  /** Announces the present tip, to peers that are not ahead of it. */
+  /** Announces the current tip to the peers that are not ahead of it. */
   announceTip(): void {
     this.#announceBlocks([this.#chain.tip]);
   }
 
   /**
-   * Sends a block on the present tip that this node found and checked, before it is stored: to wait for the disk here and
-   * then at each peer would make it late, and lose more blocks to forks. Bitcoin Core, too, passes on a new block before it
-   * has connected it (BIP 152). The tip that peers are told stays that of the disk until then.
+   * Sends a verified block that this node mined on the current tip, before the block is stored. Waiting for the disk
+   * here and again at each peer would delay the block and lose more blocks to forks. Bitcoin Core also relays a new
+   * block before connecting it (BIP 152). Peers are still given the stored tip until the block is stored.
    */
   announceFound(block: VerifiedBlock): void {
     if (this.#ports.isCatchingUp()) return;
@@ -118,26 +120,26 @@ export class BlockAnnouncer {
     });
   }
 
-  /** @param arrived the blocks that are in memory still; the others are read from disk. */
+  /** @param arrived the blocks that are still in memory. The others are read from disk. */
   #announceBlocks(connected: readonly BlockNode[], arrived: TipChange['arrived'] = new Map()): void {
     for (const node of connected.length > MAX_ANNOUNCED_BLOCKS ? connected.slice(-1) : connected) {
       this.#send(node, arrived.get(node));
     }
   }
 
-  /** @param block if it is in memory; without it, its bytes are read from disk and sent whole. */
+  /** @param block the block, if it is in memory. Otherwise its bytes are read from disk and sent in full. */
   #send(node: BlockNode, block: Block | undefined): void {
     const { tip } = this.#chain;
     const chainWork = node.chainWork > tip.chainWork ? node.chainWork : tip.chainWork;
-    // A peer with more work needs none of ours, unless members decide; at equal work it has to hear of ours, or ties would
-    // stay unseen.
+    // A peer with more work does not need our blocks, unless members decide which chain is valid. A peer with equal
+    // work does need them, or ties would go unnoticed.
     const isLacking = (peer: Peer): boolean =>
       (peer.tip.chainWork <= chainWork || peer.supports('finality')) &&
       !peer.known.has(node.hash) &&
       !this.#isBelowTipOf(peer, node);
     const all = [...this.#ports.peers()].filter(isLacking);
     const lacking = all.filter(({ session }) => !session.isBehind);
-    // Whose line is full hears of the tip alone, and asks for blocks as fast as they come through.
+    // A peer with a congested link gets only the tip, and requests the blocks at its own pace.
     if (lacking.length < all.length) this.#tellTip();
     const raw = lacking.length === 0 ? undefined : (block?.bytes ?? intactBlock(this.#chain, node.hash));
     if (raw === undefined) return;
@@ -147,7 +149,10 @@ export class BlockAnnouncer {
     }
   }
 
-  /** Blocks that came by a sync are not sent back to those who share the chain. */
+  /**
+   * Reports whether the block is already in the peer's chain. This keeps synced blocks from being sent back to their
+   * sources.
+   */
   #isBelowTipOf(peer: Peer, node: BlockNode): boolean {
     const tip = this.#chain.node(peer.tip.hash);
     return tip !== undefined && tip.height >= node.height && this.#chain.isActive(tip);
@@ -182,7 +187,7 @@ export class BlockAnnouncer {
       peer.known.delete(node.hash);
       this.#log.debug(
         { block: node.hash, peer: peer.nodeId, reason: String(error) },
-        `Peer ${peer.nodeId} did not answer the announcement of block ${node.height}`,
+        `Peer ${peer.nodeId} did not respond to the announcement of block ${node.height}`,
       );
     }
   }

@@ -6,7 +6,7 @@ import { WireError, type BodyOf } from '../link/messages.js';
 import { SHORT_ID_BYTES, shortIdAt } from './short-ids.js';
 import { checkBlockBytes, checkCount } from '../link/wire.js';
 
-/** A block of which some entries may still be missing. */
+/** A block under reconstruction, in which some entries may still be missing. */
 export class BlockDraft {
   readonly #entries: (Uint8Array | undefined)[];
   readonly #message: BodyOf<'newCompactBlock'>;
@@ -16,7 +16,7 @@ export class BlockDraft {
     const { coinbase, shortIds, included, entries } = message;
     if (coinbase === undefined) throw new WireError('malformed-message', 'a NewCompactBlock without a coinbase');
     const count = shortIds.length / SHORT_ID_BYTES;
-    if (!Number.isInteger(count)) throw new WireError('malformed-message', 'a part of a short id');
+    if (!Number.isInteger(count)) throw new WireError('malformed-message', 'a truncated short id');
     checkCount(count, MAX_BLOCK_TRANSACTIONS - 1, 'short ids');
     const bytes = entries.reduce((sum, { raw }) => sum + raw.length, coinbase.raw.length);
     checkCount(bytes, DEFAULT_MAX_BLOCK_BYTES, 'bytes of a block');
@@ -29,12 +29,12 @@ export class BlockDraft {
     return this.#entries.length;
   }
 
-  /** Places without an entry. */
+  /** Indexes of the missing entries. */
   get missing(): number[] {
     return this.#entries.flatMap((entry, place) => (entry === undefined ? place : []));
   }
 
-  /** Places without an entry, by short id. */
+  /** Maps the short id of each missing entry to its index. */
   wanted(): Map<number, number> {
     return new Map(this.missing.map((place) => [shortIdAt(this.#message.shortIds, place), place]));
   }
@@ -43,15 +43,18 @@ export class BlockDraft {
     this.#entries[place] = entry;
   }
 
-  /** @throws WireError `unrequested-data` unless there is one for each place. */
+  /** @throws WireError `unrequested-data` unless there is exactly one entry per index. */
   putAll(places: readonly number[], entries: readonly { readonly raw: Uint8Array }[]): void {
     if (entries.length !== places.length) {
-      throw new WireError('unrequested-data', `${entries.length} entries for ${places.length} places in a block`);
+      throw new WireError('unrequested-data', `${entries.length} entries for ${places.length} positions in a block`);
     }
     for (const [index, place] of places.entries()) this.put(place, entries[index]!.raw);
   }
 
-  /** The whole block; all entries are there. @throws RuleError `bad-blk-length`: those of the mempool may be any size. */
+  /**
+   * Serialises the block. All entries must be present.
+   * @throws RuleError `bad-blk-length` if the entries taken from the mempool make the block too large.
+   */
   encode(): Buffer {
     const { header, coinbase } = this.#message;
     const entries = this.#entries.map((entry) => entry!);

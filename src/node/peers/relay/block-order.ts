@@ -1,9 +1,12 @@
 import type { Hash } from '../../../consensus/codec.js';
 import type { Peer } from '../link/peer.js';
 
-/** A block up to this size is verified at once, unless others of its peer wait: it has at most some 2,700 transactions. */
+/**
+ * A block up to this size (at most about 2,700 transactions) is verified immediately, unless the same peer has blocks
+ * queued.
+ */
 const SMALL_BYTES = 32 * 1024;
-/** Blocks of one peer that wait to be verified. Honest peers announce at most a handful at a time. */
+/** Limit on one peer's blocks that await verification. Honest peers announce only a few at a time. */
 const MAX_WAITING_BYTES = 16 * 1024 * 1024;
 
 interface Queue {
@@ -11,25 +14,28 @@ interface Queue {
   last: Promise<unknown>;
 }
 
-/** The order of announced blocks: those of one peer are taken in as they came, and what several peers announce only once. */
+/**
+ * Orders the processing of announced blocks. Each peer's blocks are processed in order of arrival, and a block that
+ * several peers announce is verified only once.
+ */
 export class BlockOrder {
   readonly #queues = new Map<Peer, Queue>();
   readonly #underWay = new Map<Hash, Promise<unknown>>();
 
-  /** May the peer's block of this size be verified at once? */
+  /** Reports whether a block of this size from the peer may be verified immediately. */
   isFree(peer: Peer, bytes: number): boolean {
     return bytes <= SMALL_BYTES && !this.#queues.has(peer);
   }
 
-  /** Do too many of the peer's blocks wait already to take this one? */
+  /** Reports whether a block of this size would overflow the peer's queue. */
   isFull(peer: Peer, bytes: number): boolean {
     const waitingBytes = this.#queues.get(peer)?.waitingBytes ?? 0;
     return waitingBytes > 0 && waitingBytes + bytes > MAX_WAITING_BYTES;
   }
 
   /**
-   * Runs `work` once the peer's earlier blocks are done. Blocks of other peers do not wait for it.
-   * @throws what `work` throws.
+   * Runs `work` after the peer's earlier blocks have been processed. Blocks from other peers are not delayed.
+   * @throws whatever `work` throws.
    */
   async afterEarlier<T>(peer: Peer, bytes: number, work: () => Promise<T>): Promise<T> {
     const queue = this.#queues.get(peer) ?? { waitingBytes: 0, last: Promise.resolve() };
@@ -47,8 +53,8 @@ export class BlockOrder {
   }
 
   /**
-   * Runs `work` once the same block and its parent are done, where other peers sent them, too.
-   * @throws what `work` throws.
+   * Runs `work` after any processing of the same block or its parent, as sent by other peers, has finished.
+   * @throws whatever `work` throws.
    */
   async once<T>(hash: Hash, parent: Hash, work: () => Promise<T>): Promise<T> {
     const others = [hash, parent].flatMap((other) => this.#underWay.get(other) ?? []);

@@ -8,16 +8,16 @@ import type { Peer } from '../link/peer.js';
 import { RequestFailedError } from '../link/open-requests.js';
 import { shortIdAt, shortIdsOf } from './short-ids.js';
 
-/** Other peers' announcements of the block are not held up by this. */
+/** Timeout for fetching entries. The wait does not delay other peers' announcements of the same block. */
 const ANSWER_MS = 10_000;
-/** Pending entries that one turn of the event loop compares. */
+/** Number of pending entries whose short ids are compared per event-loop iteration. */
 const SLICE_ENTRIES = 5_000;
-/** Comparing so many takes about as long as decoding one. */
+/** Comparing this many short ids takes about as long as decoding one entry. */
 const COMPARED_PER_DECODED = 8;
 
 /**
- * What it took to rebuild a block: the mempool alone, entries that were missing there, or all entries, because one in the
- * mempool had the short id of another. 'failed': the peer did not give out what was missing.
+ * How a block was rebuilt: from the mempool alone, by fetching the missing entries, or by fetching all entries after a
+ * short id collision. 'failed' means that the peer did not send the requested entries.
  */
 export const REBUILDS = ['mempool', 'missing', 'all', 'failed'] as const;
 export type Rebuild = (typeof REBUILDS)[number];
@@ -27,14 +27,14 @@ export interface BlockRebuilderInit {
   readonly turns: Turns;
 }
 
-/** A block that has all entries now. */
+/** The result of filling in all entries of a block. */
 export interface Filled {
   readonly from: Rebuild;
-  /** Are some only known by their short ids? Then one may be another entry. */
+  /** Whether any entry was matched by short id only, and may therefore be the wrong entry. */
   readonly isGuessed: boolean;
 }
 
-/** Rebuilds blocks that came as NewCompactBlock from the entries that are pending here. */
+/** Rebuilds blocks received as NewCompactBlock from this node's pending entries. */
 export class BlockRebuilder {
   readonly #given: BlockRebuilderInit;
 
@@ -43,8 +43,9 @@ export class BlockRebuilder {
   }
 
   /**
-   * Fills a block from the mempool, and what is missing there from the peer.
-   * @returns undefined where the peer does not give out the others. @throws WireError
+   * Fills a draft from the mempool, and fetches the remaining entries from the peer.
+   * @returns undefined if the peer does not send them.
+   * @throws WireError
    */
   async fill(peer: Peer, hash: Hash, draft: BlockDraft): Promise<Filled | undefined> {
     const found = await this.#fillFromMempool(peer, hash, draft);
@@ -53,19 +54,23 @@ export class BlockRebuilder {
     return { from: missing.length === 0 ? 'mempool' : 'missing', isGuessed: found > 0 };
   }
 
-  /** Fetches all entries of a block, because one in the mempool was another one. @returns false as `fill`. @throws WireError */
+  /**
+   * Fetches all entries of a block, after a short id has matched the wrong entry in the mempool.
+   * @returns false if the peer does not send them.
+   * @throws WireError
+   */
   fetchAll(peer: Peer, hash: Hash, draft: BlockDraft): Promise<boolean> {
     const all = Array.from({ length: draft.count }, (_, place) => place);
     return this.#fetch(peer, hash, draft, all);
   }
 
-  /** @returns how many entries it found. */
+  /** Returns the number of entries found. */
   async #fillFromMempool(peer: Peer, hash: Hash, draft: BlockDraft): Promise<number> {
     const { entries, turns } = this.#given;
     const wanted = draft.wanted();
     const ids = wanted.size === 0 ? [] : entries.idsAtHand();
     let found = 0;
-    // Blocks take up entries in the order in which they came, so nearly all are among the first.
+    // Miners include entries in order of arrival, so nearly all matches are in the first slices.
     for (let start = 0; start < ids.length && wanted.size > 0; start += SLICE_ENTRIES) {
       if (start > 0) await turns.next();
       const slice = ids.slice(start, start + SLICE_ENTRIES);
@@ -84,7 +89,11 @@ export class BlockRebuilder {
     return found;
   }
 
-  /** Fetches the entries at these places. @returns false if the peer does not give them out. @throws WireError */
+  /**
+   * Fetches the entries at these indexes.
+   * @returns false if the peer does not send them.
+   * @throws WireError
+   */
   async #fetch(peer: Peer, hash: Hash, draft: BlockDraft, places: readonly number[]): Promise<boolean> {
     if (places.length === 0) return true;
     const value = { hash: hashToBytes(hash), wanted: encodePlaces(places) };

@@ -19,12 +19,17 @@ import { BlockDraft } from './block-draft.js';
 import { BlockOrder } from './block-order.js';
 import type { BlockRebuilder, Rebuild } from './block-rebuild.js';
 
-/** As Bitcoin Core's: a day's worth of blocks there. Forks of honest nodes that are connected are far shorter. */
+/**
+ * Same value as in Bitcoin Core, where it is one day of blocks. Forks between connected honest nodes are far shorter.
+ */
 const FAR_BEHIND_BLOCKS = 144n;
-const FAR_BEHIND = { code: 'too-little-chainwork', detail: 'it stands on a branch that is much weaker than our chain' };
-/** A block that is accepted within this time of being mined shows that the clocks of both nodes agree. */
+const FAR_BEHIND = {
+  code: 'too-little-chainwork',
+  detail: 'the block is on a branch with much less work than our chain',
+};
+/** If a block is accepted within this time of being mined, the clocks of the two nodes are taken to agree. */
 const FRESH_SECONDS = 600;
-/** A minute, of one host. */
+/** Maximum number of log lines about received blocks, per host and minute. */
 const BLOCK_LINES = 600;
 
 const [ACCEPTED, DUPLICATE, ORPHAN, REJECTED] = [
@@ -36,36 +41,39 @@ const [ACCEPTED, DUPLICATE, ORPHAN, REJECTED] = [
 
 type Verdict = BodyOf<'verdict'>;
 
-/** A block as a peer announces it: whole, or without the entries that this node should have. */
+/** A block as announced by a peer: complete, or without the entries that this node should already have. */
 interface Announcement {
   readonly tip: BodyOf<'newBlock'>['tip'];
   readonly header: Uint8Array;
   readonly body: { readonly raw: Uint8Array } | { readonly compact: BodyOf<'newCompactBlock'> };
 }
 
-/** An announced block whose header obeys the rules. */
+/** An announced block whose header is valid. */
 interface NewBlock {
   readonly peer: Peer;
   readonly hash: Hash;
   readonly header: BlockHeader;
 }
 
-/** 'busy': whatever the block is, a sync fetches it if the peer has more work. */
+/** 'busy' means that the block was not processed. A sync fetches it later if the peer has more work. */
 type Received = AcceptOutcome | { readonly kind: 'busy' };
 
 const BUSY: Received = { kind: 'busy' };
 
-/** What the receiver needs of the rest of the module. */
+/** Callbacks from the receiver into the rest of the module. */
 export interface BlockReceiverPorts {
-  /** The peer broke a rule. */
+  /** Penalises the peer for breaking a rule. */
   blame(peer: Peer, error: RuleError | WireError): void;
-  /** The peer announces a block again. False: it does so all the time, and nothing more is done for it. */
+  /**
+   * Called when the peer announces the same block again. Returns false if the peer repeats itself too often, in which
+   * case the block is ignored.
+   */
   mayRepeat(peer: Peer, bytes: number): boolean;
-  /** We took a fresh block of the peer. */
+  /** Called when we accept a recently mined block from the peer. */
   clockAgreed(peer: Peer): void;
-  /** The peer has blocks that we lack. */
+  /** Called when the peer has blocks that we lack. */
   considerSync(peer: Peer): void;
-  /** A compact block was rebuilt, or could not be. */
+  /** Called with the outcome of rebuilding a compact block. */
   rebuilt(from: Rebuild): void;
 }
 
@@ -79,8 +87,8 @@ export interface BlockReceiverInit {
 }
 
 /**
- * The way of a block that a peer announces: its header is judged, its body is verified, the chain stores it, and the peer
- * hears what became of it. BlockAnnouncer then tells the other peers.
+ * Processes a block that a peer announces: validates the header, verifies the body, stores the block and returns a
+ * verdict to the peer. BlockAnnouncer then relays the block to the other peers.
  */
 export class BlockReceiver {
   readonly #given: BlockReceiverInit;
@@ -92,16 +100,19 @@ export class BlockReceiver {
     this.#lines = new LogLimiter(given.log, given.clock);
   }
 
-  /** @throws WireError; faults of our own. */
+  /**
+   * Handles a NewBlock message.
+   * @throws WireError, or an internal error.
+   */
   async receive(peer: Peer, { block, tip }: BodyOf<'newBlock'>): Promise<Verdict> {
     if (block === undefined) throw new WireError('malformed-message', 'a NewBlock without a block');
     return this.#receive(peer, { tip, header: block.raw.subarray(0, HEADER_BYTES), body: block });
   }
 
-  /** As `receive`, for a block most of whose entries are pending here. */
+  /** Like `receive`, but for a compact block, most of whose entries are already in the mempool. */
   async receiveCompact(peer: Peer, message: BodyOf<'newCompactBlock'>): Promise<Verdict> {
     if (!peer.supports('compact-blocks')) {
-      throw new WireError('unexpected-message', 'a NewCompactBlock of a peer that does not name the feature');
+      throw new WireError('unexpected-message', 'a NewCompactBlock from a peer that does not advertise the feature');
     }
     if (message.header === undefined) throw new WireError('malformed-message', 'a NewCompactBlock without a header');
     return this.#receive(peer, { tip: message.tip, header: message.header.raw, body: { compact: message } });
@@ -124,15 +135,16 @@ export class BlockReceiver {
       return this.#answer(block, outcome);
     } catch (error) {
       if (!(error instanceof RuleError)) throw error;
-      // After the verdict has gone out: a ban ends the session.
+      // Penalise only after the verdict has been sent, because a ban ends the session.
       this.#given.clock.after(0, () => this.#given.ports.blame(peer, error));
       return { ...REJECTED, code: error.code, detail: error.message };
     }
   }
 
   /**
-   * Does the block stand on a branch that is much weaker than our chain? Blocks are cheap where the difficulty was low
-   * once, and would fill the disk. If that branch ever gets stronger than ours, its headers show it.
+   * Reports whether the block is on a branch with much less work than our chain. Such blocks are cheap to mine on an
+   * old block with low difficulty, and could fill the disk. If the branch ever overtakes our chain, a header sync will
+   * find it.
    */
   #isFarBehind(hash: Hash, header: BlockHeader): boolean {
     const { chain } = this.#given;
@@ -142,7 +154,10 @@ export class BlockReceiver {
     return parent.chainWork + FAR_BEHIND_BLOCKS * (tip.chainWork - tip.parent.chainWork) < tip.chainWork;
   }
 
-  /** Verifies and stores a small block at once, a big one in several turns of the event loop. @throws RuleError */
+  /**
+   * Verifies and stores a block: a small one immediately, a large one over several event-loop iterations.
+   * @throws RuleError
+   */
   async #takeWhole(block: NewBlock, raw: Uint8Array): Promise<Received> {
     const { peer } = block;
     const verification = new SteppedWork(verifyWireBlock(raw, this.#given.chain));
@@ -154,16 +169,19 @@ export class BlockReceiver {
     return this.#order.afterEarlier(peer, raw.length, () => this.#takeInTurns(block, verification));
   }
 
-  /** Rebuilds a block from the entries that wait here, and stores it. @throws RuleError, WireError */
+  /**
+   * Rebuilds a compact block from the mempool and stores it.
+   * @throws RuleError, WireError
+   */
   async #takeCompact(block: NewBlock, message: BodyOf<'newCompactBlock'>): Promise<Received> {
     const { peer, hash, header } = block;
     const { chain, ports, rebuilder } = this.#given;
-    // Read before it waits: so what waits is no bigger than a block.
+    // Validate the message before queueing it, so that nothing larger than a block is queued.
     const draft = new BlockDraft(message);
     if (this.#order.isFull(peer, DEFAULT_MAX_BLOCK_BYTES)) return BUSY;
     const take = async (from: Rebuild): Promise<Received> => {
       const raw = draft.encode();
-      // It counts as if all of it had come.
+      // Charge the peer as if it had sent the full block.
       peer.budget.charge(raw.length);
       const outcome = await this.#takeInTurns(block, new SteppedWork(verifyWireBlock(raw, chain)));
       ports.rebuilt(from);
@@ -177,10 +195,10 @@ export class BlockReceiver {
         try {
           return await take(filled.from);
         } catch (error) {
-          // Two entries may share a short id, which is nobody's fault.
+          // Two entries may share a short id, which is not the peer's fault.
           if (!(error instanceof RuleError) || !filled.isGuessed) throw error;
         }
-        // If the block itself is bad, its header is known for that now.
+        // If the block itself is invalid, its header has been marked invalid by now.
         const outcome = chain.judgeHeader(hash, header);
         if (outcome !== undefined) return outcome;
         if (await rebuilder.fetchAll(peer, hash, draft)) return take('all');
@@ -200,10 +218,13 @@ export class BlockReceiver {
     });
   }
 
-  /** After a wait, the block or its parent may have come from somebody else. @throws RuleError */
+  /**
+   * Checks the header again after a wait, during which another peer may have delivered the block or its parent.
+   * @throws RuleError
+   */
   #outcomeByNow({ hash, header }: NewBlock): Received | undefined {
     const { chain } = this.#given;
-    // Without a parent it is not worth a look: whoever has more work shows how it is reached by headers.
+    // Do not verify a block whose parent is unknown. If the peer has more work, a header sync will reach the block.
     return chain.judgeHeader(hash, header) ?? (chain.node(header.previousHash) === undefined ? BUSY : undefined);
   }
 
@@ -232,7 +253,7 @@ export class BlockReceiver {
   }
 }
 
-/** Was the block mined just now, by our clock? */
+/** Reports whether the block was mined recently, according to our clock. */
 export function isFresh({ time }: Pick<BlockHeader, 'time'>, clock: Clock): boolean {
   return Math.abs(nowSeconds(clock) - time) <= FRESH_SECONDS;
 }

@@ -22,7 +22,7 @@ const blockOf = (count: number, bytes: number): Block =>
     Array.from({ length: count }, () => entry('x'.repeat(bytes))),
   );
 
-it('A draft is not put together where its entries are more than a block holds', () => {
+it('BlockDraft refuses to encode entries that exceed the block size limit', () => {
   const block = blockOf(100, 16_000);
   const [coinbase, ...entries] = block.transactions;
   const draft = new BlockDraft({
@@ -38,7 +38,7 @@ it('A draft is not put together where its entries are more than a block holds', 
 });
 
 describe('CompactBlocks', () => {
-  it('take less than a twentieth of a block of 1 MiB, also where its entries are the smallest', () => {
+  it('encodes a 1 MiB block in less than a twentieth of its size, even with the smallest entries', () => {
     const full = blockOf(MAX_BLOCK_TRANSACTIONS - 1, 77);
     expect([full.bytes.length > 0.98 * MIB, full.bytes.length <= MIB]).toEqual([true, true]);
     const value = { ...new CompactBlocks({ size: 0 }).announcementFor(peer, full)!, tip };
@@ -46,14 +46,14 @@ describe('CompactBlocks', () => {
     expect(message.length).toBeLessThan(full.bytes.length / 20);
   });
 
-  it('leave entries to be asked for where so many are pending that the list of the peer has dropped them', () => {
+  it('includes no entries if the mempool is too large to track which entries the peer has', () => {
     const block = blockOf(50, 500);
     expect(new CompactBlocks({ size: 100 }).announcementFor(stranger, block)).toBeUndefined();
     const compact = new CompactBlocks({ size: 30_000 }).announcementFor(stranger, block)!;
     expect([compact.included.length, compact.entries.length]).toEqual([0, 0]);
   });
 
-  it('give out entries of the last blocks that were announced', () => {
+  it('serves entries of the most recently announced blocks', () => {
     const blocks = new CompactBlocks({ size: 0 });
     const sent = Array.from({ length: 9 }, () => blockOf(40, 500));
     for (const block of sent) blocks.announcementFor(peer, block);
@@ -65,6 +65,6 @@ describe('CompactBlocks', () => {
       expect(ask(block, 0, 17, 39)).toEqual([1, 18, 40].map((index) => block.transactions[index]!.bytes));
     }
     expect(ask(sent[0]!, 0)).toEqual([]);
-    expect(() => ask(sent[8]!, 40)).toThrow('a place behind the last of 40 entries');
+    expect(() => ask(sent[8]!, 40)).toThrow('a position beyond the last of 40 entries');
   });
 });

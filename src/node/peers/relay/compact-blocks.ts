@@ -10,29 +10,34 @@ import { KNOWN_ITEMS, type Peer } from '../link/peer.js';
 import { shortIdsOf } from './short-ids.js';
 import { decodeHash } from '../link/wire.js';
 
-/** What TCP sends before it waits for the other side (RFC 6928): a smaller block arrives no sooner for being compact. */
+/** TCP's initial congestion window (RFC 6928). A block smaller than this arrives no sooner in compact form. */
 const FIRST_FLIGHT_BYTES = 14_600;
-/** Blocks whose entries peers may ask for: as many as are announced at once after a reorganisation. */
+/**
+ * Number of blocks whose entries peers may request. Equals the most blocks announced together after a reorganisation.
+ */
 const REMEMBERED_BLOCKS = 8;
 
-/** What matters here of the peer that a block is for. */
+/** The recipient's methods that are used here. */
 type Receiver = Pick<Peer, 'supports' | 'has'>;
 
 /** A block that was announced without its entries. */
 interface Outline {
   readonly bytes: Buffer;
   readonly shortIds: Buffer;
-  /** Where each entry begins in the block's bytes, and where the last one ends. */
+  /** Offset of each entry in the block's bytes, followed by the end offset of the last entry. */
   readonly offsets: Uint32Array;
 }
 
-/** Announces blocks without the entries that a peer has already, and gives out what it lacks after all. */
+/**
+ * Builds block announcements that omit the entries a peer already has, and serves those entries if the peer lacks them
+ * after all.
+ */
 export class CompactBlocks {
   readonly #outlines = new BoundedMap<Hash, Outline>(REMEMBERED_BLOCKS);
 
   constructor(private readonly mempool: Pick<MempoolService, 'size'>) {}
 
-  /** @returns undefined where the whole block serves the peer better, or is all that it understands. */
+  /** Returns undefined if the peer does not support compact blocks, or if sending the full block is better. */
   announcementFor(peer: Receiver, block: Block): Omit<BodyOf<'newCompactBlock'>, 'tip'> | undefined {
     const { transactions, bytes } = block;
     const [coinbase, ...entries] = transactions;
@@ -60,9 +65,10 @@ export class CompactBlocks {
     return { entries: places.map((place) => ({ raw: bytes.subarray(offsets[place], offsets[place + 1]) })) };
   }
 
-  /** Places of the entries that the peer was neither sent nor has sent. */
+  /** Returns the indexes of the entries that were neither sent to the peer nor received from it. */
   #lackingAt(peer: Receiver, entries: readonly Transaction[]): number[] {
-    // With so many pending, those that are mined next were sent so long ago that the peer's list has dropped them.
+    // With this many pending entries, the ones being mined are too old to still be in `peer.known`. Assume that the
+    // peer has them.
     if (this.mempool.size + entries.length > KNOWN_ITEMS) return [];
     return entries.flatMap(({ id }, place) => (peer.has(id) ? [] : place));
   }

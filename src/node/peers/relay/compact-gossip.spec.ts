@@ -33,19 +33,19 @@ describe('Compact blocks', () => {
     const { values } = await host.registry.getSingleMetric('minichain_compact_blocks_total')!.get();
     return Object.fromEntries(values.flatMap(({ labels, value }) => (value > 0 ? [[labels['from'], value]] : [])));
   };
-  /** All that a node has sent and received, in bytes. */
+  /** Returns the total number of bytes that a node has sent and received. */
   const traffic = async (host: PeersHost): Promise<number> => {
     const { values } = await host.registry.getSingleMetric('minichain_peer_message_bytes_total')!.get();
     return values.reduce((sum, { value }) => sum + value, 0);
   };
   const post = async (host: PeersHost, count: number, text = DATA): Promise<Transaction[]> => {
     const data = Array.from({ length: count }, (_, n) => `${n} ${text}`);
-    return clock.during('they are stored', host.mempool.submitAll(data));
+    return clock.during('the entries are stored', host.mempool.submitAll(data));
   };
   const scoreOf = (host: PeersHost, name: string): number | undefined =>
     host.peers.list().find(({ id }) => id === name)?.score;
 
-  /** A block as a peer may announce it that knows nothing of the receiver. */
+  /** Builds a compact announcement that includes no entries. */
   const compact = (block: Block, change: Partial<Compact> = {}): Compact => {
     const [coinbase, ...entries] = block.transactions;
     return {
@@ -63,7 +63,7 @@ describe('Compact blocks', () => {
   };
   const announce = (peer: ScriptedPeer, value: Compact): Promise<BodyOf<'verdict'>> =>
     clock.during('a verdict', peer.session.request({ $case: 'newCompactBlock', value }, 'verdict', 60_000));
-  /** Gives out the entries of a block that are asked for. */
+  /** Returns handlers that serve the requested entries of `block`. */
   const givingOut = (block: Block): ScriptedPeer['handlers'] => ({
     getBlockEntries: ({ hash, wanted }) => {
       expect(hash).toEqual(hashToBytes(block.hash));
@@ -74,12 +74,17 @@ describe('Compact blocks', () => {
   });
 
   describe('between nodes', () => {
-    it('cost less than a twentieth of the whole block on each link, where all have its entries', async () => {
+    it('uses less than a twentieth of the full block size per link if all nodes have the entries', async () => {
       const [a, b, c] = [open('a'), open('b', { bootstrap: ['a:9000'] }), open('c', { bootstrap: ['b:9000'] })];
       a.peers.refuse('c');
-      await clock.until('a line', () => b.connected().join() === 'a,c' && a.connected().join() === 'b');
+      await clock.until(
+        'the nodes are connected in a row',
+        () => b.connected().join() === 'a,c' && a.connected().join() === 'b',
+      );
       const entries = await post(a, 1_500, 'x'.repeat(660));
-      await clock.until('all have them', () => [b, c].every(({ mempool }) => mempool.size === entries.length));
+      await clock.until('all nodes have the entries', () =>
+        [b, c].every(({ mempool }) => mempool.size === entries.length),
+      );
       await clock.advance(1_000);
       const before = await Promise.all([a, c].map(traffic));
       const block = mineOn(a.chain.genesis, entries);
@@ -91,11 +96,11 @@ describe('Compact blocks', () => {
       expect([await rebuilds(b), await rebuilds(c)]).toEqual([{ mempool: 1 }, { mempool: 1 }]);
     });
 
-    it('bring along what the peer was not sent yet, and are whole where that is most of it', async () => {
+    it('includes entries that the peer has not been sent, and sends the full block if they are most of it', async () => {
       const host = open('a');
       const peer = await greet(net, host, 'x');
       const old = await post(host, 60);
-      await clock.until('the peer has them', () => peer.count('newTransactions') > 0);
+      await clock.until('the peer has the entries', () => peer.count('newTransactions') > 0);
       await clock.advance(1_000);
       const fresh = [entry('fresh'), entry('fresher')];
       accept(host.chain, mineOn(host.chain.tip, [...old.slice(0, 40), ...fresh]));
@@ -107,13 +112,13 @@ describe('Compact blocks', () => {
       expect([peer.count('newCompactBlock'), peer.count('newBlock')]).toEqual([1, 1]);
     });
 
-    it('are not sent to peers that do not name them, nor where the block is small', async () => {
+    it('sends the full block if the peer lacks the feature or the block is small', async () => {
       const host = open('a');
       const older = new ScriptedPeer(net, 'older', serving(host.chain));
       older.dial(host.address);
       older.sayHello(host.chain.genesis, host.chain.genesis, { features: ['unsupported'] });
       const peer = await greet(net, host, 'x');
-      await clock.until('both are there', () => host.connected().length === 2);
+      await clock.until('both peers are connected', () => host.connected().length === 2);
       const entries = await post(host, 60);
       await clock.advance(1_000);
       accept(host.chain, mineOn(host.chain.tip, entries.slice(0, 20)));
@@ -127,7 +132,7 @@ describe('Compact blocks', () => {
   });
 
   describe('from a peer', () => {
-    it('need no question for entries that came just before and are still being stored', async () => {
+    it('does not request entries that have just arrived and are still being stored', async () => {
       const host = open('a');
       const peer = await greet(net, host, 'x');
       const block = mineOn(host.chain.genesis, Array(50).fill(DATA));
@@ -137,7 +142,7 @@ describe('Compact blocks', () => {
       expect(await rebuilds(host)).toEqual({ mempool: 1 });
     });
 
-    it('make the node ask for what it lacks', async () => {
+    it('requests the entries that are missing from the mempool', async () => {
       const host = open('a');
       const pending = await post(host, 40);
       const block = mineOn(host.chain.genesis, [entry('one'), ...pending, entry('two')]);
@@ -148,7 +153,7 @@ describe('Compact blocks', () => {
       expect(await rebuilds(host)).toEqual({ missing: 1 });
     });
 
-    it('are fetched whole, without blame, where another entry has the short id of one', async () => {
+    it('fetches all entries after a short id collision, without penalising the peer', async () => {
       const host = open('a');
       const [other, ...pending] = await post(host, 40);
       const block = mineOn(host.chain.genesis, [entry('one'), ...pending]);
@@ -162,14 +167,14 @@ describe('Compact blocks', () => {
       expect([scoreOf(host, 'x'), await rebuilds(host)]).toEqual([0, { all: 1 }]);
     });
 
-    it('come from another one, or in a sync, where the first does not give out what is missing', async () => {
+    it('gets the block from another peer or by sync if the first peer does not send the missing entries', async () => {
       const host = open('a');
       const source = open('s');
       const block = mineOn(host.chain.genesis, Array(50).fill(DATA));
       accept(source.chain, block);
       const silent = await greet(net, host, 'silent', { getBlockEntries: () => new Promise(() => {}) });
       const verdict = announce(silent, compact(block));
-      await clock.until('it was asked', () => silent.count('getBlockEntries') === 1);
+      await clock.until('the entries are requested', () => silent.count('getBlockEntries') === 1);
       const honest = await greet(net, host, 'honest', givingOut(block));
       expect((await announce(honest, compact(block))).result).toBe(RESULT_ACCEPTED);
       expect(host.chain.tip.hash).toBe(block.hash);
@@ -183,12 +188,12 @@ describe('Compact blocks', () => {
       });
       const value = compact(next, { tip: encodeTip(source.chain.tip) });
       expect((await announce(forgetful, value)).result).toBe(RESULT_ORPHAN);
-      await clock.until('it is synced', () => host.chain.tip.hash === next.hash, 60_000);
+      await clock.until('the node has synced', () => host.chain.tip.hash === next.hash, 60_000);
       expect(['silent', 'honest', 'forgetful'].map((name) => scoreOf(host, name))).toEqual([0, 0, 0]);
       expect(await rebuilds(host)).toEqual({ missing: 1, failed: 2 });
     });
 
-    it('keep their order with its next blocks while entries are on their way', async () => {
+    it("keeps the peer's blocks in order while entries are being fetched", async () => {
       const host = open('a');
       const block = mineOn(host.chain.genesis, Array(50).fill(DATA));
       const child = mineOn(nodeOf(block, host.chain.genesis));
@@ -202,7 +207,7 @@ describe('Compact blocks', () => {
       expect(peer.count('getHeaders')).toBe(0);
     });
 
-    it('are judged by their headers before anything is rebuilt', async () => {
+    it('validates the header before rebuilding the block', async () => {
       const host = open('a');
       const peer = await greet(net, host, 'x');
       const data = Array<string>(50).fill(DATA);
@@ -221,29 +226,29 @@ describe('Compact blocks', () => {
     it.each<[string, Partial<Compact>, string]>([
       ['without a coinbase', { coinbase: undefined }, 'malformed-message'],
       ['without a header', { header: undefined }, 'malformed-message'],
-      ['with a part of a short id', { shortIds: Buffer.alloc(7) }, 'malformed-message'],
+      ['with a truncated short id', { shortIds: Buffer.alloc(7) }, 'malformed-message'],
       ['with more short ids than a block has entries', { shortIds: Buffer.alloc(50_000) }, 'oversized-message'],
-      ['with a place that the block does not have', { included: encodePlaces([50]) }, 'malformed-message'],
-      ['with a huge list of places', { included: Buffer.alloc(1_000_000, 0xff) }, 'malformed-message'],
+      ['with an index beyond the end of the block', { included: encodePlaces([50]) }, 'malformed-message'],
+      ['with a huge index bitmap', { included: Buffer.alloc(1_000_000, 0xff) }, 'malformed-message'],
       [
-        'with more bytes than a block has',
+        'with more bytes than a block may have',
         { included: encodePlaces([1]), entries: [{ raw: HUGE }] },
         'oversized-message',
       ],
-      ['with fewer entries than places', { included: encodePlaces([1, 2]) }, 'unrequested-data'],
-    ])('cost it points %s', async (_, change, code) => {
+      ['with fewer entries than indexes', { included: encodePlaces([1, 2]) }, 'unrequested-data'],
+    ])('penalises a compact block %s', async (_, change, code) => {
       const host = open('a');
       const peer = await greet(net, host, 'x');
       const block = mineOn(host.chain.genesis, Array(50).fill(DATA));
       peer.session.notify({ $case: 'newCompactBlock', value: compact(block, change) });
-      await clock.until('it is blamed', () => blamedFor(host, code) > 0);
+      await clock.until('the peer is penalised', () => blamedFor(host, code) > 0);
       expect(peer.count('getBlockEntries')).toBe(0);
     });
 
     const blamedFor = (host: PeersHost, code: string): number =>
       host.peers.bans().filter((ban) => ban.code === code).length + (scoreOf(host, 'x') ?? 0);
 
-    it('ban it where the entries that it gives out are not those of the block', async () => {
+    it('bans a peer that serves entries that are not in the block', async () => {
       const host = open('a');
       await post(host, 10);
       const pending = host.mempool.list(0, 10);
@@ -256,13 +261,13 @@ describe('Compact blocks', () => {
       });
       expect(await announce(peer, compact(block))).toMatchObject({ result: RESULT_REJECTED, code: 'bad-txnmrklroot' });
       expect(peer.count('getBlockEntries')).toBe(2);
-      await clock.until('it is banned', () => peer.closedBecause !== undefined);
+      await clock.until('the peer is banned', () => peer.closedBecause !== undefined);
       expect(host.chain.invalidCode(block.hash)).toBeUndefined();
       const honest = await greet(net, host, 'y', givingOut(block));
       expect((await announce(honest, compact(block))).result).toBe(RESULT_ACCEPTED);
     });
 
-    it('cost it points where it gives out more than was asked for, or asks for what no block has', async () => {
+    it('penalises a peer that sends more entries than requested, or requests an entry that does not exist', async () => {
       const host = open('a');
       const block = mineOn(host.chain.genesis, Array(50).fill(DATA));
       const entries = rawOf([...block.transactions.slice(1), entry('more')]);
@@ -270,16 +275,16 @@ describe('Compact blocks', () => {
         getBlockEntries: () => ({ $case: 'blockEntries', value: { entries } }),
       });
       peer.session.notify({ $case: 'newCompactBlock', value: compact(block) });
-      await clock.until('it is blamed', () => blamedFor(host, 'unrequested-data') > 0);
+      await clock.until('the peer is penalised', () => blamedFor(host, 'unrequested-data') > 0);
       const asking = await greet(net, host, 'y');
       const pending = await post(host, 50);
       await clock.advance(1_000);
       const mined = mineOn(host.chain.genesis, pending);
       accept(host.chain, mined);
-      await clock.until('it is announced', () => asking.count('newCompactBlock') === 1);
+      await clock.until('the block is announced', () => asking.count('newCompactBlock') === 1);
       const ask = async (hash: Buffer, wanted: Buffer): Promise<BodyOf<'blockEntries'>> => {
         const request = { $case: 'getBlockEntries', value: { hash, wanted } } as const;
-        return clock.during('an answer', asking.session.request(request, 'blockEntries', 5_000));
+        return clock.during('a response', asking.session.request(request, 'blockEntries', 5_000));
       };
       const some = await ask(hashToBytes(mined.hash), encodePlaces([3, 49]));
       expect(some.entries).toEqual(rawOf([pending[3]!, pending[49]!]));
@@ -287,10 +292,10 @@ describe('Compact blocks', () => {
       expect(scoreOf(host, 'y')).toBe(0);
       const value = { hash: hashToBytes(mined.hash), wanted: encodePlaces([50]) };
       asking.session.notify({ $case: 'getBlockEntries', value });
-      await clock.until('it is blamed', () => asking.closedBecause !== undefined || scoreOf(host, 'y')! > 0);
+      await clock.until('the peer is penalised', () => asking.closedBecause !== undefined || scoreOf(host, 'y')! > 0);
     });
 
-    it('are blamed where it announces one again and again, or never named the feature', async () => {
+    it('penalises a peer that keeps repeating a compact block, or never advertised the feature', async () => {
       const host = open('a');
       const stubborn = await greet(net, host, 'x', { getBlockEntries: () => new Promise(() => {}) });
       const block = mineOn(host.chain.genesis, Array(50).fill(DATA));
@@ -306,9 +311,12 @@ describe('Compact blocks', () => {
       const older = new ScriptedPeer(net, 'older', serving(host.chain));
       older.dial(host.address);
       older.sayHello(host.chain.genesis, host.chain.genesis, { features: [] });
-      await clock.until('it is there', () => host.connected().includes('older'));
+      await clock.until('the peer is connected', () => host.connected().includes('older'));
       older.session.notify({ $case: 'newCompactBlock', value: compact(block) });
-      await clock.until('it is blamed', () => older.closedBecause !== undefined || scoreOf(host, 'older')! > 0);
+      await clock.until(
+        'the peer is penalised',
+        () => older.closedBecause !== undefined || scoreOf(host, 'older')! > 0,
+      );
       expect(older.count('getBlockEntries')).toBe(0);
     });
   });

@@ -12,17 +12,18 @@ import type { Peer } from '../link/peer.js';
 import { LIMITS, checkCount, decodeHashes, decodeTransactions, encodeHashes, inBatches } from '../link/wire.js';
 
 /**
- * An entry leaves at once if none left just before. After a message the next one waits so long for each entry that was in
- * it, but not longer than MAX_WAIT_MS: under load entries travel together, and what is mined meanwhile not at all.
+ * An entry is sent immediately unless a message was just sent. After a message, the next one waits this long per entry
+ * in that message, up to MAX_WAIT_MS. Under load this batches entries, and entries that are mined in the meantime are
+ * never sent.
  */
 const WAIT_PER_ENTRY_MS = 2;
 const MAX_WAIT_MS = 5;
-/** How soon to look again where the line of a peer is full. */
+/** Delay before retrying a peer whose link is congested. */
 const BEHIND_WAIT_MS = 100;
 const ANSWER_MS = 10_000;
-/** Entries that one turn of the event loop decodes, or looks up. */
+/** Number of entries decoded or looked up per event-loop iteration. */
 const SLICE_ENTRIES = 100;
-/** Ids that one turn encodes. */
+/** Number of ids encoded per event-loop iteration. */
 const SLICE_IDS = 5_000;
 
 export interface EntryGossipInit {
@@ -33,17 +34,20 @@ export interface EntryGossipInit {
   readonly peers: () => Iterable<Peer>;
 }
 
-/** Tells peers of new entries, takes theirs, and exchanges what both have pending. Each entry goes once to each peer. */
+/**
+ * Relays new entries, accepts entries from peers, and exchanges mempools with new peers. Each entry is sent to each
+ * peer at most once.
+ */
 export class EntryGossip {
   readonly #given: EntryGossipInit;
   readonly #waiting = new Map<string, Entry>();
-  /** What peers sent and the mempool is storing. */
+  /** Entries received from peers that the mempool is still storing. */
   readonly #arriving = new Map<Hash, Transaction>();
-  /** Ids of entries that peers have not heard of yet, because their lines were full. */
+  /** Ids of entries that have not been sent to a peer yet because its link was congested. */
   readonly #behind = new Map<Peer, Set<Hash>>();
   #behindTimer: Timer | undefined;
   #batchTimer: Timer | undefined;
-  /** When the next message may leave, in monotonic time. */
+  /** Earliest monotonic time at which the next message may be sent. */
   #dueMs = 0;
   #unsubscribe: (() => void) | undefined;
 
@@ -62,9 +66,10 @@ export class EntryGossip {
   }
 
   /**
-   * Fetches what the peer has pending and we have not; both sides do this once a session is open. Each request but the
-   * last of a page brings at least LIMITS.fullAnswerBytes, and an answer without entries ends the exchange.
-   * @throws WireError, RuleError; RequestFailedError; faults of our own.
+   * Fetches the peer's pending entries that we lack. Both sides do this when a session opens. The number of requests is
+   * bounded: every response except the last of a page has at least LIMITS.fullAnswerBytes, and an empty response ends
+   * the exchange.
+   * @throws WireError, RuleError, RequestFailedError, or an internal error.
    */
   async fetchMempool(peer: Peer): Promise<void> {
     const { ids } = await peer.session.request({ $case: 'getMempool', value: {} }, 'mempool', ANSWER_MS);
@@ -80,20 +85,25 @@ export class EntryGossip {
         if (transactions.length === 0) return;
         const missing = new Set(wanted);
         await this.#receive(peer, { transactions }, missing);
-        // What is missing from an answer that had room for it has been mined meanwhile.
+        // If the response was not full, the entries missing from it have been mined in the meantime.
         const bytes = transactions.reduce((sum, { raw }) => sum + raw.length, 0);
         wanted = bytes < LIMITS.fullAnswerBytes ? [] : await this.#missing([...missing]);
       }
     }
   }
 
-  /** @throws WireError, RuleError when a transaction breaks a rule (the good ones before it are taken all the same). */
+  /**
+   * @throws WireError; RuleError if a transaction breaks a rule. The valid transactions before it are still accepted.
+   */
   receiveTransactions(peer: Peer, message: BodyOf<'transactions'>): Promise<void> {
     peer.budget.charge(costOf(0, message.transactions.length));
     return this.#receive(peer, message);
   }
 
-  /** @param missing what was asked for; what comes is taken out. Undefined: the peer may send any entries. */
+  /**
+   * @param missing the requested ids; received ids are removed from the set. If undefined, the peer may send any
+   * entries.
+   */
   async #receive(peer: Peer, message: BodyOf<'transactions'>, missing?: Set<Hash>): Promise<void> {
     const fresh: Transaction[] = [];
     let failure: { readonly error: unknown } | undefined;
@@ -101,7 +111,7 @@ export class EntryGossip {
       let slice: Transaction[] = [];
       for (const transaction of decodeTransactions(message)) {
         const { id } = transaction;
-        if (missing?.delete(id) === false) throw new WireError('unrequested-data', `entry ${id} was not asked for`);
+        if (missing?.delete(id) === false) throw new WireError('unrequested-data', `entry ${id} was not requested`);
         slice.push(transaction);
         if (slice.length < SLICE_ENTRIES) continue;
         fresh.push(...(await this.#freshOf(peer, slice)));
@@ -117,14 +127,17 @@ export class EntryGossip {
     if (failure !== undefined) throw failure.error;
   }
 
-  /** Those that are new here. */
+  /** Marks the transactions as known to the peer, and returns those that are new to this node. */
   async #freshOf(peer: Peer, transactions: readonly Transaction[]): Promise<Transaction[]> {
     for (const { id } of transactions) peer.known.add(id);
     const missing = new Set(await this.#missing(transactions.map(({ id }) => id)));
     return transactions.filter(({ id }) => missing.has(id));
   }
 
-  /** @returns how much of it is in the mempool now. @throws RuleError */
+  /**
+   * Returns the number and total size of the transactions that the mempool accepted.
+   * @throws RuleError
+   */
   async #takeTransactions(peer: Peer, fresh: readonly Transaction[]): Promise<{ count: number; bytes: number }> {
     const taken = { count: 0, bytes: 0 };
     if (fresh.length === 0) return taken;
@@ -151,24 +164,27 @@ export class EntryGossip {
     }
   }
 
-  /** Ids of what a new block may hold: a block can come while its last entries are still being stored. */
+  /**
+   * Returns the ids of the entries available for rebuilding a block. These include entries that are still being stored,
+   * because a block can arrive right after its last entries.
+   */
   idsAtHand(): Hash[] {
     return [...this.#arriving.keys(), ...this.#given.mempool.ids()];
   }
 
-  /** One of them; undefined if it has gone since. */
+  /** Returns an available entry, or undefined if it has since left the mempool. */
   atHand(id: Hash): Transaction | undefined {
     return this.#arriving.get(id) ?? this.#given.mempool.get(id);
   }
 
-  /** Those that are neither in the mempool nor in the chain. */
+  /** Returns the ids that are neither in the mempool nor in the chain. */
   async #missing(ids: readonly Hash[]): Promise<Hash[]> {
     const unknown = ids.filter((id) => !this.#given.mempool.has(id));
     const mined = await this.#given.chain.lookUpInTurns(unknown, this.#given.turns);
     return unknown.filter((id) => !mined.has(id));
   }
 
-  /** Number of ids in an answer to GetMempool. */
+  /** Number of ids in a response to GetMempool. */
   get pendingCount(): number {
     return Math.min(this.#given.mempool.size, LIMITS.mempoolIds);
   }
@@ -208,7 +224,7 @@ export class EntryGossip {
     for (const peer of this.#given.peers()) this.#offer(peer, pending);
   }
 
-  /** Tells the peer of what it does not know, as far as its line takes it; the rest follows. */
+  /** Sends the peer the entries that it does not know yet. If its link is congested, the rest is sent later. */
   #offer(peer: Peer, entries: readonly Entry[]): void {
     const { clock, mempool } = this.#given;
     const missed = this.#behind.get(peer) ?? new Set<Hash>();

@@ -18,7 +18,7 @@ export interface FirstExchangeInit {
   readonly blame: (peer: Peer, error: RuleError | WireError) => void;
 }
 
-/** What a node asks each new peer for: the nodes that the peer knows, and its pending entries. */
+/** Requests the known addresses and the pending entries of each new peer. */
 export class FirstExchange {
   readonly #given: FirstExchangeInit;
   readonly #lines: LogLimiter;
@@ -37,7 +37,7 @@ export class FirstExchange {
     const { clock, entries } = this.#given;
     entries.fetchMempool(peer).catch((error: unknown) => {
       this.#failed(peer, error);
-      // The peer will not announce again what it holds now, so a busy peer is asked once more.
+      // Retry after a timeout, because the peer will not announce its current entries again.
       if (error instanceof RequestFailedError && error.reason === 'timeout') {
         clock.after(RETRY_MS, () => this.#fetchMempool(peer));
       }

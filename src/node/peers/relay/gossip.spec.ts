@@ -34,7 +34,7 @@ describe('Gossip', () => {
   let open: HostNetwork['open'];
   onHostNetwork((network) => ({ clock, net, hosts, open } = network));
 
-  /** Hosts that all have sessions with each other. */
+  /** Opens hosts and waits until they are all connected to each other. */
   const mesh = async (...names: string[]): Promise<PeersHost[]> => {
     const members = names.map((name, index) =>
       open(name, { bootstrap: names.slice(0, index).map((other) => `${other}:9000`) }),
@@ -44,7 +44,7 @@ describe('Gossip', () => {
     return members;
   };
   const submit = async (host: PeersHost, data: string): Promise<string> => {
-    return (await clock.during('it is stored', host.mempool.submit(data))).id;
+    return (await clock.during('the entry is stored', host.mempool.submit(data))).id;
   };
   const announce = async (peer: ScriptedPeer, block: Block, tip?: BlockNode): Promise<BodyOf<'verdict'>> => {
     const value = { block: { raw: block.bytes }, tip: encodeTip(tip ?? hosts[0]!.chain.genesis) };
@@ -66,7 +66,7 @@ describe('Gossip', () => {
   });
 
   describe('blocks', () => {
-    it('reach all nodes, each once', async () => {
+    it('delivers each block to every node once', async () => {
       const members = await mesh('a', 'b', 'c', 'd');
       const watcher = await greet(net, members[3]!, 'watcher');
       const { blocks } = mineChain(members[0]!.chain.genesis, 5);
@@ -74,11 +74,15 @@ describe('Gossip', () => {
         accept(members[0]!.chain, block);
         await clock.advance(20);
       }
-      await clock.until('all have it', () => members.every(({ chain }) => chain.tip.hash === blocks[4]!.hash), 1_000);
+      await clock.until(
+        'all nodes have the blocks',
+        () => members.every(({ chain }) => chain.tip.hash === blocks[4]!.hash),
+        1_000,
+      );
       expect(blocksTold(watcher)).toEqual(blocks.map(({ hash }) => hash));
     });
 
-    it('and entries wait for a peer whose line is full, which hears of the tip first', async () => {
+    it('defers entries for a congested peer, and sends it the tip instead of the block', async () => {
       const host = open('a');
       const channel = new FakeChannel('thin');
       host.peers.acceptInbound(channel);
@@ -102,7 +106,7 @@ describe('Gossip', () => {
       expect(tips).toContain(2);
     });
 
-    it('are synced by nobody but their finder: all others could get them again', async () => {
+    it('does not fsync a received block, because it could be fetched again', async () => {
       const host = open('a');
       const sender = await greet(net, host, 'x');
       const syncs = watchSyncs(host.database, 'blocks');
@@ -110,7 +114,7 @@ describe('Gossip', () => {
       expect(syncs()).toEqual([false]);
     });
 
-    it('are not sent back to where they came from, nor to who has them', async () => {
+    it('does not send a block back to its sender, or to a peer that has it', async () => {
       const host = open('a');
       const [sender, other] = [await greet(net, host, 'x'), await greet(net, host, 'y')];
       const block = mineOn(host.chain.genesis);
@@ -120,7 +124,7 @@ describe('Gossip', () => {
       expect((await announce(other, block)).result).toBe(Verdict_Result.RESULT_DUPLICATE);
     });
 
-    it('that came by a sync from several peers are not sent to those who have the same chain', async () => {
+    it('does not send blocks synced from several peers to peers that have the same chain', async () => {
       const source = open('source');
       acceptBatch(source.chain, mineChain(source.chain.genesis, 10).blocks);
       const host = open('a');
@@ -132,27 +136,27 @@ describe('Gossip', () => {
         await greet(net, host, 'y', { ...handlers, getBlocks: later }),
       ];
       for (const { session } of feeders) session.notify({ $case: 'ping', value: { tip: encodeTip(source.chain.tip) } });
-      await clock.until('it is synced', () => host.chain.tip.hash === source.chain.tip.hash, 20_000);
+      await clock.until('the node has synced', () => host.chain.tip.hash === source.chain.tip.hash, 20_000);
       await clock.advance(1_000);
       for (const feeder of feeders) expect(feeder.count('getBlocks')).toBeGreaterThan(0);
       expect(feeders.flatMap(blocksTold)).toEqual([]);
     });
 
-    it('that this node found reach peers before they are stored here, and not again afterwards', async () => {
+    it('sends a locally mined block before storing it, and not again afterwards', async () => {
       const [finder, other] = (await mesh('a', 'b')) as [PeersHost, PeersHost];
       const watcher = await greet(net, finder, 'watcher');
       const block = finder.chain.verify(mineOn(finder.chain.genesis));
       finder.peers.announce(block);
-      await clock.until('the other node has it', () => other.chain.tip.hash === block.hash, 1_000);
+      await clock.until('the other node has the block', () => other.chain.tip.hash === block.hash, 1_000);
       expect(finder.chain.tip.height).toBe(0);
       accept(finder.chain, block);
       await clock.advance(1_000);
       expect(blocksTold(watcher)).toEqual([block.hash]);
     });
 
-    it('that cannot be stored here do not count as work that this node claims and does not have', async () => {
+    it('does not claim the work of a block that was announced but never stored', async () => {
       const [finder, other] = (await mesh('a', 'b')) as [PeersHost, PeersHost];
-      // More than are announced one by one, so that the other node lacks the parent.
+      // Mine more blocks than are announced individually, so that the other node lacks the parent.
       acceptBatch(finder.chain, mineChain(finder.chain.genesis, 12).blocks);
       finder.peers.announce(finder.chain.verify(mineOn(finder.chain.tip, Array(100).fill('x'.repeat(500)))));
       await clock.until('the other node has the rest', () => other.chain.tip.height >= 12, 60_000);
@@ -160,7 +164,7 @@ describe('Gossip', () => {
       expect(other.peers.list().find(({ id }) => id === 'a')).toMatchObject({ connected: true, score: 0 });
     });
 
-    it('tell the tip at once when they are stored', async () => {
+    it('sends the new tip as soon as an announced block is stored', async () => {
       const [finder, other] = (await mesh('a', 'b')) as [PeersHost, PeersHost];
       const block = finder.chain.verify(mineOn(finder.chain.genesis));
       finder.peers.announce(block);
@@ -168,18 +172,18 @@ describe('Gossip', () => {
       await clock.advance(100);
       expect(tipAtOther()).toBe(finder.chain.genesis.hash);
       accept(finder.chain, block);
-      await clock.until('the other node knows', () => tipAtOther() === block.hash, 100);
+      await clock.until('the other node knows the tip', () => tipAtOther() === block.hash, 100);
     });
 
-    it('that this node found and lost before they were stored come back from its peers', async () => {
+    it('fetches a locally mined block back from a peer if it was lost before being stored', async () => {
       const [finder, other] = (await mesh('a', 'b')) as [PeersHost, PeersHost];
       const block = finder.chain.verify(mineOn(finder.chain.genesis));
       finder.peers.announce(block);
-      await clock.until('the other node has it', () => other.chain.tip.hash === block.hash, 1_000);
-      await clock.until('it is back', () => finder.chain.tip.hash === block.hash, 60_000);
+      await clock.until('the other node has the block', () => other.chain.tip.hash === block.hash, 1_000);
+      await clock.until('the miner has the block again', () => finder.chain.tip.hash === block.hash, 60_000);
     });
 
-    it('of a reorganisation are all announced; of a long one the tip alone', async () => {
+    it('announces every block of a short reorganisation, but only the tip of a long one', async () => {
       const host = open('a');
       const peer = await greet(net, host, 'x');
       const { chain } = host;
@@ -195,7 +199,7 @@ describe('Gossip', () => {
       expect(blocksTold(peer).at(-1)).toBe(long[19]!.hash);
     });
 
-    it('are measured: from sending one until the peer says that it has it', async () => {
+    it('measures the time from sending a block until the peer confirms it', async () => {
       net.conditions = { ...net.conditions, latencyMs: [10, 10] };
       const host = open('a');
       const says = (result: Verdict_Result, afterMs: number): ScriptedPeer['handlers'] => ({
@@ -221,7 +225,7 @@ describe('Gossip', () => {
       expect(value('minichain_block_propagation_seconds_bucket', 2.5)).toBe(2);
     });
 
-    it('show by their verdicts whether the clocks agree, if they are fresh, also where another peer was first', async () => {
+    it('infers that clocks agree only from verdicts on recent blocks, including duplicate verdicts', async () => {
       const lines: string[] = [];
       const host = open('a', { log: pino({ level: 'info' }, { write: (line) => void lines.push(line) }) });
       let value: BodyOf<'verdict'> = { result: Verdict_Result.RESULT_REJECTED, code: 'time-too-new', detail: '' };
@@ -237,14 +241,14 @@ describe('Gossip', () => {
       await mineAt(now - 3_600);
       expect(said("ahead of its peers'")).toBe(1);
       value = { result: Verdict_Result.RESULT_DUPLICATE, code: '', detail: '' };
-      // By a clock that is ahead, everybody else's blocks are old: that they are taken shows nothing.
+      // To a node whose clock is ahead, everyone else's blocks look old, so an accepted old block proves nothing.
       await mineAt(now - 3_000);
       expect(said('agrees with those')).toBe(0);
       await mineAt(now);
       expect(said('agrees with those')).toBe(1);
     });
 
-    it('without their parent make the sender be asked for what lies between', async () => {
+    it('requests the missing ancestors from the sender of an orphan', async () => {
       const host = open('a');
       const other = open('other');
       const { blocks, nodes } = mineChain(host.chain.genesis, 4);
@@ -259,7 +263,7 @@ describe('Gossip', () => {
       await clock.until('the gap is closed', () => host.chain.tip.hash === blocks[3]!.hash, 1_000);
     });
 
-    it('that break a rule are refused with its code before the ban', async () => {
+    it('rejects an invalid block with its rule code before banning the sender', async () => {
       const host = open('a');
       const sender = await greet(net, host, 'x');
       const bad = mineOn(host.chain.genesis, [], { coinbaseHeight: 5 });
@@ -269,7 +273,7 @@ describe('Gossip', () => {
       expect(host.connected()).toEqual([]);
     });
 
-    it('that we fail to store are not the peer’s fault, and get no verdict', async () => {
+    it('neither penalises the peer nor sends a verdict if storing the block fails', async () => {
       const host = open('a');
       const sender = await greet(net, host, 'x');
       host.chain.events.once('committing', () => {
@@ -281,7 +285,7 @@ describe('Gossip', () => {
       expect((await announce(sender, block)).result).toBe(Verdict_Result.RESULT_ACCEPTED);
     });
 
-    it('without a block or a tip in the message are malformed', async () => {
+    it('bans a peer that sends a NewBlock without a block', async () => {
       const host = open('a');
       const sender = await greet(net, host, 'x');
       sender.session.notify({ $case: 'newBlock', value: { block: undefined, tip: encodeTip(host.chain.genesis) } });
@@ -289,7 +293,7 @@ describe('Gossip', () => {
       expect(sender.closedBecause).toBe('banned: malformed-message');
     });
 
-    it('are not announced one by one while many are being fetched, but the tip is at the end', async () => {
+    it('does not announce each block of a long sync, but announces the tip at its end', async () => {
       const source = open('source');
       const { blocks } = mineChain(source.chain.genesis, 700);
       acceptBatch(source.chain, blocks);
@@ -302,16 +306,16 @@ describe('Gossip', () => {
         getBlocks: helper.handlers.getBlocks!,
       });
       feeder.session.notify({ $case: 'ping', value: { tip: encodeTip(source.chain.tip) } });
-      await clock.until('it is synced', () => host.chain.tip.hash === source.chain.tip.hash, 20_000);
+      await clock.until('the node has synced', () => host.chain.tip.hash === source.chain.tip.hash, 20_000);
       await clock.advance(1_000);
-      // The first few, until it is clear that many come.
+      // The first few blocks are announced before the sync is recognised as long.
       expect(blocksTold(watcher).length).toBeLessThanOrEqual(65);
       expect(blocksTold(watcher).at(-1)).toBe(blocks.at(-1)!.hash);
     });
   });
 
   describe('transactions', () => {
-    it('reach all nodes, each once', async () => {
+    it('delivers each transaction to every node once', async () => {
       const members = await mesh('a', 'b', 'c', 'd');
       const watcher = await greet(net, members[3]!, 'watcher');
       const ids = [
@@ -319,12 +323,12 @@ describe('Gossip', () => {
         await submit(members[1]!, 'two'),
         await submit(members[2]!, 'three'),
       ];
-      await clock.until('all have them', () => members.every(({ mempool }) => mempool.size === 3), 1_000);
+      await clock.until('all nodes have the entries', () => members.every(({ mempool }) => mempool.size === 3), 1_000);
       await clock.advance(1_000);
       expect(transactionsTold(watcher).sort()).toEqual(ids.sort());
     });
 
-    it('travel in batches', async () => {
+    it('sends transactions in batches', async () => {
       const host = open('a');
       const peer = await greet(net, host, 'x');
       for (let index = 0; index < 20; index++) await submit(host, `entry ${index}`);
@@ -333,7 +337,7 @@ describe('Gossip', () => {
       expect(peer.count('newTransactions')).toBeLessThanOrEqual(2);
     });
 
-    it('are exchanged when a session opens, both ways, as many as there are', async () => {
+    it('exchanges complete mempools in both directions when a session opens', async () => {
       const [a, b] = [open('a'), open('b')];
       for (let index = 0; index < 300; index++) {
         void a.mempool.submit(`a${index} ${'x'.repeat(3_000)}`);
@@ -341,10 +345,14 @@ describe('Gossip', () => {
       }
       await clock.advance(1_000);
       const c = open('c', { bootstrap: [a.address, b.address] });
-      await clock.until('all have all', () => [a, b, c].every(({ mempool }) => mempool.size === 600), 10_000);
+      await clock.until(
+        'all nodes have all entries',
+        () => [a, b, c].every(({ mempool }) => mempool.size === 600),
+        10_000,
+      );
     });
 
-    /** Claims to have these entries pending, and answers with what `serve` makes of those that are asked for. */
+    /** Returns handlers that advertise `list` as pending and respond to requests with `serve(requested entries)`. */
     const holding = <T extends Transaction>(
       list: readonly T[],
       serve: (wanted: T[]) => Transaction[],
@@ -357,23 +365,23 @@ describe('Gossip', () => {
       },
     });
 
-    it('that were mined while they were asked for do not keep the rest back', async () => {
+    it('still fetches the rest if some requested entries were mined in the meantime', async () => {
       const host = open('a');
       const list = Array.from({ length: 100 }, (_, index) => entry(`${index} ${'x'.repeat(16_000)}`));
       const [gone, kept] = [list.slice(0, 4), list.slice(4)];
-      // No more than fits one message.
+      // Serve no more than fits in one message.
       await greet(
         net,
         host,
         'x',
         holding(list, (wanted) => wanted.filter((item) => !gone.includes(item)).slice(0, 70)),
       );
-      await clock.until('it has what is left', () => host.mempool.size === kept.length, 1_000);
+      await clock.until('the node has the remaining entries', () => host.mempool.size === kept.length, 1_000);
       expect(gone.some(({ id }) => host.mempool.has(id))).toBe(false);
       expect(host.peers.list()[0]!.score).toBe(0);
     });
 
-    it('are asked for no further where the peer answers with others, or with none, or with one at a time', async () => {
+    it('stops requesting if the peer responds with other entries, with none, or with one at a time', async () => {
       const host = open('a');
       const list = Array.from({ length: 2_500 }, (_, index) => entry(`entry ${index}`));
       const [other, none, one] = [
@@ -404,7 +412,7 @@ describe('Gossip', () => {
       expect(scores.get('other')).toBeGreaterThan(15);
     });
 
-    it('given back by a reorganisation are told to who has not heard of them', async () => {
+    it('relays entries returned by a reorganisation to peers that have not seen them', async () => {
       const host = open('a');
       const { chain, mempool } = host;
       const item = entry('given back');
@@ -416,7 +424,7 @@ describe('Gossip', () => {
       expect(transactionsTold(peer)).toEqual([item.id]);
     });
 
-    it('that a peer has shown are not told to it', async () => {
+    it('does not send an entry back to its sender', async () => {
       const host = open('a');
       const [x, y] = [await greet(net, host, 'x'), await greet(net, host, 'y')];
       const item = entry('from x');
@@ -426,7 +434,7 @@ describe('Gossip', () => {
       expect(transactionsTold(y)).toEqual([item.id]);
     });
 
-    it('that break a rule are blamed, and do not keep the good ones out', async () => {
+    it('bans the sender of an invalid transaction, but accepts the valid ones', async () => {
       const host = open('a');
       const peer = await greet(net, host, 'x');
       const good = entry('good');
@@ -437,7 +445,7 @@ describe('Gossip', () => {
       expect(peer.closedBecause).toBe('banned: bad-txn-kind');
     });
 
-    it('in the chain already are not taken again', async () => {
+    it('ignores entries that are already in the chain', async () => {
       const host = open('a');
       const item = entry('mined');
       accept(host.chain, mineOn(host.chain.genesis, [item]));
@@ -448,7 +456,7 @@ describe('Gossip', () => {
       expect(host.peers.list()[0]!.score).toBe(0);
     });
 
-    it('are served by id as far as one message goes, and no longer list is taken', async () => {
+    it('serves entries by id, and rejects a request with too many ids', async () => {
       const host = open('a');
       const ids: string[] = [];
       for (let index = 0; index < 3; index++) ids.push(await submit(host, `entry ${index}`));
@@ -458,7 +466,7 @@ describe('Gossip', () => {
           $case: 'getTransactions',
           value: { ids: wanted.map((id) => Buffer.from(id, 'hex').reverse()) },
         };
-        const answer = await clock.during('an answer', peer.session.request(request, 'transactions', 5_000));
+        const answer = await clock.during('a response', peer.session.request(request, 'transactions', 5_000));
         return [...decodeTransactions(answer)].map(({ id }) => id);
       };
       expect(await ask([ids[2]!, 'f'.repeat(64), ids[0]!])).toEqual([ids[2], ids[0]]);
@@ -467,17 +475,17 @@ describe('Gossip', () => {
     });
   });
 
-  it('brings a node that was alone for long, behind a router, back with all it mined', async () => {
+  it('adopts all blocks that a node behind a router mined while it was isolated', async () => {
     const members = await mesh('a', 'b', 'c');
     acceptBatch(members[0]!.chain, mineChain(members[0]!.chain.genesis, 5).blocks);
-    await clock.until('all have it', () => members.every(({ chain }) => chain.tip.height === 5), 1_000);
+    await clock.until('all nodes have the blocks', () => members.every(({ chain }) => chain.tip.height === 5), 1_000);
     const hermit = open('hermit', { bootstrap: ['a:9000'] });
     net.partition(['a', 'b', 'c'], ['hermit']);
     const own = mineChain(hermit.chain.genesis, 40, (index) => [`hermit ${index}`]);
     acceptBatch(hermit.chain, own.blocks);
     net.heal();
     await clock.until(
-      'all follow the hermit',
+      'all nodes follow the isolated node',
       () => members.every(({ chain }) => chain.tip.hash === own.blocks.at(-1)!.hash),
       60_000,
     );
@@ -485,7 +493,7 @@ describe('Gossip', () => {
     const next = mineOn(nodeOf(own.blocks.at(-1)!, own.nodes[38]!));
     accept(hermit.chain, next);
     await clock.until(
-      'new blocks reach all at once',
+      'the new block reaches all nodes promptly',
       () => members.every(({ chain }) => chain.tip.hash === next.hash),
       200,
     );

@@ -11,7 +11,9 @@ export function encodeClaim({ key, term, signature }: MiningClaim): EncodedClaim
 
 /**
  * Passes a peer's claim to `lead`.
- * @param onCheck called before the signature is checked. @returns whether to relay the claim. @throws WireError
+ * @param onCheck called before the signature is checked.
+ * @returns whether to relay the claim.
+ * @throws WireError
  */
 export function takeClaim(lead: MiningLead, { key, term, signature }: EncodedClaim, onCheck: () => void): boolean {
   if (key.length !== 32 || signature.length !== 64)

@@ -29,7 +29,7 @@ describe('serveBlocks', () => {
       ({ raw }) => decodeBlock(raw).hash,
     );
 
-  it('gives blocks by hash in the order asked for, side blocks too, and passes over what it has not', () => {
+  it('serves blocks by hash in request order, including side blocks, and skips unknown hashes', () => {
     const { blocks } = mineChain(test.chain.genesis, 3);
     acceptBatch(test.chain, blocks);
     const side = mineOn(test.chain.genesis);
@@ -39,7 +39,7 @@ describe('serveBlocks', () => {
     expect(ask({ hashes })).toEqual([three!.hash, side.hash, one!.hash]);
   });
 
-  it('gives blocks of the active chain by height, up to its end', () => {
+  it('serves blocks of the active chain by height, up to the tip', () => {
     const { blocks } = mineChain(test.chain.genesis, 5);
     acceptBatch(test.chain, blocks);
     const hashes = [test.chain.genesis.hash, ...blocks.map(({ hash }) => hash)];
@@ -49,7 +49,7 @@ describe('serveBlocks', () => {
     expect(ask({ startIndex: 0xffff_ffff, limit: 0xffff_ffff })).toEqual([]);
   });
 
-  it('gives nothing, at each request, where SQLite itself finds a block damaged', () => {
+  it('returns an empty response every time SQLite reports the block as corrupt', () => {
     const dataDir = temporaryDirectory();
     test = openChain({ dataDir });
     const { blocks } = mineChain(test.chain.genesis, 3, (index) => Array<string>(40).fill(`${index}`.repeat(900)));
@@ -61,7 +61,7 @@ describe('serveBlocks', () => {
     expect(got).toEqual([1, 0, 0, 1]);
   });
 
-  it('gives at most 512 at a time, and takes no longer list of hashes', () => {
+  it('serves at most 512 blocks, and rejects a longer list of hashes', () => {
     acceptBatch(test.chain, mineChain(test.chain.genesis, 600).blocks);
     expect(ask({ limit: 10_000 })).toHaveLength(LIMITS.blocksRequested);
     const hashes = Array<Buffer>(LIMITS.blocksRequested + 1).fill(Buffer.alloc(32));
@@ -69,7 +69,7 @@ describe('serveBlocks', () => {
     expect(() => ask({ hashes: [Buffer.alloc(5)] })).toThrow(expect.objectContaining({ code: 'malformed-message' }));
   });
 
-  it('stops where the answer would get too long, but gives one block always', () => {
+  it('stops at the size limit of a response, but always serves at least one block', () => {
     const data = 'x'.repeat(16_000);
     const { blocks } = mineChain(test.chain.genesis, 4, () => Array<string>(60).fill(data));
     acceptBatch(test.chain, blocks);
@@ -77,7 +77,7 @@ describe('serveBlocks', () => {
     const expected = Math.floor(LIMITS.blocksBytes / size);
     expect(ask({ startIndex: 1 })).toHaveLength(expected);
     expect(expected).toBeLessThan(4);
-    // Asking the same block many times is bounded by bytes, too.
+    // The size limit also applies if the same block is requested many times.
     expect(ask({ hashes: Array<Buffer>(500).fill(hashToBytes(blocks[0]!.hash)) })).toHaveLength(expected);
   });
 });

@@ -5,8 +5,9 @@ import type { BodyOf } from '../link/messages.js';
 import { LIMITS, decodeHashes } from '../link/wire.js';
 
 /**
- * Answers GetBlocks by hash, or by height on the active chain, up to what one message may hold. Where one of the blocks
- * is damaged here, the answer is empty: without that one alone it would look as if this node held blocks back.
+ * Responds to GetBlocks, by hash or by height in the active chain, up to the size limit of one message. If any of the
+ * blocks is corrupt locally, the response is empty. Omitting only that block would look as if this node were
+ * withholding it.
  */
 export function serveBlocks(chain: ChainService, message: BodyOf<'getBlocks'>): BodyOf<'blocks'> {
   try {
@@ -45,7 +46,9 @@ function* found(chain: ChainService, { hashes, startIndex, limit }: BodyOf<'getB
   }
 }
 
-/** A block that is damaged on this disk is not there for others: they get it from somebody else. */
+/**
+ * Returns the block's bytes, or undefined if they are corrupt on this disk. Peers then get the block from another node.
+ */
 export function intactBlock(chain: ChainService, hash: Hash): Buffer | undefined {
   try {
     return chain.getBlockBytes(hash);

@@ -2,17 +2,17 @@ import { describe, expect, it } from 'vitest';
 import { hashFromBytes } from '../../../consensus/codec.js';
 import { shortIdAt, shortIdsOf } from './short-ids.js';
 
-/** 32 bytes that count up from `first`. */
+/** Returns a hash of 32 bytes that count up from `first`. */
 const counting = (first: number): string => hashFromBytes(Buffer.from(Array.from({ length: 32 }, (_, n) => first + n)));
 
 describe('short ids', () => {
-  it('are those of AES-128, by the first 16 bytes of block hash and id', () => {
+  it("are the AES-128 encryption of the id's first 16 bytes under the block hash's first 16 bytes", () => {
     // The plain text 00112233... under the key 000102... is the example of FIPS 197, appendix C.1.
     const id = hashFromBytes(Buffer.from('00112233445566778899aabbccddeeff'.padEnd(64, '7'), 'hex'));
     expect(shortIdsOf(counting(0), [id]).toString('hex')).toBe('69c4e0d86a');
   });
 
-  it('stand in the order of the ids, and differ from block to block', () => {
+  it('keep the order of the ids, and differ from block to block', () => {
     const ids = [counting(1), counting(2), counting(3)];
     const one = shortIdsOf(counting(4), ids);
     expect(ids.map((id) => shortIdAt(shortIdsOf(counting(4), [id]), 0))).toEqual(
@@ -22,7 +22,7 @@ describe('short ids', () => {
     for (const place of [0, 1, 2]) expect(shortIdAt(other, place)).not.toBe(shortIdAt(one, place));
   });
 
-  it('are none for no ids', () => {
+  it('are empty for an empty list of ids', () => {
     expect(shortIdsOf(counting(0), [])).toHaveLength(0);
   });
 });

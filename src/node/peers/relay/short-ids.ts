@@ -1,21 +1,22 @@
 import { createCipheriv } from 'node:crypto';
 import { hashToBytes, type Hash } from '../../../consensus/codec.js';
 
-/** With 50,000 entries pending, one full block in 2,000 meets two with the same short id. */
+/** With 50,000 pending entries, about one full block in 2,000 has a short id collision. */
 export const SHORT_ID_BYTES = 5;
-/** Of the cipher's block and of its key. */
+/** AES-128 block size and key size. */
 const CIPHER_BYTES = 16;
 
 /**
- * The short ids of entries in the block with this hash, as peer.proto defines them. Before the block is mined nobody knows
- * them, so nobody can prepare two entries that share one. BIP 152 uses SipHash, which node:crypto does not have.
- * @returns SHORT_ID_BYTES for each id, in order.
+ * Computes the short ids of entries in the block with this hash, as defined in peer.proto. They depend on the block
+ * hash, so an attacker cannot prepare a collision before the block is mined. BIP 152 uses SipHash, which node:crypto
+ * lacks.
+ * @returns SHORT_ID_BYTES bytes per id, in order.
  */
 export function shortIdsOf(block: Hash, ids: readonly Hash[]): Buffer {
   const plain = Buffer.allocUnsafe(ids.length * CIPHER_BYTES);
   for (const [index, id] of ids.entries()) hashToBytes(id).copy(plain, index * CIPHER_BYTES, 0, CIPHER_BYTES);
   const key = hashToBytes(block).subarray(0, CIPHER_BYTES);
-  // One call for all of them: each is a block of its own.
+  // ECB encrypts each 16-byte block independently, so one call handles all ids.
   const encrypted = createCipheriv('aes-128-ecb', key, null).setAutoPadding(false).update(plain);
   const short = Buffer.allocUnsafe(ids.length * SHORT_ID_BYTES);
   for (let index = 0; index < ids.length; index++) {
@@ -24,7 +25,7 @@ export function shortIdsOf(block: Hash, ids: readonly Hash[]): Buffer {
   return short;
 }
 
-/** The short id at this place, as a number. */
+/** Returns the short id at this index, as a number. */
 export function shortIdAt(shortIds: Buffer, place: number): number {
   return shortIds.readUIntLE(place * SHORT_ID_BYTES, SHORT_ID_BYTES);
 }

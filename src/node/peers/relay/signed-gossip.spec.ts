@@ -32,20 +32,20 @@ describe('gossip of signed entries', () => {
   const blockMessage = (block: Block) =>
     ({ $case: 'newBlock', value: { block: { raw: block.bytes }, tip: encodeTip(genesisNode()) } }) as const;
 
-  it('takes those of a peer, and tells others', async () => {
+  it('accepts signed entries from a peer and relays them', async () => {
     const [first, second] = [open('a'), open('b', { bootstrap: ['a:9000'] })];
     const peer = await greet(net, first, 'x');
     const entries = signedOf('entry', 250);
     peer.session.notify(tell(entries));
-    await clock.until('all are at both', () => second.mempool.size === entries.length);
+    await clock.until('the second node has all entries', () => second.mempool.size === entries.length);
     expect(second.mempool.ids()).toEqual(entries.map(({ id }) => id));
   });
 
   it.each<[string, Transaction, string]>([
-    ['a forged one', forged, 'bad-sig'],
-    ['one of another network', signedEntry('x', 'ab'.repeat(32)), 'bad-sig'],
+    ['a forged entry', forged, 'bad-sig'],
+    ['an entry signed for another network', signedEntry('x', 'ab'.repeat(32)), 'bad-sig'],
     [
-      'one with S + L',
+      'a malleated signature (S + L)',
       encodeSignedTransaction('good', {
         publicKey: signedEntry('good', GENESIS).publicKey,
         signature: malleated(signedEntry('good', GENESIS).signature),
@@ -53,24 +53,24 @@ describe('gossip of signed entries', () => {
       'bad-sig-encoding',
     ],
     [
-      'one of a weak key',
+      'an entry with a weak key',
       encodeSignedTransaction('good', {
         publicKey: Buffer.alloc(32),
         signature: signedEntry('good', GENESIS).signature,
       }),
       'bad-sig-key',
     ],
-  ])('bans who sends %s, and keeps the good ones', async (_name, bad, code) => {
+  ])('bans a peer that sends %s, and keeps the valid entries', async (_name, bad, code) => {
     const host = open('a');
     const peer = await greet(net, host, 'x');
     const good = signedEntry('good', GENESIS);
     peer.session.notify(tell([good, bad]));
-    await clock.until('it is banned', () => host.peers.bans().length === 1);
+    await clock.until('the peer is banned', () => host.peers.bans().length === 1);
     expect(host.peers.bans()[0]).toMatchObject({ code });
     expect(host.mempool.ids()).toEqual([good.id]);
   });
 
-  it('takes a small block with more signatures than a turn may check, and refuses one that is forged', async () => {
+  it('accepts a small block with more signatures than one event-loop iteration checks, and rejects one with a forgery', async () => {
     const host = open('a');
     const peer = await greet(net, host, 'x');
     const block = mineOn(host.chain.genesis, signedOf('mined', 240));
@@ -80,21 +80,21 @@ describe('gossip of signed entries', () => {
     const bad = mineOn(host.chain.tip, [...signedOf('honest', 240), forged]);
     const refusal = await clock.during('a verdict', peer.session.request(blockMessage(bad), 'verdict', 5_000));
     expect(refusal.code).toBe('bad-sig');
-    await clock.until('it is banned', () => host.peers.bans().length === 1);
+    await clock.until('the peer is banned', () => host.peers.bans().length === 1);
     expect(host.chain.invalidCode(bad.hash)).toBe('bad-sig');
   });
 
-  it('syncs a chain of them from another node', async () => {
+  it('syncs a chain with signed entries from another node', async () => {
     const first = open('a');
     const { blocks } = mineChain(first.chain.genesis, 6, (i) => signedOf(`block ${i}`, 90));
     for (const block of blocks) first.chain.accept(first.chain.verify(block));
     const second = open('b', { bootstrap: ['a:9000'] });
-    await clock.until('it has all', () => second.chain.tip === second.chain.node(blocks[5]!.hash));
+    await clock.until('the second node has all blocks', () => second.chain.tip === second.chain.node(blocks[5]!.hash));
   });
 });
 
 describe('the signatures of a block', () => {
-  it('are checked in several turns of the event loop, at most 100 in each', () => {
+  it('are checked over several event-loop iterations, at most 100 in each', () => {
     const test = openChain();
     const { chain } = test;
     const turnsOf = (block: Block): number[] => {

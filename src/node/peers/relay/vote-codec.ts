@@ -28,7 +28,7 @@ export function decodeSigned({ key, signature }: WireEndorsement): Endorsement {
   throw new WireError('malformed-message', 'a key or signature of the wrong length');
 }
 
-/** Version 0 is empty on the wire, as nodes of minichain 0.2 send it. */
+/** Version 0 is encoded as an empty field, which is what minichain 0.2 sends. */
 export function encodeVersionId(id: string, genesis: Hash): Buffer {
   return id === genesis ? Buffer.alloc(0) : hashToBytes(id);
 }

@@ -26,7 +26,7 @@ it("sends relayed votes with the member's own next message", async () => {
   expect(sent).toEqual([votesIn('a', 1, 2)]);
 });
 
-it('sends them alone when no such message follows', async () => {
+it('sends relayed votes on their own if no such message follows', async () => {
   const { clock, outbox, sent } = setUp();
   outbox.sendLater(peer, votesIn('a', 1));
   expect(sent).toEqual([]);
@@ -34,7 +34,7 @@ it('sends them alone when no such message follows', async () => {
   expect(sent).toEqual([votesIn('a', 1)]);
 });
 
-it('mixes no versions, and exceeds no limit of the peer', async () => {
+it("does not mix versions or exceed the peer's limit in one message", async () => {
   const { clock, outbox, sent } = setUp();
   const all = [votesIn('a', 1), votesIn('b', 1, 2), votesIn('b', 3, 4)];
   for (const signatures of all) outbox.sendLater(peer, signatures);

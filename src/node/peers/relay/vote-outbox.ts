@@ -2,7 +2,7 @@ import type { SignedVote } from '../../../consensus/vote.js';
 import type { Clock, Timer } from '../../common/clock.js';
 import type { Peer } from '../link/peer.js';
 
-/** The longest time that other members' signatures wait for a message to travel with. */
+/** Maximum time that relayed signatures wait to be combined with this member's next message. */
 export const RELAY_DELAY_MS = 20;
 
 /** Votes and cosignatures of one version of the member list. */
@@ -14,7 +14,7 @@ export interface Signatures {
 
 export interface VoteOutboxDeps {
   readonly clock: Clock;
-  /** Of votes and checkpoints together, in a message that combines several. */
+  /** Maximum number of votes and cosignatures in a combined message. */
   readonly maxCount: () => number;
   readonly send: (peer: Peer, signatures: Signatures) => void;
 }

@@ -37,18 +37,21 @@ import { VoteOutbox, type Signatures } from './vote-outbox.js';
 
 type Message = BodyOf<'votes'>;
 
-/** For each member: its last vote of each kind, and its votes in two certificates. */
+/** A node keeps each member's last vote of each kind, and that member's votes in two certificates. */
 const VOTES_PER_MEMBER = 4;
-/** Checking and relaying a vote costs as much as this many entries. So does a response. */
+/** Budget cost of checking and relaying one vote, or of one response: the same as for 16 entries. */
 const COST = costOf(0, 16);
-/** Requests whose responses are still accepted. */
+/** Number of recent requests whose responses are still accepted. */
 const MAX_OPEN_REQUESTS = 8;
-/** Cosignatures or endorsements in one message. They are all checked in one event-loop iteration. */
+/** Maximum number of cosignatures or endorsements in one message. All are checked in one event-loop iteration. */
 const MAX_SIGNATURES = 200;
-/** Votes that need no second check. A relayed copy may arrive after the member's next vote. */
+/**
+ * Size of the cache of verified votes. The cache is needed because a relayed copy may arrive after the member's next
+ * vote.
+ */
 const MAX_CHECKED_VOTES = 1_000;
 const MAX_NOTE_CHARS = 32_768;
-/** Of all versions in one message: about 2,000 versions of a list of five. */
+/** Limit on the combined text of all list versions in one message: about 2,000 versions with five members each. */
 const MAX_HISTORY_CHARS = 1_500_000;
 
 export interface VoteGossipDeps {
@@ -59,7 +62,7 @@ export interface VoteGossipDeps {
   readonly genesis: string;
   readonly random: Random;
   readonly peers: () => Iterable<Peer>;
-  /** The peer has blocks that the members follow, and this node lacks. */
+  /** Called when the members vote for a block that this node lacks and the peer may have. */
   readonly considerSync: (peer: Peer) => void;
 }
 
@@ -67,9 +70,9 @@ export interface VoteGossipDeps {
 export class VoteGossip {
   readonly #deps: VoteGossipDeps;
   readonly #nonces: bigint[] = [];
-  /** The unknown version of each peer that has already caused a request. */
+  /** For each peer, the unknown list version that has already triggered a request. */
   readonly #requestedFor = new WeakMap<Peer, string>();
-  /** By version and signature. */
+  /** Verified votes, keyed by version id and signature. */
   readonly #checked = new BoundedMap<string, SignedVote>(MAX_CHECKED_VOTES);
   readonly #outbox: VoteOutbox;
   #unsubscribe: (() => void)[] = [];
@@ -113,7 +116,7 @@ export class VoteGossip {
     this.#request([peer]);
   }
 
-  /** @throws WireError for what no honest node sends. */
+  /** @throws WireError if the message contains something that an honest node never sends. */
   receive(peer: Peer, message: Message): void {
     const { considerSync, genesis, membership } = this.#deps;
     if (!this.#isPartner(peer)) return;
@@ -127,7 +130,8 @@ export class VoteGossip {
     if (message.answer !== undefined) this.#takeResponse(message.answer, versionId, message.votes);
     if (membership.parts.voting.missingBlock !== undefined) considerSync(peer);
     if (message.asks !== 0n) this.#respond(peer, versionId, message.asks);
-    // The peer may be ahead. Its response would have the commits that ended this node's version.
+    // A peer with an unknown version may be ahead. Its response would contain the commits that ended this node's
+    // version.
     const isUnknown = !membership.history.some(({ id }) => id === versionId);
     if (!isUnknown || this.#requestedFor.get(peer) === versionId) return;
     this.#requestedFor.set(peer, versionId);
@@ -143,7 +147,10 @@ export class VoteGossip {
     this.#deps.membership.takeOffer(versionId, history, endorsements.map(decodeSigned), () => peer.budget.charge(COST));
   }
 
-  /** @returns the new ones. @throws WireError */
+  /**
+   * Returns the votes that are new to this node.
+   * @throws WireError
+   */
   #takeVotes(peer: Peer, votes: readonly Vote[]): readonly SignedVote[] {
     const { membership } = this.#deps;
     if (membership.needsConfirmation) return [];
@@ -153,12 +160,16 @@ export class VoteGossip {
     checkCount(votes.length, this.#maxVotes, 'votes');
     const { voting } = membership.parts;
     const unseen = voting.take(votes.flatMap((vote) => this.#check(peer, vote) ?? []));
-    // A member can sign votes for later rounds without limit, but not for rounds that a quorum has reached.
+    // Refund only votes up to one round past the last certified round. A member can sign any number of votes for later
+    // rounds.
     peer.budget.refund(COST * unseen.filter(({ round }) => round <= voting.certifiedRound + 1).length);
     return unseen;
   }
 
-  /** @returns undefined for a vote by an unknown key. @throws WireError */
+  /**
+   * Verifies a vote. Returns undefined if its key is unknown.
+   * @throws WireError
+   */
   #check(peer: Peer, encoded: Vote): SignedVote | undefined {
     const { parts, version } = this.#deps.membership;
     const decoded = decodeVote(encoded);
@@ -173,7 +184,10 @@ export class VoteGossip {
     return vote;
   }
 
-  /** @returns the new ones. @throws WireError */
+  /**
+   * Returns the checkpoints that contain new cosignatures.
+   * @throws WireError
+   */
   #takeSignatures(peer: Peer, notes: readonly string[]): string[] {
     checkCount(notes.length, MAX_SIGNATURES, 'checkpoints');
     let count = 0;
@@ -184,12 +198,12 @@ export class VoteGossip {
         peer.budget.charge(costOf(0, 1 + checkpoint.signatures.length));
         return this.#deps.signedLog.take(checkpoint, () => peer.budget.charge(COST)) ?? [];
       } catch (error) {
-        throw error instanceof ProofError ? new WireError('malformed-message', 'a damaged checkpoint') : error;
+        throw error instanceof ProofError ? new WireError('malformed-message', 'a malformed checkpoint') : error;
       }
     });
   }
 
-  /** @param votes that came with the response. */
+  /** @param votes the votes in the same message as the response. */
   #takeResponse(answer: MemberAnswer, versionId: string, votes: readonly Vote[]): void {
     const { genesis, membership } = this.#deps;
     const { asked, key, list, signature } = answer;
@@ -236,7 +250,8 @@ export class VoteGossip {
     peer.budget.charge(COST * (1 + response.checkpoints.length) + costOf(charsOf(response.history)));
     const commits = membership.commitsThatEnded(peerVersionId);
     const handover = commits.length === 0 ? [] : [this.#messageOf(peerVersionId, commits)];
-    // A peer in version 0 may be a newcomer, which should take today's list rather than start from the founders.
+    // A peer in version 0 may be a new node, which should adopt the current list rather than start from the founders'
+    // list.
     const messages = peerVersionId === genesis ? [response, ...handover] : [...handover, response];
     for (const message of messages) this.#send(peer, message);
   }
@@ -247,7 +262,7 @@ export class VoteGossip {
 
   #relay(signatures: Signatures, from: Peer): void {
     const { membership, peers } = this.#deps;
-    // A follower has no messages of its own to wait for.
+    // A node that is not a member sends no votes of its own to combine these with.
     const mayWait = membership.parts.gate.member !== undefined && signatures.versionId === membership.version.id;
     for (const peer of peers()) {
       if (peer === from) continue;
@@ -265,7 +280,10 @@ export class VoteGossip {
     if (this.#isPartner(peer)) peer.session.notify({ $case: 'votes', value });
   }
 
-  /** A node of minichain 0.2 would take the votes of a later version for forgeries. */
+  /**
+   * Reports whether votes can be exchanged with the peer. minichain 0.2 would treat votes of a later list version as
+   * forgeries.
+   */
   #isPartner(peer: Peer): boolean {
     return peer.supports('finality') && (this.#deps.membership.version.number === 0 || !isOld(peer));
   }
@@ -284,7 +302,10 @@ export class VoteGossip {
     };
   }
 
-  /** A peer may know one member more during a change in version 0, and adds evidence after a contradiction. */
+  /**
+   * Limit on votes per message. It allows for a peer that knows one more member during a change in version 0, and for
+   * the evidence that a peer adds after a contradiction.
+   */
   get #maxVotes(): number {
     return VOTES_PER_MEMBER * (this.#deps.membership.version.members.length + 1) * 2;
   }

@@ -11,14 +11,18 @@ import type { SlotPolicy } from './slot-policy.js';
 import type { PeerTip } from '../link/wire.js';
 
 export const DUPLICATE_SESSION = 'duplicate session';
-/** Said by a node to itself: one that listens on all addresses learns its own from others, and dials it once. */
+/**
+ * Goodbye reason for a session with ourselves. A node that listens on all interfaces learns its own address from peers
+ * and dials it once.
+ */
 export const SAME_NODE = 'this is the same node';
-/** Said to a process whose key another process uses at the same time. */
+/** Goodbye reason for a process whose key is in use by another running process. */
 export const KEY_IN_USE = 'another process uses the same node key or certificate; was a data directory copied?';
 
 /**
- * Why a peer with a good Hello gets no session; `reason` goes to the peer in a Goodbye. 'self': the node has dialled
- * itself. 'key-in-use': another process with the same key is alive, `other` its session (undefined: this very process).
+ * Why a peer with a valid Hello gets no session. `reason` is sent to the peer in a Goodbye. 'self' means that the node
+ * dialled itself. 'key-in-use' means that another live process has the same key; `other` is that process's session, or
+ * undefined if it is this process.
  */
 export interface TurnAway {
   readonly kind: 'banned' | 'link-refused' | 'no-slot' | 'duplicate' | 'restarted' | 'self' | 'key-in-use';
@@ -26,14 +30,16 @@ export interface TurnAway {
   readonly other?: Peer | undefined;
 }
 
-/** A Hello that may be followed by a Proof. */
+/** A valid Hello, which may be followed by a Proof. */
 export interface GoodHello {
   readonly kind: 'good';
   readonly identity: PeerIdentity;
   readonly tip: PeerTip;
 }
 
-/** 'unacceptable': the Hello itself is no good. 'turned-away': the Hello is good, but its sender gets no session. */
+/**
+ * 'unacceptable' means that the Hello is invalid. 'turned-away' means that it is valid, but its sender gets no session.
+ */
 export type HelloDecision =
   | GoodHello
   | { readonly kind: 'unacceptable'; readonly refusal: HelloRefusal }
@@ -42,7 +48,10 @@ export type HelloDecision =
 export interface AcceptanceInit {
   readonly self: SelfIdentity;
   readonly params: ConsensusParams;
-  /** mTLS: the Hello has to name the node that the certificate names, and each certificate has one session. */
+  /**
+   * Whether mTLS is used. If so, the Hello must name the same node as the certificate, and each certificate gets one
+   * session.
+   */
   readonly areCertificatesRequired: boolean;
   readonly peers: PeerTable;
   readonly slots: SlotPolicy;
@@ -52,8 +61,9 @@ export interface AcceptanceInit {
 }
 
 /**
- * Decides which sessions stay: who said a good Hello, has proved its key, is welcome and has a slot, and which of two
- * sessions with one node. Nothing that is not proved changes anything for another session.
+ * Decides which sessions to keep. A peer must send a valid Hello, prove its key, be neither banned nor refused, and get
+ * a slot. This class also chooses between two sessions with the same node. An unproven claim never affects another
+ * session.
  */
 export class Acceptance {
   readonly #given: AcceptanceInit;
@@ -63,10 +73,10 @@ export class Acceptance {
   }
 
   /**
-   * Judges the Hello on a session, and changes nothing. A dialler that would be turned away anyway is not asked for its
-   * proof; one that we dialled is, because the proof tells who is behind the address.
-   * @param host where the peer can be reached if its Hello names only a port.
-   * @throws WireError `malformed-message` when a field has the wrong size.
+   * Validates a Hello, without side effects. An inbound peer that would be rejected anyway is not asked for its proof.
+   * An outbound peer is, because the proof identifies the node at that address.
+   * @param host the peer's host, used if its Hello contains only a port.
+   * @throws WireError `malformed-message` if a field has the wrong size.
    */
   judgeHello(hello: BodyOf<'hello'>, session: Session, direction: Direction, host: string): HelloDecision {
     const { params, areCertificatesRequired, peers, self, slots } = this.#given;
@@ -84,10 +94,10 @@ export class Acceptance {
   }
 
   /**
-   * Decides about a peer that has proved its key. Acceptance may end another session: an older one with the same node,
-   * or one that gives up its slot.
-   * @param dialled the address that we dialled; undefined for an inbound session.
-   * @returns undefined if the peer may stay.
+   * Decides whether to accept a peer that has proved its key. Accepting it may close another session: an older one with
+   * the same node, or one that is evicted from its slot.
+   * @param dialled the address that we dialled, or undefined for an inbound session.
+   * @returns undefined if the peer is accepted.
    */
   acceptProven(identity: PeerIdentity, session: Session, dialled: string | undefined): TurnAway | undefined {
     const { self, slots } = this.#given;
@@ -109,30 +119,39 @@ export class Acceptance {
     return refusals.has(nodeId, key) ? { kind: 'link-refused', reason: linkRefusal(nodeId) } : undefined;
   }
 
-  /** The owner of one certificate can make any number of keys, and must not fill the slots with them. */
+  /**
+   * Finds an existing session with the same node. With mTLS the node id counts too, because the owner of one
+   * certificate could otherwise fill all slots by generating keys.
+   */
   #presentSession({ key, nodeId }: PeerIdentity): Peer | undefined {
     const { areCertificatesRequired, peers } = this.#given;
     return peers.get(key) ?? (areCertificatesRequired ? peers.all.find((peer) => peer.nodeId === nodeId) : undefined);
   }
 
-  /** Closes the present session with the same node if it must give way to the new one. */
+  /**
+   * Chooses between the existing and the new session with the same node, and closes the existing one if the new one
+   * wins.
+   */
   #settle(present: Peer, identity: PeerIdentity, direction: Direction): TurnAway | undefined {
     const { heartbeat, self } = this.#given;
     const isSameProcess = present.key === identity.key && present.identity.instanceNonce === identity.instanceNonce;
     if (!isSameProcess) return this.#settleRivals(present, identity);
-    // Two nodes that dialled each other at once must keep the same one of two sessions: that of the lower key. We send
-    // no proof on a dial that finds us connected, so this happens only if both dials were on their way.
+    // Two nodes that dial each other simultaneously must keep the same session: the one dialled by the lower key. We
+    // send no proof on a dial if we are already connected, so this case arises only if both dials were in flight.
     if (direction === 'inbound' && present.direction === 'outbound' && identity.key < self.key.id) {
       present.session.close(DUPLICATE_SESSION);
       return undefined;
     }
-    // Whoever dials us has no session any more: ours may be dead without our knowing. That we dialled says nothing, and over
-    // a thin line the answer may have to wait behind blocks.
+    // A peer that dials us has lost its session, so ours may be dead too. Do not probe after our own dial: it implies
+    // nothing about the session, and on a slow link the pong may be queued behind blocks.
     if (direction === 'inbound') heartbeat.probe(present, 'replaced by a new session');
     return { kind: 'duplicate', reason: DUPLICATE_SESSION };
   }
 
-  /** A node that has restarted gets its session as soon as the old one is found dead; until then it tries again. */
+  /**
+   * Handles a second process with the same key. A restarted node has to retry until its old session is found to be
+   * dead.
+   */
   #settleRivals(present: Peer, { instanceNonce }: PeerIdentity): TurnAway {
     if (present.rival?.instanceNonce === instanceNonce && present.rival.isPeerAlive) {
       return { kind: 'key-in-use', reason: KEY_IN_USE, other: present };
@@ -146,7 +165,7 @@ export class Acceptance {
   }
 }
 
-/** The Goodbye to a node whose link is refused. */
+/** Returns the Goodbye reason for a node whose link is refused. */
 export function linkRefusal(nodeId: string): string {
   return `this node refuses links with ${nodeId}`;
 }

@@ -14,7 +14,7 @@ describe('AloneReport', () => {
   const log = pino({}, { write: (line) => void lines.push((JSON.parse(line) as { msg: string }).msg) });
   const reports = (): string[] => lines.filter((line) => line.startsWith('No peers yet'));
 
-  it('says once, soon after the start, why no bootstrap node could be reached', async () => {
+  it('logs once, soon after the start, why no bootstrap node is reachable', async () => {
     network.open('a', { bootstrap: ['b:9000'], log });
     await network.clock.advance(10_000);
     expect(reports()).toEqual([expect.stringMatching(/^No peers yet, still trying\. b:9000: ./)]);
@@ -22,14 +22,14 @@ describe('AloneReport', () => {
     expect(reports()).toHaveLength(1);
   });
 
-  it('names the bootstrap node of another network, and not what failed earlier', async () => {
+  it('reports that the bootstrap node belongs to another network, not an earlier failure', async () => {
     network.open('b', { params: createParams({ network: 'other', difficulty: 0 }) });
     network.open('a', { bootstrap: ['b:9000'], log });
     await network.clock.advance(10_000);
     expect(reports()).toEqual([expect.stringContaining('b:9000: it belongs to another network. Start with')]);
   });
 
-  it('says nothing where a peer answers, or nobody was named', async () => {
+  it('logs nothing if a peer responds or no bootstrap node is configured', async () => {
     network.open('a', { bootstrap: ['b:9000', 'c:9000'], log });
     network.open('b', { log });
     await network.clock.advance(10_000);

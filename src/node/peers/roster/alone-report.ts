@@ -3,18 +3,18 @@ import type { Logger } from '../../common/logger.js';
 import type { PeerBook } from './peer-book.js';
 
 const LOOK_EVERY_MS = 1_000;
-/** Nodes that are started together miss each other at first. */
+/** Delay before the report, because the first dials fail when nodes are started together. */
 const PATIENCE_MS = 3_000;
 
-/** The reasons that people meet when they join a network, with what to do. Others are shown as they are. */
+/** Advice for the dial failures that users commonly see when joining a network. Other reasons are shown unchanged. */
 const HINTS: readonly (readonly [reason: RegExp, hint: string])[] = [
   [
     /other network/,
-    'it belongs to another network. Start with all that `minichain start --open` prints there, or with the settings of that network',
+    'it belongs to another network. Start with all the options that `minichain start --open` prints on that machine, or with the settings of that network',
   ],
   [
     /ECONNREFUSED/,
-    'no node is open to others there (ECONNREFUSED). Start it with `minichain start --open`, or correct the address',
+    'no node accepts peers at this address (ECONNREFUSED). Start it with `minichain start --open`, or correct the address',
   ],
   [
     /no Hello in time|no way to this host/,
@@ -23,7 +23,7 @@ const HINTS: readonly (readonly [reason: RegExp, hint: string])[] = [
 ];
 
 export interface AloneReportInit {
-  /** "host:port" each. */
+  /** Bootstrap addresses, as "host:port". */
   readonly bootstrap: readonly string[];
   readonly book: PeerBook;
   readonly clock: Clock;
@@ -31,7 +31,7 @@ export interface AloneReportInit {
   readonly hasPeers: () => boolean;
 }
 
-/** Says once, soon after the start, why a node that has bootstrap nodes has no peers. It goes on dialling them. */
+/** Logs once, soon after the start, why a node with bootstrap nodes has no peers. Dialling continues regardless. */
 export class AloneReport {
   readonly #given: AloneReportInit;
   #timer: Timer | undefined;
@@ -58,7 +58,10 @@ export class AloneReport {
     this.#timer?.cancel();
   }
 
-  /** Of a bootstrap node, or of those behind its name if there are several. Undefined while no dial has failed. */
+  /**
+   * Describes why dialling a bootstrap node failed, or one of the addresses that its name resolves to. Returns
+   * undefined if no dial has failed yet.
+   */
   #problem(): string | undefined {
     const { bootstrap, book } = this.#given;
     const named = book.known.filter(({ address }) => bootstrap.includes(address));

@@ -1,7 +1,7 @@
 import { isKeyId, type KeyId } from '../link/node-key.js';
 
 const BOOTSTRAP_RETRY_LIMIT_MS = 10_000;
-/** Learnt addresses where a node has answered before, and where none ever has. */
+/** Maximum back-off for a learnt address that has been reached before, and (below) for one that never has. */
 const REACHED_RETRY_LIMIT_MS = 60_000;
 const UNREACHED_RETRY_LIMIT_MS = 300_000;
 
@@ -10,31 +10,34 @@ export interface Entry {
   readonly address: string;
   readonly host: string;
   source: 'bootstrap' | 'learnt';
-  /** Found behind a bootstrap name. */
+  /** Whether the address was found by resolving a bootstrap name. */
   isSeed: boolean;
-  /** The node that answered there last, and its label. */
+  /** Key and node id of the node that last responded at this address. */
   key: KeyId | undefined;
   nodeId: string | undefined;
-  /** A connected node that says it can be dialled there; unproven. */
+  /** Key of a connected node that advertises this address. The claim is unverified. */
   claimedBy: KeyId | undefined;
-  /** The range of the node that told of the address; undefined where that does not count. */
+  /** Address range of the peer that sent us this address, or undefined if no per-sender limit applies. */
   teller: string | undefined;
-  /** Wall time, for people and for the next start. */
+  /** When a node last responded at this address, in wall-clock time. Shown to operators and stored across restarts. */
   lastSeenMs: number | undefined;
-  /** The same moment in monotonic time; negative if that was long before this process began. */
+  /** `lastSeenMs` in monotonic time. Negative if that was long before this process started. */
   answeredAtMs: number | undefined;
   failures: number;
-  /** Monotonic. */
+  /** Earliest monotonic time for the next dial. */
   nextDialMs: number;
-  /** When the node last said that it has no slot for us. Monotonic. */
+  /** Monotonic time at which the node last reported that it has no free slot. */
   fullAtMs?: number;
-  /** Why the last dial led to no session. */
+  /** Why the last dial failed. */
   problem?: string;
-  /** A name that leads to several nodes, or to ourselves: at present the address of no single other node. */
+  /**
+   * Whether the address is a name that currently resolves to several nodes or to ourselves, rather than to one other
+   * node.
+   */
   leadsElsewhere: boolean;
 }
 
-/** What is known of an address, for GET /peers and for other nodes. */
+/** The fields of an entry that are exposed to GET /peers and to other nodes. */
 export type KnownAddress = Readonly<
   Pick<Entry, 'address' | 'source' | 'key' | 'nodeId' | 'lastSeenMs' | 'answeredAtMs' | 'problem'>
 >;

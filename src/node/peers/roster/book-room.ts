@@ -2,15 +2,16 @@ import type { Entry } from './book-entry.js';
 import type { HostRanges } from './host-ranges.js';
 
 const MAX_ENTRIES = 1_000;
-/** Learnt addresses on one untrusted host, in one untrusted range, and told by nodes in one. */
+/** Limits on learnt addresses: per untrusted host, per untrusted range, and per range of the peers that sent them. */
 const MAX_PER_HOST = 4;
 const MAX_PER_RANGE = 64;
 const MAX_PER_TELLER = 128;
 
 /**
- * Finds room for one more address in the peer book, so that nobody can fill it with addresses of his own.
- * @param host of the address, and `teller`, the range of the node that told of it; undefined where they do not count.
- * @returns the addresses that have to go for it; undefined where there is no room.
+ * Plans the evictions needed to add one address to the peer book. The limits keep an attacker from filling the book.
+ * @param host the address's host, or undefined if the host limits do not apply.
+ * @param senderRange the range of the peer that sent the address, or undefined if that limit does not apply.
+ * @returns the entries to evict, or undefined if the address cannot be added.
  */
 export function planRoom(
   entries: readonly Entry[],
@@ -38,7 +39,7 @@ export function planRoom(
   return dropped;
 }
 
-/** The learnt address that failed most often, among those where nobody ever answered. */
+/** Returns the learnt address with the most failures, among those that were never reached. */
 function worstOf(entries: readonly Entry[]): Entry | undefined {
   let worst: Entry | undefined;
   for (const entry of entries) {

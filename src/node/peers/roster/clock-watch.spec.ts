@@ -20,23 +20,23 @@ describe('ClockWatch', () => {
   const warnings = (): string[] => lines.filter(({ level }) => level === 40).map(({ msg }) => msg);
   const infos = (): string[] => lines.filter(({ level }) => level === 30).map(({ msg }) => msg);
 
-  it('names one peer that is ahead, once, and finds no fault with our clock', () => {
+  it('logs a single peer that is ahead once, and does not warn about our clock', () => {
     for (let block = 0; block < 5; block++) watch.tooNew(peers[0]!, 10_800);
     expect(infos()).toEqual([expect.stringContaining('Blocks of a are 10800 s ahead of our clock')]);
     expect(warnings()).toEqual([]);
   });
 
-  it('doubts our clock once most peers are ahead of it, and says so once', () => {
+  it('warns once about our clock when most peers are ahead of it', () => {
     for (let block = 0; block < 5; block++) for (const peer of peers) watch.tooNew(peer, 10_800);
     expect(warnings()).toEqual([expect.stringContaining("behind its peers'")]);
   });
 
-  it('doubts our clock once most peers refuse our blocks for their time', () => {
+  it('warns about our clock when most peers reject our blocks as too new', () => {
     for (let block = 0; block < 5; block++) for (const peer of peers) watch.refusedAsTooNew(peer);
     expect(warnings()).toEqual([expect.stringContaining("ahead of its peers'")]);
   });
 
-  it('says when it is over, and warns anew when it comes back', () => {
+  it('logs when the clocks agree again, and warns again if the problem returns', () => {
     for (const peer of peers) watch.tooNew(peer, 10_800);
     for (const peer of peers) watch.agreed(peer);
     expect(infos().at(-1)).toContain('agrees with those of our peers again');
@@ -44,7 +44,7 @@ describe('ClockWatch', () => {
     expect(warnings()).toHaveLength(2);
   });
 
-  it('counts only peers that are there', () => {
+  it('counts only connected peers', () => {
     watch.tooNew(peers[0]!, 10_800);
     (peers[0]!.session as { isClosed: boolean }).isClosed = true;
     watch.tooNew(peers[1]!, 10_800);

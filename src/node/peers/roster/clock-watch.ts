@@ -5,13 +5,14 @@ import type { Peer } from '../link/peer.js';
 const ADVICE = 'check date, time and time zone of this machine';
 
 /**
- * Notices when our clock and those of our peers differ by more than the rules allow. Nobody is blamed for that, because
- * a node cannot know whose clock is wrong. If most peers disagree with it, it warns its operator once, not at each block.
+ * Detects when our clock and our peers' clocks differ by more than the consensus rules allow. No peer is penalised,
+ * because a node cannot know whose clock is wrong. If most peers disagree with us, the operator is warned once, not for
+ * each block.
  */
 export class ClockWatch {
-  /** Peers whose blocks lie in our future; how far, in seconds. */
+  /** Peers whose blocks are in our future, with the offset in seconds. */
   readonly #ahead = new Map<Peer, number>();
-  /** Peers that have refused our blocks for that reason. */
+  /** Peers that have rejected our blocks as too new. */
   readonly #behind = new Set<Peer>();
   #told: 'ahead' | 'behind' | undefined;
 
@@ -21,12 +22,12 @@ export class ClockWatch {
     private readonly peers: () => Iterable<Peer>,
   ) {}
 
-  /** Do most peers refuse our blocks as too new? */
+  /** Whether most peers reject our blocks as too new. */
   get isAhead(): boolean {
     return this.#told === 'ahead';
   }
 
-  /** What is wrong with our clock, for the operator. */
+  /** Describes the problem with our clock for the operator, or undefined if there is none. */
   get problem(): string | undefined {
     if (this.#told === undefined) return undefined;
     const what = this.isAhead
@@ -35,7 +36,7 @@ export class ClockWatch {
     return `clock: the clock of this node seems to be ${what}: ${ADVICE}`;
   }
 
-  /** A block or header of the peer is too new for our clock: its time is `secondsAhead` of ours. */
+  /** Records that a block or header from the peer is too new: its time is `secondsAhead` seconds ahead of our clock. */
   tooNew(peer: Peer, secondsAhead: number): void {
     if (!this.#ahead.has(peer)) {
       const facts = { peer: peer.nodeId, secondsAhead };
@@ -49,13 +50,13 @@ export class ClockWatch {
     this.#judge();
   }
 
-  /** The peer has refused a block of ours as too new. */
+  /** Records that the peer rejected one of our blocks as too new. */
   refusedAsTooNew(peer: Peer): void {
     this.#behind.add(peer);
     this.#judge();
   }
 
-  /** A new block went from one of us to the other and was accepted. */
+  /** Records that a recently mined block passed between us and the peer, in either direction, and was accepted. */
   agreed(peer: Peer): void {
     if (this.#ahead.delete(peer) || this.#behind.delete(peer)) this.#judge();
   }
@@ -66,7 +67,7 @@ export class ClockWatch {
       for (const peer of known.keys()) if (peer.session.isClosed) known.delete(peer);
     }
     const [ahead, behind] = [this.#ahead.size, this.#behind.size];
-    // If they are ahead of us, we are behind them.
+    // If most peers are ahead, our clock is behind, and vice versa.
     const state = ahead * 2 > present.length ? 'behind' : behind * 2 > present.length ? 'ahead' : undefined;
     if (state === this.#told) return;
     this.#told = state;

@@ -13,11 +13,11 @@ import { unreadBytesOf } from './connections.js';
 import type { Body } from '../link/messages.js';
 import { encodeTip } from '../link/wire.js';
 
-describe('What peers may have unread', () => {
-  it.each([1, 32, 33, 500, 1_000])('by %i of them is at most 128 MiB, and 4 MiB by one', (maxPeers) => {
+describe('unreadBytesOf', () => {
+  it.each([1, 32, 33, 500, 1_000])('allows %i peers at most 128 MiB in total, and 4 MiB each', (maxPeers) => {
     expect(unreadBytesOf(maxPeers) * maxPeers).toBeLessThanOrEqual(128 * 1024 * 1024);
     expect(unreadBytesOf(maxPeers)).toBeLessThanOrEqual(4 * 1024 * 1024);
-    // No less than HTTP/2 gives by itself.
+    // The limit stays above HTTP/2's default window.
     expect(unreadBytesOf(maxPeers)).toBeGreaterThan(65_535);
   });
 });
@@ -35,7 +35,7 @@ describe('Connections', () => {
 
   describe('before Hello', () => {
     it.each(['getPeers', 'getMempool', 'getChainLength'] as const)(
-      '%s gets no answer, and ends the session',
+      'ends the session without responding to %s',
       async (kind) => {
         const host = open('a');
         const peer = scripted('x');
@@ -47,7 +47,7 @@ describe('Connections', () => {
       },
     );
 
-    it('a silent dialler is let go after five seconds, and so is a node that we dial', async () => {
+    it('disconnects a silent peer after five seconds, whichever side dialled', async () => {
       const silent = scripted('b');
       silent.listen();
       const host = open('a', { bootstrap: [silent.address] });
@@ -60,7 +60,7 @@ describe('Connections', () => {
       expect(silent.last('goodbye')).toEqual({ reason: 'no Hello in time' });
     });
 
-    it('many silent diallers do not keep us from dialling', async () => {
+    it('keeps dialling while many inbound connections are silent', async () => {
       const host = open('a', { bootstrap: ['b:9000'], maxPeers: 4 });
       for (let index = 0; index < 100; index++) scripted(`x${index}`).dial(host.address);
       await clock.advance(50);
@@ -69,10 +69,10 @@ describe('Connections', () => {
     });
   });
 
-  describe('messages that we do not know', () => {
+  describe('unknown messages', () => {
     const UNKNOWN = Buffer.from('0805fa3e03010203', 'hex');
 
-    it('before Hello are ignored without an answer, as long as there are few', async () => {
+    it('are ignored before Hello, up to a limit', async () => {
       const host = open('a');
       const channel = new FakeChannel('10.0.0.1');
       host.peers.acceptInbound(channel);
@@ -85,7 +85,7 @@ describe('Connections', () => {
       expect(host.peers.bans()).toEqual([]);
     });
 
-    it('after Hello cost nothing, and a flood of them ends the session without a ban', async () => {
+    it('are not penalised after Hello, and a flood of them ends the session without a ban', async () => {
       const host = open('a');
       const channel = new FakeChannel('10.0.0.1');
       host.peers.acceptInbound(channel);
@@ -100,7 +100,7 @@ describe('Connections', () => {
   });
 
   describe('Hello', () => {
-    it('of the accepting side follows that of the dialler, and only if it is taken', async () => {
+    it("is sent by the accepting side only after it has accepted the dialler's Hello", async () => {
       const host = open('a');
       const peer = scripted('x');
       peer.dial(host.address);
@@ -113,7 +113,7 @@ describe('Connections', () => {
       expect(host.connected()).toEqual([]);
     });
 
-    it('of a second kind ends nothing by itself, but is no part of the conversation', async () => {
+    it('is penalised if repeated, but does not end the session', async () => {
       const host = open('a');
       const peer = await greet(net, host, 'x');
       peer.sayHello(host.chain.genesis);
@@ -122,7 +122,7 @@ describe('Connections', () => {
       expect(host.peers.list()[0]!.score).toBe(20);
     });
 
-    it('that is malformed ends the session', async () => {
+    it('ends the session if it is malformed', async () => {
       const host = open('a');
       const peer = scripted('x');
       peer.dial(host.address);
@@ -131,7 +131,7 @@ describe('Connections', () => {
       expect(peer.closedBecause).toBe('banned: malformed-message');
     });
 
-    it('of ourselves tells us never to dial that address again', async () => {
+    it('from ourselves marks the address as never to be dialled again', async () => {
       net.listen('alias:9000', (channel) => host.peers.acceptInbound(channel));
       const host = open('a', { bootstrap: ['alias:9000', 'a:9000'] });
       await clock.advance(60_000);
@@ -141,7 +141,7 @@ describe('Connections', () => {
   });
 
   describe('two sessions between the same nodes', () => {
-    it('become one, whoever dials first, and whichever message overtakes which', async () => {
+    it('are reduced to one, regardless of who dials first and of message order', async () => {
       for (let round = 0; round < 40; round++) {
         const [a, b] = [
           open(`a${round}`, { bootstrap: [`b${round}:9000`] }),
@@ -159,17 +159,17 @@ describe('Connections', () => {
     it.each([
       ['duplicate session', 0],
       ['shutting down', 1],
-    ])('when the peer ends one saying "%s", log that as a loss %d times', async (reason, losses) => {
+    ])('when the peer closes one with "%s", log a disconnection %d times', async (reason, losses) => {
       const lines: string[] = [];
       const log = pino({ level: 'info' }, { write: (line) => void lines.push(line) });
       const host = open('m', { log });
       const peer = await greet(net, host, 'x');
       peer.session.close(reason);
-      await clock.until('it is gone', () => host.connected().length === 0, 10_000);
+      await clock.until('the peer is disconnected', () => host.connected().length === 0, 10_000);
       expect(lines.filter((line) => line.includes('Disconnected from peer x'))).toHaveLength(losses);
     });
 
-    it('keep the one that is there already when the peer dials again', async () => {
+    it('resolve to the existing session when the peer dials again', async () => {
       const host = open('m');
       const lower = await greet(net, host, 'a');
       const second = scripted('a');
@@ -181,7 +181,7 @@ describe('Connections', () => {
       expect(host.connected()).toEqual(['a']);
     });
 
-    it('give way to a new one when the old one is dead', async () => {
+    it('resolve to the new session when the existing one is dead', async () => {
       const host = open('m');
       const old = await greet(net, host, 'x', { ping: () => {} });
       const restarted = scripted('x');
@@ -202,7 +202,7 @@ describe('Connections', () => {
   });
 
   describe('slots', () => {
-    it('are not exceeded by peers that dial in', async () => {
+    it('limit inbound sessions', async () => {
       const host = open('a', { maxPeers: 2 });
       for (const name of ['x', 'y']) await greet(net, host, name);
       const third = scripted('z');
@@ -214,7 +214,7 @@ describe('Connections', () => {
       expect(host.connected()).toEqual(['x', 'y']);
     });
 
-    it('are not exceeded by dialling', async () => {
+    it('limit outbound sessions', async () => {
       const names = ['b', 'c', 'd', 'e'];
       for (const name of names) open(name);
       const host = open('a', { maxPeers: 2, bootstrap: names.map((name) => `${name}:9000`) });
@@ -222,7 +222,7 @@ describe('Connections', () => {
       expect(host.connected()).toHaveLength(2);
     });
 
-    it('that are taken at the other end are asked for with growing pauses', async () => {
+    it('of a full peer are retried with increasing back-off', async () => {
       const full = open('full', { maxPeers: 1 });
       await greet(net, full, 'x');
       const host = open('a', { bootstrap: [full.address] });
@@ -239,7 +239,7 @@ describe('Connections', () => {
   });
 
   describe('the heartbeat', () => {
-    it('drops a peer that misses three, and dials it again', async () => {
+    it('drops a peer that misses three heartbeats, and dials it again', async () => {
       const silent = scripted('b');
       silent.listen();
       silent.handlers = { hello: () => silent.sayHello(genesisNode()) };
@@ -252,7 +252,7 @@ describe('Connections', () => {
       expect(silent.count('hello')).toBe(2);
     });
 
-    it('keeps a peer that answers now and then, and measures its latency', async () => {
+    it('keeps a peer that responds occasionally, and measures its latency', async () => {
       const host = open('a');
       let pings = 0;
       await greet(net, host, 'x', {
@@ -263,14 +263,14 @@ describe('Connections', () => {
       expect(host.peers.list()[0]!.latencyMs).toBeGreaterThan(0);
     });
 
-    it('bans who answers with nonsense', async () => {
+    it('bans a peer that sends a malformed pong', async () => {
       const host = open('a');
       const peer = await greet(net, host, 'x', { ping: () => ({ $case: 'pong', value: { tip: undefined } }) });
       await clock.advance(5_100);
       expect(peer.closedBecause).toBe('banned: malformed-message');
     });
 
-    it('shows the tip: what an announcement missed is fetched', async () => {
+    it('carries the tip, so that a missed announcement still triggers a sync', async () => {
       const host = open('a');
       const source = open('s');
       acceptBatch(source.chain, mineChain(source.chain.genesis, 3).blocks);
@@ -279,12 +279,12 @@ describe('Connections', () => {
         ...peer.handlers,
         ping: () => ({ $case: 'pong', value: { tip: encodeTip(source.chain.tip) } }),
       };
-      await clock.until('it asks for headers', () => peer.count('getHeaders') > 0, 6_000);
+      await clock.until('the node requests headers', () => peer.count('getHeaders') > 0, 6_000);
     });
   });
 
   describe('misbehaviour', () => {
-    it('that breaks consensus bans the host at once, and its next dial is turned away unheard', async () => {
+    it('against a consensus rule bans the host immediately, and its next connection is closed unread', async () => {
       const host = open('a');
       const peer = await greet(net, host, 'x');
       const bad = mineOn(host.chain.genesis, [], { bits: 0x207fffff });
@@ -304,7 +304,7 @@ describe('Connections', () => {
       expect(again.received).toEqual([]);
     });
 
-    it('keeps us from dialling the banned host until the ban is over', async () => {
+    it('stops us from dialling the banned host until the ban expires', async () => {
       const evil = scripted('b');
       let dials = 0;
       net.listen(evil.address, (channel) => {
@@ -313,7 +313,7 @@ describe('Connections', () => {
       });
       evil.handlers = { hello: () => evil.sayHello(genesisNode(), genesisNode(), { tip: undefined }) };
       open('a', { bootstrap: [evil.address] });
-      await clock.until('it is banned', () => evil.closedBecause === 'banned: malformed-message', 10_000);
+      await clock.until('the peer is banned', () => evil.closedBecause === 'banned: malformed-message', 10_000);
       const before = dials;
       await clock.advance(3_500_000);
       expect(dials).toBe(before);
@@ -321,7 +321,7 @@ describe('Connections', () => {
       expect(dials).toBeGreaterThan(before);
     });
 
-    it('under the name of an honest node does the honest node no harm', async () => {
+    it("under an honest node's id does not affect the honest node", async () => {
       const host = open('a');
       const impostor = scripted('evil');
       impostor.dial(host.address);
@@ -335,7 +335,7 @@ describe('Connections', () => {
       expect(honest.closedBecause).toBeUndefined();
     });
 
-    it('costs nothing where our clock may be the wrong one', async () => {
+    it('is not penalised if our own clock may be at fault', async () => {
       const host = open('a');
       const peer = await greet(net, host, 'x');
       const future = mineOn(host.chain.genesis, [], { time: Math.floor(clock.nowMs() / 1000) + 3 * 3_600 });
@@ -351,8 +351,8 @@ describe('Connections', () => {
     });
   });
 
-  describe('the end', () => {
-    it('says goodbye to all, and neither dials nor answers any more', async () => {
+  describe('closing', () => {
+    it('the node sends Goodbye to all peers, and stops dialling and accepting', async () => {
       const host = open('a', { bootstrap: ['late:9000'] });
       const peer = await greet(net, host, 'x');
       const opening = scripted('y');
@@ -371,7 +371,7 @@ describe('Connections', () => {
       expect(clock.pendingTimers).toBe(0);
     });
 
-    it('of a session fails what was asked in it, and leaves no timer but the next dial', async () => {
+    it('a session fails its pending requests, and leaks no timers', async () => {
       const host = open('a');
       const peer = await greet(net, host, 'x', { getMempool: () => {}, getPeers: () => {} });
       peer.session.request(GET_PEERS, 'peers', 60_000).catch(() => {});

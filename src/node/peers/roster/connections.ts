@@ -28,42 +28,45 @@ import { SeenCache } from '../link/seen-cache.js';
 import type { HandlerTable, Session, TrafficMeter } from '../link/session.js';
 import { SlotPolicy } from './slot-policy.js';
 
-/** A shorter session does not reset the back-off of its address: the peer may refuse us again and again. */
+/**
+ * A session must last this long to reset its address's back-off. Otherwise a peer that keeps dropping us would be
+ * redialled rapidly.
+ */
 const LASTING_MS = 10_000;
-/** Inbound sessions that have not proved who they are yet. */
+/** Maximum number of inbound sessions that have not completed the handshake. */
 const MAX_ARRIVING = 64;
-/** Of these, from one other machine: some nodes behind one router may start together. */
+/** The same limit per remote host. Several nodes behind one router may start together. */
 const MAX_ARRIVING_PER_HOST = 8;
-/** A minute, of one host: as many nodes as may run behind one address. */
+/** Maximum number of log lines about sessions per host and minute, enough for all nodes that may share one address. */
 const SESSION_LINES = 60;
-/** What all peers together may have on the way to this node, or unread. */
+/** Limit on incoming bytes that are in flight or unread, for all peers together. */
 const MAX_UNREAD_BYTES = 128 * 1024 * 1024;
-/** The same for one: 16 MiB a second over a round trip of 250 ms, as much as a peer serves. */
+/** The same limit per peer. At a 250 ms round trip it allows 16 MiB a second, the rate at which a peer serves data. */
 const MAX_UNREAD_BYTES_PER_PEER = 4 * 1024 * 1024;
-/** Node ids that have been reported as shared. */
+/** Number of duplicate node ids to remember as already reported. */
 const MAX_SHARED_IDS = 1_000;
 
-/** What one of so many peers may have on the way to this node, or unread. */
+/** Returns how many incoming bytes may be in flight or unread per peer, if there are up to `maxPeers` peers. */
 export function unreadBytesOf(maxPeers: number): number {
   return Math.min(MAX_UNREAD_BYTES_PER_PEER, Math.floor(MAX_UNREAD_BYTES / maxPeers));
 }
 
-/** What the rest of the module does as peers come and go. */
+/** Callbacks into the rest of the module as peers connect and disconnect. */
 export interface ConnectionsEvents {
-  /** The messages that a peer may send once it has proved its key, except for the heartbeat. */
+  /** Returns the handlers for the messages that a peer may send after the handshake, except for the heartbeat. */
   handlersFor(peer: Peer): HandlerTable;
   connected(peer: Peer): void;
-  /** `reason`: the peer's own words if it said why, otherwise ours. */
+  /** @param reason the peer's own text if it sent one, otherwise ours. */
   disconnected(peer: Peer, reason: string): void;
-  /** Other nodes, for one that we have no slot for. */
+  /** Returns addresses to suggest to a node for which we have no slot. */
   alternatives(): BodyOf<'peers'>;
-  /** A node that has no slot for us names others. */
+  /** Called when a node that has no slot for us suggests other addresses. */
   redirected(session: Session, message: BodyOf<'peers'>): void;
-  /** A message of the peer showed its tip. */
+  /** Called when a message from the peer contained its tip. */
   sawTip(peer: Peer): void;
 }
 
-/** Counts what happens on connections. */
+/** Counters for connection events. */
 export interface ConnectionsMeter extends TrafficMeter, PenaltyMeter {
   /** An inbound peer lost its slot to a newcomer. */
   evicted(): void;
@@ -73,7 +76,7 @@ export interface ConnectionsInit {
   readonly self: SelfIdentity;
   readonly maxPeers: number;
   readonly heartbeatMs: number;
-  /** mTLS: a peer's Hello has to name the node that its certificate names. */
+  /** Whether mTLS is used. If so, a peer's Hello must name the same node as its certificate. */
   readonly areCertificatesRequired: boolean;
   readonly chain: ChainService;
   readonly dialer: Dialer;
@@ -89,10 +92,10 @@ export interface ConnectionsInit {
   readonly events: ConnectionsEvents;
 }
 
-/** Opens and keeps sessions: dialled and inbound channels, the proof of keys, the heartbeat, and their end. */
+/** Manages the life cycle of sessions: dialling and accepting, the handshake, the heartbeat and disconnection. */
 export class Connections {
   readonly peers = new PeerTable();
-  /** Nodes with which this node keeps no session. */
+  /** Nodes with which this node refuses to have a session. */
   readonly refusals = new LinkRefusals();
   readonly #given: ConnectionsInit;
   readonly #lines: LogLimiter;
@@ -165,9 +168,9 @@ export class Connections {
     for (const peer of this.peers.all) peer.session.close(SHUTTING_DOWN);
   }
 
-  /** Time has passed that this process knows nothing of: each peer has to answer now, and all that failed is dialled again. */
+  /** Probes every peer and redials every failed address. Called after the process was suspended. */
   recheck(): void {
-    for (const peer of this.peers.all) this.#heartbeat.probe(peer, 'no answer after this node slept');
+    for (const peer of this.peers.all) this.#heartbeat.probe(peer, 'no response after this node slept');
     this.redial();
   }
 
@@ -184,17 +187,17 @@ export class Connections {
     else this.#openings.open(channel, undefined);
   }
 
-  /** The peer broke a rule: score it, and end the session if that makes a ban. */
+  /** Penalises the peer for breaking a rule, and ends the session if that results in a ban. */
   blame(peer: Peer, error: RuleError | WireError): void {
     this.#penalties.blame(peer, error);
   }
 
-  /** See BlockReceiverPorts. */
+  /** See `BlockReceiverPorts.mayRepeat`. */
   mayRepeat(peer: Peer, bytes: number): boolean {
     return this.#penalties.mayRepeat(peer, bytes);
   }
 
-  /** From now on there is no session with this node, whichever side dials. */
+  /** Closes all sessions with the named node and refuses new ones, whichever side dials. */
   refuse(name: string, by: Refuser): void {
     const peers = this.peers.named(name);
     const keys = [...peers.map(({ key }) => key), ...this.#given.book.keysOf(name)];
@@ -202,14 +205,17 @@ export class Connections {
     for (const peer of peers) peer.session.close(linkRefusal(peer.nodeId));
   }
 
-  /** Ends a refusal. If no other one is left, dials the node's known addresses at once, whatever their back-off. */
+  /**
+   * Lifts a refusal. If no other refusal remains, dials the node's known addresses immediately, ignoring their
+   * back-off.
+   */
   allow(name: string, by: Refuser): void {
     this.refusals.allow(name, by);
     this.#given.book.resetBackoff(name);
     this.#dialling.dialDue();
   }
 
-  /** Dials all addresses that are to be dialled at once, whatever their back-off. */
+  /** Dials all eligible addresses immediately, ignoring their back-off. */
   redial(): void {
     this.#given.book.resetBackoff();
     this.#dialling.dialDue();
@@ -246,7 +252,10 @@ export class Connections {
     return peer;
   }
 
-  /** Node ids are labels: two nodes may share one, but whoever runs them should know. */
+  /**
+   * Warns if two nodes have the same node id. That is allowed, because ids are only labels, but the operator should
+   * know.
+   */
   #warnOfSharedId(peer: Peer): void {
     const { self } = this.#given;
     const { nodeId } = peer;
@@ -258,7 +267,7 @@ export class Connections {
     this.#lines.write(line, { peer: nodeId, addresses: [other, peer.displayAddress] }, text);
   }
 
-  /** The nodes that we dialled, the one that has stayed longest first. */
+  /** Offers the outbound peers, longest connected first, to the book as protected peers. */
   #holdAnchors(): void {
     this.#given.book.holdAnchors(this.peers.all.flatMap(({ dialled }) => dialled ?? []));
   }
@@ -270,7 +279,7 @@ export class Connections {
     this.#allowances.leave(subjectOf(peer.key, peer.session.remoteHost)!, peer.allowances);
     if (!this.#stopped) this.#holdAnchors();
     if (clock.monotonicMs() - peer.connectedAtMs >= LASTING_MS) book.lost(peer.key);
-    // The other side may be the first to settle which of two sessions gives way; that is no loss either.
+    // Closing a duplicate session is benign, even if the peer was the first to decide which one to close.
     const isSettled = BENIGN_REASONS.has(reason) || peer.farewell === DUPLICATE_SESSION;
     const level = isSettled ? 'debug' : peer.farewell === KEY_IN_USE ? 'warn' : 'info';
     const said = peer.farewell === KEY_IN_USE ? `: ${KEY_IN_USE}` : '';

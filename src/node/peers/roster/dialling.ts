@@ -12,17 +12,26 @@ import type { Seeds } from './seeds.js';
 import type { SlotPolicy } from './slot-policy.js';
 
 const DIAL_CHECK_MS = 250;
-/** Simultaneous dials: a book full of dead addresses must not become a storm of connection attempts. */
+/**
+ * Maximum number of concurrent dials, so that a book full of dead addresses does not cause a flood of connection
+ * attempts.
+ */
 const MAX_DIALLING = 8;
-/** As many more for bootstrap nodes and anchors, which need not wait for addresses that do not answer. */
+/**
+ * Additional concurrent dials for bootstrap nodes and protected peers, so that they do not wait for unresponsive
+ * addresses.
+ */
 const MAX_DIALLING_KEPT = 4;
-/** Simultaneous lookups: libuv runs no more at once, and where no DNS server answers each takes 10 s or longer. */
+/**
+ * Maximum number of concurrent DNS lookups. libuv runs no more than this, and each takes 10 s or longer if no DNS
+ * server responds.
+ */
 const MAX_LOOKUPS = 2;
-/** Names that strangers tell of leave room for those of bootstrap nodes. */
+/** Lower limit for names learnt from peers, which leaves capacity for the names of bootstrap nodes. */
 const MAX_LEARNT_LOOKUPS = 1;
 /**
- * While all outbound slots are taken, another address takes its turn this often. It is also how long nodes with few slots
- * stay among themselves, where each has filled its slots with the others. Bitcoin Core: 5 min.
+ * While all outbound slots are in use, one is offered to another address at this interval. It also bounds how long a
+ * group of nodes with few slots stays isolated after filling them with each other. Bitcoin Core uses 5 minutes.
  */
 const ROTATE_MS = 2 * 60_000;
 
@@ -37,19 +46,19 @@ export interface DiallingInit {
   readonly ranges: HostRanges;
   readonly clock: Clock;
   readonly random: Random;
-  /** Takes over the channel to an address that was dialled; `ended` must follow. */
+  /** Takes ownership of a dialled channel. The callee must later call `ended` for the address. */
   readonly open: (channel: Channel, address: string) => void;
 }
 
 /** Dials the addresses that are due, as long as there are outbound slots. */
 export class Dialling {
-  /** Addresses that are being dialled, until the session is open or over. */
+  /** Addresses being dialled, until their session opens or fails. */
   readonly #addresses = new Set<string>();
-  /** Names that are being looked up, and dialled afterwards. */
+  /** Names being resolved before they are dialled. */
   readonly #lookedUp = new Set<string>();
   readonly #given: DiallingInit;
   #timers: readonly Timer[] = [];
-  /** The address whose node is to take the slot of the youngest outbound peer. */
+  /** The address being dialled to replace the newest outbound peer. */
   #rotating: string | undefined;
   #stopped = false;
 
@@ -69,7 +78,7 @@ export class Dialling {
     for (const timer of this.#timers) timer.cancel();
   }
 
-  /** The dial of this address has become a peer, or has failed. */
+  /** Records that the dial of this address has succeeded or failed. */
   ended(address: string): void {
     this.#addresses.delete(address);
     if (this.#rotating === address) this.#rotating = undefined;
@@ -96,7 +105,7 @@ export class Dialling {
 
   #dialLimit(isKept: boolean): number {
     const most = isKept ? MAX_DIALLING + MAX_DIALLING_KEPT : MAX_DIALLING;
-    // Another peer makes room for a bootstrap node or an anchor that answers, so one of them is dialled in any case.
+    // Always allow one dial of a bootstrap node or protected peer, because another peer is evicted for it if necessary.
     return Math.min(most, Math.max(this.#given.slots.freeSlots('outbound', isKept), isKept ? 1 : 0));
   }
 
@@ -112,8 +121,8 @@ export class Dialling {
   }
 
   /**
-   * Whoever holds all outbound slots must not hold them for ever: from time to time a learnt address in a range without
-   * a session is tried, and the outbound peer that came last makes room if somebody answers.
+   * Keeps an attacker from holding all outbound slots permanently. Dials a learnt address in a range with which we have
+   * no session. If a node responds, it replaces the newest outbound peer.
    */
   #rotate(): void {
     const { book, random, ranges, scoring, slots } = this.#given;
@@ -137,7 +146,9 @@ export class Dialling {
     this.#given.open(this.#given.dialer.dial(address), address);
   }
 
-  /** A lookup takes no slot: names that no DNS knows must not keep us from addresses that answer. */
+  /**
+   * Resolves a name, then dials it. The lookup occupies no slot, so unresolvable names cannot block working addresses.
+   */
   async #dialName(address: string): Promise<void> {
     const { book, seeds } = this.#given;
     this.#lookedUp.add(address);

@@ -15,19 +15,19 @@ describe('Discovery', () => {
 
   const ask = async (peer: ScriptedPeer): Promise<string[]> => {
     const request = peer.session.request({ $case: 'getPeers', value: {} }, 'peers', 5_000);
-    const { peers } = await clock.during('an answer', request);
+    const { peers } = await clock.during('a response', request);
     return peers.map(({ address }) => address);
   };
   const known = (host: PeersHost): string[] => host.peers.list().map(({ address }) => address);
 
-  it('makes a full mesh of nodes that know one bootstrap node', async () => {
+  it('builds a full mesh from nodes that know only one bootstrap node', async () => {
     const members = ['a', 'b', 'c', 'd', 'e', 'f'].map((name) =>
       open(name, name === 'a' ? {} : { bootstrap: ['a:9000'] }),
     );
     await clock.until('a full mesh', () => members.every((host) => host.connected().length === 5), 5_000);
   });
 
-  it('makes a full mesh of a chain of bootstrap nodes', async () => {
+  it('builds a full mesh from a chain of bootstrap nodes', async () => {
     const names = ['a', 'b', 'c', 'd', 'e'];
     const members = names.map((name, index) =>
       open(name, index === 0 ? {} : { bootstrap: [`${names[index - 1]}:9000`] }),
@@ -35,7 +35,7 @@ describe('Discovery', () => {
     await clock.until('a full mesh', () => members.every((host) => host.connected().length === 4), 10_000);
   });
 
-  it('tells a newcomer of those who dialled in, and them of the newcomer', async () => {
+  it('introduces a new peer and the existing inbound peers to each other', async () => {
     const host = open('a');
     const [x, y] = [await greet(net, host, 'x'), await greet(net, host, 'y')];
     await clock.advance(50);
@@ -43,7 +43,7 @@ describe('Discovery', () => {
     expect(await ask(y)).toEqual(['x:9000', 'y:9000']);
   });
 
-  it('does not believe what it is told: only what answered is told on', async () => {
+  it('passes on only learnt addresses that it has reached', async () => {
     const host = open('a');
     const liar = await greet(net, host, 'liar');
     liar.session.notify({ $case: 'peers', value: { peers: [{ address: 'nowhere:1' }, { address: 'real:9000' }] } });
@@ -56,7 +56,7 @@ describe('Discovery', () => {
     expect(known(host)).toContain('nowhere:1');
   });
 
-  it('takes no wildcard, no nonsense, no loopback of another machine, nor its own address', async () => {
+  it('ignores wildcard, malformed and remote loopback addresses, and its own address', async () => {
     const host = open('a');
     const peer = await greet(net, host, 'x');
     const before = known(host);
@@ -76,7 +76,7 @@ describe('Discovery', () => {
     expect(known(host)).toEqual(before);
   });
 
-  it('bans who tells more than 100 addresses at a time', async () => {
+  it('bans a peer that sends more than 100 addresses in one message', async () => {
     const host = open('a');
     const peer = await greet(net, host, 'x');
     const peers = Array.from({ length: 101 }, (_, index) => ({ address: `h${index}:1` }));
@@ -85,7 +85,7 @@ describe('Discovery', () => {
     expect(peer.closedBecause).toBe('banned: oversized-message');
   });
 
-  it('keeps a bounded book, whatever it is told, and finds honest nodes all the same', async () => {
+  it('keeps the book bounded under a flood of addresses, and still finds honest nodes', async () => {
     const host = open('a');
     const liar = await greet(net, host, 'liar');
     for (let round = 0; round < 30; round++) {
@@ -105,17 +105,17 @@ describe('Discovery', () => {
     const dataDir = temporaryDirectory();
     for (const name of ['boot', 'b', 'c']) open(name, name === 'boot' ? {} : { bootstrap: ['boot:9000'] });
     const first = openHost(net, 'a', { bootstrap: ['boot:9000'], dataDir });
-    await clock.until('it knows all', () => first.connected().length === 3, 5_000);
-    // Whom it did not dial itself it has yet to find: those it dials when their sessions end.
+    await clock.until('the node is connected to all others', () => first.connected().length === 3, 5_000);
+    // Give the node time to verify the addresses of its inbound peers by dialling them.
     await clock.advance(20_000);
     first.close();
     hosts.find(({ name }) => name === 'boot')!.peers.beforeApplicationShutdown();
     await clock.advance(1_000);
     const again = open('a', { dataDir });
-    await clock.until('it is back', () => again.connected().length >= 1, 60_000);
+    await clock.until('the node has reconnected', () => again.connected().length >= 1, 60_000);
   });
 
-  it('brings halves together that were cut for long, though their bootstrap node is gone', async () => {
+  it('reconnects the halves of a long partition even if their bootstrap node is gone', async () => {
     const names = ['a', 'b', 'c', 'd'];
     const boot = open('boot');
     const members = names.map((name) => open(name, { bootstrap: ['boot:9000'] }));

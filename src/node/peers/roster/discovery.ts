@@ -7,10 +7,10 @@ import type { PeerBook } from './peer-book.js';
 import { LIMITS, checkCount } from '../link/wire.js';
 
 const ANSWER_MS = 5_000;
-/** Addresses for a node that finds no slot here: some of them will have one. */
+/** Number of addresses suggested to a node for which we have no slot. Some of those nodes should have one. */
 const MAX_ALTERNATIVES = 16;
 
-/** How nodes learn of each other: every new peer is asked which nodes it knows, and is announced to the others. */
+/** Peer discovery. Each new peer is asked for the addresses that it knows, and is announced to the other peers. */
 export class Discovery {
   constructor(
     private readonly book: PeerBook,
@@ -29,27 +29,36 @@ export class Discovery {
     this.receive(peer, await peer.session.request({ $case: 'getPeers', value: {} }, 'peers', ANSWER_MS));
   }
 
-  /** Ignores addresses above the peer's limit. @throws WireError `oversized-message`. */
+  /**
+   * Learns the addresses that a peer sent, ignoring those beyond its rate limit.
+   * @throws WireError `oversized-message`.
+   */
   receive(peer: Peer, message: BodyOf<'peers'>): void {
     checkCount(message.peers.length, LIMITS.addresses, 'addresses');
     const count = peer.allowances.takeAddresses(message.peers.length);
     this.#learn(message.peers.slice(0, count), peer.session.remoteHost);
   }
 
-  /** Addresses from a node that has no slot for us. @throws WireError `oversized-message`. */
+  /**
+   * Learns the addresses suggested by a node that has no slot for us.
+   * @throws WireError `oversized-message`.
+   */
   receiveAlternatives(message: BodyOf<'peers'>, remoteHost: string): void {
     checkCount(message.peers.length, MAX_ALTERNATIVES, 'addresses');
     this.#learn(message.peers, remoteHost);
   }
 
-  /** For a node that we have no slot for: some of `serve`, from a random place, so that not all go to the same nodes. */
+  /**
+   * Returns addresses to suggest to a node for which we have no slot. The list starts at a random offset, to spread the
+   * load.
+   */
   alternatives(): BodyOf<'peers'> {
     const { peers } = this.serve();
     const start = Math.floor(this.random.next() * peers.length);
     return { peers: [...peers.slice(start), ...peers.slice(0, start)].slice(0, MAX_ALTERNATIVES) };
   }
 
-  /** Addresses that our peers advertise, then those that answered us, the most recently seen first. */
+  /** Returns the addresses that our peers advertise, followed by those that we have reached, most recent first. */
   serve(): BodyOf<'peers'> {
     const present = [...this.peers()].flatMap(({ identity }) => identity.address ?? []);
     const reached = this.book.known.filter((entry) => entry.answeredAtMs !== undefined);

@@ -9,7 +9,7 @@ import type { VirtualClock } from '../../../../test/support/virtual-clock.js';
 const MINUTE_MS = 60_000;
 const BOOT = '198.51.100.1';
 
-describe('An eclipse', () => {
+describe('An eclipse attack', () => {
   let clock: VirtualClock;
   let net: MemoryNetwork;
   let hosts: PeersHost[];
@@ -17,7 +17,7 @@ describe('An eclipse', () => {
   onHostNetwork((network) => ({ clock, net, hosts, open } = network));
 
   const PONG: ScriptedPeer['handlers'] = { ping: ({ tip }) => ({ $case: 'pong', value: { tip } }) };
-  /** A node at each address that says Hello and nothing else, with a key of its own. */
+  /** Listens at each address as a node with its own key that only completes the handshake and responds to pings. */
   const listenAt = (host: PeersHost, addresses: readonly string[]): void => {
     for (const address of addresses) {
       net.listen(address, (channel) => {
@@ -37,7 +37,7 @@ describe('An eclipse', () => {
     host.peers.list().flatMap(({ direction, address }) => (direction === 'outbound' ? address : []));
   const hasBoot = (host: PeersHost): boolean => host.connected().includes('boot');
 
-  it('by 40 ports of one host gets two outbound slots', async () => {
+  it('from 40 ports of one host gets only two outbound slots', async () => {
     const host = open('192.0.2.1', { trustedRanges: [] });
     const ports = Array.from({ length: 40 }, (_, index) => `203.0.113.5:${7000 + index}`);
     listenAt(host, ports);
@@ -46,7 +46,7 @@ describe('An eclipse', () => {
     expect(outbound(host)).toHaveLength(2);
   });
 
-  it('by hosts of one range gets two outbound slots, and not all inbound ones', async () => {
+  it('from hosts in one range gets only two outbound slots, and not all inbound slots', async () => {
     const host = open('192.0.2.1', { trustedRanges: [] });
     const range = Array.from({ length: 40 }, (_, index) => `203.0.113.${index + 1}`);
     listenAt(
@@ -69,7 +69,7 @@ describe('An eclipse', () => {
   });
 
   it.each(['we dial', 'it dials'])(
-    'by any number of hosts does not keep out a bootstrap node that restarts when %s',
+    'from any number of hosts does not keep out a restarted bootstrap node when %s',
     async (who) => {
       const dataDir = temporaryDirectory();
       const boot = open(BOOT, { nodeId: 'boot', dataDir });
@@ -77,7 +77,7 @@ describe('An eclipse', () => {
       await clock.until('connected', () => hasBoot(host));
       boot.close();
       hosts.splice(hosts.indexOf(boot), 1);
-      // In a trusted range, so that no cap stands in their way.
+      // The addresses are in a trusted range, so no cap applies to them.
       const evil = Array.from({ length: 40 }, (_, index) => `10.${index}.0.1:9000`);
       listenAt(host, evil);
       tell(await greet(net, host, 'teller', PONG), evil);
@@ -87,7 +87,7 @@ describe('An eclipse', () => {
         peer.sayHello(host.chain.genesis);
       }
       await clock.advance(3 * MINUTE_MS);
-      // Two of the sixteen slots are kept, and one node is absent.
+      // Up to two of the sixteen slots are reserved, but only one is withheld because only one such node is absent.
       expect(host.connected()).toHaveLength(15);
       expect(hasBoot(host)).toBe(false);
       const again = open(BOOT, { nodeId: 'boot', dataDir, bootstrap: who === 'it dials' ? [host.address] : [] });
@@ -96,39 +96,39 @@ describe('An eclipse', () => {
     },
   );
 
-  it('is not made by the slot of a bootstrap node that is full: others take it, until that node has room', async () => {
+  it('cannot keep the slot of a full bootstrap node once that node has capacity again', async () => {
     const boot = open(BOOT, { nodeId: 'boot', maxPeers: 1 });
     await greet(net, boot, 'first');
     const host = open('192.0.2.1', { bootstrap: [boot.address], maxPeers: 4 });
     const others = ['203.0.113.5:1', '204.0.113.5:1', '205.0.113.5:1', '206.0.113.5:1'];
     listenAt(host, others);
     tell(await greet(net, host, 'teller', PONG), others);
-    await clock.until('they hold all outbound slots', () => outbound(host).length === 3);
+    await clock.until('the other nodes occupy all outbound slots', () => outbound(host).length === 3);
     await clock.advance(MINUTE_MS);
     expect(outbound(host)).toHaveLength(3);
     boot.close();
     hosts.splice(hosts.indexOf(boot), 1);
     open(BOOT, { nodeId: 'boot' });
-    await clock.until('the bootstrap node has one of them', () => hasBoot(host), MINUTE_MS);
+    await clock.until('the bootstrap node has an outbound slot', () => hasBoot(host), MINUTE_MS);
     expect(outbound(host)).toHaveLength(3);
   });
 
-  it('does not last: an outbound slot goes to another range from time to time', async () => {
+  it('ends eventually, because outbound slots rotate to other ranges', async () => {
     const host = open('192.0.2.1', { trustedRanges: [], maxPeers: 4 });
     const evil = ['203.0.113.5:1', '204.0.113.5:1', '205.0.113.5:1'];
     listenAt(host, evil);
     const teller = await greet(net, host, 'teller', PONG);
     tell(teller, evil);
-    await clock.until('they hold all outbound slots', () => outbound(host).length === 3);
+    await clock.until('the attackers occupy all outbound slots', () => outbound(host).length === 3);
     const honest = open('198.18.0.1', { nodeId: 'honest' });
     tell(teller, [honest.address]);
     await clock.advance(MINUTE_MS);
     expect(host.connected()).not.toContain('honest');
-    await clock.until('the honest node is there', () => host.connected().includes('honest'), 180 * MINUTE_MS);
+    await clock.until('the honest node is connected', () => host.connected().includes('honest'), 180 * MINUTE_MS);
     expect(outbound(host)).toHaveLength(3);
   });
 
-  it('cannot be prepared by one host through Hellos: they fill no more of the book than Peers', async () => {
+  it('cannot add more addresses to the book through Hellos than through Peers messages', async () => {
     const host = open('192.0.2.1', { trustedRanges: [] });
     for (let index = 0; index < 400; index++) {
       const peer = new ScriptedPeer(net, '203.0.113.5');

@@ -4,22 +4,25 @@ import { WireError, type Body, type BodyOf } from '../link/messages.js';
 import type { Peer } from '../link/peer.js';
 import { decodeTip, encodeTip } from '../link/wire.js';
 
-/** At least; a busy line showed that it needs more. */
+/** Minimum timeout of a probe. A peer with high measured latency gets longer, up to MAX_PROBE_MS. */
 const PROBE_MS = 2_000;
 const MAX_PROBE_MS = 30_000;
-/** A process with a peer's key that dials again and again must not be able to make us flood that peer with pings. */
+/**
+ * Minimum interval between probes, so that a process that keeps dialling with a peer's key cannot make us flood that
+ * peer with pings.
+ */
 const PROBE_EVERY_MS = 1_000;
 const MISSED_HEARTBEATS = 3;
 
-/** What a heartbeat reports. */
+/** Callbacks from the heartbeat. */
 export interface HeartbeatEvents {
-  /** A message of the peer showed its tip. */
+  /** Called when a message from the peer contained its tip. */
   sawTip(peer: Peer): void;
-  /** The peer's answer broke a rule. */
+  /** Called when the peer's response broke a rule. */
   blame(peer: Peer, error: WireError): void;
 }
 
-/** Pings that show whether a peer is still there, its latency and its tip. */
+/** Pings peers to check that they are alive, and to learn their latency and tip. */
 export class Heartbeat {
   constructor(
     private readonly periodMs: number,
@@ -28,7 +31,7 @@ export class Heartbeat {
     private readonly events: HeartbeatEvents,
   ) {}
 
-  /** Pings the peer as long as its session lasts, and ends the session when it does not answer. */
+  /** Pings the peer for as long as its session lasts, and closes the session if the peer stops responding. */
   keep(peer: Peer): void {
     let missed = 0;
     const timer = every(this.clock, this.periodMs, () => {
@@ -45,9 +48,10 @@ export class Heartbeat {
   }
 
   /**
-   * The peer's session may be dead without our knowing: the peer has to answer now, otherwise the session ends.
-   * @param reason why it ends then.
-   * @param answered called when it does; not if it was asked a moment ago.
+   * Pings a peer whose session may be dead, and closes the session if there is no response. Does nothing if the peer
+   * was just probed.
+   * @param reason the reason given when closing the session.
+   * @param onResponse called if the peer responds.
    */
   probe(peer: Peer, reason: string, answered: () => void = () => {}): void {
     const nowMs = this.clock.monotonicMs();
@@ -57,14 +61,14 @@ export class Heartbeat {
     this.#ping(peer, timeoutMs).then(answered, () => peer.session.close(reason));
   }
 
-  /** Tells the peer our tip. Whether it is still there shows at the next beat. */
+  /** Sends our tip to the peer. A missing response is left for the regular heartbeat to detect. */
   tellTip(peer: Peer): void {
     this.#ping(peer, this.periodMs).catch((error: unknown) => {
       if (error instanceof WireError) this.events.blame(peer, error);
     });
   }
 
-  /** Answers a ping of the peer. */
+  /** Responds to a ping from the peer. */
   answer(peer: Peer, { tip }: BodyOf<'ping'>): Body {
     this.#heard(peer, tip);
     return { $case: 'pong', value: { tip: encodeTip(this.chain.tip) } };

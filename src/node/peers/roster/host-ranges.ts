@@ -2,14 +2,14 @@ import { BlockList, isIP, isIPv6 } from 'node:net';
 import { canonicalIPv6, isLoopback, unmapAddress } from '../../config/address.js';
 
 /**
- * Which hosts count as one owner's. Addresses are cheap within a network and harder to get in many networks, so what one
- * network may take of the address book and of the slots is capped. Trusted ranges have no caps: all nodes of a private
- * network may stand in one range, or behind one address.
+ * Groups hosts by presumed owner. An attacker can get many addresses in one network cheaply, but not in many networks,
+ * so each network's share of the address book and of the slots is capped. Trusted ranges have no caps, because all
+ * nodes of a private network may be in one range or behind one address.
  */
 export class HostRanges {
   readonly #trusted = new BlockList();
 
-  /** @param trusted CIDR ranges, as `network.trusted_ranges`; loopback always belongs to them. */
+  /** @param trusted CIDR ranges from `network.trusted_ranges`. Loopback is always trusted. */
   constructor(trusted: readonly string[]) {
     for (const range of trusted) {
       const [address, bits] = range.split('/') as [string, string];
@@ -17,14 +17,14 @@ export class HostRanges {
     }
   }
 
-  /** A host name counts as untrusted until a connection shows its address. */
+  /** A host name counts as untrusted until a connection reveals its IP address. */
   isTrusted(host: string): boolean {
     if (isLoopback(host)) return true;
     const address = unmapAddress(host);
     return isIP(address) !== 0 && this.#trusted.check(address, familyOf(address));
   }
 
-  /** The /16 of an IPv4 address, the /32 of an IPv6 one; undefined for a name. */
+  /** Returns the /16 of an IPv4 address, the /32 of an IPv6 address, or undefined for a name. */
   rangeOf(host: string): string | undefined {
     const address = unmapAddress(host);
     if (isIP(address) === 0) return undefined;
@@ -34,7 +34,10 @@ export class HostRanges {
     return `${first || '0'}:${second || '0'}::/32`;
   }
 
-  /** The range of the host, or the name itself; undefined for trusted hosts, which are not counted. */
+  /**
+   * Returns the host's range, or the host itself if it is a name. Returns undefined for trusted hosts, which are not
+   * counted.
+   */
   ownerOf(host: string): string | undefined {
     return this.isTrusted(host) ? undefined : (this.rangeOf(host) ?? host);
   }

@@ -34,8 +34,8 @@ describe('The identity of a node', () => {
     return { log, warnings: () => lines.map(({ msg }) => msg) };
   };
 
-  describe('stolen', () => {
-    it('by its node id and instance nonce does not touch the session of its owner', async () => {
+  describe('when an attacker copies it', () => {
+    it('keeps its session if the attacker uses its node id and instance nonce', async () => {
       const host = open('a');
       const honest = await greet(net, host, 'x');
       const told = host.peers.list()[0]!;
@@ -54,7 +54,7 @@ describe('The identity of a node', () => {
       expect(keysOf(host)).toContain(told.key);
     });
 
-    it('by its key as well is a wrong proof: the thief is banned, and the owner keeps its session', async () => {
+    it('keeps its session if the attacker also claims its public key, and the attacker is banned for a wrong proof', async () => {
       const host = open('a');
       const honest = await greet(net, host, 'x');
       const thief = new ScriptedPeer(net, 'evil');
@@ -66,7 +66,7 @@ describe('The identity of a node', () => {
       expect(host.peers.list().map(({ score }) => score)).toEqual([0]);
     });
 
-    it('without a proof is let go after five seconds, and nobody is asked anything', async () => {
+    it("is not probed for an attacker that sends no proof, and that attacker's requests are rejected", async () => {
       const host = open('a');
       const honest = await greet(net, host, 'x');
       await clock.advance(100);
@@ -82,7 +82,7 @@ describe('The identity of a node', () => {
       expect(thief.closedBecause).toBe('unexpected-message');
     });
 
-    it('by a proof of an earlier session is wrong: each session has new nonces', async () => {
+    it("cannot be proved by replaying an earlier session's proof", async () => {
       const host = open('a');
       const honest = await greet(net, host, 'x');
       const replay = new ScriptedPeer(net, 'evil');
@@ -97,8 +97,8 @@ describe('The identity of a node', () => {
     });
   });
 
-  describe('squatted on', () => {
-    it('before two nodes meet does not keep them apart', async () => {
+  describe('when another node uses its node id', () => {
+    it('still connects if the impostor dialled in first', async () => {
       const a = open('a');
       await greet(net, a, 'evil1', {});
       const asB = new ScriptedPeer(net, 'evil2');
@@ -113,7 +113,7 @@ describe('The identity of a node', () => {
       expect(asB.closedBecause).toBeUndefined();
     });
 
-    it('at the other end of our own dial does not, either', async () => {
+    it('still connects if we dialled the impostor', async () => {
       const a = open('a');
       const asA = new ScriptedPeer(net, 'evil');
       asA.handlers = { hello: () => asA.sayHello(a.chain.genesis, a.chain.genesis, { nodeId: 'a' }) };
@@ -137,18 +137,18 @@ describe('The identity of a node', () => {
     });
   });
 
-  it('does not give anybody the address that it claims: the address is dialled all the same', async () => {
+  it('does not claim an address by advertising it: the address is still dialled', async () => {
     const a = open('a');
     const squatter = new ScriptedPeer(net, 'evil');
     squatter.dial(a.address);
     squatter.sayHello(a.chain.genesis, a.chain.genesis, { advertisedAddress: 'b:9000' });
-    await clock.until('evil is there', () => a.connected().includes('evil'));
+    await clock.until('the impostor is connected', () => a.connected().includes('evil'));
     const b = open('b');
     await clock.until('a has dialled b', () => areConnected(a, b), 60_000);
     expect(squatter.closedBecause).toBeUndefined();
   });
 
-  it('is checked at the address that a peer claims, without touching the session', async () => {
+  it('is verified at the address that a peer advertises, without disturbing the session', async () => {
     const a = open('a');
     const b = open('b', { bootstrap: [a.address] });
     await clock.until('connected', () => areConnected(a, b));
@@ -203,7 +203,7 @@ describe('The identity of a node', () => {
     };
     const goodbyeOf = ({ sent }: FakeChannel): unknown => sent.at(-1)!.body.value;
 
-    it('is bound to the certificate: a peer can speak for no other certified node', () => {
+    it('is bound to the certificate, so a peer cannot impersonate another certified node', () => {
       const host = open('a', { isCertified: true });
       const honest = meet(host, 'node-1', identityOf('node-1'));
       expect(host.connected()).toEqual(['node-1']);
@@ -211,13 +211,13 @@ describe('The identity of a node', () => {
       expect(goodbyeOf(asOther)).toMatchObject({
         reason: expect.stringContaining('its certificate is that of node node-2'),
       });
-      // With the key of node-1, as one may have that copied its data directory, but the certificate of node-2.
+      // The peer has node-1's key, as if it had copied that data directory, but node-2's certificate.
       const withItsKey = meet(host, 'node-2', identityOf('node-2', { key: keyOf('node-1') }));
       expect(withItsKey.isClosed).toBe(true);
       expect([host.connected(), honest.isClosed]).toEqual([['node-1'], false]);
     });
 
-    it('gives each certificate one session, however many keys its owner makes', () => {
+    it('gets one session per certificate, however many keys the owner generates', () => {
       const host = open('a', { isCertified: true });
       meet(host, 'node-1', identityOf('node-1'));
       for (let index = 0; index < 5; index++) {
@@ -232,10 +232,10 @@ describe('The identity of a node', () => {
     });
   });
 
-  describe('in its file', () => {
+  describe('in the key file', () => {
     const openKey = (dataDir: string): string => openNodeKey(dataDir, new SeededRandom(1), silentLog).id;
 
-    it('is made once, for its owner alone, and kept', () => {
+    it('is created once, readable only by its owner, and reused', () => {
       const dataDir = temporaryDirectory();
       const key = openKey(dataDir);
       const file = join(dataDir, NODE_KEY_FILE);
@@ -245,7 +245,7 @@ describe('The identity of a node', () => {
       expect(openKey(':memory:')).not.toBe(openNodeKey(':memory:', new SeededRandom(2), silentLog).id);
     });
 
-    it('that is damaged is reported, and never replaced', () => {
+    it('is reported, and never replaced, if the file is corrupt', () => {
       const dataDir = temporaryDirectory();
       const file = join(dataDir, NODE_KEY_FILE);
       writeFileSync(file, 'nonsense');

@@ -1,23 +1,23 @@
 import { isKeyId, type KeyId } from '../link/node-key.js';
 
-/** Who wants no link with a node. Each lifts its own refusals only. */
+/** The origin of a refusal. Each origin can lift only its own refusals. */
 export type Refuser = 'operator' | 'lab';
 
-/** A node that this node keeps no session with. */
+/** A node with which this node refuses to have a session. */
 export interface RefusedLink {
-  /** As it was refused: a node id or a key. */
+  /** The node id or key under which the node was refused. */
   readonly name: string;
-  /** The keys that the name stood for when it was refused. */
+  /** The keys that had this name at the time of the refusal. */
   readonly keys: ReadonlySet<KeyId>;
-  /** Where it was last seen; undefined if it has not been seen. */
+  /** The node's last known address, or undefined if it has never been seen. */
   readonly address: string | undefined;
-  /** Never empty. */
+  /** The origins of the refusal. Never empty. */
   readonly by: ReadonlySet<Refuser>;
 }
 
 /**
- * The nodes with which this node refuses any session, whichever side dials. A refusal by node id also holds for the keys
- * that had this id, so that a refused node does not come back under another id. Kept in memory only.
+ * The nodes with which this node refuses any session, whichever side dials. A refusal by node id also applies to the
+ * keys that had this id, so that a refused node cannot return under another id. Refusals are kept in memory only.
  */
 export class LinkRefusals {
   readonly #links = new Map<string, RefusedLink>();
@@ -26,7 +26,7 @@ export class LinkRefusals {
     return [...this.#links.values()];
   }
 
-  /** @param key undefined where only the node id is known. */
+  /** @param key undefined if only the node id is known. */
   has(nodeId: string | undefined, key: KeyId | undefined): boolean {
     return this.all.some(
       ({ name, keys }) => (name === nodeId && !isKeyId(name)) || (key !== undefined && (name === key || keys.has(key))),
@@ -34,8 +34,8 @@ export class LinkRefusals {
   }
 
   /**
-   * @param keys of the node, as far as they are known.
-   * @param address where the node is at present, if known.
+   * @param keys the node's known keys.
+   * @param address the node's current address, if known.
    */
   refuse(name: string, keys: Iterable<KeyId>, address: string | undefined, by: Refuser): void {
     const before = this.#links.get(name);
@@ -48,8 +48,8 @@ export class LinkRefusals {
   }
 
   /**
-   * The node stays refused if another one wants that.
-   * @param name a node id or a key, whichever it was refused under.
+   * Lifts the refusal made by `by`. The node stays refused if another origin also refuses it.
+   * @param name the node id or key under which the node was refused.
    */
   allow(name: string, by: Refuser): void {
     for (const link of this.all) {

@@ -32,7 +32,7 @@ describe('Links', () => {
   const refusedAt = (host: PeersHost): (string | null)[] =>
     host.peers.list().flatMap(({ id, refused }) => (refused ? id : []));
 
-  it('that are cut and healed twice a second for a minute cost nobody anything', async () => {
+  it('can be cut and restored twice a second for a minute without penalties', async () => {
     for (let cut = 0; cut < 120; cut++) {
       a.peers.refuse('b');
       await clock.advance(250);
@@ -43,7 +43,7 @@ describe('Links', () => {
     expect(BOTH.map((name) => (name === 'a' ? a : b).peers.list().map(({ score }) => score))).toEqual([[0], [0]]);
   });
 
-  it.each(BOTH)('that %s refuses stay down, whoever dials, until they are allowed', async (name) => {
+  it.each(BOTH)('refused by %s stay down until they are allowed, whichever side dials', async (name) => {
     const [host, other] = name === 'a' ? [a, b] : [b, a];
     host.peers.refuse(other.name);
     await clock.advance(10 * 60_000);
@@ -53,13 +53,13 @@ describe('Links', () => {
     expect(host.peers.linkOf(other.name)).toEqual({ connected: false, refused: true });
     expect(host.peers.list().filter(({ id }) => id === other.name)).toHaveLength(1);
     host.peers.allow(other.name);
-    // At once: both sides would otherwise wait for their back-off, which is ten seconds by now.
+    // The nodes reconnect immediately, without waiting for their back-off, which is ten seconds by now.
     await connected(100);
     expect([refusedAt(host), refusedAt(other)]).toEqual([[], []]);
     expect(other.peers.list().map(({ score }) => score)).toEqual([0]);
   });
 
-  it('that are refused are not dialled', async () => {
+  it('are not dialled while they are refused', async () => {
     b.close();
     const dials: string[] = [];
     a.peers.refuse('b');
@@ -74,7 +74,7 @@ describe('Links', () => {
   it.each([
     ['operator', 'lab'],
     ['lab', 'operator'],
-  ] as const)('that the %s refuses stay refused when the %s allows them', async (one, other) => {
+  ] as const)('refused by the %s stay refused when the %s allows them', async (one, other) => {
     a.peers.refuse('b', one);
     a.peers.refuse('b', other);
     a.peers.allow('b', other);
@@ -86,7 +86,7 @@ describe('Links', () => {
     expect(refusedAt(a)).toEqual([]);
   });
 
-  it('with a node that this one knows no address of are refused too; it is told why, and listed', async () => {
+  it('can be refused for a node without a known address, which is listed and receives the reason', async () => {
     const hidden = await greet(net, a, 'hidden');
     hidden.sayHello(a.chain.genesis, a.chain.genesis, { advertisedAddress: '' });
     a.peers.refuse('hidden');
@@ -105,7 +105,7 @@ describe('Links', () => {
     expect(a.peers.bans()).toEqual([]);
   });
 
-  it('with a node that was never seen can be refused before it comes', async () => {
+  it('can be refused in advance for a node that has never been seen', async () => {
     expect(a.peers.linkOf('stranger')).toBeUndefined();
     a.peers.refuse('stranger');
     expect(a.peers.list().find(({ id }) => id === 'stranger')).toMatchObject({ address: '', refused: true });
@@ -116,7 +116,7 @@ describe('Links', () => {
     expect(stranger.closedBecause).toContain('refuses links');
   });
 
-  it('with whoever is found behind an address are refused once it has said who it is', async () => {
+  it('to a learnt address are refused once the node there has identified itself', async () => {
     const c = open('c');
     a.peers.refuse('c');
     let dials = 0;
@@ -124,17 +124,17 @@ describe('Links', () => {
       dials += 1;
       c.peers.acceptInbound(channel);
     });
-    // b tells a of c.
+    // Node a learns c's address from b.
     const d = open('d', { bootstrap: ['b:9000', 'c:9000'] });
     await clock.until('a knows c', () => a.peers.list().some(({ address }) => address === 'c:9000'), 60_000);
     await clock.advance(120_000);
     expect(a.connected()).toEqual(['b', 'd']);
     expect(d.connected()).toEqual(['a', 'b', 'c']);
-    // a dials that address once at the most, b and d each once.
+    // Node a dials that address at most once; b and d dial it once each.
     expect(dials).toBeLessThanOrEqual(3);
   });
 
-  it('end with an event each when the node stops', () => {
+  it('each emit a disconnected event when the node stops', () => {
     a.close();
     expect(heard).toEqual(['a lost b: shutting down']);
   });

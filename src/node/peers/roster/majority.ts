@@ -3,7 +3,7 @@ import type { PeerTable } from './peer-table.js';
 import type { Seeds } from './seeds.js';
 
 export interface MajorityInit {
-  /** "host:port" each. */
+  /** Bootstrap addresses, as "host:port". */
   readonly bootstrap: readonly string[];
   readonly book: PeerBook;
   readonly seeds: Seeds;
@@ -11,8 +11,8 @@ export interface MajorityInit {
 }
 
 /**
- * Tells whether this node and the bootstrap nodes that it is connected to are more than half of itself and all its bootstrap
- * nodes. If all nodes name all others, that holds on one side of a cut network at most.
+ * Determines whether this node is connected to a majority of its bootstrap nodes, counting itself. If every node lists
+ * all the others, at most one side of a partition has a majority.
  */
 export class Majority {
   readonly #given: MajorityInit;
@@ -21,22 +21,25 @@ export class Majority {
     this.#given = given;
   }
 
-  /** Without other bootstrap nodes it always holds. */
+  /** Whether this node has a majority. Always true if there are no other bootstrap nodes. */
   get holds(): boolean {
     const others = this.#others();
     const connected = [...others.values()].filter((isConnected) => isConnected).length;
     return 2 * (1 + connected) > 1 + others.size;
   }
 
-  /** Whether each other bootstrap node is connected, by its key, or by its address while that is unknown. */
+  /**
+   * Maps each other bootstrap node to whether it is connected. The map key is the node's key, or its address if the key
+   * is unknown.
+   */
   #others(): Map<string, boolean> {
     const { bootstrap, book, peers, seeds } = this.#given;
     const others = new Map<string, boolean>();
     for (const address of bootstrap.flatMap((one) => (book.at(one) === undefined ? seeds.behind(one) : one))) {
       const known = book.at(address);
-      // This node itself.
+      // The address is our own.
       if (known === undefined) continue;
-      // A firewall may let the node dial us, and not us the node. Then its own word has to do.
+      // A firewall may allow only inbound connections from the node, so trust the address that it advertises.
       const claimant = peers.all.find(({ identity }) => identity.address === address);
       const key = claimant?.key ?? known.key;
       others.set(key ?? address, key !== undefined && peers.has(key));

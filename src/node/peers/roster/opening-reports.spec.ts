@@ -11,7 +11,7 @@ const MINUTE_MS = 60_000;
 const INFO = pino.levels.values['info']!;
 const OTHER_NETWORK = createParams({ network: 'other', difficulty: 0 });
 
-describe('A session that is refused', () => {
+describe('A refused session', () => {
   let clock: VirtualClock;
   let net: MemoryNetwork;
   let open: HostNetwork['open'];
@@ -23,10 +23,10 @@ describe('A session that is refused', () => {
     lines = [];
   });
   const refusals = (): typeof lines => lines.filter(({ msg }) => /not accepted|refused us/.test(msg));
-  /** What an operator sees at the usual level. */
+  /** Returns the messages that an operator sees at the default log level. */
   const shown = (): string[] => refusals().flatMap(({ level, msg }) => (level >= INFO ? msg : []));
 
-  it('is reported once an hour for each side that dials, however often it does', async () => {
+  it('is logged once an hour per dialling side, however often that side dials', async () => {
     open('a', { bootstrap: ['b:9000'], log });
     open('b', { bootstrap: ['a:9000'], params: OTHER_NETWORK });
     await clock.advance(50 * MINUTE_MS);
@@ -40,20 +40,20 @@ describe('A session that is refused', () => {
     expect(shown().toSorted()).toEqual(expected.flatMap((line) => [line, line]));
   });
 
-  it('is not reported where the node has dialled itself', async () => {
+  it('is not logged above debug level if the node dialled itself', async () => {
     open('a', { bootstrap: ['a:9000'], advertised: ':9000', log });
     await clock.advance(MINUTE_MS);
     expect(refusals().map(({ msg }) => msg)).toContainEqual(expect.stringContaining('this is the same node'));
     expect(shown()).toEqual([]);
   });
 
-  it('is reported again when the reason is another one', async () => {
+  it('is logged again if the reason changes', async () => {
     const host = open('a', { log });
     const peer = new ScriptedPeer(net, 'b');
     for (const [network, nodeId] of [['one'], ['two'], ['one'], ['test', 'a b'], ['two']] as const) {
       peer.dial(host.address);
       peer.sayHello(genesisNode(createParams({ network, difficulty: 0 })), undefined, nodeId && { nodeId });
-      await clock.until('it is refused', () => peer.closedBecause !== undefined);
+      await clock.until('the peer is refused', () => peer.closedBecause !== undefined);
     }
     expect(shown()).toHaveLength(3);
     expect(refusals()).toHaveLength(5);

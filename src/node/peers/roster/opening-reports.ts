@@ -7,17 +7,23 @@ import type { Peer, PeerIdentity } from '../link/peer.js';
 import { cutText } from '../link/peer-text.js';
 import type { Session } from '../link/session.js';
 
-/** What is shown and kept of a reason that a peer gave. */
+/** A reason sent by a peer is truncated to this length before it is logged or kept. */
 export const MAX_REASON_CHARS = 200;
 export const SHUTTING_DOWN = 'shutting down';
-/** Reasons to end a session that need nobody's attention. */
+/** Reasons for closing a session that need no attention from the operator. */
 export const BENIGN_REASONS: ReadonlySet<string> = new Set([DUPLICATE_SESSION, SAME_NODE, SHUTTING_DOWN]);
 
-/** Nodes go on dialling each other every few seconds, for as long as the reason lasts. */
+/**
+ * Interval between repeats of the same message. Nodes keep redialling every few seconds for as long as the cause
+ * persists.
+ */
 const REMIND_MS = 60 * 60_000;
 const MAX_REMEMBERED = 1_000;
 
-/** Logs why sessions were refused: each address and reason once an hour, the repeats at level debug. */
+/**
+ * Logs why sessions were refused. Each address and reason is logged once an hour, and repeats are logged at debug
+ * level.
+ */
 export class OpeningReports {
   /** When each message was last logged. */
   readonly #loggedAtMs = new BoundedMap<string, number>(MAX_REMEMBERED);
@@ -28,7 +34,7 @@ export class OpeningReports {
     private readonly clock: Clock,
   ) {}
 
-  /** We refused the peer for its Hello, or could not even get that far. */
+  /** Logs that we rejected the peer's Hello, or that the connection failed before it. */
   notAccepted({ remoteHost }: Session, dialled: string | undefined, text: string): void {
     const address = dialled ?? remoteHost;
     const reason = cutText(text, MAX_REASON_CHARS);
@@ -36,7 +42,7 @@ export class OpeningReports {
     this.#write(line, { address, reason }, `Peer at ${address} not accepted: ${reason}`);
   }
 
-  /** The peer refused us, and said why. */
+  /** Logs that the peer refused us, with its reason. */
   refusedBy({ remoteHost }: Session, dialled: string | undefined, text: string): void {
     const address = dialled ?? remoteHost;
     const reason = cutText(text, MAX_REASON_CHARS);
@@ -47,7 +53,10 @@ export class OpeningReports {
     else this.#write({ level, kind: 'refusals of this node', host: remoteHost }, facts, message);
   }
 
-  /** Two processes use one key. @param other the peer that has it already; undefined if this node has. */
+  /**
+   * Logs that two processes use the same key.
+   * @param other the connected peer that has the key, or undefined if it is this node's key.
+   */
   keyInUse({ remoteHost }: Session, { key, nodeId, address }: PeerIdentity, other: Peer | undefined): void {
     const place = address ?? remoteHost;
     const advice = 'Was a data directory copied? Stop one of the two, delete its node.key and start it again';

@@ -22,25 +22,25 @@ import type { Seeds } from './seeds.js';
 import { Session, type HandlerTable, type TrafficMeter } from '../link/session.js';
 import { NO_FREE_SLOT } from './slot-policy.js';
 
-/** For the Hello, which comes after two or three round trips, and again for the Proof. */
+/** Timeout for the Hello, which arrives after two or three round trips, and separately for the Proof. */
 const HANDSHAKE_MS = 5_000;
-/** Unknown messages before the proof: a newer node may send some, but there is no reason for many. */
+/** Maximum number of unknown messages before the Proof. A newer node may send a few, but has no reason to send many. */
 const MAX_UNKNOWN = 20;
 const MAX_UNKNOWN_BYTES = 64 * 1024;
-/** Of all sessions together: four that read nothing at all. */
+/** Limit on unsent bytes for all sessions together. Four peers that read nothing would reach it. */
 const MAX_UNSENT_BYTES = 128 * 1024 * 1024;
 
-/** What becomes of a session that is being opened. */
+/** Callbacks for the outcome of a handshake. */
 export interface OpeningsEvents {
-  /** The peer has proved its key and has a slot. */
+  /** Called when the peer has proved its key and has a slot. */
   admit(session: Session, hello: GoodHello, dialled: string | undefined): Peer;
-  /** The session of a peer that was admitted is over. */
+  /** Called when the session of an admitted peer ends. */
   closed(peer: Peer, reason: string): void;
-  /** The dial of this address has become a peer, or has failed. */
+  /** Called when the dial of this address has succeeded or failed. */
   dialEnded(address: string): void;
-  /** Other nodes, for one that we have no slot for. */
+  /** Returns addresses to suggest to a node for which we have no slot. */
   alternatives(): BodyOf<'peers'>;
-  /** A node that has no slot for us names others. */
+  /** Called when a node that has no slot for us suggests other addresses. */
   redirected(session: Session, message: BodyOf<'peers'>): void;
 }
 
@@ -60,7 +60,7 @@ export interface OpeningsInit {
   readonly events: OpeningsEvents;
 }
 
-/** A session on its way, and what our side knows of it. */
+/** A session whose handshake is in progress. */
 interface Opening {
   readonly session: Session;
   readonly handshake: Handshake;
@@ -69,9 +69,9 @@ interface Opening {
 }
 
 /**
- * Sessions from their first byte until the peer is admitted: the exchange of Hellos and Proofs. The side that dialled
- * says Hello first. The other one answers with its own Hello and Proof once the dialler's Hello is good. The dialler's
- * Proof comes last, so that it is never sent to a node that the dialler does not want.
+ * Runs each session's handshake, from the first byte until the peer is admitted. The dialler sends its Hello first. If
+ * that Hello is valid, the acceptor responds with its own Hello and Proof. The dialler's Proof comes last, so that it
+ * is never sent to a node that the dialler rejects.
  */
 export class Openings {
   readonly #given: OpeningsInit;
@@ -84,7 +84,7 @@ export class Openings {
     this.#reports = new OpeningReports(given.log, given.lines, given.clock);
   }
 
-  /** Sessions of channels that were dialled to us and have not proved who they are. */
+  /** Inbound sessions that have not completed the handshake. */
   get arriving(): readonly Session[] {
     return [...this.#sessions].flatMap(([session, direction]) => (direction === 'inbound' ? session : []));
   }
@@ -93,12 +93,15 @@ export class Openings {
     for (const session of [...this.#sessions.keys()]) session.close(reason);
   }
 
-  /** @param dialled undefined for an inbound channel. */
+  /**
+   * Starts the handshake on a new channel.
+   * @param dialled the address that we dialled, or undefined for an inbound channel.
+   */
   open(channel: Channel, dialled: string | undefined): void {
     const { book, chain, clock, events, lines, log, meter, penalties, random, self, wrapChannel } = this.#given;
     const direction: Direction = dialled === undefined ? 'inbound' : 'outbound';
     let peer: Peer | undefined;
-    /** What the other side said of us. */
+    /** The peer's reason for refusing us, if it sent one. */
     let refusal: string | undefined;
     const session: Session = new Session({
       channel: wrapChannel?.(channel) ?? channel,
@@ -107,7 +110,7 @@ export class Openings {
       events: {
         misbehaved: (error) => penalties.penalise(session, peer, error),
         failed: (error, kind) => {
-          // Reported where it arose, once for all messages that meet it.
+          // A PassingFault is logged once at its source, not for every message that it affects.
           const facts = { err: error, peer: peer?.nodeId, message: kind };
           const line = {
             level: 'error',
@@ -141,7 +144,7 @@ export class Openings {
         if (dialled !== undefined && reason === NO_FREE_SLOT) this.#given.book.noteFull(dialled);
         refusal = `it refused us: ${cutText(reason, MAX_REASON_CHARS)}`;
         this.#reports.refusedBy(session, dialled, reason);
-        // Nothing may follow, or a stranger could say it again and again.
+        // Close the session, or an unauthenticated peer could repeat the Goodbye indefinitely.
         session.close('refused by the peer');
       },
     };
@@ -171,12 +174,15 @@ export class Openings {
     if (direction === 'outbound') this.#sayHello(opening);
   }
 
-  /** The session is open, or over. */
+  /** Records that the handshake has succeeded or failed. */
   #ended(session: Session, dialled: string | undefined): void {
     if (this.#sessions.delete(session) && dialled !== undefined) this.#given.events.dialEnded(dialled);
   }
 
-  /** Unknown messages are ignored without an answer, because nothing is served yet. */
+  /**
+   * Returns a gate that limits unknown messages and ignores them without a response, because nothing is served before
+   * the handshake.
+   */
   #gate(session: Session): Session['gate'] {
     let unknown = 0;
     let unknownBytes = 0;
@@ -190,7 +196,9 @@ export class Openings {
     };
   }
 
-  /** Answers the dialler's Hello. Undefined: the session is over. */
+  /**
+   * Validates the peer's Hello, and responds to it if the peer dialled us. Returns undefined if the session was closed.
+   */
   #judge(opening: Opening, hello: BodyOf<'hello'>): GoodHello | undefined {
     const { session, handshake, dialled } = opening;
     const direction: Direction = dialled === undefined ? 'inbound' : 'outbound';
@@ -214,7 +222,7 @@ export class Openings {
   #acceptProven(opening: Opening, hello: BodyOf<'hello'>, identity: PeerIdentity): boolean {
     const { session, handshake, dialled } = opening;
     const turnAway = this.#given.acceptance.acceptProven(identity, session, dialled);
-    // A second process with our key learns by our proof that there are two.
+    // Also send our proof to another process that has our key, so that it learns of the conflict.
     if (dialled !== undefined && (turnAway === undefined || turnAway.kind === 'key-in-use')) {
       session.notify({ $case: 'proof', value: handshake.prove(hello) });
     }
@@ -227,7 +235,7 @@ export class Openings {
   }
 
   #turnAway({ session, dialled }: Opening, why: TurnAway): void {
-    // Otherwise a newcomer that knows only full nodes would stay alone for ever.
+    // Suggest other nodes. Otherwise a new node that knows only nodes without free slots would never find a peer.
     if (why.kind === 'no-slot' && dialled === undefined) {
       session.notify({ $case: 'peers', value: this.#given.events.alternatives() });
     }
@@ -242,13 +250,13 @@ export class Openings {
       if (seeds.has(dialled)) seeds.ledToSelf(dialled);
       else book.noteOwn(dialled);
     }
-    // Now we know who is behind the address, and need not dial it again for as long as this reason holds.
+    // Record which node is at this address, so that it is not dialled again while the reason applies.
     const isAddressSettled = why.kind === 'duplicate' || why.kind === 'link-refused';
     if (isAddressSettled && dialled !== undefined) book.reached(dialled, identity);
     this.#turnAway(opening, why);
   }
 
-  /** Before its Hello a node that we dialled may name others, once: it has no slot for us. */
+  /** Lets a dialled node that has no slot for us suggest other addresses, once, before its Hello. */
   #awaitRedirection(session: Session): void {
     const { handlers } = session;
     const peers = (message: BodyOf<'peers'>): void => {

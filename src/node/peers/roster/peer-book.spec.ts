@@ -7,7 +7,7 @@ import { HostRanges } from './host-ranges.js';
 import { PeerBook } from './peer-book.js';
 import { PeerStore } from './peer.store.js';
 
-/** Loopback: what it tells is not counted. */
+/** A loopback sender, to which the per-sender limit does not apply. */
 const TELLER = '127.0.0.1';
 const node = (name: string): { key: string; nodeId: string } => ({ key: name, nodeId: name });
 const ranges = new HostRanges(['10.0.0.0/8']);
@@ -33,7 +33,7 @@ describe('PeerBook', () => {
   const due = (book: PeerBook, isUnwanted: Parameters<PeerBook['due']>[0] = () => false): string[] =>
     book.due(isUnwanted).map(({ address }) => address);
   const addresses = (book: PeerBook): string[] => book.known.map(({ address }) => address);
-  /** Dials the address whenever it is due, in vain, and gives the pauses in between. */
+  /** Dials the address unsuccessfully whenever it is due, and returns the delays between the dials. */
   const pauses = async (book: PeerBook, address: string, count: number): Promise<number[]> => {
     const result: number[] = [];
     while (result.length < count) {
@@ -49,13 +49,13 @@ describe('PeerBook', () => {
   };
 
   describe('dialling', () => {
-    it('begins with all bootstrap nodes, then the learnt ones', () => {
+    it('starts with the bootstrap nodes, followed by learnt addresses', () => {
       const book = open('b1:1', 'b2:1');
       book.learn('l:1', TELLER);
       expect(due(book)).toEqual(['b1:1', 'b2:1', 'l:1']);
     });
 
-    it('backs off by doubling pauses, for bootstrap nodes up to ten seconds and for ever', async () => {
+    it('doubles the back-off of a bootstrap node up to ten seconds, and never gives up', async () => {
       const book = open('b:1');
       expect(await pauses(book, 'b:1', 9)).toEqual([250, 500, 1000, 2000, 4000, 8000, 10_000, 10_000, 10_000]);
       for (let dial = 0; dial < 2_000; dial++) book.dialling('b:1');
@@ -64,7 +64,7 @@ describe('PeerBook', () => {
       expect(due(book)).toEqual(['b:1']);
     });
 
-    it('spreads the pauses by half of them either way', async () => {
+    it('jitters the back-off by up to 50% in either direction', async () => {
       const seed = drawSeed();
       const seeded = new SeededRandom(seed);
       for (let round = 0; round < 200; round++) {
@@ -78,7 +78,7 @@ describe('PeerBook', () => {
       }
     });
 
-    it('forgets a learnt address where nobody ever answered after ten dials', async () => {
+    it('forgets a learnt address after ten dials if it was never reached', async () => {
       const book = open();
       book.learn('l:1', TELLER);
       const waits = await pauses(book, 'l:1', 99);
@@ -86,7 +86,7 @@ describe('PeerBook', () => {
       expect(addresses(book)).toEqual([]);
     });
 
-    it('goes on at a learnt address that did answer once, every minute, for a week of silence', async () => {
+    it('retries a previously reached address every minute, and forgets it after a week without a response', async () => {
       const book = open();
       book.reached('l:1', node('n1'));
       const waits = await pauses(book, 'l:1', 12);
@@ -97,7 +97,7 @@ describe('PeerBook', () => {
       expect(addresses(open())).toEqual([]);
     });
 
-    it('leaves out who is connected, and takes one address of each node', () => {
+    it('skips connected nodes, and returns one address per node', () => {
       const book = open('b:1');
       for (const address of ['x:1', 'y:1']) book.reached(address, node('n1'));
       book.reached('z:1', node('n2'));
@@ -108,7 +108,7 @@ describe('PeerBook', () => {
   });
 
   describe('a session', () => {
-    it('that had lasted begins the back-off anew when it ends', async () => {
+    it('that lasted resets the back-off when it ends', async () => {
       const book = open('b:1');
       for (let dial = 0; dial < 6; dial++) book.dialling('b:1');
       book.reached('b:1', node('n1'));
@@ -120,7 +120,7 @@ describe('PeerBook', () => {
       expect((await pauses(book, 'b:1', 2))[0]).toBe(250);
     });
 
-    it('does not, by beginning, undo the back-off: a node that takes us and drops us is not dialled over and over', async () => {
+    it('does not reset the back-off by opening, so a node that keeps dropping us is not redialled rapidly', async () => {
       const book = open('b:1');
       const begin = clock.nowMs();
       let dials = 0;
@@ -133,7 +133,7 @@ describe('PeerBook', () => {
       expect(dials).toBeLessThan(15);
     });
 
-    it('notes when its node was last seen', async () => {
+    it('records when its node was last seen', async () => {
       const book = open();
       book.reached('l:1', node('n1'));
       const reachedMs = clock.nowMs();
@@ -145,14 +145,14 @@ describe('PeerBook', () => {
   });
 
   describe('addresses', () => {
-    it('heard of are taken once', () => {
+    it('are learnt only once', () => {
       const book = open('b:1');
       expect(book.learn('l:1', TELLER)).toBe(true);
       for (const address of ['l:1', 'b:1', `${'x'.repeat(300)}:1`]) expect(book.learn(address, TELLER)).toBe(false);
       expect(addresses(book)).toEqual(['b:1', 'l:1']);
     });
 
-    it('of our own are never kept, from wherever they come', () => {
+    it('of this node are never kept, whatever their source', () => {
       const book = open('me:1');
       book.noteOwn('me:1');
       expect(book.learn('me:1', TELLER)).toBe(false);
@@ -160,7 +160,7 @@ describe('PeerBook', () => {
       expect(addresses(book)).toEqual([]);
     });
 
-    it('are bounded in number: what failed most often makes room, what answered never', () => {
+    it('are limited in number: those with the most failures are evicted, and reached ones never are', () => {
       const book = open('b:1');
       book.reached('good:1', node('n1'));
       for (let index = 0; index < 998; index++) book.learn(`l${index}:1`, TELLER);
@@ -174,7 +174,7 @@ describe('PeerBook', () => {
       expect(addresses(book)).toEqual(expect.arrayContaining(['b:1', 'good:1', 'l0:1']));
     });
 
-    it('claimed by a connected node are dialled last, and are not believed', async () => {
+    it('advertised by a connected node are dialled last, and are not trusted until then', async () => {
       const book = open('b:1');
       book.learn('heard:1', TELLER);
       book.reached('known:1', node('n1'));
@@ -191,7 +191,7 @@ describe('PeerBook', () => {
   });
 
   describe.each([-5 * 60_000, -24 * 3_600_000, 24 * 3_600_000])('when the wall clock jumps by %i ms', (jumpMs) => {
-    it('dials again after the back-off, no earlier and no later', async () => {
+    it('redials exactly when the back-off expires', async () => {
       const book = open('b:1');
       book.dialling('b:1');
       clock.jumpWall(jumpMs);
@@ -200,7 +200,7 @@ describe('PeerBook', () => {
       expect(due(book)).toEqual(['b:1']);
     });
 
-    it('forgets no address for a silence that was not', async () => {
+    it('does not mistake the jump for a period without responses', async () => {
       const book = open();
       book.reached('l:1', node('n1'));
       for (let jumps = 0; jumps < 12; jumps++) {
@@ -211,7 +211,7 @@ describe('PeerBook', () => {
     });
   });
 
-  it('takes an address that answered in the future, by a clock set back since, for one that answered now', async () => {
+  it('treats a stored last-seen time in the future as now', async () => {
     open().reached('l:1', node('n1'));
     clock.jumpWall(-10 * 24 * 3_600_000);
     const book = open();
@@ -222,8 +222,8 @@ describe('PeerBook', () => {
     expect(addresses(book)).toEqual([]);
   });
 
-  describe('anchors', () => {
-    it('are dialled first after a start, once, whatever else has come into the book', () => {
+  describe('protected peers', () => {
+    it('are dialled first after a restart, once, whatever else the book contains', () => {
       const book = open('boot:1');
       for (const name of ['a', 'b', 'c']) book.reached(`${name}:1`, node(name));
       book.holdAnchors(['c:1', 'b:1', 'a:1']);
@@ -235,7 +235,7 @@ describe('PeerBook', () => {
       expect(due(again)[0]).toBe('b:1');
     });
 
-    it('keep their place while there are no others', () => {
+    it('stay protected until other peers replace them', () => {
       const book = open();
       for (const name of ['a', 'b', 'c']) book.reached(`${name}:1`, node(name));
       book.holdAnchors(['a:1', 'b:1']);
@@ -246,7 +246,7 @@ describe('PeerBook', () => {
   });
 
   describe('on disk', () => {
-    it('keeps what answered, for the next start', async () => {
+    it('keeps reached addresses across a restart', async () => {
       const book = open('b:1');
       book.learn('never:1', TELLER);
       book.reached('b:1', node('n1'));
@@ -274,11 +274,11 @@ describe('PeerBook', () => {
     });
   });
 
-  describe('a node that moves about', () => {
+  describe('a node whose address changes', () => {
     const learnt = (book: PeerBook, nodeId: string): string[] =>
       book.known.flatMap(({ address, nodeId: id }) => (id === nodeId ? address : []));
 
-    it('keeps its latest four addresses where it answered, on disk too', async () => {
+    it('keeps only its last four reached addresses, on disk too', async () => {
       const book = open('b:1');
       book.reached('b:1', node('n'));
       for (let move = 1; move <= 10; move++) {
@@ -291,7 +291,7 @@ describe('PeerBook', () => {
       expect(addresses(open()).toSorted()).toEqual(['b:1', ...latest].toSorted());
     });
 
-    it('keeps the latest four where it only says that it is', () => {
+    it('keeps only its last four advertised addresses', () => {
       const book = open();
       book.reached('10.0.0.1:1', node('n'));
       book.reached('10.0.0.1:2', node('other'));
@@ -301,7 +301,7 @@ describe('PeerBook', () => {
       expect(learnt(book, 'other')).toEqual(['10.0.0.1:2']);
     });
 
-    it('keeps an anchor, however many addresses are given for its node since', () => {
+    it('keeps its protected address, however many newer addresses it has', () => {
       const book = open();
       book.reached('10.0.0.1:1', node('n'));
       book.holdAnchors(['10.0.0.1:1']);
@@ -310,7 +310,7 @@ describe('PeerBook', () => {
     });
   });
 
-  it('a name that leads elsewhere stays due, but is not shown, told on or kept on disk', () => {
+  it('a name that resolves to several nodes stays due, but is not listed, passed on or stored', () => {
     const book = open('seed:1');
     book.reached('seed:1', node('n'));
     book.leadsElsewhere('seed:1');

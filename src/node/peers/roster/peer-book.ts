@@ -12,16 +12,22 @@ import { LIMITS } from '../link/wire.js';
 
 const MAX_OWN = 100;
 const ANCHORS = 2;
-/** Learnt addresses of one node that answered; as many again that it only claims. */
+/**
+ * Maximum number of reached addresses per node. The same limit applies separately to addresses that the node only
+ * advertises.
+ */
 const MAX_PER_NODE = 4;
-/** A connected node's own claim is checked by a dial after this time, with jitter. */
+/** Delay, with jitter, before the address that a connected node advertises is verified by dialling it. */
 const CHECK_CLAIM_MS = 10_000;
-/** A node that had no slot for us may have one again after this. */
+/** How long a node that had no slot for us is assumed to stay full. */
 const FULL_MS = 60_000;
 const FIRST_RETRY_MS = 250;
-/** A learnt address is forgotten after this many dials in a row without an answer... */
+/** A learnt address is forgotten after this many consecutive failed dials. */
 const MAX_FAILURES = 10;
-/** ...but if it ever answered, only after this long a silence: the halves of a split network must find each other again. */
+/**
+ * An address that was ever reached is kept for at least this long afterwards, so that the halves of a partitioned
+ * network can reconnect.
+ */
 const MAX_SILENCE_MS = 7 * 24 * 60 * 60 * 1000;
 
 export interface PeerBookInit {
@@ -29,14 +35,15 @@ export interface PeerBookInit {
   readonly clock: Clock;
   readonly random: Random;
   readonly ranges: HostRanges;
-  /** "host:port" each. */
+  /** Bootstrap addresses, as "host:port". */
   readonly bootstrap: readonly string[];
 }
 
 /**
- * The addresses that a node may dial, and when. It tries bootstrap addresses for ever and learnt ones until ten dials in
- * a row have failed, both with exponential back-off and jitter, so that nodes cut off together do not return in step.
- * Addresses that answered are kept on disk, so that a restarted node finds the network without its bootstrap nodes.
+ * The addresses that a node may dial, and when each is due. Bootstrap addresses are retried indefinitely, and learnt
+ * addresses until ten consecutive dials have failed. Retries use exponential back-off with jitter, so that nodes that
+ * were disconnected together do not all redial at the same time. Reached addresses are stored on disk, so that a
+ * restarted node can find the network without its bootstrap nodes.
  */
 export class PeerBook {
   private readonly store: PeerStore;
@@ -45,7 +52,10 @@ export class PeerBook {
   private readonly ranges: HostRanges;
   readonly #entries = new Map<string, Entry>();
   readonly #own = new SeenCache(MAX_OWN);
-  /** Addresses of nodes that stayed connected until the last end of the process: dialled first, once. */
+  /**
+   * Protected peers from the previous run that have not been dialled yet. They are dialled before all other addresses,
+   * once.
+   */
   readonly #anchors: Set<string>;
   #savedAnchors: readonly string[];
 
@@ -72,7 +82,10 @@ export class PeerBook {
     return [...this.#entries.values()].filter(({ leadsElsewhere }) => !leadsElsewhere);
   }
 
-  /** Undefined for an address of this node, and for a name that leads to several nodes or to this one. */
+  /**
+   * Returns the entry for an address. Returns undefined for our own address, and for a name that resolves to several
+   * nodes or to this node.
+   */
   at(address: string): KnownAddress | undefined {
     const entry = this.#entries.get(address);
     return entry?.leadsElsewhere === true ? undefined : entry;
@@ -82,23 +95,27 @@ export class PeerBook {
     return this.#entries.size;
   }
 
-  /** Keys that answered last where the node with this name (a node id or a key) was found. */
+  /** Returns the keys last seen at the addresses of the node with this name (a node id or a key). */
   keysOf(name: string): readonly KeyId[] {
     return [...this.#entries.values()].flatMap((entry) => (isNamed(entry, name) ? (entry.key ?? []) : []));
   }
 
-  /** Is it the address of a bootstrap node or of an anchor? Slots are kept for them. */
+  /**
+   * Reports whether the address belongs to a bootstrap node or a protected peer. Slots are reserved for these nodes.
+   */
   isKept(address: string): boolean {
     const entry = this.#entries.get(address);
     return entry?.source === 'bootstrap' || entry?.isSeed === true || this.#savedAnchors.includes(address);
   }
 
-  /** Did the node with this key answer last at such an address? */
+  /** Reports whether this key was the last one seen at the address of a bootstrap node or a protected peer. */
   isKeptKey(key: KeyId): boolean {
     return this.#keptEntries().some((entry) => entry.key === key);
   }
 
-  /** Bootstrap nodes and anchors without a session, which may have a slot for us. */
+  /**
+   * Counts the bootstrap nodes and protected peers that are not connected and have not recently reported being full.
+   */
   countAbsentKept(isConnected: (key: KeyId) => boolean): number {
     const fullAfterMs = this.clock.monotonicMs() - FULL_MS;
     const nodes = this.#keptEntries().filter(
@@ -108,9 +125,10 @@ export class PeerBook {
   }
 
   /**
-   * Notes an address heard from a peer. False: already known, our own, or there is no room: neither in all nor for its
-   * host, its range and its teller.
-   * @param tellerHost where the peer's session comes from.
+   * Adds an address received from a peer.
+   * @param senderHost the remote host of the peer's session.
+   * @returns false if the address is already known, is our own, or would exceed a limit (overall, per host, per range
+   * or per sender).
    */
   learn(address: string, tellerHost: string): boolean {
     if (!this.#isNew(address)) return false;
@@ -120,7 +138,7 @@ export class PeerBook {
     return true;
   }
 
-  /** Notes an address found behind a bootstrap name; such addresses have no caps of their own. False: as `learn`. */
+  /** Adds an address that a bootstrap name resolves to. Only the overall limit applies. Returns the same as `learn`. */
   learnSeed(address: string): boolean {
     const known = this.#entries.get(address);
     if (known !== undefined) known.isSeed = true;
@@ -130,23 +148,24 @@ export class PeerBook {
   }
 
   /**
-   * A connected node says that it can be dialled there. Only a dial proves it; until then the address is dialled after
-   * all others, and whether it may be learnt at all is decided as for any address that this node tells.
+   * Records the address that a connected node advertises for itself. Until a dial verifies the address, it is dialled
+   * after all others. The same limits apply as to any other address from that node.
    */
   claimed(address: string, key: KeyId, tellerHost: string): void {
     const isNew = this.learn(address, tellerHost);
     const entry = this.#entries.get(address);
     if (entry?.source !== 'learnt' || entry.lastSeenMs !== undefined) return;
     entry.claimedBy = key;
-    // Later claims must not put off the dial.
+    // Delay only the first time, so that repeated claims cannot postpone the dial.
     if (isNew) entry.nextDialMs += CHECK_CLAIM_MS * between(this.random, 0.5, 1.5);
     this.#forgetFormer(key);
   }
 
   /**
-   * Addresses that are due, one per known node: after a start the anchors first, then bootstrap addresses, then those
-   * where somebody has answered before, then the one that has waited longest, and at last those that a connected node
-   * claims. `isUnwanted` leaves addresses out.
+   * Returns the addresses that are due for a dial, one per known node, skipping those for which `isUnwanted` is true.
+   * The order is: protected peers (after a restart), bootstrap addresses, previously reached addresses, other learnt
+   * addresses, and finally addresses that a connected node advertises. Within each group, the longest overdue comes
+   * first.
    */
   due(isUnwanted: (entry: KnownAddress) => boolean): KnownAddress[] {
     const now = this.clock.monotonicMs();
@@ -162,7 +181,7 @@ export class PeerBook {
       });
   }
 
-  /** A dial has begun; the next one to this address is due after its back-off. */
+  /** Records that a dial has started, and schedules the next one according to the address's back-off. */
   dialling(address: string): void {
     const entry = this.#entries.get(address);
     this.#anchors.delete(address);
@@ -175,19 +194,19 @@ export class PeerBook {
     if (entry.source === 'learnt' && entry.failures > MAX_FAILURES && isSilent) this.#forget(address);
   }
 
-  /** Notes that the node at this address has no slot for us. */
+  /** Records that the node at this address has no slot for us. */
   noteFull(address: string): void {
     const entry = this.#entries.get(address);
     if (entry !== undefined) entry.fullAtMs = this.clock.monotonicMs();
   }
 
-  /** Notes why the dial of this address led to no session, for people. */
+  /** Records why the dial of this address failed, for display to the operator. */
   noteProblem(address: string, problem: string): void {
     const entry = this.#entries.get(address);
     if (entry !== undefined) entry.problem = problem;
   }
 
-  /** A node answered at the address, which we dialled, and proved its key. */
+  /** Records that we dialled this address and the node there proved its key. */
   reached(address: string, { key, nodeId }: Pick<PeerIdentity, 'key' | 'nodeId'>): void {
     const entry = this.#entries.get(address) ?? this.#add(address, 'learnt');
     const lastSeenMs = this.clock.nowMs();
@@ -197,7 +216,9 @@ export class PeerBook {
     this.#forgetFormer(key);
   }
 
-  /** A lasting session with this node is over: dial its addresses again soon, but not at once. */
+  /**
+   * Records that a long-lived session with this node has ended. Its addresses become due after a short random delay.
+   */
   lost(key: KeyId): void {
     const now = this.clock.monotonicMs();
     for (const entry of this.#entries.values()) {
@@ -210,8 +231,8 @@ export class PeerBook {
   }
 
   /**
-   * Dial the addresses of the node with this name (a node id or a key), or of all nodes, at the next look, as if none had
-   * ever failed.
+   * Clears the back-off of the node with this name (a node id or a key), or of all nodes, so that their addresses are
+   * due immediately.
    */
   resetBackoff(name?: string): void {
     for (const entry of this.#entries.values()) {
@@ -221,9 +242,9 @@ export class PeerBook {
   }
 
   /**
-   * Notes which nodes we dialled, the one that has stayed longest first. The first two are kept for the next start: as
-   * long as one of them is honest, an attacker who fills our address book cannot isolate us by a restart. If there are
-   * fewer than two, earlier ones keep their place.
+   * Stores the first two addresses in `dialled` (our outbound peers, longest connected first) as protected peers for
+   * the next start. As long as one of them is honest, an attacker who fills our address book cannot isolate us through
+   * a restart. If there are fewer than two, earlier protected peers are kept.
    */
   holdAnchors(dialled: readonly string[]): void {
     const anchors = [...new Set([...dialled, ...this.#savedAnchors])].slice(0, ANCHORS);
@@ -232,7 +253,10 @@ export class PeerBook {
     this.store.saveAnchors(anchors);
   }
 
-  /** The bootstrap address is a name that stands for several nodes, or for ourselves. It is still looked up when due. */
+  /**
+   * Records that a bootstrap name resolves to several nodes, or to this node. The name is still looked up when it is
+   * due.
+   */
   leadsElsewhere(address: string): void {
     const entry = this.#entries.get(address);
     if (entry === undefined || entry.leadsElsewhere) return;
@@ -241,15 +265,15 @@ export class PeerBook {
     this.store.deleteAddress(address);
   }
 
-  /** Notes that the address is our own, so that it is never dialled again. */
+  /** Records that the address is our own, so that it is never dialled again. */
   noteOwn(address: string): void {
     this.#own.add(address);
     this.#forget(address);
   }
 
   /**
-   * Keeps the latest few of a node's learnt addresses: a node that moves (a container gets another IP at each restart)
-   * must not fill the book.
+   * Forgets all but the most recent learnt addresses of a node. Otherwise a node whose address keeps changing, such as
+   * a container that gets a new IP at each restart, would fill the book.
    */
   #forgetFormer(key: KeyId): void {
     const learnt = [...this.#entries.values()]
@@ -271,7 +295,7 @@ export class PeerBook {
     return !this.#entries.has(address) && !this.#own.has(address) && address.length <= LIMITS.addressBytes;
   }
 
-  /** Is there room for one more address? May forget some that are not worth their place. */
+  /** Evicts entries as needed to add one more address. Returns false if the address cannot be added. */
   #makeRoom(host: string | undefined, teller: string | undefined): boolean {
     const dropped = planRoom([...this.#entries.values()], this.ranges, host, teller);
     for (const { address } of dropped ?? []) this.#forget(address);
@@ -289,7 +313,10 @@ export class PeerBook {
     if (this.#entries.delete(address)) this.store.deleteAddress(address);
   }
 
-  /** A moment of wall time; one in the future was noted by a clock that has been set back since. */
+  /**
+   * Converts a last-seen wall time to the entry's time fields. A time in the future means that the clock has been set
+   * back, and counts as now.
+   */
   #momentOf(lastSeenMs: number): Pick<Entry, 'lastSeenMs' | 'answeredAtMs'> {
     const silentMs = Math.max(0, this.clock.nowMs() - lastSeenMs);
     return { lastSeenMs, answeredAtMs: this.clock.monotonicMs() - silentMs };

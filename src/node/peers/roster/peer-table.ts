@@ -1,7 +1,7 @@
 import { isKeyId, type KeyId } from '../link/node-key.js';
 import type { Peer } from '../link/peer.js';
 
-/** The peers that we have an open session with, in the order of their arrival: one for each key. */
+/** The peers with an open session, one per key, in order of connection. */
 export class PeerTable {
   readonly #peers = new Map<KeyId, Peer>();
 
@@ -9,7 +9,7 @@ export class PeerTable {
     return this.#peers.size;
   }
 
-  /** In a list of its own, so that sessions may end while it is read. */
+  /** A copy of the list, so that sessions may end while the caller iterates. */
   get all(): readonly Peer[] {
     return [...this.#peers.values()];
   }
@@ -22,7 +22,7 @@ export class PeerTable {
     return this.#peers.has(key);
   }
 
-  /** Those with this key or, if it is no key, with this node id. */
+  /** Returns the peers with this key or, if `name` is not a key, with this node id. */
   named(name: string): readonly Peer[] {
     return isKeyId(name) ? [this.#peers.get(name) ?? []].flat() : this.all.filter(({ nodeId }) => nodeId === name);
   }

@@ -10,34 +10,34 @@ import type { PeerBook } from './peer-book.js';
 import type { PeerTable } from './peer-table.js';
 import type { Scoring } from './scoring.js';
 
-/** A line of GET /peers: a node that we have a session with, an address that we only know, or a node that we refuse. */
+/** An item of GET /peers: a connected node, a known address, or a refused node. */
 export interface PeerView {
-  /** Its label, which other nodes may have too. */
+  /** The node id, a label that other nodes may share. */
   readonly id: string | null;
-  /** The key that it proved, as 64 hex digits. */
+  /** The node's verified key, as 64 hex digits. */
   readonly key: KeyId | null;
-  /** Empty if this node refuses links with the node and has not seen it. */
+  /** Empty for a refused node that this node has never seen. */
   readonly address: string;
   readonly connected: boolean;
-  /** Does this node refuse links with it? */
+  /** Whether this node refuses links with the node. */
   readonly refused: boolean;
-  /** ISO 8601; null = never. */
+  /** ISO 8601, or null if the node has never been seen. */
   readonly lastSeen: string | null;
   readonly direction: 'inbound' | 'outbound' | null;
   readonly latencyMs: number | null;
-  /** Height, hash and work of its tip, as it says. */
+  /** Height, hash and chain work of the tip that the peer claims. */
   readonly height: number | null;
   readonly tip: Hash | null;
   readonly chainWork: string | null;
   readonly score: number;
-  /** Why the last dial led to no session, or that a connected peer is not on the branch that the members made final. */
+  /** Why the last dial failed, or that a connected peer is not on the branch that the members made final. */
   readonly problem: string | null;
 }
 
 export interface PeersSummary {
   readonly connected: number;
   readonly known: number;
-  /** Without any peer: an address that was dialled, and why there is no session. */
+  /** If no peer is connected, one dialled address and why the dial failed. Otherwise null. */
   readonly problem: string | null;
 }
 
@@ -51,7 +51,7 @@ export interface PeerViewsInit {
 
 const ELSEWHERE = 'it follows another branch than the members: its node needs their list (members.list)';
 
-/** What this node knows of other nodes, for people and programs. */
+/** Builds the views of other nodes that the API returns. */
 export class PeerViews {
   readonly #given: PeerViewsInit;
 
@@ -59,7 +59,7 @@ export class PeerViews {
     this.#given = given;
   }
 
-  /** Connected peers first. */
+  /** Lists all known nodes, connected peers first. */
   list(): PeerView[] {
     const { peers, refusals, scoring } = this.#given;
     const known = this.#notConnected();
@@ -100,7 +100,7 @@ export class PeerViews {
     ];
   }
 
-  /** Number of nodes in `list`, and why this node is alone if it is. */
+  /** Returns the number of nodes in `list` and, if none is connected, the reason. */
   summary(): PeersSummary {
     const all = this.list();
     const connected = this.#given.peers.size;
@@ -109,12 +109,12 @@ export class PeerViews {
     return { connected, known: all.length, problem };
   }
 
-  /** Does `list` show a node with this name (a node id or a key)? */
+  /** Reports whether `list` contains a node with this name (a node id or a key). */
   has(name: string): boolean {
     return this.list().some(({ id, key }) => (isKeyId(name) ? key === name : id === name));
   }
 
-  /** Without the addresses that stand beside connected peers and refused links already. */
+  /** Returns the known addresses that are not already listed for a connected peer or a refused link. */
   #notConnected(): KnownAddress[] {
     const { book, peers, refusals } = this.#given;
     const refused = refusals.all.flatMap(({ address }) => address ?? []);

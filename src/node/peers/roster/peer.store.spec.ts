@@ -20,7 +20,7 @@ describe('PeerStore', () => {
   });
   afterEach(() => void database.close());
 
-  it('writes what it could not write under the lock of another program once that is over', () => {
+  it("retries writes that another program's lock prevented, once the lock is released", () => {
     store.saveBan(ban('host:a', 1));
     const other = new Sqlite(database.name);
     other.exec('BEGIN IMMEDIATE');
@@ -41,7 +41,7 @@ describe('PeerStore', () => {
     expect([faults.length, store.loadAnchors()]).toEqual([7, ['c:1']]);
   });
 
-  it('writes what a full disk prevented together with the next row, and reports no fault in between', () => {
+  it('retries writes that a full disk prevented with the next write, and reports no faults in between', () => {
     database.pragma('query_only = 1');
     store.saveBan(ban('host:a', 1));
     for (let count = 0; count < 10; count++) store.retry();

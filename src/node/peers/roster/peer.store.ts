@@ -15,24 +15,24 @@ export interface AddressRow {
 export interface BanRow {
   /** "node:<key>" or "host:<address>". */
   readonly subject: string;
-  /** Wall time. */
+  /** Expiry, in wall-clock time. */
   readonly untilMs: number;
   readonly code: string;
 }
 
-/** Row of `meta`: addresses separated by spaces, which they cannot contain. */
+/** The `meta` row that lists the protected peers' addresses, separated by spaces. The stored key calls them anchors. */
 const ANCHORS_KEY: MetaKey = 'peer_anchors';
 
-/** Rows that wait to be written; more than the address book and the list of bans hold. */
+/** Maximum number of pending writes. This exceeds the capacity of the address book and the ban list together. */
 const MAX_UNWRITTEN = 20_000;
 
 /**
- * Addresses and bans on disk. They only help the next start, so a failed write is reported to `onFault` and made again
- * later: a full disk must not end sessions with peers.
+ * Stores addresses and bans on disk. They matter only for the next start, so a failed write is reported to `onFault`
+ * and retried later. A full disk must not end sessions with peers.
  */
 export class PeerStore {
   readonly #transact: Transact;
-  /** By the row that each is about; the oldest first. */
+  /** Pending writes, keyed by the row that they affect, oldest first. */
   readonly #unwritten = new Map<string, () => void>();
   #isPassing = false;
 
@@ -44,8 +44,8 @@ export class PeerStore {
   }
 
   /**
-   * Makes the writes again that a passing fault prevented, such as another program's lock. After any other fault they are
-   * made with the next write.
+   * Retries writes that failed because of a transient fault, such as another program's lock. After any other fault,
+   * they are retried with the next write.
    */
   retry(): void {
     if (this.#isPassing) this.#writeAll();
@@ -78,7 +78,7 @@ export class PeerStore {
     this.#write(`address ${address}`, 'DELETE FROM peers WHERE address = ?', address);
   }
 
-  /** Bans that last beyond `nowMs`, which is wall time. */
+  /** Returns the bans that expire after `nowMs`, a wall-clock time. */
   loadBans(nowMs: number): BanRow[] {
     return this.database
       .prepare<[number], BanRow>('SELECT subject, until_ms AS untilMs, code FROM bans WHERE until_ms > ?')
@@ -104,7 +104,7 @@ export class PeerStore {
     this.#write('expired bans', 'DELETE FROM bans WHERE until_ms <= ?', nowMs);
   }
 
-  /** Addresses to be dialled first after a start, as saved last. */
+  /** Returns the addresses of the protected peers, which are dialled first after a start. */
   loadAnchors(): string[] {
     const value = this.database.prepare('SELECT value FROM meta WHERE key = ?').pluck().get(ANCHORS_KEY);
     return typeof value === 'string' && value !== '' ? value.split(' ') : [];
@@ -119,7 +119,7 @@ export class PeerStore {
     );
   }
 
-  /** @param row what the statement is about: a later write takes the place of an earlier one that is still to be made. */
+  /** @param row identifies the affected row. A later write to the same row replaces a pending one. */
   #write(row: string, sql: string, ...values: readonly (string | number | null)[]): void {
     this.#unwritten.delete(row);
     this.#unwritten.set(row, () => this.database.prepare(sql).run(...values));

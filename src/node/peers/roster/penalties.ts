@@ -7,13 +7,13 @@ import { PENALTIES } from './penalty-points.js';
 import type { Scoring } from './scoring.js';
 import type { Session } from '../link/session.js';
 
-/** Of a repeated block, that count as one rare message. */
+/** A repeated block counts as one rare message per this many bytes. */
 const REPEAT_BYTES = 64 * 1024;
 
-/** What metrics hear of penalties and limits. */
+/** Counters for penalties and rate limits. */
 export interface PenaltyMeter {
   penalised(code: string, banned: boolean): void;
-  /** A message above the peer's limits was ignored. */
+  /** Counts a message that was ignored because it exceeded the peer's limits. */
   dropped(kind: MessageKind): void;
 }
 
@@ -35,14 +35,14 @@ export class Penalties {
     this.#meter = meter;
   }
 
-  /** The peer broke a rule: score it, and end the session if that makes a ban. */
+  /** Penalises the peer for breaking a rule, and ends the session if that results in a ban. */
   blame(peer: Peer, error: RuleError | WireError): void {
     this.penalise(peer.session, peer, error);
   }
 
-  /** As `blame`; a session whose peer has not proved its key (`peer` undefined) ends at its first broken rule. */
+  /** Like `blame`, but also works during the handshake (`peer` is undefined), when any broken rule ends the session. */
   penalise(session: Session, peer: Peer | undefined, { code, message }: RuleError | WireError): void {
-    // Our clock or our checkpoints may be wrong; whoever compares them reports it.
+    // Our own clock or pinned blocks may be at fault. The code that checks them reports the mismatch.
     if (PENALTIES[code] === 0) return;
     const banned = this.#scoring.penalise(peer?.key, session.remoteHost, code);
     this.#meter.penalised(code, banned);
@@ -53,14 +53,14 @@ export class Penalties {
     if (banned || peer === undefined) session.close(banned ? `banned: ${code}` : code);
   }
 
-  /** Charges the peer for a message that nobody waited for; false: it must not be handled. */
+  /** Charges the peer for an unsolicited message. Returns false if the message must be ignored. */
   mayHandle(peer: Peer, body: Body | undefined, bytes: number): boolean {
     peer.budget.received(bytes);
     const isRare = body === undefined || MESSAGES[body.$case].isRare === true;
     return !isRare || this.#enforce(peer, peer.allowances.judgeRare(), body?.$case ?? 'unknown');
   }
 
-  /** Counts a block that the peer announces again; false: nothing more is to be done for it. */
+  /** Counts a block that the peer announces again. Returns false if the announcement must be ignored. */
   mayRepeat(peer: Peer, bytes: number): boolean {
     return this.#enforce(peer, peer.allowances.judgeRare(Math.ceil(bytes / REPEAT_BYTES)), 'newBlock');
   }

@@ -4,10 +4,10 @@ import type { WireError } from '../link/messages.js';
 export type PenaltyCode = RuleCode | WireError['code'];
 
 /**
- * The penalty for each broken rule. 100 is an immediate ban: no honest node relays what breaks a consensus rule. Zero
- * where an honest peer may be right: our clock may be wrong instead of its (time-too-new), and checkpoints are our own
- * setting (a block on top of one that breaks a checkpoint is bad-prevblk). A peer on a chain that breaks another rule
- * shows that by its headers, and gets the points for the first bad block.
+ * Penalty points for each broken rule. 100 points is an immediate ban, because no honest node relays data that breaks a
+ * consensus rule. The penalty is zero if the peer may be honest: our own clock may be wrong (time-too-new), and pinned
+ * blocks are a local setting (checkpoint-mismatch, and bad-prevblk for descendants). A peer whose chain breaks any
+ * other rule reveals that in its headers, and is penalised for the first invalid block.
  */
 export const PENALTIES: Readonly<Record<PenaltyCode, number>> = {
   'high-hash': 100,
@@ -43,13 +43,13 @@ export const PENALTIES: Readonly<Record<PenaltyCode, number>> = {
   'wrong-proof': 100,
   'unexpected-message': 20,
   'unrequested-data': 20,
-  // At most once a second, so only a flood of many seconds leads to a ban.
+  // Applied at most once a second, so only a flood that lasts many seconds leads to a ban.
   'too-many-messages': 5,
-  // The tip that the peer claims is not in its own headers: once may be a slip, five times within minutes is not.
+  // The peer's headers do not reach the tip that it claims. Once may be an accident; five times within minutes is not.
   'unproven-work': 25,
-  // It shows a better branch and holds its blocks back. A link that stands still can look the same, four times in ten
-  // minutes does not.
+  // The peer advertises a better branch but withholds its blocks. A stalled link can look the same, but not four times
+  // in ten minutes.
   stalling: 25,
-  // A hundred thousand useless headers: twice is a flood.
+  // Applied for 100,000 useless headers. Doing that twice is a flood.
   'low-work-headers': 60,
 };

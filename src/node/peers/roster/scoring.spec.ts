@@ -24,7 +24,7 @@ describe('Scoring', () => {
 
   const open = (): Scoring => new Scoring(new PeerStore(database, (error) => void faults.push(error)), clock, 3_600);
 
-  it('bans at 100, whom it has not banned before', () => {
+  it('bans a peer when its score reaches 100, and not before', () => {
     const scoring = open();
     for (let slip = 1; slip <= 4; slip++) {
       expect(scoring.penalise('n1', HOST, 'unexpected-message')).toBe(false);
@@ -37,11 +37,11 @@ describe('Scoring', () => {
     expect(scoring.score('n1', HOST)).toBe(0);
   });
 
-  it('bans at once for a broken consensus rule', () => {
+  it('bans immediately for a broken consensus rule', () => {
     expect(open().penalise('n1', HOST, 'high-hash')).toBe(true);
   });
 
-  it('forgives with time: a score halves in ten minutes', async () => {
+  it('halves a score every ten minutes', async () => {
     const scoring = open();
     for (let slip = 0; slip < 4; slip++) scoring.penalise('n1', HOST, 'unexpected-message');
     await clock.advance(10 * MINUTE_MS);
@@ -51,7 +51,7 @@ describe('Scoring', () => {
     expect(scoring.score('n1', HOST)).toBe(40);
   });
 
-  it('never holds a clock or our own settings against a peer', () => {
+  it('never penalises a peer for a clock difference or for our own settings', () => {
     const scoring = open();
     for (let count = 0; count < 1_000; count++) {
       expect(scoring.penalise('n1', HOST, 'time-too-new')).toBe(false);
@@ -72,7 +72,7 @@ describe('Scoring', () => {
     expect(scoring.penalise('n1', HOST, 'unexpected-message')).toBe(false);
   });
 
-  it('means the host, under whatever name a peer comes from it; and not a name that came from elsewhere', () => {
+  it('bans the host regardless of the key, but not the same key from another host', () => {
     const scoring = open();
     scoring.penalise('n1', HOST, 'high-hash');
     expect(scoring.isBanned('n2', HOST)).toBe(true);
@@ -81,7 +81,7 @@ describe('Scoring', () => {
     expect(scoring.isBanned('n1', '127.0.0.1')).toBe(false);
   });
 
-  it('spares this machine, where all nodes of a local cluster are: there the node id is meant', () => {
+  it('bans by key on loopback, which all nodes of a local cluster share', () => {
     const scoring = open();
     for (const host of ['127.0.0.1', '::1']) expect(scoring.penalise(undefined, host, 'high-hash')).toBe(false);
     expect(scoring.penalise('n1', '127.0.0.1', 'high-hash')).toBe(true);
@@ -91,7 +91,7 @@ describe('Scoring', () => {
     expect(scoring.isBanned('n1', HOST)).toBe(false);
   });
 
-  it('remembers bans over a restart, until they are over', async () => {
+  it('keeps bans across a restart until they expire', async () => {
     database.close();
     const directory = temporaryDirectory();
     database = openDatabase(directory, silentLog);
@@ -105,7 +105,7 @@ describe('Scoring', () => {
     expect(database.prepare('SELECT count(*) FROM bans').pluck().get()).toBe(0);
   });
 
-  it('lifts bans on disk too, by node id, host or subject, and forgets the score', () => {
+  it('lifts bans by host or subject, on disk too, and resets the score', () => {
     const scoring = open();
     scoring.penalise('n1', HOST, 'high-hash');
     scoring.penalise('n2', '127.0.0.1', 'high-hash');
@@ -122,7 +122,7 @@ describe('Scoring', () => {
     expect(open().bans).toEqual([]);
   });
 
-  it('bans in memory when the disk does not take it, and tells of the fault', () => {
+  it('bans in memory and reports the fault if the write to disk fails', () => {
     const scoring = open();
     database.exec('DROP TABLE bans');
     expect(scoring.penalise('n1', HOST, 'high-hash')).toBe(true);
@@ -131,7 +131,7 @@ describe('Scoring', () => {
   });
 
   describe.each([-5 * 60_000, -24 * 3_600_000, 24 * 3_600_000])('when the wall clock jumps by %i ms', (jumpMs) => {
-    it('forgets nothing and adds nothing', async () => {
+    it('leaves scores unchanged', async () => {
       const scoring = open();
       scoring.penalise('n1', HOST, 'unexpected-message');
       clock.jumpWall(jumpMs);
@@ -140,11 +140,11 @@ describe('Scoring', () => {
       expect(scoring.score('n1', HOST)).toBe(10);
     });
 
-    it('ends a ban after its time, and shows its end by the clock as it is then', async () => {
+    it('ends a ban after its duration, and reports its expiry by the adjusted clock', async () => {
       const scoring = open();
       scoring.penalise('n1', HOST, 'high-hash');
       clock.jumpWall(jumpMs);
-      // Another ban sweeps out the bans that are over.
+      // A new ban triggers the removal of expired bans.
       scoring.penalise('n2', '10.0.0.9', 'high-hash');
       await clock.advance(3_599_999);
       expect(scoring.isBanned('n1', HOST)).toBe(true);
@@ -156,7 +156,7 @@ describe('Scoring', () => {
     });
   });
 
-  it('does not prolong a ban over a start if the clock was set back by a day, nor anew at each start', async () => {
+  it('does not extend a ban across restarts if the clock was set back by a day', async () => {
     open().penalise('n1', HOST, 'high-hash');
     clock.jumpWall(-24 * 3_600_000);
     expect(open().isBanned('n1', HOST)).toBe(true);
@@ -167,7 +167,7 @@ describe('Scoring', () => {
     expect([scoring.isBanned('n1', HOST), open().isBanned('n1', HOST)]).toEqual([false, false]);
   });
 
-  it('does not grow with the number of hosts that misbehave', () => {
+  it('limits the number of misbehaving hosts that it tracks', () => {
     const scoring = open();
     scoring.penalise('x', 'first', 'unexpected-message');
     for (let host = 0; host < 10_000; host++) scoring.penalise('x', `h${host}`, 'unexpected-message');

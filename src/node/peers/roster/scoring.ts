@@ -5,22 +5,22 @@ import type { BanRow, PeerStore } from './peer.store.js';
 import { PENALTIES, type PenaltyCode } from './penalty-points.js';
 
 const BAN_SCORE = 100;
-/** A score halves in this time: an occasional slip is forgiven, a habit is not. */
+/** A score halves in this time, so that only repeated misbehaviour leads to a ban. */
 const HALF_LIFE_MS = 10 * 60 * 1000;
 const MAX_TRACKED = 10_000;
 
-/** Who is banned ("node:<key>" or "host:<address>"), until when by the wall clock as it is now, and for which rule. */
+/** A ban: its subject ("node:<key>" or "host:<address>"), its expiry by the current wall clock, and the broken rule. */
 export type Ban = BanRow;
 
 /**
- * Decaying misbehaviour scores, and bans with an expiry that outlive a restart. In memory they go by monotonic time, so a
- * wall clock that jumps neither ends nor prolongs a ban. On disk the end is wall time: a ban that would last longer than
- * `banSeconds` from a start on was noted by a clock that has been set back since, and is cut to that.
+ * Decaying misbehaviour scores, and expiring bans that survive a restart. In memory both use monotonic time, so a jump
+ * of the wall clock neither ends nor extends a ban. On disk the expiry is wall-clock time. If a stored ban has more
+ * than `banSeconds` left at startup, the clock must have been set back, and the ban is shortened to `banSeconds`.
  */
 export class Scoring {
-  /** By subject; the least recent misbehaviour first. */
+  /** Scores by subject, least recently penalised first. */
   readonly #scores = new Map<string, { readonly score: number; readonly atMs: number }>();
-  /** By subject; the oldest ban first. */
+  /** Bans by subject, oldest first. */
   readonly #bans = new Map<string, { readonly code: string; readonly endsAtMs: number }>();
 
   constructor(
@@ -37,7 +37,7 @@ export class Scoring {
     }
   }
 
-  /** Adds the penalty for `code`; true when the peer is banned by it. */
+  /** Adds the penalty for `code`. Returns true if that bans the peer. */
   penalise(key: KeyId | undefined, remoteHost: string, code: PenaltyCode): boolean {
     const subject = subjectOf(key, remoteHost);
     if (subject === undefined || PENALTIES[code] === 0) return false;
@@ -59,7 +59,7 @@ export class Scoring {
     return true;
   }
 
-  /** 0..99, rounded. */
+  /** Returns the peer's current score, rounded. Scores stay below the ban threshold of 100. */
   score(key: KeyId | undefined, remoteHost: string): number {
     const subject = subjectOf(key, remoteHost);
     return subject === undefined ? 0 : Math.round(this.#scoreOf(subject));
@@ -70,7 +70,7 @@ export class Scoring {
     return subject !== undefined && (this.#bans.get(subject)?.endsAtMs ?? -Infinity) > this.clock.monotonicMs();
   }
 
-  /** Bans in force, the oldest first. */
+  /** The active bans, oldest first. */
   get bans(): readonly Ban[] {
     const [wallMs, nowMs] = [this.clock.nowMs(), this.clock.monotonicMs()];
     return [...this.#bans]
@@ -79,7 +79,7 @@ export class Scoring {
   }
 
   /**
-   * Lifts bans, and forgets the scores.
+   * Lifts bans and resets the scores.
    * @param names subjects from `bans`, or the keys or hosts in them.
    * @returns the lifted bans.
    */
@@ -104,8 +104,8 @@ export class Scoring {
 }
 
 /**
- * Who pays for a penalty: the host that the peer comes from, since anybody can make a new key at no cost. On this machine
- * the key must do, because all nodes of a local cluster share the host (Bitcoin Core spares local addresses too).
+ * Returns the subject to which a penalty applies. This is the peer's host, because new keys cost nothing. On loopback
+ * it is the key, because all nodes of a local cluster share the host. Bitcoin Core also exempts local addresses.
  * @param key undefined until the peer has proved it.
  */
 export function subjectOf(key: KeyId | undefined, remoteHost: string): string | undefined {
@@ -113,7 +113,10 @@ export function subjectOf(key: KeyId | undefined, remoteHost: string): string | 
   return key === undefined ? undefined : `node:${key}`;
 }
 
-/** An attacker with many addresses must not fill the memory. @returns the key that was removed. */
+/**
+ * Removes the oldest item of a full map and returns its key, so that an attacker with many addresses cannot exhaust
+ * memory.
+ */
 function removeFirstIfFull(entries: Map<string, unknown>): string | undefined {
   if (entries.size < MAX_TRACKED) return undefined;
   const first = entries.keys().next().value!;

@@ -15,7 +15,7 @@ import { Seeds } from './seeds.js';
 
 const SEED = 'seed:9000';
 
-describe('a bootstrap name that leads to several addresses', () => {
+describe('a bootstrap name that resolves to several addresses', () => {
   let clock: VirtualClock;
   let net: MemoryNetwork;
   let hosts: PeersHost[];
@@ -23,13 +23,13 @@ describe('a bootstrap name that leads to several addresses', () => {
   onHostNetwork((network) => ({ clock, net, hosts, open: openHost } = network));
 
   const ip = (index: number): string => `10.0.0.${index}`;
-  /** A node that knows the name alone, and listens on all interfaces, so that it cannot tell its own address. */
+  /** Opens a node that knows only the name and listens on all interfaces, so it does not know its own address. */
   const open = (index: number, options: HostOptions = {}): PeersHost =>
     openHost(ip(index), { nodeId: `node-${index}`, bootstrap: [SEED], advertised: ':9000', ...options });
   const isMeshed = (): boolean => hosts.every((host) => host.connected().length === hosts.length - 1);
   const addresses = (host: PeersHost): string[] => host.peers.list().map(({ address }) => address);
 
-  it('brings together nodes that know nothing else, and stand behind it themselves', async () => {
+  it('connects nodes that know only the name and are among its addresses', async () => {
     net.names.set('seed', [1, 2, 3, 4, 5].map(ip));
     for (let index = 1; index <= 5; index++) open(index);
     await clock.until('all are connected', isMeshed, 10_000);
@@ -41,12 +41,12 @@ describe('a bootstrap name that leads to several addresses', () => {
     }
   });
 
-  it('is looked up for ever: nodes that come later are found, also after all others are gone', async () => {
+  it('is looked up indefinitely, so later nodes are found even after all others are gone', async () => {
     net.names.set('seed', [ip(1)]);
     const first = open(1);
     await clock.advance(300_000);
     expect(addresses(first)).toEqual([]);
-    // They neither dial nor tell where they are.
+    // These nodes neither dial nor advertise a usable address.
     const silent = { bootstrap: [], advertised: '127.0.0.1:9000' };
     open(2, silent);
     net.names.set('seed', [1, 2].map(ip));
@@ -60,7 +60,7 @@ describe('a bootstrap name that leads to several addresses', () => {
     await clock.until('the next two are found', () => first.connected().join() === 'node-3,node-4', 16_000);
   });
 
-  it('does not fill the book with addresses that are no more', async () => {
+  it('does not fill the book with stale addresses', async () => {
     net.names.set('seed', [ip(1)]);
     const host = open(1);
     for (let round = 0; round < 30; round++) {
@@ -74,7 +74,7 @@ describe('a bootstrap name that leads to several addresses', () => {
     expect(addresses(host)).toEqual([]);
   });
 
-  it('as long as it leads to one, is dialled itself: also when that one has moved', async () => {
+  it('is dialled directly while it resolves to one address, even after that address changes', async () => {
     net.names.set('seed', [ip(2)]);
     const [one, two] = [open(1), open(2, { bootstrap: [] })];
     await clock.until('they are connected', isMeshed, 10_000);
@@ -87,7 +87,7 @@ describe('a bootstrap name that leads to several addresses', () => {
     await clock.until('they are connected again', isMeshed, 30_000);
   });
 
-  it('is not dropped when it has led to ourselves, and not dialled all the time either', async () => {
+  it('is retried occasionally after it has resolved to ourselves', async () => {
     net.names.set('seed', [ip(1)]);
     const host = open(1);
     let dials = 0;
@@ -103,7 +103,7 @@ describe('a bootstrap name that leads to several addresses', () => {
     await clock.until('the other one is found', isMeshed, 75_000);
   });
 
-  it('that cannot be found is told once, and looked up again', async () => {
+  it('is logged once if it cannot be resolved, and is looked up again', async () => {
     const lines: { level: number; msg: string; address?: string; reason?: string }[] = [];
     const log = pino({ level: 'debug' }, { write: (line) => void lines.push(JSON.parse(line)) });
     net.names.set('other', []);
@@ -119,7 +119,7 @@ describe('a bootstrap name that leads to several addresses', () => {
     await clock.until('they are found', isMeshed, 20_000);
   });
 
-  it('keeps nobody from other addresses while no DNS answers, and is of no use any more once the node has stopped', async () => {
+  it('does not block other addresses while DNS hangs, and results that arrive after shutdown are ignored', async () => {
     const dataDir = temporaryDirectory();
     open(2, { bootstrap: [] });
     const former = open(1, { bootstrap: [`${ip(2)}:9000`], dataDir });
@@ -129,7 +129,7 @@ describe('a bootstrap name that leads to several addresses', () => {
 
     const answers: ((ips: string[]) => void)[] = [];
     net.resolver = (_name) => new Promise((resolve) => answers.push(resolve));
-    // The anchor is dialled once, first of all.
+    // The protected peer is dialled first, but only once. Make that dial fail.
     net.partition([ip(1)], [ip(2)]);
     const lines: { level: number }[] = [];
     const log = pino({ level: 'warn' }, { write: (line) => void lines.push(JSON.parse(line)) });
@@ -148,7 +148,7 @@ describe('a bootstrap name that leads to several addresses', () => {
     expect([lines, faults]).toEqual([[], []]);
   });
 
-  it('is looked up also while a stranger tells of names for which no DNS answers', async () => {
+  it('is still looked up while an unknown peer sends names whose lookups hang', async () => {
     const asked: string[] = [];
     net.names.set('seed', [ip(2)]);
     net.resolver = (name) => {
@@ -167,7 +167,7 @@ describe('a bootstrap name that leads to several addresses', () => {
     await clock.until('the seed is found', () => host.connected().includes('node-2'), 20_000);
   });
 
-  it('brings no more than 32 addresses at a time, not always the same, and none that is none', async () => {
+  it('yields at most 32 addresses per lookup, varies the selection, and skips invalid addresses', async () => {
     const database = openDatabase(':memory:', silentLog);
     try {
       const store = new PeerStore(database, (error) => {
@@ -192,7 +192,7 @@ describe('a bootstrap name that leads to several addresses', () => {
     }
   });
 
-  it('is a host name, that of this machine excepted', () => {
+  it('is any bootstrap host name other than localhost', () => {
     const dialer = { ...net.dialerOf('x'), resolve: async () => [] };
     const bootstrap = ['10.0.0.1:1', '[fd00::1]:1', 'localhost:1', 'a.example:1', 'b:1'];
     const seeds = new Seeds({ bootstrap, book: {} as PeerBook, dialer, clock, random: net.random, log: silentLog });

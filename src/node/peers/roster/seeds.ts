@@ -8,13 +8,16 @@ import { hostOf } from '../link/address.js';
 import type { Dialer } from '../link/channel.js';
 import type { PeerBook } from './peer-book.js';
 
-/** Addresses learnt from one lookup; if a name has more, the next lookup learns others. */
+/** Maximum number of addresses learnt from one lookup. If a name has more, later lookups learn others. */
 const MAX_ADDRESSES = 32;
-/** A name that has led to ourselves is dialled again after this time: behind a load balancer it may lead elsewhere. */
+/**
+ * A name that led to ourselves is dialled again after this time, because behind a load balancer it may then lead to
+ * another node.
+ */
 const OWN_AGAIN_MS = 60_000;
 
 export interface SeedsInit {
-  /** "host:port" each. */
+  /** Bootstrap addresses, as "host:port". */
   readonly bootstrap: readonly string[];
   readonly book: PeerBook;
   readonly dialer: Dialer;
@@ -24,15 +27,15 @@ export interface SeedsInit {
 }
 
 /**
- * Names of bootstrap nodes that may stand for more than one: a headless service, a DNS seed, all containers of a
- * scaled service. Such a name is never dialled itself, since the one node that it happens to lead to might be ourselves
- * or dead. The addresses behind it are learnt each time the name is due, so that later nodes are found too.
+ * Handles bootstrap names that may resolve to several nodes: a headless service, a DNS seed, or the containers of a
+ * scaled service. A name with several addresses is never dialled directly, because the dial might reach ourselves or a
+ * dead node. Instead its addresses are learnt each time the name is due, so that nodes added later are found too.
  */
 export class Seeds {
   readonly #given: SeedsInit;
   readonly #names: ReadonlySet<string>;
   readonly #failing = new Set<string>();
-  /** What the last lookup of each name that succeeded has found. */
+  /** The addresses from the last successful lookup of each name. */
   readonly #behind = new Map<string, readonly string[]>();
   readonly #ownUntilMs = new Map<string, number>();
   #isStopped = false;
@@ -42,20 +45,23 @@ export class Seeds {
     this.#names = new Set(given.dialer.resolve === undefined ? [] : given.bootstrap.filter(isName));
   }
 
-  /** Is it the name of a bootstrap node, which may stand for several? */
+  /** Reports whether the address is a bootstrap name, which may resolve to several nodes. */
   has(address: string): boolean {
     return this.#names.has(address);
   }
 
   /**
-   * Is it a name that has to be looked up before it is dialled? Learnt ones too: nothing can break off a lookup, and each
-   * keeps a thread of this process busy for as long as no DNS answers.
+   * Reports whether the address is a name that must be resolved before it is dialled. This includes learnt names, so
+   * that their lookups can be limited: a lookup cannot be cancelled, and blocks a thread until DNS responds.
    */
   mustLookUp(address: string): boolean {
     return this.#given.dialer.resolve !== undefined && isName(address);
   }
 
-  /** Learns the addresses of a name that has several. Resolves with whether to dial the name; never rejects. */
+  /**
+   * Resolves a name, and learns its addresses if it has several. Returns whether to dial the name itself. Never
+   * rejects.
+   */
   async lookUp(address: string): Promise<boolean> {
     const found = await this.#addressesOf(address);
     if (this.#isStopped) return false;
@@ -72,23 +78,23 @@ export class Seeds {
     return found.length === 1 && this.#given.clock.monotonicMs() >= (this.#ownUntilMs.get(address) ?? -Infinity);
   }
 
-  /** The addresses behind the name of a bootstrap node, as far as they are known. */
+  /** Returns the last known addresses of a bootstrap name. */
   behind(address: string): readonly string[] {
     return this.#behind.get(address) ?? [];
   }
 
-  /** The results of pending lookups are ignored from now on: the address book is closed. */
+  /** Ignores the results of pending lookups from now on, because the address book is closed. */
   stop(): void {
     this.#isStopped = true;
   }
 
-  /** A dial of the name has led to ourselves. */
+  /** Records that dialling the name reached this node. */
   ledToSelf(address: string): void {
     this.#ownUntilMs.set(address, this.#given.clock.monotonicMs() + OWN_AGAIN_MS);
     this.#given.book.leadsElsewhere(address);
   }
 
-  /** "ip:port" each; none if the lookup fails, which counts as a failed dial. */
+  /** Resolves a name to "ip:port" addresses. Returns none if the lookup fails, which counts as a failed dial. */
   async #addressesOf(address: string): Promise<string[]> {
     const { host, port } = parseAddress(address)!;
     try {
@@ -99,7 +105,7 @@ export class Seeds {
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
       this.#given.book.noteProblem(address, `this name cannot be found (${code ?? message})`);
-      // Strangers tell of as many names as they like.
+      // Log learnt names only at debug level, because peers can send any number of them.
       const level = this.#failing.has(address) || !this.has(address) ? 'debug' : 'info';
       if (this.has(address)) this.#failing.add(address);
       this.#given.log[level](

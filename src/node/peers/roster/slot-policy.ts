@@ -6,7 +6,7 @@ import type { PeerBook } from './peer-book.js';
 import type { PeerTable } from './peer-table.js';
 import { OUTBOUND_RANGE_CAP, directionCap, inboundHostCap, inboundRangeCap, keptSlots, planEviction } from './slots.js';
 
-/** What a node that is full says to a newcomer. */
+/** Goodbye reason that a full node sends to a newcomer. */
 export const NO_FREE_SLOT = 'no free slot';
 const EVICTED = 'evicted: another peer needs the slot';
 const ROTATED = 'rotated: another address takes its turn';
@@ -25,13 +25,16 @@ export interface SlotPolicyInit {
   readonly book: PeerBook;
   readonly ranges: HostRanges;
   readonly clock: Clock;
-  /** Is the address dialled to take the place of another outbound peer? */
+  /** Reports whether the address is being dialled to replace another outbound peer. */
   readonly isRotation: (address: string) => boolean;
   /** An inbound peer lost its slot to a newcomer. */
   readonly evicted: () => void;
 }
 
-/** Who gets a slot: not too many in one direction, from one host or from one range; bootstrap nodes and anchors always. */
+/**
+ * Allocates slots. Sessions are limited per direction, per host and per range. Bootstrap nodes and protected peers are
+ * exempt from these limits.
+ */
 export class SlotPolicy {
   readonly #given: SlotPolicyInit;
 
@@ -39,7 +42,7 @@ export class SlotPolicy {
     this.#given = given;
   }
 
-  /** @param isKept is it for a bootstrap node or an anchor? */
+  /** @param isReserved whether the slot is for a bootstrap node or a protected peer. */
   freeSlots(direction: Direction, isKept: boolean): number {
     const { maxPeers, peers } = this.#given;
     if (isKept) return maxPeers - peers.size;
@@ -49,7 +52,10 @@ export class SlotPolicy {
     return Math.min(maxPeers - peers.size - withheld, cap - taken);
   }
 
-  /** Do as many outbound sessions lead to the host's range as may? `more`: hosts that are being dialled. */
+  /**
+   * Reports whether the host's range has reached its limit of outbound sessions.
+   * @param more hosts that are being dialled, which count as sessions.
+   */
   isOutboundFull(host: string, more: readonly string[] = []): boolean {
     const owner = this.#given.ranges.ownerOf(host);
     if (owner === undefined) return false;
@@ -57,13 +63,13 @@ export class SlotPolicy {
     return hosts.filter((other) => this.#given.ranges.ownerOf(other) === owner).length >= OUTBOUND_RANGE_CAP;
   }
 
-  /** Why the newcomer gets no slot; undefined if it may have one. Changes nothing. */
+  /** Returns why the newcomer would get no slot, or undefined if it would get one. Has no side effects. */
   refusal(newcomer: Newcomer): string | undefined {
     const plan = this.#plan(newcomer);
     return typeof plan === 'string' ? plan : undefined;
   }
 
-  /** As `refusal`, but frees the slot if another peer has to give it up. */
+  /** Like `refusal`, but also evicts the peer whose slot the newcomer gets, if any. */
   acceptNewcomer(newcomer: Newcomer): string | undefined {
     const plan = this.#plan(newcomer);
     if (typeof plan === 'string') return plan;
@@ -74,12 +80,14 @@ export class SlotPolicy {
     return undefined;
   }
 
-  /** Owners of the hosts that outbound sessions lead to. */
+  /** Returns the owners (see `HostRanges.ownerOf`) of the hosts with which we have outbound sessions. */
   outboundOwners(): ReadonlySet<string> {
     return new Set(this.#hosts('outbound').map((host) => this.#given.ranges.ownerOf(host) ?? host));
   }
 
-  /** A text: no slot, and why. A peer: its slot. Undefined: a free slot. */
+  /**
+   * Returns the reason if the newcomer gets no slot, the peer to evict if one must go, or undefined if a slot is free.
+   */
   #plan({ key, host, dialled }: Newcomer): string | Peer | undefined {
     const { book, clock, isRotation, peers } = this.#given;
     const direction: Direction = dialled === undefined ? 'inbound' : 'outbound';

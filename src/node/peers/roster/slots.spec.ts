@@ -8,7 +8,7 @@ interface Holder extends SlotHolder {
   readonly name: string;
 }
 
-/** Connected for an hour, far away, without having brought anything. */
+/** Creates a peer that has been connected for an hour, has high latency and has delivered nothing new. */
 function holder(name: string, change: Partial<SlotHolder> = {}): Holder {
   const session = { remoteHost: name };
   return {
@@ -29,29 +29,29 @@ describe('directionCap', () => {
     [4, 3],
     [10, 8],
     [32, 24],
-  ])('of %d slots gives one direction at most %d', (maxPeers, cap) => {
+  ])('limits %d slots to %d per direction', (maxPeers, cap) => {
     expect(directionCap(maxPeers)).toBe(cap);
   });
 });
 
 describe('planEviction', () => {
   const evicted = (...peers: Holder[]): string | undefined => planEviction(peers, NOW_MS)?.name;
-  /** Enough others that somebody is left after the protected quarter and half. */
+  /** Enough other peers that a candidate remains after the exempt quarter and half. */
   const old = Array.from({ length: 8 }, (_, index) => holder(`old${index}`, { connectedAtMs: index, latencyMs: 10 }));
 
-  it('takes the youngest that brought nothing', () => {
+  it('evicts the newest peer that has delivered nothing', () => {
     const young = [10, 20].map((minute) => holder(`young${minute}`, { connectedAtMs: NOW_MS - minute * MINUTE_MS }));
     expect(evicted(...old, ...young)).toBe('young10');
   });
 
-  it('takes from the host with most sessions first', () => {
+  it('evicts from the host with the most sessions first', () => {
     const crowd = [30, 31, 32].map((minute) =>
       holder(`c${minute}`, { connectedAtMs: minute * MINUTE_MS, session: { remoteHost: 'crowd' } }),
     );
     expect(evicted(...old, ...crowd, holder('single', { connectedAtMs: 50 * MINUTE_MS }))).toBe('c32');
   });
 
-  it('leaves alone who brought a block or entry lately, whom we dialled, and who had no time yet', () => {
+  it('spares recently useful peers, outbound peers and peers that have just connected', () => {
     const useful = holder('useful', { connectedAtMs: 90 * MINUTE_MS, usefulAtMs: 91 * MINUTE_MS });
     const dialled = holder('dialled', { connectedAtMs: 90 * MINUTE_MS, direction: 'outbound' });
     const fresh = holder('fresh', { connectedAtMs: 96 * MINUTE_MS });
@@ -60,18 +60,18 @@ describe('planEviction', () => {
     expect(evicted(useful, dialled, fresh)).toBeUndefined();
   });
 
-  it('leaves alone the nearest quarter, and the half that has been here longest', () => {
+  it('spares the quarter with the lowest latency, and the longest-connected half', () => {
     const near = holder('near', { latencyMs: 1, connectedAtMs: 90 * MINUTE_MS });
     expect(evicted(...old, near)).not.toBe('near');
     expect(['old4', 'old5', 'old6', 'old7']).toContain(evicted(...old));
   });
 
-  it('counts usefulness of long ago no more', () => {
+  it('ignores usefulness that is too long ago', () => {
     const past = holder('past', { connectedAtMs: 50 * MINUTE_MS, usefulAtMs: 60 * MINUTE_MS });
     expect(evicted(...old, past)).toBe('past');
   });
 
-  it('finds nobody among few: the newcomer has to go', () => {
+  it('evicts nobody if there are too few peers', () => {
     expect(evicted()).toBeUndefined();
     expect(evicted(holder('only'))).toBeUndefined();
   });

@@ -17,14 +17,14 @@ describe('WakeWatch', () => {
     new WakeWatch({ clock, log, woke: () => void (woken += 1) }).start();
   });
 
-  it('finds nothing while time passes as it should, nor when the clock is set back', async () => {
+  it('does not fire while time passes normally, or when the clock is set back', async () => {
     await base.advance(60_000);
     clock.offsetMs = -86_400_000;
     await base.advance(60_000);
     expect([woken, lines]).toEqual([0, []]);
   });
 
-  it('notices once, within a second, that the machine slept: wall time went on alone', async () => {
+  it('fires once, within a second, when only the wall clock has advanced, as after a sleep', async () => {
     await base.advance(5_500);
     clock.offsetMs = 3_600_000;
     await base.advance(1_000);

@@ -2,21 +2,20 @@ import { every, type Clock, type Timer } from '../../common/clock.js';
 import type { Logger } from '../../common/logger.js';
 
 const LOOK_EVERY_MS = 1_000;
-/** A busy event loop is late by less than this. */
+/** Minimum gap that counts as a suspension. A busy event loop delays timers by less than this. */
 const GAP_MS = 10_000;
 
 export interface WakeWatchInit {
   readonly clock: Clock;
   readonly log: Logger;
-  /** The process has not run for a while, so what it knows of the world may be out of date. */
+  /** Called when the process has not run for a while, so that its view of the network may be stale. */
   readonly woke: () => void;
 }
 
 /**
- * Notices that this process has not run for a while: the machine slept, or the process was stopped (SIGSTOP, a paused
- * virtual machine). On Linux neither monotonic time nor timers advance while the machine sleeps, so after it only wall
- * time shows the gap; after SIGSTOP both do. A wall clock that somebody sets forward looks like a sleep; taking it for
- * one does no harm.
+ * Detects that this process has not run for a while, because the machine slept or the process was stopped (SIGSTOP, a
+ * paused virtual machine). On Linux neither monotonic time nor timers advance during sleep, so only the wall clock
+ * shows the gap. After SIGSTOP both clocks do. Setting the wall clock forward looks like a sleep, which is harmless.
  */
 export class WakeWatch {
   readonly #given: WakeWatchInit;

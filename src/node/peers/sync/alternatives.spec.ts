@@ -17,8 +17,8 @@ describe('a node without a free slot', () => {
     return host;
   };
 
-  // Found by the simulation of many nodes with few slots: who knew only full nodes stayed alone for ever.
-  it('tells a newcomer that knows nobody else where to try', async () => {
+  // Otherwise a node that knows only nodes without free slots would never find a peer.
+  it('suggests other addresses to a newcomer that knows no other node', async () => {
     const full = open('full', { maxPeers: 1 });
     const guest = open('guest', { bootstrap: [full.address] });
     await waitUntil(net, () => guest.connected().length === 1);
@@ -27,7 +27,7 @@ describe('a node without a free slot', () => {
     expect(full.connected()).toEqual(['guest']);
   });
 
-  it('may do so once, and not at length', async () => {
+  it('may suggest addresses only once, and only a few', async () => {
     const teller = new ScriptedPeer(net, 'teller');
     net.listen(teller.address, (channel) => {
       teller.open(channel);
@@ -52,7 +52,7 @@ describe('a node without a free slot', () => {
     expect(other.peers.list().map(({ address }) => address)).toEqual([babbler.address]);
   });
 
-  it('is not told where to go by a peer that dialled it', async () => {
+  it('does not accept suggestions from a peer that dialled it', async () => {
     const host = open('host2');
     const dialler = new ScriptedPeer(net, 'dialler');
     dialler.dial(host.address);

@@ -8,24 +8,30 @@ import type { Peer } from '../link/peer.js';
 import { verifyWireBlock } from '../link/wire.js';
 import type { BlockWindow } from './block-window.js';
 
-/** One turn of the event loop verifies, or commits, no more than this (one block at least): some tens of milliseconds. */
+/**
+ * Limits on what one event-loop iteration verifies or commits, which amount to some tens of milliseconds. At least one
+ * block is always processed.
+ */
 const TURN_BLOCKS = 256;
 const TURN_BYTES = 2 * 1024 * 1024;
 const TURN_TRANSACTIONS = 2_000;
 
-/** What becomes of the blocks. */
+/** Callbacks that report the progress and outcome of connecting blocks. */
 export interface BlockConnectorPorts {
-  /** The verified blocks from `first` to `last` are about to be connected. */
+  /** Called just before the verified blocks from `first` to `last` are connected. */
   connecting(first: BlockNode, last: BlockNode): void;
-  /** `count` more blocks are connected. */
+  /** Called after `count` more blocks have been connected. */
   progress(count: number): void;
-  /** The peer sent a block that breaks a rule. */
+  /** Called when `sender` has sent a block that breaks a rule. */
   refused(sender: Peer, error: RuleError): void;
-  /** The window has moved. */
+  /** Called when the window may have advanced, so that more blocks can be requested. */
   moved(): void;
-  /** 'invalid': a header of the branch is bad for good, whoever sends its body. */
+  /**
+   * Called at the end. 'invalid' means that a block of the branch is permanently invalid, whichever peer sends its
+   * body.
+   */
   ended(result: 'complete' | 'invalid'): void;
-  /** A fault of our own. */
+  /** Called on an internal error. */
   failed(error: unknown): void;
 }
 
@@ -36,12 +42,12 @@ export interface BlockConnectorInit {
   readonly ports: BlockConnectorPorts;
 }
 
-/** Verifies the blocks of a download in their order, and connects them in batched commits, in turns of the event loop. */
+/** Verifies downloaded blocks in order and connects them in batched commits, yielding to the event loop in between. */
 export class BlockConnector {
   readonly #given: BlockConnectorInit;
   /** Verified blocks that follow the last connected one. */
   #verified: VerifiedBlock[] = [];
-  /** Of the block behind the last verified one, as far as it is. */
+  /** The verification in progress, of the block that follows the last verified one. */
   #verification: SteppedWork<VerifiedBlock> | undefined;
   #isQueued = false;
   #isEnded = false;
@@ -58,7 +64,10 @@ export class BlockConnector {
     this.#isEnded = true;
   }
 
-  /** A block has come. One turn for each batch, so that pings and posts get their share in between. */
+  /**
+   * Schedules processing after a block has arrived. Each batch runs in its own event-loop iteration, so that pings and
+   * HTTP requests are served in between.
+   */
   wake(): void {
     if (this.#isQueued) return;
     this.#isQueued = true;
@@ -76,7 +85,10 @@ export class BlockConnector {
     });
   }
 
-  /** Verifies what comes next, as far as one turn and one commit allow. False: there is nothing more to verify first. */
+  /**
+   * Verifies the next blocks, up to the limits of one event-loop iteration and one commit. Returns false if there was
+   * nothing more to verify before committing.
+   */
   #verify(): boolean {
     const { chain, window } = this.#given;
     const turn = new Turn();
@@ -117,26 +129,26 @@ export class BlockConnector {
     } else if (window.isComplete) ports.ended('complete');
   }
 
-  /** The block `offset` places behind the last connected one breaks a rule. */
+  /** Handles a rule violation by the block at `offset` in the window. */
   #refused(offset: number, error: RuleError): void {
     const { ports, window } = this.#given;
     const sender = window.ahead(offset)!.sender!;
     this.#verification = undefined;
     ports.refused(sender, error);
-    // The header may well have an honest body; whatever else came from there is not worth a look.
+    // Only the body is invalid, so another peer may have the right one. Discard everything else from this sender.
     if (error.verdict === 'body') return window.distrust(sender, offset);
     while (this.#verified.length > 0) this.#connect();
     ports.ended('invalid');
   }
 }
 
-/** Do these blocks suffice for a commit? */
+/** Reports whether these blocks fill a commit. */
 function isFull(blocks: readonly VerifiedBlock[]): boolean {
   const transactions = blocks.reduce((sum, block) => sum + block.transactions.length, 0);
   return blocks.length >= TURN_BLOCKS || transactions >= TURN_TRANSACTIONS;
 }
 
-/** How many of these blocks one turn may store: one at least. */
+/** Returns how many of these blocks to commit in one event-loop iteration, at least one. */
 function countForCommit(blocks: readonly VerifiedBlock[]): number {
   let transactions = 0;
   for (const [count, block] of blocks.entries()) {

@@ -29,7 +29,7 @@ describe('BlockDownload', () => {
 
   const requests = (remote: ScriptedPeer): number => remote.count('getBlocks');
 
-  it('fetches from all peers at once, and connects in order', async () => {
+  it('fetches from all peers concurrently, and connects the blocks in order', async () => {
     const { blocks, branch } = mine(2_500);
     const remotes = ['a', 'b', 'c'].map((name) => add(name, having(blocks)));
     expect(await finish(create(branch))).toBe('complete');
@@ -46,7 +46,7 @@ describe('BlockDownload', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  it('asks for no more than a window ahead of what is connected', async () => {
+  it('requests no more than one window beyond the last connected block', async () => {
     const { blocks, branch } = mine(3_000);
     const asked = new Set<string>();
     const honest = having(blocks);
@@ -54,7 +54,7 @@ describe('BlockDownload', () => {
       getBlocks: (message) => {
         const hashes = decodeHashes(message.hashes, 512);
         for (const hash of hashes) asked.add(hash);
-        // The very first block never comes.
+        // The very first block is never sent.
         return hashes[0] === branch[0]!.hash ? undefined : honest.getBlocks!(message);
       },
     });
@@ -63,7 +63,7 @@ describe('BlockDownload', () => {
     expect(ours.chain.tip.height).toBe(0);
   });
 
-  it('passes over a silent peer after two seconds, and another one finishes', async () => {
+  it('skips a silent peer after two seconds, and finishes with another peer', async () => {
     const { blocks, branch } = mine(600);
     const silent = add('silent', {});
     add('good', having(blocks));
@@ -73,7 +73,7 @@ describe('BlockDownload', () => {
     expect(clock.nowMs() - startMs).toBeLessThan(2_200);
     expect(requests(silent)).toBe(2);
     expect(blamed).toEqual([]);
-    // The next download goes to it only when there is nobody else.
+    // The next download uses the silent peer only if there is no other.
     const more = mineChain(branch.at(-1)!, 300);
     links.splice(1, 1);
     add('good', having(more.blocks));
@@ -81,7 +81,7 @@ describe('BlockDownload', () => {
     expect(requests(silent)).toBe(2);
   });
 
-  it('passes over any number of silent peers without waiting longer for each', async () => {
+  it('skips any number of silent peers without increasing the wait for each', async () => {
     const { blocks, branch } = mine(100);
     for (let index = 0; index < 10; index++) add(`silent${index}`, {});
     add('good', having(blocks));
@@ -90,7 +90,7 @@ describe('BlockDownload', () => {
     expect(clock.nowMs() - startMs).toBeLessThan(11 * 2_000);
   });
 
-  it('gives a peer more time with every silence, and less again with every answer', () => {
+  it("increases a peer's timeout after each timeout, and decreases it after each response", () => {
     add('slow', {});
     add('other', {});
     const [slow, other] = links.map(({ peer }) => peer);
@@ -104,7 +104,7 @@ describe('BlockDownload', () => {
     expect(pace.isSlow(slow!)).toBe(false);
   });
 
-  it('takes the answer of a slow peer once it has been given the time, if that is the only one', async () => {
+  it("accepts a slow peer's response once the timeout has grown enough, if it is the only peer", async () => {
     const { blocks, branch } = mine(10);
     const honest = having(blocks);
     add('slow', {
@@ -116,7 +116,7 @@ describe('BlockDownload', () => {
     expect(results).toEqual(['no-source', 'no-source', 'complete']);
   });
 
-  it('blames nobody for an answer that comes after others have brought its blocks', async () => {
+  it('does not penalise a response that arrives after other peers delivered its blocks', async () => {
     const { blocks, branch } = mine(1_500);
     const { getBlocks } = having(blocks);
     const taking = (delayMs: number): HandlerTable => ({
@@ -127,20 +127,20 @@ describe('BlockDownload', () => {
     });
     add('slow', taking(3_000));
     add('quick', taking(300));
-    // Both have time enough, because our own line was slow once.
+    // Give both peers a longer timeout, as if our own link had been slow before.
     for (const { peer } of links) pace.timedOut(peer);
     expect(await finish(create(branch))).toBe('complete');
     expect(blamed).toEqual([]);
   });
 
-  it('gives the requests of a peer that hangs up to others', async () => {
+  it('reassigns the requests of a peer that disconnects', async () => {
     const { blocks, branch } = mine(600);
     const leaver = add('leaver', { getBlocks: () => leaver.session.close('bye') });
     add('good', having(blocks));
     expect(await finish(create(branch))).toBe('complete');
   });
 
-  it('lets a peer take part that comes while it runs', async () => {
+  it('uses a peer that connects during the download', async () => {
     const { blocks, branch } = mine(2_000);
     add('first', having(blocks.slice(0, 1_000)));
     const download = create(branch);
@@ -150,7 +150,7 @@ describe('BlockDownload', () => {
     expect(requests(late)).toBeGreaterThan(0);
   });
 
-  it('asks again for what an answer had no room for', async () => {
+  it('requests again the blocks that did not fit in a response', async () => {
     const { blocks, branch } = mine(30, () => Array<string>(64).fill('x'.repeat(16_000)));
     const theirs = openChain({ clock });
     acceptBatch(theirs.chain, blocks);
@@ -161,7 +161,7 @@ describe('BlockDownload', () => {
     theirs.close();
   });
 
-  it('asks a peer for few blocks at first, for more as it answers quickly, for less where it is slow', () => {
+  it('starts with small batches, grows them after fast responses, and shrinks them after slow ones', () => {
     add('peer', {});
     const [peer] = links.map((link) => link.peer);
     const batch = (): number => pace.batchBlocks(peer!);
@@ -172,7 +172,7 @@ describe('BlockDownload', () => {
     expect(batch()).toBe(8);
     answer(40);
     expect(batch()).toBe(64);
-    // It was asked for when the batch was smaller.
+    // This response belongs to an earlier, smaller batch.
     answer(40, 8);
     expect(batch()).toBe(64);
     answer(40);
@@ -187,7 +187,7 @@ describe('BlockDownload', () => {
     }
   });
 
-  it('asks a peer for more small blocks where it is far away, and for no more large ones than fit into an answer', () => {
+  it('requests more small blocks from a distant peer, and no more large blocks than fit in a response', () => {
     for (const name of ['far', 'large']) add(name, {});
     const [far, large] = links.map((link) => link.peer);
     for (let count = 0; count < 4; count++) {
@@ -198,7 +198,7 @@ describe('BlockDownload', () => {
     expect([pace.batchBlocks(far!), pace.batchBlocks(large!)]).toEqual([512, 19]);
   });
 
-  it('leaves out who has nothing, without blame', async () => {
+  it('excludes a peer that has none of the blocks, without penalising it', async () => {
     const { blocks, branch } = mine(300);
     const empty = add('empty', having([]));
     add('good', having(blocks));
@@ -208,11 +208,11 @@ describe('BlockDownload', () => {
   });
 
   describe('ends with no-source', () => {
-    it('when nobody is there', async () => {
+    it('if there are no peers', async () => {
       expect(await finish(create(mine(3).branch))).toBe('no-source');
     });
 
-    it('when all peers are silent, and keeps what had come', async () => {
+    it('if all peers are silent, and keeps the blocks already received', async () => {
       const { blocks, branch } = mine(200);
       const honest = having(blocks);
       const fading = add('fading', {
@@ -227,7 +227,7 @@ describe('BlockDownload', () => {
       expect(clock.pendingTimers).toBe(0);
     });
 
-    it('when all peers are gone', async () => {
+    it('if all peers have disconnected', async () => {
       const { branch } = mine(200);
       for (const name of ['a', 'b']) {
         const leaver = add(name, { getBlocks: () => leaver.session.close('bye') });
@@ -236,7 +236,7 @@ describe('BlockDownload', () => {
     });
   });
 
-  describe('blames and leaves out', () => {
+  describe('penalises and excludes', () => {
     it('a peer that sends a wrong body, and gets the right one from another', async () => {
       const { blocks, branch } = mine(5, () => ['honest']);
       const forged = blocks.map((block) => createBlock(block.header, [block.transactions[0]!, entry('forged')]));
@@ -249,7 +249,7 @@ describe('BlockDownload', () => {
       expect(ours.chain.tip.hash).toBe(branch.at(-1)!.hash);
     });
 
-    it('a peer that sends what was not asked for, or what cannot be read', async () => {
+    it('a peer that sends unrequested or undecodable blocks', async () => {
       const { blocks, branch } = mine(5);
       add('pusher', { getBlocks: () => answerOf([mineOn(ours.chain.genesis)]) });
       const download = create(branch);
@@ -268,7 +268,7 @@ describe('BlockDownload', () => {
       expect(blamed.sort()).toEqual(['garbler bad-blk-encoding', 'pusher unrequested-data']);
     });
 
-    it('the sender of a block that breaks a rule, and ends: the branch is worth nothing', async () => {
+    it('the sender of a block that breaks a rule, and ends because the branch is invalid', async () => {
       const good = mineOn(ours.chain.genesis);
       const first = linkHeader(good.hash, good.header, ours.chain.genesis);
       const bad = mineOn(first, [], { coinbaseHeight: 7 });
@@ -282,16 +282,16 @@ describe('BlockDownload', () => {
     });
   });
 
-  it('bounds what it holds in bytes where the head of a chain of big blocks does not come', async () => {
+  it('limits the buffered bytes if the first of many large blocks never arrives', async () => {
     const data = 'x'.repeat(16_000);
     const { blocks, branch } = mine(100, () => Array<string>(64).fill(data));
     const remote = add('headless', having(blocks.slice(1)));
     expect(await finish(create(branch))).toBe('no-source');
-    // 64 MiB of blocks of 1 MiB, two of them in each answer, then no more.
+    // The window fills at 64 MiB. Each response has two blocks of 1 MiB.
     expect(requests(remote)).toBeLessThan(40);
   });
 
-  it('fails by a fault of our own, and goes no further', async () => {
+  it('rejects on an internal error, and sends no more requests', async () => {
     const { blocks, branch } = mine(300);
     const remote = add('good', having(blocks));
     ours.chain.events.on('committing', () => {
@@ -305,7 +305,7 @@ describe('BlockDownload', () => {
     expect(blamed).toEqual([]);
   });
 
-  it('ends when it is stopped, and touches the chain no more', async () => {
+  it('ends when stopped, and no longer modifies the chain', async () => {
     const { blocks, branch } = mine(300);
     add('good', having(blocks));
     const download = create(branch);
@@ -316,7 +316,7 @@ describe('BlockDownload', () => {
     expect(ours.chain.tip.height).toBe(0);
   });
 
-  it('copes with blocks that come by gossip meanwhile', async () => {
+  it('tolerates blocks that arrive by gossip during the download', async () => {
     const { blocks, branch } = mine(300);
     const honest = having(blocks);
     add('good', {
@@ -328,7 +328,7 @@ describe('BlockDownload', () => {
     expect(await finish(create(branch))).toBe('complete');
   });
 
-  it('serves what it has fetched', async () => {
+  it('serves the downloaded blocks to other nodes', async () => {
     const { blocks, branch } = mine(20);
     add('good', having(blocks));
     await finish(create(branch));

@@ -15,28 +15,35 @@ import { LIMITS, checkBlockCount, encodeHashes } from '../link/wire.js';
 
 const REQUESTS_PER_PEER = 2;
 /**
- * What a peer has not sent by then is asked of another one too; the first answer counts. While it is sending, that is done only
- * for one that may be so many times as fast: over a thin line of our own, fetching blocks twice would take twice as long.
+ * Blocks that a peer has not sent after this time are also requested from another peer, and the first response wins.
+ * While data is still arriving, that happens only if the other peer may be SPEEDUP_FACTOR times as fast. If our own
+ * link is the bottleneck, fetching blocks twice would take twice as long.
  */
 const LATE_MS = 2_000;
 const QUICKER = 4;
-/** A peer that lets a request wait for this long, and has sent nothing at all, is blamed. Links do pause for seconds. */
+/**
+ * A peer is penalised if it leaves a request unanswered for this long and has sent no block at all. Honest links can
+ * pause for several seconds.
+ */
 const STALLING_MS = 8_000;
 
-/** Why a download is stopped before its end; 'gave-way': it is slow, and other branches wait. */
+/** Why a download is stopped early. 'gave-way' means that it was slow while other branches were waiting. */
 export type StopReason = 'stopped' | 'gave-way';
-/** 'no-source': nobody is left who has the rest; 'invalid': a block breaks a rule. */
+/** 'no-source' means that no remaining peer has the missing blocks. 'invalid' means that a block breaks a rule. */
 export type DownloadResult = 'complete' | 'no-source' | 'invalid' | StopReason;
 
-/** What a download needs of its surroundings. */
+/** Callbacks from a download into the rest of the module. */
 export interface DownloadPorts extends Pick<BlockConnectorPorts, 'connecting' | 'progress'> {
-  /** Peers that may have the blocks, the likeliest first; asked anew whenever a request is over, so newcomers take part. */
+  /**
+   * Returns the peers that may have the blocks, most likely first. Called again after every request, so that new peers
+   * are used too.
+   */
   sources(): Iterable<Peer>;
   blame(peer: Peer, error: RuleError | WireError): void;
 }
 
 export interface BlockDownloadInit {
-  /** Checked headers in ascending order; the parent of the first is in the chain. */
+  /** Validated headers in ascending order. The parent of the first one is in the chain. */
   readonly branch: readonly BlockNode[];
   readonly chain: ChainService;
   readonly clock: Clock;
@@ -45,20 +52,20 @@ export interface BlockDownloadInit {
 }
 
 /**
- * Fetches the bodies of a checked branch of headers from all peers that have them, in parallel within a moving window; a
- * BlockConnector takes them from there. What a peer does not send in time is asked of another one as well. A
- * peer that is silent for its timeout, or leaves out blocks without need, gets no more requests in this download; nor
- * does one that sends wrong bodies.
+ * Fetches the bodies of a validated branch of headers from all peers that have them, in parallel within a sliding
+ * window, and hands them to a BlockConnector. Blocks that a peer does not send in time are also requested from another
+ * peer. A peer is excluded from the rest of the download if it times out, omits blocks without cause, or sends wrong
+ * bodies.
  */
 export class BlockDownload {
   readonly #given: BlockDownloadInit;
   readonly #window: BlockWindow;
   readonly #connector: BlockConnector;
-  /** What is under way, and how it comes in. */
+  /** Requests in flight, each with a monitor of the incoming data rate. */
   readonly #requests = new Map<BlockRequest, LineWatch>();
-  /** Left out for the rest of this download. */
+  /** Peers that get no more requests in this download. */
   readonly #excluded = new Set<Peer>();
-  /** Have sent a block of this branch. */
+  /** Peers that have sent at least one block of this branch. */
   readonly #delivered = new Set<Peer>();
   readonly #ended = Promise.withResolvers<DownloadResult>();
   #isEnded = false;
@@ -83,13 +90,16 @@ export class BlockDownload {
     });
   }
 
-  /** @throws faults of our own (disk full). */
+  /**
+   * Runs the download.
+   * @throws an internal error, such as a full disk.
+   */
   run(): Promise<DownloadResult> {
     this.#ask();
     return this.#ended.promise;
   }
 
-  /** Is a large message coming in from somebody who was asked? */
+  /** Whether a large message is currently arriving from a peer with a request in flight. */
   get isReceiving(): boolean {
     return [...this.#requests.values()].some((line) => line.isMoving);
   }
@@ -156,7 +166,7 @@ export class BlockDownload {
       const sizes = answer.blocks.map(({ raw }) => raw.length);
       if (sizes.length > 0) pace.answered(peer, clock.monotonicMs() - askedAtMs, sizes);
       else pace.gaveNothing(peer);
-      // Since it was asked, it may have turned out to send wrong bodies.
+      // The peer may have been excluded for sending wrong bodies since this request was sent.
       if (!this.#excluded.has(peer)) this.#receive(request, answer);
     } catch (error) {
       if (this.#isEnded) return;
@@ -182,7 +192,7 @@ export class BlockDownload {
     this.#ask();
   }
 
-  /** Is somebody else much faster, or has not been asked yet? */
+  /** Reports whether another source is much faster than `peer`, or has not been tried yet. */
   #isAnyQuicker(peer: Peer, bytesPerSecond: number): boolean {
     for (const other of this.#given.ports.sources()) {
       if (other === peer || this.#excluded.has(other) || other.session.isClosed) continue;
@@ -191,7 +201,7 @@ export class BlockDownload {
     return false;
   }
 
-  /** In bytes a second. */
+  /** Estimates the peer's speed in bytes per second. Returns Infinity for an untried peer. */
   #speedOf(peer: Peer): number {
     const shown = this.#given.pace.bytesPerSecond(peer);
     if (shown !== undefined) return shown;
@@ -199,7 +209,10 @@ export class BlockDownload {
     return Infinity;
   }
 
-  /** An honest peer on a slow link sends something, because it is asked for less and less. */
+  /**
+   * Penalises a peer that has sent no block for too long. An honest peer on a slow link eventually sends something,
+   * because its batches keep shrinking.
+   */
   #judgeSilence({ peer, askedAtMs }: BlockRequest): void {
     const silentMs = Math.round(this.#given.clock.monotonicMs() - askedAtMs);
     if (silentMs < STALLING_MS || this.#delivered.has(peer)) return;
@@ -207,12 +220,12 @@ export class BlockDownload {
   }
 
   /**
-   * Only the headers are looked at here.
-   * @throws WireError `unrequested-data`, `oversized-message`, `stalling` where it leaves out blocks; RuleError
+   * Adds the blocks of a response to the window. Only their headers are checked here.
+   * @throws WireError `unrequested-data`, `oversized-message`, or `stalling` if the peer omits blocks; RuleError
    */
   #receive({ peer, wanted }: BlockRequest, { blocks }: BodyOf<'blocks'>): void {
     checkBlockCount(blocks.length);
-    // Of no use to this download, but no fault: one of the blocks may be damaged on its disk.
+    // An empty response is not misbehaviour, because one of the blocks may be corrupt on the peer's disk.
     if (blocks.length === 0) return void this.#excluded.add(peer);
     const missing = new Map(wanted.map((block) => [block.node.hash, block]));
     let bytes = 0;
@@ -220,18 +233,19 @@ export class BlockDownload {
       const hash = hash256(raw.subarray(0, HEADER_BYTES));
       const block = missing.get(hash);
       if (block === undefined) {
-        throw new WireError('unrequested-data', `block ${hash} was not asked for`);
+        throw new WireError('unrequested-data', `block ${hash} was not requested`);
       }
       missing.delete(hash);
       bytes += raw.length;
-      // The node's own string, so that this one need not be kept.
+      // Store the node's hash string rather than the equal `hash`, to avoid keeping a second copy.
       peer.known.add(block.node.hash);
       this.#delivered.add(peer);
       if (this.#window.take(block, raw, peer)) this.#connector.wake();
     }
     const isInOrder = wanted.slice(0, blocks.length).every(({ node }) => !missing.has(node.hash));
     if (missing.size === 0 || (isInOrder && bytes >= LIMITS.fullAnswerBytes)) return;
-    // As much work as the branch has may be on another one, of which this peer knows only what both share.
+    // Do not penalise a peer that never advertised this branch's end. It may be on another branch with as much work,
+    // and have only the shared blocks.
     if (!this.#hasShownEnd(peer)) return void this.#excluded.add(peer);
     throw new WireError('stalling', `${missing.size} of ${wanted.length} blocks were left out`);
   }

@@ -22,7 +22,7 @@ import { BlockDamagedError } from '../../chain/store/block-damaged-error.js';
 import type { Block } from '../../../consensus/block.js';
 import { DATABASE_FILE } from '../../storage/data-files.js';
 
-/** A data directory with these blocks whose database was damaged afterwards. */
+/** Creates a data directory with these blocks, then applies `damage` to its database. */
 function damagedDirectory(blocks: readonly Block[], damage: Damage): string {
   const dataDir = temporaryDirectory();
   const node = openChain({ dataDir });
@@ -32,38 +32,42 @@ function damagedDirectory(blocks: readonly Block[], damage: Damage): string {
   return dataDir;
 }
 
-describe('a stored block that changed', () => {
+describe('a corrupt stored block', () => {
   let network: HostNetwork;
   onHostNetwork((opened) => (network = opened));
 
   it.each([
-    ['one bit of it', flippedBit('entry number 12.')],
-    ['a text and the CRC-32', forgedBody('entry number 12.', 'entry number 99.')],
-  ])('is fetched again from a peer, and nobody is banned for it: %s', async (_, damage) => {
+    ['a flipped bit', flippedBit('entry number 12.')],
+    ['a changed text with a matching CRC-32', forgedBody('entry number 12.', 'entry number 99.')],
+  ])('is fetched again from a peer without any ban: %s', async (_, damage) => {
     const { clock } = network;
     const { blocks } = mineChain(genesisNode(), 30, (index) => [`entry number ${index}.`]);
     const dataDir = damagedDirectory(blocks, damage);
     const hurt = network.open('hurt', { dataDir, bootstrap: ['whole:9000'] });
     expect(() => storedBlock(hurt.chain, blocks[12]!.hash)).toThrow(BlockDamagedError);
     expect(hurt.chain.damagedBlocks.size).toBe(1);
-    // Alone it cannot be mended.
+    // Without a peer, the block cannot be repaired.
     await clock.advance(60_000);
     expect(hurt.chain.damagedBlocks.size).toBe(1);
     const whole = network.open('whole');
     acceptBatch(whole.chain, blocks);
-    await clock.until('the block is mended', () => hurt.chain.damagedBlocks.size === 0, 60_000);
+    await clock.until('the block is repaired', () => hurt.chain.damagedBlocks.size === 0, 60_000);
     expect(storedBlock(hurt.chain, blocks[12]!.hash)).toEqual(blocks[12]);
     expect([...whole.peers.bans(), ...hurt.peers.bans()]).toEqual([]);
   });
 
-  it('is not served: a newcomer gets it from elsewhere, and does not ban this node', async () => {
+  it('is not served, so a newcomer fetches it elsewhere and does not ban this node', async () => {
     const { clock } = network;
     const { blocks } = mineChain(genesisNode(), 300, (index) => [`entry number ${index}.`]);
     const hurt = network.open('hurt', { dataDir: damagedDirectory(blocks, flippedBit('entry number 222.')) });
     const newcomer = network.open('newcomer', { bootstrap: ['hurt:9000', 'whole:9000'] });
-    await clock.until('all is fetched that the node can serve', () => newcomer.chain.tip.height >= 222, 120_000);
+    await clock.until(
+      'the newcomer has all blocks that the node can serve',
+      () => newcomer.chain.tip.height >= 222,
+      120_000,
+    );
     expect(newcomer.chain.tip.height).toBe(222);
-    // However often it asks, nobody holds anything back.
+    // Repeated requests must not make the node look as if it were withholding blocks.
     await clock.advance(10 * 60_000);
     expect(newcomer.peers.list().map(({ score }) => score)).toEqual([0, 0]);
     expect(newcomer.peers.bans()).toEqual([]);
@@ -71,29 +75,29 @@ describe('a stored block that changed', () => {
     const whole = network.open('whole');
     acceptBatch(whole.chain, blocks);
     await clock.until('the newcomer has all blocks', () => newcomer.chain.tip.height === 300, 120_000);
-    await clock.until('the damaged node is mended by it', () => hurt.chain.damagedBlocks.size === 0, 120_000);
+    await clock.until('the corrupt block is repaired', () => hurt.chain.damagedBlocks.size === 0, 120_000);
     for (const host of [whole, hurt, newcomer]) expect(host.peers.bans()).toEqual([]);
   });
 });
 
-describe('a database that lost its last bytes', () => {
+describe('a truncated database', () => {
   let network: HostNetwork;
   onHostNetwork((opened) => (network = opened));
 
-  it('is mended by a peer, and a newcomer does not ban its node', async () => {
+  it('is repaired from a peer, and its node is not banned by a newcomer', async () => {
     const { clock } = network;
-    // So long that the last page of the file is filled to its end by the last block.
+    // The entries are sized so that the last block fills the file's last page to its end.
     const { blocks } = mineChain(genesisNode(), 30, (index) => [`${index} ${'x'.repeat(4_600)}`]);
     const hurt = network.open('hurt', { dataDir: damagedDirectory(blocks, cutBy(100)) });
     expect(hurt.chain.tip.height).toBe(30);
     const newcomer = network.open('newcomer', { bootstrap: ['hurt:9000', 'whole:9000'] });
-    await clock.until('the newcomer asks for the last block', () => hurt.chain.damagedBlocks.size === 1, 120_000);
+    await clock.until('the newcomer requests the last block', () => hurt.chain.damagedBlocks.size === 1, 120_000);
     await clock.advance(10 * 60_000);
     expect(newcomer.peers.bans()).toEqual([]);
     const whole = network.open('whole');
     acceptBatch(whole.chain, blocks);
     await clock.until('the newcomer has all blocks', () => newcomer.chain.tip.height === 30, 120_000);
-    await clock.until('the database is mended', () => hurt.chain.damagedBlocks.size === 0, 120_000);
+    await clock.until('the database is repaired', () => hurt.chain.damagedBlocks.size === 0, 120_000);
     for (const host of [whole, hurt, newcomer]) expect(host.peers.bans()).toEqual([]);
   });
 });
@@ -102,26 +106,26 @@ describe('a header that changes on disk while the node runs', () => {
   let network: HostNetwork;
   onHostNetwork((opened) => (network = opened));
 
-  it('is not served, and nobody is banned for it', async () => {
+  it('is not served, and causes no ban', async () => {
     const { clock } = network;
     const { blocks } = mineChain(genesisNode(), 30);
     const hurt = network.open('hurt');
     acceptBatch(hurt.chain, blocks);
     hurt.database.exec(changedHeader('height = 12'));
     const newcomer = network.open('newcomer', { bootstrap: ['hurt:9000', 'whole:9000'] });
-    await clock.until('the newcomer asks for headers', () => hurt.chain.damagedBlocks.size === 1, 120_000);
+    await clock.until('the newcomer requests headers', () => hurt.chain.damagedBlocks.size === 1, 120_000);
     await clock.advance(10 * 60_000);
     expect(newcomer.peers.list().map(({ score }) => score)).toEqual([0, 0]);
     const whole = network.open('whole');
     acceptBatch(whole.chain, blocks);
     await clock.until('the newcomer has all blocks', () => newcomer.chain.tip.height === 30, 120_000);
-    await clock.until('the header is mended', () => hurt.chain.damagedBlocks.size === 0, 120_000);
+    await clock.until('the header is repaired', () => hurt.chain.damagedBlocks.size === 0, 120_000);
     expect(hurt.chain.getHeaderBytes(12, 1)).toEqual([blocks[11]!.bytes.subarray(0, 80)]);
     for (const host of [whole, hurt, newcomer]) expect(host.peers.bans()).toEqual([]);
   });
 });
 
-describe('a block on a page that SQLite cannot read any more', () => {
+describe('a block on a page that SQLite cannot read', () => {
   let network: HostNetwork;
   onHostNetwork((opened) => (network = opened));
 

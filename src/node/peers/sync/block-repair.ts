@@ -24,8 +24,8 @@ export interface BlockRepairInit {
 }
 
 /**
- * Fetches stored blocks that changed on this node's disk again, from any peer that has them, until all are whole that can be
- * mended while the node runs.
+ * Repairs blocks that are corrupt on this node's disk by fetching them again from any peer that has them. Retries until
+ * every block that can be repaired while the node runs is intact.
  */
 export class BlockRepair {
   readonly #given: BlockRepairInit;
@@ -49,7 +49,7 @@ export class BlockRepair {
     this.#timer?.cancel();
   }
 
-  /** There is a new peer, which may have what the others lack. */
+  /** Retries immediately, because a new peer may have blocks that the others lack. */
   connected(): void {
     this.#timer?.cancel();
     this.#timer = undefined;
@@ -98,7 +98,10 @@ export class BlockRepair {
     }
   }
 
-  /** @returns whether the peer has the block. @throws RequestFailedError, RuleError, WireError; faults of our own. */
+  /**
+   * Fetches the block from the peer and repairs it. Returns false if the peer does not have the block.
+   * @throws RequestFailedError, RuleError, WireError, or an internal error.
+   */
   async #fetch(peer: Peer, node: BlockNode): Promise<boolean> {
     const { chain, turns } = this.#given;
     const value = { hashes: encodeHashes([node.hash]), startIndex: 0, limit: 0 };
@@ -106,7 +109,7 @@ export class BlockRepair {
     const [answer] = blocks;
     if (answer === undefined) return false;
     const hash = hashHeader(decodeHeader(answer.raw.subarray(0, HEADER_BYTES)));
-    if (hash !== node.hash) throw new WireError('unrequested-data', `block ${hash} was not asked for`);
+    if (hash !== node.hash) throw new WireError('unrequested-data', `block ${hash} was not requested`);
     chain.mend(await new SteppedWork(verifyWireBlock(answer.raw, chain)).finish(() => turns.next()));
     return true;
   }

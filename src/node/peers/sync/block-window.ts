@@ -1,36 +1,39 @@
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { Peer } from '../link/peer.js';
 
-/** How far ahead of the last connected block bodies are fetched; with the bytes, bounds what is held in memory. */
+/** How far beyond the last connected block bodies are fetched. Together with WINDOW_BYTES, this bounds memory use. */
 const WINDOW_BLOCKS = 2_048;
 const WINDOW_BYTES = 64 * 1024 * 1024;
 
-/** A request for blocks that is under way. */
+/** A request for blocks that is in flight. */
 export interface BlockRequest {
   readonly peer: Peer;
   readonly wanted: readonly WantedBlock[];
   readonly askedAtMs: number;
 }
 
-/** A block of the branch, and how far it has come. */
+/** A block of the branch and its download state. */
 export interface WantedBlock {
   readonly node: BlockNode;
   state: 'needed' | 'asked' | 'received';
-  /** The request that has to bring it. */
+  /** The request that is currently responsible for this block. */
   holder: BlockRequest | undefined;
-  /** Peers whose requests for it are late, but still under way. */
+  /** Peers whose requests for this block are late but still in flight. */
   late: Set<Peer> | undefined;
-  /** The block as it came, until it is connected. */
+  /** The received bytes, kept until the block is connected. */
   raw: Uint8Array | undefined;
   sender: Peer | undefined;
 }
 
-/** What a download has, waits for and still needs, within a window that moves as blocks are connected. */
+/**
+ * Tracks which blocks of a download are needed, requested or received, within a window that advances as blocks are
+ * connected.
+ */
 export class BlockWindow {
-  /** Those behind the last connected block that were within reach once. */
+  /** The blocks after the last connected one that have entered the window so far. */
   readonly #ahead: WantedBlock[] = [];
   #connected = 0;
-  /** Of bodies that wait to be connected. */
+  /** Total size of the received bodies that are not connected yet. */
   #heldBytes = 0;
 
   constructor(private readonly branch: readonly BlockNode[]) {}
@@ -39,15 +42,20 @@ export class BlockWindow {
     return this.#connected === this.branch.length;
   }
 
-  /** The block `offset` places behind the last connected one, if it was within reach. */
+  /**
+   * Returns the block at `offset`, where 0 is the next block to connect, or undefined if it has not entered the window.
+   */
   ahead(offset: number): WantedBlock | undefined {
     return this.#ahead[offset];
   }
 
-  /** The lowest `limit` blocks that the peer can be asked for; undefined if there are none. */
+  /**
+   * Assigns to the peer the lowest blocks that can be requested from it, up to `limit`. Returns undefined if there are
+   * none.
+   */
   claim(peer: Peer, limit: number, nowMs: number): BlockRequest | undefined {
     const wanted: WantedBlock[] = [];
-    // The very next block may always be asked for, or a full window would never empty.
+    // The next block to connect may always be requested, or a full window would never drain.
     const reach = this.#heldBytes < WINDOW_BYTES ? WINDOW_BLOCKS : 1;
     const end = Math.min(this.branch.length - this.#connected, reach);
     for (let offset = 0; offset < end && wanted.length < limit; offset++) {
@@ -63,19 +71,19 @@ export class BlockWindow {
     return request;
   }
 
-  /** Others may be asked too for what has not come. */
+  /** Marks a request as late, so that its missing blocks may also be requested from other peers. */
   late(request: BlockRequest): void {
     for (const block of request.wanted) if (block.holder === request) (block.late ??= new Set()).add(request.peer);
     this.#release(request);
   }
 
-  /** The request is over, with or without an answer. */
+  /** Marks a request as finished, with or without a response. */
   over(request: BlockRequest): void {
     this.#release(request);
     for (const block of request.wanted) block.late?.delete(request.peer);
   }
 
-  /** False: the block had come before. */
+  /** Stores a received block. Returns false if it had already been received. */
   take(block: WantedBlock, raw: Uint8Array, sender: Peer): boolean {
     if (block.state === 'received') return false;
     block.state = 'received';
@@ -85,13 +93,13 @@ export class BlockWindow {
     return true;
   }
 
-  /** The next `count` blocks are connected. */
+  /** Advances the window after the next `count` blocks have been connected. */
   connected(count: number): void {
     for (const block of this.#ahead.splice(0, count)) this.#drop(block);
     this.#connected += count;
   }
 
-  /** Asks anew for what came from this peer and lies `offset` or more places behind the last connected block. */
+  /** Discards the blocks received from this peer at `offset` or later, so that they are requested again. */
   distrust(sender: Peer, offset: number): void {
     for (const block of this.#ahead.slice(offset)) {
       if (block.raw === undefined || block.sender !== sender) continue;

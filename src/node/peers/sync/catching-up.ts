@@ -1,20 +1,23 @@
 import type { Clock, Timer } from '../../common/clock.js';
 
 const WINDOW_MS = 2_000;
-/** Slower than this a branch costs its sender about as much as the pause would cost this node. */
+/**
+ * Minimum number of blocks per WINDOW_MS. At a lower rate, a branch costs its sender about as much as pausing would
+ * cost this node.
+ */
 const BRISK_BLOCKS = 64;
 
 /**
- * Whether blocks are coming in so fast that it is worth waiting for the rest before mining and announcing. Only blocks
- * that are here and move the tip count, never headers or claims: a peer that shows a better branch and delivers it
- * slowly, or not at all, must not stop this node.
+ * Tracks whether blocks are arriving so fast that mining and announcing should pause until the rest has arrived. Only
+ * received blocks that move the tip count, never headers or claims. Otherwise a peer could halt this node by
+ * advertising a better branch and delivering it slowly or not at all.
  */
 export class CatchingUp {
   #isBrisk = false;
   #blocks = 0;
   #timer: Timer | undefined;
 
-  /** @param changed called with each new value. */
+  /** @param changed called whenever `isCatchingUp` changes. */
   constructor(
     private readonly clock: Clock,
     private readonly changed: (isCatchingUp: boolean) => void,
@@ -24,14 +27,14 @@ export class CatchingUp {
     return this.#isBrisk;
   }
 
-  /** `count` blocks are about to become part of the active chain. */
+  /** Records that `count` blocks are about to join the active chain. */
   connecting(count: number): void {
     this.#blocks += count;
     this.#timer ??= this.clock.after(WINDOW_MS, () => this.#windowOver());
     if (this.#blocks >= BRISK_BLOCKS) this.#set(true);
   }
 
-  /** No more blocks will come. */
+  /** Records that no more blocks will arrive. */
   end(): void {
     this.#timer?.cancel();
     this.#timer = undefined;

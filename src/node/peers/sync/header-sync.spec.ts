@@ -48,13 +48,13 @@ describe('fetchHeaders', () => {
       (error: Error & { code?: string; reason?: string }) => error.code ?? error.reason ?? String(error),
     );
     void outcome.then((value) => (result = value));
-    await clock.until('headers are there', () => result !== undefined, 600_000);
+    await clock.until('the fetch has finished', () => result !== undefined, 600_000);
     return result!;
   };
   const hashes = (branch: readonly BlockNode[] | string): string[] | string =>
     typeof branch === 'string' ? branch : branch.map(({ hash }) => hash);
 
-  it('gives what a peer has beyond the fork, linked to our chain', async () => {
+  it("returns the peer's headers after the fork point, linked to our chain", async () => {
     const { blocks, nodes } = mineChain(ours.chain.genesis, 5);
     acceptBatch(ours.chain, blocks.slice(0, 3));
     accept(ours.chain, mineOn(nodes[2]!));
@@ -66,13 +66,13 @@ describe('fetchHeaders', () => {
     expect(ours.chain.tip.height).toBe(4);
   });
 
-  it('gives nothing of a chain that we have', async () => {
+  it('returns nothing for a chain that we already have', async () => {
     const { blocks } = mineChain(ours.chain.genesis, 3);
     for (const { chain } of [ours, theirs]) acceptBatch(chain, blocks);
     expect(await fetch(link(serving(theirs.chain)))).toEqual([]);
   });
 
-  it('goes on over as many messages as it takes, each from the last header on', async () => {
+  it('continues over several messages, each starting after the last header received', async () => {
     const { blocks, nodes } = mineChain(ours.chain.genesis, 4_500);
     acceptBatch(theirs.chain, blocks);
     const { peer, remote } = link(serving(theirs.chain));
@@ -98,25 +98,25 @@ describe('fetchHeaders', () => {
     expect(blamed).toEqual([]);
   });
 
-  it('gives up a peer that is silent after five seconds', async () => {
+  it('gives up on a silent peer after five seconds', async () => {
     const startMs = clock.nowMs();
     expect(await fetch(link({}))).toBe('timeout');
     expect(clock.nowMs() - startMs).toBe(5_000);
   });
 
-  it('ends when a peer only repeats itself', async () => {
+  it('ends if a peer only repeats the same headers', async () => {
     const { blocks } = mineChain(ours.chain.genesis, LIMITS.headers);
     const { peer, remote } = link({ getHeaders: () => headersOf(blocks) });
     expect(await fetch({ peer, remote, blamed: [] })).toHaveLength(LIMITS.headers);
     expect(remote.count('getHeaders')).toBe(2);
   });
 
-  describe('is bounded, whatever the peer claims:', () => {
-    /** Answers after so long. */
+  describe('whatever the peer claims,', () => {
+    /** Responds after `delayMs`. */
     const after = (delayMs: number, body: () => Body): Promise<Body> =>
       new Promise((resolve) => void clock.after(delayMs, () => resolve(body())));
 
-    it('answers that overlap are a few at the most, and blamed beyond', async () => {
+    it('tolerates only a few overlapping responses before penalising the peer', async () => {
       const { blocks } = mineChain(ours.chain.genesis, LIMITS.headers + 60);
       const { peer, remote } = link({
         getHeaders: () => {
@@ -128,7 +128,7 @@ describe('fetchHeaders', () => {
       expect(remote.count('getHeaders')).toBe(4);
     });
 
-    it('answers that bring nothing new end it', async () => {
+    it('ends at a response that contains nothing new', async () => {
       const { blocks } = mineChain(ours.chain.genesis, LIMITS.headers + 1);
       const { peer, remote } = link({
         getHeaders: () => {
@@ -140,7 +140,7 @@ describe('fetchHeaders', () => {
       expect(remote.count('getHeaders')).toBe(3);
     });
 
-    it('a peer gets its patience for all answers while others wait, and ten milliseconds a header otherwise', async () => {
+    it('allows one timeout for all responses while other peers wait, and ten milliseconds per header otherwise', async () => {
       const { blocks } = mineChain(ours.chain.genesis, 4 * LIMITS.headers + 1);
       for (const [othersWait, answerMs, expected] of [
         [true, 3_000, 2],
@@ -165,7 +165,7 @@ describe('fetchHeaders', () => {
     });
   });
 
-  it('stops at a header of the far future, and takes what came before', async () => {
+  it('stops at a header from the far future, and returns the headers before it', async () => {
     const { blocks, nodes } = mineChain(ours.chain.genesis, 2);
     const future = mineOn(nodes[1]!, [], { time: Math.floor(clock.nowMs() / 1000) + 7_300 });
     const last = mineOn(nodeOf(future, nodes[1]!));
@@ -173,11 +173,11 @@ describe('fetchHeaders', () => {
     expect(hashes(branch)).toEqual(hashes(nodes));
   });
 
-  describe('blames', () => {
+  describe('rejects', () => {
     const answerWith = (...blocks: Block[]): Promise<readonly BlockNode[] | string> =>
       fetch(link({ getHeaders: () => headersOf(blocks) }));
 
-    it('headers without proof of work, or of another difficulty', async () => {
+    it('headers without proof of work, or with the wrong difficulty', async () => {
       const [good] = mineChain(ours.chain.genesis, 1).blocks;
       const header = { ...good!.header, bits: 0x1d00ffff };
       expect(
@@ -188,7 +188,7 @@ describe('fetchHeaders', () => {
       expect(await answerWith(mineOn(ours.chain.genesis, [], { bits: 0x207fffff }))).toBe('bad-diffbits');
     });
 
-    it('headers that do not link, to us or to each other', async () => {
+    it('headers that do not link to our chain or to each other', async () => {
       const { blocks } = mineChain(ours.chain.genesis, 4);
       expect(await answerWith(blocks[1]!, blocks[2]!)).toBe('unrequested-data');
       expect(await answerWith(blocks[0]!, blocks[2]!)).toBe('unrequested-data');
@@ -201,7 +201,7 @@ describe('fetchHeaders', () => {
       expect(await answerWith(invalid)).toBe('bad-cb-height');
     });
 
-    it('more than 2,000 at a time, and what is no header', async () => {
+    it('more than 2,000 headers in a message, and malformed headers', async () => {
       const { blocks } = mineChain(ours.chain.genesis, 1);
       expect(await answerWith(...Array<Block>(2_001).fill(blocks[0]!))).toBe('oversized-message');
       const short: Body = { $case: 'headers', value: { headers: [{ raw: Buffer.alloc(79) }] } };
@@ -211,7 +211,7 @@ describe('fetchHeaders', () => {
 });
 
 describe('serveHeaders', () => {
-  it('begins after the highest locator hash that is on the active chain, and stops where asked to', () => {
+  it('starts after the highest locator hash on the active chain, and ends at the stop hash', () => {
     const test = openChain();
     const { blocks, nodes } = mineChain(test.chain.genesis, 10);
     acceptBatch(test.chain, blocks);

@@ -8,26 +8,29 @@ import { WireError, type BodyOf } from '../link/messages.js';
 import type { Peer } from '../link/peer.js';
 import { LIMITS, decodeHeaders, encodeHashes, type HashedHeader } from '../link/wire.js';
 
-/** A run of headers may last for this long, and longer for each header that is new: a full answer over 64 kbit/s. */
+/** Time limit for fetching headers, extended for each new header by enough to download a full response at 64 kbit/s. */
 const RUN_MS = 30_000;
 const RUN_MS_PER_HEADER = 10;
-/** Answers that mostly repeat. A peer that reorganises shows its branch again from the fork on. */
+/**
+ * Number of mostly repeated responses that are tolerated. A peer that reorganises resends its branch from the fork
+ * point.
+ */
 const MAX_REPEATS = 2;
-/** How far headers may run ahead of the blocks, in messages; then the blocks are fetched first. Bounds memory. */
+/** Maximum number of header messages before the blocks must be fetched. This bounds memory use. */
 const MAX_ROUNDS = 50;
-/** The most headers that are held at a time. */
+/** Maximum number of headers that one fetch keeps in memory. */
 export const MAX_RUN_HEADERS = MAX_ROUNDS * LIMITS.headers;
 
-/** Told of the `time-too-new` by which a header has to wait. */
+/** Callback for a header that has to wait because of a `time-too-new` error. */
 export type TooNew = (error: RuleError) => void;
 
-/** Headers of a peer's chain that we have no blocks for. */
+/** Headers of a peer's chain whose blocks we lack. */
 export interface HeaderBranch {
-  /** Each checked, linked, in ascending order. */
+  /** Validated and linked headers, in ascending order. */
   readonly nodes: readonly BlockNode[];
   /**
-   * 'whole': the peer has no more to show; 'too-new': the next one has to wait; 'cut': we asked for no more; 'slow': its
-   * time was over.
+   * Why the fetch ended. 'whole': the peer has no more headers. 'too-new': the next header is too far in the future.
+   * 'cut': the limit on headers was reached. 'slow': the time limit was reached.
    */
   readonly end: 'whole' | 'too-new' | 'cut' | 'slow';
 }
@@ -36,19 +39,19 @@ export interface HeaderFetchInit {
   readonly peer: Peer;
   readonly chain: ChainService;
   readonly clock: Clock;
-  /** For each answer; for all of them while others wait. */
+  /** Timeout for each response. While other peers are waiting, it also limits the whole fetch. */
   readonly patienceMs: number;
   readonly othersWait?: () => boolean;
-  /** Told when a header lies too far in the future; the branch ends before it. */
+  /** Called if a header is too far in the future. The branch ends before that header. */
   readonly tooNew?: TooNew;
 }
 
 /**
- * Fetches and checks the headers by which a peer's chain differs from ours. Nothing is stored; each header has proof
- * of work, bits, time and checkpoints checked here, before any body is asked for. The run is bounded by its length, its
- * time and its progress, whatever work the peer claims.
- * @throws RuleError when a header breaks a rule, WireError when the answer does not link (`unrequested-data`) or answers
- *   keep repeating headers (`stalling`), RequestFailedError.
+ * Fetches and validates the headers by which a peer's chain differs from ours. Nothing is stored. Each header's proof
+ * of work, bits and time are checked, as are the pinned blocks, before any body is requested. The fetch is bounded in
+ * length, time and repetition, whatever work the peer claims.
+ * @throws RuleError if a header breaks a rule; WireError if a response does not link (`unrequested-data`) or responses
+ * keep repeating headers (`stalling`); RequestFailedError.
  */
 export async function fetchHeaders(given: HeaderFetchInit): Promise<HeaderBranch> {
   const { peer, chain, clock, patienceMs, othersWait = () => false, tooNew = () => {} } = given;
@@ -60,14 +63,14 @@ export async function fetchHeaders(given: HeaderFetchInit): Promise<HeaderBranch
     const locator = [...after, ...chain.locator()].slice(0, LIMITS.locator);
     const value = { locator: encodeHashes(locator), stopHash: Buffer.alloc(0) };
     const answer = peer.session.request({ $case: 'getHeaders', value }, 'headers', patienceMs, () => !othersWait());
-    // Nobody waits for it if a header before it ends the run.
+    // Avoid an unhandled rejection: the response is never awaited if an earlier header ends the fetch.
     answer.catch(() => {});
     return answer;
   };
   let next = ask([]);
   for (let round = 1; round <= MAX_ROUNDS; round++) {
     const headers = decodeHeaders(await next);
-    // The answer is on its way while these are checked.
+    // Request the next batch now, so that it is in flight while this one is validated.
     if (headers.length === LIMITS.headers && round < MAX_ROUNDS) next = ask([headers.at(-1)!.hash]);
     const isTimely = appendHeaders(nodes, headers, chain, nowSeconds(clock), tooNew);
     const last = headers.at(-1);
@@ -78,7 +81,10 @@ export async function fetchHeaders(given: HeaderFetchInit): Promise<HeaderBranch
     const fresh = shown.size - shownBefore;
     if (last === undefined || fresh === 0 || headers.length < LIMITS.headers) return { nodes, end: 'whole' };
     if (fresh < headers.length / 2 && ++repeats > MAX_REPEATS) {
-      throw new WireError('stalling', `${repeats} answers repeat headers, the last one ${headers.length - fresh}`);
+      throw new WireError(
+        'stalling',
+        `${repeats} responses repeat headers; the last one repeats ${headers.length - fresh}`,
+      );
     }
     const tookMs = clock.monotonicMs() - startMs;
     const limitMs = othersWait() ? patienceMs : RUN_MS + RUN_MS_PER_HEADER * shown.size;
@@ -88,8 +94,8 @@ export async function fetchHeaders(given: HeaderFetchInit): Promise<HeaderBranch
 }
 
 /**
- * Appends what is new of one message. Where the peer has reorganised since its last one, the branch is cut back.
- * False when a header lies too far in the future, so that the rest must wait.
+ * Appends the new headers of one message to `branch`. If the peer has reorganised since its last message, the branch is
+ * truncated first. Returns false if a header is too far in the future, so that the rest must wait.
  */
 function appendHeaders(
   branch: BlockNode[],
@@ -107,7 +113,7 @@ function appendHeaders(
     if (chain.node(hash) !== undefined) continue;
     const parent = cutBackTo(branch, header.previousHash) ?? chain.node(header.previousHash);
     if (parent === undefined) {
-      throw new WireError('unrequested-data', `header ${hash} does not link to the chain it was asked for`);
+      throw new WireError('unrequested-data', `header ${hash} does not link to the requested chain`);
     }
     const invalid = chain.invalidCode(hash);
     if (invalid !== undefined) throw new RuleError(invalid, `block ${hash} is known to be invalid`);
@@ -124,14 +130,17 @@ function appendHeaders(
   return true;
 }
 
-/** Makes `hash` the end of the branch; empties it, and gives undefined, when it is not in there. */
+/**
+ * Truncates the branch so that it ends at `hash`, and returns that node. If the hash is not in the branch, empties the
+ * branch and returns undefined.
+ */
 function cutBackTo(branch: BlockNode[], hash: Hash): BlockNode | undefined {
   const index = branch.findLastIndex((node) => node.hash === hash);
   branch.length = index + 1;
   return branch[index];
 }
 
-/** The headers of our active chain that follow the first locator hash we know. */
+/** Returns the headers of our active chain that follow the first locator hash on that chain. */
 export function serveHeaders(chain: ChainService, locator: readonly Hash[], stopHash: Hash | undefined): Buffer[] {
   const fork = chain.findLocatorFork(locator);
   const stop = stopHash === undefined ? undefined : chain.node(stopHash);

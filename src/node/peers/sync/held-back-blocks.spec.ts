@@ -3,7 +3,7 @@ import { DownloadStage } from '../../../../test/support/download-stage.js';
 import type { ScriptedPeer } from '../../../../test/support/scripted-peer.js';
 import type { Body } from '../link/messages.js';
 
-describe('BlockDownload beside a peer that holds blocks back', () => {
+describe('BlockDownload with a peer that withholds blocks', () => {
   let stage: DownloadStage;
   let clock: DownloadStage['clock'];
   let ours: DownloadStage['ours'];
@@ -23,7 +23,7 @@ describe('BlockDownload beside a peer that holds blocks back', () => {
 
   const requests = (remote: ScriptedPeer): number => remote.count('getBlocks');
 
-  it('fetches all from another one in time, where it sends only the last block of each request', async () => {
+  it('finishes promptly with another peer if the first sends only the last block of each request', async () => {
     const { blocks, branch } = mine(3_000);
     const honest = having(blocks);
     const drip = add('drip', {
@@ -41,7 +41,7 @@ describe('BlockDownload beside a peer that holds blocks back', () => {
     expect(blamed).toEqual(['drip stalling']);
   });
 
-  it('fetches all from another one in time, where it skips the first block of each request', async () => {
+  it('finishes with another peer if the first skips the first block of each request', async () => {
     const { blocks, branch } = mine(600);
     const honest = having(blocks);
     add('headless', { getBlocks: (message) => honest.getBlocks!({ ...message, hashes: message.hashes.slice(1) }) });
@@ -51,7 +51,7 @@ describe('BlockDownload beside a peer that holds blocks back', () => {
     expect(blamed).toEqual(['headless stalling']);
   });
 
-  it('leaves out, without blame, one that never showed the end of the branch and has only its beginning', async () => {
+  it('does not penalise a peer that has only the start of the branch and never advertised its end', async () => {
     const { blocks, branch } = mine(600);
     const forked = add('forked', having(blocks.slice(0, 300)));
     links[0]!.peer.known.add(branch[299]!.hash);
@@ -61,7 +61,7 @@ describe('BlockDownload beside a peer that holds blocks back', () => {
     expect(requests(forked)).toBeGreaterThan(2);
   });
 
-  it('asks another one too after two seconds, although the slow one is given more time, and takes what comes first', async () => {
+  it("also requests from another peer after two seconds, despite the slow peer's longer timeout, and uses the first response", async () => {
     const { blocks, branch } = mine(8);
     const honest = having(blocks);
     const slow = add('slow', {
@@ -70,7 +70,7 @@ describe('BlockDownload beside a peer that holds blocks back', () => {
     });
     for (let count = 0; count < 4; count++) pace.timedOut(links[0]!.peer);
     const result = finish(create(branch));
-    await clock.until('it is asked', () => requests(slow) > 0);
+    await clock.until('the slow peer has a request', () => requests(slow) > 0);
     const startMs = clock.nowMs();
     add('good', honest);
     expect(await result).toBe('complete');
@@ -78,7 +78,7 @@ describe('BlockDownload beside a peer that holds blocks back', () => {
     expect(blamed).toEqual([]);
   });
 
-  it('blames it where nothing at all comes for eight seconds, and not before', async () => {
+  it('penalises a peer that sends nothing for eight seconds, and not before', async () => {
     const { branch } = mine(8);
     add('silent', {});
     for (let run = 0; run < 2; run++) expect(await finish(create(branch))).toBe('no-source');
@@ -87,7 +87,7 @@ describe('BlockDownload beside a peer that holds blocks back', () => {
     expect(blamed).toEqual(['silent stalling']);
   });
 
-  it('finishes over a link of 64 kbit/s that pauses for seconds, and blames nobody', async () => {
+  it('finishes over a 64 kbit/s link that pauses for seconds, without penalties', async () => {
     const { blocks, branch } = mine(300, (index) => (index % 10 === 0 ? ['x'.repeat(10_000)] : []));
     const honest = having(blocks);
     let freeAtMs = clock.nowMs();
@@ -105,7 +105,7 @@ describe('BlockDownload beside a peer that holds blocks back', () => {
       },
     });
     let result: unknown;
-    // Each attempt goes on where the one before ended, as syncs do.
+    // Each attempt resumes where the previous one ended, as syncs do.
     for (let attempt = 0; attempt < 20 && result !== 'complete'; attempt++) {
       result = await finish(create(branch.slice(ours.chain.tip.height)));
     }

@@ -34,7 +34,7 @@ import { LIMITS, decodeTip, encodeTip } from '../link/wire.js';
 
 const MINUTE_MS = 60_000;
 
-describe('Sync with a peer whose branch we refuse', () => {
+describe('Sync with a peer whose branch we reject', () => {
   let clock: VirtualClock;
   let net: MemoryNetwork;
   let theirs: TestChain;
@@ -58,7 +58,7 @@ describe('Sync with a peer whose branch we refuse', () => {
     database.close();
   });
 
-  /** Our node, with settings of its own. */
+  /** Opens our node with the given consensus parameters. */
   const open = (params: ConsensusParams): void => {
     registry = new Registry();
     const log = pino({ level: 'warn' }, { write: (line) => void warnings.push(JSON.parse(line)) });
@@ -86,7 +86,7 @@ describe('Sync with a peer whose branch we refuse', () => {
   };
   const refusals = async (): Promise<string> => registry.getSingleMetricAsString('minichain_reorgs_refused_total');
 
-  it('for its depth is told of once, fetches each of its blocks once, and does not run hot', async () => {
+  it('warns once about a fork that is too deep, fetches each block once, and does not busy-loop', async () => {
     open(createParams({ network: 'test', difficulty: 0, maxReorgDepth: 3 }));
     acceptBatch(chain, mineChain(chain.genesis, 10).blocks);
     const tip = chain.tip.hash;
@@ -109,7 +109,7 @@ describe('Sync with a peer whose branch we refuse', () => {
     expect(await refusals()).toMatch(/\{reason="max_reorg_depth"\} 1$/m);
   });
 
-  it('by a checkpoint is told of once, blames nobody, and asks ever more seldom', async () => {
+  it('warns once about a conflict with a pinned block, penalises nobody, and backs off', async () => {
     const { blocks } = mineChain(theirs.chain.genesis, 5);
     open(createParams({ network: 'test', difficulty: 0, checkpoints: new Map([[5, blocks[4]!.hash]]) }));
     acceptBatch(chain, blocks);
@@ -127,12 +127,12 @@ describe('Sync with a peer whose branch we refuse', () => {
     expect(await refusals()).toMatch(/\{reason="checkpoint"\} 1$/m);
   });
 
-  it('for its low work keeps a bounded number of headers, none of them for long, and blames each flood until the second is a ban', async () => {
+  it('bounds and discards low-work headers, and penalises each flood so that the second leads to a ban', async () => {
     const params = createParams({ network: 'test', difficulty: 0, retargetInterval: 2, targetSpacingSeconds: 10 });
     open(params);
     theirs.close();
     theirs = openChain({ clock, params });
-    // Blocks a second apart make each pair four times as hard as the one before.
+    // With blocks one second apart, each pair is four times as hard as the previous pair.
     const cheapWork = chain.genesis.chainWork * BigInt(MAX_RUN_HEADERS + 1);
     while (chain.tip.chainWork <= cheapWork) accept(chain, mineOn(chain.tip, [], { params }));
     const cheap: Buffer[] = [];
@@ -156,16 +156,16 @@ describe('Sync with a peer whose branch we refuse', () => {
       claim,
     );
     sync.consider(peer);
-    await clock.until('it is blamed', () => blamed.length > 0, MINUTE_MS);
+    await clock.until('the peer is penalised', () => blamed.length > 0, MINUTE_MS);
     expect(blamed).toEqual(['low-work-headers']);
     expect(remote.count('getHeaders')).toBe(MAX_RUN_HEADERS / LIMITS.headers);
     expect(remote.count('getBlocks')).toBe(0);
-    await clock.until('it is idle', () => sync.status.state === 'idle');
+    await clock.until('the sync is idle', () => sync.status.state === 'idle');
 
     const scoring = new Scoring(new PeerStore(database, () => {}), clock, 3_600);
     expect(scoring.penalise(peer.nodeId, '10.0.0.9', 'low-work-headers')).toBe(false);
     served = 0;
-    await clock.until('it is tried once more, and blamed again', () => blamed.length > 1, 5 * MINUTE_MS);
+    await clock.until('the peer is retried and penalised again', () => blamed.length > 1, 5 * MINUTE_MS);
     expect(scoring.penalise(peer.nodeId, '10.0.0.9', 'low-work-headers')).toBe(true);
   });
 });

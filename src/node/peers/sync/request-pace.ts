@@ -3,28 +3,30 @@ import { LIMITS } from '../link/wire.js';
 
 const FIRST_TIMEOUT_MS = 2_000;
 const MAX_TIMEOUT_MS = 64_000;
-/** Few, since nobody knows yet how big the blocks are. */
+/** The first batch is small because the size of the blocks is not known yet. */
 const FIRST_BATCH_BLOCKS = 4;
-/** At the most, after a quick answer: a few round trips lead to the biggest batch. */
+/** Maximum growth factor of the batch after a fast response. The largest batch is reached in a few round trips. */
 const MAX_GROWTH = 8;
-/** From so far away batches are as big as an answer may be, or the round trip would bound them. */
+/**
+ * At this round-trip time or more, batches may fill a whole response. Otherwise the round trip would limit throughput.
+ */
 const FAR_MS = 50;
-/** Nearby, smaller ones keep both sides at work. */
+/** Batch limit for nearby peers, for which smaller batches keep both sides busy. */
 const MAX_BATCH_BLOCKS = 128;
 const MAX_BATCH_BYTES = 1024 * 1024;
 
 interface Pace {
   readonly timeoutMs: number;
   readonly batchBlocks: number;
-  /** Of its last answer; undefined before the first. */
+  /** Speed of the peer's last response, or undefined before the first one. */
   readonly bytesPerSecond?: number;
-  /** Its quickest answer: later ones also wait for this node. */
+  /** Duration of the peer's fastest response. Other responses may include time spent waiting for this node. */
   readonly leastMs: number;
 }
 
 const FIRST: Pace = { timeoutMs: FIRST_TIMEOUT_MS, batchBlocks: FIRST_BATCH_BLOCKS, leastMs: Infinity };
 
-/** How many blocks each peer is asked for at a time, and how long it has to answer; both follow how it answers. */
+/** Adapts each peer's batch size and timeout to the speed of its responses. */
 export class RequestPace {
   readonly #paces = new WeakMap<Peer, Pace>();
 
@@ -36,17 +38,20 @@ export class RequestPace {
     return this.#paceOf(peer).batchBlocks;
   }
 
-  /** How fast its last answer came; undefined if there was none. */
+  /** Returns the speed of the peer's last response, or undefined if there was none. */
   bytesPerSecond(peer: Peer): number | undefined {
     return this.#paceOf(peer).bytesPerSecond;
   }
 
-  /** Was it silent lately? Then it is asked only where no other peer is left. */
+  /** Reports whether the peer timed out recently. Such a peer is used only if no other is available. */
   isSlow(peer: Peer): boolean {
     return this.timeoutMs(peer) > FIRST_TIMEOUT_MS;
   }
 
-  /** A quick answer earns bigger requests and a shorter timeout; one that nearly came too late, smaller requests. */
+  /**
+   * Records a response. A fast one increases the batch size and shortens the timeout. One that nearly timed out reduces
+   * the batch size.
+   */
   answered(peer: Peer, tookMs: number, sizes: readonly number[]): void {
     const { timeoutMs, batchBlocks, ...before } = this.#paceOf(peer);
     const leastMs = Math.min(before.leastMs, tookMs);
@@ -56,9 +61,10 @@ export class RequestPace {
       const isFar = leastMs >= FAR_MS;
       const mostBytes = isFar ? LIMITS.blocksBytes : MAX_BATCH_BYTES;
       const most = isFar ? LIMITS.blocksRequested : MAX_BATCH_BLOCKS;
-      // What does not fit into an answer is left out, and would be asked for again a round trip later.
+      // Blocks that do not fit in a response are omitted, and requesting them again costs a round trip.
       const fitting = Math.max(1, Math.floor((mostBytes * sizes.length) / bytes));
-      // What was asked before the batch last changed says nothing of the present one. And a bigger one must come in time, too.
+      // Grow only after a response to a batch of the current size, and only so far that the larger batch would still
+      // arrive in time.
       const isOfThisSize = sizes.length === batchBlocks;
       const growth = isOfThisSize ? Math.min(MAX_GROWTH, timeoutMs / Math.max(1, tookMs)) : 1;
       this.#paces.set(peer, {
@@ -73,7 +79,9 @@ export class RequestPace {
     }
   }
 
-  /** It sent nothing, perhaps because it lacks one of the blocks: a smaller request may still bring the others. */
+  /**
+   * Records an empty response. The peer may lack just one of the blocks, so a smaller batch may still get the others.
+   */
   gaveNothing(peer: Peer): void {
     const pace = this.#paceOf(peer);
     this.#paces.set(peer, { ...pace, batchBlocks: Math.max(1, pace.batchBlocks >> 2) });

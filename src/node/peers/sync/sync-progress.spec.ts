@@ -59,7 +59,7 @@ describe('Sync without progress', () => {
   const idle = (): Promise<void> => clock.until('sync is idle', () => sync.status.state === 'idle', 600_000);
   const caughtUp = (): Promise<void> =>
     clock.until('we have their tip', () => ours.chain.tip.hash === theirs.chain.tip.hash, 600_000);
-  /** Pings of the peer, as a heartbeat would bring them, for a while. */
+  /** Simulates the peers' heartbeats for `durationMs`. */
   const heartbeats = async (durationMs: number): Promise<void> => {
     for (const endMs = clock.nowMs() + durationMs; clock.nowMs() < endMs;) {
       await clock.advance(5_000);
@@ -67,11 +67,11 @@ describe('Sync without progress', () => {
     }
   };
 
-  describe('a better branch whose blocks', () => {
+  describe('if the blocks of a better branch', () => {
     const answerAfter = (delayMs: number, body: ReturnType<NonNullable<HandlerTable['getBlocks']>>): Promise<Body> =>
       new Promise((resolve) => void clock.after(delayMs, () => resolve(body as Body)));
 
-    it('come quickly lets the node wait for the rest', async () => {
+    it('arrive quickly, reports that the node is catching up', async () => {
       acceptBatch(theirs.chain, mineChain(theirs.chain.genesis, 2_000).blocks);
       sync.consider(add('good', serving(theirs.chain)).peer);
       await caughtUp();
@@ -79,13 +79,13 @@ describe('Sync without progress', () => {
       expect(catchingUp).toEqual([true, false]);
     });
 
-    it('never come changes nothing, is blamed, and keeps no other from its turn', async () => {
+    it('never arrive, penalises the peer and still syncs with others', async () => {
       acceptBatch(theirs.chain, mineChain(theirs.chain.genesis, 500).blocks);
       const heavier = openChain({ clock });
       acceptBatch(heavier.chain, mineChain(heavier.chain.genesis, 1_700).blocks);
       const { getHeaders } = serving(heavier.chain);
       sync.consider(add('withholder', { getHeaders: getHeaders! }, tipOf(heavier)).peer);
-      await clock.until('its blocks are asked for', () => sync.status.state === 'blocks');
+      await clock.until('the blocks are requested', () => sync.status.state === 'blocks');
       expect(sync.isCatchingUp).toBe(false);
       add('honest', serving(theirs.chain));
       const startMs = clock.nowMs();
@@ -99,7 +99,7 @@ describe('Sync without progress', () => {
       heavier.close();
     });
 
-    it('come slowly does not stop the node, and gives way to others', async () => {
+    it('arrive slowly, does not halt the node, and yields to other peers', async () => {
       acceptBatch(theirs.chain, mineChain(theirs.chain.genesis, 500).blocks);
       const heavier = openChain({ clock });
       acceptBatch(heavier.chain, mineChain(heavier.chain.genesis, 1_700).blocks);
@@ -110,18 +110,22 @@ describe('Sync without progress', () => {
         tipOf(heavier),
       );
       sync.consider(slow.peer);
-      await clock.until('blocks come', () => ours.chain.tip.height > 0);
+      await clock.until('the first blocks arrive', () => ours.chain.tip.height > 0);
       add('honest', serving(theirs.chain));
-      await clock.until('the honest has its turn', () => ours.chain.node(theirs.chain.tip.hash) !== undefined, 25_000);
-      await clock.until('all is there', () => ours.chain.tip.hash === heavier.chain.tip.hash, 3_600_000);
+      await clock.until(
+        "the honest peer's branch is stored",
+        () => ours.chain.node(theirs.chain.tip.hash) !== undefined,
+        25_000,
+      );
+      await clock.until('the heavier chain is synced', () => ours.chain.tip.hash === heavier.chain.tip.hash, 3_600_000);
       expect(catchingUp.filter(Boolean).length).toBeLessThanOrEqual(1);
       expect(blamed).toEqual([]);
       heavier.close();
     });
 
-    describe('are large and come over a thin line', () => {
+    describe('are large and arrive over a slow link,', () => {
       let heavier: TestChain;
-      /** Of blocks that it was asked for. */
+      /** Returns the hashes of the blocks that were requested from the peer. */
       const hashesAsked = ({ remote }: PeerLink): string[] =>
         remote.received.flatMap((body) =>
           body.$case === 'getBlocks' ? decodeHashes(body.value.hashes, LIMITS.blocksRequested) : [],
@@ -129,7 +133,7 @@ describe('Sync without progress', () => {
       const servingSlowly = ({ chain }: TestChain): HandlerTable => {
         const handlers = serving(chain);
         let answers = 0;
-        // While one comes in, the other one is asked for.
+        // Stagger the responses, so that one request is sent while the other response is arriving.
         const getBlocks: HandlerTable['getBlocks'] = (message) =>
           answerAfter(answers++ === 0 ? 1_100 : 1_900, handlers.getBlocks!(message));
         return { ...handlers, getBlocks };
@@ -141,22 +145,22 @@ describe('Sync without progress', () => {
         for (let block = 0; block < 60; block++) accept(heavier.chain, mineOn(heavier.chain.tip, texts(block)));
         thin = add('thin', servingSlowly(heavier), tipOf(heavier));
         sync.consider(thin.peer);
-        await clock.until('blocks come', () => ours.chain.tip.height > 0);
+        await clock.until('the first blocks arrive', () => ours.chain.tip.height > 0);
       });
       afterEach(() => heavier.close());
 
-      it('gives way to others, and goes on beside them: none is fetched twice', async () => {
+      it('yields to other peers but continues in the background, fetching no block twice', async () => {
         acceptBatch(theirs.chain, mineChain(theirs.chain.genesis, 30).blocks);
         add('honest', serving(theirs.chain));
         const isKnown = (): boolean => ours.chain.node(theirs.chain.tip.hash) !== undefined;
-        await clock.until('the honest has its turn', isKnown, 12_000);
+        await clock.until("the honest peer's branch is stored", isKnown, 12_000);
         expect(ours.chain.tip.hash).not.toBe(heavier.chain.tip.hash);
-        await clock.until('all is there', () => ours.chain.tip.hash === heavier.chain.tip.hash, 90_000);
+        await clock.until('the heavier chain is synced', () => ours.chain.tip.hash === heavier.chain.tip.hash, 90_000);
         const asked = hashesAsked(thin);
         expect(asked.length).toBe(new Set(asked).size);
       });
 
-      it('is fetched from those too who turn out to have a longer one', async () => {
+      it('also fetches them from a peer whose chain turns out to extend that branch', async () => {
         const { chain } = heavier;
         acceptBatch(theirs.chain, [
           ...Array.from({ length: 60 }, (_, index) => decodeBlock(chain.getBlockBytes(chain.nodeAt(index + 1)!.hash)!)),
@@ -171,7 +175,7 @@ describe('Sync without progress', () => {
       });
     });
 
-    it('are held back one by one is over soon, for a newcomer beside an honest peer', async () => {
+    it('are withheld except for one per request, finishes promptly with an honest peer', async () => {
       acceptBatch(theirs.chain, mineChain(theirs.chain.genesis, 3_000).blocks);
       const honest = serving(theirs.chain);
       const drip = add('drip', {
@@ -187,7 +191,7 @@ describe('Sync without progress', () => {
     });
   });
 
-  it('asks an honest peer for its headers beside one that shows its own slowly', async () => {
+  it('requests headers from an honest peer while another peer sends its headers slowly', async () => {
     acceptBatch(theirs.chain, mineChain(theirs.chain.genesis, 300).blocks);
     const { blocks } = mineChain(theirs.chain.genesis, LIMITS.headers + 1);
     const slow = add(

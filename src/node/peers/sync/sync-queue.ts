@@ -1,22 +1,22 @@
 import type { Peer } from '../link/peer.js';
 
-/** A peer whose tip led nowhere is left alone for this long, doubled each time. */
+/** Back-off after a failed sync with a peer. It doubles with each consecutive failure. */
 const FIRST_RETRY_MS = 4_000;
 const MAX_RETRY_MS = 64_000;
-/** How long a peer may take to show headers; doubled each time it took longer, up to the second. */
+/** Timeout for a peer's headers. It doubles with each consecutive failure, up to MAX_TIMEOUT_MS. */
 const FIRST_PATIENCE_MS = 5_000;
 const MAX_PATIENCE_MS = 40_000;
 
 interface Attempt {
   readonly triedAtMs: number;
-  /** Runs in a row that led nowhere: such a peer has to wait, but is never given up. */
+  /** Number of consecutive failed runs. Failures delay the next attempt, but a peer is never given up. */
   readonly failures: number;
   readonly retryAtMs: number;
 }
 
 /**
- * Which peer is synced with next. Each gets its attempt, so no peer can hold up the sync by claiming too much. All times are
- * monotonic.
+ * Chooses the next peer to sync with. Every peer gets an attempt, so none can block the sync by overstating its work.
+ * All times are monotonic.
  */
 export class SyncQueue {
   #records = new WeakMap<Peer, Attempt>();
@@ -25,30 +25,33 @@ export class SyncQueue {
     return this.#retryAtMs(peer) <= nowMs;
   }
 
-  /** Of the peers that are due, the one whose last attempt is longest ago; between equals, the one with most work. */
+  /** Returns the due peer whose last attempt is the oldest. Ties go to the peer with the most work. */
   next(peers: readonly Peer[], nowMs: number): Peer | undefined {
     const due = peers.filter((peer) => this.isDue(peer, nowMs));
     due.sort((a, b) => this.#lastAttemptMs(a) - this.#lastAttemptMs(b) || Number(b.tip.chainWork - a.tip.chainWork));
     return due[0];
   }
 
-  /** Runs in a row that led nowhere. */
+  /** Returns the number of consecutive failed runs with the peer. */
   failures(peer: Peer): number {
     return this.#records.get(peer)?.failures ?? 0;
   }
 
-  /** How long until the first of the peers is due, of which there must be at least one. */
+  /** Returns the time until the first of `peers` is due. The list must not be empty. */
   waitMs(peers: readonly Peer[], nowMs: number): number {
     return Math.min(...peers.map((peer) => this.#retryAtMs(peer))) - nowMs;
   }
 
-  /** How long the peer may take to answer. A slow link needs more than a first try gives, but others must not wait for it. */
+  /**
+   * Returns the peer's timeout for headers. It grows with each failure to accommodate slow links, except if
+   * `hasToShare`, so that other peers do not have to wait.
+   */
   patienceMs(peer: Peer, hasToShare: boolean): number {
     const failures = this.failures(peer);
     return hasToShare ? FIRST_PATIENCE_MS : Math.min(MAX_PATIENCE_MS, FIRST_PATIENCE_MS * 2 ** failures);
   }
 
-  /** A run with the peer is over. */
+  /** Records the outcome of a run with the peer. */
   note(peer: Peer, isFruitful: boolean, nowMs: number): void {
     const failures = isFruitful ? 0 : this.failures(peer) + 1;
     const waitMs = isFruitful ? 0 : Math.min(MAX_RETRY_MS, FIRST_RETRY_MS * 2 ** (failures - 1));

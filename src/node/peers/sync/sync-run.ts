@@ -12,31 +12,37 @@ import type { RequestPace } from './request-pace.js';
 import type { PeerTip } from '../link/wire.js';
 
 const LOG_EVERY_MS = 5_000;
-/** A minute, of one host: two for each sync. */
+/** Maximum number of log lines about syncs per host and minute. Each sync writes two. */
 const SYNC_LINES = 60;
-/** A difference of a few blocks is ordinary gossip, not worth a log line. */
+/** A sync of fewer blocks than this is routine and is not logged. */
 const NOTEWORTHY_BLOCKS = 10;
-/** A run that connects fewer blocks than this in this time gives way to other branches. */
+/** A run that connects fewer than GIVE_WAY_BLOCKS blocks in this time yields to other branches. */
 const GIVE_WAY_MS = 10_000;
 const GIVE_WAY_BLOCKS = 320;
 
-/** What a run needs of the rest of the module. */
+/** Callbacks from a run into the rest of the module. */
 export interface SyncRunPorts {
   peers(): Iterable<Peer>;
   blame(peer: Peer, error: RuleError | WireError): void;
-  /** The members of the network follow its chain, whatever work that has. */
+  /** Reports whether the members follow the peer's chain, which makes it worth syncing regardless of its work. */
   isWanted(peer: Peer): boolean;
-  /** A header of the peer lies too far in the future; it will be requested again. */
+  /** Called if a header from the peer is too far in the future. The header will be requested again. */
   tooNew(peer: Peer, error: RuleError): void;
-  /** The headers are worth fetching their blocks. False: another run does that already. */
+  /** Asks for permission to download the blocks of `branch`. Returns false if another run is already downloading. */
   enterBlocks(branch: readonly BlockNode[]): boolean;
-  /** The verified blocks from `first` to `last` are about to be connected. */
+  /** Called just before the verified blocks from `first` to `last` are connected. */
   connecting(first: BlockNode, last: BlockNode): void;
-  /** Does another peer that may have a better chain wait until this run fetches no more headers? */
+  /** Reports whether another peer that may have a better chain is waiting for this run to finish fetching headers. */
   othersWaitForHeaders(): boolean;
-  /** The same for blocks, without the peers of which `isSource` says that they are part of this run. */
+  /**
+   * Like `othersWaitForHeaders`, but for blocks. Peers for which `isSource` is true are part of this run and do not
+   * count.
+   */
   othersWait(isSource: (peer: Peer) => boolean): boolean;
-  /** The run is slow, but blocks are coming in: it goes on beside that of another branch. */
+  /**
+   * Moves this run to the background so that another branch can be synced. Used if the run is slow but still receiving
+   * blocks.
+   */
   stepAside(): void;
 }
 
@@ -47,12 +53,15 @@ export interface SyncRunInit {
   readonly log: Logger;
   readonly lines: LogLimiter;
   readonly pace: RequestPace;
-  /** For the headers of the peer. */
+  /** Timeout for the peer's headers. */
   readonly patienceMs: number;
   readonly ports: SyncRunPorts;
 }
 
-/** One attempt to reach the tip that a peer shows: its headers first, then the blocks from all peers that have them. */
+/**
+ * One attempt to reach the tip that a peer advertises. Fetches the headers from that peer, then the blocks from all
+ * peers that have them.
+ */
 export class SyncRun {
   readonly peer: Peer;
   readonly #given: SyncRunInit;
@@ -62,7 +71,7 @@ export class SyncRun {
   #targetHeight: number;
   #loggedAtMs: number;
   #download: BlockDownload | undefined;
-  /** Of the branch whose blocks are fetched. */
+  /** Last block of the branch being downloaded. */
   #end: BlockNode | undefined;
   #stopped = false;
 
@@ -73,12 +82,12 @@ export class SyncRun {
     this.#targetHeight = given.chain.tip.height;
   }
 
-  /** Height of the last checked header. */
+  /** Height of the last validated header. */
   get targetHeight(): number {
     return this.#targetHeight;
   }
 
-  /** 0..1 */
+  /** Fraction of the blocks that have been connected, from 0 to 1. */
   get progress(): number {
     return this.#total === 0 ? 0 : this.#done / this.#total;
   }
@@ -94,8 +103,10 @@ export class SyncRun {
   }
 
   /**
-   * @returns whether the first block of the branch, at least, is stored now, or might be if another run were not first.
-   * @throws RuleError, WireError: the peer broke a rule; RequestFailedError; faults of our own.
+   * Performs the sync.
+   * @returns whether at least the first block of the branch is now stored. Also true if another run was already
+   * downloading.
+   * @throws RuleError or WireError if the peer broke a rule; RequestFailedError; or an internal error.
    */
   async run(): Promise<boolean> {
     const { peer, chain, clock, lines, patienceMs, ports } = this.#given;
@@ -135,12 +146,14 @@ export class SyncRun {
     return chain.node(first.hash) !== undefined;
   }
 
-  /** Is the peer known to have all blocks that are fetched? Then it is asked for them, too. */
+  /** Reports whether the peer is known to have all blocks of this run, and therefore serves as a source for them. */
   isSource(peer: Peer): boolean {
     return peer === this.peer || (this.#end !== undefined && peer.has(this.#end.hash));
   }
 
-  /** Headers of the peer are checked. False: they show another branch than the one whose blocks are fetched here. */
+  /**
+   * Adds the peer as a source if its validated `branch` contains the branch being downloaded. Returns whether it does.
+   */
   joins(peer: Peer, branch: readonly BlockNode[]): boolean {
     const shown = branch.find(({ hash }) => hash === this.#end?.hash);
     if (shown !== undefined) peer.known.add(shown.hash);
@@ -152,7 +165,10 @@ export class SyncRun {
     this.#download?.stop(reason);
   }
 
-  /** From all peers that have them. A slow run ends where others wait; what it has connected stays. */
+  /**
+   * Downloads the blocks from all peers that have them. A slow download yields if other peers are waiting. Blocks that
+   * are already connected are kept.
+   */
   async #fetchBlocks(branch: readonly BlockNode[], end: BlockNode): Promise<DownloadResult> {
     const { chain, clock, pace, ports } = this.#given;
     const download = new BlockDownload({
@@ -173,7 +189,7 @@ export class SyncRun {
       const isSlow = this.#done - doneBefore < GIVE_WAY_BLOCKS;
       doneBefore = this.#done;
       if (!isSlow || !ports.othersWait((other) => this.isSource(other))) return;
-      // Over a thin line one answer may take longer, and would be fetched again.
+      // On a slow link one response may outlast the check interval, and stopping now would mean fetching it again.
       if (download.isReceiving) ports.stepAside();
       else download.stop('gave-way');
     });
@@ -185,16 +201,16 @@ export class SyncRun {
   }
 
   /**
-   * The work of a peer's chain never goes down, so headers that it sends after it showed a tip carry at least as much
-   * work, or it lied. Headers that go on and on without reaching the work that we already have are as bad: they may be
-   * cheap ones from an old fork. What was fetched is thrown away in both cases.
+   * Penalises a peer whose headers do not support its claimed tip. A chain's work never decreases, so headers sent
+   * after a claim must show at least the claimed work. An endless run of headers that does not reach our own work is
+   * penalised too, because such headers may be cheap ones from an old fork. The headers are discarded in both cases.
    */
   #checkClaim(claimed: PeerTip, { nodes, end }: HeaderBranch): void {
     const { peer, chain, ports } = this.#given;
     const ours = chain.tip.chainWork;
-    // The headers need not show what came by another way meanwhile.
-    // Where members decide, a peer may leave a chain for one with less work.
+    // With finality, a peer may switch to a chain with less work.
     if (peer.supports('finality')) return;
+    // The headers need not cover blocks that have reached us by another route in the meantime.
     if (end === 'too-new' || ours >= claimed.chainWork || chain.node(claimed.hash) !== undefined) return;
     const shown = nodes.at(-1)?.chainWork ?? 0n;
     if (end === 'whole' && shown < claimed.chainWork) {
@@ -206,7 +222,10 @@ export class SyncRun {
     }
   }
 
-  /** The peer that showed the headers, then those that showed the same tip, then those that claim as much work. */
+  /**
+   * Yields the peer that sent the headers, then peers known to have the last block, then peers that claim at least as
+   * much work.
+   */
   *#sources(end: BlockNode): Iterable<Peer> {
     yield this.peer;
     const others = [...this.#given.ports.peers()].filter((peer) => peer !== this.peer);

@@ -63,7 +63,7 @@ describe('Sync', () => {
   const idle = (): Promise<void> => clock.until('sync is idle', () => sync.status.state === 'idle', 600_000);
   const caughtUp = (): Promise<void> =>
     clock.until('we have their tip', () => ours.chain.tip.hash === theirs.chain.tip.hash, 600_000);
-  /** Pings of the peer, as a heartbeat would bring them, for a while. */
+  /** Simulates the peers' heartbeats for `durationMs`. */
   const heartbeats = async (durationMs: number): Promise<void> => {
     for (const endMs = clock.nowMs() + durationMs; clock.nowMs() < endMs;) {
       await clock.advance(5_000);
@@ -72,7 +72,7 @@ describe('Sync', () => {
   };
   const requests = ({ received }: ScriptedPeer): number => received.length;
 
-  it('brings us to the tip of a peer that has more work, and is idle again', async () => {
+  it('syncs to the tip of a peer with more work, then becomes idle', async () => {
     acceptBatch(theirs.chain, mineChain(theirs.chain.genesis, 300).blocks);
     const { peer } = add('good', serving(theirs.chain));
     const syncs = watchSyncs(ours.database, 'blocks');
@@ -87,13 +87,13 @@ describe('Sync', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  it('reports progress of what is checked, not what is claimed', async () => {
+  it('reports progress against validated headers, not against the claimed tip', async () => {
     acceptBatch(theirs.chain, mineChain(theirs.chain.genesis, 2_000).blocks);
     const { peer } = add('good', serving(theirs.chain), { ...LIE, hash: theirs.chain.tip.hash });
     sync.consider(peer);
     expect(sync.status).toMatchObject({ state: 'headers', targetHeight: 0, progress: 0, peer: 'good' });
     expect(sync.isCatchingUp).toBe(false);
-    await clock.until('half of it is there', () => ours.chain.tip.height >= 1_000);
+    await clock.until('half of the blocks are connected', () => ours.chain.tip.height >= 1_000);
     const { state, progress, height, targetHeight } = sync.status;
     expect({ state, targetHeight }).toEqual({ state: 'blocks', targetHeight: 2_000 });
     expect(progress).toBe(height / 2_000);
@@ -136,7 +136,7 @@ describe('Sync', () => {
     acceptBatch(theirs.chain, mineChain(theirs.chain.genesis, 500).blocks);
     const { peer } = add('good', serving(theirs.chain));
     sync.consider(peer);
-    await clock.until('bodies come', () => sync.status.state === 'blocks');
+    await clock.until('the block download starts', () => sync.status.state === 'blocks');
     accept(theirs.chain, mineOn(theirs.chain.tip));
     peer.sawTip(tipOf(theirs));
     sync.consider(peer);
@@ -144,7 +144,7 @@ describe('Sync', () => {
     await idle();
   });
 
-  it('goes to a better peer that came up during the run, when that ends', async () => {
+  it('switches to a better peer that appeared during a run once that run ends', async () => {
     const { blocks } = mineChain(theirs.chain.genesis, 400);
     const other = openChain({ clock });
     acceptBatch(other.chain, blocks.slice(0, 100));
@@ -155,7 +155,7 @@ describe('Sync', () => {
     other.close();
   });
 
-  it('keeps nothing from a peer that reorganised away from the tip it had shown', async () => {
+  it('does not penalise a peer that reorganised away from the tip it had advertised', async () => {
     const { blocks } = mineChain(theirs.chain.genesis, 50);
     acceptBatch(theirs.chain, blocks);
     const { peer } = add('good', serving(theirs.chain));
@@ -166,10 +166,10 @@ describe('Sync', () => {
     expect(blamed).toEqual([]);
   });
 
-  describe('a lying tip', () => {
+  describe('a false tip', () => {
     it.each([
-      ['with nothing behind it', (test: TestChain) => serving(test.chain)],
-      ['of a silent peer', () => ({})],
+      ['without any headers behind it', (test: TestChain) => serving(test.chain)],
+      ['from a silent peer', () => ({})],
     ] as const)('%s costs a bounded number of requests, and never hangs', async (_, handlersOf) => {
       const { peer, remote } = add('liar', handlersOf(ours), LIE);
       sync.consider(peer);
@@ -184,7 +184,7 @@ describe('Sync', () => {
       await idle();
     });
 
-    it('of many peers does not keep an honest one from its turn', async () => {
+    it('from many peers does not starve an honest peer', async () => {
       acceptBatch(theirs.chain, mineChain(theirs.chain.genesis, 20).blocks);
       const liars = Array.from({ length: 8 }, (_, index) => add(`liar${index}`, {}, { ...LIE, chainWork: 2n ** 201n }));
       add('honest', serving(theirs.chain));
@@ -196,19 +196,19 @@ describe('Sync', () => {
       expect(ours.chain.tip.hash).toBe(theirs.chain.tip.hash);
     });
 
-    it('with headers but no bodies is given up, and tried again later without anybody asking', async () => {
+    it('with headers but no bodies is abandoned, and retried later automatically', async () => {
       acceptBatch(theirs.chain, mineChain(theirs.chain.genesis, 20).blocks);
       const { getHeaders, getBlocks } = serving(theirs.chain);
       const { remote } = add('withholder', { getHeaders: getHeaders! });
       sync.consider(links[0]!.peer);
-      await clock.until('it is given up', () => states.includes('idle'), 10_000);
+      await clock.until('the run is abandoned', () => states.includes('idle'), 10_000);
       expect(ours.chain.tip.height).toBe(0);
       remote.handlers = { getHeaders: getHeaders!, getBlocks: getBlocks! };
       await clock.until('we have their tip', () => ours.chain.tip.hash === theirs.chain.tip.hash, 20_000);
     });
   });
 
-  it('comes back for blocks of the far future when their time has come', async () => {
+  it('retries blocks from the far future once their time has come', async () => {
     const fast = new SettableClock(clock, 90_000);
     const ahead = openChain({ clock: fast });
     accept(ahead.chain, mineOn(ahead.chain.genesis, [], { time: Math.floor(fast.nowMs() / 1000) + 7_200 }));
@@ -216,34 +216,31 @@ describe('Sync', () => {
     await clock.advance(80_000);
     expect(ours.chain.tip.height).toBe(0);
     expect(sync.status.state).toBe('idle');
-    await clock.until('the block is taken', () => ours.chain.tip.hash === ahead.chain.tip.hash, 100_000);
+    await clock.until('the block is accepted', () => ours.chain.tip.hash === ahead.chain.tip.hash, 100_000);
     expect(blamed).toEqual([]);
     expect(new Set(tooNew)).toEqual(new Set(['ahead time-too-new']));
     ahead.close();
   });
 
-  it.each([-3 * 3_600_000, -50_000])(
-    'comes back to a peer that led nowhere although the clock jumps by %i ms',
-    async (jumpMs) => {
-      sync = new Sync(ours.chain, clock, silentLog, {
-        peers: () => links.map(({ peer }) => peer),
-        blame: () => {},
-        tooNew: () => {},
-        isWanted: () => false,
-        stateChanged: () => {},
-        catchingUpChanged: () => {},
-      });
-      acceptBatch(theirs.chain, mineChain(theirs.chain.genesis, 5).blocks);
-      const { peer, remote } = add('slow to wake', {});
-      sync.consider(peer);
-      await idle();
-      remote.handlers = serving(theirs.chain);
-      clock.jumpWall(jumpMs);
-      await clock.until('we have their tip', () => ours.chain.tip.hash === theirs.chain.tip.hash, 10_000);
-    },
-  );
+  it.each([-3 * 3_600_000, -50_000])('retries a failed peer even if the clock jumps by %i ms', async (jumpMs) => {
+    sync = new Sync(ours.chain, clock, silentLog, {
+      peers: () => links.map(({ peer }) => peer),
+      blame: () => {},
+      tooNew: () => {},
+      isWanted: () => false,
+      stateChanged: () => {},
+      catchingUpChanged: () => {},
+    });
+    acceptBatch(theirs.chain, mineChain(theirs.chain.genesis, 5).blocks);
+    const { peer, remote } = add('slow to wake', {});
+    sync.consider(peer);
+    await idle();
+    remote.handlers = serving(theirs.chain);
+    clock.jumpWall(jumpMs);
+    await clock.until('we have their tip', () => ours.chain.tip.hash === theirs.chain.tip.hash, 10_000);
+  });
 
-  it('blames who sends wrong bodies, and finishes with another', async () => {
+  it('penalises a peer that sends wrong bodies, and finishes with another', async () => {
     const { blocks } = mineChain(theirs.chain.genesis, 20, () => ['honest']);
     acceptBatch(theirs.chain, blocks);
     const honest = serving(theirs.chain);
@@ -262,7 +259,7 @@ describe('Sync', () => {
     expect(blamed).toEqual(['forger bad-txnmrklroot']);
   });
 
-  it('blames who sends headers that break a rule', async () => {
+  it('penalises a peer that sends headers that break a rule', async () => {
     const bad = mineOn(theirs.chain.genesis, [], { bits: 0x207fffff });
     const { peer } = add(
       'liar',
@@ -277,11 +274,11 @@ describe('Sync', () => {
     expect(sync.status.state).toBe('idle');
   });
 
-  it('goes idle when its peer hangs up in mid-run, and on with another', async () => {
+  it('becomes idle if its peer disconnects mid-run, and resumes with another peer', async () => {
     acceptBatch(theirs.chain, mineChain(theirs.chain.genesis, 400).blocks);
     const { peer, remote } = add('leaver', serving(theirs.chain));
     sync.consider(peer);
-    await clock.until('bodies come', () => sync.status.state === 'blocks');
+    await clock.until('the block download starts', () => sync.status.state === 'blocks');
     remote.session.close('bye');
     await idle();
     const good = add('good', serving(theirs.chain));
@@ -289,7 +286,7 @@ describe('Sync', () => {
     await caughtUp();
   });
 
-  it('fails by a fault of our own without blame, and goes on when it is over', async () => {
+  it('penalises nobody for an internal error, and resumes once the error has cleared', async () => {
     acceptBatch(theirs.chain, mineChain(theirs.chain.genesis, 5).blocks);
     let isFull = true;
     ours.chain.events.on('committing', () => {
@@ -303,11 +300,11 @@ describe('Sync', () => {
     expect(blamed).toEqual([]);
   });
 
-  it('starts no run after stop(), and ends the present one', async () => {
+  it('ends the current run on stop(), and starts no more', async () => {
     acceptBatch(theirs.chain, mineChain(theirs.chain.genesis, 400).blocks);
     const { peer } = add('good', serving(theirs.chain));
     sync.consider(peer);
-    await clock.until('bodies come', () => sync.status.state === 'blocks');
+    await clock.until('the block download starts', () => sync.status.state === 'blocks');
     sync.stop();
     await clock.advance(1_000);
     const height = ours.chain.tip.height;
@@ -317,7 +314,7 @@ describe('Sync', () => {
     expect(ours.chain.tip.height).toBe(height);
   });
 
-  it('looks again at once at those it had given up, when asked to restart', async () => {
+  it('retries failed peers immediately on restart()', async () => {
     acceptBatch(theirs.chain, mineChain(theirs.chain.genesis, 5).blocks);
     const { peer, remote } = add('slow to wake', {});
     sync.consider(peer);

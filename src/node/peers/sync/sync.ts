@@ -13,24 +13,30 @@ import { RequestFailedError } from '../link/open-requests.js';
 import { SyncRun, type SyncRunPorts } from './sync-run.js';
 import { SyncQueue } from './sync-queue.js';
 
-/** Runs that fetch headers at a time. A further one starts when those before it have taken longer than this. */
+/**
+ * Maximum number of runs that fetch headers concurrently. An additional run starts only after the previous one has
+ * taken EXTRA_RUN_DELAY_MS.
+ */
 const MAX_HEADER_RUNS = 3;
 const BESIDE_MS = 2_000;
-/** A peer that shows a better tip and then leaves a request for headers unanswered for this long is blamed. */
+/** A peer that advertises a better tip and then leaves a request for headers unanswered for this long is penalised. */
 const STALLING_MS = 8_000;
 
-/** Over a slow line the first headers may come only after some attempts: five take a minute and more. */
+/**
+ * A peer's claim is disregarded after this many failed runs, which take more than a minute. On a slow link the first
+ * headers may need several attempts.
+ */
 const MAX_FAILURES = 5;
 
 export type SyncState = 'idle' | 'headers' | 'blocks';
 
-/** Progress of the present sync; of the last one while idle. */
+/** Progress of the current sync, or of the last one while idle. */
 export interface SyncStatus {
   readonly state: SyncState;
-  /** 0..1, of the blocks of this sync; 1 while idle. */
+  /** Fraction of this sync's blocks that have been connected, from 0 to 1. Always 1 while idle. */
   readonly progress: number;
   readonly height: number;
-  /** Height of the last checked header; what a peer only claims does not count. */
+  /** Height of the last validated header. A height that a peer merely claims does not count. */
   readonly targetHeight: number;
   readonly blocksPerSecond: number;
   readonly etaSeconds: number | null;
@@ -38,25 +44,25 @@ export interface SyncStatus {
   readonly peer: string | null;
 }
 
-/** What sync needs of the rest of the module. */
+/** Callbacks from Sync into the rest of the module. */
 export interface SyncPorts extends Pick<SyncRunPorts, 'peers' | 'blame' | 'tooNew' | 'isWanted'> {
   stateChanged(state: SyncState): void;
   catchingUpChanged(isCatchingUp: boolean): void;
 }
 
 /**
- * Brings our chain up to the best one that a peer shows. One run at a time fetches blocks; peers that show more work
- * meanwhile are looked at when it ends, one after the other, so a sync can neither be forgotten nor depend on one peer. A
- * run that makes little progress gives way to them: it ends, or goes on aside while large blocks come in. Beside a peer that
- * is slow to show headers others are asked.
+ * Brings our chain up to the best one that any peer advertises. One run at a time downloads blocks. Peers that
+ * advertise more work in the meantime are tried one by one when that run ends, so no sync is missed or depends on a
+ * single peer. A run that makes little progress yields to them: it ends, or continues in the background if large blocks
+ * are still arriving. If a peer is slow to send headers, other peers are queried in parallel.
  */
 export class Sync {
   #state: SyncState = 'idle';
-  /** All runs, the longest first. */
+  /** All runs, oldest first. */
   readonly #runs = new Set<SyncRun>();
-  /** The one that fetches blocks. */
+  /** The run that is downloading blocks. */
   #main: SyncRun | undefined;
-  /** One that gave way, and whose blocks still come in. */
+  /** A run that has yielded but is still receiving blocks in the background. */
   #aside: SyncRun | undefined;
   #lastRate = 0;
   #startedAtMs = -Infinity;
@@ -79,12 +85,12 @@ export class Sync {
     this.#catchingUp = new CatchingUp(clock, (isCatchingUp) => ports.catchingUpChanged(isCatchingUp));
   }
 
-  /** Blocks of a better chain are coming in quickly: nothing should be built on the present tip. */
+  /** Whether blocks of a better chain are arriving quickly, so that nothing should be mined on the current tip. */
   get isCatchingUp(): boolean {
     return this.#catchingUp.isCatchingUp;
   }
 
-  /** Does a peer show a better chain than ours? One whose claims led nowhere again and again does not count. */
+  /** Whether a peer advertises a better chain than ours. Peers whose claims have repeatedly failed do not count. */
   get isBehind(): boolean {
     for (const peer of this.ports.peers()) {
       const isBetter = peer.tip.chainWork > this.chain.tip.chainWork;
@@ -93,7 +99,7 @@ export class Sync {
     return false;
   }
 
-  /** Since the start: runs that brought nothing of what the peer showed. */
+  /** Number of runs since startup that delivered nothing of the chain that the peer advertised. */
   get failedRuns(): number {
     return this.#failedRuns;
   }
@@ -112,12 +118,15 @@ export class Sync {
     };
   }
 
-  /** The peer may have a better chain than ours: sync with it, now or when there is room for one more run. */
+  /**
+   * Starts a sync if the peer may have a better chain than ours. If no run can start now, the peer is considered again
+   * later.
+   */
   consider(peer: Peer): void {
     if (this.#hasRoom() && this.#isWaiting(peer)) this.#start(peer);
   }
 
-  /** Considers all peers, also those that led nowhere before. For GET /sync. */
+  /** Considers all peers again, including those whose runs failed. Used by GET /sync. */
   restart(): void {
     this.#queue.forget();
     this.#considerAll();
@@ -143,7 +152,10 @@ export class Sync {
     }
   }
 
-  /** More work than ours, or as much on a tip that we do not know (otherwise a tie would never be seen). */
+  /**
+   * Reports whether the peer has an unknown tip with at least as much work as ours, or one that the members follow.
+   * Equal work counts because ties would otherwise go unnoticed.
+   */
   #isWorthwhile(peer: Peer): boolean {
     const { chainWork, hash } = peer.tip;
     if (this.#stopped || peer.session.isClosed) return false;
@@ -156,7 +168,7 @@ export class Sync {
     return this.#aside?.isSource(peer) === true;
   }
 
-  /** Might it get us further, if it were next? */
+  /** Reports whether the peer is worth syncing with, is due, and is not already part of a run. */
   #isWaiting(peer: Peer): boolean {
     return this.#isWorthwhile(peer) && !this.#isRunning(peer) && this.#queue.isDue(peer, this.clock.monotonicMs());
   }
@@ -175,7 +187,7 @@ export class Sync {
   #start(peer: Peer): void {
     const { chain, clock, log } = this;
     const aim = peer.tip.hash;
-    // One run may be patient, those beside it have to be quick.
+    // Only the first run gets an extended timeout. Additional runs get the base timeout.
     const patienceMs = this.#queue.patienceMs(peer, this.#runs.size > 0);
     const run: SyncRun = new SyncRun({
       peer,
@@ -223,14 +235,17 @@ export class Sync {
 
   #stepAside(run: SyncRun): void {
     if (this.#main !== run) return;
-    // Each may hold a window of blocks in memory.
+    // Allow only one background run, because each may hold a full window of blocks in memory.
     this.#aside?.stop('gave-way');
     this.#aside = run;
     this.#main = undefined;
     this.#considerAll();
   }
 
-  /** A branch that stays aside, because it is weaker or refused, leaves everything as it is. */
+  /**
+   * Counts blocks towards catching up only if they overtake our tip. Blocks of a weaker or rejected side branch do not
+   * count.
+   */
   #connecting(first: BlockNode, last: BlockNode): void {
     const ours = this.chain.tip.chainWork;
     if (first.parent!.chainWork <= ours && ours < last.chainWork) {
@@ -248,7 +263,7 @@ export class Sync {
       }
     } else if (error instanceof PassingFault) {
       const line = { level: 'info', kind: 'syncs without a database', host: peer.session.remoteHost } as const;
-      const text = 'Sync stopped because the database takes no writes now; trying again soon';
+      const text = 'Sync stopped because the database is not accepting writes; trying again soon';
       this.#lines.write(line, { reason: error.message }, text);
     } else {
       const line = { level: 'error', kind: 'failed syncs', host: peer.session.remoteHost } as const;
