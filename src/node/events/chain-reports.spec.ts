@@ -14,20 +14,20 @@ import { EventHub } from '../common/event-hub.js';
 import type { MembersEventMap } from '../members/members.events.js';
 import { ForkQueries } from '../chain/views/fork-queries.js';
 import { ChainReports } from './chain-reports.js';
-import type { ToldEvent } from './event-feed.js';
+import type { EmittedEvent } from './event-feed.js';
 import { feedEventSchema, type EntryEvent, type TipEvent } from './event-schemas.js';
 
 let clock: VirtualClock;
 let node: TestChain;
 let reports: ChainReports;
-let told: ToldEvent[];
+let emitted: EmittedEvent[];
 let isCatchingUp: boolean;
 let members: EventHub<MembersEventMap>;
 
 beforeEach(() => {
   clock = new VirtualClock();
   node = openChain({ clock, limits: { maxTransactions: 20_000, maxBytes: 20_000_000 } });
-  [told, isCatchingUp] = [[], false];
+  [emitted, isCatchingUp] = [[], false];
   const { chain, mempool } = node;
   members = new EventHub<MembersEventMap>((error) => {
     throw error;
@@ -38,9 +38,9 @@ beforeEach(() => {
     members: { events: members },
     forks: new ForkQueries(chain),
     isCatchingUp: () => isCatchingUp,
-    tell: (event) => {
+    emit: (event) => {
       feedEventSchema.parse({ ...event, atMs: 0 });
-      told.push(event);
+      emitted.push(event);
     },
   });
 });
@@ -48,8 +48,8 @@ beforeEach(() => {
 afterEach(() => node.close());
 
 /** Returns a short summary of each event emitted since the last call. */
-function words(): string[] {
-  return told.splice(0).map((event) => {
+function summaries(): string[] {
+  return emitted.splice(0).map((event) => {
     if (event.type === 'block') return `block ${event.block.height} ${event.block.status}`;
     if (event.type === 'tip') return `tip ${event.tip.height}`;
     if (event.type === 'entry') return `${event.count} ${event.state}`;
@@ -57,8 +57,8 @@ function words(): string[] {
   });
 }
 
-function only<T extends ToldEvent['type']>(type: T): Extract<ToldEvent, { type: T }>[] {
-  return told.filter((event): event is Extract<ToldEvent, { type: T }> => event.type === type);
+function only<T extends EmittedEvent['type']>(type: T): Extract<EmittedEvent, { type: T }>[] {
+  return emitted.filter((event): event is Extract<EmittedEvent, { type: T }> => event.type === type);
 }
 
 async function post(data: string | string[]): Promise<string[]> {
@@ -70,7 +70,7 @@ async function post(data: string | string[]): Promise<string[]> {
 describe('ChainReports', () => {
   it('emits the block, then the tip, then the confirmed entries', async () => {
     const [id] = await post('hello');
-    expect(words()).toEqual(['1 pending']);
+    expect(summaries()).toEqual(['1 pending']);
     const block = mineOn(node.chain.genesis, [node.mempool.get(id!)!]);
     accept(node.chain, block);
     expect(only('block')).toEqual([
@@ -98,19 +98,19 @@ describe('ChainReports', () => {
         from: null,
       },
     ]);
-    expect(words()).toEqual(['block 1 active', 'tip 1', '1 confirmed']);
+    expect(summaries()).toEqual(['block 1 active', 'tip 1', '1 confirmed']);
   });
 
   it('emits the final event after the tip event, even if the votes arrived before the block', () => {
     const unsubscribe = node.chain.events.on('committed', ({ tip }) => members.emit('final', tip));
     accept(node.chain, mineOn(node.chain.tip, ['hello']));
-    expect(words()).toEqual(['block 1 active', 'tip 1', '1 confirmed', 'final']);
+    expect(summaries()).toEqual(['block 1 active', 'tip 1', '1 confirmed', 'final']);
     unsubscribe();
     accept(node.chain, mineOn(node.chain.tip));
     members.emit('final', node.chain.tip);
     members.emit('alarm', 'bolt lies');
     expect(only('final')).toEqual([{ type: 'final', block: { height: 2, hash: node.chain.tip.hash } }]);
-    expect(words()).toEqual(['block 2 active', 'tip 2', 'final', 'alarm']);
+    expect(summaries()).toEqual(['block 2 active', 'tip 2', 'final', 'alarm']);
   });
 
   it('names the peer that sent the entries', async () => {
@@ -126,9 +126,9 @@ describe('ChainReports', () => {
     const both = entry('on both branches');
     accept(node.chain, mineOn(genesis, [node.mempool.get(kept!)!, both]));
     const side = mineOn(genesis, [both, 'new']);
-    told.splice(0);
+    emitted.splice(0);
     accept(node.chain, side);
-    expect(words()).toEqual(['block 1 side']);
+    expect(summaries()).toEqual(['block 1 side']);
     const previous = node.chain.tip;
     const winner = mineOn(nodeOf(side, genesis));
     accept(node.chain, winner);
@@ -143,7 +143,7 @@ describe('ChainReports', () => {
     ]);
     expect(only('entry').at(-1)).toMatchObject({ state: 'returned', ids: [kept] });
     expect(only('entry')[0]).toMatchObject({ state: 'confirmed', count: 2, block: { height: 1, hash: side.hash } });
-    expect(words()).toEqual(['block 2 active', 'tip 2', '2 confirmed', '1 returned']);
+    expect(summaries()).toEqual(['block 2 active', 'tip 2', '2 confirmed', '1 returned']);
   });
 
   it('reports null as the number of returned entries while the mempool is still being reconciled', async () => {
@@ -157,7 +157,7 @@ describe('ChainReports', () => {
       ),
     );
     await clock.advance(1_000);
-    told.splice(0);
+    emitted.splice(0);
     acceptBatch(node.chain, mineChain(genesis, 2).blocks);
     expect(only('tip')).toMatchObject([{ reorg: { depth: 1, returned: null } }]);
     await clock.advance(1_000);
@@ -170,7 +170,7 @@ describe('ChainReports', () => {
     const pending = only('entry');
     expect(pending.reduce((sum, { count }) => sum + count, 0)).toBe(5_000);
     expect(pending.length).toBeLessThanOrEqual(10);
-    told.splice(0);
+    emitted.splice(0);
     accept(
       node.chain,
       mineOn(
@@ -179,7 +179,7 @@ describe('ChainReports', () => {
       ),
     );
     await clock.advance(1_000);
-    expect(words()).toEqual(['block 1 active', 'tip 1', '5000 confirmed']);
+    expect(summaries()).toEqual(['block 1 active', 'tip 1', '5000 confirmed']);
   });
 
   it('reports an orphan, and reports it again as active when its parent arrives', () => {
@@ -188,33 +188,33 @@ describe('ChainReports', () => {
     expect(only('block')).toMatchObject([
       { block: { height: 2, hash: child!.hash, previousHash: parent!.hash, status: 'orphan', chainWork: null } },
     ]);
-    expect(words()).toEqual(['block 2 orphan']);
+    expect(summaries()).toEqual(['block 2 orphan']);
     accept(node.chain, child!);
-    expect(words()).toEqual([]);
+    expect(summaries()).toEqual([]);
     accept(node.chain, parent!);
-    expect(words()).toEqual(['block 1 active', 'block 2 active', 'tip 2']);
+    expect(summaries()).toEqual(['block 1 active', 'block 2 active', 'tip 2']);
   });
 
   it('emits no block events during a long sync, and one tip event at its end', () => {
     const { genesis } = node.chain;
     const old = mineChain(genesis, 3);
     acceptBatch(node.chain, old.blocks);
-    told.splice(0);
+    emitted.splice(0);
     isCatchingUp = true;
     const { blocks } = mineChain(old.nodes[1]!, 300);
     acceptBatch(node.chain, blocks.slice(0, 200));
     acceptBatch(node.chain, blocks.slice(200));
-    expect(words()).toEqual([]);
+    expect(summaries()).toEqual([]);
     isCatchingUp = false;
     reports.syncEnded();
     const fork = { height: 2, hash: old.nodes[1]!.hash };
     expect(only('tip')).toMatchObject([
       { tip: { height: 302 }, connected: 300, reorg: { depth: 1, fork }, afterSync: true },
     ] satisfies object[] as TipEvent[]);
-    expect(words()).toEqual(['tip 302']);
+    expect(summaries()).toEqual(['tip 302']);
     reports.syncEnded();
     accept(node.chain, mineOn(node.chain.tip));
-    expect(words()).toEqual(['block 303 active', 'tip 303']);
+    expect(summaries()).toEqual(['block 303 active', 'tip 303']);
   });
 
   it('reports the result of a sync without walking the synced blocks', () => {
@@ -241,7 +241,7 @@ describe('ChainReports', () => {
     reports.stop();
     await post('x');
     accept(node.chain, mineOn(node.chain.genesis));
-    expect(told).toEqual([]);
+    expect(emitted).toEqual([]);
   });
 
   it('lists at most 100 ids in an event', async () => {

@@ -6,7 +6,7 @@ import type { BlockNode } from '../../consensus/block-tree.js';
 import type { Hash } from '../../consensus/codec.js';
 import type { MembersService } from '../members/members.service.js';
 import type { MempoolService } from '../mempool/mempool.service.js';
-import type { ToldEvent } from './event-feed.js';
+import type { EmittedEvent } from './event-feed.js';
 import { MAX_NAMED_IDS, type EntryEvent } from './event-schemas.js';
 
 /** Maximum number of blocks per commit whose entries are reported. A reorganisation may connect thousands. */
@@ -17,14 +17,14 @@ const MAX_REMEMBERED_BLOCKS = 200;
 /** The part of an event that describes a block's entries: their count and the first ids. */
 type Entries = Pick<EntryEvent, 'count' | 'ids'>;
 
-export interface ChainReportsInit {
+export interface ChainReportsDeps {
   readonly chain: Pick<ChainService, 'events' | 'tip' | 'isActive'>;
   readonly forks: Pick<ForkQueries, 'view'>;
   readonly members: Pick<MembersService, 'events'>;
   readonly mempool: Pick<MempoolService, 'events' | 'isSettling'>;
   /** Whether a long sync is running. Its blocks get no events of their own; `syncEnded` reports the resulting tip. */
   readonly isCatchingUp: () => boolean;
-  readonly tell: (event: ToldEvent) => void;
+  readonly emit: (event: EmittedEvent) => void;
 }
 
 /**
@@ -32,35 +32,35 @@ export interface ChainReportsInit {
  * entries, the final block.
  */
 export class ChainReports {
-  readonly #given: ChainReportsInit;
+  readonly #deps: ChainReportsDeps;
   readonly #subscriptions: (() => void)[];
   /** The tip in the most recent tip event. */
-  #told: BlockNode;
+  #reportedTip: BlockNode;
   /** Blocks that arrived with the last tip change and need no separate block event. */
-  #toldBlocks: ReadonlyMap<BlockNode, unknown> = new Map();
+  #reportedBlocks: ReadonlyMap<BlockNode, unknown> = new Map();
   /** Entries that returned to the mempool, held back until the tip that caused their return has been reported. */
   #returned: Hash[] = [];
   /** The new final block, held back until the current tip has been reported. */
   #final: BlockNode | undefined;
   readonly #entriesOf = new Map<BlockNode, Entries>();
 
-  constructor(given: ChainReportsInit) {
-    const { chain, members, mempool, tell } = given;
-    this.#given = given;
-    this.#told = chain.tip;
+  constructor(deps: ChainReportsDeps) {
+    const { chain, members, mempool, emit } = deps;
+    this.#deps = deps;
+    this.#reportedTip = chain.tip;
     this.#subscriptions = [
       chain.events.on('tip', (change) => this.#onTip(change)),
       chain.events.on('block', (stored) => this.#onBlock(stored)),
-      chain.events.on('orphan', (orphan) => tell({ type: 'block', block: viewOrphan(orphan) })),
-      members.events.on('alarm', (text) => tell({ type: 'alarm', text })),
+      chain.events.on('orphan', (orphan) => emit({ type: 'block', block: viewOrphan(orphan) })),
+      members.events.on('alarm', (text) => emit({ type: 'alarm', text })),
       members.events.on('final', (node) => {
         this.#final = node;
-        if (chain.tip === this.#told) this.#tellLast();
+        if (chain.tip === this.#reportedTip) this.#emitHeldBack();
       }),
       mempool.events.on('added', ({ transactions, origin = null, isReturned }) => {
         const ids = transactions.map(({ id }) => id);
-        if (!isReturned) tell(entryEvent('pending', named(ids), { from: origin }));
-        else if (chain.tip === this.#told || given.isCatchingUp()) tell(entryEvent('returned', named(ids)));
+        if (!isReturned) emit(entryEvent('pending', summarise(ids), { from: origin }));
+        else if (chain.tip === this.#reportedTip || deps.isCatchingUp()) emit(entryEvent('returned', summarise(ids)));
         else this.#returned.push(...ids);
       }),
     ];
@@ -72,52 +72,52 @@ export class ChainReports {
 
   /** Emits a single tip event for everything that a finished sync changed. */
   syncEnded(): void {
-    const { chain } = this.#given;
+    const { chain } = this.#deps;
     const { tip } = chain;
-    const previous = this.#told;
+    const previous = this.#reportedTip;
     if (tip === previous) return;
     let fork = previous;
     // Search from the old tip, because the new tip may be a million blocks above the fork point.
     while (!chain.isActive(fork)) fork = fork.parent!;
-    this.#tellTip({ tip, previousTip: previous, forkPoint: fork, afterSync: true });
-    this.#tellLast();
+    this.#emitTip({ tip, previousTip: previous, forkPoint: fork, afterSync: true });
+    this.#emitHeldBack();
   }
 
   #onTip(change: TipChange): void {
     const { connected, arrived } = change;
-    this.#toldBlocks = arrived;
+    this.#reportedBlocks = arrived;
     for (const [node, { transactions }] of arrived) this.#remember(node, transactions);
-    if (this.#given.isCatchingUp()) return;
+    if (this.#deps.isCatchingUp()) return;
     // Earlier tip changes went unreported, so a sync has just ended, even if that has not been signalled yet.
-    if (change.previousTip !== this.#told) return this.syncEnded();
+    if (change.previousTip !== this.#reportedTip) return this.syncEnded();
     for (const [node, block] of arrived) {
-      this.#given.tell({ type: 'block', block: this.#given.forks.view(node, 'active', block) });
+      this.#deps.emit({ type: 'block', block: this.#deps.forks.view(node, 'active', block) });
     }
-    this.#tellTip({ ...change, afterSync: false });
+    this.#emitTip({ ...change, afterSync: false });
     for (const node of connected.slice(-MAX_CONFIRMED_BLOCKS)) {
       const entries = this.#entriesOf.get(node);
       if (entries === undefined || entries.count === 0) continue;
       const block = { height: node.height, hash: node.hash };
-      this.#given.tell(entryEvent('confirmed', entries, { block }));
+      this.#deps.emit(entryEvent('confirmed', entries, { block }));
     }
-    this.#tellLast();
+    this.#emitHeldBack();
   }
 
   #onBlock({ block, outcome }: StoredBlock): void {
-    if (outcome.kind === 'orphan' || outcome.kind === 'duplicate' || this.#toldBlocks.has(outcome.node)) return;
+    if (outcome.kind === 'orphan' || outcome.kind === 'duplicate' || this.#reportedBlocks.has(outcome.node)) return;
     const { node } = outcome;
     this.#remember(node, block.transactions);
-    if (this.#given.isCatchingUp()) return;
-    const status = this.#given.chain.isActive(node) ? 'active' : 'side';
-    this.#given.tell({ type: 'block', block: this.#given.forks.view(node, status, block) });
+    if (this.#deps.isCatchingUp()) return;
+    const status = this.#deps.chain.isActive(node) ? 'active' : 'side';
+    this.#deps.emit({ type: 'block', block: this.#deps.forks.view(node, status, block) });
   }
 
-  #tellTip(change: Pick<TipChange, 'tip' | 'previousTip' | 'forkPoint'> & { readonly afterSync: boolean }): void {
+  #emitTip(change: Pick<TipChange, 'tip' | 'previousTip' | 'forkPoint'> & { readonly afterSync: boolean }): void {
     const { tip, previousTip, forkPoint, afterSync } = change;
     const depth = previousTip.height - forkPoint.height;
-    const returned = this.#given.mempool.isSettling ? null : this.#returned.length;
-    this.#told = tip;
-    this.#given.tell({
+    const returned = this.#deps.mempool.isSettling ? null : this.#returned.length;
+    this.#reportedTip = tip;
+    this.#deps.emit({
       type: 'tip',
       tip: { ...placeOf(tip), chainWork: viewWork(tip.chainWork) },
       previous: placeOf(previousTip),
@@ -128,10 +128,10 @@ export class ChainReports {
   }
 
   /** Emits the held-back events, which must follow the tip and the entries that it confirms. */
-  #tellLast(): void {
-    if (this.#returned.length > 0) this.#given.tell(entryEvent('returned', named(this.#returned)));
+  #emitHeldBack(): void {
+    if (this.#returned.length > 0) this.#deps.emit(entryEvent('returned', summarise(this.#returned)));
     this.#returned = [];
-    if (this.#final !== undefined) this.#given.tell({ type: 'final', block: placeOf(this.#final) });
+    if (this.#final !== undefined) this.#deps.emit({ type: 'final', block: placeOf(this.#final) });
     this.#final = undefined;
   }
 
@@ -148,10 +148,10 @@ function entryEvent(
   state: EntryEvent['state'],
   entries: Entries,
   facts: Partial<Pick<EntryEvent, 'block' | 'from'>> = {},
-): ToldEvent {
+): EmittedEvent {
   return { type: 'entry', state, ...entries, block: null, from: null, ...facts };
 }
 
-function named(ids: readonly Hash[]): Entries {
+function summarise(ids: readonly Hash[]): Entries {
   return { count: ids.length, ids: ids.slice(0, MAX_NAMED_IDS) };
 }

@@ -14,16 +14,16 @@ import { EventsMetrics } from './events.metrics.js';
 export const RING_EVENTS = 1_000;
 export const MAX_STREAMS = 100;
 /** Per-host limit, so that a single host cannot occupy all streams. */
-export const MAX_STREAMS_OF_HOST = 16;
+export const MAX_STREAMS_PER_HOST = 16;
 /** Ten streams are reserved for local clients, so that the operator can always watch the node. */
-const LIMITS = { total: MAX_STREAMS, perClient: MAX_STREAMS_OF_HOST, local: MAX_STREAMS, remote: MAX_STREAMS - 10 };
+const LIMITS = { total: MAX_STREAMS, perClient: MAX_STREAMS_PER_HOST, local: MAX_STREAMS, remote: MAX_STREAMS - 10 };
 /** Delay before a browser reconnects after losing the connection. */
 const RETRY_MS = 1_000;
 const RETRY_AFTER_SECONDS = 5;
 
 /** An event without its timestamp, which the feed adds. */
 type Untimed<E> = E extends unknown ? Omit<E, 'atMs'> : never;
-export type ToldEvent = Untimed<Exclude<FeedEvent, { type: 'reset' }>>;
+export type EmittedEvent = Untimed<Exclude<FeedEvent, { type: 'reset' }>>;
 
 /** Publishes this node's activity as numbered events to the clients of GET /events. */
 @Injectable()
@@ -32,7 +32,7 @@ export class EventFeed implements BeforeApplicationShutdown {
   readonly #random: Random;
   readonly #ring = new EventRing(RING_EVENTS, () => this.#bootId);
   readonly #streams: EventStreams;
-  readonly #places = new Places<Writable>(LIMITS);
+  readonly #slots = new Places<Writable>(LIMITS);
   #boot: string | undefined;
   #isEnded = false;
 
@@ -53,7 +53,7 @@ export class EventFeed implements BeforeApplicationShutdown {
     return this.#ring.idOf(this.#ring.last);
   }
 
-  tell(event: ToldEvent): void {
+  tell(event: EmittedEvent): void {
     this.#ring.add({ ...event, atMs: this.#clock.nowMs() });
     this.#streams.notify();
   }
@@ -63,10 +63,10 @@ export class EventFeed implements BeforeApplicationShutdown {
    * @param host the client's host, as returned by clientOf().
    * @throws HttpProblem 503 if no stream is available to this host, or the node is shutting down.
    */
-  checkRoom(host: string | undefined): void {
+  checkCapacity(host: string | undefined): void {
     if (this.#isEnded) throw tryAgainLater(503, 'shutting-down', 'the node is shutting down', RETRY_AFTER_SECONDS);
-    if (this.#places.hasFree(host)) return;
-    const taken = `all ${MAX_STREAMS} event streams of this node, or all ${MAX_STREAMS_OF_HOST} allowed per host, are in use`;
+    if (this.#slots.hasFree(host)) return;
+    const taken = `all ${MAX_STREAMS} event streams of this node, or all ${MAX_STREAMS_PER_HOST} allowed per host, are in use`;
     throw tryAgainLater(503, 'too-many-streams', taken, RETRY_AFTER_SECONDS);
   }
 
@@ -77,8 +77,8 @@ export class EventFeed implements BeforeApplicationShutdown {
    * `reset` if the missed events are no longer buffered. If undefined, only future events are sent.
    */
   open(sink: Writable, host: string | undefined, lastId: string | undefined): void {
-    this.#places.take(host, sink);
-    sink.once('close', () => this.#places.leave(sink));
+    this.#slots.take(host, sink);
+    sink.once('close', () => this.#slots.leave(sink));
     const retry = `retry: ${RETRY_MS}\n`;
     const present = `id: ${this.lastId}\n`;
     const resumed = lastId === undefined ? undefined : this.#ring.resume(lastId);

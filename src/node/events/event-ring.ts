@@ -4,7 +4,7 @@ interface Event {
   readonly atMs: number;
 }
 
-interface Kept {
+interface BufferedEvent {
   readonly event: Event;
   /** The serialised event without its id. Computed when the first stream needs it. */
   text?: string;
@@ -12,7 +12,7 @@ interface Kept {
 
 /** A ring buffer of the most recent events, numbered from 1. A stream resumes from the number of its last event. */
 export class EventRing {
-  readonly #kept: Kept[] = [];
+  readonly #events: BufferedEvent[] = [];
   #last = 0;
 
   /** @param bootId identifies this run of the node, because numbering restarts with each run. */
@@ -33,7 +33,7 @@ export class EventRing {
 
   add(event: Event): void {
     this.#last += 1;
-    this.#kept[this.#last % this.size] = { event };
+    this.#events[this.#last % this.size] = { event };
   }
 
   /** Returns the id of the event with this number: `<bootId>-<number>`. */
@@ -56,8 +56,8 @@ export class EventRing {
     let [text, last] = ['', number];
     while (last < this.#last && text.length < maxChars) {
       last += 1;
-      const kept = this.#kept[last % this.size]!;
-      text += `id: ${this.idOf(last)}\n${(kept.text ??= textOf(kept.event))}`;
+      const buffered = this.#events[last % this.size]!;
+      text += `id: ${this.idOf(last)}\n${(buffered.text ??= textOf(buffered.event))}`;
     }
     return { text, last };
   }

@@ -58,12 +58,9 @@ const entryEventSchema = z
       .max(MAX_NAMED_IDS)
       .meta({ description: `Ids of the first ${MAX_NAMED_IDS} entries.` }),
     block: placeSchema.nullable().meta({ description: 'For `confirmed`: the block that contains the entries.' }),
-    from: z
-      .string()
-      .nullable()
-      .meta({
-        description: 'For `pending`: node id of the peer that sent the entries; null if they were posted to this node.',
-      }),
+    from: z.string().nullable().meta({
+      description: 'For `pending`: node id of the peer that sent the entries; null if they were posted to this node.',
+    }),
   })
   .meta({ id: 'EntryEvent', description: 'A group of entries changed state.' });
 
@@ -94,14 +91,10 @@ const miningEventSchema = z
       .enum(['request', 'own-entries', 'others-entries', 'always', 'tie', 'settling'])
       .meta({ description: 'Why the node is mining.' }),
     block: placeSchema.nullable().meta({ description: 'For `found`: the new block.' }),
-    end: z
-      .enum(SEARCH_ENDS)
-      .exclude(['found'])
-      .nullable()
-      .meta({
-        description:
-          'For `cancelled`: the reason. `stale`: the tip changed; `refreshed`: the search restarts to include new entries.',
-      }),
+    end: z.enum(SEARCH_ENDS).exclude(['found']).nullable().meta({
+      description:
+        'For `cancelled`: the reason. `stale`: the tip changed; `refreshed`: the search restarts to include new entries.',
+    }),
   })
   .meta({ id: 'MiningEvent', description: 'This node started or ended a search for a nonce.' });
 

@@ -38,7 +38,7 @@ let streams: EventStreams;
 let sent: number;
 let dropped: number;
 
-function tell(count = 1): void {
+function emit(count = 1): void {
   for (let i = 0; i < count; i++) ring.add({ type: 'test', atMs: i });
   streams.notify();
 }
@@ -71,8 +71,8 @@ describe('EventStreams', () => {
       clients[0]!.received += chunk;
       return true;
     });
-    tell();
-    tell(4);
+    emit();
+    emit(4);
     await nextTurn();
     for (const client of clients) expect(client.numbers).toEqual(range(1, 5));
     expect(writes).toHaveLength(1);
@@ -80,7 +80,7 @@ describe('EventStreams', () => {
   });
 
   it('writes the head first, then the events after the given number', () => {
-    tell(7);
+    emit(7);
     const client = open(new Client(), 4);
     expect(client.received).toMatch(/^head\n\nid: b-5\n/);
     expect(client.numbers).toEqual([5, 6, 7]);
@@ -89,7 +89,7 @@ describe('EventStreams', () => {
   it('sends all buffered events in order to a client that starts reading late', async () => {
     const client = open(new Client(false));
     for (let i = 0; i < 90; i++) {
-      tell();
+      emit();
       await nextTurn();
     }
     expect(client.numbers.length).toBeLessThan(40);
@@ -103,7 +103,7 @@ describe('EventStreams', () => {
     const slow = open(new Client(false));
     const quick = open(new Client());
     for (let i = 0; i < 5_000; i++) {
-      tell();
+      emit();
       if (i % 50 === 0) await nextTurn();
       // At most one write beyond the high-water mark is buffered.
       expect(slow.writableLength).toBeLessThan(5_000);
@@ -115,8 +115,8 @@ describe('EventStreams', () => {
 
   it('loses no events when many arrive in one event-loop iteration', async () => {
     const client = open(new Client());
-    tell(60);
-    for (let i = 0; i < 500; i++) tell();
+    emit(60);
+    for (let i = 0; i < 500; i++) emit();
     await waitFor('the client has all events', () => client.numbers.length === 560);
     expect(dropped).toBe(0);
   });
@@ -124,7 +124,7 @@ describe('EventStreams', () => {
   it('drops a client that reads nothing between two heartbeats, but keeps an idle one', async () => {
     const slow = open(new Client(false));
     const idle = open(new Client());
-    tell(20);
+    emit(20);
     await nextTurn();
     await clock.advance(15_000);
     expect(streams.size).toBe(2);
@@ -135,7 +135,7 @@ describe('EventStreams', () => {
 
   it('keeps a client that reads something between two heartbeats', async () => {
     const client = open(new Client(false));
-    tell(20);
+    emit(20);
     await nextTurn();
     await clock.advance(20_000);
     client.read();
@@ -149,7 +149,7 @@ describe('EventStreams', () => {
     const client = open(new Client());
     await clock.advance(46_000);
     expect(client.received).toBe('head\n\n:\n\n:\n\n:\n\n');
-    tell();
+    emit();
     await nextTurn();
     expect(client.numbers).toEqual([1]);
     client.destroy();
@@ -159,7 +159,7 @@ describe('EventStreams', () => {
 
   it('ends all streams', async () => {
     const clients = [open(new Client()), open(new Client(false))];
-    tell(20);
+    emit(20);
     await nextTurn();
     streams.end();
     expect([streams.size, clock.pendingTimers]).toEqual([0, 0]);

@@ -6,7 +6,7 @@ import { startRestApp, type RestApp } from '../../../test/support/rest-app.js';
 import { linux } from '../../../test/support/programs.js';
 import { VirtualClock } from '../../../test/support/virtual-clock.js';
 import { waitFor } from '../../../test/support/wait.js';
-import { EventFeed, MAX_STREAMS, MAX_STREAMS_OF_HOST, RING_EVENTS, type ToldEvent } from './event-feed.js';
+import { EventFeed, MAX_STREAMS, MAX_STREAMS_PER_HOST, RING_EVENTS, type EmittedEvent } from './event-feed.js';
 import { feedEventSchema } from './event-schemas.js';
 
 let rest: RestApp;
@@ -24,7 +24,7 @@ async function open(options?: EventClientOptions): Promise<EventClient> {
 }
 
 /** Returns an arbitrary event that contains `chars` characters of text. */
-function happening(chars = 1): ToldEvent {
+function sampleEvent(chars = 1): EmittedEvent {
   const nothing = { tip: null, direction: null, address: null };
   return { type: 'peer', state: 'disconnected', id: 'n2', ...nothing, reason: 'x'.repeat(chars) };
 }
@@ -81,11 +81,11 @@ describe('GET /events', () => {
     const first = await open();
     // The client has an id to resume from even before the first event.
     const start = first.lastId;
-    for (let i = 0; i < 500; i++) feed.tell(happening(200));
+    for (let i = 0; i < 500; i++) feed.tell(sampleEvent(200));
     await waitFor('the client has the first events', () => first.events.length >= 500);
     const id = first.events[99]!.id;
     first.close();
-    for (let i = 0; i < 400; i++) feed.tell(happening(200));
+    for (let i = 0; i < 400; i++) feed.tell(sampleEvent(200));
     const [again, fromStart] = [await open(options(id)), await open(options(start))];
     await waitFor('both clients have all events', () => again.events.length >= 800 && fromStart.events.length >= 900);
     expect(again.numbers).toEqual(Array.from({ length: 800 }, (__, i) => 101 + i));
@@ -97,7 +97,7 @@ describe('GET /events', () => {
     rest = await startRestApp();
     const feed = rest.node.app.get(EventFeed);
     const { lastId: start } = await open();
-    for (let i = 0; i < RING_EVENTS + 1; i++) feed.tell(happening());
+    for (let i = 0; i < RING_EVENTS + 1; i++) feed.tell(sampleEvent());
     const present = feed.lastId;
     const boot = start.split('-')[0];
     for (const id of [start, `${boot}-${RING_EVENTS + 2}`, '0123456789ab-5', 'nonsense', '%0A']) {
@@ -107,7 +107,7 @@ describe('GET /events', () => {
       ]);
     }
     const client = clients.at(-1)!;
-    feed.tell(happening());
+    feed.tell(sampleEvent());
     await waitFor('the next event arrives', () => client.events.length === 2);
     expect(client.numbers).toEqual([RING_EVENTS + 1, RING_EVENTS + 2]);
   });
@@ -122,7 +122,7 @@ describe('GET /events', () => {
     clients[50]!.close();
     await waitFor('a stream is free again', async () => (await metric('event_streams')) < MAX_STREAMS);
     await open();
-    rest.node.app.get(EventFeed).tell(happening());
+    rest.node.app.get(EventFeed).tell(sampleEvent());
     await waitFor(
       'all clients have the event',
       () => clients.filter(({ events }) => events.length === 1).length === MAX_STREAMS,
@@ -135,15 +135,15 @@ describe('GET /events', () => {
     async () => {
       rest = await startRestApp();
       const from = (n: number): EventClientOptions => ({ from: `127.0.1.${n}` });
-      for (let i = 0; i < MAX_STREAMS_OF_HOST; i++) await open(from(1));
+      for (let i = 0; i < MAX_STREAMS_PER_HOST; i++) await open(from(1));
       await expect(open(from(1))).rejects.toThrow('503');
       clients[0]!.close();
       await waitFor(
         'the host is below its limit again',
-        async () => (await metric('event_streams')) < MAX_STREAMS_OF_HOST,
+        async () => (await metric('event_streams')) < MAX_STREAMS_PER_HOST,
       );
       await open(from(1));
-      for (let i = MAX_STREAMS_OF_HOST; i < 90; i++) await open(from(2 + Math.floor(i / MAX_STREAMS_OF_HOST)));
+      for (let i = MAX_STREAMS_PER_HOST; i < 90; i++) await open(from(2 + Math.floor(i / MAX_STREAMS_PER_HOST)));
       await expect(open(from(99))).rejects.toThrow('503');
       for (let i = 90; i < MAX_STREAMS; i++) await open();
       const { json } = await rest.get('/events');
@@ -162,25 +162,25 @@ describe('GET /events', () => {
     slow.write('GET /events HTTP/1.1\r\nHost: x\r\n\r\n');
     await waitFor('both streams are open', async () => (await metric('event_streams')) === 2);
     const theirs = sockets[0]!;
-    let [told, most] = [0, 0];
+    let [emitted, maxBuffered] = [0, 0];
     await waitFor(
       'the slow client is dropped',
       async () => {
         for (let i = 0; i < 200; i++) {
-          for (let j = 0; j < 10; j++) feed.tell(happening(8_000));
-          told += 10;
+          for (let j = 0; j < 10; j++) feed.tell(sampleEvent(8_000));
+          emitted += 10;
           await nextTurn();
-          most = Math.max(most, theirs.writableLength);
+          maxBuffered = Math.max(maxBuffered, theirs.writableLength);
         }
         return theirs.destroyed;
       },
       60_000,
     );
     slow.destroy();
-    await waitFor('the other client has all events', () => client.events.length === told);
-    expect(client.numbers).toEqual(Array.from({ length: told }, (_, i) => i + 1));
+    await waitFor('the other client has all events', () => client.events.length === emitted);
+    expect(client.numbers).toEqual(Array.from({ length: emitted }, (_, i) => i + 1));
     // At most one write beyond the socket's high-water mark was buffered.
-    expect(most).toBeLessThan(400_000);
+    expect(maxBuffered).toBeLessThan(400_000);
     expect(await metric('event_streams_dropped_total')).toBe(1);
   });
 

@@ -4,16 +4,13 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import { Reads } from '../common/operation.js';
 import { clientOf } from '../config/client-address.js';
-import { EventFeed, MAX_STREAMS, MAX_STREAMS_OF_HOST, RING_EVENTS } from './event-feed.js';
+import { EventFeed, MAX_STREAMS, MAX_STREAMS_PER_HOST, RING_EVENTS } from './event-feed.js';
 import { feedEventSchema } from './event-schemas.js';
 
 const querySchema = z.object({
-  lastEventId: z
-    .string()
-    .optional()
-    .meta({
-      description: 'Same as the Last-Event-ID header. Use it with a new EventSource, which cannot set headers.',
-    }),
+  lastEventId: z.string().optional().meta({
+    description: 'Same as the Last-Event-ID header. Use it with a new EventSource, which cannot set headers.',
+  }),
 });
 
 const HEADERS = {
@@ -34,7 +31,7 @@ export class EventsController {
     summary: 'Activity of this node, as server-sent events',
     description:
       `Each message has the event's type as \`event\` and the event as JSON in \`data\`. Docs: docs/events.md. ` +
-      `The last ${RING_EVENTS} events can be replayed; a client that missed more gets one \`reset\`. The node serves at most ${MAX_STREAMS} streams, and ${MAX_STREAMS_OF_HOST} per host; beyond that it responds with 503 and Retry-After.`,
+      `The last ${RING_EVENTS} events can be replayed; a client that missed more gets one \`reset\`. The node serves at most ${MAX_STREAMS} streams, and ${MAX_STREAMS_PER_HOST} per host; beyond that it responds with 503 and Retry-After.`,
   })
   @ApiHeader({
     name: 'Last-Event-ID',
@@ -50,11 +47,11 @@ export class EventsController {
     @Res() reply: FastifyReply,
   ): void {
     const host = clientOf(request.ip);
-    this.feed.checkRoom(host);
+    this.feed.checkCapacity(host);
     const { raw } = reply.hijack();
     // Keep the headers that hooks have already set, such as those for CORS.
-    const given = Object.entries(reply.getHeaders()).filter(([, value]) => value !== undefined);
-    raw.writeHead(200, { ...Object.fromEntries(given), ...HEADERS });
+    const existing = Object.entries(reply.getHeaders()).filter(([, value]) => value !== undefined);
+    raw.writeHead(200, { ...Object.fromEntries(existing), ...HEADERS });
     if (request.method === 'HEAD') return void raw.end();
     this.feed.open(raw, host, [request.headers['last-event-id']].flat()[0] ?? query.lastEventId);
   }

@@ -3,7 +3,7 @@ import { genesisNode, mineOn, nodeOf } from '../../../test/support/chain-builder
 import { VirtualClock } from '../../../test/support/virtual-clock.js';
 import { EventHub } from '../common/event-hub.js';
 import type { MinerEventMap } from '../miner/miner.events.js';
-import type { ToldEvent } from './event-feed.js';
+import type { EmittedEvent } from './event-feed.js';
 import { feedEventSchema } from './event-schemas.js';
 import { MiningReports } from './mining-reports.js';
 
@@ -14,21 +14,21 @@ const block = nodeOf(mineOn(parent), parent);
 let clock: VirtualClock;
 let miner: EventHub<MinerEventMap>;
 let reports: MiningReports;
-let told: ToldEvent[];
+let emitted: EmittedEvent[];
 
 function states(): string[] {
-  return told.splice(0).map((event) => (event.type === 'mining' ? event.state : event.type));
+  return emitted.splice(0).map((event) => (event.type === 'mining' ? event.state : event.type));
 }
 
 beforeEach(() => {
   clock = new VirtualClock();
-  told = [];
+  emitted = [];
   miner = new EventHub((error) => {
     throw error;
   });
   reports = new MiningReports({ events: miner }, clock, (event) => {
     feedEventSchema.parse({ ...event, atMs: 0 });
-    told.push(event);
+    emitted.push(event);
   });
 });
 
@@ -41,7 +41,7 @@ describe('MiningReports', () => {
     await clock.advance(1_000);
     miner.emit('started', started);
     miner.emit('cancelled', { ...started, end: 'stale' });
-    expect(told).toEqual([
+    expect(emitted).toEqual([
       { ...common, state: 'started', block: null, end: null },
       { ...common, state: 'found', block: { height: 1, hash: block.hash }, end: null },
       { ...common, state: 'started', block: null, end: null },
@@ -75,11 +75,11 @@ describe('MiningReports', () => {
     miner.emit('started', started);
     miner.emit('cancelled', { ...started, end: 'refreshed' });
     miner.emit('started', started);
-    told.splice(0);
+    emitted.splice(0);
     reports.stop();
     await clock.advance(1_000);
     miner.emit('found', { node: block, entries: 2 });
-    expect(told).toEqual([]);
+    expect(emitted).toEqual([]);
     expect(clock.pendingTimers).toBe(0);
   });
 });

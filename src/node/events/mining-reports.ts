@@ -1,7 +1,7 @@
 import type { Clock } from '../common/clock.js';
 import type { MinerEventMap, SearchStarted } from '../miner/miner.events.js';
 import type { MinerService } from '../miner/miner.service.js';
-import type { ToldEvent } from './event-feed.js';
+import type { EmittedEvent } from './event-feed.js';
 import type { MiningEvent } from './event-schemas.js';
 import { Throttle } from './throttle.js';
 
@@ -13,18 +13,18 @@ const SEARCHES_PERIOD_MS = 100;
  * it is still running when the interval ends.
  */
 export class MiningReports {
-  readonly #tell: (event: ToldEvent) => void;
+  readonly #emit: (event: EmittedEvent) => void;
   readonly #starts: Throttle;
   readonly #subscriptions: (() => void)[];
   /** The running search, if any. */
   #search: SearchStarted | undefined;
   /** Whether the start of the running search has been reported. */
-  #isTold = false;
+  #isReported = false;
 
-  constructor(miner: Pick<MinerService, 'events'>, clock: Clock, tell: (event: ToldEvent) => void) {
-    this.#tell = tell;
+  constructor(miner: Pick<MinerService, 'events'>, clock: Clock, emit: (event: EmittedEvent) => void) {
+    this.#emit = emit;
     this.#starts = new Throttle(clock, SEARCHES_PERIOD_MS, () => {
-      this.#isTold = true;
+      this.#isReported = true;
       this.#report('started');
     });
     this.#subscriptions = [
@@ -44,8 +44,8 @@ export class MiningReports {
 
   #ended(state: 'found' | 'cancelled', facts: Partial<Pick<MiningEvent, 'block' | 'end'>>): void {
     this.#starts.cancel();
-    if (this.#isTold) this.#report(state, facts);
-    this.#isTold = false;
+    if (this.#isReported) this.#report(state, facts);
+    this.#isReported = false;
     this.#search = undefined;
   }
 
@@ -53,6 +53,6 @@ export class MiningReports {
     if (this.#search === undefined) return;
     const { parent, entries, reason } = this.#search;
     const { height, hash } = parent;
-    this.#tell({ type: 'mining', state, parent: { height, hash }, entries, reason, block: null, end: null, ...facts });
+    this.#emit({ type: 'mining', state, parent: { height, hash }, entries, reason, block: null, end: null, ...facts });
   }
 }

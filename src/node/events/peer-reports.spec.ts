@@ -3,7 +3,7 @@ import { VirtualClock } from '../../../test/support/virtual-clock.js';
 import { EventHub } from '../common/event-hub.js';
 import type { PeersEventMap } from '../peers/peers.events.js';
 import type { SyncStatus } from '../peers/sync/sync.js';
-import type { ToldEvent } from './event-feed.js';
+import type { EmittedEvent } from './event-feed.js';
 import { feedEventSchema } from './event-schemas.js';
 import { PeerReports } from './peer-reports.js';
 
@@ -15,22 +15,22 @@ const nothing = { tip: null, direction: null, address: null, reason: null };
 let clock: VirtualClock;
 let peers: EventHub<PeersEventMap>;
 let reports: PeerReports;
-let told: ToldEvent[];
+let emitted: EmittedEvent[];
 let status: SyncStatus;
 let ended: number;
 
 beforeEach(() => {
   clock = new VirtualClock();
-  [told, ended] = [[], 0];
+  [emitted, ended] = [[], 0];
   status = { state: 'idle', progress: 1, height: 0, targetHeight: 0, blocksPerSecond: 0, etaSeconds: null, peer: null };
   peers = new EventHub((error) => {
     throw error;
   });
-  const tell = (event: ToldEvent): void => {
+  const emit = (event: EmittedEvent): void => {
     feedEventSchema.parse({ ...event, atMs: 0 });
-    told.push(event);
+    emitted.push(event);
   };
-  reports = new PeerReports({ events: peers, syncStatus: () => status }, clock, tell, () => (ended += 1));
+  reports = new PeerReports({ events: peers, syncStatus: () => status }, clock, emit, () => (ended += 1));
 });
 
 function sync(state: SyncStatus['state'], height = 0): void {
@@ -43,7 +43,7 @@ describe('PeerReports', () => {
     peers.emit('connected', { nodeId: 'n2', direction: 'inbound', address: '127.0.0.1:9092', tip: tipAt(3) });
     peers.emit('disconnected', { nodeId: 'n2', reason: 'x'.repeat(100_000) });
     const common = { type: 'peer', id: 'n2', ...nothing };
-    expect(told).toEqual([
+    expect(emitted).toEqual([
       { ...common, state: 'connected', direction: 'inbound', address: '127.0.0.1:9092', tip: shown(3) },
       { ...common, state: 'disconnected', reason: 'x'.repeat(200) },
     ]);
@@ -56,8 +56,8 @@ describe('PeerReports', () => {
       await clock.advance(10);
     }
     await clock.advance(1_000);
-    expect(told.length).toBeLessThanOrEqual(12);
-    expect(told.slice(-2)).toEqual([
+    expect(emitted.length).toBeLessThanOrEqual(12);
+    expect(emitted.slice(-2)).toEqual([
       { type: 'peer', state: 'tip', ...nothing, id: 'n2', tip: shown(100) },
       { type: 'peer', state: 'tip', ...nothing, id: 'n3', tip: shown(101) },
     ]);
@@ -68,7 +68,7 @@ describe('PeerReports', () => {
     peers.emit('tip', { nodeId: 'n2', tip: tipAt(2) });
     peers.emit('disconnected', { nodeId: 'n2', reason: 'gone' });
     await clock.advance(1_000);
-    expect(told.map((event) => event.type === 'peer' && event.state)).toEqual(['tip', 'disconnected']);
+    expect(emitted.map((event) => event.type === 'peer' && event.state)).toEqual(['tip', 'disconnected']);
   });
 
   it('reports the progress of a long sync four times a second, and then its end', async () => {
@@ -78,7 +78,7 @@ describe('PeerReports', () => {
     await clock.advance(900);
     sync('idle', 50);
     await clock.advance(5_000);
-    const seen = told.map((event) => event.type === 'sync' && [event.state, event.height]);
+    const seen = emitted.map((event) => event.type === 'sync' && [event.state, event.height]);
     expect(seen).toEqual([
       ['blocks', 10],
       ['blocks', 10],
@@ -97,7 +97,7 @@ describe('PeerReports', () => {
       sync('idle');
     }
     await clock.advance(1_000);
-    expect(told).toEqual([]);
+    expect(emitted).toEqual([]);
     expect(ended).toBe(10);
     expect(clock.pendingTimers).toBe(0);
   });
@@ -106,11 +106,11 @@ describe('PeerReports', () => {
     sync('blocks');
     peers.emit('tip', { nodeId: 'n2', tip: tipAt(1) });
     peers.emit('tip', { nodeId: 'n2', tip: tipAt(2) });
-    told.splice(0);
+    emitted.splice(0);
     reports.stop();
     await clock.advance(1_000);
     peers.emit('disconnected', { nodeId: 'n2', reason: 'gone' });
-    expect(told).toEqual([]);
+    expect(emitted).toEqual([]);
     expect(clock.pendingTimers).toBe(0);
   });
 });

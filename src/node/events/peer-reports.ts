@@ -2,7 +2,7 @@ import { viewWork } from '../chain/views/block-view.js';
 import type { Clock, Timer } from '../common/clock.js';
 import type { PeersEventMap } from '../peers/peers.events.js';
 import type { PeersService } from '../peers/peers.service.js';
-import type { ToldEvent } from './event-feed.js';
+import type { EmittedEvent } from './event-feed.js';
 import type { PeerEvent } from './event-schemas.js';
 import { Throttle } from './throttle.js';
 
@@ -17,26 +17,26 @@ type Tip = PeersEventMap['tip']['tip'];
 export class PeerReports {
   readonly #peers: Pick<PeersService, 'events' | 'syncStatus'>;
   readonly #clock: Clock;
-  readonly #tell: (event: ToldEvent) => void;
+  readonly #emit: (event: EmittedEvent) => void;
   readonly #subscriptions: (() => void)[];
   /** Tips that have not been reported yet, by node id. */
   readonly #tips = new Map<string, Tip>();
-  readonly #tellTips: Throttle;
+  readonly #tipThrottle: Throttle;
   /** Timer for progress reports. Set only during a sync. */
   #syncTimer: Timer | undefined;
-  #isSyncTold = false;
+  #isSyncReported = false;
 
   /** @param syncEnded called when a sync ends, before the corresponding event is emitted. */
   constructor(
     peers: Pick<PeersService, 'events' | 'syncStatus'>,
     clock: Clock,
-    tell: (event: ToldEvent) => void,
+    emit: (event: EmittedEvent) => void,
     syncEnded: () => void,
   ) {
     this.#peers = peers;
     this.#clock = clock;
-    this.#tell = tell;
-    this.#tellTips = new Throttle(clock, PERIOD_MS, () => {
+    this.#emit = emit;
+    this.#tipThrottle = new Throttle(clock, PERIOD_MS, () => {
       for (const [id, tip] of this.#tips) this.#report('tip', id, { tip: viewTip(tip) });
       this.#tips.clear();
     });
@@ -50,22 +50,22 @@ export class PeerReports {
       }),
       peers.events.on('tip', ({ nodeId, tip }) => {
         this.#tips.set(nodeId, tip);
-        this.#tellTips.request();
+        this.#tipThrottle.request();
       }),
       peers.events.on('sync', (state) => {
-        if (state !== 'idle') return this.#awaitSync();
+        if (state !== 'idle') return this.#scheduleSyncReport();
         syncEnded();
         this.#syncTimer?.cancel();
         this.#syncTimer = undefined;
-        if (this.#isSyncTold) this.#tellSync();
-        this.#isSyncTold = false;
+        if (this.#isSyncReported) this.#reportSync();
+        this.#isSyncReported = false;
       }),
     ];
   }
 
   stop(): void {
     this.#syncTimer?.cancel();
-    this.#tellTips.cancel();
+    this.#tipThrottle.cancel();
     for (const unsubscribe of this.#subscriptions) unsubscribe();
   }
 
@@ -73,21 +73,21 @@ export class PeerReports {
    * Schedules the next progress report. A sync of a few blocks, as happens with every tie, ends before the first
    * report.
    */
-  #awaitSync(): void {
+  #scheduleSyncReport(): void {
     this.#syncTimer ??= this.#clock.after(PERIOD_MS, () => {
-      this.#isSyncTold = true;
-      this.#tellSync();
+      this.#isSyncReported = true;
+      this.#reportSync();
       this.#syncTimer = undefined;
-      this.#awaitSync();
+      this.#scheduleSyncReport();
     });
   }
 
-  #tellSync(): void {
-    this.#tell({ type: 'sync', ...this.#peers.syncStatus() });
+  #reportSync(): void {
+    this.#emit({ type: 'sync', ...this.#peers.syncStatus() });
   }
 
   #report(state: PeerEvent['state'], id: string, facts: Partial<PeerEvent>): void {
-    this.#tell({ type: 'peer', state, id, tip: null, direction: null, address: null, reason: null, ...facts });
+    this.#emit({ type: 'peer', state, id, tip: null, direction: null, address: null, reason: null, ...facts });
   }
 }
 

@@ -8,7 +8,7 @@ import { MempoolService } from '../mempool/mempool.service.js';
 import { MinerService } from '../miner/miner.service.js';
 import { PeersService } from '../peers/peers.service.js';
 import { ChainReports } from './chain-reports.js';
-import { EventFeed, type ToldEvent } from './event-feed.js';
+import { EventFeed, type EmittedEvent } from './event-feed.js';
 import { MiningReports } from './mining-reports.js';
 import { PeerReports } from './peer-reports.js';
 
@@ -30,13 +30,13 @@ export class Reporters implements OnApplicationBootstrap, BeforeApplicationShutd
 
   onApplicationBootstrap(): void {
     const { chain, clock, feed, forks, members, mempool, miner, peers } = this;
-    const tell = (event: ToldEvent): void => feed.tell(event);
+    const emit = (event: EmittedEvent): void => feed.tell(event);
     const isCatchingUp = (): boolean => peers.isCatchingUp;
-    const chainReports = new ChainReports({ chain, forks, members, mempool, isCatchingUp, tell });
+    const chainReports = new ChainReports({ chain, forks, members, mempool, isCatchingUp, emit });
     this.#reports = [
       chainReports,
-      new MiningReports(miner, clock, tell),
-      new PeerReports(peers, clock, tell, () => chainReports.syncEnded()),
+      new MiningReports(miner, clock, emit),
+      new PeerReports(peers, clock, emit, () => chainReports.syncEnded()),
     ];
   }
 

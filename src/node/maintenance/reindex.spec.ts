@@ -75,8 +75,8 @@ async function buildNode(): Promise<Built> {
   const { chain, mempool, database } = node;
   const trunk = mineChain(chain.genesis, 120, (index) => [`entry ${index} ${'x'.repeat(500 + (index % 7) * 900)}`]);
   acceptBatch(chain, trunk.blocks.slice(0, 90));
-  const given = mineOn(chain.tip, ['given back']);
-  accept(chain, given);
+  const returned = mineOn(chain.tip, ['given back']);
+  accept(chain, returned);
   acceptBatch(chain, trunk.blocks.slice(90));
   acceptBatch(chain, mineChain(trunk.nodes[99]!, 20).blocks);
   const keepAlive = setInterval(() => undefined, 1_000);
@@ -125,10 +125,10 @@ describe('reindex', () => {
   it('preserves the content of an intact database, and keeps the old file', async () => {
     const { dataDir, file, image } = await buildNode();
     const before = readFileSync(file);
-    const told: ReindexProgress[] = [];
-    const onProgress = (progress: ReindexProgress): void => void told.push(progress);
+    const reported: ReindexProgress[] = [];
+    const onProgress = (progress: ReindexProgress): void => void reported.push(progress);
     const summary = await reindex({ dataDir, params: easyParams, log: silentLog, onProgress });
-    expect(told.at(-1)).toEqual({ part: 'blocks', done: 141, total: 141 });
+    expect(reported.at(-1)).toEqual({ part: 'blocks', done: 141, total: 141 });
     expect(summary).toMatchObject({ blocks: 141, refused: 0, detached: 0, unreadable: 0, height: 120, entries: 32 });
     expect(summary.keptAs).toContain(`${file}.before-reindex-`);
     expect(readFileSync(summary.keptAs)).toEqual(before);
@@ -146,11 +146,11 @@ describe('reindex', () => {
     const node = openChain({ dataDir });
     acceptBatch(node.chain, mineChain(node.chain.genesis, 5_000).blocks);
     node.close();
-    const told: ReindexProgress[] = [];
-    const onProgress = (progress: ReindexProgress): void => void told.push(progress);
+    const reported: ReindexProgress[] = [];
+    const onProgress = (progress: ReindexProgress): void => void reported.push(progress);
     await reindex({ dataDir, params: easyParams, log: silentLog, onProgress });
-    expect(told[0]).toEqual({ part: 'headers', done: 5_000, total: 5_000 });
-    expect(told[1]).toMatchObject({ part: 'blocks', total: 5_000 });
+    expect(reported[0]).toEqual({ part: 'headers', done: 5_000, total: 5_000 });
+    expect(reported[1]).toMatchObject({ part: 'blocks', total: 5_000 });
   });
 
   it.each([

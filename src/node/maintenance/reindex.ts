@@ -121,12 +121,12 @@ async function build(file: string, spare: string, options: Options): Promise<Omi
   try {
     const database = openSpareDatabase(spare, options.log);
     try {
-      const blocks = await takeBlocks(old, database, options);
-      const entries = takeEntries(old, database, blocks.chain);
+      const blocks = await copyBlocks(old, database, options);
+      const entries = copyEntries(old, database, blocks.chain);
       const leftBehind = old.copyTables(database);
       const { tip } = blocks.chain;
       return {
-        blocks: blocks.taken,
+        blocks: blocks.copied,
         refused: blocks.refused,
         detached: blocks.detached,
         unreadable: old.unreadable,
@@ -157,9 +157,9 @@ interface Candidate {
   readonly receivedMs: number;
 }
 
-interface TakenBlocks {
+interface CopiedBlocks {
   readonly chain: ChainService;
-  readonly taken: number;
+  readonly copied: number;
   readonly refused: number;
   readonly detached: number;
 }
@@ -169,7 +169,7 @@ interface TakenBlocks {
  * order keeps the same branch active if two have equal work, and avoids reorganisations that max_reorg_depth would
  * forbid.
  */
-async function takeBlocks(old: Salvage, database: Database, options: Options): Promise<TakenBlocks> {
+async function copyBlocks(old: Salvage, database: Database, options: Options): Promise<CopiedBlocks> {
   const { params, log, onProgress = () => undefined } = options;
   const chain = offlineChain(database, params, log);
   // The genesis is not counted.
@@ -178,7 +178,7 @@ async function takeBlocks(old: Salvage, database: Database, options: Options): P
   const detached = new Set<Hash>();
   const batch = new Map<Hash, Candidate>();
   let batchBytes = 0;
-  let taken = 0;
+  let copied = 0;
   // Yield to the event loop after each report, so that the progress output is written.
   const report = (part: ReindexProgress['part'], done: number): Promise<void> => {
     onProgress({ part, done: Math.min(done, total), total });
@@ -192,14 +192,14 @@ async function takeBlocks(old: Salvage, database: Database, options: Options): P
       );
       for (const [index, { kind }] of outcomes.entries()) {
         if (kind === 'orphan') detached.add(rest[index]!.block.hash);
-        else taken++;
+        else copied++;
       }
       if (error !== undefined) refused.add(rest[outcomes.length]!.block.hash);
       rest = rest.slice(outcomes.length + 1);
     }
     batch.clear();
     batchBytes = 0;
-    await report('blocks', taken);
+    await report('blocks', copied);
   };
   const offer = async (block: Block, receivedMs: number): Promise<void> => {
     const { hash, header } = block;
@@ -233,17 +233,17 @@ async function takeBlocks(old: Salvage, database: Database, options: Options): P
   }
   await flush();
   chain.finishIndex();
-  if (taken === 0 && genesis !== undefined && genesis.hash !== params.genesis.hash) {
+  if (copied === 0 && genesis !== undefined && genesis.hash !== params.genesis.hash) {
     throw new WrongNetworkError(old.file, params, genesis);
   }
-  if (taken === 0 && detached.size + refused.size > 0) {
+  if (copied === 0 && detached.size + refused.size > 0) {
     throw new NothingToReindexError(
       `none of the ${detached.size + refused.size} readable blocks in ${old.file} is valid in network ` +
         `"${params.network}" as it is configured. Use the configuration that this data directory was created with. ` +
         'If this is that configuration, move the file away, and the node will download the chain again',
     );
   }
-  return { chain, taken, refused: refused.size + undecodable, detached: detached.size };
+  return { chain, copied, refused: refused.size + undecodable, detached: detached.size };
 }
 
 /** Returns undefined if the block breaks a rule. */
@@ -266,15 +266,15 @@ function decoded(found: FoundBlock | undefined): Block | undefined {
   }
 }
 
-function takeEntries(old: Salvage, database: Database, chain: ChainService): { entries: number; lostEntries: number } {
+function copyEntries(old: Salvage, database: Database, chain: ChainService): { entries: number; lostEntries: number } {
   const store = new MempoolStore(database);
-  const taken = new Map<Hash, { readonly transaction: Entry; readonly isAcknowledged: boolean }>();
+  const copied = new Map<Hash, { readonly transaction: Entry; readonly isAcknowledged: boolean }>();
   let lostEntries = 0;
   for (const { bytes, acknowledged } of old.entries()) {
     const transaction = validEntry(bytes, chain.genesis.hash);
     if (transaction === undefined) lostEntries++;
-    else if (!taken.has(transaction.id) && !chain.hasTransaction(transaction.id)) {
-      taken.set(transaction.id, { transaction, isAcknowledged: acknowledged !== 0 });
+    else if (!copied.has(transaction.id) && !chain.hasTransaction(transaction.id)) {
+      copied.set(transaction.id, { transaction, isAcknowledged: acknowledged !== 0 });
     }
   }
   store.transact(() => {
@@ -282,9 +282,9 @@ function takeEntries(old: Salvage, database: Database, chain: ChainService): { e
       const node = chain.node(hash);
       if (node !== undefined) store.saveUnsettled(node.id);
     }
-    for (const { transaction, isAcknowledged } of taken.values()) store.append(transaction, isAcknowledged);
+    for (const { transaction, isAcknowledged } of copied.values()) store.append(transaction, isAcknowledged);
   });
-  return { entries: taken.size, lostEntries };
+  return { entries: copied.size, lostEntries };
 }
 
 function validEntry(bytes: Buffer, genesis: Hash): Entry | undefined {

@@ -17,7 +17,7 @@ import { LIMITS, decodeHash, decodeHashes, encodeTip } from './link/wire.js';
 /** Budget cost of one id, including its overhead in a message. */
 const ID_BYTES = 64;
 
-export interface MessageHandlersInit {
+export interface MessageHandlersDeps {
   readonly chain: ChainService;
   readonly discovery: Discovery;
   readonly receiver: BlockReceiver;
@@ -38,16 +38,16 @@ type Unhandled =
   | 'mempool'
   | 'verdict';
 /** Messages that Connections handles. */
-type OfConnections = 'ping' | 'goodbye';
+type HandledByConnections = 'ping' | 'goodbye';
 /**
  * Makes the compiler require a handler for every other message, because a peer is penalised for sending a message that
  * has none.
  */
-type Handlers = Required<Omit<HandlerTable, Unhandled | 'unsupported' | 'blockEntries' | OfConnections>>;
+type Handlers = Required<Omit<HandlerTable, Unhandled | 'unsupported' | 'blockEntries' | HandledByConnections>>;
 
 /** Returns the handlers for all messages that a peer may send after the handshake. */
-export function messageHandlers(peer: Peer, init: MessageHandlersInit): Handlers {
-  const { chain, discovery, receiver, entries, compactBlocks, votes } = init;
+export function messageHandlers(peer: Peer, deps: MessageHandlersDeps): Handlers {
+  const { chain, discovery, receiver, entries, compactBlocks, votes } = deps;
   // Sends no response if the budget delays it too long. The peer then retries or asks another node.
   const none = (): undefined => {};
   return {
@@ -77,8 +77,8 @@ export function messageHandlers(peer: Peer, init: MessageHandlersInit): Handlers
     getTransactions: (message) => peer.budget.answer(() => entriesFor(peer, entries, message), none),
     getMempool: async () => {
       const bytes = entries.pendingCount * ID_BYTES;
-      const isMyTurn = await peer.budget.answer(() => ({ answer: true, bytes }), none);
-      return isMyTurn === undefined ? undefined : { $case: 'mempool', value: await entries.serveMempool() };
+      const isAllowed = await peer.budget.answer(() => ({ answer: true, bytes }), none);
+      return isAllowed === undefined ? undefined : { $case: 'mempool', value: await entries.serveMempool() };
     },
   };
 }

@@ -86,9 +86,9 @@ describe('/peers/bans', () => {
     rest = await startRestApp();
     expect((await rest.get('/peers/bans')).json).toEqual({ bans: [] });
     // An unknown remote peer sends garbage instead of a Hello.
-    const stranger = new FakeChannel('203.0.113.7');
-    rest.node.peers.acceptInbound(stranger);
-    stranger.deliverBytes(Uint8Array.of(1, 2, 3));
+    const unknownPeer = new FakeChannel('203.0.113.7');
+    rest.node.peers.acceptInbound(unknownPeer);
+    unknownPeer.deliverBytes(Uint8Array.of(1, 2, 3));
     // Bans expire on the monotonic clock, so `until` may vary by a millisecond between requests.
     const ban = { subject: 'host:203.0.113.7', until: expect.stringMatching(/Z$/), code: 'malformed-message' };
     expect((await rest.get('/peers/bans')).json).toEqual({ bans: [ban] });

@@ -35,7 +35,7 @@ export interface LinkState {
   readonly refused: boolean;
 }
 
-const LOOK_AGAIN_MS = 1_000;
+const POLL_INTERVAL_MS = 1_000;
 
 /**
  * The peer-to-peer layer's interface to other modules. Runs sessions, gossip, sync and discovery for the lifetime of
@@ -45,7 +45,7 @@ const LOOK_AGAIN_MS = 1_000;
 export class PeersService implements OnApplicationBootstrap, BeforeApplicationShutdown {
   readonly #events: EventHub<PeersEventMap>;
   readonly #log: Logger;
-  readonly #parts: PeersParts;
+  readonly #components: PeersParts;
   #timer: Timer | undefined;
   #isInMajority = false;
 
@@ -66,7 +66,7 @@ export class PeersService implements OnApplicationBootstrap, BeforeApplicationSh
   ) {
     const events = (this.#events = new EventHub<PeersEventMap>(faults.report));
     const log = (this.#log = logger.child({ module: 'peers' }));
-    const given = {
+    const deps = {
       config,
       database,
       clock,
@@ -82,11 +82,11 @@ export class PeersService implements OnApplicationBootstrap, BeforeApplicationSh
       members,
       logService,
     };
-    this.#parts = assemblePeers(given);
+    this.#components = assemblePeers(deps);
   }
 
   onApplicationBootstrap(): void {
-    const { aloneReport, connections, entries, announcer, repair, store, votes, wakeWatch } = this.#parts;
+    const { aloneReport, connections, entries, announcer, repair, store, votes, wakeWatch } = this.#components;
     announcer.start();
     votes?.start();
     entries.start();
@@ -95,18 +95,18 @@ export class PeersService implements OnApplicationBootstrap, BeforeApplicationSh
     wakeWatch.start();
     aloneReport.start();
     // A new peer or tip may reveal that this node has fallen behind, so check immediately.
-    this.#events.on('tip', () => this.#noteMajority());
-    this.#events.on('connected', () => this.#noteMajority());
-    this.#timer = every(this.clock, LOOK_AGAIN_MS, () => {
+    this.#events.on('tip', () => this.#updateMajority());
+    this.#events.on('connected', () => this.#updateMajority());
+    this.#timer = every(this.clock, POLL_INTERVAL_MS, () => {
       store.retry();
-      this.#noteMajority();
+      this.#updateMajority();
       this.#checkFuture();
     });
   }
 
   /** Ends the sessions before the servers close, because the gRPC server waits for open streams. */
   beforeApplicationShutdown(): void {
-    const { aloneReport, connections, entries, announcer, repair, store, sync, votes, wakeWatch } = this.#parts;
+    const { aloneReport, connections, entries, announcer, repair, store, sync, votes, wakeWatch } = this.#components;
     votes?.stop();
     aloneReport.stop();
     wakeWatch.stop();
@@ -125,30 +125,30 @@ export class PeersService implements OnApplicationBootstrap, BeforeApplicationSh
 
   /** The public key that identifies this node to its peers. */
   get key(): KeyId {
-    return this.#parts.key.id;
+    return this.#components.key.id;
   }
 
   /** Sends a block that this node mined on its tip to the peers, before the block is stored locally. */
   announce(block: VerifiedBlock): void {
-    this.#parts.announcer.announceFound(block);
+    this.#components.announcer.announceFound(block);
   }
 
   acceptInbound(channel: Channel): void {
-    this.#parts.connections.acceptInbound(channel);
+    this.#components.connections.acceptInbound(channel);
   }
 
   list(): PeerView[] {
-    return this.#parts.views.list();
+    return this.#components.views.list();
   }
 
   summary(): PeersSummary {
-    return this.#parts.views.summary();
+    return this.#components.views.summary();
   }
 
   /** Returns undefined if no known node has this name (a node id or a key). */
   linkOf(name: string): LinkState | undefined {
-    if (!this.#parts.views.has(name)) return undefined;
-    const { peers, refusals } = this.#parts.connections;
+    if (!this.#components.views.has(name)) return undefined;
+    const { peers, refusals } = this.#components.connections;
     return { connected: peers.named(name).length > 0, refused: refusals.has(name, name) };
   }
 
@@ -158,7 +158,7 @@ export class PeersService implements OnApplicationBootstrap, BeforeApplicationSh
    * @param name a key, or a node id, which applies to all nodes that have that id.
    */
   refuse(name: string, by: Refuser = 'operator'): void {
-    this.#parts.connections.refuse(name, by);
+    this.#components.connections.refuse(name, by);
   }
 
   /**
@@ -166,43 +166,43 @@ export class PeersService implements OnApplicationBootstrap, BeforeApplicationSh
    * the operator are independent, so neither can lift the other's.
    */
   allow(name: string, by: Refuser = 'operator'): void {
-    this.#parts.connections.allow(name, by);
+    this.#components.connections.allow(name, by);
   }
 
   /** Dials all eligible addresses immediately, ignoring their back-off. */
   redial(): void {
-    this.#parts.connections.redial();
+    this.#components.connections.redial();
   }
 
   /** Describes the problem with this node's clock, or undefined if there is none. */
   get clockProblem(): string | undefined {
-    return this.#parts.clockWatch.problem;
+    return this.#components.clockWatch.problem;
   }
 
   syncStatus(): SyncStatus {
-    return this.#parts.sync.status;
+    return this.#components.sync.status;
   }
 
   /** Whether blocks of a better chain are arriving quickly, so that mining on the current tip would be wasted. */
   get isCatchingUp(): boolean {
-    return this.#parts.sync.isCatchingUp;
+    return this.#components.sync.isCatchingUp;
   }
 
   /** Returns the active bans. */
   bans(): readonly Ban[] {
-    return this.#parts.scoring.bans;
+    return this.#components.scoring.bans;
   }
 
   /** Lifts the bans on a node id, key, host, or a subject from `bans`. Returns the lifted bans. */
   pardon(name: string): readonly Ban[] {
-    const lifted = this.#parts.scoring.pardon(name, ...this.#parts.book.keysOf(name));
+    const lifted = this.#components.scoring.pardon(name, ...this.#components.book.keysOf(name));
     for (const { subject, code } of lifted) this.#log.info({ subject, code }, `Ban of ${subject} lifted`);
     return lifted;
   }
 
   /** Checks all peers again for a better chain. */
   startSync(): void {
-    this.#parts.sync.restart();
+    this.#components.sync.restart();
   }
 
   /**
@@ -212,15 +212,15 @@ export class PeersService implements OnApplicationBootstrap, BeforeApplicationSh
   #checkFuture(): void {
     const first = this.chain.fromFuture;
     if (first === undefined) return;
-    if (this.#parts.clockWatch.isAhead) this.chain.leaveFuture();
-    else this.#parts.announcer.announceAgain(first);
+    if (this.#components.clockWatch.isAhead) this.chain.leaveFuture();
+    else this.#components.announcer.announceAgain(first);
   }
 
-  #noteMajority(): void {
-    const { majority, sync } = this.#parts;
-    const holds = majority.holds && !sync.isBehind;
-    if (holds === this.#isInMajority) return;
-    this.#isInMajority = holds;
-    this.#events.emit('majority', holds);
+  #updateMajority(): void {
+    const { majority, sync } = this.#components;
+    const isInMajority = majority.isReached && !sync.isBehind;
+    if (isInMajority === this.#isInMajority) return;
+    this.#isInMajority = isInMajority;
+    this.#events.emit('majority', isInMajority);
   }
 }

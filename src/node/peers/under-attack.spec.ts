@@ -108,10 +108,10 @@ describe('A node under attack', () => {
 
     it('accepts 60 addresses a minute from a peer, and ignores more without a penalty', async () => {
       const host = open('a');
-      const liar = await greet(net, host, 'liar');
+      const attacker = await greet(net, host, 'liar');
       for (let round = 0; round < 5; round++) {
         const peers = Array.from({ length: 100 }, (_, index) => ({ address: `h${round}x${index}:1` }));
-        liar.session.notify({ $case: 'peers', value: { peers } });
+        attacker.session.notify({ $case: 'peers', value: { peers } });
       }
       await clock.advance(100);
       expect(host.peers.summary().known).toBeLessThanOrEqual(201);
@@ -140,16 +140,16 @@ describe('A node under attack', () => {
       const source = open('s');
       acceptBatch(source.chain, mineChain(source.chain.genesis, 20).blocks);
       const lie = { ...encodeTip(source.chain.tip), chainWork: Buffer.alloc(16, 0xff), hash: Buffer.alloc(32, 7) };
-      const liar = await greet(net, host, 'liar', {
+      const attacker = await greet(net, host, 'liar', {
         ...serving(host.chain),
         ping: () => ({ $case: 'pong', value: { tip: lie } }),
       });
       await clock.advance(10_000);
-      expect(liar.closedBecause).toBeUndefined();
+      expect(attacker.closedBecause).toBeUndefined();
       await greet(net, host, 'honest', serving(source.chain));
       await clock.until('the node has the chain', () => host.chain.tip.hash === source.chain.tip.hash);
-      await clock.until('the lying peer is banned', () => liar.closedBecause !== undefined, 5 * MINUTE_MS);
-      expect(liar.closedBecause).toBe('banned: unproven-work');
+      await clock.until('the lying peer is banned', () => attacker.closedBecause !== undefined, 5 * MINUTE_MS);
+      expect(attacker.closedBecause).toBe('banned: unproven-work');
       expect([host.connected(), scoreOf(host, 'honest')]).toEqual([['honest'], 0]);
     });
 

@@ -19,9 +19,9 @@ import { encodeTip } from '../link/wire.js';
  * If more blocks than this are connected together, only the tip is announced. Peers that lack the rest request headers.
  */
 const MAX_ANNOUNCED_BLOCKS = 8;
-const VERDICT_MS = 30_000;
+const VERDICT_TIMEOUT_MS = 30_000;
 /** Minimum interval between tip pings. At the lowest difficulties, blocks are mined faster than peers accept pings. */
-const TELL_TIP_EVERY_MS = 200;
+const TIP_INTERVAL_MS = 200;
 /** Text from a peer is truncated to this length in the log. */
 const MAX_LOGGED_CHARS = 200;
 
@@ -40,7 +40,7 @@ export interface BlockAnnouncerPorts {
   isCatchingUp(): boolean;
 }
 
-export interface BlockAnnouncerInit {
+export interface BlockAnnouncerDeps {
   readonly chain: ChainService;
   readonly clock: Clock;
   readonly log: Logger;
@@ -61,18 +61,18 @@ export class BlockAnnouncer {
   #unsubscribe: (() => void) | undefined;
   /** The last block that was sent to peers before it was stored locally. */
   #sentEarly: Hash | undefined;
-  #tellTimer: Timer | undefined;
+  #tipTimer: Timer | undefined;
   /** Earliest monotonic time at which the tip may be sent again. */
-  #tellDueMs = 0;
-  readonly #lines: LogLimiter;
+  #tipDueMs = 0;
+  readonly #logLimiter: LogLimiter;
 
-  constructor({ chain, clock, log, compactBlocks, ports }: BlockAnnouncerInit) {
+  constructor({ chain, clock, log, compactBlocks, ports }: BlockAnnouncerDeps) {
     this.#chain = chain;
     this.#clock = clock;
     this.#log = log;
     this.#compactBlocks = compactBlocks;
     this.#ports = ports;
-    this.#lines = new LogLimiter(log, clock);
+    this.#logLimiter = new LogLimiter(log, clock);
   }
 
   start(): void {
@@ -81,7 +81,7 @@ export class BlockAnnouncer {
 
   stop(): void {
     this.#unsubscribe?.();
-    this.#tellTimer?.cancel();
+    this.#tipTimer?.cancel();
   }
 
   /** Announces an existing block to the peers that are not known to have it. */
@@ -108,14 +108,14 @@ export class BlockAnnouncer {
   readonly #onTip = ({ connected, arrived, tip }: TipChange): void => {
     if (this.#ports.isCatchingUp()) return;
     this.#announceBlocks(connected, arrived);
-    if (tip.hash === this.#sentEarly) this.#tellTip();
+    if (tip.hash === this.#sentEarly) this.#scheduleTip();
   };
 
-  #tellTip(): void {
+  #scheduleTip(): void {
     const nowMs = this.#clock.monotonicMs();
-    this.#tellTimer ??= this.#clock.after(Math.max(0, this.#tellDueMs - nowMs), () => {
-      this.#tellTimer = undefined;
-      this.#tellDueMs = this.#clock.monotonicMs() + TELL_TIP_EVERY_MS;
+    this.#tipTimer ??= this.#clock.after(Math.max(0, this.#tipDueMs - nowMs), () => {
+      this.#tipTimer = undefined;
+      this.#tipDueMs = this.#clock.monotonicMs() + TIP_INTERVAL_MS;
       this.#ports.tellTip();
     });
   }
@@ -140,7 +140,7 @@ export class BlockAnnouncer {
     const all = [...this.#ports.peers()].filter(isLacking);
     const lacking = all.filter(({ session }) => !session.isBehind);
     // A peer with a congested link gets only the tip, and requests the blocks at its own pace.
-    if (lacking.length < all.length) this.#tellTip();
+    if (lacking.length < all.length) this.#scheduleTip();
     const raw = lacking.length === 0 ? undefined : (block?.bytes ?? intactBlock(this.#chain, node.hash));
     if (raw === undefined) return;
     for (const peer of lacking) {
@@ -168,7 +168,7 @@ export class BlockAnnouncer {
   async #announce(peer: Peer, node: BlockNode, body: Body): Promise<void> {
     const sentAtMs = this.#clock.monotonicMs();
     try {
-      const verdict = await peer.session.request(body, 'verdict', VERDICT_MS);
+      const verdict = await peer.session.request(body, 'verdict', VERDICT_TIMEOUT_MS);
       const { result } = verdict;
       if (result === Verdict_Result.RESULT_ACCEPTED || result === Verdict_Result.RESULT_DUPLICATE) {
         this.#ports.delivered(this.#clock.monotonicMs() - sentAtMs);
@@ -180,7 +180,7 @@ export class BlockAnnouncer {
         else {
           const facts = { block: node.hash, peer: peer.nodeId, code, detail };
           const line = { level: 'warn', kind: 'our blocks that were refused', host: peer.session.remoteHost } as const;
-          this.#lines.write(line, facts, `Peer ${peer.nodeId} refused our block ${node.height}: ${code}`);
+          this.#logLimiter.write(line, facts, `Peer ${peer.nodeId} refused our block ${node.height}: ${code}`);
         }
       }
     } catch (error) {

@@ -29,26 +29,26 @@ export class BlockDraft {
     return this.#entries.length;
   }
 
-  /** Indexes of the missing entries. */
+  /** Positions of the missing entries. */
   get missing(): number[] {
-    return this.#entries.flatMap((entry, place) => (entry === undefined ? place : []));
+    return this.#entries.flatMap((entry, position) => (entry === undefined ? position : []));
   }
 
-  /** Maps the short id of each missing entry to its index. */
+  /** Maps the short id of each missing entry to its position. */
   wanted(): Map<number, number> {
-    return new Map(this.missing.map((place) => [shortIdAt(this.#message.shortIds, place), place]));
+    return new Map(this.missing.map((position) => [shortIdAt(this.#message.shortIds, position), position]));
   }
 
-  put(place: number, entry: Uint8Array): void {
-    this.#entries[place] = entry;
+  put(position: number, entry: Uint8Array): void {
+    this.#entries[position] = entry;
   }
 
-  /** @throws WireError `unrequested-data` unless there is exactly one entry per index. */
-  putAll(places: readonly number[], entries: readonly { readonly raw: Uint8Array }[]): void {
-    if (entries.length !== places.length) {
-      throw new WireError('unrequested-data', `${entries.length} entries for ${places.length} positions in a block`);
+  /** @throws WireError `unrequested-data` unless there is exactly one entry per position. */
+  putAll(positions: readonly number[], entries: readonly { readonly raw: Uint8Array }[]): void {
+    if (entries.length !== positions.length) {
+      throw new WireError('unrequested-data', `${entries.length} entries for ${positions.length} positions in a block`);
     }
-    for (const [index, place] of places.entries()) this.put(place, entries[index]!.raw);
+    for (const [index, position] of positions.entries()) this.put(position, entries[index]!.raw);
   }
 
   /**

@@ -20,7 +20,7 @@ interface Queue {
  */
 export class BlockOrder {
   readonly #queues = new Map<Peer, Queue>();
-  readonly #underWay = new Map<Hash, Promise<unknown>>();
+  readonly #inProgress = new Map<Hash, Promise<unknown>>();
 
   /** Reports whether a block of this size from the peer may be verified immediately. */
   isFree(peer: Peer, bytes: number): boolean {
@@ -42,13 +42,13 @@ export class BlockOrder {
     this.#queues.set(peer, queue);
     queue.waitingBytes += bytes;
     const done = queue.last.then(work);
-    const settled = done.catch(() => {});
-    queue.last = settled;
+    const finished = done.catch(() => {});
+    queue.last = finished;
     try {
       return await done;
     } finally {
       queue.waitingBytes -= bytes;
-      if (queue.last === settled) this.#queues.delete(peer);
+      if (queue.last === finished) this.#queues.delete(peer);
     }
   }
 
@@ -57,14 +57,14 @@ export class BlockOrder {
    * @throws whatever `work` throws.
    */
   async once<T>(hash: Hash, parent: Hash, work: () => Promise<T>): Promise<T> {
-    const others = [hash, parent].flatMap((other) => this.#underWay.get(other) ?? []);
+    const others = [hash, parent].flatMap((other) => this.#inProgress.get(other) ?? []);
     const done = Promise.all(others).then(work);
-    const settled = done.catch(() => {});
-    this.#underWay.set(hash, settled);
+    const finished = done.catch(() => {});
+    this.#inProgress.set(hash, finished);
     try {
       return await done;
     } finally {
-      if (this.#underWay.get(hash) === settled) this.#underWay.delete(hash);
+      if (this.#inProgress.get(hash) === finished) this.#inProgress.delete(hash);
     }
   }
 }

@@ -2,14 +2,14 @@ import type { Turns } from '../../common/turns.js';
 import { hashToBytes, type Hash } from '../../../consensus/codec.js';
 import type { BlockDraft } from './block-draft.js';
 import type { EntryGossip } from './entry-gossip.js';
-import { encodePlaces } from './entry-places.js';
+import { encodePositions } from './entry-places.js';
 import { costOf } from '../link/budget.js';
 import type { Peer } from '../link/peer.js';
 import { RequestFailedError } from '../link/open-requests.js';
 import { shortIdAt, shortIdsOf } from './short-ids.js';
 
 /** Timeout for fetching entries. The wait does not delay other peers' announcements of the same block. */
-const ANSWER_MS = 10_000;
+const RESPONSE_TIMEOUT_MS = 10_000;
 /** Number of pending entries whose short ids are compared per event-loop iteration. */
 const SLICE_ENTRIES = 5_000;
 /** Comparing this many short ids takes about as long as decoding one entry. */
@@ -22,8 +22,8 @@ const COMPARED_PER_DECODED = 8;
 export const REBUILDS = ['mempool', 'missing', 'all', 'failed'] as const;
 export type Rebuild = (typeof REBUILDS)[number];
 
-export interface BlockRebuilderInit {
-  readonly entries: Pick<EntryGossip, 'idsAtHand' | 'atHand'>;
+export interface BlockRebuilderDeps {
+  readonly entries: Pick<EntryGossip, 'availableIds' | 'availableEntry'>;
   readonly turns: Turns;
 }
 
@@ -36,10 +36,10 @@ export interface Filled {
 
 /** Rebuilds blocks received as NewCompactBlock from this node's pending entries. */
 export class BlockRebuilder {
-  readonly #given: BlockRebuilderInit;
+  readonly #deps: BlockRebuilderDeps;
 
-  constructor(given: BlockRebuilderInit) {
-    this.#given = given;
+  constructor(deps: BlockRebuilderDeps) {
+    this.#deps = deps;
   }
 
   /**
@@ -60,15 +60,15 @@ export class BlockRebuilder {
    * @throws WireError
    */
   fetchAll(peer: Peer, hash: Hash, draft: BlockDraft): Promise<boolean> {
-    const all = Array.from({ length: draft.count }, (_, place) => place);
+    const all = Array.from({ length: draft.count }, (_, position) => position);
     return this.#fetch(peer, hash, draft, all);
   }
 
   /** Returns the number of entries found. */
   async #fillFromMempool(peer: Peer, hash: Hash, draft: BlockDraft): Promise<number> {
-    const { entries, turns } = this.#given;
+    const { entries, turns } = this.#deps;
     const wanted = draft.wanted();
-    const ids = wanted.size === 0 ? [] : entries.idsAtHand();
+    const ids = wanted.size === 0 ? [] : entries.availableIds();
     let found = 0;
     // Miners include entries in order of arrival, so nearly all matches are in the first slices.
     for (let start = 0; start < ids.length && wanted.size > 0; start += SLICE_ENTRIES) {
@@ -77,10 +77,10 @@ export class BlockRebuilder {
       const shortIds = shortIdsOf(hash, slice);
       for (const [index, id] of slice.entries()) {
         const shortId = shortIdAt(shortIds, index);
-        const place = wanted.get(shortId);
-        const entry = place === undefined ? undefined : entries.atHand(id);
+        const position = wanted.get(shortId);
+        const entry = position === undefined ? undefined : entries.availableEntry(id);
         if (entry === undefined) continue;
-        draft.put(place!, entry.bytes);
+        draft.put(position!, entry.bytes);
         wanted.delete(shortId);
         found += 1;
       }
@@ -90,18 +90,18 @@ export class BlockRebuilder {
   }
 
   /**
-   * Fetches the entries at these indexes.
+   * Fetches the entries at these positions.
    * @returns false if the peer does not send them.
    * @throws WireError
    */
-  async #fetch(peer: Peer, hash: Hash, draft: BlockDraft, places: readonly number[]): Promise<boolean> {
-    if (places.length === 0) return true;
-    const value = { hash: hashToBytes(hash), wanted: encodePlaces(places) };
+  async #fetch(peer: Peer, hash: Hash, draft: BlockDraft, positions: readonly number[]): Promise<boolean> {
+    if (positions.length === 0) return true;
+    const value = { hash: hashToBytes(hash), wanted: encodePositions(positions) };
     try {
       const request = { $case: 'getBlockEntries', value } as const;
-      const { entries } = await peer.session.request(request, 'blockEntries', ANSWER_MS);
+      const { entries } = await peer.session.request(request, 'blockEntries', RESPONSE_TIMEOUT_MS);
       if (entries.length > 0) {
-        draft.putAll(places, entries);
+        draft.putAll(positions, entries);
         return true;
       }
     } catch (error) {

@@ -30,7 +30,7 @@ const FAR_BEHIND = {
 /** If a block is accepted within this time of being mined, the clocks of the two nodes are taken to agree. */
 const FRESH_SECONDS = 600;
 /** Maximum number of log lines about received blocks, per host and minute. */
-const BLOCK_LINES = 600;
+const MAX_BLOCK_LOG_LINES = 600;
 
 const [ACCEPTED, DUPLICATE, ORPHAN, REJECTED] = [
   Verdict_Result.RESULT_ACCEPTED,
@@ -77,7 +77,7 @@ export interface BlockReceiverPorts {
   rebuilt(from: Rebuild): void;
 }
 
-export interface BlockReceiverInit {
+export interface BlockReceiverDeps {
   readonly chain: ChainService;
   readonly clock: Clock;
   readonly log: Logger;
@@ -91,13 +91,13 @@ export interface BlockReceiverInit {
  * verdict to the peer. BlockAnnouncer then relays the block to the other peers.
  */
 export class BlockReceiver {
-  readonly #given: BlockReceiverInit;
+  readonly #deps: BlockReceiverDeps;
   readonly #order = new BlockOrder();
-  readonly #lines: LogLimiter;
+  readonly #logLimiter: LogLimiter;
 
-  constructor(given: BlockReceiverInit) {
-    this.#given = given;
-    this.#lines = new LogLimiter(given.log, given.clock);
+  constructor(deps: BlockReceiverDeps) {
+    this.#deps = deps;
+    this.#logLimiter = new LogLimiter(deps.log, deps.clock);
   }
 
   /**
@@ -127,16 +127,16 @@ export class BlockReceiver {
       peer.sawTip(tip);
       if (this.#isFarBehind(hash, header)) return { ...REJECTED, ...FAR_BEHIND };
       const bytes = 'raw' in body ? body.raw.length : DEFAULT_MAX_BLOCK_BYTES;
-      if (!peer.announced.add(hash) && !this.#given.ports.mayRepeat(peer, bytes)) return DUPLICATE;
+      if (!peer.announced.add(hash) && !this.#deps.ports.mayRepeat(peer, bytes)) return DUPLICATE;
       const block = { peer, hash, header };
       const outcome =
-        this.#given.chain.judgeHeader(hash, header) ??
-        (await ('raw' in body ? this.#takeWhole(block, body.raw) : this.#takeCompact(block, body.compact)));
-      return this.#answer(block, outcome);
+        this.#deps.chain.judgeHeader(hash, header) ??
+        (await ('raw' in body ? this.#acceptFull(block, body.raw) : this.#acceptCompact(block, body.compact)));
+      return this.#verdictFor(block, outcome);
     } catch (error) {
       if (!(error instanceof RuleError)) throw error;
       // Penalise only after the verdict has been sent, because a ban ends the session.
-      this.#given.clock.after(0, () => this.#given.ports.blame(peer, error));
+      this.#deps.clock.after(0, () => this.#deps.ports.blame(peer, error));
       return { ...REJECTED, code: error.code, detail: error.message };
     }
   }
@@ -147,7 +147,7 @@ export class BlockReceiver {
    * find it.
    */
   #isFarBehind(hash: Hash, header: BlockHeader): boolean {
-    const { chain } = this.#given;
+    const { chain } = this.#deps;
     const { tip } = chain;
     const parent = chain.node(header.previousHash);
     if (parent === undefined || tip.parent === undefined || chain.node(hash) !== undefined) return false;
@@ -158,42 +158,42 @@ export class BlockReceiver {
    * Verifies and stores a block: a small one immediately, a large one over several event-loop iterations.
    * @throws RuleError
    */
-  async #takeWhole(block: NewBlock, raw: Uint8Array): Promise<Received> {
+  async #acceptFull(block: NewBlock, raw: Uint8Array): Promise<Received> {
     const { peer } = block;
-    const verification = new SteppedWork(verifyWireBlock(raw, this.#given.chain));
+    const verification = new SteppedWork(verifyWireBlock(raw, this.#deps.chain));
     if (this.#order.isFree(peer, raw.length)) {
       const verified = verification.advance(new Turn());
       if (verified !== undefined) return this.#store(peer, verified);
     }
     if (this.#order.isFull(peer, raw.length)) return BUSY;
-    return this.#order.afterEarlier(peer, raw.length, () => this.#takeInTurns(block, verification));
+    return this.#order.afterEarlier(peer, raw.length, () => this.#acceptInSteps(block, verification));
   }
 
   /**
    * Rebuilds a compact block from the mempool and stores it.
    * @throws RuleError, WireError
    */
-  async #takeCompact(block: NewBlock, message: BodyOf<'newCompactBlock'>): Promise<Received> {
+  async #acceptCompact(block: NewBlock, message: BodyOf<'newCompactBlock'>): Promise<Received> {
     const { peer, hash, header } = block;
-    const { chain, ports, rebuilder } = this.#given;
+    const { chain, ports, rebuilder } = this.#deps;
     // Validate the message before queueing it, so that nothing larger than a block is queued.
     const draft = new BlockDraft(message);
     if (this.#order.isFull(peer, DEFAULT_MAX_BLOCK_BYTES)) return BUSY;
-    const take = async (from: Rebuild): Promise<Received> => {
+    const acceptDraft = async (from: Rebuild): Promise<Received> => {
       const raw = draft.encode();
       // Charge the peer as if it had sent the full block.
       peer.budget.charge(raw.length);
-      const outcome = await this.#takeInTurns(block, new SteppedWork(verifyWireBlock(raw, chain)));
+      const outcome = await this.#acceptInSteps(block, new SteppedWork(verifyWireBlock(raw, chain)));
       ports.rebuilt(from);
       return outcome;
     };
     return this.#order.afterEarlier(peer, DEFAULT_MAX_BLOCK_BYTES, async () => {
-      const known = this.#outcomeByNow(block);
+      const known = this.#recheckHeader(block);
       if (known !== undefined) return known;
       const filled = await rebuilder.fill(peer, hash, draft);
       if (filled !== undefined) {
         try {
-          return await take(filled.from);
+          return await acceptDraft(filled.from);
         } catch (error) {
           // Two entries may share a short id, which is not the peer's fault.
           if (!(error instanceof RuleError) || !filled.isGuessed) throw error;
@@ -201,7 +201,7 @@ export class BlockReceiver {
         // If the block itself is invalid, its header has been marked invalid by now.
         const outcome = chain.judgeHeader(hash, header);
         if (outcome !== undefined) return outcome;
-        if (await rebuilder.fetchAll(peer, hash, draft)) return take('all');
+        if (await rebuilder.fetchAll(peer, hash, draft)) return acceptDraft('all');
       }
       ports.rebuilt('failed');
       return BUSY;
@@ -209,12 +209,12 @@ export class BlockReceiver {
   }
 
   /** @throws RuleError */
-  async #takeInTurns(block: NewBlock, verification: SteppedWork<VerifiedBlock>): Promise<Received> {
+  async #acceptInSteps(block: NewBlock, verification: SteppedWork<VerifiedBlock>): Promise<Received> {
     const { hash, header, peer } = block;
     return this.#order.once(hash, header.previousHash, async () => {
-      const known = this.#outcomeByNow(block);
+      const known = this.#recheckHeader(block);
       if (known !== undefined) return known;
-      return this.#store(peer, await verification.finish(() => this.#given.turns.next()));
+      return this.#store(peer, await verification.finish(() => this.#deps.turns.next()));
     });
   }
 
@@ -222,22 +222,22 @@ export class BlockReceiver {
    * Checks the header again after a wait, during which another peer may have delivered the block or its parent.
    * @throws RuleError
    */
-  #outcomeByNow({ hash, header }: NewBlock): Received | undefined {
-    const { chain } = this.#given;
+  #recheckHeader({ hash, header }: NewBlock): Received | undefined {
+    const { chain } = this.#deps;
     // Do not verify a block whose parent is unknown. If the peer has more work, a header sync will reach the block.
     return chain.judgeHeader(hash, header) ?? (chain.node(header.previousHash) === undefined ? BUSY : undefined);
   }
 
   #store(peer: Peer, block: VerifiedBlock): AcceptOutcome {
     peer.budget.charge(costOf(0, block.transactions.length));
-    const outcome = this.#given.chain.accept(block, { durability: 'soon' });
+    const outcome = this.#deps.chain.accept(block, { durability: 'soon' });
     const isNew = outcome.kind !== 'orphan' && outcome.kind !== 'duplicate';
     if (isNew) peer.budget.refund(costOf(block.bytes.length, block.transactions.length));
     return outcome;
   }
 
-  #answer({ peer, hash, header }: NewBlock, outcome: Received): Verdict {
-    const { clock, ports } = this.#given;
+  #verdictFor({ peer, hash, header }: NewBlock, outcome: Received): Verdict {
+    const { clock, ports } = this.#deps;
     if (outcome.kind === 'busy' || outcome.kind === 'orphan') {
       ports.considerSync(peer);
       return ORPHAN;
@@ -246,9 +246,14 @@ export class BlockReceiver {
     peer.usefulAtMs = clock.monotonicMs();
     if (isFresh(header, clock)) ports.clockAgreed(peer);
     const { height } = outcome.node;
-    const line = { level: 'info', kind: 'blocks', host: peer.session.remoteHost, perHost: BLOCK_LINES } as const;
+    const line = {
+      level: 'info',
+      kind: 'blocks',
+      host: peer.session.remoteHost,
+      perHost: MAX_BLOCK_LOG_LINES,
+    } as const;
     const facts = { block: hash, height, outcome: outcome.kind, peer: peer.nodeId };
-    this.#lines.write(line, facts, `Block ${height} from ${peer.nodeId}`);
+    this.#logLimiter.write(line, facts, `Block ${height} from ${peer.nodeId}`);
     return ACCEPTED;
   }
 }

@@ -6,7 +6,7 @@ import { hashToBytes } from '../../../consensus/codec.js';
 import { HEADER_BYTES } from '../../../consensus/header.js';
 import { BlockDraft } from './block-draft.js';
 import { CompactBlocks } from './compact-blocks.js';
-import { encodePlaces } from './entry-places.js';
+import { encodePositions } from './entry-places.js';
 import { encodeMessage } from '../link/messages.js';
 import { SHORT_ID_BYTES } from './short-ids.js';
 import { encodeTip } from '../link/wire.js';
@@ -14,7 +14,7 @@ import { encodeTip } from '../link/wire.js';
 const MIB = 1024 * 1024;
 const tip = encodeTip(genesisNode());
 const peer = { supports: () => true, has: () => true };
-const stranger = { supports: () => true, has: () => false };
+const newPeer = { supports: () => true, has: () => false };
 
 const blockOf = (count: number, bytes: number): Block =>
   mineOn(
@@ -33,7 +33,7 @@ it('BlockDraft refuses to encode entries that exceed the block size limit', () =
     entries: [],
     tip,
   });
-  for (const [place, { bytes }] of entries.entries()) draft.put(place, bytes);
+  for (const [position, { bytes }] of entries.entries()) draft.put(position, bytes);
   expect(brokenRule(() => draft.encode())).toBe('bad-blk-length');
 });
 
@@ -48,8 +48,8 @@ describe('CompactBlocks', () => {
 
   it('includes no entries if the mempool is too large to track which entries the peer has', () => {
     const block = blockOf(50, 500);
-    expect(new CompactBlocks({ size: 100 }).announcementFor(stranger, block)).toBeUndefined();
-    const compact = new CompactBlocks({ size: 30_000 }).announcementFor(stranger, block)!;
+    expect(new CompactBlocks({ size: 100 }).announcementFor(newPeer, block)).toBeUndefined();
+    const compact = new CompactBlocks({ size: 30_000 }).announcementFor(newPeer, block)!;
     expect([compact.included.length, compact.entries.length]).toEqual([0, 0]);
   });
 
@@ -57,9 +57,9 @@ describe('CompactBlocks', () => {
     const blocks = new CompactBlocks({ size: 0 });
     const sent = Array.from({ length: 9 }, () => blockOf(40, 500));
     for (const block of sent) blocks.announcementFor(peer, block);
-    const ask = (block: Block, ...places: number[]): Buffer[] =>
+    const ask = (block: Block, ...positions: number[]): Buffer[] =>
       blocks
-        .serveEntries({ hash: hashToBytes(block.hash), wanted: encodePlaces(places) })
+        .serveEntries({ hash: hashToBytes(block.hash), wanted: encodePositions(positions) })
         .entries.map(({ raw }) => raw);
     for (const block of sent.slice(1)) {
       expect(ask(block, 0, 17, 39)).toEqual([1, 18, 40].map((index) => block.transactions[index]!.bytes));

@@ -4,7 +4,7 @@ import type { Hash } from '../../../consensus/codec.js';
 import { HEADER_BYTES } from '../../../consensus/header.js';
 import type { Transaction } from '../../../consensus/transaction.js';
 import type { MempoolService } from '../../mempool/mempool.service.js';
-import { decodePlaces, encodePlaces } from './entry-places.js';
+import { decodePlaces, encodePositions } from './entry-places.js';
 import type { BodyOf } from '../link/messages.js';
 import { KNOWN_ITEMS, type Peer } from '../link/peer.js';
 import { shortIdsOf } from './short-ids.js';
@@ -43,7 +43,7 @@ export class CompactBlocks {
     const [coinbase, ...entries] = transactions;
     if (bytes.length <= FIRST_FLIGHT_BYTES || !peer.supports('compact-blocks')) return undefined;
     const lacking = this.#lackingAt(peer, entries);
-    const included = lacking.map((place) => ({ raw: entries[place]!.bytes }));
+    const included = lacking.map((position) => ({ raw: entries[position]!.bytes }));
     const { shortIds } = this.#outlineOf(block, entries);
     const size = included.reduce((sum, { raw }) => sum + raw.length, shortIds.length);
     if (size > bytes.length / 2) return undefined;
@@ -51,7 +51,7 @@ export class CompactBlocks {
       header: { raw: bytes.subarray(0, HEADER_BYTES) },
       coinbase: { raw: coinbase!.bytes },
       shortIds,
-      included: encodePlaces(lacking),
+      included: encodePositions(lacking),
       entries: included,
     };
   }
@@ -61,16 +61,18 @@ export class CompactBlocks {
     const outline = this.#outlines.get(decodeHash(hash));
     if (outline === undefined) return { entries: [] };
     const { bytes, offsets } = outline;
-    const places = decodePlaces(wanted, offsets.length - 1);
-    return { entries: places.map((place) => ({ raw: bytes.subarray(offsets[place], offsets[place + 1]) })) };
+    const positions = decodePlaces(wanted, offsets.length - 1);
+    return {
+      entries: positions.map((position) => ({ raw: bytes.subarray(offsets[position], offsets[position + 1]) })),
+    };
   }
 
-  /** Returns the indexes of the entries that were neither sent to the peer nor received from it. */
+  /** Returns the positions of the entries that were neither sent to the peer nor received from it. */
   #lackingAt(peer: Receiver, entries: readonly Transaction[]): number[] {
     // With this many pending entries, the ones being mined are too old to still be in `peer.known`. Assume that the
     // peer has them.
     if (this.mempool.size + entries.length > KNOWN_ITEMS) return [];
-    return entries.flatMap(({ id }, place) => (peer.has(id) ? [] : place));
+    return entries.flatMap(({ id }, position) => (peer.has(id) ? [] : position));
   }
 
   #outlineOf({ hash, bytes }: Block, entries: readonly Transaction[]): Outline {
@@ -78,9 +80,9 @@ export class CompactBlocks {
     if (outline === undefined) {
       const offsets = new Uint32Array(entries.length + 1);
       let offset = (offsets[entries.length] = bytes.length);
-      for (let place = entries.length - 1; place >= 0; place--) {
-        offset -= entries[place]!.bytes.length;
-        offsets[place] = offset;
+      for (let position = entries.length - 1; position >= 0; position--) {
+        offset -= entries[position]!.bytes.length;
+        offsets[position] = offset;
       }
       const ids = entries.map(({ id }) => id);
       outline = { bytes, shortIds: shortIdsOf(hash, ids), offsets };

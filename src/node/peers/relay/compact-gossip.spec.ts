@@ -9,7 +9,7 @@ import type { Block } from '../../../consensus/block.js';
 import { hashToBytes } from '../../../consensus/codec.js';
 import { HEADER_BYTES } from '../../../consensus/header.js';
 import type { Transaction } from '../../../consensus/transaction.js';
-import { decodePlaces, encodePlaces } from './entry-places.js';
+import { decodePlaces, encodePositions } from './entry-places.js';
 import { Verdict_Result } from '../generated/minichain/v1/peer.js';
 import type { BodyOf } from '../link/messages.js';
 import { shortIdsOf } from './short-ids.js';
@@ -64,12 +64,12 @@ describe('Compact blocks', () => {
   const announce = (peer: ScriptedPeer, value: Compact): Promise<BodyOf<'verdict'>> =>
     clock.during('a verdict', peer.session.request({ $case: 'newCompactBlock', value }, 'verdict', 60_000));
   /** Returns handlers that serve the requested entries of `block`. */
-  const givingOut = (block: Block): ScriptedPeer['handlers'] => ({
+  const servingEntriesOf = (block: Block): ScriptedPeer['handlers'] => ({
     getBlockEntries: ({ hash, wanted }) => {
       expect(hash).toEqual(hashToBytes(block.hash));
       const entries = block.transactions.slice(1);
-      const places = decodePlaces(wanted, entries.length);
-      return { $case: 'blockEntries', value: { entries: rawOf(places.map((place) => entries[place]!)) } };
+      const positions = decodePlaces(wanted, entries.length);
+      return { $case: 'blockEntries', value: { entries: rawOf(positions.map((position) => entries[position]!)) } };
     },
   });
 
@@ -146,7 +146,7 @@ describe('Compact blocks', () => {
       const host = open('a');
       const pending = await post(host, 40);
       const block = mineOn(host.chain.genesis, [entry('one'), ...pending, entry('two')]);
-      const peer = await greet(net, host, 'x', givingOut(block));
+      const peer = await greet(net, host, 'x', servingEntriesOf(block));
       expect((await announce(peer, compact(block))).result).toBe(RESULT_ACCEPTED);
       expect(host.chain.tip.hash).toBe(block.hash);
       expect(decodePlaces(peer.last('getBlockEntries')!.wanted, 42)).toEqual([0, 41]);
@@ -157,7 +157,7 @@ describe('Compact blocks', () => {
       const host = open('a');
       const [other, ...pending] = await post(host, 40);
       const block = mineOn(host.chain.genesis, [entry('one'), ...pending]);
-      const peer = await greet(net, host, 'x', givingOut(block));
+      const peer = await greet(net, host, 'x', servingEntriesOf(block));
       const shortIds = shortIdsOf(
         block.hash,
         [other!, ...pending].map(({ id }) => id),
@@ -175,7 +175,7 @@ describe('Compact blocks', () => {
       const silent = await greet(net, host, 'silent', { getBlockEntries: () => new Promise(() => {}) });
       const verdict = announce(silent, compact(block));
       await clock.until('the entries are requested', () => silent.count('getBlockEntries') === 1);
-      const honest = await greet(net, host, 'honest', givingOut(block));
+      const honest = await greet(net, host, 'honest', servingEntriesOf(block));
       expect((await announce(honest, compact(block))).result).toBe(RESULT_ACCEPTED);
       expect(host.chain.tip.hash).toBe(block.hash);
       expect([RESULT_DUPLICATE, RESULT_ORPHAN]).toContain((await verdict).result);
@@ -197,7 +197,7 @@ describe('Compact blocks', () => {
       const host = open('a');
       const block = mineOn(host.chain.genesis, Array(50).fill(DATA));
       const child = mineOn(nodeOf(block, host.chain.genesis));
-      const peer = await greet(net, host, 'x', givingOut(block));
+      const peer = await greet(net, host, 'x', servingEntriesOf(block));
       const first = peer.session.request({ $case: 'newCompactBlock', value: compact(block) }, 'verdict', 5_000);
       const value = { block: { raw: child.bytes }, tip: encodeTip(host.chain.genesis) };
       const second = peer.session.request({ $case: 'newBlock', value }, 'verdict', 5_000);
@@ -228,14 +228,14 @@ describe('Compact blocks', () => {
       ['without a header', { header: undefined }, 'malformed-message'],
       ['with a truncated short id', { shortIds: Buffer.alloc(7) }, 'malformed-message'],
       ['with more short ids than a block has entries', { shortIds: Buffer.alloc(50_000) }, 'oversized-message'],
-      ['with an index beyond the end of the block', { included: encodePlaces([50]) }, 'malformed-message'],
+      ['with an index beyond the end of the block', { included: encodePositions([50]) }, 'malformed-message'],
       ['with a huge index bitmap', { included: Buffer.alloc(1_000_000, 0xff) }, 'malformed-message'],
       [
         'with more bytes than a block may have',
-        { included: encodePlaces([1]), entries: [{ raw: HUGE }] },
+        { included: encodePositions([1]), entries: [{ raw: HUGE }] },
         'oversized-message',
       ],
-      ['with fewer entries than indexes', { included: encodePlaces([1, 2]) }, 'unrequested-data'],
+      ['with fewer entries than indexes', { included: encodePositions([1, 2]) }, 'unrequested-data'],
     ])('penalises a compact block %s', async (_, change, code) => {
       const host = open('a');
       const peer = await greet(net, host, 'x');
@@ -263,7 +263,7 @@ describe('Compact blocks', () => {
       expect(peer.count('getBlockEntries')).toBe(2);
       await clock.until('the peer is banned', () => peer.closedBecause !== undefined);
       expect(host.chain.invalidCode(block.hash)).toBeUndefined();
-      const honest = await greet(net, host, 'y', givingOut(block));
+      const honest = await greet(net, host, 'y', servingEntriesOf(block));
       expect((await announce(honest, compact(block))).result).toBe(RESULT_ACCEPTED);
     });
 
@@ -286,11 +286,11 @@ describe('Compact blocks', () => {
         const request = { $case: 'getBlockEntries', value: { hash, wanted } } as const;
         return clock.during('a response', asking.session.request(request, 'blockEntries', 5_000));
       };
-      const some = await ask(hashToBytes(mined.hash), encodePlaces([3, 49]));
+      const some = await ask(hashToBytes(mined.hash), encodePositions([3, 49]));
       expect(some.entries).toEqual(rawOf([pending[3]!, pending[49]!]));
       expect((await ask(Buffer.alloc(32, 1), Buffer.alloc(1_000_000, 0xff))).entries).toEqual([]);
       expect(scoreOf(host, 'y')).toBe(0);
-      const value = { hash: hashToBytes(mined.hash), wanted: encodePlaces([50]) };
+      const value = { hash: hashToBytes(mined.hash), wanted: encodePositions([50]) };
       asking.session.notify({ $case: 'getBlockEntries', value });
       await clock.until('the peer is penalised', () => asking.closedBecause !== undefined || scoreOf(host, 'y')! > 0);
     });

@@ -20,13 +20,13 @@ const WAIT_PER_ENTRY_MS = 2;
 const MAX_WAIT_MS = 5;
 /** Delay before retrying a peer whose link is congested. */
 const BEHIND_WAIT_MS = 100;
-const ANSWER_MS = 10_000;
+const RESPONSE_TIMEOUT_MS = 10_000;
 /** Number of entries decoded or looked up per event-loop iteration. */
 const SLICE_ENTRIES = 100;
 /** Number of ids encoded per event-loop iteration. */
 const SLICE_IDS = 5_000;
 
-export interface EntryGossipInit {
+export interface EntryGossipDeps {
   readonly chain: ChainService;
   readonly mempool: MempoolService;
   readonly clock: Clock;
@@ -39,7 +39,7 @@ export interface EntryGossipInit {
  * peer at most once.
  */
 export class EntryGossip {
-  readonly #given: EntryGossipInit;
+  readonly #deps: EntryGossipDeps;
   readonly #waiting = new Map<string, Entry>();
   /** Entries received from peers that the mempool is still storing. */
   readonly #arriving = new Map<Hash, Transaction>();
@@ -51,12 +51,12 @@ export class EntryGossip {
   #dueMs = 0;
   #unsubscribe: (() => void) | undefined;
 
-  constructor(given: EntryGossipInit) {
-    this.#given = given;
+  constructor(deps: EntryGossipDeps) {
+    this.#deps = deps;
   }
 
   start(): void {
-    this.#unsubscribe = this.#given.mempool.events.on('added', this.#onAdded);
+    this.#unsubscribe = this.#deps.mempool.events.on('added', this.#onAdded);
   }
 
   stop(): void {
@@ -72,16 +72,16 @@ export class EntryGossip {
    * @throws WireError, RuleError, RequestFailedError, or an internal error.
    */
   async fetchMempool(peer: Peer): Promise<void> {
-    const { ids } = await peer.session.request({ $case: 'getMempool', value: {} }, 'mempool', ANSWER_MS);
+    const { ids } = await peer.session.request({ $case: 'getMempool', value: {} }, 'mempool', RESPONSE_TIMEOUT_MS);
     checkCount(ids.length, LIMITS.mempoolIds, 'hashes');
     for (let start = 0; start < ids.length; start += LIMITS.transactions) {
-      if (start > 0) await this.#given.turns.next();
+      if (start > 0) await this.#deps.turns.next();
       const page = decodeHashes(ids.slice(start, start + LIMITS.transactions), LIMITS.transactions);
       for (const id of page) peer.known.add(id);
       let wanted = await this.#missing(page);
       while (wanted.length > 0) {
         const request = { $case: 'getTransactions', value: { ids: encodeHashes(wanted) } } as const;
-        const { transactions } = await peer.session.request(request, 'transactions', ANSWER_MS);
+        const { transactions } = await peer.session.request(request, 'transactions', RESPONSE_TIMEOUT_MS);
         if (transactions.length === 0) return;
         const missing = new Set(wanted);
         await this.#receive(peer, { transactions }, missing);
@@ -116,14 +116,14 @@ export class EntryGossip {
         if (slice.length < SLICE_ENTRIES) continue;
         fresh.push(...(await this.#freshOf(peer, slice)));
         slice = [];
-        await this.#given.turns.next();
+        await this.#deps.turns.next();
       }
       fresh.push(...(await this.#freshOf(peer, slice)));
     } catch (error) {
       failure = { error };
     }
-    const taken = await this.#takeTransactions(peer, fresh);
-    peer.budget.refund(costOf(taken.bytes, taken.count));
+    const accepted = await this.#acceptTransactions(peer, fresh);
+    peer.budget.refund(costOf(accepted.bytes, accepted.count));
     if (failure !== undefined) throw failure.error;
   }
 
@@ -138,27 +138,27 @@ export class EntryGossip {
    * Returns the number and total size of the transactions that the mempool accepted.
    * @throws RuleError
    */
-  async #takeTransactions(peer: Peer, fresh: readonly Transaction[]): Promise<{ count: number; bytes: number }> {
-    const taken = { count: 0, bytes: 0 };
-    if (fresh.length === 0) return taken;
+  async #acceptTransactions(peer: Peer, fresh: readonly Transaction[]): Promise<{ count: number; bytes: number }> {
+    const accepted = { count: 0, bytes: 0 };
+    if (fresh.length === 0) return accepted;
     const sizes = new Map<Hash, number>(fresh.map(({ id, bytes }) => [id, bytes.length]));
     for (const { id, result } of await this.#store(peer, fresh)) {
       if (result === 'accepted') {
-        peer.usefulAtMs = this.#given.clock.monotonicMs();
-        taken.count += 1;
-        taken.bytes += sizes.get(id)!;
+        peer.usefulAtMs = this.#deps.clock.monotonicMs();
+        accepted.count += 1;
+        accepted.bytes += sizes.get(id)!;
       }
       if (result !== 'accepted' && result !== 'duplicate' && result !== 'full') {
         throw new RuleError(result, `transaction ${id} breaks a rule`);
       }
     }
-    return taken;
+    return accepted;
   }
 
   async #store(peer: Peer, fresh: readonly Transaction[]): Promise<PeerTransactionResult[]> {
     for (const transaction of fresh) this.#arriving.set(transaction.id, transaction);
     try {
-      return await this.#given.mempool.acceptFromPeer(fresh, peer.nodeId);
+      return await this.#deps.mempool.acceptFromPeer(fresh, peer.nodeId);
     } finally {
       for (const { id } of fresh) this.#arriving.delete(id);
     }
@@ -168,32 +168,32 @@ export class EntryGossip {
    * Returns the ids of the entries available for rebuilding a block. These include entries that are still being stored,
    * because a block can arrive right after its last entries.
    */
-  idsAtHand(): Hash[] {
-    return [...this.#arriving.keys(), ...this.#given.mempool.ids()];
+  availableIds(): Hash[] {
+    return [...this.#arriving.keys(), ...this.#deps.mempool.ids()];
   }
 
   /** Returns an available entry, or undefined if it has since left the mempool. */
-  atHand(id: Hash): Transaction | undefined {
-    return this.#arriving.get(id) ?? this.#given.mempool.get(id);
+  availableEntry(id: Hash): Transaction | undefined {
+    return this.#arriving.get(id) ?? this.#deps.mempool.get(id);
   }
 
   /** Returns the ids that are neither in the mempool nor in the chain. */
   async #missing(ids: readonly Hash[]): Promise<Hash[]> {
-    const unknown = ids.filter((id) => !this.#given.mempool.has(id));
-    const mined = await this.#given.chain.lookUpInTurns(unknown, this.#given.turns);
+    const unknown = ids.filter((id) => !this.#deps.mempool.has(id));
+    const mined = await this.#deps.chain.lookUpInTurns(unknown, this.#deps.turns);
     return unknown.filter((id) => !mined.has(id));
   }
 
   /** Number of ids in a response to GetMempool. */
   get pendingCount(): number {
-    return Math.min(this.#given.mempool.size, LIMITS.mempoolIds);
+    return Math.min(this.#deps.mempool.size, LIMITS.mempoolIds);
   }
 
   async serveMempool(): Promise<BodyOf<'mempool'>> {
-    const hashes = this.#given.mempool.ids().slice(0, LIMITS.mempoolIds);
+    const hashes = this.#deps.mempool.ids().slice(0, LIMITS.mempoolIds);
     const ids: Buffer[] = [];
     for (let start = 0; start < hashes.length; start += SLICE_IDS) {
-      if (start > 0) await this.#given.turns.next();
+      if (start > 0) await this.#deps.turns.next();
       for (const hash of hashes.slice(start, start + SLICE_IDS)) ids.push(hashToBytes(hash));
     }
     return { ids };
@@ -201,7 +201,7 @@ export class EntryGossip {
 
   serveTransactions(peer: Peer, message: BodyOf<'getTransactions'>): BodyOf<'transactions'> {
     const wanted = decodeHashes(message.ids, LIMITS.transactions);
-    const found = wanted.flatMap((id) => this.#given.mempool.get(id) ?? []);
+    const found = wanted.flatMap((id) => this.#deps.mempool.get(id) ?? []);
     const [first = []] = inBatches(found);
     for (const { id } of first) peer.known.add(id);
     return { transactions: first.map(({ bytes }) => ({ raw: bytes })) };
@@ -211,29 +211,29 @@ export class EntryGossip {
 
   #queueTransactions(transactions: readonly Entry[]): void {
     for (const transaction of transactions) this.#waiting.set(transaction.id, transaction);
-    const waitMs = Math.max(0, this.#dueMs - this.#given.clock.monotonicMs());
-    this.#batchTimer ??= this.#given.clock.after(waitMs, () => this.#sendTransactions());
+    const waitMs = Math.max(0, this.#dueMs - this.#deps.clock.monotonicMs());
+    this.#batchTimer ??= this.#deps.clock.after(waitMs, () => this.#sendTransactions());
   }
 
   #sendTransactions(): void {
     this.#batchTimer = undefined;
-    const pending = [...this.#waiting.values()].filter(({ id }) => this.#given.mempool.has(id));
+    const pending = [...this.#waiting.values()].filter(({ id }) => this.#deps.mempool.has(id));
     this.#waiting.clear();
     const waitMs = Math.min(MAX_WAIT_MS, pending.length * WAIT_PER_ENTRY_MS);
-    this.#dueMs = this.#given.clock.monotonicMs() + waitMs;
-    for (const peer of this.#given.peers()) this.#offer(peer, pending);
+    this.#dueMs = this.#deps.clock.monotonicMs() + waitMs;
+    for (const peer of this.#deps.peers()) this.#offer(peer, pending);
   }
 
   /** Sends the peer the entries that it does not know yet. If its link is congested, the rest is sent later. */
   #offer(peer: Peer, entries: readonly Entry[]): void {
-    const { clock, mempool } = this.#given;
+    const { clock, mempool } = this.#deps;
     const missed = this.#behind.get(peer) ?? new Set<Hash>();
     if (!peer.session.isBehind) {
       const late = [...missed].flatMap((id) => mempool.get(id) ?? []);
       missed.clear();
       for (const batch of inBatches([...late, ...entries].filter(({ id }) => !peer.known.has(id)))) {
         if (peer.session.isBehind) for (const { id } of batch) missed.add(id);
-        else this.#tell(peer, batch);
+        else this.#send(peer, batch);
       }
     } else for (const { id } of entries) if (missed.size < LIMITS.mempoolIds) missed.add(id);
     if (missed.size === 0 || peer.session.isClosed) return void this.#behind.delete(peer);
@@ -244,7 +244,7 @@ export class EntryGossip {
     });
   }
 
-  #tell(peer: Peer, entries: readonly Entry[]): void {
+  #send(peer: Peer, entries: readonly Entry[]): void {
     for (const { id } of entries) peer.known.add(id);
     const value = { transactions: entries.map(({ bytes }) => ({ raw: bytes })) };
     peer.session.notify({ $case: 'newTransactions', value });

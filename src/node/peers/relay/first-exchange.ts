@@ -10,7 +10,7 @@ import { RequestFailedError } from '../link/open-requests.js';
 
 const RETRY_MS = 20_000;
 
-export interface FirstExchangeInit {
+export interface FirstExchangeDeps {
   readonly discovery: Discovery;
   readonly entries: EntryGossip;
   readonly clock: Clock;
@@ -20,21 +20,21 @@ export interface FirstExchangeInit {
 
 /** Requests the known addresses and the pending entries of each new peer. */
 export class FirstExchange {
-  readonly #given: FirstExchangeInit;
-  readonly #lines: LogLimiter;
+  readonly #deps: FirstExchangeDeps;
+  readonly #logLimiter: LogLimiter;
 
-  constructor(given: FirstExchangeInit) {
-    this.#given = given;
-    this.#lines = new LogLimiter(given.log, given.clock);
+  constructor(deps: FirstExchangeDeps) {
+    this.#deps = deps;
+    this.#logLimiter = new LogLimiter(deps.log, deps.clock);
   }
 
   begin(peer: Peer): void {
-    this.#given.discovery.introduce(peer).catch((error: unknown) => this.#failed(peer, error));
+    this.#deps.discovery.introduce(peer).catch((error: unknown) => this.#failed(peer, error));
     this.#fetchMempool(peer);
   }
 
   #fetchMempool(peer: Peer): void {
-    const { clock, entries } = this.#given;
+    const { clock, entries } = this.#deps;
     entries.fetchMempool(peer).catch((error: unknown) => {
       this.#failed(peer, error);
       // Retry after a timeout, because the peer will not announce its current entries again.
@@ -45,14 +45,14 @@ export class FirstExchange {
   }
 
   #failed(peer: Peer, error: unknown): void {
-    const { blame, log } = this.#given;
+    const { blame, log } = this.#deps;
     const { nodeId } = peer;
     if (error instanceof RuleError || error instanceof WireError) blame(peer, error);
     else if (error instanceof RequestFailedError) {
       log.debug({ peer: nodeId, reason: error.message }, `First exchange with ${nodeId} stopped: ${error.message}`);
     } else {
       const line = { level: 'error', kind: 'failed first exchanges', host: peer.session.remoteHost } as const;
-      this.#lines.write(line, { err: error, peer: nodeId }, `First exchange with ${nodeId} failed on our side`);
+      this.#logLimiter.write(line, { err: error, peer: nodeId }, `First exchange with ${nodeId} failed on our side`);
     }
   }
 }

@@ -55,9 +55,9 @@ describe('Gossip', () => {
     await clock.advance(20);
     return verdict;
   };
-  const blocksTold = (peer: ScriptedPeer): string[] =>
+  const blocksReceived = (peer: ScriptedPeer): string[] =>
     peer.received.flatMap(({ $case, value }) => ($case === 'newBlock' ? [decodeBlock(value.block!.raw).hash] : []));
-  const transactionsTold = (peer: ScriptedPeer): string[] =>
+  const transactionsReceived = (peer: ScriptedPeer): string[] =>
     peer.received.flatMap(({ $case, value }) =>
       $case === 'newTransactions' ? [...decodeTransactions(value)].map(({ id }) => id) : [],
     );
@@ -79,7 +79,7 @@ describe('Gossip', () => {
         () => members.every(({ chain }) => chain.tip.hash === blocks[4]!.hash),
         1_000,
       );
-      expect(blocksTold(watcher)).toEqual(blocks.map(({ hash }) => hash));
+      expect(blocksReceived(watcher)).toEqual(blocks.map(({ hash }) => hash));
     });
 
     it('defers entries for a congested peer, and sends it the tip instead of the block', async () => {
@@ -97,10 +97,10 @@ describe('Gossip', () => {
       channel.takesMore = true;
       channel.drain();
       await clock.advance(1_000);
-      const told = channel.sent.flatMap(({ body }) =>
+      const counts = channel.sent.flatMap(({ body }) =>
         body.$case === 'newTransactions' ? body.value.transactions.length : [],
       );
-      expect(told.reduce((sum, count) => sum + count, 0)).toBe(50);
+      expect(counts.reduce((sum, count) => sum + count, 0)).toBe(50);
       expect(channel.sentKinds).not.toContain('newBlock');
       const tips = channel.sent.flatMap(({ body }) => (body.$case === 'ping' ? body.value.tip!.length : []));
       expect(tips).toContain(2);
@@ -119,8 +119,8 @@ describe('Gossip', () => {
       const [sender, other] = [await greet(net, host, 'x'), await greet(net, host, 'y')];
       const block = mineOn(host.chain.genesis);
       expect((await announce(sender, block)).result).toBe(Verdict_Result.RESULT_ACCEPTED);
-      expect(blocksTold(sender)).toEqual([]);
-      expect(blocksTold(other)).toEqual([block.hash]);
+      expect(blocksReceived(sender)).toEqual([]);
+      expect(blocksReceived(other)).toEqual([block.hash]);
       expect((await announce(other, block)).result).toBe(Verdict_Result.RESULT_DUPLICATE);
     });
 
@@ -139,7 +139,7 @@ describe('Gossip', () => {
       await clock.until('the node has synced', () => host.chain.tip.hash === source.chain.tip.hash, 20_000);
       await clock.advance(1_000);
       for (const feeder of feeders) expect(feeder.count('getBlocks')).toBeGreaterThan(0);
-      expect(feeders.flatMap(blocksTold)).toEqual([]);
+      expect(feeders.flatMap(blocksReceived)).toEqual([]);
     });
 
     it('sends a locally mined block before storing it, and not again afterwards', async () => {
@@ -151,7 +151,7 @@ describe('Gossip', () => {
       expect(finder.chain.tip.height).toBe(0);
       accept(finder.chain, block);
       await clock.advance(1_000);
-      expect(blocksTold(watcher)).toEqual([block.hash]);
+      expect(blocksReceived(watcher)).toEqual([block.hash]);
     });
 
     it('does not claim the work of a block that was announced but never stored', async () => {
@@ -191,28 +191,28 @@ describe('Gossip', () => {
       const short = mineChain(chain.genesis, 3).blocks;
       acceptBatch(chain, short);
       await clock.advance(20);
-      expect(blocksTold(peer).slice(-3)).toEqual(short.map(({ hash }) => hash));
+      expect(blocksReceived(peer).slice(-3)).toEqual(short.map(({ hash }) => hash));
       const long = mineChain(chain.genesis, 20).blocks;
       acceptBatch(chain, long);
       await clock.advance(20);
-      expect(blocksTold(peer)).toHaveLength(2 + 3 + 1);
-      expect(blocksTold(peer).at(-1)).toBe(long[19]!.hash);
+      expect(blocksReceived(peer)).toHaveLength(2 + 3 + 1);
+      expect(blocksReceived(peer).at(-1)).toBe(long[19]!.hash);
     });
 
     it('measures the time from sending a block until the peer confirms it', async () => {
       net.conditions = { ...net.conditions, latencyMs: [10, 10] };
       const host = open('a');
-      const says = (result: Verdict_Result, afterMs: number): ScriptedPeer['handlers'] => ({
+      const responding = (result: Verdict_Result, afterMs: number): ScriptedPeer['handlers'] => ({
         newBlock: () =>
           new Promise((resolve) => {
             clock.after(afterMs, () => resolve({ $case: 'verdict', value: { result, code: 'x', detail: '' } }));
           }),
       });
-      await greet(net, host, 'taker', says(Verdict_Result.RESULT_ACCEPTED, 130));
-      await greet(net, host, 'holder', says(Verdict_Result.RESULT_DUPLICATE, 1_980));
-      await greet(net, host, 'orphaned', says(Verdict_Result.RESULT_ORPHAN, 0));
-      await greet(net, host, 'refuser', says(Verdict_Result.RESULT_REJECTED, 0));
-      await greet(net, host, 'silent', says(Verdict_Result.RESULT_ACCEPTED, 3_600_000));
+      await greet(net, host, 'taker', responding(Verdict_Result.RESULT_ACCEPTED, 130));
+      await greet(net, host, 'holder', responding(Verdict_Result.RESULT_DUPLICATE, 1_980));
+      await greet(net, host, 'orphaned', responding(Verdict_Result.RESULT_ORPHAN, 0));
+      await greet(net, host, 'refuser', responding(Verdict_Result.RESULT_REJECTED, 0));
+      await greet(net, host, 'silent', responding(Verdict_Result.RESULT_ACCEPTED, 3_600_000));
       accept(host.chain, mineOn(host.chain.genesis));
       await clock.advance(60_000);
       const metric = await host.registry.getSingleMetric('minichain_block_propagation_seconds')!.get();
@@ -231,7 +231,7 @@ describe('Gossip', () => {
       let value: BodyOf<'verdict'> = { result: Verdict_Result.RESULT_REJECTED, code: 'time-too-new', detail: '' };
       const newBlock = (): Body => ({ $case: 'verdict', value });
       for (const name of ['x', 'y', 'z']) await greet(net, host, name, { newBlock });
-      const said = (part: string): number => lines.filter((line) => line.includes(part)).length;
+      const logged = (part: string): number => lines.filter((line) => line.includes(part)).length;
       const mineAt = async (time: number): Promise<void> => {
         accept(host.chain, mineOn(host.chain.tip, [], { time }));
         await clock.advance(1_000);
@@ -239,13 +239,13 @@ describe('Gossip', () => {
       await clock.advance(7_200_000);
       const now = nowSeconds(clock);
       await mineAt(now - 3_600);
-      expect(said("ahead of its peers'")).toBe(1);
+      expect(logged("ahead of its peers'")).toBe(1);
       value = { result: Verdict_Result.RESULT_DUPLICATE, code: '', detail: '' };
       // To a node whose clock is ahead, everyone else's blocks look old, so an accepted old block proves nothing.
       await mineAt(now - 3_000);
-      expect(said('agrees with those')).toBe(0);
+      expect(logged('agrees with those')).toBe(0);
       await mineAt(now);
-      expect(said('agrees with those')).toBe(1);
+      expect(logged('agrees with those')).toBe(1);
     });
 
     it('requests the missing ancestors from the sender of an orphan', async () => {
@@ -309,8 +309,8 @@ describe('Gossip', () => {
       await clock.until('the node has synced', () => host.chain.tip.hash === source.chain.tip.hash, 20_000);
       await clock.advance(1_000);
       // The first few blocks are announced before the sync is recognised as long.
-      expect(blocksTold(watcher).length).toBeLessThanOrEqual(65);
-      expect(blocksTold(watcher).at(-1)).toBe(blocks.at(-1)!.hash);
+      expect(blocksReceived(watcher).length).toBeLessThanOrEqual(65);
+      expect(blocksReceived(watcher).at(-1)).toBe(blocks.at(-1)!.hash);
     });
   });
 
@@ -325,7 +325,7 @@ describe('Gossip', () => {
       ];
       await clock.until('all nodes have the entries', () => members.every(({ mempool }) => mempool.size === 3), 1_000);
       await clock.advance(1_000);
-      expect(transactionsTold(watcher).sort()).toEqual(ids.sort());
+      expect(transactionsReceived(watcher).sort()).toEqual(ids.sort());
     });
 
     it('sends transactions in batches', async () => {
@@ -333,7 +333,7 @@ describe('Gossip', () => {
       const peer = await greet(net, host, 'x');
       for (let index = 0; index < 20; index++) await submit(host, `entry ${index}`);
       await clock.advance(200);
-      expect(transactionsTold(peer)).toHaveLength(20);
+      expect(transactionsReceived(peer)).toHaveLength(20);
       expect(peer.count('newTransactions')).toBeLessThanOrEqual(2);
     });
 
@@ -353,7 +353,7 @@ describe('Gossip', () => {
     });
 
     /** Returns handlers that advertise `list` as pending and respond to requests with `serve(requested entries)`. */
-    const holding = <T extends Transaction>(
+    const advertising = <T extends Transaction>(
       list: readonly T[],
       serve: (wanted: T[]) => Transaction[],
     ): HandlerTable => ({
@@ -374,7 +374,7 @@ describe('Gossip', () => {
         net,
         host,
         'x',
-        holding(list, (wanted) => wanted.filter((item) => !gone.includes(item)).slice(0, 70)),
+        advertising(list, (wanted) => wanted.filter((item) => !gone.includes(item)).slice(0, 70)),
       );
       await clock.until('the node has the remaining entries', () => host.mempool.size === kept.length, 1_000);
       expect(gone.some(({ id }) => host.mempool.has(id))).toBe(false);
@@ -389,19 +389,19 @@ describe('Gossip', () => {
           net,
           host,
           'other',
-          holding(list, () => [entry('never asked for')]),
+          advertising(list, () => [entry('never asked for')]),
         ),
         await greet(
           net,
           host,
           'none',
-          holding(list, () => []),
+          advertising(list, () => []),
         ),
         await greet(
           net,
           host,
           'one',
-          holding(list, (wanted) => wanted.slice(-1)),
+          advertising(list, (wanted) => wanted.slice(-1)),
         ),
       ];
       await clock.advance(60_000);
@@ -421,7 +421,7 @@ describe('Gossip', () => {
       acceptBatch(chain, mineChain(chain.genesis, 2).blocks);
       expect(mempool.has(item.id)).toBe(true);
       await clock.advance(100);
-      expect(transactionsTold(peer)).toEqual([item.id]);
+      expect(transactionsReceived(peer)).toEqual([item.id]);
     });
 
     it('does not send an entry back to its sender', async () => {
@@ -430,8 +430,8 @@ describe('Gossip', () => {
       const item = entry('from x');
       x.session.notify({ $case: 'newTransactions', value: transactionsMessage(item) });
       await clock.advance(200);
-      expect(transactionsTold(x)).toEqual([]);
-      expect(transactionsTold(y)).toEqual([item.id]);
+      expect(transactionsReceived(x)).toEqual([]);
+      expect(transactionsReceived(y)).toEqual([item.id]);
     });
 
     it('bans the sender of an invalid transaction, but accepts the valid ones', async () => {

@@ -15,7 +15,7 @@ export function encodeClaim({ key, term, signature }: MiningClaim): EncodedClaim
  * @returns whether to relay the claim.
  * @throws WireError
  */
-export function takeClaim(lead: MiningLead, { key, term, signature }: EncodedClaim, onCheck: () => void): boolean {
+export function acceptClaim(lead: MiningLead, { key, term, signature }: EncodedClaim, onCheck: () => void): boolean {
   if (key.length !== 32 || signature.length !== 64)
     throw new WireError('malformed-message', 'a malformed mining claim');
   const outcome = lead.accept({ key: hexOf(key), term: Number(term), signature: Buffer.from(signature) }, onCheck);

@@ -19,7 +19,7 @@ describe('short ids', () => {
       [0, 1, 2].map((n) => shortIdAt(one, n)),
     );
     const other = shortIdsOf(counting(5), ids);
-    for (const place of [0, 1, 2]) expect(shortIdAt(other, place)).not.toBe(shortIdAt(one, place));
+    for (const position of [0, 1, 2]) expect(shortIdAt(other, position)).not.toBe(shortIdAt(one, position));
   });
 
   it('are empty for an empty list of ids', () => {

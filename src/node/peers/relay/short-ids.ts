@@ -25,7 +25,7 @@ export function shortIdsOf(block: Hash, ids: readonly Hash[]): Buffer {
   return short;
 }
 
-/** Returns the short id at this index, as a number. */
-export function shortIdAt(shortIds: Buffer, place: number): number {
-  return shortIds.readUIntLE(place * SHORT_ID_BYTES, SHORT_ID_BYTES);
+/** Returns the short id at this position, as a number. */
+export function shortIdAt(shortIds: Buffer, position: number): number {
+  return shortIds.readUIntLE(position * SHORT_ID_BYTES, SHORT_ID_BYTES);
 }

@@ -24,7 +24,7 @@ describe('gossip of signed entries', () => {
   let open: HostNetwork['open'];
   onHostNetwork((network) => ({ clock, net, open } = network));
 
-  const tell = (transactions: readonly Transaction[]) =>
+  const entriesMessage = (transactions: readonly Transaction[]) =>
     ({
       $case: 'newTransactions',
       value: { transactions: transactions.map(({ bytes }) => ({ raw: bytes })) },
@@ -36,7 +36,7 @@ describe('gossip of signed entries', () => {
     const [first, second] = [open('a'), open('b', { bootstrap: ['a:9000'] })];
     const peer = await greet(net, first, 'x');
     const entries = signedOf('entry', 250);
-    peer.session.notify(tell(entries));
+    peer.session.notify(entriesMessage(entries));
     await clock.until('the second node has all entries', () => second.mempool.size === entries.length);
     expect(second.mempool.ids()).toEqual(entries.map(({ id }) => id));
   });
@@ -64,7 +64,7 @@ describe('gossip of signed entries', () => {
     const host = open('a');
     const peer = await greet(net, host, 'x');
     const good = signedEntry('good', GENESIS);
-    peer.session.notify(tell([good, bad]));
+    peer.session.notify(entriesMessage([good, bad]));
     await clock.until('the peer is banned', () => host.peers.bans().length === 1);
     expect(host.peers.bans()[0]).toMatchObject({ code });
     expect(host.mempool.ids()).toEqual([good.id]);

@@ -23,7 +23,7 @@ import { costOf } from '../link/budget.js';
 import { WireError, type BodyOf } from '../link/messages.js';
 import type { Peer } from '../link/peer.js';
 import { checkCount } from '../link/wire.js';
-import { encodeClaim, takeClaim } from './mining-claims.js';
+import { encodeClaim, acceptClaim } from './mining-claims.js';
 import {
   decodeSigned,
   decodeVersionId,
@@ -121,13 +121,13 @@ export class VoteGossip {
     const { considerSync, genesis, membership } = this.#deps;
     if (!this.#isPartner(peer)) return;
     const versionId = decodeVersionId(message.version, genesis);
-    this.#takeOffer(peer, versionId, message);
-    const unseen = versionId === membership.version.id ? this.#takeVotes(peer, message.votes) : [];
-    const notes = this.#takeSignatures(peer, message.checkpoints);
+    this.#acceptOffer(peer, versionId, message);
+    const unseen = versionId === membership.version.id ? this.#acceptVotes(peer, message.votes) : [];
+    const notes = this.#acceptSignatures(peer, message.checkpoints);
     if (unseen.length + notes.length > 0) this.#relay({ versionId, votes: unseen, checkpoints: notes }, peer);
     const { claim } = message;
-    if (claim && takeClaim(membership.lead, claim, () => peer.budget.charge(COST))) this.#relayClaim(claim, peer);
-    if (message.answer !== undefined) this.#takeResponse(message.answer, versionId, message.votes);
+    if (claim && acceptClaim(membership.lead, claim, () => peer.budget.charge(COST))) this.#relayClaim(claim, peer);
+    if (message.answer !== undefined) this.#acceptResponse(message.answer, versionId, message.votes);
     if (membership.parts.voting.missingBlock !== undefined) considerSync(peer);
     if (message.asks !== 0n) this.#respond(peer, versionId, message.asks);
     // A peer with an unknown version may be ahead. Its response would contain the commits that ended this node's
@@ -139,7 +139,7 @@ export class VoteGossip {
     this.#request([peer]);
   }
 
-  #takeOffer(peer: Peer, versionId: string, { endorsements, history }: Message): void {
+  #acceptOffer(peer: Peer, versionId: string, { endorsements, history }: Message): void {
     if (endorsements.length === 0) return;
     checkCount(endorsements.length, MAX_SIGNATURES, 'endorsements');
     checkCount(charsOf(history), MAX_HISTORY_CHARS, 'characters of the member list');
@@ -151,7 +151,7 @@ export class VoteGossip {
    * Returns the votes that are new to this node.
    * @throws WireError
    */
-  #takeVotes(peer: Peer, votes: readonly Vote[]): readonly SignedVote[] {
+  #acceptVotes(peer: Peer, votes: readonly Vote[]): readonly SignedVote[] {
     const { membership } = this.#deps;
     if (membership.needsConfirmation) return [];
     // In version 0 the peer may have a longer list than this node.
@@ -188,7 +188,7 @@ export class VoteGossip {
    * Returns the checkpoints that contain new cosignatures.
    * @throws WireError
    */
-  #takeSignatures(peer: Peer, notes: readonly string[]): string[] {
+  #acceptSignatures(peer: Peer, notes: readonly string[]): string[] {
     checkCount(notes.length, MAX_SIGNATURES, 'checkpoints');
     let count = 0;
     return notes.flatMap((note) => {
@@ -204,7 +204,7 @@ export class VoteGossip {
   }
 
   /** @param votes the votes in the same message as the response. */
-  #takeResponse(answer: MemberAnswer, versionId: string, votes: readonly Vote[]): void {
+  #acceptResponse(answer: MemberAnswer, versionId: string, votes: readonly Vote[]): void {
     const { genesis, membership } = this.#deps;
     const { asked, key, list, signature } = answer;
     const status = decodeListStatus(list);

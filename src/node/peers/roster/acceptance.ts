@@ -24,14 +24,14 @@ export const KEY_IN_USE = 'another process uses the same node key or certificate
  * dialled itself. 'key-in-use' means that another live process has the same key; `other` is that process's session, or
  * undefined if it is this process.
  */
-export interface TurnAway {
+export interface Rejection {
   readonly kind: 'banned' | 'link-refused' | 'no-slot' | 'duplicate' | 'restarted' | 'self' | 'key-in-use';
   readonly reason: string;
   readonly other?: Peer | undefined;
 }
 
 /** A valid Hello, which may be followed by a Proof. */
-export interface GoodHello {
+export interface ValidHello {
   readonly kind: 'good';
   readonly identity: PeerIdentity;
   readonly tip: PeerTip;
@@ -41,11 +41,11 @@ export interface GoodHello {
  * 'unacceptable' means that the Hello is invalid. 'turned-away' means that it is valid, but its sender gets no session.
  */
 export type HelloDecision =
-  | GoodHello
+  | ValidHello
   | { readonly kind: 'unacceptable'; readonly refusal: HelloRefusal }
-  | { readonly kind: 'turned-away'; readonly turnAway: TurnAway };
+  | { readonly kind: 'turned-away'; readonly rejection: Rejection };
 
-export interface AcceptanceInit {
+export interface AcceptanceDeps {
   readonly self: SelfIdentity;
   readonly params: ConsensusParams;
   /**
@@ -66,10 +66,10 @@ export interface AcceptanceInit {
  * session.
  */
 export class Acceptance {
-  readonly #given: AcceptanceInit;
+  readonly #deps: AcceptanceDeps;
 
-  constructor(given: AcceptanceInit) {
-    this.#given = given;
+  constructor(deps: AcceptanceDeps) {
+    this.#deps = deps;
   }
 
   /**
@@ -78,19 +78,20 @@ export class Acceptance {
    * @param host the peer's host, used if its Hello contains only a port.
    * @throws WireError `malformed-message` if a field has the wrong size.
    */
-  judgeHello(hello: BodyOf<'hello'>, session: Session, direction: Direction, host: string): HelloDecision {
-    const { params, areCertificatesRequired, peers, self, slots } = this.#given;
+  validateHello(hello: BodyOf<'hello'>, session: Session, direction: Direction, host: string): HelloDecision {
+    const { params, areCertificatesRequired, peers, self, slots } = this.#deps;
     const outcome = readHello(hello, params, host);
     if (outcome.kind !== 'accepted') return { kind: 'unacceptable', refusal: outcome };
     const { identity, tip } = outcome;
     const mismatch = areCertificatesRequired ? certificateMismatch(identity.nodeId, session.provenNodeId) : undefined;
     if (mismatch !== undefined) return { kind: 'unacceptable', refusal: mismatch };
-    const good: GoodHello = { kind: 'good', identity, tip };
+    const good: ValidHello = { kind: 'good', identity, tip };
     if (direction === 'outbound') return good;
     const isKnown = peers.has(identity.key) || identity.key === self.key.id;
-    const crowd = isKnown ? undefined : slots.refusal(newcomerOf(identity, session, undefined));
-    const turnAway = this.#unwelcome(identity, session) ?? (crowd === undefined ? undefined : noSlot(crowd));
-    return turnAway === undefined ? good : { kind: 'turned-away', turnAway };
+    const slotRefusal = isKnown ? undefined : slots.refusal(newcomerOf(identity, session, undefined));
+    const rejection =
+      this.#banOrRefusal(identity, session) ?? (slotRefusal === undefined ? undefined : noSlot(slotRefusal));
+    return rejection === undefined ? good : { kind: 'turned-away', rejection };
   }
 
   /**
@@ -99,22 +100,23 @@ export class Acceptance {
    * @param dialled the address that we dialled, or undefined for an inbound session.
    * @returns undefined if the peer is accepted.
    */
-  acceptProven(identity: PeerIdentity, session: Session, dialled: string | undefined): TurnAway | undefined {
-    const { self, slots } = this.#given;
+  acceptProven(identity: PeerIdentity, session: Session, dialled: string | undefined): Rejection | undefined {
+    const { self, slots } = this.#deps;
     if (identity.key === self.key.id) {
       if (identity.instanceNonce === self.instanceNonce) return { kind: 'self', reason: SAME_NODE };
       return { kind: 'key-in-use', reason: KEY_IN_USE };
     }
-    const unwelcome = this.#unwelcome(identity, session);
-    if (unwelcome !== undefined) return unwelcome;
-    const present = this.#presentSession(identity);
-    if (present !== undefined) return this.#settle(present, identity, dialled === undefined ? 'inbound' : 'outbound');
+    const blocked = this.#banOrRefusal(identity, session);
+    if (blocked !== undefined) return blocked;
+    const existing = this.#existingSession(identity);
+    if (existing !== undefined)
+      return this.#resolveDuplicate(existing, identity, dialled === undefined ? 'inbound' : 'outbound');
     const refusal = slots.acceptNewcomer(newcomerOf(identity, session, dialled));
     return refusal === undefined ? undefined : noSlot(refusal);
   }
 
-  #unwelcome({ key, nodeId }: PeerIdentity, session: Session): TurnAway | undefined {
-    const { scoring, refusals } = this.#given;
+  #banOrRefusal({ key, nodeId }: PeerIdentity, session: Session): Rejection | undefined {
+    const { scoring, refusals } = this.#deps;
     if (scoring.isBanned(key, session.remoteHost)) return { kind: 'banned', reason: 'banned' };
     return refusals.has(nodeId, key) ? { kind: 'link-refused', reason: linkRefusal(nodeId) } : undefined;
   }
@@ -123,8 +125,8 @@ export class Acceptance {
    * Finds an existing session with the same node. With mTLS the node id counts too, because the owner of one
    * certificate could otherwise fill all slots by generating keys.
    */
-  #presentSession({ key, nodeId }: PeerIdentity): Peer | undefined {
-    const { areCertificatesRequired, peers } = this.#given;
+  #existingSession({ key, nodeId }: PeerIdentity): Peer | undefined {
+    const { areCertificatesRequired, peers } = this.#deps;
     return peers.get(key) ?? (areCertificatesRequired ? peers.all.find((peer) => peer.nodeId === nodeId) : undefined);
   }
 
@@ -132,19 +134,19 @@ export class Acceptance {
    * Chooses between the existing and the new session with the same node, and closes the existing one if the new one
    * wins.
    */
-  #settle(present: Peer, identity: PeerIdentity, direction: Direction): TurnAway | undefined {
-    const { heartbeat, self } = this.#given;
-    const isSameProcess = present.key === identity.key && present.identity.instanceNonce === identity.instanceNonce;
-    if (!isSameProcess) return this.#settleRivals(present, identity);
+  #resolveDuplicate(existing: Peer, identity: PeerIdentity, direction: Direction): Rejection | undefined {
+    const { heartbeat, self } = this.#deps;
+    const isSameProcess = existing.key === identity.key && existing.identity.instanceNonce === identity.instanceNonce;
+    if (!isSameProcess) return this.#resolveRivals(existing, identity);
     // Two nodes that dial each other simultaneously must keep the same session: the one dialled by the lower key. We
     // send no proof on a dial if we are already connected, so this case arises only if both dials were in flight.
-    if (direction === 'inbound' && present.direction === 'outbound' && identity.key < self.key.id) {
-      present.session.close(DUPLICATE_SESSION);
+    if (direction === 'inbound' && existing.direction === 'outbound' && identity.key < self.key.id) {
+      existing.session.close(DUPLICATE_SESSION);
       return undefined;
     }
     // A peer that dials us has lost its session, so ours may be dead too. Do not probe after our own dial: it implies
     // nothing about the session, and on a slow link the pong may be queued behind blocks.
-    if (direction === 'inbound') heartbeat.probe(present, 'replaced by a new session');
+    if (direction === 'inbound') heartbeat.probe(existing, 'replaced by a new session');
     return { kind: 'duplicate', reason: DUPLICATE_SESSION };
   }
 
@@ -152,13 +154,13 @@ export class Acceptance {
    * Handles a second process with the same key. A restarted node has to retry until its old session is found to be
    * dead.
    */
-  #settleRivals(present: Peer, { instanceNonce }: PeerIdentity): TurnAway {
-    if (present.rival?.instanceNonce === instanceNonce && present.rival.isPeerAlive) {
-      return { kind: 'key-in-use', reason: KEY_IN_USE, other: present };
+  #resolveRivals(existing: Peer, { instanceNonce }: PeerIdentity): Rejection {
+    if (existing.rival?.instanceNonce === instanceNonce && existing.rival.isPeerAlive) {
+      return { kind: 'key-in-use', reason: KEY_IN_USE, other: existing };
     }
     const rival: Rival = { instanceNonce, isPeerAlive: false };
-    present.rival = rival;
-    this.#given.heartbeat.probe(present, 'replaced by a new session', () => {
+    existing.rival = rival;
+    this.#deps.heartbeat.probe(existing, 'replaced by a new session', () => {
       rival.isPeerAlive = true;
     });
     return { kind: 'restarted', reason: 'an earlier session with this node is open; try again in a few seconds' };
@@ -170,7 +172,7 @@ export function linkRefusal(nodeId: string): string {
   return `this node refuses links with ${nodeId}`;
 }
 
-function noSlot(reason: string): TurnAway {
+function noSlot(reason: string): Rejection {
   return { kind: 'no-slot', reason };
 }
 

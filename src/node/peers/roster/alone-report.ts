@@ -2,9 +2,9 @@ import { every, type Clock, type Timer } from '../../common/clock.js';
 import type { Logger } from '../../common/logger.js';
 import type { PeerBook } from './peer-book.js';
 
-const LOOK_EVERY_MS = 1_000;
+const POLL_INTERVAL_MS = 1_000;
 /** Delay before the report, because the first dials fail when nodes are started together. */
-const PATIENCE_MS = 3_000;
+const GRACE_PERIOD_MS = 3_000;
 
 /** Advice for the dial failures that users commonly see when joining a network. Other reasons are shown unchanged. */
 const HINTS: readonly (readonly [reason: RegExp, hint: string])[] = [
@@ -22,7 +22,7 @@ const HINTS: readonly (readonly [reason: RegExp, hint: string])[] = [
   ],
 ];
 
-export interface AloneReportInit {
+export interface AloneReportDeps {
   /** Bootstrap addresses, as "host:port". */
   readonly bootstrap: readonly string[];
   readonly book: PeerBook;
@@ -33,20 +33,20 @@ export interface AloneReportInit {
 
 /** Logs once, soon after the start, why a node with bootstrap nodes has no peers. Dialling continues regardless. */
 export class AloneReport {
-  readonly #given: AloneReportInit;
+  readonly #deps: AloneReportDeps;
   #timer: Timer | undefined;
 
-  constructor(given: AloneReportInit) {
-    this.#given = given;
+  constructor(deps: AloneReportDeps) {
+    this.#deps = deps;
   }
 
   start(): void {
-    const { bootstrap, clock, log, hasPeers } = this.#given;
+    const { bootstrap, clock, log, hasPeers } = this.#deps;
     if (bootstrap.length === 0) return;
     const startedMs = clock.monotonicMs();
-    this.#timer = every(clock, LOOK_EVERY_MS, () => {
+    this.#timer = every(clock, POLL_INTERVAL_MS, () => {
       if (hasPeers()) return this.stop();
-      if (clock.monotonicMs() - startedMs < PATIENCE_MS) return;
+      if (clock.monotonicMs() - startedMs < GRACE_PERIOD_MS) return;
       const text = this.#problem();
       if (text === undefined) return;
       log.warn(`No peers yet, still trying. ${text}`);
@@ -63,9 +63,9 @@ export class AloneReport {
    * undefined if no dial has failed yet.
    */
   #problem(): string | undefined {
-    const { bootstrap, book } = this.#given;
+    const { bootstrap, book } = this.#deps;
     const named = book.known.filter(({ address }) => bootstrap.includes(address));
-    const candidates = named.length > 0 ? named : book.known.filter(({ address }) => book.isKept(address));
+    const candidates = named.length > 0 ? named : book.known.filter(({ address }) => book.isReserved(address));
     const failed = candidates.find(({ problem }) => problem !== undefined);
     if (failed === undefined) return undefined;
     const { address, problem = '' } = failed;

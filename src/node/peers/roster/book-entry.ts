@@ -18,7 +18,7 @@ export interface Entry {
   /** Key of a connected node that advertises this address. The claim is unverified. */
   claimedBy: KeyId | undefined;
   /** Address range of the peer that sent us this address, or undefined if no per-sender limit applies. */
-  teller: string | undefined;
+  senderRange: string | undefined;
   /** When a node last responded at this address, in wall-clock time. Shown to operators and stored across restarts. */
   lastSeenMs: number | undefined;
   /** `lastSeenMs` in monotonic time. Negative if that was long before this process started. */

@@ -5,7 +5,7 @@ const MAX_ENTRIES = 1_000;
 /** Limits on learnt addresses: per untrusted host, per untrusted range, and per range of the peers that sent them. */
 const MAX_PER_HOST = 4;
 const MAX_PER_RANGE = 64;
-const MAX_PER_TELLER = 128;
+const MAX_PER_SENDER_RANGE = 128;
 
 /**
  * Plans the evictions needed to add one address to the peer book. The limits keep an attacker from filling the book.
@@ -13,18 +13,22 @@ const MAX_PER_TELLER = 128;
  * @param senderRange the range of the peer that sent the address, or undefined if that limit does not apply.
  * @returns the entries to evict, or undefined if the address cannot be added.
  */
-export function planRoom(
+export function planEvictions(
   entries: readonly Entry[],
   ranges: HostRanges,
   host: string | undefined,
-  teller: string | undefined,
+  senderRange: string | undefined,
 ): Entry[] | undefined {
   const isTrusted = host === undefined || ranges.isTrusted(host);
   const range = isTrusted ? undefined : ranges.rangeOf(host);
   const caps: readonly [boolean, number, (entry: Entry) => boolean][] = [
     [!isTrusted, MAX_PER_HOST, (entry) => entry.host === host],
     [range !== undefined, MAX_PER_RANGE, (entry) => ranges.rangeOf(entry.host) === range],
-    [teller !== undefined, MAX_PER_TELLER, (entry) => entry.teller === teller && entry.lastSeenMs === undefined],
+    [
+      senderRange !== undefined,
+      MAX_PER_SENDER_RANGE,
+      (entry) => entry.senderRange === senderRange && entry.lastSeenMs === undefined,
+    ],
     [true, MAX_ENTRIES, () => true],
   ];
   const dropped: Entry[] = [];

@@ -14,22 +14,22 @@ export class ClockWatch {
   readonly #ahead = new Map<Peer, number>();
   /** Peers that have rejected our blocks as too new. */
   readonly #behind = new Set<Peer>();
-  #told: 'ahead' | 'behind' | undefined;
+  #reported: 'ahead' | 'behind' | undefined;
 
   constructor(
     private readonly log: Logger,
-    private readonly lines: LogLimiter,
+    private readonly logLimiter: LogLimiter,
     private readonly peers: () => Iterable<Peer>,
   ) {}
 
   /** Whether most peers reject our blocks as too new. */
   get isAhead(): boolean {
-    return this.#told === 'ahead';
+    return this.#reported === 'ahead';
   }
 
   /** Describes the problem with our clock for the operator, or undefined if there is none. */
   get problem(): string | undefined {
-    if (this.#told === undefined) return undefined;
+    if (this.#reported === undefined) return undefined;
     const what = this.isAhead
       ? 'ahead of most peers, which refuse its blocks'
       : 'behind most peers, and it refuses their blocks';
@@ -40,42 +40,42 @@ export class ClockWatch {
   tooNew(peer: Peer, secondsAhead: number): void {
     if (!this.#ahead.has(peer)) {
       const facts = { peer: peer.nodeId, secondsAhead };
-      this.lines.write(
+      this.logLimiter.write(
         { level: 'info', kind: 'clocks that are ahead of ours', host: peer.session.remoteHost },
         facts,
         `Blocks of ${peer.nodeId} are ${secondsAhead} s ahead of our clock; they are accepted when their time comes`,
       );
     }
     this.#ahead.set(peer, secondsAhead);
-    this.#judge();
+    this.#evaluate();
   }
 
   /** Records that the peer rejected one of our blocks as too new. */
   refusedAsTooNew(peer: Peer): void {
     this.#behind.add(peer);
-    this.#judge();
+    this.#evaluate();
   }
 
   /** Records that a recently mined block passed between us and the peer, in either direction, and was accepted. */
   agreed(peer: Peer): void {
-    if (this.#ahead.delete(peer) || this.#behind.delete(peer)) this.#judge();
+    if (this.#ahead.delete(peer) || this.#behind.delete(peer)) this.#evaluate();
   }
 
-  #judge(): void {
-    const present = [...this.peers()];
+  #evaluate(): void {
+    const connected = [...this.peers()];
     for (const known of [this.#ahead, this.#behind]) {
       for (const peer of known.keys()) if (peer.session.isClosed) known.delete(peer);
     }
     const [ahead, behind] = [this.#ahead.size, this.#behind.size];
     // If most peers are ahead, our clock is behind, and vice versa.
-    const state = ahead * 2 > present.length ? 'behind' : behind * 2 > present.length ? 'ahead' : undefined;
-    if (state === this.#told) return;
-    this.#told = state;
+    const state = ahead * 2 > connected.length ? 'behind' : behind * 2 > connected.length ? 'ahead' : undefined;
+    if (state === this.#reported) return;
+    this.#reported = state;
     if (state === undefined) {
       this.log.info('Our clock agrees with those of our peers again');
       return;
     }
-    const facts = { peers: state === 'behind' ? ahead : behind, connected: present.length };
+    const facts = { peers: state === 'behind' ? ahead : behind, connected: connected.length };
     if (state === 'ahead') {
       this.log.warn(
         facts,

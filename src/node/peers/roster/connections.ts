@@ -5,7 +5,7 @@ import type { Logger } from '../../common/logger.js';
 import type { Random } from '../../common/random.js';
 import type { RuleError } from '../../../consensus/rule-error.js';
 import type { ChainService } from '../../chain/chain.service.js';
-import { Acceptance, DUPLICATE_SESSION, KEY_IN_USE, linkRefusal, type GoodHello } from './acceptance.js';
+import { Acceptance, DUPLICATE_SESSION, KEY_IN_USE, linkRefusal, type ValidHello } from './acceptance.js';
 import { AllowanceBook } from '../link/allowances.js';
 import { PeerBudgets } from '../link/budget.js';
 import type { Channel, ChannelWrapper, Dialer } from '../link/channel.js';
@@ -32,13 +32,13 @@ import { SlotPolicy } from './slot-policy.js';
  * A session must last this long to reset its address's back-off. Otherwise a peer that keeps dropping us would be
  * redialled rapidly.
  */
-const LASTING_MS = 10_000;
+const STABLE_SESSION_MS = 10_000;
 /** Maximum number of inbound sessions that have not completed the handshake. */
 const MAX_ARRIVING = 64;
 /** The same limit per remote host. Several nodes behind one router may start together. */
 const MAX_ARRIVING_PER_HOST = 8;
 /** Maximum number of log lines about sessions per host and minute, enough for all nodes that may share one address. */
-const SESSION_LINES = 60;
+const MAX_SESSION_LOG_LINES = 60;
 /** Limit on incoming bytes that are in flight or unread, for all peers together. */
 const MAX_UNREAD_BYTES = 128 * 1024 * 1024;
 /** The same limit per peer. At a 250 ms round trip it allows 16 MiB a second, the rate at which a peer serves data. */
@@ -72,7 +72,7 @@ export interface ConnectionsMeter extends TrafficMeter, PenaltyMeter {
   evicted(): void;
 }
 
-export interface ConnectionsInit {
+export interface ConnectionsDeps {
   readonly self: SelfIdentity;
   readonly maxPeers: number;
   readonly heartbeatMs: number;
@@ -97,8 +97,8 @@ export class Connections {
   readonly peers = new PeerTable();
   /** Nodes with which this node refuses to have a session. */
   readonly refusals = new LinkRefusals();
-  readonly #given: ConnectionsInit;
-  readonly #lines: LogLimiter;
+  readonly #deps: ConnectionsDeps;
+  readonly #logLimiter: LogLimiter;
   readonly #budgets: PeerBudgets;
   readonly #allowances: AllowanceBook;
   readonly #heartbeat: Heartbeat;
@@ -108,14 +108,14 @@ export class Connections {
   readonly #sharedIds = new SeenCache(MAX_SHARED_IDS);
   #stopped = false;
 
-  constructor(given: ConnectionsInit) {
-    const { book, chain, clock, events, log, maxPeers, meter, random, ranges, scoring, seeds, self } = given;
-    this.#given = given;
+  constructor(deps: ConnectionsDeps) {
+    const { book, chain, clock, events, log, maxPeers, meter, random, ranges, scoring, seeds, self } = deps;
+    this.#deps = deps;
     this.#budgets = new PeerBudgets(clock);
     this.#allowances = new AllowanceBook(clock);
-    const lines = (this.#lines = new LogLimiter(log, clock));
+    const lines = (this.#logLimiter = new LogLimiter(log, clock));
     this.#penalties = new Penalties({ scoring, lines, meter });
-    this.#heartbeat = new Heartbeat(given.heartbeatMs, chain, clock, {
+    this.#heartbeat = new Heartbeat(deps.heartbeatMs, chain, clock, {
       sawTip: (peer) => events.sawTip(peer),
       blame: (peer, error) => this.blame(peer, error),
     });
@@ -132,7 +132,7 @@ export class Connections {
     const acceptance = new Acceptance({
       self,
       params: chain.params,
-      areCertificatesRequired: given.areCertificatesRequired,
+      areCertificatesRequired: deps.areCertificatesRequired,
       peers,
       slots,
       scoring,
@@ -141,7 +141,7 @@ export class Connections {
     });
     this.#openings = new Openings({
       ...{ self, chain, acceptance, penalties: this.#penalties, book, seeds, clock, random, log, lines, meter },
-      wrapChannel: given.wrapChannel,
+      wrapChannel: deps.wrapChannel,
       events: {
         admit: (session, hello, dialled) => this.#admit(session, hello, dialled),
         closed: (peer, reason) => this.#closed(peer, reason),
@@ -152,7 +152,7 @@ export class Connections {
     });
     this.#dialling = new Dialling({
       ...{ book, seeds, scoring, refusals, peers, slots, ranges, clock, random },
-      dialer: given.dialer,
+      dialer: deps.dialer,
       open: (channel, address) => this.#openings.open(channel, address),
     });
   }
@@ -175,15 +175,15 @@ export class Connections {
   }
 
   tellTip(): void {
-    for (const peer of this.peers.all) this.#heartbeat.tellTip(peer);
+    for (const peer of this.peers.all) this.#heartbeat.sendTip(peer);
   }
 
   acceptInbound(channel: Channel): void {
     const { remoteHost } = channel;
     const { arriving } = this.#openings;
-    const ofHost = arriving.filter((session) => session.remoteHost === remoteHost).length;
-    const isFlooded = arriving.length >= MAX_ARRIVING || (ofHost >= MAX_ARRIVING_PER_HOST && !isLoopback(remoteHost));
-    if (this.#stopped || isFlooded || this.#given.scoring.isBanned(undefined, remoteHost)) channel.close();
+    const fromHost = arriving.filter((session) => session.remoteHost === remoteHost).length;
+    const isFlooded = arriving.length >= MAX_ARRIVING || (fromHost >= MAX_ARRIVING_PER_HOST && !isLoopback(remoteHost));
+    if (this.#stopped || isFlooded || this.#deps.scoring.isBanned(undefined, remoteHost)) channel.close();
     else this.#openings.open(channel, undefined);
   }
 
@@ -200,7 +200,7 @@ export class Connections {
   /** Closes all sessions with the named node and refuses new ones, whichever side dials. */
   refuse(name: string, by: Refuser): void {
     const peers = this.peers.named(name);
-    const keys = [...peers.map(({ key }) => key), ...this.#given.book.keysOf(name)];
+    const keys = [...peers.map(({ key }) => key), ...this.#deps.book.keysOf(name)];
     this.refusals.refuse(name, keys, peers[0]?.displayAddress, by);
     for (const peer of peers) peer.session.close(linkRefusal(peer.nodeId));
   }
@@ -211,43 +211,48 @@ export class Connections {
    */
   allow(name: string, by: Refuser): void {
     this.refusals.allow(name, by);
-    this.#given.book.resetBackoff(name);
+    this.#deps.book.resetBackoff(name);
     this.#dialling.dialDue();
   }
 
   /** Dials all eligible addresses immediately, ignoring their back-off. */
   redial(): void {
-    this.#given.book.resetBackoff();
+    this.#deps.book.resetBackoff();
     this.#dialling.dialDue();
   }
 
-  #admit(session: Session, { identity, tip }: GoodHello, dialled: string | undefined): Peer {
-    const { book, clock, events } = this.#given;
+  #admit(session: Session, { identity, tip }: ValidHello, dialled: string | undefined): Peer {
+    const { book, clock, events } = this.#deps;
     const budget = this.#budgets.open(session);
     const allowances = this.#allowances.enter(subjectOf(identity.key, session.remoteHost)!);
     const direction: Direction = dialled === undefined ? 'inbound' : 'outbound';
     const moment = { connectedAtMs: clock.monotonicMs(), lastSeenMs: clock.nowMs() };
     const peer = new Peer({ identity, session, direction, dialled, tip, ...moment, budget, allowances });
     session.named(peer.nodeId);
-    session.widen(unreadBytesOf(this.#given.maxPeers));
+    session.widen(unreadBytesOf(this.#deps.maxPeers));
     session.gate = (body, bytes) => this.#penalties.mayHandle(peer, body, bytes);
     this.#warnOfSharedId(peer);
     this.peers.add(peer);
     if (dialled !== undefined) book.reached(dialled, peer);
     const { address } = identity;
     if (address !== undefined && allowances.takeAddresses(1) === 1) book.claimed(address, peer.key, session.remoteHost);
-    this.#holdAnchors();
+    this.#updateProtectedPeers();
     session.handlers = {
       ...events.handlersFor(peer),
-      ping: (ping) => this.#heartbeat.answer(peer, ping),
+      ping: (ping) => this.#heartbeat.respond(peer, ping),
       goodbye: ({ reason }) => {
         peer.farewell = cutText(reason, MAX_REASON_CHARS);
       },
     };
     const facts = { peer: peer.nodeId, key: peer.key, address: peer.displayAddress, direction };
-    const line = { level: 'info', kind: 'new sessions', host: session.remoteHost, perHost: SESSION_LINES } as const;
-    this.#lines.write(line, facts, `Connected to peer ${peer.nodeId}`);
-    this.#heartbeat.keep(peer);
+    const line = {
+      level: 'info',
+      kind: 'new sessions',
+      host: session.remoteHost,
+      perHost: MAX_SESSION_LOG_LINES,
+    } as const;
+    this.#logLimiter.write(line, facts, `Connected to peer ${peer.nodeId}`);
+    this.#heartbeat.monitor(peer);
     events.connected(peer);
     return peer;
   }
@@ -257,37 +262,37 @@ export class Connections {
    * know.
    */
   #warnOfSharedId(peer: Peer): void {
-    const { self } = this.#given;
+    const { self } = this.#deps;
     const { nodeId } = peer;
     const other = nodeId === self.nodeId ? 'this node' : this.peers.named(nodeId)[0]?.displayAddress;
     if (other === undefined || this.#sharedIds.has(nodeId)) return;
     this.#sharedIds.add(nodeId);
     const text = `Two nodes call themselves ${nodeId}: ${other} and ${peer.displayAddress}. Give each its own node_id`;
     const line = { level: 'warn', kind: 'shared node ids', host: peer.session.remoteHost } as const;
-    this.#lines.write(line, { peer: nodeId, addresses: [other, peer.displayAddress] }, text);
+    this.#logLimiter.write(line, { peer: nodeId, addresses: [other, peer.displayAddress] }, text);
   }
 
   /** Offers the outbound peers, longest connected first, to the book as protected peers. */
-  #holdAnchors(): void {
-    this.#given.book.holdAnchors(this.peers.all.flatMap(({ dialled }) => dialled ?? []));
+  #updateProtectedPeers(): void {
+    this.#deps.book.protectPeers(this.peers.all.flatMap(({ dialled }) => dialled ?? []));
   }
 
   #closed(peer: Peer, reason: string): void {
-    const { book, clock, events, log } = this.#given;
+    const { book, clock, events, log } = this.#deps;
     this.peers.remove(peer);
     this.#budgets.close(peer.budget);
     this.#allowances.leave(subjectOf(peer.key, peer.session.remoteHost)!, peer.allowances);
-    if (!this.#stopped) this.#holdAnchors();
-    if (clock.monotonicMs() - peer.connectedAtMs >= LASTING_MS) book.lost(peer.key);
+    if (!this.#stopped) this.#updateProtectedPeers();
+    if (clock.monotonicMs() - peer.connectedAtMs >= STABLE_SESSION_MS) book.lost(peer.key);
     // Closing a duplicate session is benign, even if the peer was the first to decide which one to close.
-    const isSettled = BENIGN_REASONS.has(reason) || peer.farewell === DUPLICATE_SESSION;
-    const level = isSettled ? 'debug' : peer.farewell === KEY_IN_USE ? 'warn' : 'info';
+    const isBenign = BENIGN_REASONS.has(reason) || peer.farewell === DUPLICATE_SESSION;
+    const level = isBenign ? 'debug' : peer.farewell === KEY_IN_USE ? 'warn' : 'info';
     const said = peer.farewell === KEY_IN_USE ? `: ${KEY_IN_USE}` : '';
     const facts = { peer: peer.nodeId, reason, said: peer.farewell };
     const text = `Disconnected from peer ${peer.nodeId}${said}`;
     const host = peer.session.remoteHost;
     if (level === 'debug') log.debug(facts, text);
-    else this.#lines.write({ level, kind: 'ended sessions', host, perHost: SESSION_LINES }, facts, text);
+    else this.#logLimiter.write({ level, kind: 'ended sessions', host, perHost: MAX_SESSION_LOG_LINES }, facts, text);
     events.disconnected(peer, peer.farewell ?? reason);
   }
 }

@@ -21,7 +21,7 @@ const MAX_DIALLING = 8;
  * Additional concurrent dials for bootstrap nodes and protected peers, so that they do not wait for unresponsive
  * addresses.
  */
-const MAX_DIALLING_KEPT = 4;
+const MAX_DIALLING_RESERVED = 4;
 /**
  * Maximum number of concurrent DNS lookups. libuv runs no more than this, and each takes 10 s or longer if no DNS
  * server responds.
@@ -35,7 +35,7 @@ const MAX_LEARNT_LOOKUPS = 1;
  */
 const ROTATE_MS = 2 * 60_000;
 
-export interface DiallingInit {
+export interface DiallingDeps {
   readonly book: PeerBook;
   readonly seeds: Seeds;
   readonly dialer: Dialer;
@@ -56,25 +56,25 @@ export class Dialling {
   readonly #addresses = new Set<string>();
   /** Names being resolved before they are dialled. */
   readonly #lookedUp = new Set<string>();
-  readonly #given: DiallingInit;
+  readonly #deps: DiallingDeps;
   #timers: readonly Timer[] = [];
   /** The address being dialled to replace the newest outbound peer. */
   #rotating: string | undefined;
   #stopped = false;
 
-  constructor(given: DiallingInit) {
-    this.#given = given;
+  constructor(deps: DiallingDeps) {
+    this.#deps = deps;
   }
 
   start(): void {
-    const { clock } = this.#given;
+    const { clock } = this.#deps;
     this.dialDue();
     this.#timers = [every(clock, DIAL_CHECK_MS, () => this.dialDue()), every(clock, ROTATE_MS, () => this.#rotate())];
   }
 
   stop(): void {
     this.#stopped = true;
-    this.#given.seeds.stop();
+    this.#deps.seeds.stop();
     for (const timer of this.#timers) timer.cancel();
   }
 
@@ -90,10 +90,10 @@ export class Dialling {
 
   dialDue(): void {
     if (this.#stopped) return;
-    const { book, seeds, scoring } = this.#given;
-    const [limit, keptLimit] = [this.#dialLimit(false), this.#dialLimit(true)];
+    const { book, seeds, scoring } = this.#deps;
+    const [limit, reservedLimit] = [this.#dialLimit(false), this.#dialLimit(true)];
     for (const { address, key } of book.due((entry) => this.#isUnwanted(entry))) {
-      if (this.#addresses.size >= (book.isKept(address) ? keptLimit : limit)) return;
+      if (this.#addresses.size >= (book.isReserved(address) ? reservedLimit : limit)) return;
       if (scoring.isBanned(key, hostOf(address)) || this.#isRangeFull(address)) continue;
       if (!seeds.mustLookUp(address)) {
         book.dialling(address);
@@ -103,21 +103,21 @@ export class Dialling {
     }
   }
 
-  #dialLimit(isKept: boolean): number {
-    const most = isKept ? MAX_DIALLING + MAX_DIALLING_KEPT : MAX_DIALLING;
+  #dialLimit(isReserved: boolean): number {
+    const max = isReserved ? MAX_DIALLING + MAX_DIALLING_RESERVED : MAX_DIALLING;
     // Always allow one dial of a bootstrap node or protected peer, because another peer is evicted for it if necessary.
-    return Math.min(most, Math.max(this.#given.slots.freeSlots('outbound', isKept), isKept ? 1 : 0));
+    return Math.min(max, Math.max(this.#deps.slots.freeSlots('outbound', isReserved), isReserved ? 1 : 0));
   }
 
   #isUnwanted({ address, key, nodeId }: KnownAddress): boolean {
-    const { peers, refusals } = this.#given;
+    const { peers, refusals } = this.#deps;
     if (this.#addresses.has(address) || this.#lookedUp.has(address)) return true;
     return (key !== undefined && peers.has(key)) || refusals.has(nodeId, key);
   }
 
   #isRangeFull(address: string): boolean {
-    const { book, slots } = this.#given;
-    return !book.isKept(address) && slots.isOutboundFull(hostOf(address), [...this.#addresses].map(hostOf));
+    const { book, slots } = this.#deps;
+    return !book.isReserved(address) && slots.isOutboundFull(hostOf(address), [...this.#addresses].map(hostOf));
   }
 
   /**
@@ -125,12 +125,12 @@ export class Dialling {
    * no session. If a node responds, it replaces the newest outbound peer.
    */
   #rotate(): void {
-    const { book, random, ranges, scoring, slots } = this.#given;
+    const { book, random, ranges, scoring, slots } = this.#deps;
     if (this.#rotating !== undefined || slots.freeSlots('outbound', false) > 0) return;
     const present = slots.outboundOwners();
     const candidates = book.due((entry) => {
       const host = hostOf(entry.address);
-      if (book.isKept(entry.address) || this.#isUnwanted(entry) || scoring.isBanned(entry.key, host)) return true;
+      if (book.isReserved(entry.address) || this.#isUnwanted(entry) || scoring.isBanned(entry.key, host)) return true;
       const owner = ranges.ownerOf(host);
       return owner !== undefined && present.has(owner);
     });
@@ -143,14 +143,14 @@ export class Dialling {
 
   #dial(address: string): void {
     this.#addresses.add(address);
-    this.#given.open(this.#given.dialer.dial(address), address);
+    this.#deps.open(this.#deps.dialer.dial(address), address);
   }
 
   /**
    * Resolves a name, then dials it. The lookup occupies no slot, so unresolvable names cannot block working addresses.
    */
   async #dialName(address: string): Promise<void> {
-    const { book, seeds } = this.#given;
+    const { book, seeds } = this.#deps;
     this.#lookedUp.add(address);
     book.dialling(address);
     const isToBeDialled = await seeds.lookUp(address);

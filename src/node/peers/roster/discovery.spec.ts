@@ -45,14 +45,14 @@ describe('Discovery', () => {
 
   it('passes on only learnt addresses that it has reached', async () => {
     const host = open('a');
-    const liar = await greet(net, host, 'liar');
-    liar.session.notify({ $case: 'peers', value: { peers: [{ address: 'nowhere:1' }, { address: 'real:9000' }] } });
+    const attacker = await greet(net, host, 'liar');
+    attacker.session.notify({ $case: 'peers', value: { peers: [{ address: 'nowhere:1' }, { address: 'real:9000' }] } });
     open('real');
     await clock.advance(2_000);
     const other = await greet(net, host, 'other');
-    const told = await ask(other);
-    expect(told).toContain('real:9000');
-    expect(told).not.toContain('nowhere:1');
+    const served = await ask(other);
+    expect(served).toContain('real:9000');
+    expect(served).not.toContain('nowhere:1');
     expect(known(host)).toContain('nowhere:1');
   });
 
@@ -87,10 +87,10 @@ describe('Discovery', () => {
 
   it('keeps the book bounded under a flood of addresses, and still finds honest nodes', async () => {
     const host = open('a');
-    const liar = await greet(net, host, 'liar');
+    const attacker = await greet(net, host, 'liar');
     for (let round = 0; round < 30; round++) {
       const peers = Array.from({ length: 100 }, (_, index) => ({ address: `h${round}x${index}:1` }));
-      liar.session.notify({ $case: 'peers', value: { peers } });
+      attacker.session.notify({ $case: 'peers', value: { peers } });
     }
     await clock.advance(1_000);
     expect(host.peers.summary().known).toBeLessThanOrEqual(1_001);

@@ -6,7 +6,7 @@ import type { Peer } from '../link/peer.js';
 import type { PeerBook } from './peer-book.js';
 import { LIMITS, checkCount } from '../link/wire.js';
 
-const ANSWER_MS = 5_000;
+const RESPONSE_TIMEOUT_MS = 5_000;
 /** Number of addresses suggested to a node for which we have no slot. Some of those nodes should have one. */
 const MAX_ALTERNATIVES = 16;
 
@@ -26,7 +26,7 @@ export class Discovery {
         if (other !== peer) other.session.notify({ $case: 'peers', value: { peers: [{ address }] } });
       }
     }
-    this.receive(peer, await peer.session.request({ $case: 'getPeers', value: {} }, 'peers', ANSWER_MS));
+    this.receive(peer, await peer.session.request({ $case: 'getPeers', value: {} }, 'peers', RESPONSE_TIMEOUT_MS));
   }
 
   /**

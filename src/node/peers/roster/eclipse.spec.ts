@@ -31,7 +31,7 @@ describe('An eclipse attack', () => {
       });
     }
   };
-  const tell = (peer: ScriptedPeer, addresses: readonly string[]): void =>
+  const sendAddresses = (peer: ScriptedPeer, addresses: readonly string[]): void =>
     peer.session.notify({ $case: 'peers', value: { peers: addresses.map((address) => ({ address })) } });
   const outbound = (host: PeersHost): string[] =>
     host.peers.list().flatMap(({ direction, address }) => (direction === 'outbound' ? address : []));
@@ -41,7 +41,7 @@ describe('An eclipse attack', () => {
     const host = open('192.0.2.1', { trustedRanges: [] });
     const ports = Array.from({ length: 40 }, (_, index) => `203.0.113.5:${7000 + index}`);
     listenAt(host, ports);
-    tell(await greet(net, host, 'teller'), ports);
+    sendAddresses(await greet(net, host, 'teller'), ports);
     await clock.advance(5 * MINUTE_MS);
     expect(outbound(host)).toHaveLength(2);
   });
@@ -53,7 +53,7 @@ describe('An eclipse attack', () => {
       host,
       range.map((ip) => `${ip}:9000`),
     );
-    tell(
+    sendAddresses(
       await greet(net, host, 'teller'),
       range.map((ip) => `${ip}:9000`),
     );
@@ -80,7 +80,7 @@ describe('An eclipse attack', () => {
       // The addresses are in a trusted range, so no cap applies to them.
       const evil = Array.from({ length: 40 }, (_, index) => `10.${index}.0.1:9000`);
       listenAt(host, evil);
-      tell(await greet(net, host, 'teller', PONG), evil);
+      sendAddresses(await greet(net, host, 'teller', PONG), evil);
       for (let index = 0; index < 20; index++) {
         const peer = new ScriptedPeer(net, `10.${index}.9.9`, PONG);
         peer.dial(host.address);
@@ -102,7 +102,7 @@ describe('An eclipse attack', () => {
     const host = open('192.0.2.1', { bootstrap: [boot.address], maxPeers: 4 });
     const others = ['203.0.113.5:1', '204.0.113.5:1', '205.0.113.5:1', '206.0.113.5:1'];
     listenAt(host, others);
-    tell(await greet(net, host, 'teller', PONG), others);
+    sendAddresses(await greet(net, host, 'teller', PONG), others);
     await clock.until('the other nodes occupy all outbound slots', () => outbound(host).length === 3);
     await clock.advance(MINUTE_MS);
     expect(outbound(host)).toHaveLength(3);
@@ -117,11 +117,11 @@ describe('An eclipse attack', () => {
     const host = open('192.0.2.1', { trustedRanges: [], maxPeers: 4 });
     const evil = ['203.0.113.5:1', '204.0.113.5:1', '205.0.113.5:1'];
     listenAt(host, evil);
-    const teller = await greet(net, host, 'teller', PONG);
-    tell(teller, evil);
+    const sender = await greet(net, host, 'teller', PONG);
+    sendAddresses(sender, evil);
     await clock.until('the attackers occupy all outbound slots', () => outbound(host).length === 3);
     const honest = open('198.18.0.1', { nodeId: 'honest' });
-    tell(teller, [honest.address]);
+    sendAddresses(sender, [honest.address]);
     await clock.advance(MINUTE_MS);
     expect(host.connected()).not.toContain('honest');
     await clock.until('the honest node is connected', () => host.connected().includes('honest'), 180 * MINUTE_MS);

@@ -5,13 +5,13 @@ import type { Peer } from '../link/peer.js';
 import { decodeTip, encodeTip } from '../link/wire.js';
 
 /** Minimum timeout of a probe. A peer with high measured latency gets longer, up to MAX_PROBE_MS. */
-const PROBE_MS = 2_000;
+const MIN_PROBE_MS = 2_000;
 const MAX_PROBE_MS = 30_000;
 /**
  * Minimum interval between probes, so that a process that keeps dialling with a peer's key cannot make us flood that
  * peer with pings.
  */
-const PROBE_EVERY_MS = 1_000;
+const PROBE_INTERVAL_MS = 1_000;
 const MISSED_HEARTBEATS = 3;
 
 /** Callbacks from the heartbeat. */
@@ -32,7 +32,7 @@ export class Heartbeat {
   ) {}
 
   /** Pings the peer for as long as its session lasts, and closes the session if the peer stops responding. */
-  keep(peer: Peer): void {
+  monitor(peer: Peer): void {
     let missed = 0;
     const timer = every(this.clock, this.periodMs, () => {
       if (peer.session.isClosed) return timer.cancel();
@@ -53,24 +53,24 @@ export class Heartbeat {
    * @param reason the reason given when closing the session.
    * @param onResponse called if the peer responds.
    */
-  probe(peer: Peer, reason: string, answered: () => void = () => {}): void {
+  probe(peer: Peer, reason: string, onResponse: () => void = () => {}): void {
     const nowMs = this.clock.monotonicMs();
-    if (nowMs - (peer.probedAtMs ?? -Infinity) < PROBE_EVERY_MS) return;
+    if (nowMs - (peer.probedAtMs ?? -Infinity) < PROBE_INTERVAL_MS) return;
     peer.probedAtMs = nowMs;
-    const timeoutMs = Math.min(MAX_PROBE_MS, Math.max(PROBE_MS, 3 * (peer.latencyMs ?? 0)));
-    this.#ping(peer, timeoutMs).then(answered, () => peer.session.close(reason));
+    const timeoutMs = Math.min(MAX_PROBE_MS, Math.max(MIN_PROBE_MS, 3 * (peer.latencyMs ?? 0)));
+    this.#ping(peer, timeoutMs).then(onResponse, () => peer.session.close(reason));
   }
 
   /** Sends our tip to the peer. A missing response is left for the regular heartbeat to detect. */
-  tellTip(peer: Peer): void {
+  sendTip(peer: Peer): void {
     this.#ping(peer, this.periodMs).catch((error: unknown) => {
       if (error instanceof WireError) this.events.blame(peer, error);
     });
   }
 
   /** Responds to a ping from the peer. */
-  answer(peer: Peer, { tip }: BodyOf<'ping'>): Body {
-    this.#heard(peer, tip);
+  respond(peer: Peer, { tip }: BodyOf<'ping'>): Body {
+    this.#recordTip(peer, tip);
     return { $case: 'pong', value: { tip: encodeTip(this.chain.tip) } };
   }
 
@@ -79,10 +79,10 @@ export class Heartbeat {
     const ping = { tip: encodeTip(this.chain.tip) };
     const pong = await peer.session.request({ $case: 'ping', value: ping }, 'pong', timeoutMs);
     peer.latencyMs = this.clock.monotonicMs() - sentAtMs;
-    this.#heard(peer, pong.tip);
+    this.#recordTip(peer, pong.tip);
   }
 
-  #heard(peer: Peer, tip: BodyOf<'pong'>['tip']): void {
+  #recordTip(peer: Peer, tip: BodyOf<'pong'>['tip']): void {
     peer.lastSeenMs = this.clock.nowMs();
     peer.sawTip(decodeTip(tip));
     this.events.sawTip(peer);

@@ -38,7 +38,7 @@ describe('The identity of a node', () => {
     it('keeps its session if the attacker uses its node id and instance nonce', async () => {
       const host = open('a');
       const honest = await greet(net, host, 'x');
-      const told = host.peers.list()[0]!;
+      const listed = host.peers.list()[0]!;
       for (let attempt = 0; attempt < 20; attempt++) {
         const thief = new ScriptedPeer(net, `evil${attempt % 3}`);
         thief.dial(host.address);
@@ -51,7 +51,7 @@ describe('The identity of a node', () => {
         await clock.advance(500);
       }
       expect(honest.closedBecause).toBeUndefined();
-      expect(keysOf(host)).toContain(told.key);
+      expect(keysOf(host)).toContain(listed.key);
     });
 
     it('keeps its session if the attacker also claims its public key, and the attacker is banned for a wrong proof', async () => {
@@ -152,10 +152,10 @@ describe('The identity of a node', () => {
     const a = open('a');
     const b = open('b', { bootstrap: [a.address] });
     await clock.until('connected', () => areConnected(a, b));
-    const heard: string[] = [];
-    a.peers.events.on('disconnected', ({ nodeId }) => void heard.push(nodeId));
+    const disconnected: string[] = [];
+    a.peers.events.on('disconnected', ({ nodeId }) => void disconnected.push(nodeId));
     await clock.advance(MINUTE_MS);
-    expect(heard).toEqual([]);
+    expect(disconnected).toEqual([]);
     expect(a.peers.list()).toMatchObject([{ id: 'b', key: b.peers.key, connected: true }]);
   });
 

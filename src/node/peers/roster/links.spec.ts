@@ -15,17 +15,17 @@ describe('Links', () => {
 
   let a: PeersHost;
   let b: PeersHost;
-  let heard: string[];
+  let received: string[];
   beforeEach(async () => {
     [a, b] = [open('a', { bootstrap: ['b:9000'] }), open('b', { bootstrap: ['a:9000'] })];
-    heard = [];
+    received = [];
     for (const { name, peers } of [a, b]) {
-      peers.events.on('connected', ({ nodeId }) => void heard.push(`${name} has ${nodeId}`));
-      peers.events.on('disconnected', ({ nodeId, reason }) => void heard.push(`${name} lost ${nodeId}: ${reason}`));
+      peers.events.on('connected', ({ nodeId }) => void received.push(`${name} has ${nodeId}`));
+      peers.events.on('disconnected', ({ nodeId, reason }) => void received.push(`${name} lost ${nodeId}: ${reason}`));
     }
     await connected();
     await clock.advance(15_000);
-    heard.length = 0;
+    received.length = 0;
   });
   const connected = (limitMs?: number): Promise<void> =>
     clock.until('a and b are connected', () => a.connected().length === 1 && b.connected().length === 1, limitMs);
@@ -48,7 +48,7 @@ describe('Links', () => {
     host.peers.refuse(other.name);
     await clock.advance(10 * 60_000);
     expect([a.connected(), b.connected()]).toEqual([[], []]);
-    expect(heard).toHaveLength(2);
+    expect(received).toHaveLength(2);
     expect([refusedAt(host), refusedAt(other)]).toEqual([[other.name], []]);
     expect(host.peers.linkOf(other.name)).toEqual({ connected: false, refused: true });
     expect(host.peers.list().filter(({ id }) => id === other.name)).toHaveLength(1);
@@ -109,11 +109,11 @@ describe('Links', () => {
     expect(a.peers.linkOf('stranger')).toBeUndefined();
     a.peers.refuse('stranger');
     expect(a.peers.list().find(({ id }) => id === 'stranger')).toMatchObject({ address: '', refused: true });
-    const stranger = new ScriptedPeer(net, 'stranger');
-    stranger.dial(a.address);
-    stranger.sayHello(a.chain.genesis);
+    const unknownPeer = new ScriptedPeer(net, 'stranger');
+    unknownPeer.dial(a.address);
+    unknownPeer.sayHello(a.chain.genesis);
     await clock.advance(100);
-    expect(stranger.closedBecause).toContain('refuses links');
+    expect(unknownPeer.closedBecause).toContain('refuses links');
   });
 
   it('to a learnt address are refused once the node there has identified itself', async () => {
@@ -136,6 +136,6 @@ describe('Links', () => {
 
   it('each emit a disconnected event when the node stops', () => {
     a.close();
-    expect(heard).toEqual(['a lost b: shutting down']);
+    expect(received).toEqual(['a lost b: shutting down']);
   });
 });

@@ -12,13 +12,13 @@ describe('Majority', () => {
 
   const open = (name: string, bootstrap: readonly string[], options: HostOptions = {}): PeersHost => {
     const host = network.open(name, { bootstrap: bootstrap.map((other) => `${other}:9000`), ...options });
-    host.peers.events.on('majority', (holds) => majority.set(name, holds));
+    host.peers.events.on('majority', (hasMajority) => majority.set(name, hasMajority));
     return host;
   };
   /** Advances the clock by `ms`, and returns the names of the nodes that have a majority. */
   const after = async (ms: number): Promise<string> => {
     await network.clock.advance(ms);
-    const names = [...majority].flatMap(([name, holds]) => (holds ? name : []));
+    const names = [...majority].flatMap(([name, hasMajority]) => (hasMajority ? name : []));
     return names.sort().join(' ');
   };
 

@@ -2,7 +2,7 @@ import type { PeerBook } from './peer-book.js';
 import type { PeerTable } from './peer-table.js';
 import type { Seeds } from './seeds.js';
 
-export interface MajorityInit {
+export interface MajorityDeps {
   /** Bootstrap addresses, as "host:port". */
   readonly bootstrap: readonly string[];
   readonly book: PeerBook;
@@ -15,14 +15,14 @@ export interface MajorityInit {
  * all the others, at most one side of a partition has a majority.
  */
 export class Majority {
-  readonly #given: MajorityInit;
+  readonly #deps: MajorityDeps;
 
-  constructor(given: MajorityInit) {
-    this.#given = given;
+  constructor(deps: MajorityDeps) {
+    this.#deps = deps;
   }
 
   /** Whether this node has a majority. Always true if there are no other bootstrap nodes. */
-  get holds(): boolean {
+  get isReached(): boolean {
     const others = this.#others();
     const connected = [...others.values()].filter((isConnected) => isConnected).length;
     return 2 * (1 + connected) > 1 + others.size;
@@ -33,7 +33,7 @@ export class Majority {
    * is unknown.
    */
   #others(): Map<string, boolean> {
-    const { bootstrap, book, peers, seeds } = this.#given;
+    const { bootstrap, book, peers, seeds } = this.#deps;
     const others = new Map<string, boolean>();
     for (const address of bootstrap.flatMap((one) => (book.at(one) === undefined ? seeds.behind(one) : one))) {
       const known = book.at(address);

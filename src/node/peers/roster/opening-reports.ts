@@ -30,7 +30,7 @@ export class OpeningReports {
 
   constructor(
     private readonly log: Logger,
-    private readonly lines: LogLimiter,
+    private readonly logLimiter: LogLimiter,
     private readonly clock: Clock,
   ) {}
 
@@ -58,20 +58,20 @@ export class OpeningReports {
    * @param other the connected peer that has the key, or undefined if it is this node's key.
    */
   keyInUse({ remoteHost }: Session, { key, nodeId, address }: PeerIdentity, other: Peer | undefined): void {
-    const place = address ?? remoteHost;
+    const location = address ?? remoteHost;
     const advice = 'Was a data directory copied? Stop one of the two, delete its node.key and start it again';
     const message =
       other === undefined
-        ? `Another process uses the key of this node, as ${nodeId} at ${place}. ${advice}`
-        : `Two processes use the key of ${other.nodeId}: at ${other.displayAddress} and at ${place}. ${advice}`;
+        ? `Another process uses the key of this node, as ${nodeId} at ${location}. ${advice}`
+        : `Two processes use the key of ${other.nodeId}: at ${other.displayAddress} and at ${location}. ${advice}`;
     const line = { level: 'warn', kind: 'node keys that are used twice', host: remoteHost } as const;
-    this.#write(line, { key, address: place, other: other?.displayAddress }, message);
+    this.#write(line, { key, address: location, other: other?.displayAddress }, message);
   }
 
   #write(line: LimitedLine, facts: object, message: string): void {
     const nowMs = this.clock.monotonicMs();
     if (nowMs - (this.#loggedAtMs.get(message) ?? -Infinity) < REMIND_MS) return this.log.debug(facts, message);
     this.#loggedAtMs.set(message, nowMs);
-    this.lines.write(line, facts, message);
+    this.logLimiter.write(line, facts, message);
   }
 }

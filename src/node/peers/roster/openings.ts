@@ -5,7 +5,7 @@ import type { LogLimiter } from '../../common/log-limiter.js';
 import type { Logger } from '../../common/logger.js';
 import type { Random } from '../../common/random.js';
 import { explainRefusal } from '../link/other-network.js';
-import type { Acceptance, GoodHello, TurnAway } from './acceptance.js';
+import type { Acceptance, ValidHello, Rejection } from './acceptance.js';
 import { hostOf } from '../link/address.js';
 import type { Channel, ChannelWrapper } from '../link/channel.js';
 import { isForOperators } from '../link/dial-failure.js';
@@ -23,7 +23,7 @@ import { Session, type HandlerTable, type TrafficMeter } from '../link/session.j
 import { NO_FREE_SLOT } from './slot-policy.js';
 
 /** Timeout for the Hello, which arrives after two or three round trips, and separately for the Proof. */
-const HANDSHAKE_MS = 5_000;
+const HANDSHAKE_TIMEOUT_MS = 5_000;
 /** Maximum number of unknown messages before the Proof. A newer node may send a few, but has no reason to send many. */
 const MAX_UNKNOWN = 20;
 const MAX_UNKNOWN_BYTES = 64 * 1024;
@@ -33,7 +33,7 @@ const MAX_UNSENT_BYTES = 128 * 1024 * 1024;
 /** Callbacks for the outcome of a handshake. */
 export interface OpeningsEvents {
   /** Called when the peer has proved its key and has a slot. */
-  admit(session: Session, hello: GoodHello, dialled: string | undefined): Peer;
+  admit(session: Session, hello: ValidHello, dialled: string | undefined): Peer;
   /** Called when the session of an admitted peer ends. */
   closed(peer: Peer, reason: string): void;
   /** Called when the dial of this address has succeeded or failed. */
@@ -44,7 +44,7 @@ export interface OpeningsEvents {
   redirected(session: Session, message: BodyOf<'peers'>): void;
 }
 
-export interface OpeningsInit {
+export interface OpeningsDeps {
   readonly self: SelfIdentity;
   readonly chain: ChainService;
   readonly acceptance: Acceptance;
@@ -74,14 +74,14 @@ interface Opening {
  * is never sent to a node that the dialler rejects.
  */
 export class Openings {
-  readonly #given: OpeningsInit;
+  readonly #deps: OpeningsDeps;
   readonly #sessions = new Map<Session, Direction>();
   readonly #reports: OpeningReports;
   readonly #memory = new OutgoingMemory(MAX_UNSENT_BYTES);
 
-  constructor(given: OpeningsInit) {
-    this.#given = given;
-    this.#reports = new OpeningReports(given.log, given.lines, given.clock);
+  constructor(deps: OpeningsDeps) {
+    this.#deps = deps;
+    this.#reports = new OpeningReports(deps.log, deps.lines, deps.clock);
   }
 
   /** Inbound sessions that have not completed the handshake. */
@@ -98,7 +98,7 @@ export class Openings {
    * @param dialled the address that we dialled, or undefined for an inbound channel.
    */
   open(channel: Channel, dialled: string | undefined): void {
-    const { book, chain, clock, events, lines, log, meter, penalties, random, self, wrapChannel } = this.#given;
+    const { book, chain, clock, events, lines, log, meter, penalties, random, self, wrapChannel } = this.#deps;
     const direction: Direction = dialled === undefined ? 'inbound' : 'outbound';
     let peer: Peer | undefined;
     /** The peer's reason for refusing us, if it sent one. */
@@ -135,13 +135,13 @@ export class Openings {
     const handshake = new Handshake(self, chain.genesis, direction, random.bytes(NONCE_BYTES));
     const opening: Opening = { session, handshake, dialled };
     let awaited = 'Hello';
-    const awaitNext = (): Timer => clock.after(HANDSHAKE_MS, () => session.close(`no ${awaited} in time`));
+    const awaitNext = (): Timer => clock.after(HANDSHAKE_TIMEOUT_MS, () => session.close(`no ${awaited} in time`));
     let deadline = awaitNext();
     session.gate = this.#gate(session);
     const goodbye: HandlerTable = {
       goodbye: (message) => {
         const reason = explainRefusal(message.reason, chain.params);
-        if (dialled !== undefined && reason === NO_FREE_SLOT) this.#given.book.noteFull(dialled);
+        if (dialled !== undefined && reason === NO_FREE_SLOT) this.#deps.book.noteFull(dialled);
         refusal = `it refused us: ${cutText(reason, MAX_REASON_CHARS)}`;
         this.#reports.refusedBy(session, dialled, reason);
         // Close the session, or an unauthenticated peer could repeat the Goodbye indefinitely.
@@ -151,8 +151,8 @@ export class Openings {
     session.handlers = {
       ...goodbye,
       hello: (hello) => {
-        const good = this.#judge(opening, hello);
-        if (good === undefined) return;
+        const validHello = this.#handleHello(opening, hello);
+        if (validHello === undefined) return;
         awaited = 'Proof';
         deadline.cancel();
         deadline = awaitNext();
@@ -161,9 +161,9 @@ export class Openings {
           proof: (proof) => {
             handshake.checkProof(hello, proof);
             deadline.cancel();
-            if (!this.#acceptProven(opening, hello, good.identity)) return;
+            if (!this.#acceptProven(opening, hello, validHello.identity)) return;
             this.#ended(session, dialled);
-            peer = events.admit(session, good, dialled);
+            peer = events.admit(session, validHello, dialled);
           },
         };
       },
@@ -171,12 +171,12 @@ export class Openings {
     if (dialled !== undefined) this.#awaitRedirection(session);
     this.#sessions.set(session, direction);
     session.open();
-    if (direction === 'outbound') this.#sayHello(opening);
+    if (direction === 'outbound') this.#sendHello(opening);
   }
 
   /** Records that the handshake has succeeded or failed. */
   #ended(session: Session, dialled: string | undefined): void {
-    if (this.#sessions.delete(session) && dialled !== undefined) this.#given.events.dialEnded(dialled);
+    if (this.#sessions.delete(session) && dialled !== undefined) this.#deps.events.dialEnded(dialled);
   }
 
   /**
@@ -199,19 +199,19 @@ export class Openings {
   /**
    * Validates the peer's Hello, and responds to it if the peer dialled us. Returns undefined if the session was closed.
    */
-  #judge(opening: Opening, hello: BodyOf<'hello'>): GoodHello | undefined {
+  #handleHello(opening: Opening, hello: BodyOf<'hello'>): ValidHello | undefined {
     const { session, handshake, dialled } = opening;
     const direction: Direction = dialled === undefined ? 'inbound' : 'outbound';
     const host = dialled === undefined ? session.remoteHost : hostOf(dialled);
-    const decision = this.#given.acceptance.judgeHello(hello, session, direction, host);
+    const decision = this.#deps.acceptance.validateHello(hello, session, direction, host);
     if (decision.kind === 'unacceptable') {
       const { reason } = decision.refusal;
       this.#reports.notAccepted(session, dialled, reason);
       session.close(reason);
-    } else if (decision.kind === 'turned-away') this.#turnAway(opening, decision.turnAway);
+    } else if (decision.kind === 'turned-away') this.#reject(opening, decision.rejection);
     else {
       if (direction === 'inbound') {
-        this.#sayHello(opening);
+        this.#sendHello(opening);
         session.notify({ $case: 'proof', value: handshake.prove(hello) });
       }
       return decision;
@@ -221,39 +221,39 @@ export class Openings {
 
   #acceptProven(opening: Opening, hello: BodyOf<'hello'>, identity: PeerIdentity): boolean {
     const { session, handshake, dialled } = opening;
-    const turnAway = this.#given.acceptance.acceptProven(identity, session, dialled);
+    const rejection = this.#deps.acceptance.acceptProven(identity, session, dialled);
     // Also send our proof to another process that has our key, so that it learns of the conflict.
-    if (dialled !== undefined && (turnAway === undefined || turnAway.kind === 'key-in-use')) {
+    if (dialled !== undefined && (rejection === undefined || rejection.kind === 'key-in-use')) {
       session.notify({ $case: 'proof', value: handshake.prove(hello) });
     }
-    if (turnAway !== undefined) this.#turnAwayProven(opening, identity, turnAway);
-    return turnAway === undefined;
+    if (rejection !== undefined) this.#rejectProven(opening, identity, rejection);
+    return rejection === undefined;
   }
 
-  #sayHello({ session, handshake }: Opening): void {
-    session.notify({ $case: 'hello', value: handshake.hello(this.#given.chain.tip) });
+  #sendHello({ session, handshake }: Opening): void {
+    session.notify({ $case: 'hello', value: handshake.hello(this.#deps.chain.tip) });
   }
 
-  #turnAway({ session, dialled }: Opening, why: TurnAway): void {
+  #reject({ session, dialled }: Opening, rejection: Rejection): void {
     // Suggest other nodes. Otherwise a new node that knows only nodes without free slots would never find a peer.
-    if (why.kind === 'no-slot' && dialled === undefined) {
-      session.notify({ $case: 'peers', value: this.#given.events.alternatives() });
+    if (rejection.kind === 'no-slot' && dialled === undefined) {
+      session.notify({ $case: 'peers', value: this.#deps.events.alternatives() });
     }
-    session.close(why.reason);
+    session.close(rejection.reason);
   }
 
-  #turnAwayProven(opening: Opening, identity: PeerIdentity, why: TurnAway): void {
-    const { book, seeds } = this.#given;
+  #rejectProven(opening: Opening, identity: PeerIdentity, rejection: Rejection): void {
+    const { book, seeds } = this.#deps;
     const { session, dialled } = opening;
-    if (why.kind === 'key-in-use') this.#reports.keyInUse(session, identity, why.other);
-    if (dialled !== undefined && why.kind === 'self') {
+    if (rejection.kind === 'key-in-use') this.#reports.keyInUse(session, identity, rejection.other);
+    if (dialled !== undefined && rejection.kind === 'self') {
       if (seeds.has(dialled)) seeds.ledToSelf(dialled);
       else book.noteOwn(dialled);
     }
     // Record which node is at this address, so that it is not dialled again while the reason applies.
-    const isAddressSettled = why.kind === 'duplicate' || why.kind === 'link-refused';
-    if (isAddressSettled && dialled !== undefined) book.reached(dialled, identity);
-    this.#turnAway(opening, why);
+    const isAddressIdentified = rejection.kind === 'duplicate' || rejection.kind === 'link-refused';
+    if (isAddressIdentified && dialled !== undefined) book.reached(dialled, identity);
+    this.#reject(opening, rejection);
   }
 
   /** Lets a dialled node that has no slot for us suggest other addresses, once, before its Hello. */
@@ -261,7 +261,7 @@ export class Openings {
     const { handlers } = session;
     const peers = (message: BodyOf<'peers'>): void => {
       session.handlers = handlers;
-      this.#given.events.redirected(session, message);
+      this.#deps.events.redirected(session, message);
     };
     session.handlers = { ...handlers, peers };
   }

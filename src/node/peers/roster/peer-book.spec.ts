@@ -8,7 +8,7 @@ import { PeerBook } from './peer-book.js';
 import { PeerStore } from './peer.store.js';
 
 /** A loopback sender, to which the per-sender limit does not apply. */
-const TELLER = '127.0.0.1';
+const SENDER = '127.0.0.1';
 const node = (name: string): { key: string; nodeId: string } => ({ key: name, nodeId: name });
 const ranges = new HostRanges(['10.0.0.0/8']);
 const DAY_MS = 24 * 60 * 60 * 1000;
@@ -51,7 +51,7 @@ describe('PeerBook', () => {
   describe('dialling', () => {
     it('starts with the bootstrap nodes, followed by learnt addresses', () => {
       const book = open('b1:1', 'b2:1');
-      book.learn('l:1', TELLER);
+      book.learn('l:1', SENDER);
       expect(due(book)).toEqual(['b1:1', 'b2:1', 'l:1']);
     });
 
@@ -80,7 +80,7 @@ describe('PeerBook', () => {
 
     it('forgets a learnt address after ten dials if it was never reached', async () => {
       const book = open();
-      book.learn('l:1', TELLER);
+      book.learn('l:1', SENDER);
       const waits = await pauses(book, 'l:1', 99);
       expect(waits).toEqual([250, 500, 1000, 2000, 4000, 8000, 16_000, 32_000, 64_000, 128_000]);
       expect(addresses(book)).toEqual([]);
@@ -147,38 +147,38 @@ describe('PeerBook', () => {
   describe('addresses', () => {
     it('are learnt only once', () => {
       const book = open('b:1');
-      expect(book.learn('l:1', TELLER)).toBe(true);
-      for (const address of ['l:1', 'b:1', `${'x'.repeat(300)}:1`]) expect(book.learn(address, TELLER)).toBe(false);
+      expect(book.learn('l:1', SENDER)).toBe(true);
+      for (const address of ['l:1', 'b:1', `${'x'.repeat(300)}:1`]) expect(book.learn(address, SENDER)).toBe(false);
       expect(addresses(book)).toEqual(['b:1', 'l:1']);
     });
 
     it('of this node are never kept, whatever their source', () => {
       const book = open('me:1');
       book.noteOwn('me:1');
-      expect(book.learn('me:1', TELLER)).toBe(false);
-      book.claimed('me:1', 'n1', TELLER);
+      expect(book.learn('me:1', SENDER)).toBe(false);
+      book.claimed('me:1', 'n1', SENDER);
       expect(addresses(book)).toEqual([]);
     });
 
     it('are limited in number: those with the most failures are evicted, and reached ones never are', () => {
       const book = open('b:1');
       book.reached('good:1', node('n1'));
-      for (let index = 0; index < 998; index++) book.learn(`l${index}:1`, TELLER);
+      for (let index = 0; index < 998; index++) book.learn(`l${index}:1`, SENDER);
       expect(book.size).toBe(1_000);
-      expect(book.learn('new:1', TELLER)).toBe(false);
+      expect(book.learn('new:1', SENDER)).toBe(false);
       for (const address of ['b:1', 'good:1', 'l5:1', 'l7:1', 'l7:1', 'l9:1']) book.dialling(address);
-      expect(book.learn('new:1', TELLER)).toBe(true);
+      expect(book.learn('new:1', SENDER)).toBe(true);
       expect(addresses(book)).not.toContain('l7:1');
-      for (let index = 0; index < 10; index++) book.learn(`other${index}:1`, TELLER);
+      for (let index = 0; index < 10; index++) book.learn(`other${index}:1`, SENDER);
       expect(book.size).toBe(1_000);
       expect(addresses(book)).toEqual(expect.arrayContaining(['b:1', 'good:1', 'l0:1']));
     });
 
     it('advertised by a connected node are dialled last, and are not trusted until then', async () => {
       const book = open('b:1');
-      book.learn('heard:1', TELLER);
+      book.learn('heard:1', SENDER);
       book.reached('known:1', node('n1'));
-      for (const address of ['b:1', 'known:1', 'new:1']) book.claimed(address, 'liar', TELLER);
+      for (const address of ['b:1', 'known:1', 'new:1']) book.claimed(address, 'liar', SENDER);
       expect(due(book)).toEqual(['b:1', 'known:1', 'heard:1']);
       expect(book.known.find(({ address }) => address === 'new:1')).toMatchObject({
         key: undefined,
@@ -226,7 +226,7 @@ describe('PeerBook', () => {
     it('are dialled first after a restart, once, whatever else the book contains', () => {
       const book = open('boot:1');
       for (const name of ['a', 'b', 'c']) book.reached(`${name}:1`, node(name));
-      book.holdAnchors(['c:1', 'b:1', 'a:1']);
+      book.protectPeers(['c:1', 'b:1', 'a:1']);
       for (let index = 0; index < 500; index++) book.reached(`evil${index}:1`, node(`evil${index}`));
       const again = open('boot:1');
       expect(due(again).slice(0, 3)).toEqual(['b:1', 'c:1', 'boot:1']);
@@ -238,9 +238,9 @@ describe('PeerBook', () => {
     it('stay protected until other peers replace them', () => {
       const book = open();
       for (const name of ['a', 'b', 'c']) book.reached(`${name}:1`, node(name));
-      book.holdAnchors(['a:1', 'b:1']);
-      book.holdAnchors([]);
-      book.holdAnchors(['c:1']);
+      book.protectPeers(['a:1', 'b:1']);
+      book.protectPeers([]);
+      book.protectPeers(['c:1']);
       expect(due(open())).toEqual(['a:1', 'c:1', 'b:1']);
     });
   });
@@ -248,7 +248,7 @@ describe('PeerBook', () => {
   describe('on disk', () => {
     it('keeps reached addresses across a restart', async () => {
       const book = open('b:1');
-      book.learn('never:1', TELLER);
+      book.learn('never:1', SENDER);
       book.reached('b:1', node('n1'));
       await clock.advance(1_000);
       book.reached('l:1', node('n2'));
@@ -295,7 +295,7 @@ describe('PeerBook', () => {
       const book = open();
       book.reached('10.0.0.1:1', node('n'));
       book.reached('10.0.0.1:2', node('other'));
-      for (let move = 2; move <= 10; move++) book.claimed(`10.0.0.${move}:1`, 'n', TELLER);
+      for (let move = 2; move <= 10; move++) book.claimed(`10.0.0.${move}:1`, 'n', SENDER);
       expect(learnt(book, 'n')).toEqual(['10.0.0.1:1']);
       expect(addresses(book)).toEqual(['10.0.0.1:1', '10.0.0.1:2', ...[7, 8, 9, 10].map((host) => `10.0.0.${host}:1`)]);
       expect(learnt(book, 'other')).toEqual(['10.0.0.1:2']);
@@ -304,7 +304,7 @@ describe('PeerBook', () => {
     it('keeps its protected address, however many newer addresses it has', () => {
       const book = open();
       book.reached('10.0.0.1:1', node('n'));
-      book.holdAnchors(['10.0.0.1:1']);
+      book.protectPeers(['10.0.0.1:1']);
       for (let move = 2; move <= 20; move++) book.reached(`10.0.0.${move}:1`, node('n'));
       expect(learnt(book, 'n')).toContain('10.0.0.1:1');
     });

@@ -2,7 +2,7 @@ import type { Clock } from '../../common/clock.js';
 import { between, type Random } from '../../common/random.js';
 import { hostOf } from '../link/address.js';
 import { isNamed, retryLimitMs, type Entry, type KnownAddress } from './book-entry.js';
-import { planRoom } from './book-room.js';
+import { planEvictions } from './book-room.js';
 import type { HostRanges } from './host-ranges.js';
 import type { KeyId } from '../link/node-key.js';
 import type { PeerIdentity } from '../link/peer.js';
@@ -11,7 +11,7 @@ import { SeenCache } from '../link/seen-cache.js';
 import { LIMITS } from '../link/wire.js';
 
 const MAX_OWN = 100;
-const ANCHORS = 2;
+const MAX_PROTECTED_PEERS = 2;
 /**
  * Maximum number of reached addresses per node. The same limit applies separately to addresses that the node only
  * advertises.
@@ -30,7 +30,7 @@ const MAX_FAILURES = 10;
  */
 const MAX_SILENCE_MS = 7 * 24 * 60 * 60 * 1000;
 
-export interface PeerBookInit {
+export interface PeerBookDeps {
   readonly store: PeerStore;
   readonly clock: Clock;
   readonly random: Random;
@@ -56,10 +56,10 @@ export class PeerBook {
    * Protected peers from the previous run that have not been dialled yet. They are dialled before all other addresses,
    * once.
    */
-  readonly #anchors: Set<string>;
-  #savedAnchors: readonly string[];
+  readonly #undialledProtected: Set<string>;
+  #protectedPeers: readonly string[];
 
-  constructor({ store, clock, random, ranges, bootstrap }: PeerBookInit) {
+  constructor({ store, clock, random, ranges, bootstrap }: PeerBookDeps) {
     this.store = store;
     this.clock = clock;
     this.random = random;
@@ -67,15 +67,15 @@ export class PeerBook {
     for (const { address, key, nodeId, lastSeenMs } of store.loadAddresses()) {
       const entry = this.#add(address, 'learnt');
       Object.assign(entry, { key: key ?? undefined, nodeId: nodeId ?? undefined });
-      if (lastSeenMs !== null) Object.assign(entry, this.#momentOf(lastSeenMs));
+      if (lastSeenMs !== null) Object.assign(entry, this.#seenTimesOf(lastSeenMs));
     }
     for (const address of bootstrap) {
       const entry = this.#entries.get(address);
       if (entry === undefined) this.#add(address, 'bootstrap');
       else entry.source = 'bootstrap';
     }
-    this.#savedAnchors = store.loadAnchors();
-    this.#anchors = new Set(this.#savedAnchors.filter((address) => this.#entries.has(address)));
+    this.#protectedPeers = store.loadProtectedPeers();
+    this.#undialledProtected = new Set(this.#protectedPeers.filter((address) => this.#entries.has(address)));
   }
 
   get known(): readonly KnownAddress[] {
@@ -103,22 +103,22 @@ export class PeerBook {
   /**
    * Reports whether the address belongs to a bootstrap node or a protected peer. Slots are reserved for these nodes.
    */
-  isKept(address: string): boolean {
+  isReserved(address: string): boolean {
     const entry = this.#entries.get(address);
-    return entry?.source === 'bootstrap' || entry?.isSeed === true || this.#savedAnchors.includes(address);
+    return entry?.source === 'bootstrap' || entry?.isSeed === true || this.#protectedPeers.includes(address);
   }
 
   /** Reports whether this key was the last one seen at the address of a bootstrap node or a protected peer. */
-  isKeptKey(key: KeyId): boolean {
-    return this.#keptEntries().some((entry) => entry.key === key);
+  isReservedKey(key: KeyId): boolean {
+    return this.#reservedEntries().some((entry) => entry.key === key);
   }
 
   /**
    * Counts the bootstrap nodes and protected peers that are not connected and have not recently reported being full.
    */
-  countAbsentKept(isConnected: (key: KeyId) => boolean): number {
+  countAbsentReserved(isConnected: (key: KeyId) => boolean): number {
     const fullAfterMs = this.clock.monotonicMs() - FULL_MS;
-    const nodes = this.#keptEntries().filter(
+    const nodes = this.#reservedEntries().filter(
       ({ key, fullAtMs = -Infinity }) => fullAtMs < fullAfterMs && (key === undefined || !isConnected(key)),
     );
     return new Set(nodes.map(({ key, address }) => key ?? address)).size;
@@ -130,11 +130,11 @@ export class PeerBook {
    * @returns false if the address is already known, is our own, or would exceed a limit (overall, per host, per range
    * or per sender).
    */
-  learn(address: string, tellerHost: string): boolean {
+  learn(address: string, senderHost: string): boolean {
     if (!this.#isNew(address)) return false;
-    const teller = this.ranges.ownerOf(tellerHost);
-    if (!this.#makeRoom(hostOf(address), teller)) return false;
-    this.#add(address, 'learnt').teller = teller;
+    const senderRange = this.ranges.ownerOf(senderHost);
+    if (!this.#ensureCapacity(hostOf(address), senderRange)) return false;
+    this.#add(address, 'learnt').senderRange = senderRange;
     return true;
   }
 
@@ -142,7 +142,7 @@ export class PeerBook {
   learnSeed(address: string): boolean {
     const known = this.#entries.get(address);
     if (known !== undefined) known.isSeed = true;
-    if (!this.#isNew(address) || !this.#makeRoom(undefined, undefined)) return false;
+    if (!this.#isNew(address) || !this.#ensureCapacity(undefined, undefined)) return false;
     this.#add(address, 'learnt').isSeed = true;
     return true;
   }
@@ -151,8 +151,8 @@ export class PeerBook {
    * Records the address that a connected node advertises for itself. Until a dial verifies the address, it is dialled
    * after all others. The same limits apply as to any other address from that node.
    */
-  claimed(address: string, key: KeyId, tellerHost: string): void {
-    const isNew = this.learn(address, tellerHost);
+  claimed(address: string, key: KeyId, senderHost: string): void {
+    const isNew = this.learn(address, senderHost);
     const entry = this.#entries.get(address);
     if (entry?.source !== 'learnt' || entry.lastSeenMs !== undefined) return;
     entry.claimedBy = key;
@@ -184,7 +184,7 @@ export class PeerBook {
   /** Records that a dial has started, and schedules the next one according to the address's back-off. */
   dialling(address: string): void {
     const entry = this.#entries.get(address);
-    this.#anchors.delete(address);
+    this.#undialledProtected.delete(address);
     if (entry === undefined) return;
     const now = this.clock.monotonicMs();
     const backoffMs = Math.min(retryLimitMs(entry), FIRST_RETRY_MS * 2 ** entry.failures);
@@ -210,8 +210,8 @@ export class PeerBook {
   reached(address: string, { key, nodeId }: Pick<PeerIdentity, 'key' | 'nodeId'>): void {
     const entry = this.#entries.get(address) ?? this.#add(address, 'learnt');
     const lastSeenMs = this.clock.nowMs();
-    const settled = { claimedBy: undefined, leadsElsewhere: false, problem: undefined };
-    Object.assign(entry, this.#momentOf(lastSeenMs), { key, nodeId, ...settled });
+    const cleared = { claimedBy: undefined, leadsElsewhere: false, problem: undefined };
+    Object.assign(entry, this.#seenTimesOf(lastSeenMs), { key, nodeId, ...cleared });
     this.store.saveAddress({ address, source: entry.source, nodeId, key, lastSeenMs });
     this.#forgetFormer(key);
   }
@@ -226,7 +226,7 @@ export class PeerBook {
       if (entry.key !== key) continue;
       entry.failures = 0;
       entry.nextDialMs = now + FIRST_RETRY_MS * between(this.random, 0.2, 1);
-      if (entry.lastSeenMs !== undefined) Object.assign(entry, this.#momentOf(this.clock.nowMs()));
+      if (entry.lastSeenMs !== undefined) Object.assign(entry, this.#seenTimesOf(this.clock.nowMs()));
     }
   }
 
@@ -246,11 +246,11 @@ export class PeerBook {
    * the next start. As long as one of them is honest, an attacker who fills our address book cannot isolate us through
    * a restart. If there are fewer than two, earlier protected peers are kept.
    */
-  holdAnchors(dialled: readonly string[]): void {
-    const anchors = [...new Set([...dialled, ...this.#savedAnchors])].slice(0, ANCHORS);
-    if (anchors.join() === this.#savedAnchors.join()) return;
-    this.#savedAnchors = anchors;
-    this.store.saveAnchors(anchors);
+  protectPeers(dialled: readonly string[]): void {
+    const addresses = [...new Set([...dialled, ...this.#protectedPeers])].slice(0, MAX_PROTECTED_PEERS);
+    if (addresses.join() === this.#protectedPeers.join()) return;
+    this.#protectedPeers = addresses;
+    this.store.saveProtectedPeers(addresses);
   }
 
   /**
@@ -260,8 +260,8 @@ export class PeerBook {
   leadsElsewhere(address: string): void {
     const entry = this.#entries.get(address);
     if (entry === undefined || entry.leadsElsewhere) return;
-    const nobody = { key: undefined, nodeId: undefined, lastSeenMs: undefined, answeredAtMs: undefined };
-    Object.assign(entry, nobody, { leadsElsewhere: true });
+    const cleared = { key: undefined, nodeId: undefined, lastSeenMs: undefined, answeredAtMs: undefined };
+    Object.assign(entry, cleared, { leadsElsewhere: true });
     this.store.deleteAddress(address);
   }
 
@@ -283,12 +283,12 @@ export class PeerBook {
     reached.sort((a, b) => b.answeredAtMs! - a.answeredAtMs!);
     const claimed = learnt.filter((entry) => entry.claimedBy === key);
     for (const { address } of [...reached.slice(MAX_PER_NODE), ...claimed.slice(MAX_PER_NODE)]) {
-      if (!this.#savedAnchors.includes(address)) this.#forget(address);
+      if (!this.#protectedPeers.includes(address)) this.#forget(address);
     }
   }
 
-  #keptEntries(): Entry[] {
-    return [...this.#entries.values()].filter((entry) => !entry.leadsElsewhere && this.isKept(entry.address));
+  #reservedEntries(): Entry[] {
+    return [...this.#entries.values()].filter((entry) => !entry.leadsElsewhere && this.isReserved(entry.address));
   }
 
   #isNew(address: string): boolean {
@@ -296,15 +296,15 @@ export class PeerBook {
   }
 
   /** Evicts entries as needed to add one more address. Returns false if the address cannot be added. */
-  #makeRoom(host: string | undefined, teller: string | undefined): boolean {
-    const dropped = planRoom([...this.#entries.values()], this.ranges, host, teller);
+  #ensureCapacity(host: string | undefined, senderRange: string | undefined): boolean {
+    const dropped = planEvictions([...this.#entries.values()], this.ranges, host, senderRange);
     for (const { address } of dropped ?? []) this.#forget(address);
     return dropped !== undefined;
   }
 
   #rank({ address, claimedBy, lastSeenMs }: Entry): number {
-    if (this.#anchors.has(address)) return 0;
-    if (this.isKept(address)) return 1;
+    if (this.#undialledProtected.has(address)) return 0;
+    if (this.isReserved(address)) return 1;
     if (lastSeenMs !== undefined) return 2;
     return claimedBy === undefined ? 3 : 4;
   }
@@ -317,7 +317,7 @@ export class PeerBook {
    * Converts a last-seen wall time to the entry's time fields. A time in the future means that the clock has been set
    * back, and counts as now.
    */
-  #momentOf(lastSeenMs: number): Pick<Entry, 'lastSeenMs' | 'answeredAtMs'> {
+  #seenTimesOf(lastSeenMs: number): Pick<Entry, 'lastSeenMs' | 'answeredAtMs'> {
     const silentMs = Math.max(0, this.clock.nowMs() - lastSeenMs);
     return { lastSeenMs, answeredAtMs: this.clock.monotonicMs() - silentMs };
   }
@@ -331,7 +331,7 @@ export class PeerBook {
       key: undefined,
       nodeId: undefined,
       claimedBy: undefined,
-      teller: undefined,
+      senderRange: undefined,
       lastSeenMs: undefined,
       answeredAtMs: undefined,
       failures: 0,

@@ -41,7 +41,7 @@ export interface PeersSummary {
   readonly problem: string | null;
 }
 
-export interface PeerViewsInit {
+export interface PeerViewsDeps {
   readonly chain: ChainService;
   readonly peers: PeerTable;
   readonly book: PeerBook;
@@ -53,15 +53,15 @@ const ELSEWHERE = 'it follows another branch than the members: its node needs th
 
 /** Builds the views of other nodes that the API returns. */
 export class PeerViews {
-  readonly #given: PeerViewsInit;
+  readonly #deps: PeerViewsDeps;
 
-  constructor(given: PeerViewsInit) {
-    this.#given = given;
+  constructor(deps: PeerViewsDeps) {
+    this.#deps = deps;
   }
 
   /** Lists all known nodes, connected peers first. */
   list(): PeerView[] {
-    const { peers, refusals, scoring } = this.#given;
+    const { peers, refusals, scoring } = this.#deps;
     const known = this.#notConnected();
     const others = refusals.all.filter(
       ({ name, keys }) =>
@@ -103,7 +103,7 @@ export class PeerViews {
   /** Returns the number of nodes in `list` and, if none is connected, the reason. */
   summary(): PeersSummary {
     const all = this.list();
-    const connected = this.#given.peers.size;
+    const connected = this.#deps.peers.size;
     const failed = connected > 0 ? undefined : all.find(({ problem }) => problem !== null);
     const problem = failed === undefined ? null : `${failed.address}: ${failed.problem}`;
     return { connected, known: all.length, problem };
@@ -116,7 +116,7 @@ export class PeerViews {
 
   /** Returns the known addresses that are not already listed for a connected peer or a refused link. */
   #notConnected(): KnownAddress[] {
-    const { book, peers, refusals } = this.#given;
+    const { book, peers, refusals } = this.#deps;
     const refused = refusals.all.flatMap(({ address }) => address ?? []);
     const shown = new Set([...peers.all.map(({ displayAddress }) => displayAddress), ...refused]);
     return book.known.filter(({ address, key }) => (key === undefined ? !shown.has(address) : !peers.has(key)));
@@ -135,13 +135,13 @@ export class PeerViews {
       height: peer.tip.length - 1,
       tip: peer.tip.hash,
       chainWork: viewWork(peer.tip.chainWork),
-      score: this.#given.scoring.score(peer.key, peer.session.remoteHost),
+      score: this.#deps.scoring.score(peer.key, peer.session.remoteHost),
       problem: this.#isElsewhere(peer) ? ELSEWHERE : null,
     };
   }
 
   #isElsewhere({ tip }: Peer): boolean {
-    const { chain } = this.#given;
+    const { chain } = this.#deps;
     const [final, end] = [chain.finalBlock, chain.node(tip.hash)];
     return final !== null && end !== undefined && !chain.contains(end, final) && !chain.contains(final, end);
   }

@@ -29,7 +29,7 @@ describe('PeerStore', () => {
     store.deleteBan('host:b');
     store.saveBan(ban('host:c', 4));
     store.saveAddress(address('c:1'));
-    store.saveAnchors(['c:1']);
+    store.saveProtectedPeers(['c:1']);
     store.retry();
     expect(faults.every((error) => error instanceof DatabaseBusyError)).toBe(true);
     expect([faults.length, store.loadBans(0)]).toEqual([7, [ban('host:a', 1)]]);
@@ -38,7 +38,7 @@ describe('PeerStore', () => {
     store.retry();
     expect(store.loadBans(0)).toEqual([ban('host:a', 2), ban('host:c', 4)]);
     expect(store.loadAddresses()).toEqual([address('c:1')]);
-    expect([faults.length, store.loadAnchors()]).toEqual([7, ['c:1']]);
+    expect([faults.length, store.loadProtectedPeers()]).toEqual([7, ['c:1']]);
   });
 
   it('retries writes that a full disk prevented with the next write, and reports no faults in between', () => {

@@ -21,7 +21,7 @@ export interface BanRow {
 }
 
 /** The `meta` row that lists the protected peers' addresses, separated by spaces. The stored key calls them anchors. */
-const ANCHORS_KEY: MetaKey = 'peer_anchors';
+const PROTECTED_PEERS_KEY: MetaKey = 'peer_anchors';
 
 /** Maximum number of pending writes. This exceeds the capacity of the address book and the ban list together. */
 const MAX_UNWRITTEN = 20_000;
@@ -34,7 +34,7 @@ export class PeerStore {
   readonly #transact: Transact;
   /** Pending writes, keyed by the row that they affect, oldest first. */
   readonly #unwritten = new Map<string, () => void>();
-  #isPassing = false;
+  #isFaultTransient = false;
 
   constructor(
     private readonly database: Database,
@@ -48,7 +48,7 @@ export class PeerStore {
    * they are retried with the next write.
    */
   retry(): void {
-    if (this.#isPassing) this.#writeAll();
+    if (this.#isFaultTransient) this.#writeAll();
   }
 
   loadAddresses(): AddressRow[] {
@@ -105,16 +105,16 @@ export class PeerStore {
   }
 
   /** Returns the addresses of the protected peers, which are dialled first after a start. */
-  loadAnchors(): string[] {
-    const value = this.database.prepare('SELECT value FROM meta WHERE key = ?').pluck().get(ANCHORS_KEY);
+  loadProtectedPeers(): string[] {
+    const value = this.database.prepare('SELECT value FROM meta WHERE key = ?').pluck().get(PROTECTED_PEERS_KEY);
     return typeof value === 'string' && value !== '' ? value.split(' ') : [];
   }
 
-  saveAnchors(addresses: readonly string[]): void {
+  saveProtectedPeers(addresses: readonly string[]): void {
     this.#write(
-      'anchors',
+      'protected peers',
       'INSERT INTO meta (key, value) VALUES (?, ?) ON CONFLICT (key) DO UPDATE SET value = excluded.value',
-      ANCHORS_KEY,
+      PROTECTED_PEERS_KEY,
       addresses.join(' '),
     );
   }
@@ -133,9 +133,9 @@ export class PeerStore {
         for (const write of this.#unwritten.values()) write();
       }, 'soon');
       this.#unwritten.clear();
-      this.#isPassing = false;
+      this.#isFaultTransient = false;
     } catch (error) {
-      this.#isPassing = error instanceof PassingFault;
+      this.#isFaultTransient = error instanceof PassingFault;
       this.onFault(error as Error);
     }
   }

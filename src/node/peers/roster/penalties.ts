@@ -17,7 +17,7 @@ export interface PenaltyMeter {
   dropped(kind: MessageKind): void;
 }
 
-export interface PenaltiesInit {
+export interface PenaltiesDeps {
   readonly scoring: Scoring;
   readonly lines: LogLimiter;
   readonly meter: PenaltyMeter;
@@ -26,12 +26,12 @@ export interface PenaltiesInit {
 /** Turns misbehaviour into scores, and ends the sessions of peers that are banned or send too much. */
 export class Penalties {
   readonly #scoring: Scoring;
-  readonly #lines: LogLimiter;
+  readonly #logLimiter: LogLimiter;
   readonly #meter: PenaltyMeter;
 
-  constructor({ scoring, lines, meter }: PenaltiesInit) {
+  constructor({ scoring, lines, meter }: PenaltiesDeps) {
     this.#scoring = scoring;
-    this.#lines = lines;
+    this.#logLimiter = lines;
     this.#meter = meter;
   }
 
@@ -49,7 +49,7 @@ export class Penalties {
     const host = session.remoteHost;
     const facts = { peer: peer?.nodeId, host, code, detail: message, banned };
     const line = { level: 'warn', kind: banned ? 'banned peers' : 'misbehaving peers', host } as const;
-    this.#lines.write(line, facts, `Peer ${peer?.nodeId ?? host} misbehaved: ${code}`);
+    this.#logLimiter.write(line, facts, `Peer ${peer?.nodeId ?? host} misbehaved: ${code}`);
     if (banned || peer === undefined) session.close(banned ? `banned: ${code}` : code);
   }
 

@@ -109,10 +109,10 @@ describe('a bootstrap name that resolves to several addresses', () => {
     net.names.set('other', []);
     open(1, { log });
     await clock.advance(60_000);
-    const told = lines.filter(({ msg }) => msg.startsWith('Cannot find seed'));
-    expect(told.length).toBeGreaterThan(5);
-    expect(told.map(({ level }) => level).filter((level) => level > 20)).toEqual([30]);
-    expect(told[0]).toMatchObject({ address: SEED, reason: 'ENOTFOUND' });
+    const logged = lines.filter(({ msg }) => msg.startsWith('Cannot find seed'));
+    expect(logged.length).toBeGreaterThan(5);
+    expect(logged.map(({ level }) => level).filter((level) => level > 20)).toEqual([30]);
+    expect(logged[0]).toMatchObject({ address: SEED, reason: 'ENOTFOUND' });
     open(2, { bootstrap: [] });
     open(3, { bootstrap: [] });
     net.names.set('seed', [2, 3].map(ip));
@@ -156,9 +156,9 @@ describe('a bootstrap name that resolves to several addresses', () => {
       return name === 'seed' ? Promise.resolve([ip(2)]) : new Promise(() => {});
     };
     const host = open(1);
-    const stranger = await greet(net, host, 'stranger');
+    const unknownPeer = await greet(net, host, 'stranger');
     const peers = Array.from({ length: 20 }, (_, index) => ({ address: `slow-${index}:9000` }));
-    stranger.session.notify({ $case: 'peers', value: { peers } });
+    unknownPeer.session.notify({ $case: 'peers', value: { peers } });
     const slow = (): string[] => asked.filter((name) => name.startsWith('slow'));
     await clock.until('one of them is looked up', () => slow().length > 0, 10_000);
     await clock.advance(30_000);

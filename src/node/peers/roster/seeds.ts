@@ -14,9 +14,9 @@ const MAX_ADDRESSES = 32;
  * A name that led to ourselves is dialled again after this time, because behind a load balancer it may then lead to
  * another node.
  */
-const OWN_AGAIN_MS = 60_000;
+const SELF_RETRY_MS = 60_000;
 
-export interface SeedsInit {
+export interface SeedsDeps {
   /** Bootstrap addresses, as "host:port". */
   readonly bootstrap: readonly string[];
   readonly book: PeerBook;
@@ -32,7 +32,7 @@ export interface SeedsInit {
  * dead node. Instead its addresses are learnt each time the name is due, so that nodes added later are found too.
  */
 export class Seeds {
-  readonly #given: SeedsInit;
+  readonly #deps: SeedsDeps;
   readonly #names: ReadonlySet<string>;
   readonly #failing = new Set<string>();
   /** The addresses from the last successful lookup of each name. */
@@ -40,9 +40,9 @@ export class Seeds {
   readonly #ownUntilMs = new Map<string, number>();
   #isStopped = false;
 
-  constructor(given: SeedsInit) {
-    this.#given = given;
-    this.#names = new Set(given.dialer.resolve === undefined ? [] : given.bootstrap.filter(isName));
+  constructor(deps: SeedsDeps) {
+    this.#deps = deps;
+    this.#names = new Set(deps.dialer.resolve === undefined ? [] : deps.bootstrap.filter(isName));
   }
 
   /** Reports whether the address is a bootstrap name, which may resolve to several nodes. */
@@ -55,7 +55,7 @@ export class Seeds {
    * that their lookups can be limited: a lookup cannot be cancelled, and blocks a thread until DNS responds.
    */
   mustLookUp(address: string): boolean {
-    return this.#given.dialer.resolve !== undefined && isName(address);
+    return this.#deps.dialer.resolve !== undefined && isName(address);
   }
 
   /**
@@ -68,14 +68,14 @@ export class Seeds {
     if (!this.has(address)) return found.length > 0;
     if (found.length > 0) this.#behind.set(address, found);
     if (found.length > 1) {
-      this.#given.book.leadsElsewhere(address);
-      for (const one of this.#some(found)) {
-        if (this.#given.book.learnSeed(one))
-          this.#given.log.debug({ address: one, from: address }, `Learnt address ${one}`);
+      this.#deps.book.leadsElsewhere(address);
+      for (const one of this.#sample(found)) {
+        if (this.#deps.book.learnSeed(one))
+          this.#deps.log.debug({ address: one, from: address }, `Learnt address ${one}`);
       }
       return false;
     }
-    return found.length === 1 && this.#given.clock.monotonicMs() >= (this.#ownUntilMs.get(address) ?? -Infinity);
+    return found.length === 1 && this.#deps.clock.monotonicMs() >= (this.#ownUntilMs.get(address) ?? -Infinity);
   }
 
   /** Returns the last known addresses of a bootstrap name. */
@@ -90,25 +90,25 @@ export class Seeds {
 
   /** Records that dialling the name reached this node. */
   ledToSelf(address: string): void {
-    this.#ownUntilMs.set(address, this.#given.clock.monotonicMs() + OWN_AGAIN_MS);
-    this.#given.book.leadsElsewhere(address);
+    this.#ownUntilMs.set(address, this.#deps.clock.monotonicMs() + SELF_RETRY_MS);
+    this.#deps.book.leadsElsewhere(address);
   }
 
   /** Resolves a name to "ip:port" addresses. Returns none if the lookup fails, which counts as a failed dial. */
   async #addressesOf(address: string): Promise<string[]> {
     const { host, port } = parseAddress(address)!;
     try {
-      const hosts = await this.#given.dialer.resolve!(host);
+      const hosts = await this.#deps.dialer.resolve!(host);
       this.#failing.delete(address);
       const found = hosts.map((ip) => formatAddress({ host: ip, port }));
       return [...new Set(found)].filter((one) => parseAddress(one) !== undefined);
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
-      this.#given.book.noteProblem(address, `this name cannot be found (${code ?? message})`);
+      this.#deps.book.noteProblem(address, `this name cannot be found (${code ?? message})`);
       // Log learnt names only at debug level, because peers can send any number of them.
       const level = this.#failing.has(address) || !this.has(address) ? 'debug' : 'info';
       if (this.has(address)) this.#failing.add(address);
-      this.#given.log[level](
+      this.#deps.log[level](
         { address, reason: code ?? message },
         `Cannot find ${host}, trying again from time to time`,
       );
@@ -116,8 +116,8 @@ export class Seeds {
     }
   }
 
-  #some(addresses: readonly string[]): string[] {
-    const start = Math.floor(this.#given.random.next() * addresses.length);
+  #sample(addresses: readonly string[]): string[] {
+    const start = Math.floor(this.#deps.random.next() * addresses.length);
     return [...addresses.slice(start), ...addresses.slice(0, start)].slice(0, MAX_ADDRESSES);
   }
 }

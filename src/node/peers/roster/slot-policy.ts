@@ -4,7 +4,14 @@ import type { KeyId } from '../link/node-key.js';
 import type { Direction, Peer } from '../link/peer.js';
 import type { PeerBook } from './peer-book.js';
 import type { PeerTable } from './peer-table.js';
-import { OUTBOUND_RANGE_CAP, directionCap, inboundHostCap, inboundRangeCap, keptSlots, planEviction } from './slots.js';
+import {
+  OUTBOUND_RANGE_CAP,
+  directionCap,
+  inboundHostCap,
+  inboundRangeCap,
+  reservedSlots,
+  planEviction,
+} from './slots.js';
 
 /** Goodbye reason that a full node sends to a newcomer. */
 export const NO_FREE_SLOT = 'no free slot';
@@ -19,7 +26,7 @@ export interface Newcomer {
   readonly dialled: string | undefined;
 }
 
-export interface SlotPolicyInit {
+export interface SlotPolicyDeps {
   readonly maxPeers: number;
   readonly peers: PeerTable;
   readonly book: PeerBook;
@@ -36,16 +43,16 @@ export interface SlotPolicyInit {
  * exempt from these limits.
  */
 export class SlotPolicy {
-  readonly #given: SlotPolicyInit;
+  readonly #deps: SlotPolicyDeps;
 
-  constructor(given: SlotPolicyInit) {
-    this.#given = given;
+  constructor(deps: SlotPolicyDeps) {
+    this.#deps = deps;
   }
 
   /** @param isReserved whether the slot is for a bootstrap node or a protected peer. */
-  freeSlots(direction: Direction, isKept: boolean): number {
-    const { maxPeers, peers } = this.#given;
-    if (isKept) return maxPeers - peers.size;
+  freeSlots(direction: Direction, isReserved: boolean): number {
+    const { maxPeers, peers } = this.#deps;
+    if (isReserved) return maxPeers - peers.size;
     const withheld = this.#withheld();
     const taken = peers.all.filter((peer) => peer.direction === direction).length;
     const cap = directionCap(maxPeers) - (direction === 'outbound' ? withheld : 0);
@@ -57,10 +64,10 @@ export class SlotPolicy {
    * @param more hosts that are being dialled, which count as sessions.
    */
   isOutboundFull(host: string, more: readonly string[] = []): boolean {
-    const owner = this.#given.ranges.ownerOf(host);
+    const owner = this.#deps.ranges.ownerOf(host);
     if (owner === undefined) return false;
     const hosts = [...this.#hosts('outbound'), ...more];
-    return hosts.filter((other) => this.#given.ranges.ownerOf(other) === owner).length >= OUTBOUND_RANGE_CAP;
+    return hosts.filter((other) => this.#deps.ranges.ownerOf(other) === owner).length >= OUTBOUND_RANGE_CAP;
   }
 
   /** Returns why the newcomer would get no slot, or undefined if it would get one. Has no side effects. */
@@ -76,34 +83,34 @@ export class SlotPolicy {
     if (plan === undefined) return undefined;
     const isInbound = plan.direction === 'inbound';
     plan.session.close(isInbound ? EVICTED : ROTATED);
-    if (isInbound) this.#given.evicted();
+    if (isInbound) this.#deps.evicted();
     return undefined;
   }
 
   /** Returns the owners (see `HostRanges.ownerOf`) of the hosts with which we have outbound sessions. */
   outboundOwners(): ReadonlySet<string> {
-    return new Set(this.#hosts('outbound').map((host) => this.#given.ranges.ownerOf(host) ?? host));
+    return new Set(this.#hosts('outbound').map((host) => this.#deps.ranges.ownerOf(host) ?? host));
   }
 
   /**
    * Returns the reason if the newcomer gets no slot, the peer to evict if one must go, or undefined if a slot is free.
    */
   #plan({ key, host, dialled }: Newcomer): string | Peer | undefined {
-    const { book, clock, isRotation, peers } = this.#given;
+    const { book, clock, isRotation, peers } = this.#deps;
     const direction: Direction = dialled === undefined ? 'inbound' : 'outbound';
-    const isKept = book.isKeptKey(key) || (dialled !== undefined && book.isKept(dialled));
-    if (!isKept) {
-      const crowd = direction === 'inbound' ? this.#inboundCrowd(host) : undefined;
-      if (crowd !== undefined) return crowd;
+    const isReserved = book.isReservedKey(key) || (dialled !== undefined && book.isReserved(dialled));
+    if (!isReserved) {
+      const refusal = direction === 'inbound' ? this.#inboundRefusal(host) : undefined;
+      if (refusal !== undefined) return refusal;
       if (direction === 'outbound' && this.isOutboundFull(host)) return `enough sessions with ${this.#nameOf(host)}`;
     }
-    if (this.freeSlots(direction, isKept) > 0) return undefined;
+    if (this.freeSlots(direction, isReserved) > 0) return undefined;
     if (direction === 'inbound') return planEviction(peers.all, clock.monotonicMs()) ?? NO_FREE_SLOT;
-    return (isKept || isRotation(dialled!) ? this.#youngestOutbound() : undefined) ?? NO_FREE_SLOT;
+    return (isReserved || isRotation(dialled!) ? this.#youngestOutbound() : undefined) ?? NO_FREE_SLOT;
   }
 
-  #inboundCrowd(host: string): string | undefined {
-    const { maxPeers, ranges } = this.#given;
+  #inboundRefusal(host: string): string | undefined {
+    const { maxPeers, ranges } = this.#deps;
     const owner = ranges.ownerOf(host);
     if (owner === undefined) return undefined;
     const hosts = this.#hosts('inbound');
@@ -115,28 +122,27 @@ export class SlotPolicy {
   }
 
   #nameOf(host: string): string {
-    return this.#given.ranges.rangeOf(host) ?? host;
+    return this.#deps.ranges.rangeOf(host) ?? host;
   }
 
   #hosts(direction: Direction): string[] {
-    return this.#given.peers.all
-      .filter((peer) => peer.direction === direction)
-      .map(({ session }) => session.remoteHost);
+    return this.#deps.peers.all.filter((peer) => peer.direction === direction).map(({ session }) => session.remoteHost);
   }
 
   #withheld(): number {
-    const { book, maxPeers, peers } = this.#given;
+    const { book, maxPeers, peers } = this.#deps;
     return Math.min(
-      keptSlots(maxPeers),
-      book.countAbsentKept((key) => peers.has(key)),
+      reservedSlots(maxPeers),
+      book.countAbsentReserved((key) => peers.has(key)),
     );
   }
 
   #youngestOutbound(): Peer | undefined {
-    const { book, peers } = this.#given;
+    const { book, peers } = this.#deps;
     return peers.all
       .filter(
-        ({ direction, dialled, key }) => direction === 'outbound' && !book.isKept(dialled!) && !book.isKeptKey(key),
+        ({ direction, dialled, key }) =>
+          direction === 'outbound' && !book.isReserved(dialled!) && !book.isReservedKey(key),
       )
       .toSorted((a, b) => b.connectedAtMs - a.connectedAtMs)[0];
   }

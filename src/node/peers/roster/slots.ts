@@ -18,7 +18,7 @@ export function directionCap(maxPeers: number): number {
  * Returns the number of slots reserved for bootstrap nodes and protected peers, so that an attacker who fills the other
  * slots cannot keep them out. This is an eighth of the slots, at least one, or none if there are fewer than four.
  */
-export function keptSlots(maxPeers: number): number {
+export function reservedSlots(maxPeers: number): number {
   return maxPeers < 4 ? 0 : Math.max(1, Math.floor(maxPeers / 8));
 }
 

@@ -1,11 +1,11 @@
 import { every, type Clock, type Timer } from '../../common/clock.js';
 import type { Logger } from '../../common/logger.js';
 
-const LOOK_EVERY_MS = 1_000;
+const POLL_INTERVAL_MS = 1_000;
 /** Minimum gap that counts as a suspension. A busy event loop delays timers by less than this. */
 const GAP_MS = 10_000;
 
-export interface WakeWatchInit {
+export interface WakeWatchDeps {
   readonly clock: Clock;
   readonly log: Logger;
   /** Called when the process has not run for a while, so that its view of the network may be stale. */
@@ -18,20 +18,20 @@ export interface WakeWatchInit {
  * shows the gap. After SIGSTOP both clocks do. Setting the wall clock forward looks like a sleep, which is harmless.
  */
 export class WakeWatch {
-  readonly #given: WakeWatchInit;
+  readonly #deps: WakeWatchDeps;
   #timer: Timer | undefined;
 
-  constructor(given: WakeWatchInit) {
-    this.#given = given;
+  constructor(deps: WakeWatchDeps) {
+    this.#deps = deps;
   }
 
   start(): void {
-    const { clock, log, woke } = this.#given;
+    const { clock, log, woke } = this.#deps;
     let [wallMs, nowMs] = [clock.nowMs(), clock.monotonicMs()];
-    this.#timer = every(clock, LOOK_EVERY_MS, () => {
+    this.#timer = every(clock, POLL_INTERVAL_MS, () => {
       const passedMs = Math.max(clock.nowMs() - wallMs, clock.monotonicMs() - nowMs);
       [wallMs, nowMs] = [clock.nowMs(), clock.monotonicMs()];
-      if (passedMs < LOOK_EVERY_MS + GAP_MS) return;
+      if (passedMs < POLL_INTERVAL_MS + GAP_MS) return;
       const seconds = Math.round(passedMs / 1000);
       log.info({ seconds }, `This node slept, or its clock was set forward, by ${seconds} s: checking all peers`);
       woke();

@@ -28,16 +28,16 @@ describe('a node without a free slot', () => {
   });
 
   it('may suggest addresses only once, and only a few', async () => {
-    const teller = new ScriptedPeer(net, 'teller');
-    net.listen(teller.address, (channel) => {
-      teller.open(channel);
+    const fullNode = new ScriptedPeer(net, 'teller');
+    net.listen(fullNode.address, (channel) => {
+      fullNode.open(channel);
       const peers = [{ address: 'elsewhere:9000' }];
-      teller.session.notify({ $case: 'peers', value: { peers } });
-      teller.session.notify({ $case: 'peers', value: { peers } });
+      fullNode.session.notify({ $case: 'peers', value: { peers } });
+      fullNode.session.notify({ $case: 'peers', value: { peers } });
     });
-    const host = open('host', { bootstrap: [teller.address] });
-    await waitUntil(net, () => teller.closedBecause !== undefined);
-    expect(teller.closedBecause).toBe('unexpected-message');
+    const host = open('host', { bootstrap: [fullNode.address] });
+    await waitUntil(net, () => fullNode.closedBecause !== undefined);
+    expect(fullNode.closedBecause).toBe('unexpected-message');
     expect(host.peers.list().map(({ address }) => address)).toContain('elsewhere:9000');
 
     const babbler = new ScriptedPeer(net, 'babbler');

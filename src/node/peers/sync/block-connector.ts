@@ -12,9 +12,9 @@ import type { BlockWindow } from './block-window.js';
  * Limits on what one event-loop iteration verifies or commits, which amount to some tens of milliseconds. At least one
  * block is always processed.
  */
-const TURN_BLOCKS = 256;
-const TURN_BYTES = 2 * 1024 * 1024;
-const TURN_TRANSACTIONS = 2_000;
+const MAX_BATCH_BLOCKS = 256;
+const MAX_BATCH_BYTES = 2 * 1024 * 1024;
+const MAX_BATCH_TRANSACTIONS = 2_000;
 
 /** Callbacks that report the progress and outcome of connecting blocks. */
 export interface BlockConnectorPorts {
@@ -35,7 +35,7 @@ export interface BlockConnectorPorts {
   failed(error: unknown): void;
 }
 
-export interface BlockConnectorInit {
+export interface BlockConnectorDeps {
   readonly window: BlockWindow;
   readonly chain: ChainService;
   readonly clock: Clock;
@@ -44,7 +44,7 @@ export interface BlockConnectorInit {
 
 /** Verifies downloaded blocks in order and connects them in batched commits, yielding to the event loop in between. */
 export class BlockConnector {
-  readonly #given: BlockConnectorInit;
+  readonly #deps: BlockConnectorDeps;
   /** Verified blocks that follow the last connected one. */
   #verified: VerifiedBlock[] = [];
   /** The verification in progress, of the block that follows the last verified one. */
@@ -52,8 +52,8 @@ export class BlockConnector {
   #isQueued = false;
   #isEnded = false;
 
-  constructor(given: BlockConnectorInit) {
-    this.#given = given;
+  constructor(deps: BlockConnectorDeps) {
+    this.#deps = deps;
   }
 
   get isBusy(): boolean {
@@ -71,10 +71,10 @@ export class BlockConnector {
   wake(): void {
     if (this.#isQueued) return;
     this.#isQueued = true;
-    this.#given.clock.after(0, () => {
+    this.#deps.clock.after(0, () => {
       this.#isQueued = false;
       if (this.#isEnded) return;
-      const { ports, window } = this.#given;
+      const { ports, window } = this.#deps;
       try {
         if (!this.#verify()) this.#connect();
         if (this.#verified.length > 0 || window.ahead(this.#verified.length)?.raw !== undefined) this.wake();
@@ -90,10 +90,10 @@ export class BlockConnector {
    * nothing more to verify before committing.
    */
   #verify(): boolean {
-    const { chain, window } = this.#given;
+    const { chain, window } = this.#deps;
     const turn = new Turn();
     let bytes = 0;
-    while (!isFull(this.#verified) && bytes < TURN_BYTES && !turn.isOver) {
+    while (!isFull(this.#verified) && bytes < MAX_BATCH_BYTES && !turn.isOver) {
       const next = window.ahead(this.#verified.length);
       if (next?.raw === undefined) break;
       try {
@@ -114,7 +114,7 @@ export class BlockConnector {
 
   #connect(): void {
     if (this.#verified.length === 0) return;
-    const { chain, clock, ports, window } = this.#given;
+    const { chain, clock, ports, window } = this.#deps;
     const batch = this.#verified.splice(0, countForCommit(this.#verified));
     ports.connecting(window.ahead(0)!.node, window.ahead(batch.length - 1)!.node);
     const { outcomes, error } = chain.acceptBatch(batch, { durability: 'soon' });
@@ -131,7 +131,7 @@ export class BlockConnector {
 
   /** Handles a rule violation by the block at `offset` in the window. */
   #refused(offset: number, error: RuleError): void {
-    const { ports, window } = this.#given;
+    const { ports, window } = this.#deps;
     const sender = window.ahead(offset)!.sender!;
     this.#verification = undefined;
     ports.refused(sender, error);
@@ -145,7 +145,7 @@ export class BlockConnector {
 /** Reports whether these blocks fill a commit. */
 function isFull(blocks: readonly VerifiedBlock[]): boolean {
   const transactions = blocks.reduce((sum, block) => sum + block.transactions.length, 0);
-  return blocks.length >= TURN_BLOCKS || transactions >= TURN_TRANSACTIONS;
+  return blocks.length >= MAX_BATCH_BLOCKS || transactions >= MAX_BATCH_TRANSACTIONS;
 }
 
 /** Returns how many of these blocks to commit in one event-loop iteration, at least one. */
@@ -153,7 +153,7 @@ function countForCommit(blocks: readonly VerifiedBlock[]): number {
   let transactions = 0;
   for (const [count, block] of blocks.entries()) {
     transactions += block.transactions.length;
-    if (count > 0 && transactions > TURN_TRANSACTIONS) return count;
+    if (count > 0 && transactions > MAX_BATCH_TRANSACTIONS) return count;
   }
   return blocks.length;
 }

@@ -99,7 +99,7 @@ describe('BlockDownload', () => {
       expect(pace.timeoutMs(slow!)).toBe(expected);
     }
     expect([pace.isSlow(slow!), pace.isSlow(other!)]).toEqual([true, false]);
-    for (let count = 0; count < 30; count++) pace.answered(slow!, 1_000, [1_000]);
+    for (let count = 0; count < 30; count++) pace.responded(slow!, 1_000, [1_000]);
     expect(pace.timeoutMs(slow!)).toBe(2_000);
     expect(pace.isSlow(slow!)).toBe(false);
   });
@@ -167,7 +167,7 @@ describe('BlockDownload', () => {
     const batch = (): number => pace.batchBlocks(peer!);
     expect(batch()).toBe(4);
     const answer = (tookMs: number, blocks = batch()): void =>
-      pace.answered(peer!, tookMs, Array<number>(blocks).fill(200));
+      pace.responded(peer!, tookMs, Array<number>(blocks).fill(200));
     answer(1_000);
     expect(batch()).toBe(8);
     answer(40);
@@ -192,7 +192,7 @@ describe('BlockDownload', () => {
     const [far, large] = links.map((link) => link.peer);
     for (let count = 0; count < 4; count++) {
       for (const [peer, bytes] of [[far!, 200] as const, [large!, 105_000] as const]) {
-        pace.answered(peer, 100, Array<number>(pace.batchBlocks(peer)).fill(bytes));
+        pace.responded(peer, 100, Array<number>(pace.batchBlocks(peer)).fill(bytes));
       }
     }
     expect([pace.batchBlocks(far!), pace.batchBlocks(large!)]).toEqual([512, 19]);

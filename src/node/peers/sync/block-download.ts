@@ -20,7 +20,7 @@ const REQUESTS_PER_PEER = 2;
  * link is the bottleneck, fetching blocks twice would take twice as long.
  */
 const LATE_MS = 2_000;
-const QUICKER = 4;
+const SPEEDUP_FACTOR = 4;
 /**
  * A peer is penalised if it leaves a request unanswered for this long and has sent no block at all. Honest links can
  * pause for several seconds.
@@ -42,7 +42,7 @@ export interface DownloadPorts extends Pick<BlockConnectorPorts, 'connecting' | 
   blame(peer: Peer, error: RuleError | WireError): void;
 }
 
-export interface BlockDownloadInit {
+export interface BlockDownloadDeps {
   /** Validated headers in ascending order. The parent of the first one is in the chain. */
   readonly branch: readonly BlockNode[];
   readonly chain: ChainService;
@@ -58,7 +58,7 @@ export interface BlockDownloadInit {
  * bodies.
  */
 export class BlockDownload {
-  readonly #given: BlockDownloadInit;
+  readonly #deps: BlockDownloadDeps;
   readonly #window: BlockWindow;
   readonly #connector: BlockConnector;
   /** Requests in flight, each with a monitor of the incoming data rate. */
@@ -70,10 +70,10 @@ export class BlockDownload {
   readonly #ended = Promise.withResolvers<DownloadResult>();
   #isEnded = false;
 
-  constructor(given: BlockDownloadInit) {
-    this.#given = given;
-    this.#window = new BlockWindow(given.branch);
-    const { chain, clock, ports } = given;
+  constructor(deps: BlockDownloadDeps) {
+    this.#deps = deps;
+    this.#window = new BlockWindow(deps.branch);
+    const { chain, clock, ports } = deps;
     this.#connector = new BlockConnector({
       ...{ window: this.#window, chain, clock },
       ports: {
@@ -83,7 +83,7 @@ export class BlockDownload {
           this.#excluded.add(sender);
           ports.blame(sender, error);
         },
-        moved: () => this.#ask(),
+        moved: () => this.#requestMore(),
         ended: (result) => this.#end(result),
         failed: (error) => this.#fail(error),
       },
@@ -95,13 +95,13 @@ export class BlockDownload {
    * @throws an internal error, such as a full disk.
    */
   run(): Promise<DownloadResult> {
-    this.#ask();
+    this.#requestMore();
     return this.#ended.promise;
   }
 
   /** Whether a large message is currently arriving from a peer with a request in flight. */
   get isReceiving(): boolean {
-    return [...this.#requests.values()].some((line) => line.isMoving);
+    return [...this.#requests.values()].some((watch) => watch.isMoving);
   }
 
   stop(reason: StopReason): void {
@@ -109,7 +109,7 @@ export class BlockDownload {
     if (reason === 'gave-way') {
       const longest = new Map([...this.#requests.keys()].reverse().map((request) => [request.peer, request]));
       for (const request of longest.values()) {
-        if (this.#requests.get(request)?.isMoving === false) this.#judgeSilence(request);
+        if (this.#requests.get(request)?.isMoving === false) this.#penaliseIfStalling(request);
       }
     }
     this.#end(reason);
@@ -127,18 +127,18 @@ export class BlockDownload {
     this.#ended.reject(error);
   }
 
-  #ask(): void {
+  #requestMore(): void {
     if (this.#isEnded) return;
-    const { clock, pace, ports } = this.#given;
+    const { clock, pace, ports } = this.#deps;
     const usable = [...ports.sources()].filter((peer) => !this.#excluded.has(peer) && !peer.session.isClosed);
-    const lively = usable.filter((peer) => !pace.isSlow(peer));
-    for (const peer of lively.length > 0 ? lively : usable) {
+    const responsive = usable.filter((peer) => !pace.isSlow(peer));
+    for (const peer of responsive.length > 0 ? responsive : usable) {
       for (let load = this.#loadOf(peer); load < REQUESTS_PER_PEER; load++) {
         const request = this.#window.claim(peer, pace.batchBlocks(peer), clock.monotonicMs());
         if (request === undefined) break;
-        const line = peer.session.watchLine();
-        this.#requests.set(request, line);
-        this.#fetch(request, line).catch((error: unknown) => this.#fail(error));
+        const watch = peer.session.watchLine();
+        this.#requests.set(request, watch);
+        this.#fetch(request, watch).catch((error: unknown) => this.#fail(error));
       }
     }
     if (this.#requests.size === 0 && !this.#connector.isBusy) this.#end('no-source');
@@ -150,24 +150,24 @@ export class BlockDownload {
     return load;
   }
 
-  async #fetch(request: BlockRequest, line: LineWatch): Promise<void> {
-    const { clock, pace, ports } = this.#given;
-    const { peer, wanted, askedAtMs } = request;
+  async #fetch(request: BlockRequest, watch: LineWatch): Promise<void> {
+    const { clock, pace, ports } = this.#deps;
+    const { peer, wanted, requestedAtMs } = request;
     const value = { hashes: encodeHashes(wanted.map((block) => block.node.hash)), startIndex: 0, limit: 0 };
     const timeoutMs = pace.timeoutMs(peer);
     const late = every(clock, LATE_MS, () => {
-      if (line.lap() && !this.#isAnyQuicker(peer, line.bytesPerSecond)) return;
+      if (watch.lap() && !this.#isAnyFaster(peer, watch.bytesPerSecond)) return;
       late.cancel();
       this.#late(request);
     });
     try {
-      const answer = await peer.session.request({ $case: 'getBlocks', value }, 'blocks', timeoutMs);
+      const response = await peer.session.request({ $case: 'getBlocks', value }, 'blocks', timeoutMs);
       if (this.#isEnded) return;
-      const sizes = answer.blocks.map(({ raw }) => raw.length);
-      if (sizes.length > 0) pace.answered(peer, clock.monotonicMs() - askedAtMs, sizes);
-      else pace.gaveNothing(peer);
+      const sizes = response.blocks.map(({ raw }) => raw.length);
+      if (sizes.length > 0) pace.responded(peer, clock.monotonicMs() - requestedAtMs, sizes);
+      else pace.respondedEmpty(peer);
       // The peer may have been excluded for sending wrong bodies since this request was sent.
-      if (!this.#excluded.has(peer)) this.#receive(request, answer);
+      if (!this.#excluded.has(peer)) this.#receive(request, response);
     } catch (error) {
       if (this.#isEnded) return;
       const isFirst = !this.#excluded.has(peer);
@@ -176,36 +176,36 @@ export class BlockDownload {
       else if (!(error instanceof RequestFailedError)) throw error;
       else if (error.reason === 'timeout' && isFirst) {
         pace.timedOut(peer);
-        this.#judgeSilence(request);
+        this.#penaliseIfStalling(request);
       }
     } finally {
       late.cancel();
       this.#requests.delete(request);
     }
-    this.#window.over(request);
-    this.#ask();
+    this.#window.finish(request);
+    this.#requestMore();
   }
 
   #late(request: BlockRequest): void {
     if (this.#isEnded) return;
     this.#window.late(request);
-    this.#ask();
+    this.#requestMore();
   }
 
   /** Reports whether another source is much faster than `peer`, or has not been tried yet. */
-  #isAnyQuicker(peer: Peer, bytesPerSecond: number): boolean {
-    for (const other of this.#given.ports.sources()) {
+  #isAnyFaster(peer: Peer, bytesPerSecond: number): boolean {
+    for (const other of this.#deps.ports.sources()) {
       if (other === peer || this.#excluded.has(other) || other.session.isClosed) continue;
-      if (this.#speedOf(other) > bytesPerSecond * QUICKER) return true;
+      if (this.#speedOf(other) > bytesPerSecond * SPEEDUP_FACTOR) return true;
     }
     return false;
   }
 
   /** Estimates the peer's speed in bytes per second. Returns Infinity for an untried peer. */
   #speedOf(peer: Peer): number {
-    const shown = this.#given.pace.bytesPerSecond(peer);
-    if (shown !== undefined) return shown;
-    for (const [request, line] of this.#requests) if (request.peer === peer) return line.bytesPerSecond;
+    const measured = this.#deps.pace.bytesPerSecond(peer);
+    if (measured !== undefined) return measured;
+    for (const [request, watch] of this.#requests) if (request.peer === peer) return watch.bytesPerSecond;
     return Infinity;
   }
 
@@ -213,10 +213,10 @@ export class BlockDownload {
    * Penalises a peer that has sent no block for too long. An honest peer on a slow link eventually sends something,
    * because its batches keep shrinking.
    */
-  #judgeSilence({ peer, askedAtMs }: BlockRequest): void {
-    const silentMs = Math.round(this.#given.clock.monotonicMs() - askedAtMs);
+  #penaliseIfStalling({ peer, requestedAtMs }: BlockRequest): void {
+    const silentMs = Math.round(this.#deps.clock.monotonicMs() - requestedAtMs);
     if (silentMs < STALLING_MS || this.#delivered.has(peer)) return;
-    this.#given.ports.blame(peer, new WireError('stalling', `no block of its branch in ${silentMs} ms`));
+    this.#deps.ports.blame(peer, new WireError('stalling', `no block of its branch in ${silentMs} ms`));
   }
 
   /**
@@ -240,17 +240,17 @@ export class BlockDownload {
       // Store the node's hash string rather than the equal `hash`, to avoid keeping a second copy.
       peer.known.add(block.node.hash);
       this.#delivered.add(peer);
-      if (this.#window.take(block, raw, peer)) this.#connector.wake();
+      if (this.#window.receive(block, raw, peer)) this.#connector.wake();
     }
     const isInOrder = wanted.slice(0, blocks.length).every(({ node }) => !missing.has(node.hash));
     if (missing.size === 0 || (isInOrder && bytes >= LIMITS.fullAnswerBytes)) return;
     // Do not penalise a peer that never advertised this branch's end. It may be on another branch with as much work,
     // and have only the shared blocks.
-    if (!this.#hasShownEnd(peer)) return void this.#excluded.add(peer);
+    if (!this.#hasAdvertisedEnd(peer)) return void this.#excluded.add(peer);
     throw new WireError('stalling', `${missing.size} of ${wanted.length} blocks were left out`);
   }
 
-  #hasShownEnd(peer: Peer): boolean {
-    return peer.has(this.#given.branch.at(-1)!.hash);
+  #hasAdvertisedEnd(peer: Peer): boolean {
+    return peer.has(this.#deps.branch.at(-1)!.hash);
   }
 }

@@ -43,23 +43,23 @@ describe('a corrupt stored block', () => {
     const { clock } = network;
     const { blocks } = mineChain(genesisNode(), 30, (index) => [`entry number ${index}.`]);
     const dataDir = damagedDirectory(blocks, damage);
-    const hurt = network.open('hurt', { dataDir, bootstrap: ['whole:9000'] });
-    expect(() => storedBlock(hurt.chain, blocks[12]!.hash)).toThrow(BlockDamagedError);
-    expect(hurt.chain.damagedBlocks.size).toBe(1);
+    const corrupt = network.open('hurt', { dataDir, bootstrap: ['whole:9000'] });
+    expect(() => storedBlock(corrupt.chain, blocks[12]!.hash)).toThrow(BlockDamagedError);
+    expect(corrupt.chain.damagedBlocks.size).toBe(1);
     // Without a peer, the block cannot be repaired.
     await clock.advance(60_000);
-    expect(hurt.chain.damagedBlocks.size).toBe(1);
-    const whole = network.open('whole');
-    acceptBatch(whole.chain, blocks);
-    await clock.until('the block is repaired', () => hurt.chain.damagedBlocks.size === 0, 60_000);
-    expect(storedBlock(hurt.chain, blocks[12]!.hash)).toEqual(blocks[12]);
-    expect([...whole.peers.bans(), ...hurt.peers.bans()]).toEqual([]);
+    expect(corrupt.chain.damagedBlocks.size).toBe(1);
+    const intact = network.open('whole');
+    acceptBatch(intact.chain, blocks);
+    await clock.until('the block is repaired', () => corrupt.chain.damagedBlocks.size === 0, 60_000);
+    expect(storedBlock(corrupt.chain, blocks[12]!.hash)).toEqual(blocks[12]);
+    expect([...intact.peers.bans(), ...corrupt.peers.bans()]).toEqual([]);
   });
 
   it('is not served, so a newcomer fetches it elsewhere and does not ban this node', async () => {
     const { clock } = network;
     const { blocks } = mineChain(genesisNode(), 300, (index) => [`entry number ${index}.`]);
-    const hurt = network.open('hurt', { dataDir: damagedDirectory(blocks, flippedBit('entry number 222.')) });
+    const corrupt = network.open('hurt', { dataDir: damagedDirectory(blocks, flippedBit('entry number 222.')) });
     const newcomer = network.open('newcomer', { bootstrap: ['hurt:9000', 'whole:9000'] });
     await clock.until(
       'the newcomer has all blocks that the node can serve',
@@ -71,12 +71,12 @@ describe('a corrupt stored block', () => {
     await clock.advance(10 * 60_000);
     expect(newcomer.peers.list().map(({ score }) => score)).toEqual([0, 0]);
     expect(newcomer.peers.bans()).toEqual([]);
-    expect(hurt.chain.damagedBlocks.size).toBe(1);
-    const whole = network.open('whole');
-    acceptBatch(whole.chain, blocks);
+    expect(corrupt.chain.damagedBlocks.size).toBe(1);
+    const intact = network.open('whole');
+    acceptBatch(intact.chain, blocks);
     await clock.until('the newcomer has all blocks', () => newcomer.chain.tip.height === 300, 120_000);
-    await clock.until('the corrupt block is repaired', () => hurt.chain.damagedBlocks.size === 0, 120_000);
-    for (const host of [whole, hurt, newcomer]) expect(host.peers.bans()).toEqual([]);
+    await clock.until('the corrupt block is repaired', () => corrupt.chain.damagedBlocks.size === 0, 120_000);
+    for (const host of [intact, corrupt, newcomer]) expect(host.peers.bans()).toEqual([]);
   });
 });
 
@@ -88,17 +88,17 @@ describe('a truncated database', () => {
     const { clock } = network;
     // The entries are sized so that the last block fills the file's last page to its end.
     const { blocks } = mineChain(genesisNode(), 30, (index) => [`${index} ${'x'.repeat(4_600)}`]);
-    const hurt = network.open('hurt', { dataDir: damagedDirectory(blocks, cutBy(100)) });
-    expect(hurt.chain.tip.height).toBe(30);
+    const corrupt = network.open('hurt', { dataDir: damagedDirectory(blocks, cutBy(100)) });
+    expect(corrupt.chain.tip.height).toBe(30);
     const newcomer = network.open('newcomer', { bootstrap: ['hurt:9000', 'whole:9000'] });
-    await clock.until('the newcomer requests the last block', () => hurt.chain.damagedBlocks.size === 1, 120_000);
+    await clock.until('the newcomer requests the last block', () => corrupt.chain.damagedBlocks.size === 1, 120_000);
     await clock.advance(10 * 60_000);
     expect(newcomer.peers.bans()).toEqual([]);
-    const whole = network.open('whole');
-    acceptBatch(whole.chain, blocks);
+    const intact = network.open('whole');
+    acceptBatch(intact.chain, blocks);
     await clock.until('the newcomer has all blocks', () => newcomer.chain.tip.height === 30, 120_000);
-    await clock.until('the database is repaired', () => hurt.chain.damagedBlocks.size === 0, 120_000);
-    for (const host of [whole, hurt, newcomer]) expect(host.peers.bans()).toEqual([]);
+    await clock.until('the database is repaired', () => corrupt.chain.damagedBlocks.size === 0, 120_000);
+    for (const host of [intact, corrupt, newcomer]) expect(host.peers.bans()).toEqual([]);
   });
 });
 
@@ -109,19 +109,19 @@ describe('a header that changes on disk while the node runs', () => {
   it('is not served, and causes no ban', async () => {
     const { clock } = network;
     const { blocks } = mineChain(genesisNode(), 30);
-    const hurt = network.open('hurt');
-    acceptBatch(hurt.chain, blocks);
-    hurt.database.exec(changedHeader('height = 12'));
+    const corrupt = network.open('hurt');
+    acceptBatch(corrupt.chain, blocks);
+    corrupt.database.exec(changedHeader('height = 12'));
     const newcomer = network.open('newcomer', { bootstrap: ['hurt:9000', 'whole:9000'] });
-    await clock.until('the newcomer requests headers', () => hurt.chain.damagedBlocks.size === 1, 120_000);
+    await clock.until('the newcomer requests headers', () => corrupt.chain.damagedBlocks.size === 1, 120_000);
     await clock.advance(10 * 60_000);
     expect(newcomer.peers.list().map(({ score }) => score)).toEqual([0, 0]);
-    const whole = network.open('whole');
-    acceptBatch(whole.chain, blocks);
+    const intact = network.open('whole');
+    acceptBatch(intact.chain, blocks);
     await clock.until('the newcomer has all blocks', () => newcomer.chain.tip.height === 30, 120_000);
-    await clock.until('the header is repaired', () => hurt.chain.damagedBlocks.size === 0, 120_000);
-    expect(hurt.chain.getHeaderBytes(12, 1)).toEqual([blocks[11]!.bytes.subarray(0, 80)]);
-    for (const host of [whole, hurt, newcomer]) expect(host.peers.bans()).toEqual([]);
+    await clock.until('the header is repaired', () => corrupt.chain.damagedBlocks.size === 0, 120_000);
+    expect(corrupt.chain.getHeaderBytes(12, 1)).toEqual([blocks[11]!.bytes.subarray(0, 80)]);
+    for (const host of [intact, corrupt, newcomer]) expect(host.peers.bans()).toEqual([]);
   });
 });
 
@@ -135,15 +135,15 @@ describe('a block on a page that SQLite cannot read', () => {
     const dataDir = damagedDirectory(blocks, () => undefined);
     const logged: string[] = [];
     const log = pino({ level: 'warn' }, { write: (line) => void logged.push(line) });
-    const hurt = network.open('hurt', { dataDir, bootstrap: ['whole:9000'], log });
+    const corrupt = network.open('hurt', { dataDir, bootstrap: ['whole:9000'], log });
     overwrittenPage('entry number 12.')(join(dataDir, DATABASE_FILE));
-    hurt.database.pragma('shrink_memory');
+    corrupt.database.pragma('shrink_memory');
     const faults: string[] = [];
-    hurt.faults.on(({ message }) => faults.push(message));
-    const whole = network.open('whole');
-    acceptBatch(whole.chain, blocks);
-    await clock.until('they are connected', () => hurt.connected().length === 1, 60_000);
-    expect(() => storedBlock(hurt.chain, blocks[12]!.hash)).toThrow(BlockDamagedError);
+    corrupt.faults.on(({ message }) => faults.push(message));
+    const intact = network.open('whole');
+    acceptBatch(intact.chain, blocks);
+    await clock.until('they are connected', () => corrupt.connected().length === 1, 60_000);
+    expect(() => storedBlock(corrupt.chain, blocks[12]!.hash)).toThrow(BlockDamagedError);
     await clock.advance(10 * 60_000);
     expect(faults.map((message) => message.includes('run `minichain reindex`'))).toEqual([false, true]);
     expect(logged).toEqual([]);

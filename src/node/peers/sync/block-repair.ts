@@ -11,10 +11,10 @@ import type { Peer } from '../link/peer.js';
 import { RequestFailedError } from '../link/open-requests.js';
 import { encodeHashes, verifyWireBlock } from '../link/wire.js';
 
-const ANSWER_MS = 10_000;
+const RESPONSE_TIMEOUT_MS = 10_000;
 const RETRY_MS = 10_000;
 
-export interface BlockRepairInit {
+export interface BlockRepairDeps {
   readonly chain: ChainService;
   readonly clock: Clock;
   readonly log: Logger;
@@ -28,18 +28,18 @@ export interface BlockRepairInit {
  * every block that can be repaired while the node runs is intact.
  */
 export class BlockRepair {
-  readonly #given: BlockRepairInit;
+  readonly #deps: BlockRepairDeps;
   #timer: Timer | undefined;
   #isRunning = false;
   #isStopped = false;
   #unsubscribe: (() => void) | undefined;
 
-  constructor(given: BlockRepairInit) {
-    this.#given = given;
+  constructor(deps: BlockRepairDeps) {
+    this.#deps = deps;
   }
 
   start(): void {
-    this.#unsubscribe = this.#given.chain.events.on('damaged', () => this.#schedule(0));
+    this.#unsubscribe = this.#deps.chain.events.on('damaged', () => this.#schedule(0));
     this.#schedule(0);
   }
 
@@ -57,18 +57,18 @@ export class BlockRepair {
   }
 
   #schedule(delayMs: number): void {
-    if (this.#isStopped || this.#isRunning || this.#mendable().length === 0) return;
-    this.#timer ??= this.#given.clock.after(delayMs, () => {
+    if (this.#isStopped || this.#isRunning || this.#repairable().length === 0) return;
+    this.#timer ??= this.#deps.clock.after(delayMs, () => {
       this.#timer = undefined;
-      this.#run().catch((error: unknown) => this.#given.log.error({ err: error }, 'Repair of damaged blocks failed'));
+      this.#run().catch((error: unknown) => this.#deps.log.error({ err: error }, 'Repair of damaged blocks failed'));
     });
   }
 
   async #run(): Promise<void> {
-    const { chain } = this.#given;
+    const { chain } = this.#deps;
     this.#isRunning = true;
     try {
-      for (const node of this.#mendable()) {
+      for (const node of this.#repairable()) {
         if (node === chain.genesis) chain.mendGenesis();
         else await this.#repair(node);
       }
@@ -78,12 +78,12 @@ export class BlockRepair {
     }
   }
 
-  #mendable(): BlockNode[] {
-    return [...this.#given.chain.damagedBlocks.values()].flatMap(({ node, isMendable }) => (isMendable ? [node] : []));
+  #repairable(): BlockNode[] {
+    return [...this.#deps.chain.damagedBlocks.values()].flatMap(({ node, isMendable }) => (isMendable ? [node] : []));
   }
 
   async #repair(node: BlockNode): Promise<void> {
-    const { chain, log, peers, blame } = this.#given;
+    const { chain, log, peers, blame } = this.#deps;
     for (const peer of peers()) {
       if (this.#isStopped) return;
       try {
@@ -103,14 +103,14 @@ export class BlockRepair {
    * @throws RequestFailedError, RuleError, WireError, or an internal error.
    */
   async #fetch(peer: Peer, node: BlockNode): Promise<boolean> {
-    const { chain, turns } = this.#given;
+    const { chain, turns } = this.#deps;
     const value = { hashes: encodeHashes([node.hash]), startIndex: 0, limit: 0 };
-    const { blocks } = await peer.session.request({ $case: 'getBlocks', value }, 'blocks', ANSWER_MS);
-    const [answer] = blocks;
-    if (answer === undefined) return false;
-    const hash = hashHeader(decodeHeader(answer.raw.subarray(0, HEADER_BYTES)));
+    const { blocks } = await peer.session.request({ $case: 'getBlocks', value }, 'blocks', RESPONSE_TIMEOUT_MS);
+    const [block] = blocks;
+    if (block === undefined) return false;
+    const hash = hashHeader(decodeHeader(block.raw.subarray(0, HEADER_BYTES)));
     if (hash !== node.hash) throw new WireError('unrequested-data', `block ${hash} was not requested`);
-    chain.mend(await new SteppedWork(verifyWireBlock(answer.raw, chain)).finish(() => turns.next()));
+    chain.mend(await new SteppedWork(verifyWireBlock(block.raw, chain)).finish(() => turns.next()));
     return true;
   }
 }

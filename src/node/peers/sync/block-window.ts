@@ -9,7 +9,7 @@ const WINDOW_BYTES = 64 * 1024 * 1024;
 export interface BlockRequest {
   readonly peer: Peer;
   readonly wanted: readonly WantedBlock[];
-  readonly askedAtMs: number;
+  readonly requestedAtMs: number;
 }
 
 /** A block of the branch and its download state. */
@@ -63,7 +63,7 @@ export class BlockWindow {
       if (block.state === 'needed' && block.late?.has(peer) !== true) wanted.push(block);
     }
     if (wanted.length === 0) return undefined;
-    const request = { peer, wanted, askedAtMs: nowMs };
+    const request = { peer, wanted, requestedAtMs: nowMs };
     for (const block of wanted) {
       block.state = 'asked';
       block.holder = request;
@@ -78,13 +78,13 @@ export class BlockWindow {
   }
 
   /** Marks a request as finished, with or without a response. */
-  over(request: BlockRequest): void {
+  finish(request: BlockRequest): void {
     this.#release(request);
     for (const block of request.wanted) block.late?.delete(request.peer);
   }
 
   /** Stores a received block. Returns false if it had already been received. */
-  take(block: WantedBlock, raw: Uint8Array, sender: Peer): boolean {
+  receive(block: WantedBlock, raw: Uint8Array, sender: Peer): boolean {
     if (block.state === 'received') return false;
     block.state = 'received';
     block.raw = raw;

@@ -5,7 +5,7 @@ const WINDOW_MS = 2_000;
  * Minimum number of blocks per WINDOW_MS. At a lower rate, a branch costs its sender about as much as pausing would
  * cost this node.
  */
-const BRISK_BLOCKS = 64;
+const MIN_BLOCKS_PER_WINDOW = 64;
 
 /**
  * Tracks whether blocks are arriving so fast that mining and announcing should pause until the rest has arrived. Only
@@ -13,7 +13,7 @@ const BRISK_BLOCKS = 64;
  * advertising a better branch and delivering it slowly or not at all.
  */
 export class CatchingUp {
-  #isBrisk = false;
+  #isCatchingUp = false;
   #blocks = 0;
   #timer: Timer | undefined;
 
@@ -24,14 +24,14 @@ export class CatchingUp {
   ) {}
 
   get isCatchingUp(): boolean {
-    return this.#isBrisk;
+    return this.#isCatchingUp;
   }
 
   /** Records that `count` blocks are about to join the active chain. */
   connecting(count: number): void {
     this.#blocks += count;
     this.#timer ??= this.clock.after(WINDOW_MS, () => this.#windowOver());
-    if (this.#blocks >= BRISK_BLOCKS) this.#set(true);
+    if (this.#blocks >= MIN_BLOCKS_PER_WINDOW) this.#set(true);
   }
 
   /** Records that no more blocks will arrive. */
@@ -44,14 +44,14 @@ export class CatchingUp {
 
   #windowOver(): void {
     this.#timer = undefined;
-    if (this.#blocks < BRISK_BLOCKS) return this.end();
+    if (this.#blocks < MIN_BLOCKS_PER_WINDOW) return this.end();
     this.#blocks = 0;
     this.#timer = this.clock.after(WINDOW_MS, () => this.#windowOver());
   }
 
-  #set(isBrisk: boolean): void {
-    if (isBrisk === this.#isBrisk) return;
-    this.#isBrisk = isBrisk;
-    this.changed(isBrisk);
+  #set(isCatchingUp: boolean): void {
+    if (isCatchingUp === this.#isCatchingUp) return;
+    this.#isCatchingUp = isCatchingUp;
+    this.changed(isCatchingUp);
   }
 }

@@ -43,7 +43,7 @@ describe('fetchHeaders', () => {
   const link = (handlers: HandlerTable): PeerLink => linkTo(net, 'them', handlers, theirs.chain.tip);
   const fetch = async ({ peer }: PeerLink): Promise<readonly BlockNode[] | string> => {
     let result: readonly BlockNode[] | string | undefined;
-    const outcome = fetchHeaders({ peer, chain: ours.chain, clock, patienceMs: 5_000 }).then(
+    const outcome = fetchHeaders({ peer, chain: ours.chain, clock, timeoutMs: 5_000 }).then(
       ({ nodes }) => nodes,
       (error: Error & { code?: string; reason?: string }) => error.code ?? error.reason ?? String(error),
     );
@@ -156,7 +156,7 @@ describe('fetchHeaders', () => {
           peer,
           chain: ours.chain,
           clock,
-          patienceMs: 5_000,
+          timeoutMs: 5_000,
           othersWait: () => othersWait,
         });
         const { end, nodes } = await clock.during('headers', fetching, 600_000);

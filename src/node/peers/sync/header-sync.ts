@@ -35,12 +35,12 @@ export interface HeaderBranch {
   readonly end: 'whole' | 'too-new' | 'cut' | 'slow';
 }
 
-export interface HeaderFetchInit {
+export interface HeaderFetchOptions {
   readonly peer: Peer;
   readonly chain: ChainService;
   readonly clock: Clock;
   /** Timeout for each response. While other peers are waiting, it also limits the whole fetch. */
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
   readonly othersWait?: () => boolean;
   /** Called if a header is too far in the future. The branch ends before that header. */
   readonly tooNew?: TooNew;
@@ -53,32 +53,32 @@ export interface HeaderFetchInit {
  * @throws RuleError if a header breaks a rule; WireError if a response does not link (`unrequested-data`) or responses
  * keep repeating headers (`stalling`); RequestFailedError.
  */
-export async function fetchHeaders(given: HeaderFetchInit): Promise<HeaderBranch> {
-  const { peer, chain, clock, patienceMs, othersWait = () => false, tooNew = () => {} } = given;
+export async function fetchHeaders(options: HeaderFetchOptions): Promise<HeaderBranch> {
+  const { peer, chain, clock, timeoutMs, othersWait = () => false, tooNew = () => {} } = options;
   const nodes: BlockNode[] = [];
-  const shown = new Set<Hash>();
+  const seen = new Set<Hash>();
   const startMs = clock.monotonicMs();
   let repeats = 0;
-  const ask = (after: readonly Hash[]): Promise<BodyOf<'headers'>> => {
+  const request = (after: readonly Hash[]): Promise<BodyOf<'headers'>> => {
     const locator = [...after, ...chain.locator()].slice(0, LIMITS.locator);
     const value = { locator: encodeHashes(locator), stopHash: Buffer.alloc(0) };
-    const answer = peer.session.request({ $case: 'getHeaders', value }, 'headers', patienceMs, () => !othersWait());
+    const response = peer.session.request({ $case: 'getHeaders', value }, 'headers', timeoutMs, () => !othersWait());
     // Avoid an unhandled rejection: the response is never awaited if an earlier header ends the fetch.
-    answer.catch(() => {});
-    return answer;
+    response.catch(() => {});
+    return response;
   };
-  let next = ask([]);
+  let next = request([]);
   for (let round = 1; round <= MAX_ROUNDS; round++) {
     const headers = decodeHeaders(await next);
     // Request the next batch now, so that it is in flight while this one is validated.
-    if (headers.length === LIMITS.headers && round < MAX_ROUNDS) next = ask([headers.at(-1)!.hash]);
+    if (headers.length === LIMITS.headers && round < MAX_ROUNDS) next = request([headers.at(-1)!.hash]);
     const isTimely = appendHeaders(nodes, headers, chain, nowSeconds(clock), tooNew);
     const last = headers.at(-1);
     if (last !== undefined) peer.known.add(last.hash);
     if (!isTimely) return { nodes, end: 'too-new' };
-    const shownBefore = shown.size;
-    for (const { hash } of headers) shown.add(hash);
-    const fresh = shown.size - shownBefore;
+    const seenBefore = seen.size;
+    for (const { hash } of headers) seen.add(hash);
+    const fresh = seen.size - seenBefore;
     if (last === undefined || fresh === 0 || headers.length < LIMITS.headers) return { nodes, end: 'whole' };
     if (fresh < headers.length / 2 && ++repeats > MAX_REPEATS) {
       throw new WireError(
@@ -87,7 +87,7 @@ export async function fetchHeaders(given: HeaderFetchInit): Promise<HeaderBranch
       );
     }
     const tookMs = clock.monotonicMs() - startMs;
-    const limitMs = othersWait() ? patienceMs : RUN_MS + RUN_MS_PER_HEADER * shown.size;
+    const limitMs = othersWait() ? timeoutMs : RUN_MS + RUN_MS_PER_HEADER * seen.size;
     if (tookMs > limitMs) return { nodes, end: 'slow' };
   }
   return { nodes, end: 'cut' };

@@ -21,10 +21,10 @@ interface Pace {
   /** Speed of the peer's last response, or undefined before the first one. */
   readonly bytesPerSecond?: number;
   /** Duration of the peer's fastest response. Other responses may include time spent waiting for this node. */
-  readonly leastMs: number;
+  readonly minMs: number;
 }
 
-const FIRST: Pace = { timeoutMs: FIRST_TIMEOUT_MS, batchBlocks: FIRST_BATCH_BLOCKS, leastMs: Infinity };
+const FIRST: Pace = { timeoutMs: FIRST_TIMEOUT_MS, batchBlocks: FIRST_BATCH_BLOCKS, minMs: Infinity };
 
 /** Adapts each peer's batch size and timeout to the speed of its responses. */
 export class RequestPace {
@@ -52,46 +52,46 @@ export class RequestPace {
    * Records a response. A fast one increases the batch size and shortens the timeout. One that nearly timed out reduces
    * the batch size.
    */
-  answered(peer: Peer, tookMs: number, sizes: readonly number[]): void {
+  responded(peer: Peer, tookMs: number, sizes: readonly number[]): void {
     const { timeoutMs, batchBlocks, ...before } = this.#paceOf(peer);
-    const leastMs = Math.min(before.leastMs, tookMs);
+    const minMs = Math.min(before.minMs, tookMs);
     const bytes = sizes.reduce((sum, size) => sum + size, 0);
     const bytesPerSecond = (bytes / Math.max(1, tookMs)) * 1_000;
     if (tookMs <= timeoutMs / 2) {
-      const isFar = leastMs >= FAR_MS;
-      const mostBytes = isFar ? LIMITS.blocksBytes : MAX_BATCH_BYTES;
-      const most = isFar ? LIMITS.blocksRequested : MAX_BATCH_BLOCKS;
+      const isFar = minMs >= FAR_MS;
+      const maxBytes = isFar ? LIMITS.blocksBytes : MAX_BATCH_BYTES;
+      const maxBlocks = isFar ? LIMITS.blocksRequested : MAX_BATCH_BLOCKS;
       // Blocks that do not fit in a response are omitted, and requesting them again costs a round trip.
-      const fitting = Math.max(1, Math.floor((mostBytes * sizes.length) / bytes));
+      const fitting = Math.max(1, Math.floor((maxBytes * sizes.length) / bytes));
       // Grow only after a response to a batch of the current size, and only so far that the larger batch would still
       // arrive in time.
       const isOfThisSize = sizes.length === batchBlocks;
       const growth = isOfThisSize ? Math.min(MAX_GROWTH, timeoutMs / Math.max(1, tookMs)) : 1;
       this.#paces.set(peer, {
         bytesPerSecond,
-        leastMs,
+        minMs,
         timeoutMs: Math.max(FIRST_TIMEOUT_MS, Math.floor(timeoutMs * 0.85)),
-        batchBlocks: Math.min(most, Math.floor(batchBlocks * growth), fitting),
+        batchBlocks: Math.min(maxBlocks, Math.floor(batchBlocks * growth), fitting),
       });
     } else {
       const fewer = tookMs > timeoutMs * 0.75 ? Math.max(1, batchBlocks >> 1) : batchBlocks;
-      this.#paces.set(peer, { timeoutMs, batchBlocks: fewer, bytesPerSecond, leastMs });
+      this.#paces.set(peer, { timeoutMs, batchBlocks: fewer, bytesPerSecond, minMs });
     }
   }
 
   /**
    * Records an empty response. The peer may lack just one of the blocks, so a smaller batch may still get the others.
    */
-  gaveNothing(peer: Peer): void {
+  respondedEmpty(peer: Peer): void {
     const pace = this.#paceOf(peer);
     this.#paces.set(peer, { ...pace, batchBlocks: Math.max(1, pace.batchBlocks >> 2) });
   }
 
   timedOut(peer: Peer): void {
-    const { timeoutMs, batchBlocks, leastMs } = this.#paceOf(peer);
+    const { timeoutMs, batchBlocks, minMs } = this.#paceOf(peer);
     this.#paces.set(peer, {
       bytesPerSecond: 0,
-      leastMs,
+      minMs,
       timeoutMs: Math.min(MAX_TIMEOUT_MS, timeoutMs * 2),
       batchBlocks: Math.max(1, batchBlocks >> 2),
     });

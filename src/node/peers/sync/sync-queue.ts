@@ -4,8 +4,8 @@ import type { Peer } from '../link/peer.js';
 const FIRST_RETRY_MS = 4_000;
 const MAX_RETRY_MS = 64_000;
 /** Timeout for a peer's headers. It doubles with each consecutive failure, up to MAX_TIMEOUT_MS. */
-const FIRST_PATIENCE_MS = 5_000;
-const MAX_PATIENCE_MS = 40_000;
+const FIRST_TIMEOUT_MS = 5_000;
+const MAX_TIMEOUT_MS = 40_000;
 
 interface Attempt {
   readonly triedAtMs: number;
@@ -46,15 +46,15 @@ export class SyncQueue {
    * Returns the peer's timeout for headers. It grows with each failure to accommodate slow links, except if
    * `hasToShare`, so that other peers do not have to wait.
    */
-  patienceMs(peer: Peer, hasToShare: boolean): number {
+  timeoutMs(peer: Peer, hasToShare: boolean): number {
     const failures = this.failures(peer);
-    return hasToShare ? FIRST_PATIENCE_MS : Math.min(MAX_PATIENCE_MS, FIRST_PATIENCE_MS * 2 ** failures);
+    return hasToShare ? FIRST_TIMEOUT_MS : Math.min(MAX_TIMEOUT_MS, FIRST_TIMEOUT_MS * 2 ** failures);
   }
 
   /** Records the outcome of a run with the peer. */
-  note(peer: Peer, isFruitful: boolean, nowMs: number): void {
-    const failures = isFruitful ? 0 : this.failures(peer) + 1;
-    const waitMs = isFruitful ? 0 : Math.min(MAX_RETRY_MS, FIRST_RETRY_MS * 2 ** (failures - 1));
+  record(peer: Peer, isSuccess: boolean, nowMs: number): void {
+    const failures = isSuccess ? 0 : this.failures(peer) + 1;
+    const waitMs = isSuccess ? 0 : Math.min(MAX_RETRY_MS, FIRST_RETRY_MS * 2 ** (failures - 1));
     this.#records.set(peer, { triedAtMs: nowMs, failures, retryAtMs: nowMs + waitMs });
   }
 

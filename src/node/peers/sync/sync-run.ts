@@ -13,7 +13,7 @@ import type { PeerTip } from '../link/wire.js';
 
 const LOG_EVERY_MS = 5_000;
 /** Maximum number of log lines about syncs per host and minute. Each sync writes two. */
-const SYNC_LINES = 60;
+const MAX_SYNC_LOG_LINES = 60;
 /** A sync of fewer blocks than this is routine and is not logged. */
 const NOTEWORTHY_BLOCKS = 10;
 /** A run that connects fewer than GIVE_WAY_BLOCKS blocks in this time yields to other branches. */
@@ -43,10 +43,10 @@ export interface SyncRunPorts {
    * Moves this run to the background so that another branch can be synced. Used if the run is slow but still receiving
    * blocks.
    */
-  stepAside(): void;
+  moveToBackground(): void;
 }
 
-export interface SyncRunInit {
+export interface SyncRunDeps {
   readonly peer: Peer;
   readonly chain: ChainService;
   readonly clock: Clock;
@@ -54,7 +54,7 @@ export interface SyncRunInit {
   readonly lines: LogLimiter;
   readonly pace: RequestPace;
   /** Timeout for the peer's headers. */
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
   readonly ports: SyncRunPorts;
 }
 
@@ -64,7 +64,7 @@ export interface SyncRunInit {
  */
 export class SyncRun {
   readonly peer: Peer;
-  readonly #given: SyncRunInit;
+  readonly #deps: SyncRunDeps;
   readonly #startedAtMs: number;
   #done = 0;
   #total = 0;
@@ -75,11 +75,11 @@ export class SyncRun {
   #end: BlockNode | undefined;
   #stopped = false;
 
-  constructor(given: SyncRunInit) {
-    this.#given = given;
-    this.peer = given.peer;
-    this.#startedAtMs = this.#loggedAtMs = given.clock.monotonicMs();
-    this.#targetHeight = given.chain.tip.height;
+  constructor(deps: SyncRunDeps) {
+    this.#deps = deps;
+    this.peer = deps.peer;
+    this.#startedAtMs = this.#loggedAtMs = deps.clock.monotonicMs();
+    this.#targetHeight = deps.chain.tip.height;
   }
 
   /** Height of the last validated header. */
@@ -93,7 +93,7 @@ export class SyncRun {
   }
 
   get blocksPerSecond(): number {
-    const seconds = (this.#given.clock.monotonicMs() - this.#startedAtMs) / 1000;
+    const seconds = (this.#deps.clock.monotonicMs() - this.#startedAtMs) / 1000;
     return seconds === 0 ? 0 : Math.round(this.#done / seconds);
   }
 
@@ -109,14 +109,14 @@ export class SyncRun {
    * @throws RuleError or WireError if the peer broke a rule; RequestFailedError; or an internal error.
    */
   async run(): Promise<boolean> {
-    const { peer, chain, clock, lines, patienceMs, ports } = this.#given;
-    const line = { level: 'info', kind: 'syncs', host: peer.session.remoteHost, perHost: SYNC_LINES } as const;
+    const { peer, chain, clock, lines, timeoutMs, ports } = this.#deps;
+    const line = { level: 'info', kind: 'syncs', host: peer.session.remoteHost, perHost: MAX_SYNC_LOG_LINES } as const;
     const claimed = peer.tip;
     const headers = await fetchHeaders({
       peer,
       chain,
       clock,
-      patienceMs,
+      timeoutMs,
       othersWait: () => ports.othersWaitForHeaders(),
       tooNew: (error) => ports.tooNew(peer, error),
     });
@@ -170,7 +170,7 @@ export class SyncRun {
    * are already connected are kept.
    */
   async #fetchBlocks(branch: readonly BlockNode[], end: BlockNode): Promise<DownloadResult> {
-    const { chain, clock, pace, ports } = this.#given;
+    const { chain, clock, pace, ports } = this.#deps;
     const download = new BlockDownload({
       branch,
       chain,
@@ -190,7 +190,7 @@ export class SyncRun {
       doneBefore = this.#done;
       if (!isSlow || !ports.othersWait((other) => this.isSource(other))) return;
       // On a slow link one response may outlast the check interval, and stopping now would mean fetching it again.
-      if (download.isReceiving) ports.stepAside();
+      if (download.isReceiving) ports.moveToBackground();
       else download.stop('gave-way');
     });
     try {
@@ -206,7 +206,7 @@ export class SyncRun {
    * penalised too, because such headers may be cheap ones from an old fork. The headers are discarded in both cases.
    */
   #checkClaim(claimed: PeerTip, { nodes, end }: HeaderBranch): void {
-    const { peer, chain, ports } = this.#given;
+    const { peer, chain, ports } = this.#deps;
     const ours = chain.tip.chainWork;
     // With finality, a peer may switch to a chain with less work.
     if (peer.supports('finality')) return;
@@ -228,13 +228,13 @@ export class SyncRun {
    */
   *#sources(end: BlockNode): Iterable<Peer> {
     yield this.peer;
-    const others = [...this.#given.ports.peers()].filter((peer) => peer !== this.peer);
+    const others = [...this.#deps.ports.peers()].filter((peer) => peer !== this.peer);
     for (const peer of others) if (peer.has(end.hash)) yield peer;
     for (const peer of others) if (!peer.has(end.hash) && peer.tip.chainWork >= end.chainWork) yield peer;
   }
 
   #advanced(blocks: number): void {
-    const { chain, clock, log } = this.#given;
+    const { chain, clock, log } = this.#deps;
     this.#done += blocks;
     const nowMs = clock.monotonicMs();
     if (nowMs - this.#loggedAtMs < LOG_EVERY_MS) return;

@@ -186,9 +186,11 @@ describe('Sync', () => {
 
     it('from many peers does not starve an honest peer', async () => {
       acceptBatch(theirs.chain, mineChain(theirs.chain.genesis, 20).blocks);
-      const liars = Array.from({ length: 8 }, (_, index) => add(`liar${index}`, {}, { ...LIE, chainWork: 2n ** 201n }));
+      const attackers = Array.from({ length: 8 }, (_, index) =>
+        add(`liar${index}`, {}, { ...LIE, chainWork: 2n ** 201n }),
+      );
       add('honest', serving(theirs.chain));
-      sync.consider(liars[0]!.peer);
+      sync.consider(attackers[0]!.peer);
       await clock.until('we have their tip', () => ours.chain.tip.hash === theirs.chain.tip.hash, 60_000);
       accept(theirs.chain, mineOn(theirs.chain.tip));
       links.at(-1)!.peer.sawTip(tipOf(theirs));

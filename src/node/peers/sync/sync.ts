@@ -18,7 +18,7 @@ import { SyncQueue } from './sync-queue.js';
  * taken EXTRA_RUN_DELAY_MS.
  */
 const MAX_HEADER_RUNS = 3;
-const BESIDE_MS = 2_000;
+const EXTRA_RUN_DELAY_MS = 2_000;
 /** A peer that advertises a better tip and then leaves a request for headers unanswered for this long is penalised. */
 const STALLING_MS = 8_000;
 
@@ -63,15 +63,15 @@ export class Sync {
   /** The run that is downloading blocks. */
   #main: SyncRun | undefined;
   /** A run that has yielded but is still receiving blocks in the background. */
-  #aside: SyncRun | undefined;
+  #background: SyncRun | undefined;
   #lastRate = 0;
   #startedAtMs = -Infinity;
   #retry: Timer | undefined;
-  #beside: Timer | undefined;
+  #extraRunTimer: Timer | undefined;
   readonly #queue = new SyncQueue();
   readonly #pace = new RequestPace();
   readonly #catchingUp: CatchingUp;
-  readonly #lines: LogLimiter;
+  readonly #logLimiter: LogLimiter;
   #failedRuns = 0;
   #stopped = false;
 
@@ -81,7 +81,7 @@ export class Sync {
     private readonly log: Logger,
     private readonly ports: SyncPorts,
   ) {
-    this.#lines = new LogLimiter(log, clock);
+    this.#logLimiter = new LogLimiter(log, clock);
     this.#catchingUp = new CatchingUp(clock, (isCatchingUp) => ports.catchingUpChanged(isCatchingUp));
   }
 
@@ -105,7 +105,7 @@ export class Sync {
   }
 
   get status(): SyncStatus {
-    const run = this.#main ?? this.#aside ?? [...this.#runs][0];
+    const run = this.#main ?? this.#background ?? [...this.#runs][0];
     const height = this.chain.tip.height;
     return {
       state: this.#state,
@@ -123,7 +123,7 @@ export class Sync {
    * later.
    */
   consider(peer: Peer): void {
-    if (this.#hasRoom() && this.#isWaiting(peer)) this.#start(peer);
+    if (this.#hasCapacity() && this.#isWaiting(peer)) this.#start(peer);
   }
 
   /** Considers all peers again, including those whose runs failed. Used by GET /sync. */
@@ -135,7 +135,7 @@ export class Sync {
   stop(): void {
     this.#stopped = true;
     this.#retry?.cancel();
-    this.#beside?.cancel();
+    this.#extraRunTimer?.cancel();
     for (const run of this.#runs) run.stop();
     this.#catchingUp.end();
   }
@@ -165,7 +165,7 @@ export class Sync {
 
   #isRunning(peer: Peer): boolean {
     for (const run of this.#runs) if (run.peer === peer) return true;
-    return this.#aside?.isSource(peer) === true;
+    return this.#background?.isSource(peer) === true;
   }
 
   /** Reports whether the peer is worth syncing with, is due, and is not already part of a run. */
@@ -173,10 +173,10 @@ export class Sync {
     return this.#isWorthwhile(peer) && !this.#isRunning(peer) && this.#queue.isDue(peer, this.clock.monotonicMs());
   }
 
-  #hasRoom(): boolean {
+  #hasCapacity(): boolean {
     if (this.#main !== undefined || this.#runs.size >= MAX_HEADER_RUNS) return false;
     const waitedMs = this.clock.monotonicMs() - this.#startedAtMs;
-    return this.#runs.size === 0 || waitedMs >= BESIDE_MS;
+    return this.#runs.size === 0 || waitedMs >= EXTRA_RUN_DELAY_MS;
   }
 
   #othersWait(isSource: (peer: Peer) => boolean): boolean {
@@ -186,58 +186,58 @@ export class Sync {
 
   #start(peer: Peer): void {
     const { chain, clock, log } = this;
-    const aim = peer.tip.hash;
+    const target = peer.tip.hash;
     // Only the first run gets an extended timeout. Additional runs get the base timeout.
-    const patienceMs = this.#queue.patienceMs(peer, this.#runs.size > 0);
+    const timeoutMs = this.#queue.timeoutMs(peer, this.#runs.size > 0);
     const run: SyncRun = new SyncRun({
       peer,
       chain,
       clock,
       log,
-      lines: this.#lines,
+      lines: this.#logLimiter,
       pace: this.#pace,
-      patienceMs,
+      timeoutMs,
       ports: {
         ...this.ports,
         enterBlocks: (branch) => this.#enterBlocks(run, branch),
         connecting: (first, last) => this.#connecting(first, last),
         othersWaitForHeaders: () => this.#runs.size >= MAX_HEADER_RUNS && this.#othersWait(() => false),
         othersWait: (isSource) => this.#othersWait(isSource),
-        stepAside: () => this.#stepAside(run),
+        moveToBackground: () => this.#moveToBackground(run),
       },
     });
     this.#runs.add(run);
     this.#startedAtMs = clock.monotonicMs();
-    this.#beside?.cancel();
-    this.#beside = clock.after(BESIDE_MS, () => this.#considerAll());
+    this.#extraRunTimer?.cancel();
+    this.#extraRunTimer = clock.after(EXTRA_RUN_DELAY_MS, () => this.#considerAll());
     this.#stateChanged();
     run
       .run()
       .catch((error: unknown): boolean => {
-        this.#failed(peer, error, patienceMs);
+        this.#failed(peer, error, timeoutMs);
         return false;
       })
       .then((isAdvanced) => {
-        const isFruitful = isAdvanced || this.chain.node(aim) !== undefined;
-        if (!isFruitful) this.#failedRuns++;
-        this.#queue.note(peer, isFruitful, this.clock.monotonicMs());
+        const isSuccess = isAdvanced || this.chain.node(target) !== undefined;
+        if (!isSuccess) this.#failedRuns++;
+        this.#queue.record(peer, isSuccess, this.clock.monotonicMs());
         this.#finish(run);
       })
       .catch((error: unknown) => this.log.error({ err: error }, 'Failed to finish a sync'));
   }
 
   #enterBlocks(run: SyncRun, branch: readonly BlockNode[]): boolean {
-    if (this.#main !== undefined || this.#aside?.joins(run.peer, branch) === true) return false;
+    if (this.#main !== undefined || this.#background?.joins(run.peer, branch) === true) return false;
     this.#main = run;
     this.#stateChanged();
     return true;
   }
 
-  #stepAside(run: SyncRun): void {
+  #moveToBackground(run: SyncRun): void {
     if (this.#main !== run) return;
     // Allow only one background run, because each may hold a full window of blocks in memory.
-    this.#aside?.stop('gave-way');
-    this.#aside = run;
+    this.#background?.stop('gave-way');
+    this.#background = run;
     this.#main = undefined;
     this.#considerAll();
   }
@@ -253,32 +253,32 @@ export class Sync {
     }
   }
 
-  #failed(peer: Peer, error: unknown, patienceMs: number): void {
+  #failed(peer: Peer, error: unknown, timeoutMs: number): void {
     if (error instanceof RuleError && error.code === 'checkpoint-mismatch') this.chain.refusedByCheckpoint(error);
     else if (error instanceof RuleError || error instanceof WireError) this.ports.blame(peer, error);
     else if (error instanceof RequestFailedError) {
       this.log.debug({ peer: peer.nodeId, reason: error.message }, `Sync stopped: ${error.message}`);
-      if (error.reason === 'timeout' && patienceMs >= STALLING_MS) {
-        this.ports.blame(peer, new WireError('stalling', `no headers of its branch in ${patienceMs} ms`));
+      if (error.reason === 'timeout' && timeoutMs >= STALLING_MS) {
+        this.ports.blame(peer, new WireError('stalling', `no headers of its branch in ${timeoutMs} ms`));
       }
     } else if (error instanceof PassingFault) {
       const line = { level: 'info', kind: 'syncs without a database', host: peer.session.remoteHost } as const;
       const text = 'Sync stopped because the database is not accepting writes; trying again soon';
-      this.#lines.write(line, { reason: error.message }, text);
+      this.#logLimiter.write(line, { reason: error.message }, text);
     } else {
       const line = { level: 'error', kind: 'failed syncs', host: peer.session.remoteHost } as const;
-      this.#lines.write(line, { err: error }, 'Sync failed on our side');
+      this.#logLimiter.write(line, { err: error }, 'Sync failed on our side');
     }
   }
 
   #finish(run: SyncRun): void {
     this.#runs.delete(run);
-    if (this.#runs.size === 0) this.#beside?.cancel();
+    if (this.#runs.size === 0) this.#extraRunTimer?.cancel();
     if (this.#main === run) {
       this.#lastRate = run.blocksPerSecond;
       this.#main = undefined;
     }
-    if (this.#aside === run) this.#aside = undefined;
+    if (this.#background === run) this.#background = undefined;
     if (this.#stopped) return;
     this.#stateChanged();
     if (this.#main === undefined) this.#catchingUp.end();
@@ -287,7 +287,7 @@ export class Sync {
 
   #stateChanged(): void {
     const running: SyncState = this.#runs.size > 0 ? 'headers' : 'idle';
-    const state = (this.#main ?? this.#aside) === undefined ? running : 'blocks';
+    const state = (this.#main ?? this.#background) === undefined ? running : 'blocks';
     if (state === this.#state) return;
     this.#state = state;
     this.ports.stateChanged(state);
