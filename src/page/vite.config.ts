@@ -14,12 +14,12 @@ const oneFirstScript: Plugin = {
   }),
 };
 
-/** Builds the page into dist/page; `scripts/compress-page.mjs` then adds the compressed files beside. */
+/** Builds the page into dist/page. `scripts/compress-page.mjs` then adds compressed copies of the files. */
 export default defineConfig({
   root: here('.'),
   base: './',
   oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
-  // The rules of consensus/ use Node's Buffer and hash; in a browser these stand in for them.
+  // The code in src/consensus uses Node's Buffer and hash functions, which need replacements in a browser.
   resolve: { alias: { 'node:crypto': here('../consensus/browser/crypto.ts') } },
   plugins: [
     oneFirstScript,

@@ -23,14 +23,17 @@ export type HistoryResult = { readonly folder: string } & HistoryOutcome;
 const nameOf = ({ path }: GivenFile): string => path.slice(path.lastIndexOf('/') + 1);
 const folderOf = ({ path }: GivenFile): string => path.slice(0, path.lastIndexOf('/') + 1);
 
-/** The files that belong to histories; none if the auditor is checking documents. */
+/** Returns the files that belong to histories, or an empty list if the auditor is checking documents. */
 export function historyFilesIn(files: readonly GivenFile[]): GivenFile[] {
   if (!isHistoryFolder(files.map(nameOf))) return [];
   const folders = new Set(files.filter((file) => isHistoryFolder([nameOf(file)])).map(folderOf));
   return files.filter((file) => folders.has(folderOf(file)) && isPartOfHistory(nameOf(file)));
 }
 
-/** One result for each folder. @param files from historyFilesIn. */
+/**
+ * Returns one result per folder.
+ * @param files the result of historyFilesIn.
+ */
 export function checkHistories(files: readonly GivenFile[], options: CosignatureOptions): HistoryResult[] {
   return [...new Set(files.map(folderOf))].sort().map((folder) => ({
     folder,

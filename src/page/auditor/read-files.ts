@@ -4,7 +4,7 @@ import { HISTORY_FILE, MAX_HISTORY_FILE_BYTES } from '../../consensus/proofs/his
 import type { GivenFile } from '../../consensus/proofs/log/pair-files.js';
 import { MAX_TLOG_BYTES } from '../../consensus/proofs/log/tlog-proof.js';
 
-/** A document is read in pieces of this size. */
+/** Documents are read in chunks of this size. */
 const PIECE_BYTES = 4 * 1024 * 1024;
 
 /** A file that has not been read yet. */
@@ -25,14 +25,14 @@ export function chosenFiles(files: FileList): Source[] {
   return [...files].map((file) => ({ path: file.webkitRelativePath || file.name, open: () => Promise.resolve(file) }));
 }
 
-/** Call it while the drop event is handled: the browser empties the items afterwards. */
+/** Must be called during the drop event, because the browser clears the items afterwards. */
 export async function droppedFiles({ items, files }: DataTransfer): Promise<Source[]> {
   const plain = chosenFiles(files);
   const dropped: DroppedItem[] = [...items].filter(({ kind }) => kind === 'file');
   const found = dropped.map(async (item, at) => {
     const entry = item.webkitGetAsEntry();
     if (!entry?.isDirectory) return plain.slice(at, at + 1);
-    // Chromium cannot list entries on a page from file://, and other browsers have no handles.
+    // Chromium cannot list directory entries on a file:// page, and other browsers do not support file system handles.
     const handle = await item.getAsFileSystemHandle?.();
     return handle ? filesOfHandle(handle, handle.name) : filesOfEntry(entry);
   });

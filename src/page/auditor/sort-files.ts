@@ -1,4 +1,4 @@
-// Finds the member list among the files, and pairs the others.
+// Finds the member list among the files, and pairs the remaining documents with their proofs.
 import { decodeSignerText, readSigners } from '../../consensus/proofs/allowed-signers.js';
 import { pairFiles, type GivenFile, type IgnoredFile, type Pair } from '../../consensus/proofs/log/pair-files.js';
 import { TLOG_SUFFIX } from '../../consensus/proofs/log/tlog-proof.js';
@@ -7,13 +7,17 @@ import { unlessRefused } from '../../consensus/proofs/proof-error.js';
 export interface Sorted {
   /** Files that could be the member list, with different contents. */
   readonly candidates: readonly GivenFile[];
-  /** undefined while there is no candidate, or the auditor has not chosen among several. */
+  /** The member list. Undefined if there is no candidate, or if the auditor has not yet chosen among several. */
   readonly list: GivenFile | undefined;
   readonly pairs: readonly Pair[];
   readonly ignored: readonly IgnoredFile[];
 }
 
-/** A file that has a proof is always compared with it, even if it looks like a list. @param chosen the path of the list. */
+/**
+ * Classifies the files. A file that has a proof is always checked against that proof, even if it looks like a member
+ * list.
+ * @param chosen the path of the member list that the auditor selected.
+ */
 export function sortFiles(files: readonly GivenFile[], chosen: string | undefined): Sorted {
   const { pairs, ignored } = pairFiles(files);
   const lists = files.filter(looksLikeList);
@@ -23,12 +27,12 @@ export function sortFiles(files: readonly GivenFile[], chosen: string | undefine
   const list = candidates.length === 1 ? candidates[0] : candidates.find(({ path }) => path === chosen);
   const isOnlyList = (file: GivenFile): boolean =>
     list?.sha256.equals(file.sha256) === true && !files.some(({ path }) => path === `${file.path}${TLOG_SUFFIX}`);
-  // Paired again, since the list must not pass for the document of a proof that has none.
+  // Pair the files again without the member list, so that it is not mistaken for the missing document of a proof.
   const rest = list === undefined ? { pairs, ignored } : pairFiles(files.filter((file) => !isOnlyList(file)));
   return { candidates, list, ...rest };
 }
 
-/** A damaged members.txt counts too, so that the check can say what is wrong with it. */
+/** A corrupt members.txt also counts as a list, so that the check can report what is wrong with it. */
 function looksLikeList({ path, bytes }: GivenFile): boolean {
   if (bytes === undefined) return false;
   if (/(^|\/)members\.txt$/i.test(path)) return true;

@@ -16,12 +16,12 @@ const files = new Map<string, GivenFile>();
 let sorted: Sorted = sortFiles([], undefined);
 let chosenList: string | undefined;
 let typedFingerprint = '';
-/** Names that were given twice at once. Only the last file of a name is kept. */
+/** Paths that occurred twice in a single drop or selection. Only the last file with each path is kept. */
 let duplicates: string[] = [];
 let outcome: JSX.Element | undefined;
 let work = Promise.resolve();
 
-/** Applies one change after another, and checks everything again. No older result stays visible meanwhile. */
+/** Queues a change to the inputs, then checks everything again. The previous result is hidden in the meantime. */
 function update(change: () => void | Promise<void>): void {
   work = work.then(async () => {
     show(<p role="status">Reading…</p>);
@@ -40,7 +40,7 @@ function update(change: () => void | Promise<void>): void {
   });
 }
 
-/** A file replaces one that was added earlier under its name. */
+/** Adds files. Each replaces any earlier file with the same path. */
 function add(sources: Source[] | Promise<Source[]>): void {
   update(async () => {
     const seen = new Set<string>();
@@ -152,7 +152,7 @@ function typeFingerprint(text: string): void {
 function Chooser({ label, isFolder }: { label: string; isFolder?: boolean }): JSX.Element {
   const choose = ({ currentTarget: input }: { currentTarget: HTMLInputElement }): void => {
     add(chosenFiles(input.files!));
-    // The same file can be chosen again after it was changed.
+    // Clear the input so that the same file can be chosen again after it has been edited.
     input.value = '';
   };
   return (
@@ -218,7 +218,7 @@ function show(next: JSX.Element | undefined): void {
   );
 }
 
-// The newest function that the check needs. Without it the sentence for old browsers stays.
+// `toSorted` is the newest API that the check needs. If it is missing, the notice for old browsers stays visible.
 if ('toSorted' in Array.prototype) {
   document.getElementById('old')!.remove();
   addEventListener('dragover', (event) => event.preventDefault());

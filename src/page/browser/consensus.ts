@@ -1,6 +1,6 @@
 import '../../consensus/browser/buffer.js';
 
-// The node's own rules, fetched when the page first needs them.
+// The consensus code that the node uses, loaded lazily when the page first needs it.
 export { createBlock, decodeBlock } from '../../consensus/block.js';
 export { checkBlockContext } from '../../consensus/check-block.js';
 export { encodeDataTransaction } from '../../consensus/data-transaction.js';

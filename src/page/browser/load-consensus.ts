@@ -4,14 +4,14 @@ import { ask } from '../model/rest.js';
 
 export type Consensus = typeof import('./consensus.js');
 
-/** The rules of consensus/ as they run in this browser. */
+/** Loads the browser build of src/consensus. */
 export function loadConsensus(): Promise<Consensus> {
   return import('./consensus.js');
 }
 
 let params: Promise<ConsensusParams> | undefined;
 
-/** The parameters of the node's network. */
+/** Fetches and caches the consensus parameters of the node's network. */
 export function loadParams(): Promise<ConsensusParams> {
   params ??= Promise.all([loadConsensus(), ask(HOME_URL, 'GET /network', {})]).then(([rules, network]) =>
     rules.createParams({

@@ -5,7 +5,7 @@ import { t } from '../model/format.js';
 import { printable } from '../model/printable.js';
 import { hrefOf } from '../model/route.js';
 
-/** One item of an entry's list of facts; nothing for an entry without keys. */
+/** The "keys" item in an entry's list of facts. Renders nothing if the entry has no keys. */
 export function KeyLinks({ data }: { readonly data: string }): JSX.Element | null {
   const keys = keysOf(data);
   if (keys.length === 0) return null;

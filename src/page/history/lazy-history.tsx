@@ -3,14 +3,14 @@ import { loadTexts } from '../language/language.jsx';
 import { useAnswer } from '../ui/use-answer.js';
 import type { TimelineProps } from './timeline.jsx';
 
-/** The timeline of a key, fetched with the first search. */
+/** The timeline of a key. Its code is loaded on the first search. */
 export function LazyTimeline(props: TimelineProps): JSX.Element | null {
   const { value: Timeline, error } = useAnswer('', loadTimeline);
   if (error !== undefined) return <p class="notice">{error}</p>;
   return Timeline === undefined ? null : <Timeline key={props.entryKey} {...props} />;
 }
 
-/** Links to the timelines of an entry's keys, fetched with the first entry. */
+/** Links to the timelines of an entry's keys. Their code is loaded when an entry is first opened. */
 export function LazyKeyLinks({ data }: { readonly data: string }): JSX.Element | null {
   const { value: KeyLinks } = useAnswer('', loadKeyLinks);
   return KeyLinks === undefined ? null : <KeyLinks data={data} />;

@@ -18,11 +18,11 @@ const MAX_TITLE_KEY = 60;
 
 export interface TimelineProps {
   readonly entryKey: string;
-  /** Receives whether any entry has the key. */
+  /** Called to report whether any entry has the key. */
   readonly onFound: (isFound: boolean) => void;
 }
 
-/** The entries with a key, oldest first. Nothing if no entry has the key. */
+/** Lists the entries with a key, oldest first. Renders nothing if no entry has the key. */
 export function Timeline({ entryKey: key, onFound }: TimelineProps): JSX.Element | null {
   const [wanted, setWanted] = useState(STEP_ENTRIES);
   const { entries, hasMore, notice } = useTimeline(key, wanted);

@@ -19,7 +19,7 @@ interface TimelineState {
   readonly notice?: string;
 }
 
-/** The oldest `wanted` entries with a key. They are read again when the tip or the final block changes. */
+/** Returns the oldest `wanted` entries with a key, and reloads them when the tip or the final block changes. */
 export function useTimeline(key: string, wanted: number): TimelineState {
   const [state, setState] = useState<TimelineState>({ entries: [], hasMore: false });
   const chain = useRef('');
@@ -45,7 +45,7 @@ export function useTimeline(key: string, wanted: number): TimelineState {
         await pause(REFRESH_MS, signal);
       }
     };
-    // Only the abort ends the loop.
+    // The loop rejects only when it is aborted.
     keepCurrent().catch(() => undefined);
     return () => stopped.abort();
   }, [key, wanted]);

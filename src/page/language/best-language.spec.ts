@@ -15,6 +15,6 @@ it.each([
   [['de-CH', 'en'], 'de'],
   [['de-!'], 'de'],
   [[null, undefined, '', 'ja', 'en-US'], 'en'],
-])('the wishes %j choose %s', (wishes, code) => {
+])('resolves the preferences %j to %s', (wishes, code) => {
   expect(bestLanguage(LANGUAGES, wishes)).toEqual({ code });
 });

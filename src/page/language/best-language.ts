@@ -1,6 +1,6 @@
 /**
- * The language for the first wish that can be met, such as `zh-CN` for the wish `zh-Hans-SG`.
- * Among the variants of a language, the exact code counts most, then the script, then the region.
+ * Returns the language for the first preference that has a match, such as `zh-CN` for `zh-Hans-SG`. Variants of a
+ * language are ranked by exact code, then by script, then by region.
  */
 export function bestLanguage<T extends { readonly code: string }>(
   languages: readonly T[],
@@ -20,7 +20,7 @@ function fit(code: string, wanted: string): number {
     const [own, other] = [new Intl.Locale(code).maximize(), new Intl.Locale(wanted).maximize()];
     return (own.script === other.script ? 4 : 0) + (own.region === other.region ? 2 : 0) + general;
   } catch {
-    // The wish is malformed, or the browser has no Intl.Locale.
+    // The language tag is malformed, or the browser has no Intl.Locale.
     return general;
   }
 }

@@ -1,4 +1,4 @@
-// What this browser has when the page is opened again. One that blocks cookies keeps nothing, and throws.
+// Access to localStorage that ignores errors. A browser that blocks cookies throws on every access.
 
 export function recall(key: string): string | undefined {
   try {
@@ -13,6 +13,6 @@ export function keep(key: string, value: string | undefined): void {
     if (value === undefined) localStorage.removeItem(key);
     else localStorage.setItem(key, value);
   } catch {
-    // The reader has to choose or join again.
+    // The user will have to choose the language or join the class again on the next visit.
   }
 }

@@ -7,7 +7,7 @@ import { readLanguage } from './language-folder.js';
 const english = readLanguage('en');
 afterEach(() => addTexts(english));
 
-it.each(CODES)('%s.json has every text, with the places of the English one, and no other', (code) => {
+it.each(CODES)('%s.json has exactly the keys and placeholders of en.json', (code) => {
   const texts = readLanguage(code);
   const faults = Object.keys({ ...english, ...texts }).flatMap((name) => {
     const fault = name in english ? faultOf(texts[name], english[name]!) : 'is not in en.json';
@@ -17,7 +17,7 @@ it.each(CODES)('%s.json has every text, with the places of the English one, and 
   expect(Intl.PluralRules.supportedLocalesOf(texts['language.locale'])).toHaveLength(1);
 });
 
-it('every text is used', () => {
+it('every text is used in the source code', () => {
   const source = globSync('src/**/*.{ts,tsx}')
     .map((path) => readFileSync(path, 'utf8'))
     .join();
@@ -30,15 +30,15 @@ it('every text is used', () => {
 
 it.each([
   [undefined, 'is missing'],
-  ['{wer} hat {n}', 'has the places (n, wer), English has (n, who)'],
-  ['{who} hat {n', 'has a brace that belongs to no place'],
+  ['{wer} hat {n}', 'has the placeholders (n, wer), but English has (n, who)'],
+  ['{who} hat {n', 'has a brace that is not part of a placeholder'],
   ['{who} {n, plural, one {Block}}', 'has a plural without "other"'],
   ['{n, plural, one {einer} other {{who} hat #}}', undefined],
-])('the translation %s: %s', (text, fault) => {
+])('checks the translation %s and reports: %s', (text, fault) => {
   expect(faultOf(text, '{who} has {n}')).toBe(fault);
 });
 
-it('English stands in for what is missing or wrong', () => {
+it('falls back to English for missing or invalid translations', () => {
   expect(textsOf({ 'language.name': 'Italiano', 'language.choose': '{x}' }, /^language\./)).toEqual({
     'language.name': 'Italiano',
     'language.locale': 'en-GB',

@@ -4,14 +4,14 @@ import { listLanguages, readLanguage, type Texts } from './language-folder.js';
 
 export const CODES = listLanguages().codes;
 
-/** Why a translation cannot stand for this English text. */
+/** Returns why `text` is not a valid translation of `english`, or undefined if it is valid. */
 export function faultOf(text: string | undefined, english: string): string | undefined {
   if (!text) return 'is missing';
-  if (/[{}]/.test(text.replaceAll(PLACE, ''))) return 'has a brace that belongs to no place';
+  if (/[{}]/.test(text.replaceAll(PLACE, ''))) return 'has a brace that is not part of a placeholder';
   const hasOther = (forms: string): boolean => [...forms.matchAll(FORM)].some(([, form]) => form === 'other');
   if ([...text.matchAll(PLACE)].some(([, , forms]) => forms && !hasOther(forms))) return 'has a plural without "other"';
   const [own, wanted] = [text, english].map((each) => [...new Set(placesOf(each))].sort().join(', '));
-  return own === wanted ? undefined : `has the places (${own}), English has (${wanted})`;
+  return own === wanted ? undefined : `has the placeholders (${own}), but English has (${wanted})`;
 }
 
 function placesOf(text: string): string[] {
@@ -19,7 +19,7 @@ function placesOf(text: string): string[] {
   return [...text.matchAll(PLACE)].flatMap(([, place, forms]) => inForms(forms).concat(place!));
 }
 
-/** The texts whose names match. English stands in for what is missing or wrong. */
+/** Returns the texts whose keys match `names`. Missing or invalid translations fall back to English. */
 export function textsOf(language: Texts, names: RegExp): Texts {
   const wanted = Object.entries(readLanguage('en')).filter(([name]) => names.test(name));
   return Object.fromEntries(
@@ -27,7 +27,9 @@ export function textsOf(language: Texts, names: RegExp): Texts {
   );
 }
 
-/** Makes the module `virtual:languages`, and a small script of each part of each language file. */
+/**
+ * Vite plugin that provides the module `virtual:languages` and one small script for each part of each language file.
+ */
 export function languageFiles(parts: Readonly<Record<string, RegExp>>): Plugin {
   const entryOf = (code: string): string => {
     const loads = Object.keys(parts).map((part) => `${part}: () => import('virtual:languages/${part}-${code}')`);
@@ -35,13 +37,13 @@ export function languageFiles(parts: Readonly<Record<string, RegExp>>): Plugin {
   };
   return {
     name: 'languages',
-    // Before the build empties its folder, so that a broken file leaves the earlier pages in place.
+    // Validate before the build empties its output folder, so that a broken file leaves the previous build in place.
     configResolved({ logger }) {
       for (const warning of listLanguages().warnings) logger.warn(warning);
       try {
         for (const code of CODES) readLanguage(code);
       } catch (error) {
-        // Vite prints the stack, which is of no use to a translator.
+        // Replace the stack trace, which Vite prints and which is of no use to a translator.
         const { message } = error as Error;
         throw Object.assign(new Error(message), { stack: message });
       }

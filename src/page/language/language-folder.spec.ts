@@ -11,7 +11,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-it('lists codes with a region or a script, and warns of other names', () => {
+it('lists codes with a region or a script, and warns about other file names', () => {
   const codes = ['es-419', 'it', 'sr-Latn', 'zh-CN', 'zh-Hant-HK'];
   for (const name of [...codes, 'pt_BR', '._it']) writeFileSync(join(folder, `${name}.json`), GOOD);
   expect(listLanguages(folder)).toEqual({ codes, warnings: [expect.stringContaining('pt_BR.json is left out')] });
@@ -29,7 +29,7 @@ it.each([
   ['is not an object', 'null'],
   ['has no text for "a"', '{"a": 1}'],
   ['has the invalid "language.locale" "fr_CA"', '{"language.locale": "fr_CA"}'],
-])('names a file that %s', (fault, content) => {
+])('reports a file that %s', (fault, content) => {
   writeFileSync(join(folder, 'fr-CA.json'), content);
   expect(() => readLanguage('fr-CA', folder)).toThrow(`fr-CA.json ${fault}`);
 });

@@ -5,10 +5,10 @@ import { fileURLToPath } from 'node:url';
 export type Texts = Record<string, string>;
 
 const FOLDER = fileURLToPath(new URL('../../common/languages/', import.meta.url));
-/** A language, then optionally a script and a region. */
+/** Matches a language code with an optional script and an optional region. */
 const FILE_NAME = /^([a-z]{2,3}(?:-[A-Za-z]{4})?(?:-[A-Za-z]{2}|-\d{3})?)\.json$/;
 
-/** The codes of the language files, and a warning for each other file that is not hidden. */
+/** Returns the codes of the language files, and a warning for every other file that is not hidden. */
 export function listLanguages(folder = FOLDER): { codes: string[]; warnings: string[] } {
   const names = readdirSync(folder).filter((name) => !name.startsWith('.'));
   const advice = 'name it after its language code, such as it.json, zh-CN.json or sr-Latn.json';
@@ -31,10 +31,10 @@ export function readLanguage(code: string, folder = FOLDER): Texts {
   }
 }
 
-/** Drops a byte order mark. */
+/** Decodes UTF-8 and drops a byte order mark. */
 function decode(bytes: Uint8Array): string {
   const text = new TextDecoder().decode(bytes);
-  // UTF-16 has zero bytes. Other encodings leave replacement characters.
+  // UTF-16 shows up as zero bytes, and other encodings as replacement characters.
   const line = text.split('\n').findIndex((each) => each.includes('\0') || each.includes('\uFFFD'));
   if (line < 0) return text;
   throw new Error(`is not UTF-8 (line ${line + 1}): save it again with the encoding UTF-8`);

@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
 
-/** What a screen reader says next. */
+/** The text of the live region that screen readers announce. */
 export const announcement = signal('');
 
 export function announce(text: string): void {

@@ -2,18 +2,18 @@ import { signal } from '@preact/signals';
 import type { TreeBlock } from '../tree/tree-block.js';
 import type { ForkBlock, Forks } from './wire.js';
 
-/** A block that some node of the network has. */
+/** A block that at least one node of the network has. */
 export interface KnownBlock extends TreeBlock {
-  /** Sum of work of its chain, as 64 hex digits; undefined for orphans. */
+  /** Total work of the chain up to this block, as 64 hex digits. Undefined for orphans. */
   readonly chainWork: string | undefined;
-  /** When each node got it, by node id: milliseconds since the epoch, by that node's clock. */
+  /** When each node received the block, keyed by node id, in milliseconds since the epoch by that node's clock. */
   readonly receivedMs: ReadonlyMap<string, number>;
 }
 
-/** All blocks that the page has heard of, from whichever node. */
+/** All blocks that any node has reported to the page. */
 export class BlockStore {
   readonly #blocks = new Map<string, KnownBlock>();
-  /** Changes with every change of the store. */
+  /** Incremented whenever the store changes. */
   readonly version = signal(0);
 
   get(hash: string): KnownBlock | undefined {
@@ -33,20 +33,24 @@ export class BlockStore {
     this.version.value++;
   }
 
-  /** The node has another chain now. */
+  /** Removes all blocks. Used when the node has switched to a different chain. */
   clear(): void {
     this.#blocks.clear();
     this.version.value++;
   }
 
-  /** What a node has at these heights. */
+  /**
+   * Adds the blocks and runs of a node's GET /forks response. A run is a single item that summarises consecutive
+   * blocks.
+   */
   addForks(forks: Forks, nodeId: string): void {
     for (const block of forks.blocks) this.#put(block, nodeId);
     const active = new Map(
       forks.blocks.filter(({ status }) => status === 'active').map((block) => [block.height, block]),
     );
     for (const { from, to, count } of forks.runs) {
-      // The block above names the last of the run; the one below stands before its first.
+      // A run takes the hash of its last block, which is known from the block above it. Its parent is the block below
+      // it.
       const hash = active.get(to + 1)?.previousHash;
       const parent = active.get(from - 1)?.hash;
       if (hash === undefined || this.#blocks.has(hash)) continue;
@@ -57,8 +61,8 @@ export class BlockStore {
   }
 
   /**
-   * Puts the newest blocks of a run, now that they are known one by one, in its place.
-   * @param rest heights of the run that stay one.
+   * Replaces the newest part of a run with its individual blocks.
+   * @param rest the heights that remain collapsed in the run.
    */
   openRun(
     hash: string,
@@ -78,8 +82,8 @@ export class BlockStore {
   }
 
   /**
-   * How much later than the first node each node had the block, in milliseconds, the first one first. Nobody got the
-   * genesis from another node.
+   * Returns how many milliseconds after the first node each node received the block, earliest first. The map is empty
+   * for the genesis block, which no node receives from a peer.
    */
   delays(hash: string): ReadonlyMap<string, number> {
     const { height = 0, receivedMs } = this.#blocks.get(hash) ?? {};
@@ -89,7 +93,7 @@ export class BlockStore {
 
   parentOf(hash: string): string | undefined {
     const block = this.#blocks.get(hash);
-    // Inside of a run nothing is known.
+    // The blocks inside a run are unknown.
     return block?.run === undefined ? block?.parent : undefined;
   }
 

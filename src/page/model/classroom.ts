@@ -5,7 +5,7 @@ import { t } from './format.js';
 
 export type Guest = ClassView['guests'][number];
 
-/** The class that mines for this node; undefined where there is none. */
+/** The class that mines for this node, or undefined if there is none. */
 export const classroom = signal<ClassView | undefined>(undefined);
 
 const names = computed(
@@ -13,7 +13,7 @@ const names = computed(
     new Map(classroom.value?.guests.flatMap(({ number, name, state }) => (state === 'here' ? [[number, name]] : []))),
 );
 
-/** What people call a miner: a guest by its name, where everybody may see it. */
+/** Returns the display name of a miner. A guest is shown by name if that name is public, and by number otherwise. */
 export function minerName(miner: string): string {
   const number = guestNumber(miner);
   return number === undefined ? miner : (names.value.get(number) ?? t('both.guest', { number: String(number) }));

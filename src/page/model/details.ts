@@ -2,7 +2,7 @@ import { signal } from '@preact/signals';
 
 const KEY = 'shows details';
 
-/** Whether the page shows what only some readers want: curl lines, JSON, hash rates. The browser remembers it. */
+/** Whether the page shows advanced details: curl commands, JSON and hash rates. Persisted in localStorage. */
 export const showsDetails = signal(read());
 
 export function switchDetails(): void {
@@ -10,7 +10,7 @@ export function switchDetails(): void {
   try {
     localStorage.setItem(KEY, String(showsDetails.value));
   } catch {
-    // Browsers can be set to keep nothing.
+    // Storage may be disabled in the browser.
   }
 }
 

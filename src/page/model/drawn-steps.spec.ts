@@ -44,15 +44,15 @@ function start(): {
   };
 }
 
-describe('the steps that the page draws', () => {
-  it('draws the first step at once, and the next ones 600 ms apart', () => {
+describe('DrawnSteps', () => {
+  it('draws the first step immediately, and later steps 600 ms apart', () => {
     const { timer, drawn, push } = start();
     for (const key of ['a', 'b', 'c']) push(key, key);
     timer.advance(5 * STEP_MS);
     expect(drawn).toEqual(['a at 0', 'b at 600', 'c at 1200']);
   });
 
-  it('draws what each node says in its order, also where a node is late', () => {
+  it("draws each node's events in order, even if a node lags behind", () => {
     const { timer, steps, drawn } = start();
     const push = (key: string, source: string): void =>
       steps.push(key, source, () => drawn.push(`${source} on ${key}`));
@@ -68,7 +68,7 @@ describe('the steps that the page draws', () => {
     );
   });
 
-  it('draws at once again after a pause', () => {
+  it('draws immediately again after a pause', () => {
     const { timer, drawn, push } = start();
     push('a', 'a');
     timer.advance(10_000);
@@ -77,7 +77,7 @@ describe('the steps that the page draws', () => {
     expect(drawn).toEqual(['a at 0', 'b at 10000']);
   });
 
-  it('draws with a step what belongs to it, whether it still waits or was drawn last', () => {
+  it('merges an event into the step with its key, whether that step is queued or was drawn last', () => {
     const { timer, drawn, push } = start();
     push('a', 'a');
     push('b', 'b');
@@ -87,7 +87,7 @@ describe('the steps that the page draws', () => {
     expect(drawn).toEqual(['a at 0', 'b at 600', 'b of node-2 at 600', 'b of node-3 at 600']);
   });
 
-  it('keeps what has no step of its own behind what came before it', () => {
+  it('draws an event without a key after the events before it', () => {
     const { timer, drawn, push } = start();
     push(undefined, 'first');
     push('a', 'a');
@@ -97,7 +97,7 @@ describe('the steps that the page draws', () => {
     expect(drawn).toEqual(['first at 0', 'a at 0', 'b at 600', 'after b at 600']);
   });
 
-  it('catches up when more than 20 steps wait: all but the last at once', () => {
+  it('draws all but the last step immediately when more than 20 are queued', () => {
     const { timer, steps, drawn, push } = start();
     for (let i = 0; i <= 20; i++) push(String(i), String(i));
     expect(drawn).toHaveLength(20);
@@ -106,7 +106,7 @@ describe('the steps that the page draws', () => {
     expect(drawn.at(-1)).toBe('20 at 600');
   });
 
-  it('leave one that is to stand longer its time, unless many wait', () => {
+  it('shows a long step for its full duration, unless many steps are queued', () => {
     const { timer, drawn, push } = start();
     for (const key of ['slow', 'a', 'b']) push(key, key);
     timer.advance(10_000);
@@ -116,7 +116,7 @@ describe('the steps that the page draws', () => {
     expect(drawn.slice(3, 5)).toEqual(['slow at 10000', 'c at 10600']);
   });
 
-  it('take in what another node says of the last one, while later ones wait', () => {
+  it("adds another node's event to the last drawn step while later steps are queued", () => {
     const { timer, steps, drawn, push } = start();
     push('a', 'a');
     timer.advance(0);
@@ -126,7 +126,7 @@ describe('the steps that the page draws', () => {
     expect(drawn).toEqual(['a at 0', 'a of node-2 at 0', 'b at 600']);
   });
 
-  it('forgets what waits', () => {
+  it('drops the queued steps of a source', () => {
     const { timer, steps, drawn, push } = start();
     push('a', 'a');
     steps.clear('node-2');

@@ -1,8 +1,8 @@
-/** Steps that the page draws are at least so far apart, so that an eye can follow them. */
+/** Minimum interval between drawn steps, so that the user can follow them. */
 export const STEP_MS = 600;
-/** A step that stands longer does so only while no more than these wait. */
+/** If more steps than this are queued, long steps are shortened to STEP_MS. */
 const FEW_WAITING = 3;
-/** When more steps wait, they are drawn at once, but for the last. */
+/** If more steps than this are queued, all but the last are drawn immediately. */
 const MOST_WAITING = 20;
 
 export interface Timer {
@@ -16,8 +16,8 @@ interface Step {
 }
 
 /**
- * Draws what happened step by step. A step is all that has one key, such as one block: where it appeared, and how each
- * node moved onto it. What belongs to the step that was drawn last is drawn with it.
+ * Paces the drawing of events. A step consists of all events with the same key, for example a block's arrival and each
+ * node's move to that block. An event with the key of the most recently drawn step is drawn immediately.
  */
 export class DrawnSteps {
   readonly #timer: Timer;
@@ -27,7 +27,7 @@ export class DrawnSteps {
   #lastMs = Number.NEGATIVE_INFINITY;
   #isSet = false;
 
-  /** @param standMs how long a step is seen before the next one is drawn. */
+  /** @param durationMs returns how long a step is shown before the next step is drawn. */
   constructor(timer: Timer, standMs: (key: string) => number = () => STEP_MS) {
     this.#timer = timer;
     this.#standMs = standMs;
@@ -38,12 +38,13 @@ export class DrawnSteps {
   }
 
   /**
-   * @param key undefined for what needs no step of its own: it goes with the last that waits, or is drawn at once.
-   * @param source whose event it is.
+   * @param key undefined if the event needs no step of its own. The event then joins the last queued step, or is drawn
+   * immediately if the queue is empty.
+   * @param source the node that emitted the event.
    */
   push(key: string | undefined, source: string, run: () => void): void {
     const action = { source, run };
-    // A node that is late gets a step of its own, and what it says afterwards comes after that.
+    // Preserve each source's order: an event never joins a step that precedes the source's last queued event.
     const last = this.#waiting.findLastIndex(({ actions }) => actions.some((other) => other.source === source));
     const same =
       key === undefined
@@ -58,7 +59,7 @@ export class DrawnSteps {
     }
   }
 
-  /** Forgets what waits of this source: a snapshot has it all. */
+  /** Drops this source's queued events, because a snapshot has superseded them. */
   clear(source: string): void {
     const steps = this.#waiting.map(({ key, actions }) => ({
       key,
@@ -77,7 +78,7 @@ export class DrawnSteps {
     this.#isSet = true;
     this.#timer.after(Math.max(0, this.#nextMs - this.#timer.nowMs()), () => {
       this.#isSet = false;
-      // A catching up may have drawn meanwhile.
+      // #catchUp may have drawn a step since the timer was set.
       const isDue = this.#timer.nowMs() >= this.#nextMs;
       const step = isDue ? this.#waiting.shift() : undefined;
       if (step !== undefined) this.#draw(step);

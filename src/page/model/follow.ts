@@ -2,32 +2,32 @@ import { computed, signal } from '@preact/signals';
 import { endNews, news, tell } from './news.js';
 import type { EntryEvent, NodeEvent, Place } from './wire.js';
 
-/** How far an entry has come at one node. */
+/** The progress of an entry at one node. */
 export interface Stage {
-  /** When it came into the mempool, by that node's clock: milliseconds since the epoch. */
+  /** When the entry reached the mempool, in milliseconds since the epoch by that node's clock. */
   readonly pendingMs: number | undefined;
-  /** The block of the node's active chain that holds it. */
+  /** The block of the node's active chain that contains the entry. */
   readonly block: Place | undefined;
 }
 
-/** An entry that was posted on this page, and how it travels. */
+/** An entry that was posted on this page, with its progress at each node. */
 interface Followed {
   readonly id: string;
   readonly data: string;
   readonly byNode: ReadonlyMap<string, Stage>;
 }
 
-/** By id, the oldest first. */
+/** Tracked entries by id, oldest first. */
 const journeys = signal<ReadonlyMap<string, Followed>>(new Map());
 const MOST_JOURNEYS = 50;
 const toldId = signal('');
 
-/** The one that the page tells of. */
+/** The entry whose progress the page displays. */
 export const followed = computed(() => journeys.value.get(toldId.value));
 
-/** Once the entry is in a block, it is news for so long after each step. */
+/** Once the entry is in a block, the news line shows it for this long after each update. */
 const NEWS_MS = 20_000;
-/** The answer to a post can come after the events about it. */
+/** Number of recent entry events to keep, because the response to a post can arrive after the events about it. */
 const RECENT = 500;
 const recent: { readonly nodeId: string; readonly event: EntryEvent }[] = [];
 
@@ -37,7 +37,7 @@ export function followEntry(id: string, data: string): void {
   tell('entry');
 }
 
-/** Notes how it travels, and tells nobody. */
+/** Tracks an entry's progress without showing it in the news line. */
 export function watchEntry(id: string, data: string): void {
   const others = [...journeys.peek()].filter(([other]) => other !== id).slice(1 - MOST_JOURNEYS);
   journeys.value = new Map([...others, [id, { id, data, byNode: new Map() }]]);
@@ -48,7 +48,7 @@ export function journeyOf(id: string): Followed | undefined {
   return journeys.value.get(id);
 }
 
-/** The chain that it was posted to is gone, and so is all other news of it. */
+/** Forgets all tracked entries and clears the news line. Used when the node's chain has been replaced. */
 export function forgetEntry(): void {
   journeys.value = new Map();
   recent.length = 0;
@@ -62,7 +62,7 @@ export function followEntries(nodeId: string, event: NodeEvent): void {
   advance(nodeId, event);
 }
 
-/** @param only the one entry that it matters to; by default all that are followed. */
+/** @param only restricts the update to this entry. By default, all tracked entries are updated. */
 function advance(nodeId: string, { ids, state, atMs, block }: EntryEvent, only?: string): void {
   for (const entry of journeys.peek().values()) {
     if (!ids.includes(entry.id) || (only !== undefined && entry.id !== only)) continue;
@@ -73,7 +73,7 @@ function advance(nodeId: string, { ids, state, atMs, block }: EntryEvent, only?:
         : { pendingMs: before ?? atMs, block: undefined };
     const byNode = new Map(entry.byNode).set(nodeId, stage);
     journeys.value = new Map(journeys.peek()).set(entry.id, { ...entry, byNode });
-    // A reorganisation that moves the entry is the greater news.
+    // A reorganisation takes precedence over the entry in the news line.
     if (entry.id === toldId.peek() && news.peek() !== 'reorg') tell('entry', stage.block && NEWS_MS);
   }
 }

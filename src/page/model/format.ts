@@ -2,12 +2,12 @@ import { locale } from '../../common/texts.js';
 
 export { count, list, rich, t } from '../../common/texts.js';
 
-/** "1.2", in German "1,2". */
+/** Formats a number for the current locale: "1.2", or "1,2" in German. */
 function decimal(value: number, digits = 1): string {
   return value.toLocaleString(locale(), { minimumFractionDigits: digits, maximumFractionDigits: digits });
 }
 
-/** "4 ms", "1.2 s", "3 min" */
+/** Formats a duration, such as "4 ms", "1.2 s" or "3 min". */
 export function duration(ms: number): string {
   if (ms < 1_000) return `${Math.max(0, Math.round(ms))} ms`;
   if (ms < 10_000) return `${decimal(ms / 1_000)} s`;
@@ -16,13 +16,13 @@ export function duration(ms: number): string {
   return `${Math.round(ms / 3_600_000)} h`;
 }
 
-/** "12:04:07.132": local time of day, to the millisecond. */
+/** Formats the local time of day to the millisecond, such as "12:04:07.132". */
 export function clockTime(ms: number): string {
   const two = '2-digit';
   return new Date(ms).toLocaleTimeString(locale(), { hour: two, minute: two, second: two, fractionalSecondDigits: 3 });
 }
 
-/** "740 H/s", "3.1 kH/s" */
+/** Formats a hash rate, such as "740 H/s" or "3.1 kH/s". */
 export function hashRate(perSecond: number): string {
   if (perSecond < 1_000) return `${Math.round(perSecond)} H/s`;
   if (perSecond < 1e6) return `${decimal(perSecond / 1_000)} kH/s`;

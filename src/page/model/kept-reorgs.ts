@@ -5,15 +5,15 @@ import { home, HOME_URL } from './network.js';
 import { closeReplay, pathDown, treeThen } from './replay.js';
 import { reorgs, type ReorgRecord } from './reorgs.js';
 
-/** So many blocks below the fork are kept one by one; those further below are one run. */
+/** Number of blocks below the fork that are stored individually. Older blocks are collapsed into one run. */
 const KEPT_BELOW = 5;
 
-/** Another genesis is another chain at the same address. */
+/** The storage key includes the genesis hash, because a different chain may later be served at the same address. */
 const keyOf = (genesis: string): string => `reorganisations of ${HOME_URL} after ${genesis}`;
 
 /**
- * Keeps the reorganisations in the browser's tab, so that they can be replayed after the page is loaded again: with their
- * blocks, since the nodes sum up old ones, and may never have had those of a branch that lost. Each chain has its own.
+ * Persists reorganisations in sessionStorage, per chain, so that they can be replayed after a reload. Their blocks are
+ * stored too, because nodes summarise old blocks and may never have had those of a losing branch.
  */
 export function keepReorgs(): void {
   let genesis: string | undefined;
@@ -32,7 +32,7 @@ export function keepReorgs(): void {
   });
 }
 
-/** By the record; only where all of its blocks have come. */
+/** Caches the tree of each record, once all of its blocks have arrived. */
 const wholeTrees = new WeakMap<ReorgRecord, readonly TreeBlock[]>();
 
 function treeToKeep(record: ReorgRecord): readonly TreeBlock[] {
@@ -53,7 +53,7 @@ function treeToKeep(record: ReorgRecord): readonly TreeBlock[] {
   return tree;
 }
 
-/** What the drawing needs of a block. */
+/** Returns only the fields needed to draw a block. */
 function plain({ hash, parent, height, miner, entries, run }: TreeBlock): TreeBlock {
   return { hash, parent, height, miner, entries, ...(run !== undefined && { run }) };
 }
@@ -62,7 +62,7 @@ function read(genesis: string): readonly ReorgRecord[] {
   try {
     return (JSON.parse(sessionStorage.getItem(keyOf(genesis)) ?? '[]') as readonly ReorgRecord[]) ?? [];
   } catch {
-    // Browsers can be set to keep nothing.
+    // Storage may be disabled in the browser.
     return [];
   }
 }
@@ -72,7 +72,8 @@ function write(genesis: string, records: readonly ReorgRecord[]): void {
     const kept = records.map((record) => ({ ...record, tree: treeToKeep(record) }));
     sessionStorage.setItem(keyOf(genesis), JSON.stringify(kept));
   } catch {
-    // As above, or there are too many blocks; the page works without, and the newest ones may fit.
+    // Storage is disabled or full. The page works without it, but retry with the newer half of the records, which may
+    // fit.
     if (records.length > 1) write(genesis, records.slice(0, records.length >> 1));
   }
 }

@@ -6,7 +6,7 @@ interface MinedBlock {
   readonly miner: string;
 }
 
-/** Who mined the newest blocks of the active chain, the newest first. */
+/** Returns the newest blocks of the active chain with their miners, newest first. */
 export function lastMiners(most: number): MinedBlock[] {
   void blocks.version.value;
   const mined: MinedBlock[] = [];

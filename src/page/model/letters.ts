@@ -3,10 +3,13 @@ import { COLOURS, guestColour, guestNumber } from '../../common/guest-label.js';
 import { NodeLetters } from '../../common/words.js';
 import { nodes, nodeTips } from './network.js';
 
-/** Letter and colour of a node, which keeps them while the page is open; of a guest of a class, its number. */
+/**
+ * The letter and colour of a node, which stay the same while the page is open. A class guest has a number instead of a
+ * letter.
+ */
 interface Badge {
   readonly letter: string;
-  /** 0 to 6, the number of a colour in the style sheet; undefined for a miner that no node here is. */
+  /** Index of a colour in the style sheet, 0 to 6. Undefined if the miner is not a known node. */
   readonly colour: number | undefined;
 }
 

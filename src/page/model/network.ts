@@ -19,40 +19,49 @@ export { home, HOME_URL, nodes, type NodeState } from './node-states.js';
 
 export const blocks = new BlockStore();
 const feeds = new Map<string, NodeFeed>();
-/** Other addresses of this node: behind a proxy it lists itself by one that the reader did not open. */
+/**
+ * Other URLs of the home node. Behind a proxy, the node lists itself under a URL other than the one that the user
+ * opened.
+ */
 const aliases = new Set<string>();
-/** The step in which entries come into a mempool. A miner needs some milliseconds to take them out again. */
+/**
+ * Key of the step in which entries reach a mempool. The step is shown longer, because a miner may remove them within
+ * milliseconds.
+ */
 const ENTRIES = 'entries';
 const ENTRIES_MS = 2_000;
 const steps = new DrawnSteps({ nowMs: () => performance.now(), after: (ms, run) => void setTimeout(run, ms) }, (key) =>
   key === ENTRIES ? ENTRIES_MS : STEP_MS,
 );
 
-/** Rises when this node's state was read anew: it may have been started again. */
+/** Incremented when the home node's state is fetched again, which may mean that the node has restarted. */
 export const homeRestarts = signal(0);
 
-/** Rises whenever the lab of a node may not be what it was. */
+/** Incremented whenever a node's lab state may have changed. */
 export const labChanges = signal(0);
 
-/** Rises when something in the class has changed. */
+/** Incremented when the class changes. */
 export const classChanges = signal(0);
 
-/** The last reorganisation of this node. Those of others move their chips; the lanes are this node's. */
+/**
+ * The home node's latest reorganisation. The lanes follow the home node, so other nodes' reorganisations only move
+ * their chips.
+ */
 export const reorganised = signal<ReorgRecord | undefined>(undefined);
 
-/** Every node that is known, with the block that it is on: from its own events, or as this node's peers say. */
+/** The tip of every known node, taken from the node's own events or from the home node's peer list. */
 export const nodeTips = computed<readonly NodeTip[]>(() => {
   const followed = nodes.value.filter(({ nodeId }) => nodeId !== '');
   const [first, ...rest] = followed.map(({ nodeId, link, tip }) => ({ nodeId, isDown: link === 'down', tip }));
   const own = first === undefined ? [] : [first, ...rest.sort(byName)];
   const seen = new Set(own.map(({ nodeId }) => nodeId));
   const others = (home.value?.peers ?? []).filter(({ id, connected }) => connected && id !== null && !seen.has(id));
-  // While this node is down, what its peers were on may be long past.
+  // While the home node is down, the tips in its peer list may be stale.
   const isBlind = home.value?.link === 'down';
   return [...own, ...(isBlind ? [] : others.map(tipOfPeer).sort(byName))];
 });
 
-/** Whether the lab keeps the nodes in groups that do not hear each other. */
+/** Whether the lab has partitioned the nodes into groups that cannot reach each other. */
 export const isCut = signal(false);
 
 export const summary = computed(() => {
@@ -66,10 +75,10 @@ export const summary = computed(() => {
   });
 });
 
-/** The newest block that the members made final, as this node knows it; undefined in a network without members. */
+/** The newest final block known to the home node. Undefined in a network without members. */
 export const finalBlock = computed(() => home.value?.status?.final ?? undefined);
 
-/** Why the newest block does not become final, in a sentence; undefined while nothing keeps it from that. */
+/** A sentence that explains why the newest block is not becoming final. Undefined if nothing prevents finality. */
 export const doubt = computed(() => {
   const { status, tip } = home.value ?? {};
   const summary = status?.members;
@@ -79,7 +88,7 @@ export const doubt = computed(() => {
   return hasProblem || (isLate && summary.includes('not final: ')) ? `${capital(summary)}.` : undefined;
 });
 
-/** How many hashes a block like the newest one takes on average: what its chain has more work than that of its parent. */
+/** The expected number of hashes for a block like the tip: the tip's chain work minus its parent's. */
 export const triesPerBlock = computed(() => {
   void blocks.version.value;
   const tip = blocks.get(home.value?.tip?.hash ?? '');
@@ -90,14 +99,17 @@ export const triesPerBlock = computed(() => {
 
 const LOOPBACK = /^(localhost|127\.0\.0\.1|\[::1\])$/;
 
-/** How this page asks the node at `url`: its own node by the name that the reader has opened it by. */
+/**
+ * Returns the URL that the page should use for the node at `url`. The home node is reached through the host name that
+ * the user opened.
+ */
 export function urlHere(url: string): string {
   const { origin, hostname, port } = new URL(url);
   const isHome = port === location.port && LOOPBACK.test(hostname) && LOOPBACK.test(location.hostname);
   return isHome ? HOME_URL : origin;
 }
 
-/** Follows these nodes, and the home node in any case. */
+/** Follows these nodes and the home node. */
 export function follow(urls: readonly string[]): void {
   for (const url of new Set([HOME_URL, ...urls])) {
     if (feeds.has(url) || aliases.has(url)) continue;
@@ -130,7 +142,7 @@ function applySnapshot(url: string, { status, peers, mempool, forks }: Snapshot)
     return;
   }
   const before = states.value.get(url);
-  // A node that is back may have been upgraded.
+  // A node that reconnects may have been upgraded.
   if (url === HOME_URL && before?.status !== undefined) homeRestarts.value += 1;
   if (before?.link === 'down' && before.nodeId !== '') announce(t('state.back', { node: status.nodeId }));
   steps.clear(url);
@@ -151,26 +163,29 @@ function applySnapshot(url: string, { status, peers, mempool, forks }: Snapshot)
       searchingOn: status.mining.active ? forks.tip.hash : undefined,
     });
   });
-  // Those that changed to this chain first have told of their blocks already.
+  // Nodes that switched to this chain earlier have already reported their blocks, so fetch those again.
   if (isOtherChain) {
     for (const node of nodes.peek()) if (node.url !== HOME_URL && isOnChain(node.status)) void refreshTree(node.url);
   }
 }
 
-/** Whether a node has the genesis of this page's node: blocks of another chain are not part of its tree. */
+/** Whether a node has the same genesis block as the home node. Blocks of other chains are not drawn. */
 function isOnChain(status: Status | undefined): boolean {
   const genesis = home.peek()?.status?.genesis;
   return genesis === undefined || status === undefined || status.genesis === genesis;
 }
 
-/** Which step of the drawing an event belongs to. */
+/** Returns the key of the drawing step that an event belongs to. */
 function stepOf(event: NodeEvent): string | undefined {
   if (event.type === 'block') return blocks.get(event.block.hash) === undefined ? event.block.hash : undefined;
   if (event.type === 'tip') return event.tip.hash;
   return event.type === 'entry' && event.state === 'pending' ? ENTRIES : undefined;
 }
 
-/** The lab says what was done on purpose, and a class who is there; they are not part of the drawing. */
+/**
+ * The events that are drawn. Lab events report deliberate faults and class events report attendance, so both are
+ * excluded.
+ */
 type DrawnEvent = Exclude<NodeEvent, { type: 'lab' | 'class' }>;
 
 function schedule(url: string, event: NodeEvent): void {
@@ -231,7 +246,7 @@ function withTip(peer: PeerRow, { id, tip }: PeerEvent): PeerRow {
   return peer.id !== id || tip === null ? peer : { ...peer, ...tip, tip: tip.hash };
 }
 
-/** A sync brings blocks without events. */
+/** Fetches the tree again, because a sync adds blocks without emitting events. */
 async function refreshTree(url: string): Promise<void> {
   const { nodeId, tip } = states.value.get(url)!;
   const from = Math.max(0, (tip?.height ?? 0) - TREE_HEIGHTS + 1);

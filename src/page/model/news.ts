@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
 
-/** What the line above the tree can tell in place of the newest block. */
+/** The topics that the news line above the tree can show instead of the newest block. */
 type News = 'entry' | 'reorg';
 
 export const news = signal<News | undefined>(undefined);
@@ -12,7 +12,7 @@ export function endNews(): void {
   news.value = undefined;
 }
 
-/** @param ms undefined: until there is other news. */
+/** @param ms how long to show the topic. If undefined, it stays until another topic replaces it. */
 export function tell(what: News, ms?: number): void {
   clearTimeout(end);
   end = ms === undefined ? undefined : setTimeout(endNews, ms);

@@ -2,30 +2,31 @@ import { followStream, unfollowStream } from '../streams/streams.js';
 import { askDated, sequenceOf } from './rest.js';
 import type { NodeEvent, Snapshot } from './wire.js';
 
-/** A node whose state could not be read is asked again after so long. */
+/** Delay before retrying after a node's state could not be fetched. */
 const RETRY_MS = 1_500;
-/** Heights of one GET /forks. */
+/** Number of heights requested in one GET /forks. */
 export const TREE_HEIGHTS = 10_000;
 export const MEMPOOL_PAGE = 100;
 
 interface FeedListener {
-  /** All of the node's state at one moment. What events said before it is void. */
+  /** Delivers the node's complete state, which supersedes all earlier events. */
   snapshot(snapshot: Snapshot): void;
   event(event: NodeEvent): void;
-  /** The stream goes on where it broke off. */
+  /** Called when the stream has resumed without missing any events. */
   found(): void;
-  /** The node does not answer. It is asked again and again. */
+  /** Called when the node does not respond. The feed keeps retrying. */
   lost(): void;
 }
 
 /**
- * Follows one node: joins its event stream first, then fetches what there is, and drops the events that the snapshot
- * holds already. After a break the stream resumes where it ended; where that is not possible, all is fetched anew.
+ * Follows one node. The feed subscribes to the event stream first, then fetches a snapshot, and drops the events that
+ * the snapshot already covers. After a disconnection it resumes the stream, or fetches a new snapshot if that is not
+ * possible.
  */
 export class NodeFeed {
   readonly #url: string;
   readonly #listener: FeedListener;
-  /** Events that came before the snapshot did; undefined once it is there. */
+  /** Events buffered while the snapshot is being fetched. Undefined once the snapshot has arrived. */
   #early: { readonly sequence: number; readonly event: NodeEvent }[] | undefined = [];
   #round = 0;
 
@@ -74,7 +75,7 @@ export class NodeFeed {
     }
   }
 }
-/** The snapshot, and the number of the last event that is in all of its parts. */
+/** Returns a snapshot and the sequence number of the last event that all of its parts reflect. */
 async function fetchSnapshot(url: string): Promise<{ snapshot: Snapshot; sequence: number }> {
   const status = await askDated(url, 'GET /status', {});
   const from = Math.max(0, status.body.height - TREE_HEIGHTS + 1);

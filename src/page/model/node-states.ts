@@ -4,25 +4,25 @@ import type { Entry, PeerRow } from './wire.js';
 
 export interface NodeState {
   readonly url: string;
-  /** Empty until the node has answered. */
+  /** Empty until the node has responded. */
   readonly nodeId: string;
-  /** Whether the page hears of it: `down` keeps what was known. */
+  /** State of the page's connection to the node. While it is `down`, the other fields keep their last known values. */
   readonly link: 'connecting' | 'live' | 'down';
   readonly status: Status | undefined;
   readonly tip: { readonly hash: string; readonly height: number } | undefined;
   readonly peers: readonly PeerRow[];
   readonly mempool: { readonly transactions: number; readonly entries: readonly Entry[] };
-  /** Hash of the block that it searches a successor of. */
+  /** Hash of the block on top of which the node is mining. */
   readonly searchingOn: string | undefined;
 }
 
-/** The node whose page this is. A proxy may have it under a path, such as /chain-a/. */
+/** URL of the home node, which serves this page. Behind a proxy it may include a path, such as /chain-a/. */
 export const HOME_URL = new URL('.', location.href).href.replace(/\/$/, '');
 
-/** By address. Only what follows the nodes changes it. */
+/** Node states by URL. Only the code that follows the nodes may change them. */
 export const states = signal<ReadonlyMap<string, NodeState>>(new Map());
 
-/** The nodes that the page follows, this one first. */
+/** The nodes that the page follows, home node first. */
 export const nodes = computed(() => [...states.value.values()]);
 export const home = computed(() => states.value.get(HOME_URL));
 

@@ -2,34 +2,34 @@ import { describe, expect, it } from 'vitest';
 import { excerpt, printable } from './printable.js';
 
 describe('printable', () => {
-  it('leaves ordinary text of any language alone, with tabs and line ends', () => {
+  it('leaves ordinary text in any language unchanged, including tabs and newlines', () => {
     for (const text of ['hello', 'héllo\tthere\n', 'שלום', '日本語', '👩‍🚀 👩🏽‍🚀 ❤️‍🔥', 'می‌خواهم', 'क्‍ष', '<b>&amp;']) {
       expect(printable(text)).toBe(text);
     }
   });
 
-  it('shows control characters, direction marks and what has no width', () => {
+  it('reveals control characters, direction marks and zero-width characters', () => {
     expect(printable('a\u0000b\u001b[31m')).toBe('a␀b␛[31m');
     expect(printable('abc\u202edef')).toBe('abc⟨U+202E⟩def');
     expect(printable('\ufeffx\u200by\u2066z\u007f')).toBe('⟨U+FEFF⟩x⟨U+200B⟩y⟨U+2066⟩z␡');
   });
 
-  it('shows joiners that join nothing, or letters that never join', () => {
+  it('reveals joiners that join nothing or appear between non-joining letters', () => {
     expect(printable('pay\u200dpal x\u200cy \u200d')).toBe('pay⟨U+200D⟩pal x⟨U+200C⟩y ⟨U+200D⟩');
     expect(printable('👩\u200d')).toBe('👩⟨U+200D⟩');
   });
 
-  it('shows letters that are blank', () => {
+  it('reveals blank letters', () => {
     expect(printable('\u3164\u2800')).toBe('⟨U+3164⟩⟨U+2800⟩');
   });
 
-  it('replaces half of a pair', () => {
+  it('replaces a lone surrogate', () => {
     expect(printable('a\ud83d')).toBe('a\ufffd');
   });
 });
 
 describe('excerpt', () => {
-  it('is one line, cut between characters', () => {
+  it('returns one line, truncated at a character boundary', () => {
     expect(excerpt('one\ntwo', 20)).toBe('one two');
     expect(excerpt('😀😀😀', 2)).toBe('😀😀…');
     expect(excerpt('x'.repeat(16_384), 5)).toBe('xxxxx…');
@@ -40,7 +40,7 @@ describe('excerpt', () => {
     expect(excerpt(`a${'\u0301'.repeat(9_999)}`, 2).length).toBeLessThan(30);
   });
 
-  it('of blanks alone can be seen, and clicked', () => {
+  it('makes whitespace-only text visible, so that it can be clicked', () => {
     expect(excerpt(' \t ', 20)).toBe('␠');
     expect(excerpt('', 20)).toBe('');
   });

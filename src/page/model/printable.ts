@@ -1,6 +1,6 @@
 /**
- * What draws nothing itself: controls, direction marks, characters without a width, blank letters, the BOM. Some of them
- * change how others are drawn.
+ * Invisible characters: controls, direction marks, zero-width characters, blank letters and the BOM. Some of them
+ * change how the surrounding text is rendered.
  */
 const UNSEEN =
   '[\\u0000-\\u0008\\u000b-\\u001f\\u007f-\\u009f\\u00ad\\u061c\\u180e\\u200b-\\u200f\\u2028-\\u202e\\u2060-\\u206f\\u2800\\u3164\\ufeff\\uffa0\\ufff9-\\ufffb]';
@@ -8,7 +8,7 @@ const UNSEEN =
 const JOINING = '[[\\p{L}\\p{M}]--[\\p{scx=Latin}\\p{scx=Greek}\\p{scx=Cyrillic}\\p{scx=Common}]]';
 const PICTURE = '\\p{Extended_Pictographic}';
 
-/** Joiners that ordinary text needs, in a group, and all else that is unseen. */
+/** Matches every invisible character. Joiners that ordinary text needs are captured in group 1. */
 const MARKS = new RegExp(
   `((?<=[${PICTURE}\\p{Emoji_Modifier}\\ufe0f])\\u200d(?=${PICTURE})|(?<=${JOINING})[\\u200c\\u200d](?=${JOINING}))|${UNSEEN}`,
   'gv',
@@ -19,8 +19,8 @@ const DELETE_PICTURE = '\u2421';
 const SPACE_PICTURE = '\u2420';
 
 /**
- * A text of a stranger, fit to stand among ours: what would be unseen, or would turn the text around it, is shown by
- * name. Tabs and line ends stay, and the joiners within emoji and words.
+ * Makes untrusted text safe to display by replacing invisible and direction-changing characters with visible symbols.
+ * Tabs, newlines, and the joiners within emoji and words are kept.
  */
 export function printable(text: string): string {
   return text.toWellFormed().replace(MARKS, (character, joiner?: string) => {
@@ -33,15 +33,15 @@ export function printable(text: string): string {
 }
 
 const characters = new Intl.Segmenter();
-/** An emoji of a family is one character, and takes eleven. */
+/** UTF-16 code units to allow per character. A family emoji is one character but takes eleven units. */
 const UNITS = 12;
 
-/** The first `length` characters of a text of a stranger on one line, with "…" where there is more. */
+/** Returns the first `length` characters of untrusted text on one line, followed by "…" if it was truncated. */
 export function excerpt(text: string, length: number): string {
-  // Nothing of a long text is read for nothing.
+  // Segment only as much of a long text as can be needed.
   const start = text.slice(0, UNITS * length + 1);
   const all = Array.from(characters.segment(start), ({ segment }) => segment);
-  // The last one may be a half.
+  // The slice may have cut the last character in half.
   if (start !== text && all.length > 1) all.pop();
   const line = printable(all.slice(0, length).join('')).replace(/\s+/g, ' ');
   const isCut = start !== text || all.length > length;

@@ -3,7 +3,10 @@ import { change, nodes, states } from './node-states.js';
 import { ask } from './rest.js';
 import type { EntryEvent } from './wire.js';
 
-/** Parts of a node's state that are fetched again when an event says that they changed; at most one request at a time. */
+/**
+ * Refreshes in progress, by state part and node URL. At most one request per key is in flight; `again` means that
+ * another must follow.
+ */
 const refreshing = new Map<string, 'once' | 'again'>();
 
 export async function refresh(url: string, part: 'mempool' | 'peers'): Promise<void> {
@@ -17,14 +20,14 @@ export async function refresh(url: string, part: 'mempool' | 'peers'): Promise<v
     if (part === 'peers') change(url, { peers: (await ask(url, 'GET /peers', {})).peers });
     else change(url, { mempool: await ask(url, 'GET /mempool', { query: { limit: MEMPOOL_PAGE } }) });
   } catch {
-    // A node that does not answer is noticed by its stream.
+    // The event stream detects an unresponsive node.
   }
   const again = refreshing.get(key) === 'again';
   refreshing.delete(key);
   if (again) await refresh(url, part);
 }
 
-/** Asks for what no event says: hash rates, latencies. */
+/** Polls the values that no event reports, such as hash rates and latencies. */
 export async function refreshFigures(): Promise<void> {
   await Promise.all(
     nodes.value
@@ -32,7 +35,7 @@ export async function refreshFigures(): Promise<void> {
       .map(async ({ url }) => {
         const status = await ask(url, 'GET /status', {}).catch(() => undefined);
         const state = states.value.get(url)!;
-        // Height and tip are what the page has drawn.
+        // Leave the height and tip unchanged, because they must match what the page has drawn.
         if (status !== undefined && state.status !== undefined) {
           const { mining, mempool, sync, uptimeSeconds, members, voters, memberList, problems } = status;
           const figures = { mining, mempool, sync, uptimeSeconds, members, voters, memberList, problems };
@@ -43,13 +46,16 @@ export async function refreshFigures(): Promise<void> {
   );
 }
 
-/** Of more at once, the mempool is read anew. */
+/** If an event has more entries than this, the whole mempool is fetched instead. */
 const FEW_ENTRIES = 8;
 
-/** How often a block took entries, by node. */
+/** Number of `confirmed` entry events received, by node URL. */
 const takings = new Map<string, number>();
 
-/** A miner can take new entries before the mempool is read: so they are put on its list one by one, and stay until their block is drawn. */
+/**
+ * Adds new entries to the displayed mempool individually, and keeps them there until their block is drawn. Fetching the
+ * mempool instead would miss entries that a miner has already taken.
+ */
 export async function drawEntries(url: string, { state, count, ids }: EntryEvent): Promise<void> {
   const taking = takings.get(url) ?? 0;
   if (state === 'confirmed') takings.set(url, taking + 1);

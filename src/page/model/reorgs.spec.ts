@@ -6,7 +6,7 @@ import type { Reorg, TipEvent } from './wire.js';
 
 const place = (name: string) => ({ hash: name, height: Number(name.slice(1)) });
 
-/** A tip event as `a2 > b3`, with the fork point if it is a reorganisation. */
+/** Creates a tip event from a path such as `a2 > b3`. Pass `fork` to make it a reorganisation. */
 function moved(path: string, atMs: number, fork?: string): TipEvent & { reorg: Reorg | null } {
   const [previous, tip] = path.split(' > ').map(place) as [TipEvent['previous'], TipEvent['previous']];
   const reorg =
@@ -22,12 +22,12 @@ function follow(nodeId: string, event: ReturnType<typeof moved>, miner = 'node-9
 
 const told = (): string[] => reorgs.value.map(describeReorg);
 
-describe('the reorganisations that the page tells of', () => {
+describe('reorganisation records', () => {
   beforeEach(() => {
     reorgs.value = [];
   });
 
-  it('are one where several nodes go the same way', () => {
+  it('merges the identical reorganisations of several nodes', () => {
     follow('node-3', moved('a2 > b3', 1_000, 'g1'));
     follow('node-2', moved('a2 > b3', 1_010, 'g1'));
     expect(told()).toEqual([
@@ -35,7 +35,7 @@ describe('the reorganisations that the page tells of', () => {
     ]);
   });
 
-  it('are told by the deepest of those that belong together, until a later one comes', () => {
+  it('features the deepest of a group of reorganisations until a later one occurs', () => {
     follow('node-1', moved('a6 > b9', 1_000, 'g1'));
     follow('node-2', moved('b9 > c9', 2_000, 'g8'));
     expect(toldReorg.value).toMatchObject({ nodeIds: ['node-1'], depth: 5 });
@@ -43,7 +43,7 @@ describe('the reorganisations that the page tells of', () => {
     expect(toldReorg.value).toMatchObject({ nodeIds: ['node-2'], atMs: 90_000 });
   });
 
-  it('have in them all blocks that the node connects right away, and none that it mines itself or that come later', () => {
+  it('includes blocks that the node connects immediately, but not its own or later blocks', () => {
     follow('node-1', moved('a2 > b3', 1_000, 'g1'));
     follow('node-1', moved('b3 > b9', 1_040));
     expect(told()).toEqual([expect.stringContaining('1 block disconnected, 8 connected.')]);
@@ -55,7 +55,7 @@ describe('the reorganisations that the page tells of', () => {
     expect(told()).toEqual([expect.stringContaining('8 connected.')]);
   });
 
-  it('are replayed with the blocks of their time', () => {
+  it('replays a reorganisation with the blocks that existed at the time', () => {
     follow('node-1', moved('a2 > b3', 1_000, 'g1'));
     const block = (name: string, receivedMs: Record<string, number>): KnownBlock => ({
       ...place(name),

@@ -8,35 +8,40 @@ import type { Place, Reorg, TipEvent } from './wire.js';
 
 /** A reorganisation that the page saw. */
 export interface ReorgRecord {
-  /** Those that went the same way, the first one first. */
+  /** The nodes that made the same switch, earliest first. */
   readonly nodeIds: readonly string[];
-  /** When it began and when it was over, by the clock of the first one: milliseconds since the epoch. */
+  /** Start and end of the reorganisation, in milliseconds since the epoch by the first node's clock. */
   readonly atMs: number;
   readonly endMs: number;
   readonly fork: Place;
   readonly previous: Place;
   readonly tip: Place;
-  /** Blocks that left the active chain of the node. */
+  /** Number of blocks that left the node's active chain. */
   readonly depth: number;
-  /** Entries that went back to the mempool. */
+  /** Number of entries that returned to the mempool. */
   readonly returned: number | null;
-  /** The blocks of that time, where the page does not have them from the nodes: of a replay that is older than the page. */
+  /**
+   * The blocks at that time. Set only on records restored after a reload, whose blocks the nodes may no longer report.
+   */
   readonly tree?: readonly TreeBlock[];
 }
 
 const MOST_KEPT = 20;
-/** What a node connects within this time after a reorganisation belongs to it. */
+/** Blocks that a node connects within this time after a reorganisation count as part of it. */
 const CATCH_UP_MS = 1_000;
-/** Long enough to explain it to a class. */
+/** How long the news line shows a reorganisation: long enough to explain it to a class. */
 const NEWS_MS = 300_000;
 
 /** Newest first. */
 export const reorgs = signal<readonly ReorgRecord[]>([]);
 
-/** What belongs to one healing of the network comes within this time. */
+/** Reorganisations within this time are treated as caused by the same healed partition. */
 const TOGETHER_MS = 30_000;
 
-/** The one to tell of: the deepest of the latest ones. Others often follow it that undo one block. */
+/**
+ * The reorganisation to show: the deepest of the recent ones, since a deep one is often followed by others that undo a
+ * single block.
+ */
 export const toldReorg = computed(() => {
   const [newest] = reorgs.value;
   if (newest === undefined) return undefined;
@@ -49,8 +54,9 @@ export function recordReorg(nodeId: string, { tip, previous, atMs }: TipEvent, r
 }
 
 /**
- * A node connects a long branch in several steps, the first of which is the reorganisation.
- * @param miner of the new tip: what the node mines itself is no part of it.
+ * Extends a recorded reorganisation to a new tip. A node connects a long branch in several steps, and reports only the
+ * first as a reorganisation.
+ * @param miner the miner of the new tip. Blocks that the node mines itself are not part of the reorganisation.
  */
 export function extendReorg(nodeId: string, { tip, previous, atMs }: TipEvent, miner: string | undefined): void {
   const record = reorgs.value.find(({ nodeIds, tip: last }) => nodeIds[0] === nodeId && last.hash === previous.hash);
@@ -59,7 +65,7 @@ export function extendReorg(nodeId: string, { tip, previous, atMs }: TipEvent, m
   keep({ ...record, tip, endMs: atMs });
 }
 
-/** Nodes that go from the same block to the same block share a record. */
+/** Stores a record. Nodes that switch from the same old tip to the same new tip share one record. */
 function keep(record: ReorgRecord): ReorgRecord {
   const same = reorgs.value.find(
     ({ previous, tip }) => previous.hash === record.previous.hash && tip.hash === record.tip.hash,
@@ -71,14 +77,14 @@ function keep(record: ReorgRecord): ReorgRecord {
   return kept;
 }
 
-/** "node-1 changed branch after block 9: 2 blocks disconnected, 3 connected. 1 entry went back to the mempool." */
+/** Returns a text such as "node-1 changed branch after block 9: 2 blocks disconnected, 3 connected." */
 export function describeReorg({ nodeIds, fork, tip, depth, returned }: ReorgRecord): string {
   const added = tip.height - fork.height;
   const changed = t('reorg.changed', { who: nodeIds.toSorted(), fork: fork.height, n: depth, added });
   return returned ? `${changed} ${t('reorg.returned', { n: returned })}` : changed;
 }
 
-/** The blocks that there were when the reorganisation was over. */
+/** Returns the blocks that existed when the reorganisation ended. */
 export function blocksThen(
   all: readonly KnownBlock[],
   { nodeIds, endMs, fork, previous, tip }: ReorgRecord,
@@ -86,7 +92,7 @@ export function blocksThen(
   const top = Math.max(previous.height, tip.height);
   return all.filter(({ height, receivedMs }) => {
     if (height <= fork.height) return true;
-    // Of a run only its height is known.
+    // A run has no arrival times, so decide by its height.
     if (receivedMs.size === 0) return height <= top;
     return (receivedMs.get(nodeIds[0]!) ?? Math.min(...receivedMs.values())) <= endMs;
   });

@@ -5,11 +5,11 @@ import { t } from './format.js';
 import { blocksThen, type ReorgRecord } from './reorgs.js';
 import type { TreeBlock } from '../tree/tree-block.js';
 
-/** A reorganisation takes at most so long to be drawn. */
+/** Maximum duration of a reorganisation's animation. */
 const ANIMATION_MS = 1_500;
 const LONGEST_STEP_MS = 300;
 
-/** One state between before and after. */
+/** One frame of a replay. */
 interface Step {
   /** The tip of the nodes at this step. */
   readonly hash: string;
@@ -20,15 +20,16 @@ interface Replay {
   readonly record: ReorgRecord;
   readonly steps: readonly Step[];
   readonly at: number;
-  /** Whether it goes on by itself and then ends. */
+  /** Whether the replay advances and closes automatically. */
   readonly isPlaying: boolean;
 }
 
 export const replay = signal<Replay | undefined>(undefined);
 
 /**
- * What the tree shows in place of the present: the blocks of that time, the nodes on the block `hash`, and on top the
- * chain that ends at `top`. The old branch stays there until the new one is whole, so that one thing changes at a time.
+ * The past state that the tree shows during a replay: the nodes are on block `hash`, and the top lane is the chain that
+ * ends at `top`. The old branch stays on top until the new branch is complete, so that only one thing changes at a
+ * time.
  */
 export const replayed = computed(() => {
   const shown = replay.value;
@@ -38,12 +39,12 @@ export const replayed = computed(() => {
   return { record, hash, top: at === steps.length - 1 ? hash : record.previous.hash };
 });
 
-/** The blocks as they were when the reorganisation was over. */
+/** Returns the blocks as they were when the reorganisation ended. */
 export function treeThen(record: ReorgRecord): readonly TreeBlock[] {
   return record.tree ?? blocksThen(blocks.all(), record);
 }
 
-/** Shows a reorganisation from its beginning, to step through. */
+/** Opens a replay at its first step, for the user to step through. */
 export function openReplay(record: ReorgRecord): void {
   replay.value = { record, steps: stepsOf(record), at: 0, isPlaying: false };
   stepTo(0);
@@ -61,7 +62,10 @@ export function stepTo(at: number): void {
   announce(step.text);
 }
 
-/** Draws a reorganisation that has just happened, unless the reader steps through another one or wants no motion. */
+/**
+ * Animates a reorganisation that has just happened, unless the user is stepping through a replay or prefers reduced
+ * motion.
+ */
 export function playReorg(record: ReorgRecord): void {
   if (replay.value?.isPlaying === false || matchMedia('(prefers-reduced-motion: reduce)').matches) return;
   const steps = stepsOf(record);
@@ -105,7 +109,7 @@ function stepsOf(record: ReorgRecord): Step[] {
   return steps;
 }
 
-/** Hashes from a block down to the fork point, which is not among them; only the known part. */
+/** Returns the hashes from `from` down to, but excluding, the fork point. Stops at the first unknown block. */
 export function pathDown(tree: ReadonlyMap<string, TreeBlock>, from: string, forkPoint: string): string[] {
   const path: string[] = [];
   for (let at = tree.get(from); at !== undefined && at.hash !== forkPoint; at = tree.get(at.parent)) path.push(at.hash);

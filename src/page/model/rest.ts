@@ -7,10 +7,10 @@ import { tokenAfterRefusal, tokenOf } from './write-token.js';
 
 export { MinichainError };
 
-/** What Chromium, Firefox, Safari and Vite say of a part of the page that cannot be loaded. */
+/** Matches the errors that Chromium, Firefox, Safari and Vite report when a lazy chunk cannot be loaded. */
 const MISSING_PART = /imported module|importing a module|preload CSS/i;
 
-/** What went wrong, for people. */
+/** Returns a user-facing description of an error. */
 export function reasonOf(error: unknown): string {
   if (error instanceof MinichainError) {
     const { height } = error.problem;
@@ -21,14 +21,14 @@ export function reasonOf(error: unknown): string {
   return MISSING_PART.test(message) ? t('ui.missingPart') : message;
 }
 
-/** What to show while a request that failed with a transient error is repeated. */
+/** Returns the notice to show while a request is retried after a transient error. */
 export function retryNoticeOf(error: MinichainError): string {
   return error.code === 'block-damaged' ? reasonOf(error) : t('ui.askingAgain');
 }
 
 /**
- * Asks the node with this address for a route.
- * @throws MinichainError when the node refuses, cannot be reached, or does not answer in time.
+ * Requests a route from the node at the given URL.
+ * @throws MinichainError if the node rejects the request, is unreachable or times out.
  */
 export async function ask<R extends Route>(
   node: string,
@@ -39,13 +39,20 @@ export async function ask<R extends Route>(
   return (await answerOf(node, route, input, options)).body;
 }
 
-/** Any answer. @throws as ask */
+/**
+ * Fetches JSON from any URL.
+ * @throws MinichainError
+ */
 export async function getJson(url: string): Promise<unknown> {
   const { http, path } = locate(url);
   return (await http.json('GET', path)).body;
 }
 
-/** Writes; if it is patient, however long that takes, and asks the reader for a write token that is missing. @throws as ask */
+/**
+ * Sends a write request. If `isInteractive` is true, there is no timeout and the user is prompted for a missing write
+ * token.
+ * @throws MinichainError
+ */
 export async function send<T>(method: string, url: string, body?: unknown, isPatient = true): Promise<T> {
   const { origin } = new URL(url);
   for (;;) {
@@ -60,13 +67,16 @@ export async function send<T>(method: string, url: string, body?: unknown, isPat
   }
 }
 
-/** An answer, and the number of the last event that it is not older than. */
+/** A response body and the sequence number of the last event that it reflects. */
 interface Dated<T> {
   readonly body: T;
   readonly sequence: number;
 }
 
-/** As ask, with the number of the last event that the answer is not older than. @throws as ask */
+/**
+ * Requests a route, and also returns the sequence number of the last event that the response reflects.
+ * @throws MinichainError
+ */
 export async function askDated<R extends Route>(
   node: string,
   route: R,
@@ -76,12 +86,15 @@ export async function askDated<R extends Route>(
   return { body, sequence: sequenceOf(eventId) };
 }
 
-/** The running number in the id of an event, `<boot id>-<number>`; 0 where there is none. */
+/** Returns the sequence number in an event id (`<boot id>-<number>`), or 0 if there is none. */
 export function sequenceOf(eventId: string): number {
   return Number(eventId.slice(eventId.lastIndexOf('-') + 1)) || 0;
 }
 
-/** The bytes of a block or an entry. @throws as ask */
+/**
+ * Fetches the raw bytes of a block or an entry.
+ * @throws MinichainError
+ */
 export function getBytes(url: string): Promise<Uint8Array> {
   const { http, path } = locate(url);
   return http.bytes(path);
@@ -102,7 +115,7 @@ function locate(url: string, token?: string): { http: Http; path: string } {
   return { http: new Http(origin, { token }), path: url.slice(origin.length) };
 }
 
-/** The line that does the same in a terminal. It names the write token and does not show it. */
+/** Returns the equivalent curl command. The write token appears as an environment variable, never as its value. */
 export function curlLine(method: string, url: string, body?: unknown): string {
   const verb = method === 'GET' ? '' : ` -X ${method}`;
   const data = body === undefined ? '' : ` -H 'content-type: application/json' -d ${shellWord(JSON.stringify(body))}`;

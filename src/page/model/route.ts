@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import { readPastedHash } from '../../common/pasted.js';
 
-/** What stands below the tree. */
+/** Selects the view below the tree. */
 export type Route =
   | { readonly name: 'overview' }
   | { readonly name: 'block' | 'past' | 'entry' | 'proof' | 'search'; readonly id: string };
@@ -9,9 +9,9 @@ export type Route =
 const PLACES = ['block', 'past', 'entry', 'proof', 'search'] as const;
 
 export const route = signal<Route>(parse(location.hash));
-/** A projector shows large letters, and only what a class needs. */
+/** Whether the page is in projector mode, which uses large type and shows only what a class needs. */
 export const isPresenting = signal(setting('present') !== undefined);
-/** Number of the chapter that is open, from 1 on. */
+/** Number of the open chapter, starting at 1. */
 export const chapterNumber = signal(numberOf(setting('learn')));
 
 addEventListener('hashchange', () => {
@@ -19,7 +19,7 @@ addEventListener('hashchange', () => {
 });
 addEventListener('popstate', readSettings);
 
-/** Switches without loading the page anew, which would forget what it has seen. */
+/** Switches projector mode without a reload, which would lose the page's state. */
 export function present(isOn: boolean): void {
   goToSettings(presentHref(isOn));
 }
@@ -39,7 +39,7 @@ export function learnHref(number: number | undefined): string {
 
 export const sheetHref = (): string => hrefWith('sheet', '');
 
-/** This page with another setting behind the question mark; undefined: without it. */
+/** Returns this page's URL with a query parameter set, or removed if `value` is undefined. */
 function hrefWith(name: string, value: string | undefined): string {
   const query = new URLSearchParams(location.search);
   if (value === undefined) query.delete(name);
@@ -62,7 +62,7 @@ function setting(name: string): string | undefined {
   return new URLSearchParams(location.search).get(name) ?? undefined;
 }
 
-/** `?learn` alone is the first chapter. */
+/** Parses the chapter number. `?learn` without a value means the first chapter. */
 function numberOf(text: string | undefined): number | undefined {
   return text === undefined ? undefined : Math.max(1, Number.parseInt(text, 10) || 1);
 }
@@ -80,7 +80,8 @@ function parse(hash: string): Route {
   const name = PLACES.find((known) => known === place);
   if (name === undefined || id === undefined) return { name: 'overview' };
   const text = decode(id);
-  // A chat takes the full stop after an address for a part of it. The other places have more than a hash.
+  // Chat programs include a trailing full stop in a link, so clean up the hash. The ids of the other routes are not
+  // plain hashes.
   const pasted = name === 'block' || name === 'entry' ? readPastedHash(text) : undefined;
   return { name, id: pasted?.isWhole ? pasted.start : text };
 }

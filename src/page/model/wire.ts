@@ -13,15 +13,15 @@ import type {
 
 export type { EntryEvent, Forks, PeerEvent, TipEvent };
 export type ForkBlock = TreeBlock;
-/** A block named by its place. */
+/** A block's hash and height. */
 export type Place = Forks['tip'];
 export type Reorg = NonNullable<TipEvent['reorg']>;
 export type PeerRow = Peers['peers'][number];
 export type Entry = TransactionView;
-/** What GET /events says. The feed answers a `reset` itself. */
+/** An event from GET /events, except `reset`, which NodeFeed handles itself. */
 export type NodeEvent = Exclude<FeedEvent, { type: 'reset' }>;
 
-/** All that the page asks of a node when it (re)connects. */
+/** The state that the page fetches from a node when it connects or reconnects. */
 export interface Snapshot {
   readonly status: Status;
   readonly peers: readonly PeerRow[];

@@ -11,11 +11,11 @@ describe('the write token', () => {
     module = await import('./write-token.js');
   });
 
-  /** What the reader is asked, once it is asked. */
+  /** Waits for the token prompt to open and returns it. */
   const question = (): Promise<NonNullable<Module['tokenQuestion']['value']>> =>
     vi.waitUntil(() => module.tokenQuestion.value, { timeout: 120_000 });
 
-  it('is asked for once, although two requests were refused', async () => {
+  it('is prompted for only once when two requests are rejected', async () => {
     const both = Promise.all([module.tokenAfterRefusal(ONE, undefined), module.tokenAfterRefusal(ONE, undefined)]);
     const { origin, isWrong, answer } = await question();
     expect([origin, isWrong]).toEqual([ONE, false]);
@@ -24,7 +24,7 @@ describe('the write token', () => {
     expect(module.tokenQuestion.value).toBeUndefined();
   });
 
-  it('of one node is tried at another one only after that has asked for a token', async () => {
+  it('is sent to a second node only after that node has required a token', async () => {
     const first = module.tokenAfterRefusal(ONE, undefined);
     (await question()).answer('a');
     await first;
@@ -38,7 +38,7 @@ describe('the write token', () => {
     expect([module.tokenOf(ONE), module.tokenOf(TWO)]).toEqual(['a', 'b']);
   });
 
-  it('is forgotten where the node refused it and the reader gave no other one', async () => {
+  it('is forgotten if the node rejects it and the user enters no other', async () => {
     const first = module.tokenAfterRefusal(ONE, undefined);
     (await question()).answer('wrong');
     await first;

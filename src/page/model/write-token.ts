@@ -1,38 +1,38 @@
 import { signal } from '@preact/signals';
 
-/** A question to the reader, which the dialog shows. */
+/** A prompt for a write token, shown by the token dialog. */
 export interface TokenQuestion {
-  /** Of the node that wants its token. */
+  /** Origin of the node that requires a token. */
   readonly origin: string;
-  /** Whether the node has just refused a token. */
+  /** Whether the node has just rejected a token. */
   readonly isWrong: boolean;
-  /** Undefined where the reader gives none. */
+  /** Called with the token, or with undefined if the user cancels. */
   readonly answer: (token: string | undefined) => void;
 }
 
-/** What the dialog asks now. */
+/** The prompt that is currently open. */
 export const tokenQuestion = signal<TokenQuestion | undefined>(undefined);
 
-/** The last token that each node was sent, by origin. In memory only. */
+/** The last token sent to each node, by origin. Tokens are kept in memory only. */
 const tokens = signal<ReadonlyMap<string, string>>(new Map());
-/** Nodes of one operator often share their token: the reader types it once. */
+/** The most recently used token. Nodes of one operator often share a token, so the user needs to type it only once. */
 let latest: string | undefined;
 let asking: Promise<unknown> = Promise.resolve();
 
-/** What a write to this node has to carry, as far as is known. A node that never asked for a token gets none. */
+/** Returns the token to send with writes to this node. A node that has never required a token is sent none. */
 export function tokenOf(origin: string): string | undefined {
   return tokens.value.get(origin);
 }
 
 /**
- * What to send to a node that refused a write with 401: the token that another node took, if it was not tried here, and
- * otherwise what the reader answers. One question at a time.
- * @param refused the token that was sent; undefined if there was none.
+ * Returns the token to retry with after a node has rejected a write with 401. Another node's token is tried first, and
+ * then the user is prompted. Only one prompt is open at a time.
+ * @param refused the token that was sent, or undefined if there was none.
  */
 export function tokenAfterRefusal(origin: string, refused: string | undefined): Promise<string | undefined> {
   const turn = asking.then(async () => {
     const known = tokens.peek().get(origin) ?? latest;
-    // Another request may have got an answer meanwhile.
+    // The user may have entered a token for another request in the meantime.
     const token = known !== undefined && known !== refused ? known : await ask(origin, refused !== undefined);
     const rest = [...tokens.peek()].filter(([other]) => other !== origin);
     tokens.value = new Map(token === undefined ? rest : [...rest, [origin, token]]);

@@ -4,7 +4,10 @@ import { rich, t } from '../model/format.js';
 
 const SHORT = 18;
 
-/** Who signed an entry, as `ssh-keygen -l` names a key; nothing for an entry that nobody signed. */
+/**
+ * Shows the signer of an entry as a key fingerprint in the format of `ssh-keygen -l`. Renders nothing for an unsigned
+ * entry.
+ */
 export function Author({ entry: { author } }: { readonly entry: Pick<TransactionView, 'author'> }): JSX.Element | null {
   if (author === undefined) return null;
   return (

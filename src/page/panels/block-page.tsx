@@ -16,15 +16,15 @@ import { HashAgainstTarget, HeaderBytes } from './header-bytes.jsx';
 
 interface Found {
   readonly view: StoredBlock;
-  /** Decoded here, by the same code as in a node. */
+  /** The block, decoded in the browser by the same code that a node uses. */
   readonly block: Block;
-  /** Where it was read. */
+  /** The URL from which the block was fetched. */
   readonly url: string;
 }
 
 const MOST_ENTRIES = 50;
 
-/** One block: its entries, and its header byte by byte. */
+/** Shows a block's entries and its header bytes. */
 export function BlockPage({ id }: { readonly id: string }): JSX.Element {
   const tip = home.value?.tip?.hash ?? '';
   const { value, error } = useAnswer(`${id} ${tip} ${finalBlock.value?.hash}`, () => findBlock(id));
@@ -101,7 +101,7 @@ function Fact({ name, children }: { readonly name: string; readonly children: pr
   );
 }
 
-/** A block of another branch may be known to another node only. */
+/** Tries the home node, then the other live nodes, because a side block may be known to only one of them. */
 async function findBlock(id: string): Promise<Found> {
   const urls = [
     HOME_URL,

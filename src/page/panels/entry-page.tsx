@@ -17,13 +17,13 @@ function untimed({ kind }: TransactionStatus): string {
   return t(kind === 'signed' ? 'entry.untimed' : 'entry.byMiner');
 }
 
-/** One entry, and where each node has it. */
+/** Shows an entry and its status at each node. */
 export function EntryPage({ id }: { readonly id: string }): JSX.Element {
   const tips = nodes.value.map(({ tip, link }) => `${tip?.hash} ${link}`).join();
   const url = `${HOME_URL}/transactions/${encodeURIComponent(id)}`;
   const now = `${id} ${home.value?.tip?.hash} ${home.value?.mempool.transactions} ${finalBlock.value?.hash}`;
   const { value, error } = useAnswer(now, () => ask(HOME_URL, 'GET /transactions/:id', { params: { id } }));
-  // It depends on how the node mines, too.
+  // Safety also depends on the node's mining mode, which the lab can change.
   const { value: safety } = useAnswer(`${now} ${labChanges.value}`, () =>
     ask(HOME_URL, 'GET /transactions/:id/safety', { params: { id } }),
   );

@@ -5,7 +5,7 @@ import { t } from '../model/format.js';
 
 const FOLDED = 400;
 
-/** A text of a stranger: always text, in its own direction, folded where it is long. */
+/** Shows untrusted text as plain text, with its own writing direction. Long text is collapsed. */
 export function EntryText({ text }: { readonly text: string }): JSX.Element {
   const [isOpen, setOpen] = useState(false);
   const isLong = text.length > FOLDED;

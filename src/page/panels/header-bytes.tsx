@@ -63,7 +63,7 @@ function fieldsOf({ header }: Block): readonly Field[] {
   ];
 }
 
-/** The header as it is hashed; each field is explained, one at a time. */
+/** Shows the header bytes that are hashed, and explains the selected field. */
 export function HeaderBytes({ block }: { readonly block: Block }): JSX.Element {
   const [chosen, setChosen] = useState(FIELD_COUNT - 1);
   const fields = fieldsOf(block);
@@ -102,7 +102,7 @@ export function HeaderBytes({ block }: { readonly block: Block }): JSX.Element {
   );
 }
 
-/** Hash and target, digit under digit: the hash is computed here, from the bytes. */
+/** Shows the hash above the target, digit by digit. The hash is computed in the browser from the header bytes. */
 export function HashAgainstTarget({ block }: { readonly block: Block }): JSX.Element | null {
   const { value } = useAnswer(block.hash, async () => {
     const rules = await loadConsensus();

@@ -4,7 +4,7 @@ import { home, HOME_URL } from '../model/network.js';
 import { printable } from '../model/printable.js';
 import { Panel } from '../ui/panel.jsx';
 
-/** The member list in force and its pending changes. Absent in a network without members. */
+/** Shows the current member list and its pending changes. Renders nothing in a network without members. */
 export function MembersPanel(): JSX.Element | null {
   const { memberList, voters = [] } = home.value?.status ?? {};
   if (memberList === undefined) return null;

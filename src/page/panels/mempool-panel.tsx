@@ -9,7 +9,7 @@ import { Author } from './author.jsx';
 const MOST_SHOWN = 6;
 const MOST_TEXT = 44;
 
-/** What waits to be mined, in the order in which the next block takes it. */
+/** Lists the pending entries in the order in which the next block will include them. */
 export function MempoolPanel(): JSX.Element {
   const { mempool, tip } = home.value ?? {};
   const waiting = mempool?.transactions ?? 0;

@@ -7,14 +7,14 @@ import { HOME_URL, nodes, triesPerBlock, type NodeState } from '../model/network
 import { NodeBadge, NodeName } from '../ui/node-badge.jsx';
 import { Panel } from '../ui/panel.jsx';
 
-/** The newest blocks whose miners are shown. */
+/** Number of recent blocks whose miners are shown. */
 const LAST_WINNERS = 24;
 
-/** Who searches, how fast, and who won lately. */
+/** Shows which nodes are mining, their hash rates, and who mined the latest blocks. */
 export function MiningPanel(): JSX.Element {
   const tries = triesPerBlock.value;
   const digits = Math.round(Math.log2(tries) / 4);
-  // With retargeting the target is seldom a whole number of digits.
+  // With retargeting, the target rarely corresponds to a whole number of leading zeros.
   const isWhole = Math.abs(tries / 16 ** digits - 1) < 0.001;
   return (
     <Panel title={t('mining.title')} url={`${HOME_URL}/status`}>

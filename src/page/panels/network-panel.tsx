@@ -8,11 +8,11 @@ import { Panel } from '../ui/panel.jsx';
 const RADIUS = 62;
 const SIZE = { width: 220, height: 190 } as const;
 
-/** Who is connected to whom, and who is on which block. */
+/** Shows the connections between nodes and each node's tip. */
 export function NetworkPanel(): JSX.Element {
   void blocks.version.value;
   const { peers = [], nodeId = '', link } = home.value ?? {};
-  // A node that is down measures nothing.
+  // Latencies are stale while the home node is down.
   const latencies = new Map(link === 'down' ? [] : peers.map(({ id, latencyMs }) => [id, latencyMs]));
   const connected = peers.filter((peer) => peer.connected).length;
   return (

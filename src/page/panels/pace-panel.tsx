@@ -7,14 +7,14 @@ import { ask } from '../model/rest.js';
 import { Panel } from '../ui/panel.jsx';
 import { useAnswer } from '../ui/use-answer.js';
 
-/** So many of the newest blocks have a dot. */
+/** Number of recent blocks in the chart. */
 const BLOCKS = 50;
-/** Of these a screen reader says the times. */
+/** Number of recent block intervals that are read out to screen readers. */
 const SPOKEN = 10;
-/** Radius of a dot; half of it would stand outside of the chart otherwise. */
+/** Radius of a dot. The chart needs this much margin, or dots at its edge would stick out. */
 const DOT = 5;
 
-/** The time between the newest blocks beside the goal, and how hard each was to find. */
+/** Charts the recent block intervals against the target interval, and the difficulty of each block. */
 export function PacePanel(): JSX.Element {
   const { value: pace } = useAnswer(home.value?.tip?.hash ?? '', () =>
     ask(HOME_URL, 'GET /chain/pace', { query: { blocks: BLOCKS } }),
@@ -31,7 +31,7 @@ export function PacePanel(): JSX.Element {
   );
 }
 
-/** Places are shares of the chart, so that it can have any width and its letters keep their size. */
+/** Coordinates are percentages, so that the chart can have any width without scaling its text. */
 function Chart({ pace }: { readonly pace: Pace }): JSX.Element {
   const { blocks, targetSpacingSeconds: goal } = pace;
   const top = longestShown(pace);

@@ -7,7 +7,7 @@ import { Panel } from '../ui/panel.jsx';
 
 const MOST_SHOWN = 5;
 
-/** Reorganisations that this page has seen, with the tree of their heights behind them. */
+/** Lists the reorganisations that this page has seen. The panel's JSON view shows the block tree at their heights. */
 export function ReorgPanel(): JSX.Element {
   const shown = reorgs.value.slice(0, MOST_SHOWN);
   const from = Math.min(...shown.map(({ fork }) => fork.height));

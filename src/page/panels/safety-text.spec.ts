@@ -22,11 +22,11 @@ beforeEach(() => addTexts(readLanguage('de')));
 afterEach(() => addTexts(readLanguage('en')));
 
 it.each<[string, Partial<EntrySafety>, RegExp]>([
-  ['in a resting network', {}, /^6 Blöcke schützen .* 390\.000 Versuchen.* 1,5 s\.$/],
-  ['while all mine', { minesAlways: true }, /etwa 0\s% mit 10\s%.*, 16\s% mit 30\s%.* und 100\s% mit 50/],
-  ['that waits', { block: null }, /^Kein Block/],
-  ['that is final', { final: true }, /^Dieser Eintrag ist endgültig/],
-  ['that is not final yet', { final: false }, /^6 Blöcke .* noch nicht endgültig\.$/],
-])('says in German how safe an entry is %s', (_, change, text) => {
+  ['in an idle network', {}, /^6 Blöcke schützen .* 390\.000 Versuchen.* 1,5 s\.$/],
+  ['while all nodes mine', { minesAlways: true }, /etwa 0\s% mit 10\s%.*, 16\s% mit 30\s%.* und 100\s% mit 50/],
+  ['when it is pending', { block: null }, /^Kein Block/],
+  ['when it is final', { final: true }, /^Dieser Eintrag ist endgültig/],
+  ['when it is not final yet', { final: false }, /^6 Blöcke .* noch nicht endgültig\.$/],
+])('describes in German how safe an entry is %s', (_, change, text) => {
   expect(safetyText({ ...SAFETY, ...change })).toMatch(text);
 });

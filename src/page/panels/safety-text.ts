@@ -2,10 +2,12 @@ import type { EntrySafety } from '../../client/answers.js';
 import { locale } from '../../common/texts.js';
 import { duration, t } from '../model/format.js';
 
-/** A smaller chance is none, for people. */
+/** Smaller probabilities are displayed as zero. */
 const RAREST = 1e-9;
 
-/** What it takes to undo an entry, in the reader's language. The node's own sentence is always English. */
+/**
+ * Describes in the user's language what it would take to undo an entry. The node's own sentence is always in English.
+ */
 export function safetyText(safety: EntrySafety): string {
   const { block, confirmations, final, hashes, chances, minesAlways, secondsToRedo } = safety;
   if (block === null) return t('entry.safety.none');

@@ -12,7 +12,7 @@ import { hrefOf, type Route } from '../model/route.js';
 import { Panel } from '../ui/panel.jsx';
 import { useAnswer } from '../ui/use-answer.js';
 
-/** So many of the newest blocks are read for a text. */
+/** Number of recent blocks that a text search scans. */
 const TEXT_BLOCKS = 2_000;
 const PAGE_BLOCKS = 500;
 const MOST_HITS = 50;
@@ -26,11 +26,14 @@ interface Hit {
 
 interface Result {
   readonly hits: readonly Hit[];
-  /** Where the hits come from. */
+  /** A sentence that describes what was searched. */
   readonly scope: string;
 }
 
-/** What was found by key, height, hash, id, author, SHA-256 of a stamped file, or in the texts of the newest blocks and the mempool. */
+/**
+ * Shows search results. A query can be a key, height, hash, id, author or the SHA-256 of a stamped file, or text in the
+ * newest blocks and the mempool.
+ */
 export function SearchPage({ query }: { readonly query: string }): JSX.Element {
   const { value, error } = useAnswer(query, () => search(query));
   const [isKey, setIsKey] = useState(false);
@@ -97,7 +100,7 @@ function hitOf(block: BlockView): Hit {
   return { to: { name: 'block', id: block.hash }, title: t('block.title', { height: block.index }), about };
 }
 
-/** Reads the mempool and the newest blocks. */
+/** Searches the mempool and the newest blocks. */
 async function findText(query: string): Promise<{ hits: Hit[]; blocks: number; hasReadAll: boolean }> {
   const { matchesHash, matchesEntry } = matcherOf(query);
   const hits: Hit[] = [];
@@ -130,7 +133,7 @@ async function findText(query: string): Promise<{ hits: Hit[]; blocks: number; h
   return { hits, blocks: read, hasReadAll: next === -1 };
 }
 
-/** The answer, or undefined where the node knows no such thing. */
+/** Resolves to the response, or to undefined if the node responds with a client error such as 404. */
 async function known<T>(answer: Promise<T>): Promise<T | undefined> {
   try {
     return await answer;

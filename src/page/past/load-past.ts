@@ -5,28 +5,28 @@ import { t } from '../model/format.js';
 import { home, HOME_URL } from '../model/network.js';
 import { ask, getBytes } from '../model/rest.js';
 
-/** So many later blocks are loaded and mined again; the point is made with fewer. */
+/** Maximum number of later blocks to load and mine again. This is more than enough for the demonstration. */
 const MOST_LATER = 40;
 const AT_ONCE = 5;
 
-/** A stretch of the active chain, to be rewritten in this browser. */
+/** A range of the active chain that the user can rewrite in the browser. */
 export interface Past {
   readonly rules: Consensus;
   readonly params: ConsensusParams;
   readonly firstHeight: number;
   readonly entryId: string;
   readonly text: string;
-  /** From the block of the entry on. */
+  /** The block that contains the entry, followed by later blocks. */
   readonly blocks: readonly Block[];
-  /** Ids of all transactions in them, which the node has checked. */
+  /** Ids of all transactions in `blocks`. The node has already validated them. */
   readonly checked: Set<string>;
-  /** Blocks of the active chain above the last of these. */
+  /** Number of active-chain blocks above the last of `blocks`. */
   readonly more: number;
-  /** Work of the chain below the first, as the node says. */
+  /** Hash of the first block's parent, as reported by the node. */
   readonly parentHash: string;
 }
 
-/** @param place `height/entry id` */
+/** @param place a route id of the form `<height>/<entry id>`. */
 export async function loadPast(place: string): Promise<Past> {
   const [height, entryId = ''] = place.split('/');
   const firstHeight = Number(height);

@@ -1,11 +1,12 @@
 import { sha256 } from '@noble/hashes/sha2.js';
 import { searchNonce } from './search.js';
 
-// Not that of consensus/, which needs Node's Buffer: a worker loads all its code anew.
+// The hash function in src/consensus is not used here, because it needs Node's Buffer and a worker must load all of its
+// code separately.
 const sha256d = (bytes: Uint8Array): Uint8Array => sha256(sha256(bytes));
 
 export interface MineRequest {
-  /** 80 bytes. */
+  /** The 80-byte encoded header. */
   readonly header: Uint8Array;
   readonly bits: number;
 }

@@ -4,7 +4,10 @@ import { t } from '../model/format.js';
 import type { MineReport, MineRequest } from './mine-worker.js';
 import { withHeader } from './rewrite.js';
 
-/** Finds a new nonce for the block, in a thread of its own. @param onTried told the number of hashes tried so far. */
+/**
+ * Finds a new nonce for the block in a web worker.
+ * @param onTried called with the number of hashes tried so far.
+ */
 export function mineAgain(
   rules: Consensus,
   block: Block,

@@ -15,7 +15,10 @@ import { pastProgress } from './progress.js';
 import { changeText, judge, repairRoot, withHeader, type Judgement } from './rewrite.js';
 import { WhyRefused } from './why-refused.jsx';
 
-/** Changes an old entry in this browser only, and shows what the rules say of everything after it. */
+/**
+ * Lets the user edit an old entry, in the browser only, and shows how the consensus rules treat its block and all later
+ * blocks.
+ */
 export function PastPage({ id }: { readonly id: string }): JSX.Element {
   const { value, error } = useAnswer(id, () => loadPast(id));
   if (error !== undefined) return <p class="notice">{error}</p>;
@@ -135,7 +138,10 @@ function Workshop({ past }: { readonly past: Past }): JSX.Element {
   );
 }
 
-/** How far the rewriting is: what the rules say next of the first block, or of those after it. */
+/**
+ * Returns the current stage of the rewrite, based on the rule that the first block breaks and the number of invalid
+ * blocks.
+ */
 function stepOf(isChanged: boolean, code: RuleCode | undefined, bad: number): 0 | 1 | 2 | 3 | 4 | 'forged' {
   if (!isChanged) return 0;
   if (code === 'bad-txnmrklroot') return 1;

@@ -1,14 +1,14 @@
 import { signal } from '@preact/signals';
 
-/** How far somebody has come who rewrites the past in this browser. */
+/** The user's progress in rewriting the past in the browser. */
 export interface PastProgress {
   readonly firstHeight: number;
   readonly text: string;
-  /** The most blocks that were invalid at a time. */
+  /** The largest number of blocks that were invalid at the same time. */
   readonly broken: number;
-  /** Hashes that were tried to mine them again. */
+  /** Number of hashes tried while mining the blocks again. */
   readonly hashes: number;
-  /** The text is another one, and all blocks are valid again. */
+  /** Whether the text has been changed and all blocks are valid again. */
   readonly isDone: boolean;
 }
 

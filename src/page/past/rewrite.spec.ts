@@ -33,7 +33,7 @@ function mine(block: Block): Block {
   return withHeader(rules, block, { nonce });
 }
 
-/** Blocks 1 to 4, an entry in each; that of block 2 is signed, if so. */
+/** Builds blocks 1 to 4 with one entry each. If `isSigned` is true, the entry in block 2 is signed. */
 function chain(isSigned = false): Block[] {
   const blocks: Block[] = [];
   for (let height = 1; height <= 4; height++) {
@@ -65,23 +65,23 @@ describe('editing the past', () => {
   const honest = chain();
   const entryId = honest[1]!.transactions[1]!.id;
 
-  it('finds nothing wrong with the chain as it is', () => {
+  it('accepts the unmodified chain', () => {
     expect(codes(honest)).toEqual([undefined, undefined, undefined, undefined]);
   });
 
-  it('breaks the Merkle root by another text, and every later block by its parent', () => {
+  it('invalidates the Merkle root and every later block when a text changes', () => {
     const edited = honest.with(1, changeText(rules, honest[1]!, entryId, 'something else'));
     expect(codes(edited)).toEqual([undefined, 'bad-txnmrklroot', 'bad-prevblk', 'bad-prevblk']);
   });
 
-  it('costs the proof of work when the root is repaired, and cuts off the blocks above', () => {
-    // One text in 256 has the proof of work by chance.
+  it('invalidates the proof of work and the later blocks when the root is repaired', () => {
+    // One text in 256 satisfies the proof of work by chance, so try several.
     const repaired = ['a', 'b', 'c'].map((text) => repairRoot(rules, changeText(rules, honest[1]!, entryId, text)));
     const found = repaired.map((block) => codes(honest.with(1, block)));
     expect(found).toContainEqual([undefined, 'high-hash', 'bad-prevblk', 'bad-prevblk']);
   });
 
-  it('leaves the later blocks behind when the block is mined again, until they are mined again too', () => {
+  it('keeps the later blocks invalid until they are also mined again', () => {
     const blocks = honest.with(1, mine(repairRoot(rules, changeText(rules, honest[1]!, entryId, 'other'))));
     expect(codes(blocks)).toEqual([undefined, undefined, 'bad-prevblk', 'bad-prevblk']);
     for (const i of [2, 3]) blocks[i] = mine(withHeader(rules, blocks[i]!, { previousHash: blocks[i - 1]!.hash }));
@@ -89,7 +89,7 @@ describe('editing the past', () => {
     expect(workBehind(rules, blocks)).toBe(workBehind(rules, honest));
   });
 
-  it('cannot change a signed text, whatever is mined again', () => {
+  it('rejects a changed signed text even after its block is mined again', () => {
     const signed = chain(true);
     expect(codes(signed)).toEqual([undefined, undefined, undefined, undefined]);
     const { id } = signed[1]!.transactions[1]!;

@@ -5,9 +5,9 @@ import type { RuleCode } from '../../consensus/rule-error.js';
 import type { Consensus } from '../browser/load-consensus.js';
 import { t } from '../model/format.js';
 
-/** What a node would say of a block of the rewritten chain. */
+/** The result of validating a block of the rewritten chain, as a node would report it. */
 export interface Judgement {
-  /** Undefined where the block breaks no rule. */
+  /** The rule that the block breaks, or undefined if the block is valid. */
   readonly code: RuleCode | undefined;
   readonly reason: string;
 }
@@ -24,18 +24,20 @@ export type Rules = Pick<
   | 'workOf'
 >;
 
-/** The block with another text in one entry. Nothing else changes: the header still commits to the old text. */
+/**
+ * Returns the block with the text of one entry replaced. The header is unchanged, so it still commits to the old text.
+ */
 export function changeText(rules: Rules, block: Block, entryId: string, text: string): Block {
   const transactions = block.transactions.map((transaction) => {
     if (transaction.id !== entryId || transaction.kind === 'coinbase') return transaction;
-    // The signature stays the old one: nobody here has the key.
+    // Keep the old signature, because the page does not have the author's key.
     if (transaction.kind === 'signed') return rules.encodeSignedTransaction(text, transaction);
     return rules.encodeDataTransaction(text, transaction.timestampMs, transaction.salt);
   });
   return rules.createBlock(block.header, transactions);
 }
 
-/** The block with a header that commits to its entries, and so with another hash. */
+/** Returns the block with its Merkle root recomputed, which also changes its hash. */
 export function repairRoot(rules: Rules, block: Block): Block {
   const { root } = rules.computeMerkleRoot(block.transactions.map(({ id }) => id));
   return withHeader(rules, block, { merkleRoot: root });
@@ -45,20 +47,21 @@ export function withHeader(rules: Rules, block: Block, changes: Partial<BlockHea
   return rules.createBlock({ ...block.header, ...changes }, block.transactions);
 }
 
-/** What is known of a stretch of the chain. */
+/** The context needed to validate a range of blocks. */
 interface Stretch {
   /** Height of the first block. */
   readonly firstHeight: number;
-  /** Hash of the block below it. */
+  /** Hash of the first block's parent. */
   readonly parentHash: string;
   readonly params: ConsensusParams;
-  /** Ids of the entries whose signatures the node has checked; here each takes a thousandth of a second. */
+  /**
+   * Ids of the entries whose signatures the node has already verified. Verifying one in the browser takes about a
+   * millisecond.
+   */
   readonly checked: Set<string>;
 }
 
-/**
- * Judges each block of a chain as a node would that gets them in this order.
- */
+/** Validates each block of a chain, as a node would if it received them in this order. */
 export function judge(
   rules: Rules,
   blocks: readonly Block[],
@@ -97,7 +100,7 @@ function judgeOne(
   return { code: undefined, reason: t('past.noFault') };
 }
 
-/** Expected number of hashes behind these blocks. */
+/** Returns the expected number of hashes needed to mine these blocks. */
 export function workBehind(rules: Rules, blocks: readonly Block[]): bigint {
   return blocks.reduce((sum, { header }) => sum + rules.workOf(header.bits), 0n);
 }

@@ -2,7 +2,7 @@ import { targetOf } from '../../consensus/target.js';
 
 const NONCE_OFFSET = 76;
 
-/** The target of `bits` as 32 bytes in the order of a digest: the least first. */
+/** Returns the target of `bits` as 32 little-endian bytes, the byte order of a digest. */
 export function targetBytes(bits: number): Uint8Array {
   let rest = targetOf(bits) ?? 0n;
   return Uint8Array.from({ length: 32 }, () => {
@@ -12,13 +12,16 @@ export function targetBytes(bits: number): Uint8Array {
   });
 }
 
-/** Is the digest, read as a number whose least byte comes first, at most the target? */
+/** Reports whether the digest, read as a little-endian number, is at most the target. */
 export function isWithin(digest: Uint8Array, target: Uint8Array): boolean {
   for (let i = 31; i >= 0; i--) if (digest[i] !== target[i]) return digest[i]! < target[i]!;
   return true;
 }
 
-/** The first nonce from `from` on, below `to`, with which the 80 bytes of a header have their proof of work. */
+/**
+ * Returns the first nonce in [from, to) that gives the 80-byte header a valid proof of work, or undefined if there is
+ * none.
+ */
 export function searchNonce(
   header: Uint8Array,
   bits: number,

@@ -5,13 +5,16 @@ import { finalBlock, home, nodeTips } from '../model/network.js';
 import type { Past } from './load-past.js';
 import { workBehind } from './rewrite.js';
 
-/** The rewritten branch is valid, and still no node would take it: work decides, and they have at least as much. */
+/**
+ * Explains why no node would switch to the rewritten branch although it is valid: the nodes' chain has at least as much
+ * work.
+ */
 export function WhyRefused({ past, blocks }: { readonly past: Past; readonly blocks: readonly Block[] }): JSX.Element {
   const { rules, firstHeight } = past;
   const mine = workBehind(rules, blocks);
   const tip = home.value?.tip?.height ?? firstHeight;
   const theirBlocks = tip - firstHeight + 1;
-  // The work of the blocks that were mined meanwhile is that of the last one that was loaded.
+  // Assume that each block mined since then has the same work as the last loaded block.
   const each = rules.workOf(blocks.at(-1)!.header.bits);
   const theirs = mine + BigInt(Math.max(0, theirBlocks - blocks.length)) * each;
   const who = nodeTips.value.map(({ nodeId }) => nodeId);

@@ -18,10 +18,16 @@ import { checkTlog } from './check-tlog.js';
 import { inTurns } from './in-turns.js';
 import { judge, type Verdict } from './verdict.js';
 
-/** A browser has a proof in memory several times. That many bytes are a chain of about 600,000 blocks. */
+/**
+ * Limits memory use, because the browser keeps several copies of a proof. This size corresponds to about 600,000
+ * blocks.
+ */
 export const MAX_PROOF_BYTES = 100 * 1024 * 1024;
 
-/** How statement.json and history.jsonl begin. This page takes one file at a time, so it cannot check a history. */
+/**
+ * Matches the start of statement.json and history.jsonl. This page accepts one file at a time, so it cannot check a
+ * history.
+ */
 const HISTORY_START = /^\{"key":"minichain\/statement\/|^\{"height":\d+,"index":\d+,"time":/;
 
 /** A proof that was checked. */
@@ -30,13 +36,16 @@ export type Subject = WorkSubject | { readonly form: ProofForm; readonly signed:
 interface WorkSubject {
   readonly form: ProofForm;
   readonly verdict: Verdict;
-  /** A proof as JSON that could be read: it needs nothing else, and can be taken apart. */
+  /**
+   * The parsed proof, if it is a readable JSON proof. Only that format is self-contained and can be edited in the
+   * workshop.
+   */
   readonly proof: JsonProof | undefined;
 }
 
 /**
- * Checks a proof of any format. This node supplies the headers or the member list that the format needs.
- * @throws as ask; the reason of `signal`.
+ * Checks a proof of any format. The home node supplies the headers or the member list that the format needs.
+ * @throws MinichainError, or the abort reason of `signal`.
  */
 export async function checkProof(file: Uint8Array, signal: AbortSignal): Promise<Subject> {
   if (HISTORY_START.test(new TextDecoder().decode(file.subarray(0, 100)))) throw new Error(t('proof.historyFile'));
@@ -46,7 +55,7 @@ export async function checkProof(file: Uint8Array, signal: AbortSignal): Promise
   if (needs === 'nothing') {
     let proof: JsonProof | undefined;
     const verdict = await judge(() => {
-      // A proof has no letters outside of ASCII. The browser's own decoder: that of Buffer takes seconds for a long chain.
+      // Proofs are ASCII. Use TextDecoder, because the Buffer polyfill takes seconds to decode a long chain.
       proof = parseJsonProof(new TextDecoder('latin1').decode(bytes));
       return inTurns(stepsOfJsonProof(proof), signal);
     });
@@ -59,7 +68,7 @@ export async function checkProof(file: Uint8Array, signal: AbortSignal): Promise
   return { form, verdict, proof: undefined };
 }
 
-/** All headers of the active chain of this node, which the reader trusts by looking at its page. */
+/** Fetches all headers of the home node's active chain. The user already trusts that node by using its page. */
 async function homeHeaders(signal: AbortSignal): Promise<TrustedHeaders> {
   const headers = await readHeaders({
     network: () => ask(HOME_URL, 'GET /network', {}),
@@ -71,12 +80,15 @@ async function homeHeaders(signal: AbortSignal): Promise<TrustedHeaders> {
   return inTurns(stepsToTrust([headers]), signal);
 }
 
-/** What this node says of the chain of a proof. */
+/** How a proof's chain relates to the home node's chain. */
 export type ChainAnswer =
   | { readonly kind: 'on-chain' | 'off-chain' }
   | { readonly kind: 'other-network'; readonly network: string; readonly genesis: string };
 
-/** Asks this node whether the last block of a proof is on its active chain. @throws as ask */
+/**
+ * Checks whether the last block of a proof is on the home node's active chain.
+ * @throws MinichainError
+ */
 export async function askChain({ tip, network: of }: Proven): Promise<ChainAnswer> {
   const { network, genesis } = await ask(HOME_URL, 'GET /network', {});
   if (of !== undefined && of.genesis !== genesis) return { kind: 'other-network', network, genesis };

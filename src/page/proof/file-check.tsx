@@ -7,7 +7,7 @@ interface DropZoneProps {
   readonly children: ComponentChildren;
 }
 
-/** Takes a file that is dropped anywhere on it. */
+/** An area that accepts a dropped file. */
 export function DropZone({ onFile, children }: DropZoneProps): JSX.Element {
   const [isOver, setOver] = useState(false);
   const onDragOver = (event: DragEvent): void => {
@@ -33,12 +33,12 @@ export function DropZone({ onFile, children }: DropZoneProps): JSX.Element {
   );
 }
 
-/** Chooses a file with a proof from anywhere. */
+/** A file input for choosing a proof. */
 export function FilePicker({ onFile }: { readonly onFile: (file: File) => void }): JSX.Element {
   const take = (input: HTMLInputElement): void => {
     const file = input.files?.[0];
     if (file !== undefined) onFile(file);
-    // The same file can be chosen again after it was changed.
+    // Clear the input so that the same file can be chosen again after it has been edited.
     input.value = '';
   };
   return (

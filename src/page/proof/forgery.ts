@@ -6,14 +6,17 @@ import { hexOf, withHex, type Part } from './proof-bytes.js';
 
 const ROOT = { from: 36 * 2, to: 68 * 2 } as const;
 
-/** What a forger would write next, to hide what was changed below. */
+/** The next edit that a forger would make to conceal a change lower in the Merkle path. */
 export interface Forgery {
-  /** On the button. */
+  /** The button label. */
   readonly label: string;
   readonly proof: JsonProof;
 }
 
-/** The next lie up the way from the entry to the header; undefined where there is none to tell: then the work is missing. */
+/**
+ * Returns the next forgery on the path from the entry to the header. Returns undefined if the path is consistent, in
+ * which case the forger still lacks the proof of work.
+ */
 export function nextForgery(proof: JsonProof, { entryHash, id, root, headerRoot }: MerklePath): Forgery | undefined {
   if (entryHash !== id) return { label: t('proof.hide.id'), proof: { ...proof, id: entryHash } };
   if (headerRoot === undefined || root === headerRoot) return undefined;

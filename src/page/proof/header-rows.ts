@@ -1,12 +1,15 @@
-/** A line in the list of headers: one of them, or a stretch that is folded. */
+/** A row in the header list: a single header or a collapsed range. */
 type HeaderRow =
   | { readonly kind: 'header'; readonly height: number }
   | { readonly kind: 'run'; readonly from: number; readonly to: number };
 
-/** So few are shown rather than folded. */
+/** Ranges of at most this many headers are not collapsed. */
 const SHORT_RUN = 2;
 
-/** The headers of these heights, `to` included: those in `shown`, and what is between them folded. */
+/**
+ * Returns the rows for heights `from` to `to` inclusive. Heights in `shown` get their own row, and the ranges between
+ * them are collapsed.
+ */
 export function headerRows(from: number, to: number, shown: ReadonlySet<number>): HeaderRow[] {
   const rows: HeaderRow[] = [];
   const fold = (first: number, last: number): void => {

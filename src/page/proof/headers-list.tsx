@@ -9,7 +9,7 @@ import { HexField, SegmentNames } from './hex-field.jsx';
 import { HEADER_SEGMENTS } from './proof-bytes.js';
 import { isHeaderGood, type Verdict } from './verdict.js';
 
-/** So many headers of a folded stretch are opened at a time. */
+/** Number of headers revealed by one click on a collapsed range. */
 const OPENED_AT_ONCE = 10;
 
 interface HeadersListProps {
@@ -19,7 +19,10 @@ interface HeadersListProps {
   readonly onChange: (at: number, hex: string) => void;
 }
 
-/** The headers of a proof: those around the entry's block, the last one, and those that were changed; the others folded. */
+/**
+ * Lists the headers of a proof. All are collapsed except the first, the last, those around the entry's block, and
+ * edited or invalid ones.
+ */
 export function HeadersList({ proof, before, verdict, onChange }: HeadersListProps): JSX.Element {
   const { block_height: block, anchor, headers } = proof;
   const first = anchor.height + 1;
@@ -43,7 +46,7 @@ export function HeadersList({ proof, before, verdict, onChange }: HeadersListPro
     opened.current = from;
   };
   useEffect(() => {
-    // The button that opened them may be gone, and the focus of the keyboard with it.
+    // Move the keyboard focus to the first revealed header, because the clicked button may no longer exist.
     list.current?.querySelector<HTMLElement>(`[data-height="${opened.current}"]`)?.focus();
   }, [unfolded]);
   return (
@@ -121,7 +124,7 @@ function hashOf(hex: string): string {
   return hash256(Buffer.from(hex, 'hex'));
 }
 
-/** What is wrong with this header, with the hashes that do not fit. */
+/** Describes what is wrong with a header, including the hashes that do not match. */
 function faultOf({ headers, anchor, tip, block_hash: named }: JsonProof, check: string, height: number): string {
   const at = height - anchor.height - 1;
   const hash = hashOf(headers[at]!).slice(0, 12);

@@ -4,16 +4,19 @@ import { t } from '../model/format.js';
 import { changedBytes, marked, shownRanges, turned, withDigit, type Segment } from './proof-bytes.js';
 
 interface HexFieldProps {
-  /** What these bytes are, for a screen reader. */
+  /** The field's label for screen readers. */
   readonly name: string;
   readonly hex: string;
-  /** As it was at first: what differs from it is marked. */
+  /** The original value. Bytes that differ from it are highlighted. */
   readonly before: string;
   readonly segments?: readonly Segment[];
   readonly onChange: (hex: string) => void;
 }
 
-/** Bytes as hex digits, each of which turns by a click. With the keyboard: arrows to move and to turn, or the digit itself. */
+/**
+ * An editor for hex digits. A click increments a digit. The left and right arrow keys move the cursor, the up and down
+ * keys change the digit, and typing a digit replaces it.
+ */
 export function HexField({ name, hex, before, segments = [], onChange }: HexFieldProps): JSX.Element {
   const [chosen, setChosen] = useState(0);
   const box = useRef<HTMLDivElement>(null);
@@ -85,7 +88,7 @@ export function HexField({ name, hex, before, segments = [], onChange }: HexFiel
   );
 }
 
-/** The colours and names of the segments of a field. */
+/** A legend with the colours and names of a field's segments. */
 export function SegmentNames({ segments }: { readonly segments: readonly Segment[] }): JSX.Element {
   return (
     <ul class="segments">
@@ -104,7 +107,7 @@ interface Stretch {
   readonly to: number;
 }
 
-/** The bytes from `from` to `to`, cut where a segment begins. */
+/** Splits the byte range [from, to) at segment boundaries. */
 function cutAt(segments: readonly Segment[], from: number, to: number): Stretch[] {
   if (segments.length === 0) return [{ tint: undefined, from, to }];
   return segments.flatMap((segment, tint) => {

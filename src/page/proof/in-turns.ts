@@ -1,9 +1,12 @@
 import type { Steps } from '../../consensus/proofs/pausable-check.js';
 
-/** The page draws and answers to its reader between two turns. */
+/** How long to compute before yielding, so that the page can render and handle input. */
 const TURN_MS = 12;
 
-/** Takes the steps one after another, and lets the page live meanwhile. @throws what a step throws; the reason of `signal`. */
+/**
+ * Runs the steps in short time slices, so that the page stays responsive.
+ * @throws any error from a step, or the abort reason of `signal`.
+ */
 export async function inTurns<T>(steps: Steps<T>, signal: AbortSignal): Promise<T> {
   for (;;) {
     for (const end = performance.now() + TURN_MS; performance.now() < end;) {
@@ -15,7 +18,7 @@ export async function inTurns<T>(steps: Steps<T>, signal: AbortSignal): Promise<
   }
 }
 
-/** Not a timer: in a page that is not in sight, each would take a second. */
+/** Yields through a MessageChannel, because timers in a hidden tab are throttled to one per second. */
 function nextTurn(): Promise<void> {
   const { port1, port2 } = new MessageChannel();
   return new Promise((resolve) => {

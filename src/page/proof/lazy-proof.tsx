@@ -11,7 +11,7 @@ async function loadPanel(): Promise<{ ProofPanel: typeof import('./proof-panel.j
   return { ProofPanel };
 }
 
-/** The panel and the code that checks proofs, fetched when the reader first comes to them. */
+/** Loads the proof panel and the verification code on first use. */
 export function LazyProof(props: ProofPanelProps): JSX.Element {
   const { value: panel, error } = useAnswer('', loadPanel);
   if (error !== undefined) return <p class="notice">{error}</p>;
@@ -20,7 +20,10 @@ export function LazyProof(props: ProofPanelProps): JSX.Element {
   return <ProofPanel key={`${props.block} ${props.id}`} {...props} />;
 }
 
-/** A place of its own: `block hash/entry id` for an entry as a block has it, anything else for files only. */
+/**
+ * The standalone proof view. If `place` is `<block hash>/<entry id>`, it offers the proof of that entry in that block.
+ * Otherwise it only checks files.
+ */
 export function ProofPage({ place }: { readonly place: string }): JSX.Element {
   const [block, id] = place.split('/');
   if (block === undefined || id === undefined) return <LazyProof />;

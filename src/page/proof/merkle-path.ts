@@ -4,26 +4,26 @@ import { decodeHeader } from '../../consensus/header.js';
 import { MAX_BRANCH } from '../../consensus/proofs/work/merkle-branch.js';
 import type { JsonProof } from '../../consensus/proofs/work/json-proof.js';
 
-/** Two hashes that are hashed together, the left one first. */
+/** Two sibling hashes in the Merkle tree, which are hashed together from left to right. */
 interface Pair {
-  /** Computed from what is below it. */
+  /** The hash computed from the level below. */
   readonly own: Hash;
-  /** What the proof gives. */
+  /** The hash that the proof supplies. */
   readonly sibling: Hash;
   readonly isOwnRight: boolean;
 }
 
-/** The way from an entry to its block, computed from the bytes of a proof, whether they fit together or not. */
+/** The Merkle path from an entry to its block, computed from a proof even if the proof is inconsistent. */
 export interface MerklePath {
   /** The hash of the entry's bytes. */
   readonly entryHash: Hash;
-  /** What the proof says is the id: the way begins with it. */
+  /** The entry id stated in the proof. The path starts here. */
   readonly id: Hash;
-  /** From the entry up. */
+  /** One pair per level, from the entry upwards. */
   readonly pairs: readonly Pair[];
-  /** Where the way ends. */
+  /** The computed Merkle root. */
   readonly root: Hash;
-  /** What the header of the block has; undefined where the proof has no such header. */
+  /** The Merkle root in the block's header, or undefined if the proof lacks that header. */
   readonly headerRoot: Hash | undefined;
 }
 

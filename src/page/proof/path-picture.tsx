@@ -10,9 +10,9 @@ const WIDTH = 360;
 const BOX = { width: 162, height: 42 } as const;
 const COLUMNS = [0, WIDTH - BOX.width] as const;
 const MIDDLE = (WIDTH - BOX.width) / 2;
-/** From one row of the tree to the next. */
+/** Vertical distance between two rows of the tree. */
 const ROW = 76;
-/** Room for the mark that says whether two hashes are the same. */
+/** Space for the mark that shows whether two hashes are equal. */
 const GAP = 46;
 const CHAIN = { height: 60, side: 92, middle: 128 } as const;
 const MOST_TEXT = 34;
@@ -21,11 +21,11 @@ interface PictureProps {
   readonly proof: JsonProof;
   readonly path: MerklePath;
   readonly verdict: Verdict;
-  /** The way as it was at first: what differs from it is marked. */
+  /** The original path. Hashes that differ from it are highlighted. */
   readonly before: MerklePath;
 }
 
-/** The way from an entry up to its block, and where it breaks. */
+/** Draws the Merkle path from an entry to its block, and marks where it is broken. */
 export function PathPicture({ proof, path, verdict, before }: PictureProps): JSX.Element {
   const { pairs, root, headerRoot, entryHash, id } = path;
   const rootY = CHAIN.height + GAP;
@@ -134,7 +134,7 @@ function HashBox({ x, y, kind, label, hash, isChanged }: HashBoxProps): JSX.Elem
   );
 }
 
-/** Says of the two hashes that meet here whether they are the same. */
+/** Shows whether the two hashes that meet at this point are equal. */
 function Mark({
   x = WIDTH / 2,
   y,
@@ -159,7 +159,7 @@ function Mark({
   );
 }
 
-/** The block of the entry, between what is below and what is on top of it. */
+/** Draws the entry's block between the earlier and the later blocks. */
 function ChainRow({
   proof,
   verdict,
@@ -235,7 +235,7 @@ function ChainBox({
   );
 }
 
-/** A header points to the one before it, by its hash. */
+/** An arrow from a header to its parent. */
 function ChainArrow({
   from,
   to,

@@ -20,17 +20,17 @@ const SEED = chooseSeed();
 const chain = ProofChain.mine(6, (height) => (height === 3 ? [entry('one'), entry('two'), entry('hällo')] : []));
 const proof = chain.json(3, 3);
 
-/** The bytes of each segment, by its name. */
+/** Returns the hex digits of each segment, by segment name. */
 const segmentsOf = (hex: string): Record<string, string> =>
   Object.fromEntries(entrySegments(hex).map(({ name, from, to }) => [name, hex.slice(2 * from, 2 * to)]));
 
-describe('digits of a proof', () => {
-  it('turn in a circle, up and down', () => {
+describe('editing the digits of a proof', () => {
+  it('wraps around in both directions', () => {
     expect([turned('9', 1), turned('f', 1), turned('0', -1), turned('a', -1)]).toEqual(['a', '0', 'f', '9']);
     expect(withDigit('00ff', 2, 'a')).toBe('00af');
   });
 
-  it.each(['transaction', 'id', 'merkle', 'headers'] as const)('are changed in %s, and nowhere else', (name) => {
+  it.each(['transaction', 'id', 'merkle', 'headers'] as const)('changes only the selected byte of %s', (name) => {
     const part = { name, at: name === 'headers' ? 4 : name === 'merkle' ? 1 : 0 };
     const hex = hexOf(proof, part);
     const changed = withHex(proof, part, withDigit(hex, 5, turned(hex[5]!, 1)));
@@ -39,8 +39,8 @@ describe('digits of a proof', () => {
   });
 });
 
-describe(`a byte at random (seed ${SEED})`, () => {
-  it('is one byte, sometimes of the entry, sometimes of a sibling, sometimes of a header', () => {
+describe(`changeAnyByte (seed ${SEED})`, () => {
+  it('changes exactly one byte of the entry, a sibling or a header', () => {
     const random = new SeededRandom(SEED);
     const seen = new Set<string>();
     for (let n = 0; n < 200; n++) {
@@ -54,24 +54,24 @@ describe(`a byte at random (seed ${SEED})`, () => {
     expect(seen).toEqual(new Set(['transaction', 'merkle', 'headers']));
   });
 
-  it('is one of the entry where there is nothing else', () => {
+  it('changes the entry if the proof has no siblings or headers', () => {
     const changed = changeAnyByte({ ...proof, merkle: [], headers: [] }, () => 0.999);
     expect(changedBytes(changed.transaction, proof.transaction)).toHaveLength(1);
   });
 });
 
-describe('what the bytes of an entry mean', () => {
-  it('of a data entry', () => {
+describe('entrySegments', () => {
+  it('splits a data entry', () => {
     const { kind, text, length } = segmentsOf(proof.transaction);
     expect([kind, length, Buffer.from(text!, 'hex').toString()]).toEqual(['01', '06', 'hällo']);
   });
 
-  it('of a long one, whose length has three bytes', () => {
+  it('splits a long entry with a three-byte length', () => {
     const long = segmentsOf(entry('x'.repeat(300)).bytes.toString('hex'));
     expect([long['length'], long['text']!.length]).toEqual(['fd2c01', 600]);
   });
 
-  it('of a signed one', () => {
+  it('splits a signed entry', () => {
     const { bytes, publicKey, signature } = signedEntry('signed', chain.params.genesis.hash);
     expect(segmentsOf(bytes.toString('hex'))).toEqual({
       kind: '02',
@@ -82,14 +82,14 @@ describe('what the bytes of an entry mean', () => {
     });
   });
 
-  it('is nothing where they are no entry', () => {
+  it('returns no segments for bytes that are not an entry', () => {
     expect(entrySegments('ff00')).toEqual([]);
     expect(entrySegments(chain.blocks[1]!.transactions[0]!.bytes.toString('hex'))).toEqual([]);
   });
 });
 
-describe('a long field', () => {
-  it('is shown at both ends and around what changed, in ranges that do not meet', () => {
+describe('shownRanges', () => {
+  it('shows both ends of a long field and the bytes around each change, in disjoint ranges', () => {
     expect(shownRanges(120, [50])).toEqual([[0, 120]]);
     expect(shownRanges(1_000, [])).toEqual([
       [0, 96],

@@ -3,20 +3,20 @@ import { decodeTransaction, type Transaction } from '../../consensus/transaction
 import type { JsonProof } from '../../consensus/proofs/work/json-proof.js';
 import { t } from '../model/format.js';
 
-/** A part of a proof whose bytes the reader may change. `at` is the place in a list, and 0 where there is none. */
+/** An editable part of a proof. `at` is the index for `merkle` and `headers`, and 0 otherwise. */
 export interface Part {
   readonly name: 'transaction' | 'id' | 'merkle' | 'headers';
   readonly at: number;
 }
 
-/** Bytes of a part that mean one thing, `to` not included. */
+/** A named byte range within a part. `to` is exclusive. */
 export interface Segment {
   readonly name: string;
   readonly from: number;
   readonly to: number;
 }
 
-/** A part that is not what it was, and which of its bytes are not. */
+/** An edited part and the offsets of its changed bytes. */
 export interface Change {
   readonly part: Part;
   readonly bytes: readonly number[];
@@ -32,7 +32,7 @@ export const HEADER_SEGMENTS: readonly Segment[] = [
 ];
 
 const DIGITS = '0123456789abcdef';
-/** Bytes at the beginning and the end of a long part that are shown, and around those that were changed. */
+/** Number of bytes shown at the start and end of a long part, and on each side of a changed byte. */
 const SHOWN = { head: 96, tail: 24, around: 8 } as const;
 
 export function hexOf(proof: JsonProof, { name, at }: Part): string {
@@ -49,12 +49,12 @@ export function withDigit(hex: string, at: number, digit: string): string {
   return hex.slice(0, at) + digit + hex.slice(at + 1);
 }
 
-/** The digit that stands `by` places further; after f comes 0. */
+/** Adds `by` to a hex digit, wrapping from f to 0. */
 export function turned(digit: string, by: number): string {
   return DIGITS[(DIGITS.indexOf(digit) + by + DIGITS.length) % DIGITS.length]!;
 }
 
-/** Changes one byte of the entry, of a sibling or of a header, whichever `random` (0 up to 1) says. */
+/** Changes one random byte of the entry, a sibling or a header. `random` returns a number in [0, 1). */
 export function changeAnyByte(proof: JsonProof, random: () => number): JsonProof {
   const below = (count: number): number => Math.floor(random() * count);
   const lists = (['merkle', 'headers'] as const).filter((name) => proof[name].length > 0);
@@ -66,7 +66,7 @@ export function changeAnyByte(proof: JsonProof, random: () => number): JsonProof
   return withHex(proof, part, hex.slice(0, 2 * at) + byte.toString(16).padStart(2, '0') + hex.slice(2 * at + 2));
 }
 
-/** What differs between the proof and what it was, in the order in which the parts are shown. */
+/** Returns the differences between an edited proof and the original, in display order. */
 export function changesOf(proof: JsonProof, before: JsonProof): Change[] {
   const parts: Part[] = [
     { name: 'transaction', at: 0 },
@@ -80,10 +80,10 @@ export function changesOf(proof: JsonProof, before: JsonProof): Change[] {
   });
 }
 
-/** A label that says so if its bytes were changed. */
+/** Adds a "changed" marker to a label if `isChanged` is true. */
 export const marked = (label: string, isChanged: boolean): string => (isChanged ? t('proof.marked', { label }) : label);
 
-/** Places of the bytes that differ in two texts of hex digits of one length. */
+/** Returns the offsets of the bytes that differ between two hex strings of equal length. */
 export function changedBytes(hex: string, before: string): number[] {
   const places: number[] = [];
   if (hex === before) return places;
@@ -92,7 +92,10 @@ export function changedBytes(hex: string, before: string): number[] {
   return places;
 }
 
-/** Which bytes of a part are shown, as ranges without their ends: all of a short one, of a long one both ends and what changed. */
+/**
+ * Returns the half-open byte ranges to display. A short part is shown in full. For a long part, only both ends and the
+ * changes are shown.
+ */
 export function shownRanges(length: number, changed: readonly number[]): (readonly [from: number, to: number])[] {
   const { head, tail, around } = SHOWN;
   if (length <= head + tail) return [[0, length]];
@@ -110,7 +113,7 @@ export function shownRanges(length: number, changed: readonly number[]): (readon
   return ranges;
 }
 
-/** The transaction that these bytes are; undefined where they are none. */
+/** Decodes a transaction, or returns undefined if the bytes are malformed. */
 export function readTransaction(hex: string): Transaction | undefined {
   try {
     return decodeTransaction(Buffer.from(hex, 'hex'));
@@ -119,7 +122,7 @@ export function readTransaction(hex: string): Transaction | undefined {
   }
 }
 
-/** What the bytes of an entry mean; nothing where they are none. */
+/** Splits an entry's bytes into named fields. Returns an empty list if the bytes are not an entry. */
 export function entrySegments(hex: string): Segment[] {
   const transaction = readTransaction(hex);
   if (transaction === undefined || transaction.kind === 'coinbase') return [];

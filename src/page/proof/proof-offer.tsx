@@ -14,17 +14,17 @@ interface ProofOfferProps {
   readonly onCheck: (url: string) => void;
 }
 
-/** What the node answers to whoever wants a proof of the entry. */
+/** The outcome of requesting the entry's proof from the node. */
 type Answer = { readonly kind: 'given' } | { readonly kind: 'refused'; readonly code: string; readonly detail: string };
 
 const HEADER_JSON_BYTES = 163;
 
-/** The proofs that the node gives of an entry, to take away; without any, what to do to get one. */
+/** Offers an entry's proofs for download. If there is no proof yet, explains how to get one. */
 export function ProofOffer({ id, block, isPending, onCheck }: ProofOfferProps): JSX.Element {
   const { tip, status } = home.value ?? {};
   const of = block === undefined ? '' : `&block=${block}`;
   const url = `${HOME_URL}/transactions/${encodeURIComponent(id)}/proof`;
-  // A merkleblock is small, whatever the length of the chain.
+  // Probe with the merkleblock format, which is small regardless of the chain's length.
   const { value, error } = useAnswer<Answer>(
     `${id} ${block} ${isPending} ${block === undefined ? '' : tip?.hash}`,
     () => (isPending ? Promise.resolve(PENDING) : ask(`${url}?format=merkleblock${of}`)),
@@ -87,7 +87,10 @@ function sizeOf(headers: number): string {
     : t('proof.offer.MB', { n: Math.round(kilobytes / 1_000) });
 }
 
-/** Does an anchor of the node lead the entry to Bitcoin? Most nodes make none, and are not asked for what they would refuse. */
+/**
+ * Reports whether one of the node's Bitcoin anchors covers the entry. Most nodes have no anchors, so check that first
+ * to avoid a request that would fail.
+ */
 async function isAnchored(url: string): Promise<boolean> {
   const { anchors } = await askNode(HOME_URL, 'GET /anchors', {});
   return anchors.length > 0 && (await ask(url)).kind === 'given';
@@ -140,7 +143,7 @@ function Refused({
   }
 }
 
-/** There is nothing to prove yet; a block is what is missing. */
+/** Shown for an entry that is not in a block yet and therefore has no proof. */
 function Pending(): JSX.Element {
   const [error, setError] = useState('');
   const mine = async (): Promise<void> => {

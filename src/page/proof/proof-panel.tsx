@@ -17,24 +17,24 @@ import { VerdictCard } from './verdict-card.jsx';
 import { Workshop } from './workshop.jsx';
 
 export interface ProofPanelProps {
-  /** The entry; without it the panel checks files only. */
+  /** The entry id. If omitted, the panel only checks files. */
   readonly id?: string;
-  /** The block that the entry is to be in. */
+  /** Hash of the block in which to prove the entry. */
   readonly block?: string;
-  /** Whether it is known to be in no block. */
+  /** Whether the entry is known not to be in a block yet. */
   readonly isPending?: boolean;
 }
 
 interface Checked {
   readonly subject: Subject;
-  /** What was checked, for the heading. */
+  /** The name of the checked file, for the heading. */
   readonly name: string;
   readonly isFromNode: boolean;
-  /** Counts the checks of this panel. */
+  /** Sequence number of this check within the panel. */
   readonly number: number;
 }
 
-/** Proof of an entry: to take away, to be checked here, and to be taken apart. Files from elsewhere are checked too. */
+/** Lets the user download, check and tamper with an entry's proof. It also checks proof files from other sources. */
 export function ProofPanel({ id, block, isPending = false }: ProofPanelProps): JSX.Element {
   const [checked, setChecked] = useState<Checked | undefined>();
   const [state, setState] = useState<'idle' | 'busy' | { readonly error: string }>('idle');

@@ -30,18 +30,18 @@ function tampered(part: Part, digit: number, by = 1): JsonProof {
   return withHex(proof, part, withDigit(hex, digit, turned(hex[digit]!, by)));
 }
 
-/** At this difficulty one changed header in 16 has the work by chance; this one has not. */
+/** Edits a header so that it fails the proof of work. At this difficulty, one edited header in 16 passes by chance. */
 async function withoutWork(at: number, digit: number): Promise<JsonProof> {
   for (let by = 1; by < 16; by++) {
     const changed = tampered({ name: 'headers', at }, digit, by);
     const verdict = await verdictOf(changed);
     if (!verdict.holds && verdict.check === 'work') return changed;
   }
-  throw new Error('every digit has the work');
+  throw new Error('every value of the digit satisfies the proof of work');
 }
 
-describe('the way from an entry to its block', () => {
-  it('ends with the Merkle root of the header, for every place in the block', () => {
+describe('the Merkle path from an entry to its block', () => {
+  it("ends at the header's Merkle root for every position in the block", () => {
     for (const pos of chain.idsAt(HEIGHT).keys()) {
       const path = pathOf(chain.json(HEIGHT, pos));
       expect(path.entryHash).toBe(path.id);
@@ -51,11 +51,11 @@ describe('the way from an entry to its block', () => {
     }
   });
 
-  it('has no end in a proof without the header of the block', () => {
+  it("has no header root if the proof lacks the block's header", () => {
     expect(pathOf({ ...proof, headers: proof.headers.slice(0, HEIGHT - 1) }).headerRoot).toBeUndefined();
   });
 
-  it('changes from a changed sibling up, and not below it', () => {
+  it('changes only above an edited sibling', () => {
     const { pairs, root } = pathOf(tampered({ name: 'merkle', at: 1 }, 7));
     const before = pathOf(proof);
     expect(pairs.map(({ own }, level) => own === before.pairs[level]!.own)).toEqual([true, true, false]);
@@ -63,41 +63,41 @@ describe('the way from an entry to its block', () => {
   });
 });
 
-describe('a changed byte', () => {
+describe('checking a tampered proof', () => {
   it.each<[string, Part, number, string]>([
-    ['of the text', { name: 'transaction', at: 0 }, proof.transaction.length - 1, 'transaction'],
-    ['of the id', { name: 'id', at: 0 }, 3, 'transaction'],
-    ['of a sibling', { name: 'merkle', at: 0 }, 3, 'merkle'],
-    ['of the last sibling', { name: 'merkle', at: 2 }, 63, 'merkle'],
-  ])('%s fails its check, and no header is to blame', async (_, part, digit, check) => {
+    ['the text', { name: 'transaction', at: 0 }, proof.transaction.length - 1, 'transaction'],
+    ['the id', { name: 'id', at: 0 }, 3, 'transaction'],
+    ['a sibling', { name: 'merkle', at: 0 }, 3, 'merkle'],
+    ['the last sibling', { name: 'merkle', at: 2 }, 63, 'merkle'],
+  ])('fails the matching check for a changed byte in %s, and blames no header', async (_, part, digit, check) => {
     const verdict = await verdictOf(tampered(part, digit));
     expect(verdict).toMatchObject({ holds: false, check, height: undefined });
     expect(isHeaderGood(verdict, HEIGHT)).toBe(check === 'merkle' ? true : undefined);
   });
 
-  it.each([1, HEIGHT, LENGTH])('of the nonce in header %i fails the work there', async (height) => {
+  it.each([1, HEIGHT, LENGTH])('fails the work check at header %i if its nonce is changed', async (height) => {
     const verdict = await verdictOf(await withoutWork(height - 1, 155));
     expect(verdict).toMatchObject({ holds: false, check: 'work', height });
     expect([height - 1, height, height + 1].map((at) => isHeaderGood(verdict, at))).toEqual([true, false, undefined]);
   });
 
-  it('of the previous hash in a header fails the link there', async () => {
+  it('fails the link check at a header whose previous hash is changed', async () => {
     const verdict = await verdictOf(tampered({ name: 'headers', at: 5 }, 20));
     expect(verdict).toMatchObject({ holds: false, check: 'link', height: 6 });
   });
 
-  it('has a reason in plain words, whichever check finds it', async () => {
+  it('has a plain explanation for every check', async () => {
     expect(await verdictOf(proof)).toMatchObject({ holds: true, words: { notProven: { length: 4 } } });
     for (const check of ['format', 'transaction', 'merkle', 'link', 'work', 'tip'] as const) {
       expect(whyOf(check)).toMatch(/^[A-Z].+\.$/);
     }
   });
 
-  it('is no verdict when the check itself is at fault', async () => {
+  it('rethrows an internal error instead of returning a verdict', async () => {
     await expect(judge(() => Promise.reject(new TypeError('a mistake')))).rejects.toThrow('a mistake');
   });
 
-  it('is looked for in turns, between which the page does what else there is to do', async () => {
+  it('yields to the event loop while it runs', async () => {
     const clicks: string[] = [];
     setTimeout(() => clicks.push('clicked'));
     function* untilClicked(): Steps<string> {
@@ -107,7 +107,7 @@ describe('a changed byte', () => {
     expect(await inTurns(untilClicked(), new AbortController().signal)).toBe('clicked');
   });
 
-  it('is not judged once nobody waits for it', async () => {
+  it('stops when it is aborted', async () => {
     const running = new AbortController();
     const long = judge(() => inTurns(endless(), running.signal));
     running.abort(new Error('another byte was changed'));
@@ -116,7 +116,7 @@ describe('a changed byte', () => {
 });
 
 describe('a forger', () => {
-  it('can hide another text up to the header, and then lacks the work', async () => {
+  it('can conceal a changed text up to the header, but then lacks the proof of work', async () => {
     let forged = tampered({ name: 'transaction', at: 0 }, proof.transaction.length - 1);
     const labels: string[] = [];
     const checks: string[] = [];
@@ -133,11 +133,12 @@ describe('a forger', () => {
       'Hide it: write the new Merkle root into the header',
     ]);
     expect(checks.slice(0, 2)).toEqual(['transaction', 'merkle']);
-    // The hash of the forged header has the work by chance once in 16 times; then the next header does not follow it.
+    // One time in 16 the forged header satisfies the proof of work by chance. The next header's link then fails
+    // instead.
     expect(['work', 'link']).toContain(checks[2]);
   });
 
-  it('has nothing to write where the proof is whole, or has no header of the block', () => {
+  it("has no next step if the proof is intact or lacks the block's header", () => {
     expect(nextForgery(proof, pathOf(proof))).toBeUndefined();
     const cut = { ...proof, headers: [] };
     expect(nextForgery(cut, pathOf(cut))).toBeUndefined();
@@ -145,7 +146,7 @@ describe('a forger', () => {
 });
 
 describe('the list of headers', () => {
-  it('shows those that are asked for, and folds the others', () => {
+  it('shows the requested headers and collapses the rest', () => {
     expect(headerRows(1, 100, new Set([100, 1, 50, 51, 400, 0]))).toEqual([
       { kind: 'header', height: 1 },
       { kind: 'run', from: 2, to: 49 },
@@ -156,16 +157,16 @@ describe('the list of headers', () => {
     ]);
   });
 
-  it('does not fold one or two', () => {
+  it('does not collapse a range of one or two headers', () => {
     expect(headerRows(1, 6, new Set([1, 4])).map((row) => row.kind)).toEqual(Array(6).fill('header'));
     expect(headerRows(5, 4, new Set([4, 5]))).toEqual([]);
   });
 });
 
-describe('a proof with signatures of witnesses', () => {
+describe('a proof with witness signatures', () => {
   const signed = chain.signedJson(HEIGHT, [testKey('alice')]);
 
-  it('holds, and names the key', async () => {
+  it('is valid and names the key', async () => {
     const verdict = await verdictOf(signed);
     expect(verdict).toMatchObject({
       holds: true,
@@ -173,7 +174,7 @@ describe('a proof with signatures of witnesses', () => {
     });
   });
 
-  it('fails where one digit of a signature is another', async () => {
+  it('fails if one digit of a signature is changed', async () => {
     const [witness] = signed.witnesses as [string];
     const changed = withDigit(witness, 100, turned(witness[100]!, 1));
     expect(await verdictOf({ ...signed, witnesses: [changed] })).toMatchObject({ holds: false, check: 'signature' });

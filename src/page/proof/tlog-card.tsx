@@ -33,7 +33,7 @@ export function TlogCard({ result }: { readonly result: TlogProven | ProofError 
   );
 }
 
-/** Sets users' names and texts apart from our own words. */
+/** Styles user-supplied names and texts differently from the page's own words. */
 function shown(sentence: Sentence): (string | JSX.Element)[] {
   return sentence.map((part, at) =>
     typeof part === 'string' ? (

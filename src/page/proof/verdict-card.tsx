@@ -9,15 +9,15 @@ import { titleOf, whyOf, type Fails, type Holds, type Verdict } from './verdict.
 
 interface VerdictCardProps {
   readonly verdict: Verdict;
-  /** What the reader changed, in words; empty where that is nothing. */
+  /** A description of the user's edits, or an empty string if there are none. */
   readonly changes: string;
-  /** Whether the bytes have changed since, and the check runs. */
+  /** Whether the bytes have changed since this verdict and a new check is running. */
   readonly isStale?: boolean;
 }
 
-/** What a check came to, in words; read aloud when it changes. */
+/** Shows the result of a check. Screen readers announce it when it changes. */
 export function VerdictCard({ verdict, changes, isStale = false }: VerdictCardProps): JSX.Element {
-  // What the proof cannot know: whether its chain is the one that this node is on.
+  // A proof of work cannot show that its chain is the one that the home node follows, so query the node.
   const open = verdict.holds && verdict.proven.basis === 'work' ? verdict.proven : undefined;
   const { value } = useAnswer(open?.tip.hash ?? '', async () => open && askChain(open));
   const answer = open && value;
@@ -36,7 +36,7 @@ export function VerdictCard({ verdict, changes, isStale = false }: VerdictCardPr
 
 interface HoldsProps {
   readonly verdict: Holds;
-  /** undefined where the node was not asked, or has not answered. */
+  /** Undefined if the node was not queried or has not responded yet. */
   readonly answer: ChainAnswer | undefined;
 }
 

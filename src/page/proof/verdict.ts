@@ -14,15 +14,18 @@ export interface Holds {
 export interface Fails {
   readonly holds: false;
   readonly check: ProofCheck;
-  /** As the check says it. */
+  /** The error message of the failed check. */
   readonly reason: string;
-  /** Of the header that is at fault, where it is one. */
+  /** Height of the invalid header, if the failure concerns a header. */
   readonly height: number | undefined;
 }
 
 export type Verdict = Holds | Fails;
 
-/** What a check of a proof comes to. @throws what is no ProofError: a fault of the check itself. */
+/**
+ * Runs a check and returns its verdict.
+ * @throws any error other than ProofError, which indicates a fault in the check itself.
+ */
 export async function judge(verify: () => Promise<Proven>): Promise<Verdict> {
   try {
     const proven = await verify();
@@ -33,15 +36,21 @@ export async function judge(verify: () => Promise<Proven>): Promise<Verdict> {
   }
 }
 
-/** Checks a proof as JSON by nothing but what is in it. @throws the reason of `signal`. */
+/**
+ * Checks a JSON proof using only its own contents.
+ * @throws the abort reason of `signal`.
+ */
 export function judgeJson(proof: JsonProof, signal: AbortSignal): Promise<Verdict> {
   return judge(() => inTurns(stepsOfJsonProof(proof), signal));
 }
 
-/** Checks that come after those of the headers: when one of them fails, all headers are good. */
+/** Checks that run after the header checks. If one of these fails, all headers are valid. */
 const AFTER_HEADERS: ReadonlySet<ProofCheck> = new Set(['merkle', 'block', 'tip', 'signers', 'network', 'undone']);
 
-/** What the check of a proof as JSON has found of the header at this height; undefined where it did not come so far. */
+/**
+ * Reports whether the header at this height of a JSON proof is valid. Returns undefined if the check failed before
+ * reaching that header.
+ */
 export function isHeaderGood(verdict: Verdict, height: number): boolean | undefined {
   if (verdict.holds) return true;
   if (verdict.height === undefined) return AFTER_HEADERS.has(verdict.check) || undefined;
@@ -49,12 +58,12 @@ export function isHeaderGood(verdict: Verdict, height: number): boolean | undefi
   return height < verdict.height || AFTER_HEADERS.has(verdict.check) || undefined;
 }
 
-/** What is wrong with a proof that fails this check, in a few words. */
+/** Returns a short description of a failure of this check. */
 export function titleOf(check: ProofCheck): string {
   return t(`proof.wrong.${check}`);
 }
 
-/** Why a proof that fails this check cannot be right, for people who see their first one. */
+/** Explains to a beginner why a proof that fails this check is invalid. */
 export function whyOf(check: ProofCheck): string {
   return t(`proof.why.${check}`);
 }

@@ -26,19 +26,19 @@ const MOST_NAMED = 3;
 
 interface WorkshopProps {
   readonly before: JsonProof;
-  /** Of the proof as it was at first. */
+  /** The verdict on the unedited proof. */
   readonly first: Verdict;
-  /** Whether the entry is in the chain of this node, which the page can rewrite. */
+  /** Whether the entry is in the home node's chain, so that the "edit the past" view can open it. */
   readonly mayRewrite: boolean;
 }
 
 interface State {
   readonly proof: JsonProof;
-  /** Names this state among all that there were. */
+  /** A unique number for this state. Numbers are not reused after an undo. */
   readonly number: number;
 }
 
-/** A proof as JSON, laid out for its bytes to be changed. */
+/** Displays a JSON proof so that the user can edit its bytes and see the effect. */
 export function Workshop({ before, first, mayRewrite }: WorkshopProps): JSX.Element {
   const [states, setStates] = useState<readonly State[]>([{ proof: before, number: 0 }]);
   const made = useRef(0);
@@ -48,7 +48,7 @@ export function Workshop({ before, first, mayRewrite }: WorkshopProps): JSX.Elem
   const [error, setError] = useState('');
   useEffect(() => {
     if (of === number) return undefined;
-    // A proof with all headers of a long chain takes a while, and the reader may change another byte meanwhile.
+    // Checking all headers of a long chain takes a while, so abort the check if the user changes another byte.
     const running = new AbortController();
     const { signal } = running;
     void (number === 0 ? Promise.resolve(first) : judgeJson(proof, signal)).then(
@@ -62,7 +62,8 @@ export function Workshop({ before, first, mayRewrite }: WorkshopProps): JSX.Elem
   const changes = changesOf(proof, before);
   const forgery = changes.length === 0 ? undefined : nextForgery(proof, path);
   const isChanged = states.length > 1;
-  // Bytes that are no entry cannot be hidden by other hashes.
+  // The check that still fails after all possible forgeries. Changing hashes cannot conceal bytes that are not a valid
+  // entry.
   const hidden = forgery === undefined && changes.length > 0 && !verdict.holds && verdict.check;
   const isStale = of !== number;
   const shortVerdict = verdict.holds ? t('proof.holds.short') : `✗ ${titleOf(verdict.check)}`;
@@ -74,7 +75,7 @@ export function Workshop({ before, first, mayRewrite }: WorkshopProps): JSX.Elem
   };
   const hide = ({ proof: forged }: Forgery): void => {
     go(forged);
-    // The last such button goes away, and the focus of the keyboard would be lost with it.
+    // The button disappears after the last forgery, so move the keyboard focus to the undo button.
     if (nextForgery(forged, pathOf(forged)) === undefined) undo.current?.focus();
   };
   const change = (part: Part, hex: string): void => go(withHex(proof, part, hex));
@@ -193,7 +194,7 @@ export function Workshop({ before, first, mayRewrite }: WorkshopProps): JSX.Elem
   );
 }
 
-/** "byte 12 of the entry and bytes 36 to 67 of header 812" */
+/** Describes the edits, for example "byte 12 of the entry and bytes 36 to 67 of header 812". */
 function changesInWords(changes: readonly Change[], { anchor }: JsonProof): string {
   const named = changes.slice(0, MOST_NAMED).map(({ part, bytes }) => {
     const { name, at } = part;

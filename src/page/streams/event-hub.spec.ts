@@ -12,7 +12,7 @@ const LATER_MS = 200_000;
 const sync = (height: number): FeedEvent =>
   ({ type: 'sync', atMs: 0, state: 'blocks', height, targetHeight: 9 }) as FeedEvent;
 
-describe('the event streams of all tabs', () => {
+describe('EventHub', () => {
   let server: EventServer;
   let hub: EventHub;
   let silenceMs: number | undefined;
@@ -29,7 +29,7 @@ describe('the event streams of all tabs', () => {
     await server.stop();
   });
 
-  /** A tab, and all that the hub tells it, as "joined" or "event 3". */
+  /** Opens a tab that records the hub's messages as strings such as "joined" or "event 3". */
   function openTab(): { heard: string[]; say: (message: TabMessage) => void; see: (isVisible: boolean) => void } {
     const { port1, port2 } = new MessageChannel();
     ports.push(port1);
@@ -47,11 +47,11 @@ describe('the event streams of all tabs', () => {
   }
 
   const hears = (tab: { heard: string[] }, ...expected: string[]): Promise<unknown> =>
-    waitFor(`a tab hears ${expected.join(', ')}; it heard ${tab.heard.join(', ')}`, () =>
+    waitFor(`a tab receives ${expected.join(', ')}; it has received ${tab.heard.join(', ')}`, () =>
       expected.every((word, i) => tab.heard[i] === word),
     );
 
-  it('are one for each node, however many tabs there are', async () => {
+  it('opens one stream per node, regardless of the number of tabs', async () => {
     const tabs = Array.from({ length: 20 }, openTab);
     for (const tab of tabs) await hears(tab, 'joined');
     server.send(sync(1));
@@ -60,7 +60,7 @@ describe('the event streams of all tabs', () => {
     expect(server.streams).toBe(1);
   });
 
-  it('go on where they broke off, and tell every tab', async () => {
+  it('resumes a broken stream and notifies every tab', async () => {
     const [one, other] = [openTab(), openTab()];
     await hears(one, 'joined');
     await hears(other, 'joined');
@@ -72,13 +72,13 @@ describe('the event streams of all tabs', () => {
     expect(server.resumedFrom).toEqual([undefined, 'boot-1']);
   });
 
-  it('are opened again when they bring nothing, though the connection stays', async () => {
+  it('reopens a stream that is connected but silent', async () => {
     silenceMs = 200;
     const tab = openTab();
     await hears(tab, 'joined', 'lost', 'resumed');
   });
 
-  it('end while nobody sees a tab, and bring what was missed when somebody does', async () => {
+  it('closes the stream while no tab is visible, and resumes it when a tab becomes visible', async () => {
     const tab = openTab();
     await hears(tab, 'joined');
     server.send(sync(1));
@@ -93,7 +93,7 @@ describe('the event streams of all tabs', () => {
     expect(server.resumedFrom).toEqual([undefined, 'boot-1']);
   });
 
-  it('forget a tab that was closed without a word, and let one that was asleep begin anew', async () => {
+  it('forgets a silent tab, and lets it join again when it wakes up', async () => {
     const tab = openTab();
     await hears(tab, 'joined');
     hub.sweep(performance.now() + LATER_MS);

@@ -5,15 +5,18 @@ import type { HubMessage, TabMessage } from './messages.js';
 interface TabPort {
   postMessage(message: HubMessage): void;
   addEventListener(type: 'message', listener: (message: { readonly data: TabMessage }) => void): void;
-  /** Of a port, not of a worker. */
+  /** Exists on a MessagePort, but not on a worker's global scope. */
   start?(): void;
 }
 
 type OpenStream = (url: string, options: EventsOptions) => AsyncIterable<ReceivedEvent>;
 
-/** A tab that has been silent for so long was closed, or is asleep; it is served again when it speaks. */
+/**
+ * A tab that is silent for this long is assumed to be closed or suspended. It is served again when it next sends a
+ * message.
+ */
 const GONE_MS = 150_000;
-/** Who looks at another tab for a moment finds this one as it was. */
+/** How long a stream stays open while no tab is visible, so that briefly switching tabs does not interrupt it. */
 const UNSEEN_MS = 30_000;
 
 interface Tab {
@@ -25,7 +28,7 @@ interface Tab {
 
 /** The event stream of one node. */
 class NodeStream {
-  /** Tabs that have been told to fetch what there is, and have had every event since. */
+  /** Tabs that have been told to fetch a snapshot and have received every event since. */
   readonly joined = new Set<Tab>();
   isOpen = false;
   #lastId: string | undefined;
@@ -38,7 +41,10 @@ class NodeStream {
     private readonly tabs: () => Tab[],
   ) {}
 
-  /** Runs while a tab can be seen, and a moment longer: browsers open six connections to a host, for all tabs together. */
+  /**
+   * Keeps the stream open only while a tab is visible, plus a grace period. Browsers allow only six connections per
+   * host across all tabs.
+   */
   update(nowMs: number): void {
     if (this.tabs().some(({ isVisible }) => isVisible)) {
       this.#unseenSinceMs = undefined;
@@ -53,7 +59,7 @@ class NodeStream {
     this.#stop?.abort();
     this.#stop = undefined;
     this.isOpen = false;
-    // Without an event there is no place at which to go on.
+    // Without an event id the stream cannot be resumed, so every tab must fetch a new snapshot.
     if (this.#lastId === undefined) this.joined.clear();
   }
 
@@ -87,8 +93,8 @@ class NodeStream {
 }
 
 /**
- * Follows each node once for all tabs of a browser that have the page open. Browsers open six connections to a host: with a
- * stream for each tab, the seventh would never load, and no other could post.
+ * Shares one event stream per node among all tabs of a browser. Browsers allow only six connections per host, so with
+ * one stream per tab a seventh tab would never load and no tab could post.
  */
 export class EventHub {
   readonly #tabs = new Set<Tab>();
@@ -103,7 +109,7 @@ export class EventHub {
     port.postMessage({ kind: 'ready' });
   }
 
-  /** To be called every few seconds: forgets tabs that are gone, and ends the streams that nobody sees. */
+  /** Forgets tabs that are gone and closes streams that no visible tab uses. Must be called every few seconds. */
   sweep(nowMs = performance.now()): void {
     for (const tab of this.#tabs) if (nowMs - tab.heardMs >= GONE_MS) this.#forget(tab);
     this.#update(nowMs);

@@ -6,7 +6,7 @@ const SWEEP_MS = 10_000;
 
 const hub = new EventHub((url, options) => readEvents(new Http(url), options));
 
-// A shared worker has a port to each tab; a worker of one tab is such a port itself.
+// A shared worker gets one port per tab. In a dedicated worker, the global scope acts as the port.
 if ('onconnect' in globalThis) addEventListener('connect', (event) => hub.attach((event as MessageEvent).ports[0]!));
 else hub.attach(globalThis);
 

@@ -1,16 +1,21 @@
 import type { FeedEvent } from '../../client/answers.js';
 
-/** What a tab says to the hub: which nodes it follows, and whether somebody can see it. It repeats this while it is open. */
+/**
+ * A message from a tab to the hub. An open tab periodically reports which nodes it follows and whether it is visible.
+ */
 export type TabMessage =
   | { readonly kind: 'here'; readonly urls: readonly string[]; readonly isVisible: boolean }
   | { readonly kind: 'bye' };
 
-/** What the hub says to a tab: first that it is there, then what happens to the stream of each node. */
+/** A message from the hub to a tab: first `ready`, then updates about each node's stream. */
 export type HubMessage =
   | { readonly kind: 'ready' }
-  /** `joined`: events come from now on, so fetch what there is. `resumed`: the stream goes on where it broke off. */
+  /**
+   * `joined`: events start now, so the tab must fetch a snapshot. `resumed`: the stream continues without missing
+   * events.
+   */
   | { readonly kind: 'joined' | 'resumed' | 'lost'; readonly url: string }
   | { readonly kind: 'event'; readonly url: string; readonly id: string; readonly event: FeedEvent };
 
-/** A tab says that it is there this often; browsers let a hidden one do so once a minute. */
+/** Interval between a tab's heartbeats. Browsers throttle a hidden tab to one per minute. */
 export const HERE_MS = 20_000;

@@ -2,12 +2,12 @@ import type { FeedEvent } from '../../client/answers.js';
 import { HERE_MS, type HubMessage, type TabMessage } from './messages.js';
 
 interface StreamListener {
-  /** Events come from now on: fetch what there is. */
+  /** Called when events start to arrive. The listener must fetch a snapshot. */
   joined(): void;
-  /** The stream goes on where it broke off. */
+  /** Called when the stream continues without having missed any events. */
   resumed(): void;
   event(event: FeedEvent, id: string): void;
-  /** The stream broke off, or brings nothing although the node should at least say that it is there. It is opened again. */
+  /** Called when the stream breaks or the node's keep-alives stop. The stream is reopened automatically. */
   lost(): void;
 }
 
@@ -49,7 +49,8 @@ function repeatHere(): void {
 }
 
 async function connect(): Promise<Port> {
-  // Some browsers on phones have no shared workers. A worker of this tab then ends its streams while nobody sees the tab.
+  // Some mobile browsers have no shared workers. Fall back to a dedicated worker, which closes its streams while the
+  // tab is hidden.
   const open = (await sharedPort()) ?? new Worker(new URL('./hub-worker.ts', import.meta.url), { type: 'module' });
   open.addEventListener('message', ({ data }: MessageEvent<HubMessage>) => {
     if (data.kind === 'ready') return;
@@ -60,14 +61,14 @@ async function connect(): Promise<Port> {
   return open;
 }
 
-/** Undefined where the browser has no shared workers, or does not let this one start. */
+/** Returns undefined if the browser has no shared workers or does not let this one start. */
 async function sharedPort(): Promise<Port | undefined> {
   if (!('SharedWorker' in globalThis)) return undefined;
   try {
     const worker = new SharedWorker(new URL('./hub-worker.ts', import.meta.url), { type: 'module' });
     return await new Promise((resolve) => {
       worker.addEventListener('error', () => resolve(undefined), { once: true });
-      // The hub says that it is ready.
+      // The hub's first message is `ready`.
       worker.port.addEventListener('message', () => resolve(worker.port), { once: true });
       worker.port.start();
     });

@@ -1,22 +1,22 @@
 import type { TreeBlock } from './tree-block.js';
 
-/** The blocks of the tree, and who follows whom. */
+/** The blocks of the tree, indexed by hash and by parent. */
 export interface TreeIndex {
   readonly byHash: ReadonlyMap<string, TreeBlock>;
   readonly children: ReadonlyMap<string, readonly TreeBlock[]>;
-  /** Hashes of the chain that has lane 0. */
+  /** Hashes of the chain in lane 0. */
   readonly top: ReadonlySet<string>;
-  /** By ascending height, as many at one height as there are. */
+  /** All blocks, in ascending order of height. */
   readonly sorted: readonly TreeBlock[];
 }
 
-/** Blocks one on top of the other that share a lane. */
+/** Consecutive blocks that share a lane. */
 interface Branch {
   readonly blocks: readonly TreeBlock[];
-  /** Lowest height that its lane must be free at, its edge to the fork point included. */
+  /** Lowest height at which the branch occupies its lane, including its edge to the fork point. */
   readonly from: number;
   readonly to: number;
-  /** Whether it is the chain that has lane 0. */
+  /** Whether this is the chain in lane 0. */
   readonly isTop: boolean;
 }
 
@@ -45,14 +45,15 @@ export function chainTo(byHash: ReadonlyMap<string, TreeBlock>, tip: string): Re
   return chain;
 }
 
-/** Height of a block's first: itself, except for a run. */
+/** Returns the height of a run's first block, or the height of an ordinary block. */
 export function firstHeight({ height, run = 1 }: TreeBlock): number {
   return height - run + 1;
 }
 
 /**
- * Cuts the tree into branches: the chain of lane 0, and at each fork the child with the longest chain on top goes on with
- * the branch, and the others begin one. Iterative: a branch can be as long as the chain.
+ * Splits the tree into branches. The chain in lane 0 is one branch. At any other fork, the child with the longest chain
+ * continues the branch and each other child starts a new one. The algorithm is iterative, because a branch can be as
+ * long as the chain.
  */
 export function findBranches({ byHash, children, top, sorted }: TreeIndex): Branch[] {
   const reach = new Map<string, number>();
@@ -79,10 +80,10 @@ export function findBranches({ byHash, children, top, sorted }: TreeIndex): Bran
   return branches;
 }
 
-/** Gives each branch the lowest lane that is free all along it; lane 0 is for the chain that has it. */
+/** Assigns each branch the lowest lane that is free along its whole length. Lane 0 is reserved for the top chain. */
 export function assignLanes(branches: readonly Branch[]): Map<Branch, number> {
   const lanes = new Map<Branch, number>();
-  /** The height from which on each lane is free. Branches come by ascending start, so one number is enough. */
+  /** The first free height in each lane. Branches are sorted by start height, so one number per lane is enough. */
   const freeFrom: number[] = [Number.POSITIVE_INFINITY];
   for (const branch of branches) {
     if (branch.isTop) {

@@ -1,52 +1,55 @@
 import { computed, signal } from '@preact/signals';
 import { isPresenting } from '../model/route.js';
 
-/** Size of the window on the tree, in pixels. */
+/** Size of the tree's viewport, in pixels. */
 export const viewport = signal({ width: 1200, height: 300 });
 
-/** A window as narrow as a phone has small blocks, so that a fork fits into it. */
+/** Viewports narrower than this many pixels use small blocks, so that a fork fits on a phone. */
 const NARROW = 620;
 export const isNarrow = computed(() => viewport.value.width < NARROW);
-/** Pixels from one column to the next at zoom 1, and the width of a block in it. */
+/** Column spacing and block width, in pixels at zoom 1. */
 export const grid = computed(() => (isNarrow.value ? { column: 62, box: 46 } : { column: 100, box: 76 }));
-/** Pixels from one lane to the next at zoom 1, and the height of a block in it. */
+/** Lane spacing and block height, in pixels at zoom 1. */
 export const LANE = 88;
 export const BOX_HEIGHT = 48;
 
-/** Above lane 0 there is room for the chips of the nodes. */
+/** Space above lane 0 for the nodes' chips. */
 const TOP = 66;
-/** In a narrow window the buttons stand below the tree, and not beside it. */
+/** Bottom margin. In a narrow viewport the buttons are below the tree instead of beside it. */
 const bottom = computed(() => (isNarrow.value ? 48 : 14));
 const ZOOM = { least: 0.4, most: 3 } as const;
-/** The window zooms in by itself no further than this, and until no fewer columns fit into it. */
+/** Limits of the automatic zoom: the highest zoom and the minimum number of visible columns. */
 const USUAL = { zoom: 1, columns: 1 } as const;
-/** On a projector blocks are as large as they can be. */
+/** Limits in projector mode, which makes blocks as large as possible. */
 const PRESENT = { zoom: ZOOM.most, columns: 7 } as const;
-/** Smaller letters cannot be read, so the window zooms out no further by itself. */
+/** Lowest automatic zoom. Text is not legible below it. */
 const LEAST_LEGIBLE = 0.72;
-/** A fork further back is not brought into view. */
+/** The automatic zoom ignores a fork that is more than this many columns from the tip. */
 const MOST_FRAMED = 24;
-/** Left and right of the tree, in pixels; on the right stand the buttons. */
+/** Horizontal margins in pixels. The right margin leaves space for the buttons. */
 const margin = computed(() => (isNarrow.value ? { left: 18, right: 16 } : { left: 28, right: 104 }));
 
 interface Extent {
-  /** Of the whole tree, in columns. */
+  /** Width of the whole tree, in columns. */
   readonly width: number;
-  /** The column from which on the tree should be seen. */
+  /** The first column that should be visible. */
   readonly from: number;
-  /** Number of lanes from there on. */
+  /** Number of lanes in use from that column onwards. */
   readonly lanes: number;
-  /** The column that the reader is shown, where that is not the last one. */
+  /** The column to bring into view, or undefined to show the last column. */
   readonly at: number | undefined;
 }
 
 export const extent = signal<Extent>({ width: 0, from: 0, lanes: 1, at: undefined });
 
-/** Where the reader has moved the window, in pixels at the present zoom; undefined while it follows the tip. */
+/**
+ * The position to which the user has panned, in pixels at the current zoom. Undefined while the viewport follows the
+ * tip.
+ */
 const moved = signal<{ readonly x: number; readonly y: number } | undefined>(undefined);
 export const isFollowing = computed(() => moved.value === undefined);
 
-/** What the reader has chosen; otherwise the window zooms out as far as it must to show a fork. */
+/** The zoom that the user has chosen. If undefined, the viewport zooms out as needed to show a fork. */
 const chosenZoom = signal<number | undefined>(undefined);
 const ownZoom = computed(() => {
   const { width, from, lanes } = extent.value;
@@ -63,13 +66,13 @@ function heightOf(lanes: number): number {
   return TOP + (lanes - 1) * LANE + BOX_HEIGHT + bottom.value;
 }
 
-/** Offset of the tree in its window. */
+/** Offset of the tree within its viewport. */
 export const camera = computed(() => {
   const { width, height } = viewport.value;
   const scale = grid.value.column * zoom.value;
   const { left, right } = margin.value;
   const atTip = Math.min(left, width - right - extent.value.width * scale);
-  // A column to the left of it, which is its parent's, is seen too.
+  // Also show the column to the left, which contains the parent.
   const atShown = left + (1 - (extent.value.at ?? extent.value.width)) * scale;
   const spare = Math.max(0, height - heightOf(extent.value.lanes) * zoom.value);
   return {
@@ -78,14 +81,14 @@ export const camera = computed(() => {
   };
 });
 
-/** The part of the tree that can be seen, in columns. */
+/** Returns the visible part of the tree, in columns. */
 function visible(): { readonly from: number; readonly to: number } {
   const scale = grid.peek().column * zoom.peek();
   const { x } = camera.peek();
   return { from: -x / scale, to: (viewport.peek().width - x) / scale };
 }
 
-/** The window is drawn with so many columns to spare, so that most moves of it draw nothing. */
+/** Number of extra columns to render, so that most pans need no re-render. */
 const SPARE = 4;
 
 const firstColumn = computed(() => Math.floor(-camera.value.x / (grid.value.column * zoom.value) / SPARE) * SPARE);
@@ -112,7 +115,7 @@ export function pan(dx: number, dy: number): void {
   };
 }
 
-/** Zooms so that what is at `at` (pixels from the left) stays there; at the tip, it goes on following. */
+/** Zooms around the point `at` pixels from the left. A viewport that follows the tip keeps following it. */
 export function zoomBy(factor: number, at = viewport.value.width / 2): void {
   const before = zoom.value;
   const { x, y } = camera.value;
@@ -126,7 +129,7 @@ export function followTip(): void {
   chosenZoom.value = undefined;
 }
 
-/** Moves the window just so far that this column can be seen. */
+/** Pans just far enough to make this column visible. */
 export function reveal(column: number): void {
   const { from, to } = visible();
   const scale = grid.value.column * zoom.value;

@@ -7,30 +7,32 @@ import { centre, halfWidth, translate } from './places.js';
 import type { BlockBox } from './tree-block.js';
 
 const RADIUS = 12;
-/** From one chip to the next: three of them stand above their block. */
+/** Distance between chips. Three chips fit above a block. */
 const GAP = 26;
-/** With the delays above them, more than three need more room. */
+/** Distance between chips if there are more than three and they have delay labels. */
 const DELAY_GAP = 50;
 const STAND_ABOVE = 3;
-/** Delays of more nodes would hide the tree. */
+/** Delays are not shown for more nodes than this, because they would hide the tree. */
 const MOST_DELAYS = 5;
-/** All chips of a block, where no other block has any. */
+/** Width available for a block's chips if no other block has any. */
 const ROOM = 400;
-/** Middle of the chips, above the middle of their block. */
+/** Vertical distance from the centre of a block to the centre of its chips. */
 const RISE = BOX_HEIGHT / 2 + 25;
-/** Half the width of what points down. */
+/** Half the width of the triangle that points at the block. */
 const POINTER = 5;
 const DELAY_LINE = 11;
 
-/** How the chips above a block stand. */
+/** The layout of the chips above a block. */
 interface Row {
   readonly box: BlockBox;
-  /** How much later than the first node each node had the block, in milliseconds; empty where there is no room for it. */
+  /**
+   * How many milliseconds after the first node each node received the block. Empty if there is no space for the labels.
+   */
   readonly delays: ReadonlyMap<string, number>;
   readonly gap: number;
 }
 
-/** @param isAlone whether all nodes are on this block, so that there is room beside it. */
+/** @param isAlone whether all nodes are on this block, which leaves the space beside it free. */
 function rowOf(box: BlockBox, delays: ReadonlyMap<string, number>, isAlone: boolean): Row {
   const { length } = box.chips;
   const hasDelays = isAlone && delays.size > 1 && length <= MOST_DELAYS && !isNarrow.value;
@@ -39,7 +41,7 @@ function rowOf(box: BlockBox, delays: ReadonlyMap<string, number>, isAlone: bool
   return { box, delays: hasDelays ? delays : new Map(), gap };
 }
 
-/** From the middle of the block to that of its last chip. */
+/** Returns the horizontal distance from the centre of the block to the centre of its last chip. */
 function reach({ box, gap }: Row): number {
   return ((box.chips.length - 1) / 2) * gap;
 }
@@ -52,7 +54,7 @@ interface ChipsProps {
   readonly isAlone: boolean;
 }
 
-/** Below chips that are wider than their block: a bar that holds them together, and points to it. */
+/** Draws a bar under a row of chips that is wider than its block, with one pointer to the block. */
 export function ChipBar({ box, delays, isAlone }: ChipsProps): JSX.Element | null {
   const row = rowOf(box, delays, isAlone);
   if (!isWide(row)) return null;
@@ -66,14 +68,14 @@ export function ChipBar({ box, delays, isAlone }: ChipsProps): JSX.Element | nul
   );
 }
 
-/** The letter of a node, above the block that it is on, and how late it came there. */
+/** Draws a node's letter above its tip, and the delay with which the node received that block. */
 export function ChipMark({ nodeId, box, delays, isAlone }: ChipsProps & { readonly nodeId: string }): JSX.Element {
   const row = rowOf(box, delays, isAlone);
   const { x, y } = centre(box);
   const place = box.chips.indexOf(nodeId);
   const delayMs = row.delays.get(nodeId) ?? 0;
   const half = Math.min(RADIUS, row.gap / 2);
-  // Close to each other, every other delay has a line of its own.
+  // If the chips are close together, their delay labels alternate between two lines.
   const line = row.gap < DELAY_GAP ? place % 2 : 0;
   return (
     <g class={`chip ${nodeColour(nodeId)}`} style={translate(x + place * row.gap - reach(row), y - RISE)}>

@@ -2,16 +2,16 @@ import { firstHeight, type TreeIndex } from './branches.js';
 import type { TreeBlock, TreeView } from './tree-block.js';
 
 interface Folding {
-  /** Shorter runs of quiet blocks are drawn one by one. */
+  /** Minimum length of a run of quiet blocks that is folded. */
   readonly leastRun: number;
-  /** So many blocks below a tip are never folded. */
+  /** Number of blocks below a tip that are never folded. */
   readonly nearTip: number;
 }
 
 const USUAL: Folding = { leastRun: 6, nearTip: 5 };
-/** A phone shows both ends of a fork only if what is between them is folded. */
+/** Folding for phones, where both ends of a fork are visible only if the blocks between them are folded. */
 const TIGHT: Folding = { leastRun: 3, nearTip: 1 };
-/** A capsule takes more room than a block. */
+/** Width of a capsule (a folded run of blocks), in columns. */
 const CAPSULE_WIDTH = 1.6;
 
 /** A height, or a run of heights that are folded into one column. */
@@ -23,14 +23,14 @@ export interface Column {
   readonly width: number;
 }
 
-/** What stands at one height, or, where there is a run that is known by number only, from one height to another. */
+/** The blocks at one height, or the range of heights covered by a run whose individual blocks are unknown. */
 interface Level {
   readonly from: number;
   readonly to: number;
   readonly isQuiet: boolean;
 }
 
-/** Gives every height a column; long runs of heights at which nothing happens share one. */
+/** Assigns a column to every height. A long run of quiet heights shares one column. */
 export function findColumns(index: TreeIndex, view: TreeView): Column[] {
   const { leastRun, nearTip } = view.isTight === true ? TIGHT : USUAL;
   const columns: Column[] = [];
@@ -77,7 +77,10 @@ function findLevels(index: TreeIndex, view: TreeView, nearTip: number): Level[] 
   return levels;
 }
 
-/** It goes on in both directions, and only so. */
+/**
+ * Reports whether a block can be folded: it is its parent's only child, has exactly one child, and is neither selected
+ * nor an orphan.
+ */
 function isQuietBlock(block: TreeBlock, { byHash, children }: TreeIndex, view: TreeView): boolean {
   const parent = byHash.get(block.parent);
   return (

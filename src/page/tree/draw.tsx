@@ -10,16 +10,16 @@ import { BOX_HEIGHT, grid, isNarrow } from './camera.js';
 import { centre, halfWidth, translate } from './places.js';
 import type { BlockBox, Box, Edge, GhostBox } from './tree-block.js';
 
-/** How much of a block is drawn: the more there are, the less of each. */
+/** The level of detail of a block, which decreases as more blocks are visible. */
 export type Detail = 'full' | 'some' | 'bare';
 
 const CAPSULE_HEIGHT = 34;
-/** So many letters fit into a block. */
+/** Number of node letters that fit in a block. */
 const MOST_LETTERS = 4;
-/** And so much of a name. */
+/** Number of characters of a name that fit in a block. */
 const MOST_NAME = 7;
 
-/** From a child to its parent, as the hash in the child's header points. */
+/** Draws an arrow from a child to its parent, in the direction of the header's hash link. */
 export function EdgeLine({ edge: { child, parent } }: { readonly edge: Edge }): JSX.Element {
   const from = centre(child);
   const to = centre(parent);
@@ -46,7 +46,10 @@ function describe(box: Box): string {
   return chips.length === 0 ? facts.join(', ') : t('tree.here', { block: facts.join(', '), who: chips });
 }
 
-/** Lies under the blocks that are final. @param end in columns. */
+/**
+ * Draws the background behind the final blocks.
+ * @param end the right edge, in columns.
+ */
 export function FinalGround({ end }: { readonly end: number }): JSX.Element {
   const right = end * grid.value.column;
   return (
@@ -67,7 +70,7 @@ interface ItemProps {
   readonly isTip: boolean;
 }
 
-/** A box: its rectangle is what a screen reader and the keyboard see, with all that is written on it as its name. */
+/** Draws a box. Screen readers and the keyboard see only its rectangle, whose label contains all of the box's text. */
 export function TreeItem({ box, detail, isSelected, isFocusable, isTip }: ItemProps): JSX.Element {
   const { x, y } = centre(box);
   const colour = box.kind === 'block' && box.block.height > 0 ? nodeColour(box.block.miner) : '';
@@ -105,10 +108,10 @@ function BlockText({ box: { block }, isFull }: { readonly box: BlockBox; readonl
   if (block.height === 0) return <Lines height="0" about={isNarrow.value ? '' : t('tree.genesis')} isFull={isFull} />;
   if (isNarrow.value) return <Lines height={block.height} about={letter} isFull={isFull} />;
   const left = -grid.value.box / 2 + 11;
-  // Who is in the class looks for names.
+  // A guest's block shows the guest's name, because that is what pupils look for.
   const isGuest = guestNumber(block.miner) !== undefined;
   const entries = block.entries === 0 ? t('tree.empty') : t('tree.entries', { n: block.entries });
-  // Longer words are pressed into the box.
+  // Squeeze longer labels to fit the box.
   const textLength = !isGuest && entries.length > 9 ? grid.value.box - 17 : undefined;
   return (
     <>
@@ -149,7 +152,7 @@ interface LinesProps {
   readonly isFull: boolean;
 }
 
-/** Two lines in the middle of a box. */
+/** Draws one or two lines of text centred in a box. */
 function Lines({ height, about, isFull }: LinesProps): JSX.Element {
   const isTwo = isFull && about !== '';
   return (

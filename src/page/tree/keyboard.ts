@@ -1,8 +1,8 @@
 import type { Box, Layout } from './tree-block.js';
 
 /**
- * Where a key leads from a box: left to its parent, right to its first child (on the same lane, if there is one), up and
- * down to what stands at the same height, Home and End to the two ends of the active chain.
+ * Returns the box that a key moves the focus to. Left goes to the parent, and Right to the first child, preferring the
+ * same lane. Up and Down go to boxes at the same height. Home and End go to the ends of the active chain.
  */
 export function moveFocus({ boxes, edges }: Layout, here: Box, key: string): Box | undefined {
   switch (key) {

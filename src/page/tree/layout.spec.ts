@@ -3,8 +3,8 @@ import { crop, layout, MAX_BOXES } from './layout.js';
 import type { Box, Layout, TreeBlock, TreeView } from './tree-block.js';
 
 /**
- * Reads a tree from text: on each line a chain, "a b c", its first block on top of what stands before "<".
- * Heights follow; "?" makes the first block an orphan at the height behind it.
+ * Parses a tree from text. Each line is a chain, such as "a b c". In "a < x y", block x is a child of a. A line that
+ * starts with "?3" begins with an orphan at height 3.
  */
 function tree(text: string): TreeBlock[] {
   const heights = new Map<string, number>();
@@ -37,7 +37,7 @@ function tree(text: string): TreeBlock[] {
 const chain = (from: number, to: number): string =>
   Array.from({ length: to - from + 1 }, (_, i) => `b${from + i}`).join(' ');
 
-/** Draws a layout: a line for each lane, four letters for a column. */
+/** Renders a layout as text, with one line per lane and five characters per column. */
 function draw({ boxes }: Layout): string {
   const rows = Array.from({ length: Math.max(0, ...boxes.map(({ lane }) => lane)) + 1 }, () => '');
   const name = (box: Box): string => {
@@ -59,11 +59,11 @@ const show = (text: string, tip: string, view: Partial<TreeView> = {}): string =
 const lines = (...rows: string[]): string => rows.join('\n');
 
 describe('layout', () => {
-  it('puts a chain on lane 0, a column for each height', () => {
+  it('puts a chain in lane 0, with one column per height', () => {
     expect(show('g a b c', 'c')).toBe('g    a    b    c');
   });
 
-  it('puts what left the active chain on a lane below, at its height', () => {
+  it('puts side blocks in a lower lane, at their height', () => {
     expect(show('g a b c\na < x y', 'c')).toBe(lines('g    a    b    c', "          'x   'y"));
   });
 
@@ -71,13 +71,13 @@ describe('layout', () => {
     expect(show('g a b c\na < x y z', 'z')).toBe(lines('g    a    x    y    z', "          'b   'c"));
   });
 
-  it('gives branches that run side by side lanes of their own, and uses a lane again further on', () => {
+  it('gives parallel branches separate lanes, and reuses a lane once it is free', () => {
     expect(show('g a b c d e f h\ng < x1 x2\na < y1\ne < z1', 'h')).toBe(
       lines('g    a    b    c    d    e    f    h', "     'x1  'x2                 'z1", "          'y1"),
     );
   });
 
-  it('goes on with the longest child of a side branch, and lets the other begin a branch', () => {
+  it('continues a side branch with its longest child, and starts a new branch for the other', () => {
     expect(show('g a b c d e\ng < s t\ns < u v', 'e')).toBe(
       lines('g    a    b    c    d    e', "     's   'u   'v", "          't"),
     );
@@ -90,7 +90,7 @@ describe('layout', () => {
     expect(result.edges.map(({ key }) => key)).toEqual(['a', 'b', 'c', 'p']);
   });
 
-  it('puts chips on the blocks that the nodes are on', () => {
+  it("puts each node's chip on its tip", () => {
     const chips = [
       { nodeId: 'node-1', hash: 'c' },
       { nodeId: 'node-2', hash: 'x' },
@@ -99,7 +99,7 @@ describe('layout', () => {
     expect(show('g a b c\na < x', 'c', { chips })).toBe(lines('g    a    b    c^13', "          'x^2"));
   });
 
-  it('puts a ghost where the block would stand, one for all who search there', () => {
+  it("puts one ghost at the next block's position for all nodes that mine there", () => {
     const ghosts = [
       { nodeId: 'node-1', parent: 'b' },
       { nodeId: 'node-2', parent: 'b' },
@@ -108,29 +108,29 @@ describe('layout', () => {
     expect(show('g a b\na < x', 'b', { ghosts })).toBe(lines('g    a    b    {12}', "          'x   {3}"));
   });
 
-  it('gives a ghost a lane of its own where its place is taken', () => {
+  it('gives a ghost its own lane if its position is occupied', () => {
     expect(show('g a b', 'b', { ghosts: [{ nodeId: 'node-1', parent: 'a' }] })).toBe(
       lines('g    a    b', '          {1}'),
     );
   });
 
-  it('leaves a ghost beside its parent while the blocks of others stand on other lanes', () => {
+  it("keeps a ghost beside its parent if the parent's children are in other lanes", () => {
     const ghosts = [{ nodeId: 'node-1', parent: 'a' }];
     expect(show('g a\na < x y', 'a', { ghosts })).toBe(lines('g    a    {1}', "          'x   'y"));
   });
 
-  it('folds six or more quiet blocks, but neither genesis nor what is near the tip', () => {
+  it('folds six or more quiet blocks, but not the genesis block or blocks near the tip', () => {
     expect(show(chain(0, 12), 'b12')).toBe('b0   (6)     b7   b8   b9   b10  b11  b12');
     expect(show(chain(0, 11), 'b11')).toBe('b0   b1   b2   b3   b4   b5   b6   b7   b8   b9   b10  b11');
   });
 
-  it('keeps a fork point, its children, and the last block of a branch', () => {
+  it('does not fold a fork point, its children, or the last block of a branch', () => {
     expect(show(`${chain(0, 30)}\nb10 < x`, 'b30')).toBe(
       lines('b0   (9)     b10  b11  (13)    b25  b26  b27  b28  b29  b30', "                  'x"),
     );
   });
 
-  it('folds branches that run side by side together', () => {
+  it('folds parallel branches together', () => {
     const other = Array.from({ length: 12 }, (_, i) => `x${i + 1}`).join(' ');
     expect(show(`${chain(0, 12)}\nb0 < ${other}`, 'b12')).toBe(
       lines(
@@ -144,7 +144,7 @@ describe('layout', () => {
     );
   });
 
-  it('folds shorter runs, and closer to the tips, where the window is narrow', () => {
+  it('folds shorter runs, and closer to the tips, in a narrow viewport', () => {
     const side = Array.from({ length: 8 }, (_, i) => `x${i + 1}`).join(' ');
     const chips = [{ nodeId: 'node-2', hash: 'x8' }];
     expect(show(`g a b\na < ${side}`, 'b', { chips, isTight: true })).toBe(
@@ -158,7 +158,7 @@ describe('layout', () => {
     );
   });
 
-  it('unfolds what the reader opened, and shows the selected block', () => {
+  it('unfolds the heights that the user opened, and shows the selected block', () => {
     const unfolded = new Set([1, 2, 3, 4, 5, 6]);
     expect(show(chain(0, 12), 'b12', { unfolded })).toBe(
       Array.from({ length: 13 }, (_, i) => `b${i}`.padEnd(5))
@@ -175,17 +175,17 @@ describe('layout', () => {
     expect(drawn.split('\n')).toEqual([expect.stringContaining('(20)'), expect.stringMatching(/^ *\(3\)$/)]);
   });
 
-  it('shows a run that is known by number only as one capsule, together with the quiet blocks beside it', () => {
+  it('merges a run of unknown blocks and the adjacent quiet blocks into one capsule', () => {
     expect(show('g a*1000 b c d e f h i', 'i')).toBe('g    (1001)  c    d    e    f    h    i');
     expect(show('g a*3 b', 'b')).toBe('g    (3)     b');
   });
 
-  it('lays out a chain of 100,000 blocks: nothing is recursive', () => {
+  it('lays out a chain of 100,000 blocks without overflowing the stack', () => {
     const { boxes } = layout(tree(chain(0, 100_000)), { tip: 'b100000', chips: [], ghosts: [] });
     expect(boxes).toHaveLength(8);
   });
 
-  it('does not depend on the order in which the blocks came', () => {
+  it('does not depend on the order in which the blocks arrived', () => {
     const blocks = tree('g a b c d\na < x y\nb < z');
     const view = { tip: 'd', chips: [], ghosts: [] };
     expect(draw(layout(blocks.toReversed(), view))).toBe(draw(layout(blocks, view)));
@@ -195,13 +195,13 @@ describe('layout', () => {
 describe('crop', () => {
   const wide = layout(tree('g a b c d e f\nb < x y'), { tip: 'f', chips: [], ghosts: [] });
 
-  it('shows the boxes of the window, and the edges that lead out of it', () => {
+  it('returns the boxes in the window and the edges that lead out of it', () => {
     const { boxes, edges } = crop(wide, { from: 2.5, to: 4.5, lanes: 4 });
     expect(boxes.map(({ key }) => key)).toEqual(['b', 'c', 'x', 'd', 'y']);
     expect(edges.map(({ key }) => key).sort()).toEqual(['b', 'c', 'd', 'e', 'x', 'y']);
   });
 
-  it('leaves out lanes that have no room', () => {
+  it('omits lanes that do not fit', () => {
     expect(crop(wide, { from: 0, to: 9, lanes: 1 }).boxes.map(({ key }) => key)).toEqual([
       'g',
       'a',
@@ -213,7 +213,7 @@ describe('crop', () => {
     ]);
   });
 
-  it('shows no more boxes than the page can draw, those in the middle', () => {
+  it('limits the number of boxes, keeping those nearest the middle', () => {
     const bushy = Array.from({ length: 300 }, (_, i) => `g < s${i}`).join('\n');
     const full = layout(tree(`g a b c d e f\n${bushy}`), { tip: 'f', chips: [], ghosts: [] });
     expect(crop(full, { from: 0, to: 9, lanes: 400 }).boxes).toHaveLength(MAX_BOXES);

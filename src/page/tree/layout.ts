@@ -3,8 +3,8 @@ import { findColumns, type Column } from './columns.js';
 import type { BlockState, Box, Edge, Ghost, GhostBox, Layout, TreeBlock, TreeView } from './tree-block.js';
 
 /**
- * Where every block of the tree stands: its column by height, its lane by branch, with lane 0 for the chain that ends at
- * `view.tip`. Long runs of blocks at which nothing happens become capsules, on each lane that they run along.
+ * Positions every block of the tree. The height determines the column and the branch determines the lane, with lane 0
+ * for the chain that ends at `view.tip`. Long runs of quiet blocks are folded into one capsule per lane.
  */
 export function layout(blocks: readonly TreeBlock[], view: TreeView): Layout {
   const index = indexTree(blocks, view.tip);
@@ -45,7 +45,7 @@ export function layout(blocks: readonly TreeBlock[], view: TreeView): Layout {
   return { boxes, edges, width: right };
 }
 
-/** Height to column, for each height that a block of the tree has. */
+/** Maps each height in the tree to its column. */
 function columnByHeight(columns: readonly Column[]): Map<number, Column> {
   const byHeight = new Map<number, Column>();
   for (const column of columns) {
@@ -54,7 +54,10 @@ function columnByHeight(columns: readonly Column[]): Map<number, Column> {
   return byHeight;
 }
 
-/** Blocks of one branch: another one can begin or end within the same column. */
+/**
+ * Creates the capsule for one branch's blocks in a column. Its range comes from those blocks, because a branch can
+ * start or end within the column.
+ */
 function capsule(column: Column, lane: number, state: BlockState, blocks: readonly TreeBlock[]): Box {
   const [from, to] = [firstHeight(blocks[0]!), blocks.at(-1)!.height];
   const { x, width } = column;
@@ -71,7 +74,7 @@ function findEdges({ sorted, byHash }: TreeIndex, boxOf: ReadonlyMap<string, Box
   return edges;
 }
 
-/** A ghost stands where the block would: beside its parent, or on a lane of its own where that place is taken. */
+/** Places each ghost where its block would appear: beside the parent, or in a new lane if that position is occupied. */
 function placeGhosts(
   ghosts: readonly Ghost[],
   { children }: TreeIndex,
@@ -95,9 +98,9 @@ function placeGhosts(
   return placed;
 }
 
-/** Part of a layout that a window of the page shows. */
+/** The part of a layout that the viewport shows. */
 interface Window {
-  /** In columns. */
+  /** `from` and `to` are in columns. */
   readonly from: number;
   readonly to: number;
   readonly lanes: number;
@@ -106,7 +109,7 @@ interface Window {
 /** More boxes than this would need more than about 400 SVG elements. */
 export const MAX_BOXES = 130;
 
-/** What can be seen through the window; where that is too much, what is nearest to its middle. */
+/** Returns the boxes and edges inside the window. If there are more than MAX_BOXES, keeps those nearest the middle. */
 export function crop({ boxes, edges }: Layout, { from, to, lanes }: Window): Pick<Layout, 'boxes' | 'edges'> {
   const middle = (from + to) / 2;
   let seen = boxes.filter(({ x, width, lane }) => x + width > from && x < to && lane < lanes);

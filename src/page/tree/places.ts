@@ -1,7 +1,7 @@
 import { BOX_HEIGHT, grid, LANE } from './camera.js';
 import type { Box } from './tree-block.js';
 
-/** Middle of a box, in pixels at zoom 1. */
+/** Returns the centre of a box, in pixels at zoom 1. */
 export function centre({ x, width, lane }: Box): { x: number; y: number } {
   return { x: (x + width / 2) * grid.value.column, y: lane * LANE + BOX_HEIGHT / 2 };
 }

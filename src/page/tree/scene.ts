@@ -10,10 +10,13 @@ import { drawn, extent, isNarrow } from './camera.js';
 import { crop, layout } from './layout.js';
 import type { Box, Chip, Layout, TreeView } from './tree-block.js';
 
-/** Heights inside of capsules that the reader opened. */
+/** Heights inside the capsules that the user has opened. */
 export const unfolded = signal<ReadonlySet<number>>(new Set());
 
-/** What the layout depends on besides the blocks, as text: figures that change every second leave it as it is. */
+/**
+ * The layout's inputs other than the blocks. They are serialised so that they compare by value, and figures that change
+ * every second do not trigger a new layout.
+ */
 const viewText = computed(() => {
   const past = replayed.value;
   const chips: Chip[] = nodeTips.value.flatMap(({ nodeId, tip }) => {
@@ -31,7 +34,7 @@ const viewText = computed(() => {
   return JSON.stringify(all);
 });
 
-/** Nothing of what is replayed is folded away. */
+/** The unfolded heights, including all heights of a reorganisation that is being replayed. */
 const opened = computed(() => {
   const { record } = replayed.value ?? {};
   if (record === undefined) return unfolded.value;
@@ -43,14 +46,14 @@ const opened = computed(() => {
 
 const view = computed<TreeView>(() => ({ ...(JSON.parse(viewText.value) as TreeView), unfolded: opened.value }));
 
-/** The whole tree, laid out anew when a block, a node or a search moves. */
+/** The layout of the whole tree. It is recomputed when the blocks, a node's tip or a miner's parent block change. */
 export const tree = computed(() => {
   void blocks.version.value;
   const { record } = replayed.value ?? {};
   return layout(record === undefined ? blocks.all() : treeThen(record), view.value);
 });
 
-/** Up to where the chain of this node is final, in columns; undefined where nothing can be said of it. */
+/** The right edge of the home node's final blocks, in columns. Undefined if there is no final block to show. */
 export const finalEnd = computed(() => {
   const height = replayed.value === undefined ? finalBlock.value?.height : undefined;
   const box = tree.value.boxes.find((each) => each.lane === 0 && lastHeight(each) >= (height ?? Infinity));
@@ -59,10 +62,13 @@ export const finalEnd = computed(() => {
   return box.x + box.width * part;
 });
 
-/** What is drawn of it. */
+/** The part of the tree that is rendered. */
 export const scene = computed(() => crop(tree.value, drawn.value));
 
-/** Height of the fork that the page talks of, otherwise of the lowest tip; infinite where neither is known. */
+/**
+ * Height of the fork that the page is describing, or else of the last block common to all tips. Infinity if neither is
+ * known.
+ */
 const focusHeight = computed(() => {
   void blocks.version.value;
   const isTold = news.value === 'reorg' && summary.value.mood !== 'split';
@@ -73,10 +79,13 @@ const focusHeight = computed(() => {
   return common ?? Infinity;
 });
 
-/** So many columns fit into most windows. */
+/** Number of columns that fit in most viewports. */
 const USUAL_COLUMNS = 11;
 
-/** Tells the camera how large the tree is, and what of it should be seen. @returns a function that ends it. */
+/**
+ * Keeps the camera's `extent` up to date with the size of the tree and the part that should be visible.
+ * @returns a function that stops the updates.
+ */
 export function watchExtent(): () => void {
   return effect(() => {
     const { boxes, width } = tree.value;
@@ -90,7 +99,7 @@ export function watchExtent(): () => void {
   });
 }
 
-/** The first column that reaches this height. */
+/** Returns the first column that reaches this height. */
 function columnAt({ boxes }: Layout, height: number): number | undefined {
   return boxes.find((box) => lastHeight(box) >= height)?.x;
 }

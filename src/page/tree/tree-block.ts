@@ -5,49 +5,52 @@ export interface TreeBlock {
   readonly height: number;
   /** Node id from the coinbase. */
   readonly miner: string;
-  /** Number of entries, the coinbase not counted. */
+  /** Number of entries, excluding the coinbase. */
   readonly entries: number;
-  /** Is its parent unknown to every node that the page can see? */
+  /** Whether the block's parent is unknown to every node that the page follows. */
   readonly isOrphan?: boolean;
-  /** A run of blocks known by number only: this one is its last, and `parent` is the parent of its first. */
+  /**
+   * If set, this item represents a run of this many unknown blocks. `hash` and `height` are those of the run's last
+   * block, and `parent` is the parent of its first.
+   */
   readonly run?: number;
 }
 
-/** A node and the block that it is on. */
+/** The marker for a node, drawn above the node's tip. */
 export interface Chip {
   readonly nodeId: string;
   readonly hash: string;
 }
 
-/** A node that searches for a block on top of `parent`. */
+/** A placeholder for the block that a node is mining on top of `parent`. */
 export interface Ghost {
   readonly nodeId: string;
   readonly parent: string;
 }
 
 export interface TreeView {
-  /** Tip of the chain that has lane 0. */
+  /** Tip of the chain in lane 0. */
   readonly tip: string;
-  /** Tip of the active chain, where that is another one: in a reorganisation, lanes swap last. */
+  /** Tip of the active chain, if it differs from `tip`. This happens during a replay, in which the lanes swap last. */
   readonly activeTip?: string | undefined;
   readonly chips: readonly Chip[];
   readonly ghosts: readonly Ghost[];
-  /** Never folded away. */
+  /** Hash of the selected block, which is never folded. */
   readonly selected?: string | undefined;
   /** Whether shorter runs are folded too. */
   readonly isTight?: boolean;
-  /** Heights inside of capsules that the reader has opened. */
+  /** Heights inside the capsules that the user has opened. */
   readonly unfolded?: ReadonlySet<number>;
 }
 
 export type BlockState = 'active' | 'side' | 'orphan';
 
 interface Place {
-  /** Unique, and the same as long as it is the same thing: the key of an animation. */
+  /** A unique key that is stable across layouts, so that movement can be animated. */
   readonly key: string;
-  /** In columns, from the left end of the tree; a column holds one block. */
+  /** Distance from the left end of the tree, in columns. A column is one block wide. */
   readonly x: number;
-  /** In columns. */
+  /** Width in columns. */
   readonly width: number;
   readonly lane: number;
 }
@@ -56,11 +59,11 @@ export interface BlockBox extends Place {
   readonly kind: 'block';
   readonly block: TreeBlock;
   readonly state: BlockState;
-  /** Nodes that are on it. */
+  /** Ids of the nodes whose tip is this block. */
   readonly chips: readonly string[];
 }
 
-/** Stands for `count` blocks, from height `from` on, of which there is nothing to tell. */
+/** Represents `count` folded blocks, starting at height `from`. */
 export interface CapsuleBox extends Place {
   readonly kind: 'capsule';
   readonly state: BlockState;
@@ -77,7 +80,7 @@ export interface GhostBox extends Place {
 
 export type Box = BlockBox | CapsuleBox | GhostBox;
 
-/** From a box to the box of its parent. */
+/** A link from a box to its parent's box. */
 export interface Edge {
   readonly key: string;
   readonly child: Box;
@@ -85,9 +88,9 @@ export interface Edge {
 }
 
 export interface Layout {
-  /** By ascending height. */
+  /** All boxes, in ascending order of height. */
   readonly boxes: readonly Box[];
   readonly edges: readonly Edge[];
-  /** In columns. */
+  /** Total width in columns. */
   readonly width: number;
 }

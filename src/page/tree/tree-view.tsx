@@ -14,16 +14,16 @@ import { finalEnd, scene, tree, watchExtent } from './scene.js';
 import { openCapsule } from './unfold.js';
 import type { Box } from './tree-block.js';
 
-/** Less movement is a click, not a drag. */
+/** A pointer movement shorter than this counts as a click, not a drag. */
 const CLICK_PIXELS = 5;
-/** More boxes are drawn with less detail. */
+/** Maximum number of boxes that are drawn at each level of detail. */
 const FULL = 46;
 const SOME = 84;
 const ZOOM_STEP = 1.25;
 
 /**
- * The order of the elements, which stays the same when branches swap lanes: Chromium can go on drawing an element that was
- * moved within the page as it was before.
+ * Sorts boxes in an order that does not change when branches swap lanes. Chromium can keep painting an element in its
+ * old state after the element has been moved within the DOM.
  */
 function inPlace(a: Box, b: Box): number {
   return a.x - b.x || (a.key < b.key ? -1 : 1);
@@ -33,7 +33,7 @@ function byNode(a: { readonly nodeId: string }, b: { readonly nodeId: string }):
   return a.nodeId < b.nodeId ? -1 : 1;
 }
 
-/** The block tree: it follows the tip until the reader moves it. */
+/** The block tree. It follows the tip until the user pans. */
 export function TreeWindow(): JSX.Element {
   const ref = useRef<HTMLDivElement>(null);
   const [focused, setFocused] = useState<string | undefined>();
@@ -41,7 +41,7 @@ export function TreeWindow(): JSX.Element {
   const wantsFocus = useRef(false);
   const world = useRef<SVGGElement>(null);
   useEffect(() => watchExtent(), []);
-  // Not by rendering: the reader moves the window at every frame.
+  // Set the transform directly instead of re-rendering, because panning changes it on every frame.
   useLayoutEffect(
     () =>
       effect(() => {

@@ -4,10 +4,10 @@ import type { ForkBlock } from '../model/wire.js';
 import { unfolded } from './scene.js';
 import type { CapsuleBox } from './tree-block.js';
 
-/** So many blocks of a longer run are shown: its newest. */
+/** Opening a longer run reveals only this many of its newest blocks. */
 const MOST_SHOWN = 60;
 
-/** Opens a capsule: fetches its blocks, where they are not known yet, and draws them one by one. */
+/** Opens a capsule, fetching any of its blocks that are not yet known. */
 export async function openCapsule({ from, to }: CapsuleBox): Promise<void> {
   const first = Math.max(from, to - MOST_SHOWN + 1);
   const heights = new Set(unfolded.value);

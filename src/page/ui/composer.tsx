@@ -8,9 +8,9 @@ import { home, HOME_URL, nodes } from '../model/network.js';
 import { curlLine, reasonOf, send } from '../model/rest.js';
 import { CurlLine } from './panel.jsx';
 
-/** Stays while the reader looks at a block. */
+/** The text being typed. It is kept outside the component so that it survives a visit to a detail view. */
 const draft = signal<string | undefined>(undefined);
-/** Address of the node that gets the entry. */
+/** URL of the node to post to. */
 const target = signal(HOME_URL);
 
 /** Posts an entry to this node, or to another one that the page follows. */
@@ -24,7 +24,7 @@ export function Composer(): JSX.Element {
   const { url = HOME_URL, nodeId = '', link } = chosen ?? {};
   const isEmptyChain = home.value?.tip?.height === 0;
   useEffect(() => {
-    // One press of Enter is all that a first visit needs.
+    // Focus the button so that a first-time visitor only has to press Enter.
     if (isEmptyChain && document.activeElement === document.body) button.current?.focus({ preventScroll: true });
   }, [isEmptyChain]);
 

@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { showsDetails, switchDetails } from '../model/details.js';
 import { t } from '../model/format.js';
 
-/** One switch for the whole page. */
+/** Toggles the advanced details in all panels. */
 export function DetailsSwitch(): JSX.Element {
   return (
     <button

@@ -10,12 +10,12 @@ import { excerpt } from '../model/printable.js';
 import { hrefOf } from '../model/route.js';
 import { NodeName } from './node-badge.jsx';
 
-/** Of more nodes, the first ones are named. */
+/** Maximum number of nodes whose arrival times are listed individually. */
 const MOST_ARRIVALS = 4;
 
 const MOST_TEXT = 60;
 
-/** Between the sentence and the tree: what has just happened. */
+/** The line between the headline and the tree, which describes the latest event. */
 export function NewsLine(): JSX.Element {
   return (
     <div class="news">
@@ -26,7 +26,7 @@ export function NewsLine(): JSX.Element {
 
 function Newest(): JSX.Element | null {
   if (replay.value?.isPlaying === false) return <Replay {...replay.value} />;
-  // A side without a block of its own is only behind.
+  // A partition also counts as a split, because the summary regards a side that has mined no block as merely behind.
   const isSplit = summary.value.mood === 'split' || isCut.value;
   if (news.value === 'reorg' && !isSplit) return <Reorganisation />;
   if (news.value === 'entry') return <Journey />;
@@ -50,7 +50,7 @@ function Reorganisation(): JSX.Element {
 /** Steps through a reorganisation, back and forth. */
 function Replay({ steps, at }: NonNullable<typeof replay.value>): JSX.Element {
   const next = useRef<HTMLButtonElement>(null);
-  // The button that opened it may be far below, and one of them is gone.
+  // Move the focus here, because the button that opened the replay may be far down the page or no longer exist.
   useEffect(() => next.current!.focus(), []);
   return (
     <section class="replay" aria-label={t('reorg.replayTitle')}>
@@ -82,7 +82,7 @@ function Split(): JSX.Element {
   return <p>{t(finalBlock.value === undefined ? 'news.workWins' : 'news.votesWin')}</p>;
 }
 
-/** Who mined the block that this node is on, and how long after the first node each other one had it. */
+/** Shows who mined the home node's tip, and how long after the first node each other node received it. */
 function NewestBlock(): JSX.Element | null {
   void blocks.version.value;
   const { tip } = home.value ?? {};
@@ -106,7 +106,7 @@ function NewestBlock(): JSX.Element | null {
   );
 }
 
-/** Where the entry that was posted last has got to, node by node. Only nodes that the page follows can say. */
+/** Shows the progress of the last posted entry at each node that the page follows. */
 function Journey(): JSX.Element | null {
   const entry = followed.value;
   if (entry === undefined) return null;
@@ -131,7 +131,7 @@ function Journey(): JSX.Element | null {
   );
 }
 
-/** The page shows each step long enough to be seen, so it says how long the entry has really waited. */
+/** Shows how long the entry really waited, because the page slows down each step to make it visible. */
 function Waited({ stages }: { readonly stages: readonly (readonly [string, Stage])[] }): JSX.Element | null {
   const waits = stages.flatMap(([nodeId, { pendingMs, block }]) => {
     const receivedMs = blocks.get(block?.hash ?? '')?.receivedMs.get(nodeId);
@@ -151,7 +151,7 @@ interface StopProps {
 function Stop({ nodeId, stage, firstMs }: StopProps): JSX.Element {
   if (stage === undefined) return <span class="stage waiting">{t('news.notYet')}</span>;
   const { pendingMs = firstMs, block } = stage;
-  // Everywhere on the page, the delay of a block is that of its arrival.
+  // As elsewhere on the page, a block's delay is measured by its arrival time.
   const delayMs = block === undefined ? pendingMs - firstMs : (blocks.delays(block.hash).get(nodeId) ?? 0);
   const where = block === undefined ? t('news.mempool') : t('ui.block', { height: block.height });
   return (

@@ -6,13 +6,13 @@ import { excerpt } from '../model/printable.js';
 
 const MOST_NAME = 24;
 
-/** The class that gives an element the colour of a node. */
+/** Returns the CSS class for a node's colour. */
 export function nodeColour(nodeId: string): string {
   const { colour } = badgeOf(nodeId);
   return colour === undefined ? 'node-stranger' : `node-${colour}`;
 }
 
-/** The letter of a node on its colour. */
+/** A node's letter on a background of the node's colour. */
 export function NodeBadge({ id }: { readonly id: string }): JSX.Element {
   return (
     <span class={`badge ${nodeColour(id)}`} aria-hidden="true">
@@ -21,7 +21,7 @@ export function NodeBadge({ id }: { readonly id: string }): JSX.Element {
   );
 }
 
-/** Letter and name of a node, or of a guest who mined. */
+/** The badge and name of a node or of a guest miner. */
 export function NodeName({ id }: { readonly id: string }): JSX.Element {
   return (
     <span class="node-name">

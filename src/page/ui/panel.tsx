@@ -8,14 +8,17 @@ import { curlLine, getJson, reasonOf } from '../model/rest.js';
 
 interface PanelProps {
   readonly title: string;
-  /** Address whose answer the panel shows. */
+  /** The URL whose response the panel displays. */
   readonly url: string;
   readonly aside?: ComponentChildren;
   readonly children: ComponentChildren;
   readonly class?: string;
 }
 
-/** A part of the page; with details, also the request behind it as a line for a terminal, and the answer in JSON. */
+/**
+ * A titled section of the page. If details are enabled, it can also show its request as a curl command and the response
+ * as JSON.
+ */
 export function Panel({ title, url, aside, children, class: extra = '' }: PanelProps): JSX.Element {
   const [shown, setShown] = useState<'curl' | 'json' | undefined>();
   const toggle = (what: 'curl' | 'json'): void => setShown(shown === what ? undefined : what);
@@ -42,7 +45,7 @@ export function Panel({ title, url, aside, children, class: extra = '' }: PanelP
   );
 }
 
-/** Command lines, and a button that copies them. */
+/** Shows a shell command with a button that copies it. */
 export function CurlLine({ line }: { readonly line: string }): JSX.Element {
   const [copied, setCopied] = useState('');
   const copy = async (): Promise<void> => {
@@ -52,7 +55,7 @@ export function CurlLine({ line }: { readonly line: string }): JSX.Element {
   return (
     <div class="curl">
       <code>{line}</code>
-      {/* Browsers give the clipboard to safe origins only: those of this machine, and HTTPS. */}
+      {/* The clipboard is available only in secure contexts: localhost and HTTPS. */}
       {isSecureContext && (
         <button type="button" class="quiet" onClick={() => void copy()}>
           {copied === line ? t('ui.copied') : t('ui.copy')}
@@ -66,7 +69,10 @@ const MOST_JSON = 40_000;
 
 const tip = computed(() => home.value?.tip?.hash);
 
-/** The answer as it is now: asked for again when the node has said something; a long one, with each new tip only. */
+/**
+ * Shows the current response from a URL. It is refetched whenever the node's state changes, or only on a new tip if the
+ * response is long.
+ */
 function Json({ url }: { readonly url: string }): JSX.Element {
   const [text, setText] = useState('…');
   const state = useRef({ isAsking: false, isStale: false, isLong: false });

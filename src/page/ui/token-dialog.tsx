@@ -4,7 +4,7 @@ import { rich, t } from '../model/format.js';
 import { nodes } from '../model/network.js';
 import { tokenQuestion, type TokenQuestion } from '../model/write-token.js';
 
-/** Asks for the write token of a node that has refused a write without it. */
+/** Prompts for a write token after a node has rejected a write. */
 export function TokenDialog(): JSX.Element | null {
   const question = tokenQuestion.value;
   return question === undefined ? null : <Question {...question} />;
@@ -15,7 +15,7 @@ function Question({ origin, isWrong, answer }: TokenQuestion): JSX.Element {
   const name = nodes.value.find(({ url }) => url === origin)?.nodeId || origin;
   useLayoutEffect(() => dialog.current!.showModal(), []);
   const end = (token: string | undefined): void => {
-    // Before it leaves the page, so that the focus goes back to where it was.
+    // Close the dialog before it is unmounted, so that the browser restores the previous focus.
     dialog.current!.close();
     answer(token);
   };

@@ -24,7 +24,7 @@ export function TopBar(): JSX.Element {
     const query = (event.currentTarget as HTMLFormElement).querySelector('input')!.value.trim();
     if (query !== '') goTo({ name: 'search', id: query });
   };
-  /** Whoever wants another tab gets one. */
+  /** Handles a link within the page, unless a modifier key asks for a new tab or window. */
   const here = (event: MouseEvent, run: () => void): void => {
     if (event.ctrlKey || event.metaKey || event.shiftKey) return;
     event.preventDefault();
@@ -59,7 +59,7 @@ export function TopBar(): JSX.Element {
       </form>
       <nav aria-label={t('top.more')}>
         {route.value.name !== 'overview' && <a href={hrefOf({ name: 'overview' })}>{t('top.overview')}</a>}
-        {/* Its chapters are about work alone. The lab's new chains have no members. */}
+        {/* The Learn chapters cover only proof of work, so hide the link in a network with members. New chains in the lab have no members. */}
         {chapterNumber.value === undefined && finalBlock.value === undefined && (
           <a href={learnHref(1)} onClick={(event) => here(event, () => learn(1))}>
             {t('top.learn')}

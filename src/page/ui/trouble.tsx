@@ -5,19 +5,22 @@ import { t } from '../model/format.js';
 import { HOME_URL, homeRestarts } from '../model/network.js';
 
 /**
- * Why the page may no longer do what it should:
- * - `outdated`: the node was upgraded and has another page now; parts of this one cannot be loaded any more.
- * - `translated`: a translator has replaced the texts, so that the page cannot change them.
- * - `broken`: an error that nobody expected.
+ * Reasons why the page may have stopped working:
+ * - `outdated`: the node was upgraded and serves a new page, so this page's lazy chunks can no longer be loaded.
+ * - `translated`: a browser translation has replaced the texts, so the page cannot update them.
+ * - `broken`: an unexpected error occurred.
  */
 type Trouble = 'outdated' | 'translated' | 'broken';
 
 const trouble = signal<Trouble | undefined>(undefined);
 
-/** Browsers and their add-ons put translated texts into this element, which the page itself does not use. */
+/** Browsers and extensions wrap translated text in this element. The page itself never uses it. */
 const TRANSLATED = 'font';
 
-/** Compares the page that runs here with the one that the node serves now. @param isTorn whether a part of this one is gone. */
+/**
+ * Compares the running page with the page that the node now serves.
+ * @param isChunkMissing whether a chunk of the running page has failed to load.
+ */
 async function checkVersion(isTorn = false): Promise<void> {
   const script = document.querySelector<HTMLScriptElement>('script[type=module][src]')?.getAttribute('src');
   const served = await new Http(HOME_URL).text('/').catch(() => undefined);
@@ -25,12 +28,12 @@ async function checkVersion(isTorn = false): Promise<void> {
 }
 
 export function watchForTrouble(): void {
-  // Vite says so when a part of the page cannot be loaded.
+  // Vite emits this event when a chunk cannot be loaded.
   addEventListener('vite:preloadError', () => void checkVersion(true));
   effect(() => {
     if (homeRestarts.value > 0) void checkVersion();
   });
-  // Browsers also report resize loops here, without an error.
+  // Browsers also report ResizeObserver loops as error events, but without an Error object.
   addEventListener('error', ({ error }) => {
     if (error instanceof Error) trouble.value ??= 'broken';
   });
@@ -45,7 +48,10 @@ export function watchForTrouble(): void {
   observer.observe(document.getElementById('page')!, { childList: true, subtree: true });
 }
 
-/** Stands above the page, in a root of its own: it has to appear also where the rest cannot be drawn any more. */
+/**
+ * A banner above the page. It is rendered in its own root so that it appears even if the rest of the page fails to
+ * render.
+ */
 export function Notice(): JSX.Element | null {
   if (trouble.value === undefined) return null;
   return (

@@ -9,8 +9,8 @@ interface Answer<T> {
 }
 
 /**
- * What `ask` resolves with; asked again when `key` changes, and the old answer stays until the new one is there. A node that
- * does not answer is asked again.
+ * Returns the result of `load`, and calls `load` again when `key` changes. The previous result is kept until the new
+ * one arrives. Transient errors are retried.
  */
 export function useAnswer<T>(key: string, ask: () => Promise<T>): Answer<T> {
   const [answer, setAnswer] = useState<Answer<T> & { readonly key: string }>({
