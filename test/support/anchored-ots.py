@@ -1,8 +1,8 @@
-"""Completes and checks .ots files by Debian's python3-opentimestamps, with the steps of `ots upgrade` and `ots verify`.
+"""Completes and checks .ots files with Debian's python3-opentimestamps, following the steps of `ots upgrade` and `ots verify`.
 
-usage: anchored-ots.py upgrade PROOF           asks the calendars that the proof names, and writes what they say into it
-       anchored-ots.py verify URL FILE PROOF   asks the JSON-RPC of Bitcoin; prints the height of the block, and how many of the
-                                               copies with one changed byte hold
+usage: anchored-ots.py upgrade PROOF           queries the calendars that the proof names, and merges their responses into it
+       anchored-ots.py verify URL FILE PROOF   queries Bitcoin's JSON-RPC; prints the block's height, and the number of
+                                               copies with one changed byte that still verify
 """
 import sys
 

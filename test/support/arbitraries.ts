@@ -7,7 +7,7 @@ import { MAX_TIMESTAMP_MS, createDataTransaction } from '../../src/consensus/dat
 import { encodeSignedTransaction } from '../../src/consensus/signed-entry.js';
 import { type Transaction } from '../../src/consensus/transaction.js';
 
-/** fast-check generators of consensus values. All are well-formed; that they keep the rules is not promised. */
+/** fast-check generators for consensus values. The values are well-formed, but may break the consensus rules. */
 
 export const uint32 = fc.integer({ min: 0, max: 0xffffffff });
 
@@ -44,7 +44,7 @@ export const dataTransactions = fc
   })
   .map(({ data, timestampMs, salt }) => createDataTransaction(data, timestampMs, (length) => salt.subarray(0, length)));
 
-/** With random keys and signatures, so few of them are valid. */
+/** Signed entries with random keys and signatures, so they are rarely valid. */
 const signedTransactions = fc
   .record({
     data: unicode,
@@ -59,7 +59,7 @@ export const blocks: fc.Arbitrary<Block> = fc
   .record({ header: headers, transactions: fc.array(transactions, { maxLength: 6 }) })
   .map(({ header, transactions: list }) => createBlock(header, list));
 
-/** Valid bytes with one thing done to them: bits flipped, cut off, or bytes put in. */
+/** Corrupts valid bytes in one way: by flipping bits, truncating, or inserting bytes. */
 export function damaged(valid: fc.Arbitrary<Buffer>): fc.Arbitrary<Buffer> {
   return fc
     .record({

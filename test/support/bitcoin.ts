@@ -10,7 +10,7 @@ import type { HeaderParams } from '../../src/consensus/params.js';
 import { RuleError } from '../../src/consensus/rule-error.js';
 import { need } from './programs.js';
 
-/** Bitcoin's main network, as Bitcoin Core's chainparams have it. */
+/** The parameters of Bitcoin's main network, from Bitcoin Core's chainparams. */
 export const MAINNET: HeaderParams = {
   limitBits: 0x1d00ffff,
   retargetInterval: 2016,
@@ -21,20 +21,20 @@ export const MAINNET: HeaderParams = {
   checkpoints: new Map(),
 };
 
-/** A tree wants another id for each block. */
+/** The last block id assigned. A BlockIndex needs a unique id for each block. */
 let lastId = 0;
 
-/** Later than any header in the files, so that none is too new. */
+/** A time later than any header in the test vectors, so that no header is rejected as too new. */
 export const NOW_SECONDS = 2_000_000_000;
 
 export const HEADER_BITS = HEADER_BYTES * 8;
 
 const VECTORS = resolve(process.cwd(), '../shared/vectors');
 
-/** The folder of real data. */
+/** The prerequisite for tests that use the folder of real Bitcoin data. */
 export const vectors = need(
   existsSync(VECTORS),
-  '../shared/vectors is not there (thousands of real headers; src/consensus/bitcoin.spec.ts holds some)',
+  '../shared/vectors is missing (thousands of real headers; src/consensus/bitcoin.spec.ts contains a few)',
 );
 
 export function readVector(name: string): Buffer {
@@ -63,7 +63,7 @@ export function parseBlockFile(bytes: Buffer): BitcoinBlock[] {
   return blocks;
 }
 
-/** Reads header and transaction ids of a Bitcoin block; all of `bytes` must be used up. */
+/** Parses the header and transaction ids of a Bitcoin block. Trailing bytes are an error. */
 export function parseBitcoinBlock(bytes: Buffer): BitcoinBlock {
   const reader = new ByteReader(bytes, 'bad-blk-encoding');
   const headerBytes = reader.bytes(HEADER_BYTES);
@@ -73,7 +73,7 @@ export function parseBitcoinBlock(bytes: Buffer): BitcoinBlock {
   return { hash: hash256(headerBytes), header: decodeHeader(headerBytes), headerBytes, txids };
 }
 
-/** The id of the next transaction: SHA-256d of it without its witness (BIP 144). */
+/** Reads the next transaction and returns its id: the SHA-256d of its bytes without the witness (BIP 144). */
 function readBitcoinTxid(reader: ByteReader): Hash {
   const version = reader.bytes(4);
   let start = reader.offset;
@@ -113,7 +113,7 @@ export function acceptHeader(bytes: Buffer, tree: BlockIndex): BlockNode {
   return linkHeader(hash, header, parent, ++lastId);
 }
 
-/** A tree that holds just this header, which is not checked because nothing is known before it. */
+/** Returns a tree that contains only this header. The header is not validated, because its ancestors are unknown. */
 export function treeOn(bytes: Buffer): BlockIndex {
   return new BlockIndex(linkHeader(hash256(bytes), decodeHeader(bytes), undefined, ++lastId));
 }

@@ -1,6 +1,6 @@
-/** What we use of bitcore-lib, which has no types. */
+/** Types for the parts of bitcore-lib that the tests use. The package ships none. */
 declare module 'bitcore-lib' {
-  /** Ids as hex digits in internal order. */
+  /** Transaction ids are hex strings in internal byte order. */
   export interface BitcoreMerkleBlock {
     readonly header: { readonly merkleRoot: Buffer };
     validMerkleTree(): boolean;

@@ -6,13 +6,13 @@ import type { TlsSection } from '../../src/node/config/node-config.js';
 
 const DAY_MS = 86_400_000;
 
-/** From `fromDays` to `toDays`, counted from now. */
+/** Returns a validity period from `fromDays` to `toDays` days after now. */
 export function validFor(fromDays: number, toDays: number): Validity {
   const at = (days: number): Date => new Date(Date.now() + days * DAY_MS);
   return { notBefore: at(fromDays), notAfter: at(toDays) };
 }
 
-/** An authority for tests that issues whatever it is asked for. */
+/** A certificate authority for tests that issues any certificate requested. */
 export class TestAuthority {
   private constructor(readonly authority: Issued) {}
 
@@ -29,7 +29,7 @@ export class TestAuthority {
     return { ca: this.authority.cert, cert, key: createPrivateKey(key) };
   }
 
-  /** Writes the files of one node; gives the settings for them, as NodeProcess takes them. */
+  /** Writes one node's TLS files and returns the NodeProcess settings that point to them. */
   async settings(directory: string, nodeId: string, validity?: Validity): Promise<Record<string, string>> {
     const { cert, key } = await this.issue(nodeId, validity);
     mkdirSync(directory, { recursive: true });

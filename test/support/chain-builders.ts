@@ -29,19 +29,19 @@ import { VirtualClock } from './virtual-clock.js';
 
 export const silentLog = pino({ level: 'silent' });
 
-/** A network on which nearly every nonce is good. */
+/** A network in which nearly every nonce satisfies the proof of work. */
 export const easyParams = createParams({ network: 'test', difficulty: 0 });
 
 let counter = 0n;
 
-/** Bytes that never come again within a run, and are the same in every run. */
+/** Returns bytes that are unique within a run and identical across runs. */
 function countedBytes(length: number): Buffer {
   const bytes = Buffer.alloc(length);
   bytes.writeBigUInt64LE(++counter, 0);
   return bytes;
 }
 
-/** An entry with this string; two of one string are two entries. */
+/** Creates an entry with this text. Every call returns a distinct entry, even for the same text. */
 export function entry(data: string): DataTransaction {
   return createDataTransaction(data, 1_780_000_000_000, countedBytes);
 }
@@ -50,12 +50,15 @@ export interface BlockOptions {
   /** Header time, in seconds; by default one second after the parent. */
   readonly time?: number;
   readonly bits?: number;
-  /** What the coinbase says; by default the height at which the block stands. */
+  /** The height in the coinbase. Defaults to the block's real height. */
   readonly coinbaseHeight?: number;
   readonly params?: ConsensusParams;
 }
 
-/** Mines a block on `parent` with these entries (strings become new ones) after its coinbase. Two calls, two blocks. */
+/**
+ * Mines a block on `parent` with a coinbase and these entries. Strings are converted to new entries. Every call returns
+ * a distinct block.
+ */
 export function mineOn(
   parent: BlockNode,
   entries: readonly (string | Transaction)[] = [],
@@ -86,12 +89,12 @@ export function genesisNode(params = easyParams): BlockNode {
   return linkHeader(params.genesis.hash, params.genesis.header, undefined);
 }
 
-/** The node that a block has on `parent`, without any chain. */
+/** Returns the BlockNode for a block on `parent`, without adding it to a chain. */
 export function nodeOf(block: Block, parent: BlockNode): BlockNode {
   return linkHeader(block.hash, block.header, parent);
 }
 
-/** Mines `count` blocks on top of each other, the first on `parent`; `entriesAt` gives the entries of the i-th. */
+/** Mines a chain of `count` blocks on `parent`. `entriesAt` returns the entries for the block with each index. */
 export function mineChain(
   parent: BlockNode,
   count: number,
@@ -112,10 +115,13 @@ export interface TestChainOptions {
   /** A directory, or ':memory:' (the default). */
   readonly dataDir?: string;
   readonly params?: ConsensusParams;
-  /** By default a virtual one, months after the genesis: tens of thousands of blocks a second apart are not ahead of it. */
+  /**
+   * Defaults to a virtual clock set months after the genesis block, so that tens of thousands of blocks one second
+   * apart are not in the future.
+   */
   readonly clock?: Clock;
   readonly limits?: MempoolLimits;
-  /** Called before the mempool exists: who subscribes here does so before it. */
+  /** Called before the mempool is created, so that listeners added here run before the mempool's. */
   readonly onChain?: (chain: ChainService) => void;
 }
 
@@ -126,7 +132,7 @@ export interface TestChain {
   readonly mempool: MempoolService;
   readonly faults: Faults;
   readonly registry: Registry;
-  /** As a node that is asked to stop; a crash is `database.close()`. */
+  /** Shuts down cleanly. To simulate a crash, call `database.close()` instead. */
   close(): void;
 }
 
@@ -155,12 +161,15 @@ export function openChain(options: TestChainOptions = {}): TestChain {
   }
 }
 
-/** Takes a block in as from a peer: cheap questions first. @throws RuleError */
+/**
+ * Accepts a block as if a peer had sent it, running the cheap header checks first.
+ * @throws RuleError
+ */
 export function accept(chain: ChainService, block: Block): AcceptOutcome {
   return chain.judgeHeader(block.hash, block.header) ?? chain.accept(chain.verify(block));
 }
 
-/** Verifies blocks and takes them in, up to the first that breaks a rule. */
+/** Verifies and accepts blocks, stopping at the first that breaks a rule. */
 export function acceptBatch(chain: ChainService, blocks: readonly Block[]): BatchResult {
   const verified: VerifiedBlock[] = [];
   let broken: RuleError | undefined;

@@ -12,7 +12,7 @@ import type { Status } from '../../src/node/ops/status-schemas.js';
 export const HASH = 'ab'.repeat(32);
 export const ID = 'cd'.repeat(32);
 
-/** Of a node in sync with two peers. */
+/** The status of a node that is in sync and has two peers. */
 export const STATUS: Status = {
   nodeId: 'node-1',
   key: 'ab'.repeat(32),
@@ -41,7 +41,7 @@ export const STATUS: Status = {
   uptimeSeconds: 61,
 };
 
-/** With one entry, whose data would clear a terminal. */
+/** A block with one entry, whose data would clear a terminal if printed unescaped. */
 export const BLOCK: StoredBlock = {
   index: 12,
   hash: HASH,
@@ -79,7 +79,7 @@ afterEach(() => {
   server = undefined;
 });
 
-/** Ends the server that serves now, at once. */
+/** Stops the current server and closes its connections immediately. */
 export async function stopServing(): Promise<void> {
   const { promise, resolve } = Promise.withResolvers<void>();
   server!.close(() => resolve());
@@ -87,24 +87,24 @@ export async function stopServing(): Promise<void> {
   await promise;
 }
 
-/** As stopServing, but answers under way are still given. */
+/** Stops accepting connections, but lets requests in progress finish. */
 export function stopListening(): void {
   server!.close();
 }
 
-/** Starts it again at the same address. */
+/** Restarts the server at the same address. */
 export function serveAgain(url: string): Promise<boolean> {
   return listens(server!, Number(new URL(url).port));
 }
 
-/** As a node answers POST /blocks with one entry. */
+/** Responds as a node does to POST /blocks with one entry. */
 export const accept: Route = (body) => {
   const { data, timestamp, salt } = JSON.parse(body) as { data: string; timestamp: number; salt: string };
   const { id } = encodeDataTransaction(data, timestamp, Buffer.from(salt, 'hex'));
   return { status: 202, body: { id, status: 'pending' } };
 };
 
-/** As a node of an earlier release answers `?wait=`. */
+/** The response of an earlier release to `?wait=`. */
 const CANNOT_WAIT: ReturnType<Route> = {
   status: 400,
   body: { detail: 'unknown query parameter "wait"', code: 'invalid-request' },
@@ -114,12 +114,12 @@ function notFound({ url }: IncomingMessage): ReturnType<Route> {
   return { status: 404, body: { detail: `no route ${url}`, code: 'not-found' } };
 }
 
-/** A real HTTP server that answers as the routes ("GET /status", "GET /transactions/:id") say; its address. */
+/** Starts a real HTTP server and returns its URL. Routes have keys such as "GET /status" or "GET /transactions/:id". */
 export async function serve(routes: Record<string, Route>, ports: readonly number[] = [0]): Promise<string> {
   const own = createServer((request, response) => void answer(request, response));
   async function answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const body = await text(request);
-    // How long a request may be held depends on the clock.
+    // Ignore `timeoutMs` when matching, because its value depends on the clock.
     const name = `${request.method} ${request.url}`.replace(/\?timeoutMs=\d+$/, '');
     const route = routes[name] ?? routes[name.replace(/[0-9a-f]{64}/, ':id')];
     const reply = route?.(body, request) ?? (name.includes('?wait=') ? CANNOT_WAIT : notFound(request));
@@ -131,7 +131,7 @@ export async function serve(routes: Record<string, Route>, ports: readonly numbe
   return `http://127.0.0.1:${(own.address() as AddressInfo).port}`;
 }
 
-/** Whether the port was free. */
+/** Tries to listen on a port, and resolves to whether that succeeded. */
 function listens(own: Server, port: number): Promise<boolean> {
   return new Promise((resolve) => {
     own.once('error', () => resolve(false));
@@ -142,13 +142,13 @@ function listens(own: Server, port: number): Promise<boolean> {
 interface CommandOptions {
   readonly env?: Record<string, string>;
   readonly stdin?: string | Buffer;
-  /** Standard error is a terminal of this width. */
+  /** If set, standard error is a terminal of this width. */
   readonly columns?: number;
-  /** Standard output is a terminal of this width. */
+  /** If set, standard output is a terminal of this width. */
   readonly width?: number;
 }
 
-/** What a command that runs has written so far, and its exit code once it has ended. */
+/** A running command's output so far, and a promise of its exit code. */
 export interface Running {
   readonly out: string;
   readonly err: string;
@@ -173,12 +173,12 @@ export function begin(argv: readonly string[], { env = {}, stdin = '', columns, 
   return Object.assign(written, { code });
 }
 
-/** Bytes as one character each. */
+/** Converts output to a string, with one character per byte for binary output. */
 function textOf(written: string | Uint8Array): string {
   return typeof written === 'string' ? written : Buffer.from(written).toString('latin1');
 }
 
-/** Runs one command to its end. */
+/** Runs a command to completion. */
 export async function run(
   argv: readonly string[],
   options: CommandOptions = {},

@@ -7,13 +7,13 @@ import { LAUNCHER } from './launcher.js';
 import { freePort, temporaryDirectory } from './node-process.js';
 import { waitFor } from './wait.js';
 
-/** The exit code of a command, and all that it wrote. */
+/** A command's exit code and its combined standard output and error. */
 export interface CommandResult {
   readonly code: number | null;
   readonly text: string;
 }
 
-/** Runs a command of `minichain` that asks the node at `url`. */
+/** Runs a `minichain` command against the node at `url`. */
 export async function runCommand(url: string, ...args: readonly string[]): Promise<CommandResult> {
   const child = spawn(process.execPath, [LAUNCHER, ...args], {
     env: { PATH: process.env['PATH'], MINICHAIN_URL: url },
@@ -25,7 +25,7 @@ export async function runCommand(url: string, ...args: readonly string[]): Promi
   return { code, text };
 }
 
-/** Three nodes that a real `minichain cluster` runs, with the lab that it gives them. */
+/** A real `minichain cluster` process with three nodes and the lab enabled. */
 export class ClusterProcess {
   readonly #output: string[] = [];
   readonly #child: ChildProcess;
@@ -46,8 +46,9 @@ export class ClusterProcess {
   }
 
   /**
-   * Resolves when all nodes are connected.
-   * @param init.settings further lines of TOML. @param init.program what runs the cluster; it may build itself first.
+   * Starts the cluster and resolves when all nodes are connected.
+   * @param init.settings extra lines of TOML.
+   * @param init.program the program that runs the cluster. It may build the project first.
    */
   static async start(
     directory: string,
@@ -85,7 +86,7 @@ export class ClusterProcess {
     return cluster;
   }
 
-  /** As start, in a directory of its own, which stop() removes. */
+  /** Starts a cluster in a temporary directory, which stop() removes. */
   static async startTemporary(options: readonly string[] = []): Promise<ClusterProcess> {
     const directory = temporaryDirectory();
     const cluster = await ClusterProcess.start(directory.path, { options });
@@ -97,12 +98,12 @@ export class ClusterProcess {
     return this.#output.join('');
   }
 
-  /** Of node 1, 2 or 3. */
+  /** Returns the URL of node 1, 2 or 3. */
   url(n: number): string {
     return `http://127.0.0.1:${this.ports[n - 1]}`;
   }
 
-  /** Runs a command of `minichain` that asks node 1, 2 or 3. */
+  /** Runs a `minichain` command against node 1, 2 or 3. */
   command(n: number, ...args: readonly string[]): Promise<CommandResult> {
     return runCommand(this.url(n), ...args);
   }
@@ -141,7 +142,7 @@ export class ClusterProcess {
     );
   }
 
-  /** Waits until node n is connected to as many others. */
+  /** Waits until node `n` has exactly `others` peers. */
   async connected(n: number, others: number): Promise<void> {
     await waitFor(
       `node-${n} has ${others} peers`,
@@ -150,7 +151,7 @@ export class ClusterProcess {
     );
   }
 
-  /** Ctrl-C. @returns the exit code. */
+  /** Sends SIGINT, as Ctrl-C does, and returns the exit code or signal. */
   async stop(): Promise<number | NodeJS.Signals> {
     this.#child.kill('SIGINT');
     const exit = await this.ended();
@@ -158,12 +159,12 @@ export class ClusterProcess {
     return exit;
   }
 
-  /** It ends by itself. @returns the exit code. */
+  /** Waits for the process to exit, and returns the exit code or signal. */
   async ended(): Promise<number | NodeJS.Signals> {
     return waitFor('the cluster ends', () => this.#exit ?? undefined, 30_000);
   }
 
-  /** How it ended; null while it runs. */
+  /** The exit code or signal, or null while the process is running. */
   get #exit(): number | NodeJS.Signals | null {
     return this.#child.exitCode ?? this.#child.signalCode;
   }

@@ -1,8 +1,8 @@
 import type { Database } from '../../src/node/storage/database.js';
 
 /**
- * Notes for each row that a table gets from now on whether its commit is synced to disk.
- * @returns asks for the notes so far, in order.
+ * Records, for each row inserted into a table from now on, whether its commit is synced to disk.
+ * @returns a function that returns the results so far, in insertion order.
  */
 export function watchSyncs(database: Database, table: 'blocks' | 'mempool'): () => boolean[] {
   database.exec(`

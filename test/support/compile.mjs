@@ -6,10 +6,10 @@ const IGNORED = ['**/*.spec.ts', '**/kernel/assembly/**', '**/page/**', '**/play
 const KERNEL = 'src/node/miner/kernel/generated';
 
 /**
- * Compiles src, test/support and `folder` (`test/bench`), as they stand, for programs that vitest does not run.
+ * Compiles src, test/support and `folder` (such as `test/bench`) for programs that run outside vitest.
  * @param {string} folder
- * @param {string} name of the directory for what comes of it, in the repository's root
- * @returns {string} that directory, absolute
+ * @param {string} name the name of the output directory in the repository's root
+ * @returns {string} the absolute path of the output directory
  */
 export function compile(folder, name) {
   const output = fileURLToPath(new URL(`../../${name}`, import.meta.url));

@@ -1,7 +1,7 @@
 import { parseConfig, type ConfigInput } from '../../src/node/config/load-config.js';
 import { ConfigError } from '../../src/node/config/node-config.js';
 
-/** What is wrong with a configuration; an empty list for a right one. */
+/** Returns the problems in a configuration, or an empty list if it is valid. */
 export function problemsOf(input: ConfigInput): readonly string[] {
   try {
     parseConfig(input);

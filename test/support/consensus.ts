@@ -10,7 +10,10 @@ export function fakeHash(n: number): Hash {
   return n.toString(16).padStart(64, '0');
 }
 
-/** A chain of nodes with the given header times, genesis first, all of one difficulty; their ids are 1, 2, 3, and so on. */
+/**
+ * Builds a chain of BlockNodes with the given header times, genesis first. All have the same difficulty, and their ids
+ * count up from 1.
+ */
 export function linkTimes(times: readonly number[], bits: number): BlockNode[] {
   const nodes: BlockNode[] = [];
   for (const time of times) {
@@ -19,7 +22,9 @@ export function linkTimes(times: readonly number[], bits: number): BlockNode[] {
   return nodes;
 }
 
-/** The bytes of a data transaction field by field, sizes as given: for what createDataTransaction would not make. */
+/**
+ * Encodes a data transaction without checking field sizes, to produce bytes that createDataTransaction would reject.
+ */
 export function rawDataBytes(timestampMs: bigint, salt: Uint8Array, data: Uint8Array): Buffer {
   const head = Buffer.alloc(9);
   head.writeUInt8(1, 0);
@@ -31,7 +36,7 @@ export function rawData(saltBytes: number, data: string): DataTransaction {
   return decodeTransaction(rawDataBytes(1n, Buffer.alloc(saltBytes, 7), Buffer.from(data))) as DataTransaction;
 }
 
-/** A block whose header commits to exactly these transactions; its proof of work is not done. */
+/** Returns an unmined block whose header commits to exactly these transactions. */
 export function committedBlock(transactions: readonly Transaction[]): Block {
   const { root } = computeMerkleRoot(transactions.map((transaction) => transaction.id));
   return createBlock(

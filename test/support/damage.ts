@@ -5,10 +5,10 @@ import { Connection } from '../../src/node/storage/database-file.js';
 
 const PAGE_BYTES = 4_096;
 
-/** Changes a database file as a failing disk does. */
+/** Corrupts a database file, as a failing disk might. */
 export type Damage = (file: string) => void;
 
-/** One bit of this text is another. */
+/** Flips one bit in every occurrence of this text. */
 export function flippedBit(text: string): Damage {
   return (file) => {
     const bytes = readFileSync(file);
@@ -20,7 +20,7 @@ export function flippedBit(text: string): Damage {
   };
 }
 
-/** Somebody wrote other bytes of the same length into the body of a block, and the CRC-32 that fits them. */
+/** Replaces bytes in a block's body with others of the same length, and updates the CRC-32 to match. */
 export function forgedBody(from: string | Buffer, to: string | Buffer): Damage {
   return (file) => {
     const database = new Connection(file);
@@ -32,7 +32,7 @@ export function forgedBody(from: string | Buffer, to: string | Buffer): Damage {
   };
 }
 
-/** SQLite cannot read the page any more that holds this text. */
+/** Makes the page that contains this text unreadable to SQLite. */
 export function overwrittenPage(text: string): Damage {
   return (file) => {
     const bytes = readFileSync(file);
@@ -43,7 +43,7 @@ export function overwrittenPage(text: string): Damage {
   };
 }
 
-/** A row that is longer than a page goes on in others: the one with this text names no next one that exists. */
+/** Breaks the overflow chain of the long row that contains this text, by pointing it at a page that does not exist. */
 export function brokenRow(text: string): Damage {
   return (file) => {
     const bytes = readFileSync(file);
@@ -54,12 +54,12 @@ export function brokenRow(text: string): Damage {
   };
 }
 
-/** The last bytes are missing. */
+/** Truncates the file by this many bytes. */
 export function cutBy(bytes: number): Damage {
   return (file) => truncateSync(file, statSync(file).size - bytes);
 }
 
-/** SQL that changes the last byte of the headers for which the condition holds. */
+/** Returns SQL that changes the last byte of each header that matches the condition. */
 export function changedHeader(condition: string): string {
   return `UPDATE blocks SET header = CAST(substr(header, 1, 79) || x'ff' AS BLOB) WHERE ${condition}`;
 }

@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import { PromQuery } from './promql.js';
 
-/** Tests run from the project's root. */
+/** Paths are relative to the project's root, where the tests run. */
 const DASHBOARDS = 'deploy/grafana/dashboards';
 const ALERTS = 'deploy/prometheus/alerts.yml';
 
-/** What the tests look at of a dashboard as Grafana keeps it. */
+/** The fields of a Grafana dashboard that the tests inspect. */
 export interface Dashboard {
   readonly uid: string;
   readonly title: string;
@@ -70,9 +70,9 @@ export interface AlertRule {
 
 /** One query of a panel or a template variable, as Grafana would send it. */
 export interface DashboardQuery {
-  /** The file. */
+  /** Path of the dashboard file. */
   readonly source: string;
-  /** Its title; `$node` and so on for a template variable. */
+  /** The panel's title, or a name such as `$node` for a template variable. */
   readonly panel: string;
   readonly expr: string;
 }
@@ -81,11 +81,11 @@ export interface AlertQuery {
   readonly source: string;
   readonly alert: string;
   readonly expr: string;
-  /** `expr` without its thresholds: gives data also when all is well. */
+  /** `expr` without its thresholds, so that it returns data even if the alert is not firing. */
   readonly measured: string;
 }
 
-/** All dashboards by file. */
+/** Returns all dashboards, keyed by file path. */
 export function loadDashboards(): Map<string, Dashboard> {
   const names = readdirSync(DASHBOARDS).filter((name) => name.endsWith('.json'));
   return new Map(
@@ -101,7 +101,7 @@ export function loadAlerts(): AlertRule[] {
   return groups.flatMap(({ rules }) => rules);
 }
 
-/** @param nodeIds what `$node` stands for; by default all nodes. */
+/** @param nodeIds the values to substitute for `$node`. Defaults to all nodes. */
 export function dashboardQueries(nodeIds: readonly string[] = ['.+']): DashboardQuery[] {
   return [...loadDashboards()].flatMap(([source, { panels, templating }]) => [
     ...panels.flatMap(({ title, targets = [] }) =>
@@ -111,7 +111,7 @@ export function dashboardQueries(nodeIds: readonly string[] = ['.+']): Dashboard
   ]);
 }
 
-/** Queries that mark events on the panels. When nothing happened they give nothing. */
+/** Returns the queries that mark events on the panels. These queries return no data if nothing has happened. */
 export function annotationQueries(): DashboardQuery[] {
   return [...loadDashboards()].flatMap(([source, { annotations }]) =>
     annotations.list.map(({ name, expr }) => ({ source, panel: name, expr: substituted(expr, ['.+']) })),
@@ -136,14 +136,14 @@ function substituted(expr: string, nodeIds: readonly string[]): string {
   };
   return expr.replaceAll(/\$(\w+|\{\w+\})/g, (_, name: string) => {
     const value = known[name.replaceAll(/[{}]/g, '')];
-    if (value === undefined) throw new Error(`$${name} is no variable of ours: ${expr}`);
+    if (value === undefined) throw new Error(`$${name} is not a known variable: ${expr}`);
     return value;
   });
 }
 
-/** What a variable's `label_values(series, label)` chooses from. */
+/** Returns the `series` argument of a variable's `label_values(series, label)` query. */
 function seriesOf(query: string): string {
   const match = /^label_values\((.+), *\w+\)$/.exec(query);
-  if (match === null) throw new Error(`a variable's query is to be label_values(series, label), not ${query}`);
+  if (match === null) throw new Error(`a variable's query must be label_values(series, label), not ${query}`);
   return match[1]!;
 }

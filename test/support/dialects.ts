@@ -1,7 +1,7 @@
 import type { Channel, ChannelEvents } from '../../src/node/peers/link/channel.js';
 import { numberField, numberOf, readFields, textField, writeFields, type RawField } from './protobuf-fields.js';
 
-/** Field numbers of peer.proto; of PeerMessage, then of its bodies. */
+/** Field numbers from peer.proto: first those of PeerMessage, then those of its bodies. */
 const MESSAGE = {
   id: 1,
   inReplyTo: 2,
@@ -23,31 +23,31 @@ const TOMORROW = {
   verdictResult: 99,
   firstRequest: 0x8000_0000,
 } as const;
-/** One in this many messages of a newer node is followed by messages that nobody else knows. */
+/** A newer node follows one in this many messages with messages of an unknown type. */
 const NOVELTY_EVERY = 5;
 
 interface Message {
   readonly id: number;
   readonly inReplyTo: number;
-  /** Field number of the body; 0 where there is none. */
+  /** Field number of the body, or 0 if the message has none. */
   readonly kind: number;
   readonly body: readonly RawField[];
 }
 
-/** How a whole node speaks another version of the protocol: what it sends and receives is rewritten on the wire. */
+/** Makes a real node speak another protocol version, by rewriting the messages that it sends and receives. */
 export interface Dialect {
-  /** What the other side gets in place of a message of the node. */
+  /** Returns the messages to send instead of the node's message. */
   outgoing(message: Uint8Array): Uint8Array[];
-  /** What the node gets in place of a message that came from this host; undefined: nothing. */
+  /** Returns the message to deliver instead of one received from `host`, or undefined to drop it. */
   incoming(message: Uint8Array, host: string): Uint8Array | undefined;
 }
 
 /**
- * Today's protocol without features, Unsupported and what came after it. Real nodes of that age had no keys either: nodes of today refuse them
- * (`no-key`), although their protocol_version is the same.
+ * The current protocol without features, Unsupported or any later addition. Real nodes of that age also had no keys, so
+ * current nodes reject them (`no-key`) even though their protocol_version is the same.
  */
 export class OlderDialect implements Dialect {
-  /** Hosts that sent what such a node does not know. */
+  /** Hosts that sent a message type that an older node does not know. */
   readonly strangers = new Set<string>();
 
   outgoing(bytes: Uint8Array): Uint8Array[] {
@@ -61,11 +61,13 @@ export class OlderDialect implements Dialect {
   }
 }
 
-/** A version to come: more features, more fields everywhere, another verdict, and bodies that today's nodes do not know. */
+/**
+ * A future protocol version with extra features, extra fields in every message, a new verdict and new message types.
+ */
 export class NewerDialect implements Dialect {
-  /** Messages of each kind that it sent and that nobody else knows. */
+  /** Counts of the items sent that current nodes do not know, by kind. */
   readonly sent = { notifications: 0, requests: 0, answers: 0, fields: 0, enums: 0 };
-  /** Requests of its own that were answered with Unsupported. */
+  /** Number of this dialect's new requests that were answered with Unsupported. */
   refusals = 0;
   #messages = 0;
 
@@ -80,7 +82,7 @@ export class NewerDialect implements Dialect {
       textField(TOMORROW.messageField, 'more'),
     ]);
     this.sent.fields += 1;
-    // Nothing may stand before the Hello or behind the Goodbye.
+    // No message may precede the Hello or follow the Goodbye.
     if (message.kind === MESSAGE.goodbye || this.#messages % NOVELTY_EVERY > 0) return [rewritten];
     this.sent.notifications += 1;
     this.sent.requests += 1;
@@ -108,7 +110,7 @@ export class NewerDialect implements Dialect {
   }
 }
 
-/** The end of a channel at a node that speaks the dialect. */
+/** Wraps a node's end of a channel so that the node speaks the dialect. */
 export class DialectChannel implements Channel {
   constructor(
     private readonly channel: Channel,
@@ -150,7 +152,7 @@ export class DialectChannel implements Channel {
   }
 }
 
-/** A Hello names no features, and those of others are not seen. */
+/** Removes the feature list from a Hello. */
 function withoutFeatures(bytes: Uint8Array): Uint8Array {
   const message = readMessage(bytes);
   if (message.kind !== MESSAGE.hello) return bytes;

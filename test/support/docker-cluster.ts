@@ -6,7 +6,7 @@ import { DockerNode } from './docker-node.js';
 import { waitFor } from './wait.js';
 
 const P2P_PORT = 9091;
-/** On the peers' network this name leads to all nodes, as a headless service does. */
+/** On the P2P network this name resolves to all nodes, like a Kubernetes headless service. */
 const SEED_NAME = 'peers';
 const WATCH_MS = 200;
 
@@ -17,7 +17,10 @@ export interface DockerClusterOptions {
 }
 
 export interface AddOptions {
-  /** Node ids; by default all that were there before. 'seed': the one name that leads to all of them. */
+  /**
+   * Ids of the bootstrap nodes. Defaults to all nodes added earlier. 'seed' uses the single name that resolves to all
+   * nodes.
+   */
   readonly bootstrap?: readonly string[] | 'seed';
   readonly settings?: Readonly<Record<string, string>>;
   readonly volumes?: Readonly<Record<string, string>>;
@@ -25,14 +28,15 @@ export interface AddOptions {
 }
 
 /**
- * Nodes in containers on a network of their own, published by a second one, which no cut touches. Keeps a ledger of what
- * was acknowledged, and watches all the while that no node's chain work goes down.
+ * Nodes in containers. They reach each other over a P2P network, and publish their ports through a second network that
+ * partitions do not affect. The cluster records acknowledged entries and continuously checks that no node's chain work
+ * decreases.
  */
 export class DockerCluster {
   readonly nodes: DockerNode[] = [];
-  /** Id to data of every entry that was answered 202. */
+  /** The data of every entry that was acknowledged with 202, by id. */
   readonly acknowledged = new Map<string, string>();
-  /** What was seen that must never be seen. */
+  /** Invariant violations observed so far. */
   readonly violations: string[] = [];
   readonly #work = new Map<string, bigint>();
   readonly #watchers: Promise<void>[] = [];
@@ -44,7 +48,7 @@ export class DockerCluster {
     private readonly options: DockerClusterOptions,
   ) {}
 
-  /** @param run the name of the run, of which the cluster's begins. */
+  /** @param run the name of the test run, used as the prefix of the cluster's name. */
   static async create(run: string, options: DockerClusterOptions): Promise<DockerCluster> {
     const cluster = new DockerCluster(`${run}-${randomBytes(2).toString('hex')}`, options);
     await cluster.#createNetwork(cluster.opsNetwork);
@@ -107,20 +111,20 @@ export class DockerCluster {
     return node.ready();
   }
 
-  /** Posts an entry; what was answered 202 is in the ledger. @returns its id. */
+  /** Posts an entry, records it as acknowledged, and returns its id. */
   async post(node: DockerNode, data: string, headers: Record<string, string> = {}): Promise<string> {
     const { id } = await node.post<{ id: string }>('/blocks', { data }, headers);
     this.acknowledged.set(id, data);
     return id;
   }
 
-  /** Removes a node for good. */
+  /** Removes a node permanently. */
   async drop(node: DockerNode): Promise<void> {
     this.nodes.splice(this.nodes.indexOf(node), 1);
     await node.remove();
   }
 
-  /** Puts these nodes on a network of their own; one alone is on none. */
+  /** Moves these nodes to a separate P2P network. A single node is simply disconnected. */
   async cut(...nodes: readonly DockerNode[]): Promise<void> {
     if (nodes.length === 1) return nodes[0]!.move();
     const island = `${this.p2pNetwork}-${++this.#islands}`;
@@ -132,7 +136,7 @@ export class DockerCluster {
     await Promise.all(nodes.map((node) => node.move(this.#place(node.nodeId))));
   }
 
-  /** Waits until these nodes, or all, are connected each to all others of them. */
+  /** Waits until these nodes (by default all) are connected to each other. */
   async meshed(nodes: readonly DockerNode[] = this.nodes, limitMs = 60_000): Promise<void> {
     for (const node of nodes) {
       const others = nodes.filter((other) => other !== node).map((other) => other.nodeId);
@@ -147,7 +151,7 @@ export class DockerCluster {
     }
   }
 
-  /** Waits until these nodes, or all, have one tip, above `height` if given. @returns its height. */
+  /** Waits until these nodes (by default all) have the same tip, higher than `above`, and returns its height. */
   async converged(nodes: readonly DockerNode[] = this.nodes, above = -1, limitMs = 60_000): Promise<number> {
     return waitFor(
       `${nodes.map((node) => node.nodeId).join(', ')} have one tip${above < 0 ? '' : ` above ${above}`}`,
@@ -161,12 +165,12 @@ export class DockerCluster {
     );
   }
 
-  /** A volume of the cluster's, gone with it. */
+  /** Creates a volume that is removed with the cluster. */
   async volume(name: string): Promise<string> {
     return this.#createVolume(`${this.run}-${name}`);
   }
 
-  /** Removes everything, also of nodes that came half way. */
+  /** Removes all of the cluster's resources, including those of nodes that failed to start. */
   async end(): Promise<void> {
     this.#isEnding = true;
     await Promise.all(this.#watchers);
@@ -177,7 +181,7 @@ export class DockerCluster {
     return { network, aliases: [nodeId, SEED_NAME] };
   }
 
-  /** One request at a time for each node: so what it answers later is later. */
+  /** Checks that a node's chain work never decreases. Requests are sequential, so responses cannot be reordered. */
   async #watch(node: DockerNode): Promise<void> {
     while (!this.#isEnding) {
       const status = await node.status().catch(() => undefined);

@@ -2,13 +2,13 @@ import { GenericContainer, getContainerRuntimeClient, type WaitStrategy } from '
 import { labelsOf, outputOf, type Container, type Output } from './docker-engine.js';
 import { waitFor } from './wait.js';
 
-/** A network that a container is part of, and under which names the others find it there. */
+/** A network that a container joins, and the container's host names on it. */
 export interface Place {
   readonly network: string;
   readonly aliases: readonly string[];
 }
 
-/** Whoever starts a container waits for it, so that its log is still there to be shown when it does not come up. */
+/** The caller waits for the container itself, so that its log is still available if it fails to start. */
 const NO_WAIT: WaitStrategy = {
   waitUntilReady: () => Promise.resolve(),
   withStartupTimeout: () => NO_WAIT,
@@ -31,29 +31,32 @@ export class HardenedContainer extends GenericContainer {
     this.hostConfig.ReadonlyRootfs = true;
   }
 
-  /** @param places the first is the one that published ports lead to, if its name sorts first. */
+  /** @param first the network that published ports belong to, provided that its name sorts first. */
   withPlaces(first: Place, ...later: readonly Place[]): this {
-    // Not withNetworkAliases: it would leave the container on Docker's default network too.
+    // Avoid withNetworkAliases, which would also leave the container on Docker's default network.
     this.withNetworkMode(first.network);
     this.createOpts.NetworkingConfig = { EndpointsConfig: { [first.network]: { Aliases: [...first.aliases] } } };
     this.#later.push(...later);
     return this;
   }
 
-  /** Publishes a port on a free port of loopback, another one at each start. */
+  /** Publishes a port on a free loopback port, which changes on every start. */
   withLoopbackPort(port: number): this {
     this.withExposedPorts(port);
     this.hostConfig.PortBindings[`${port}/tcp`] = [{ HostIp: '127.0.0.1', HostPort: '' }];
     return this;
   }
 
-  /** For tests of what the image itself leaves writable. */
+  /** Makes the root file system writable, to test what the image itself leaves writable. */
   withWritableRoot(): this {
     this.hostConfig.ReadonlyRootfs = false;
     return this;
   }
 
-  /** The engine starts a process for each health check, which costs many containers on a small machine much of its CPU. */
+  /**
+   * Disables the health check. Each check starts a process, which costs much of a small machine's CPU if there are many
+   * containers.
+   */
   withoutHealthCheck(): this {
     this.createOpts.Healthcheck = { Test: ['NONE'] };
     return this;
@@ -84,7 +87,7 @@ export async function disconnect(id: string, network: string): Promise<void> {
   await container.dockerode.getNetwork(network).disconnect({ Container: id });
 }
 
-/** Starts a container that is expected to end by itself, waits for that, and removes it. */
+/** Starts a container, waits for it to exit, and removes it. */
 export async function runToEnd(
   container: GenericContainer,
   limitMs = 90_000,

@@ -10,17 +10,17 @@ import { VERSION } from '../../src/common/version.js';
 
 export type Container = ReturnType<ContainerRuntimeClient['container']['getById']>;
 
-/** Everything that a run makes carries this label, with the name of the run. */
+/** Every resource that a run creates has this label, with the run's name as its value. */
 const RUN_LABEL = 'minichain.run';
 const COMPOSE_LABEL = 'com.docker.compose.project';
 const RYUK_DISABLED = 'TESTCONTAINERS_RYUK_DISABLED';
 
-/** A name of its own for a run: its containers, networks and volumes begin with it. */
+/** Returns a unique run name, used as the prefix of the run's containers, networks and volumes. */
 export function newRunName(): string {
   return `minichain-e2e-${randomBytes(3).toString('hex')}`;
 }
 
-/** @returns why no Docker engine can be used, in one line; undefined where one answers. */
+/** Returns a one-line reason why no Docker engine is usable, or undefined if an engine responds. */
 export async function engineProblem(): Promise<string | undefined> {
   try {
     await getContainerRuntimeClient();
@@ -31,8 +31,8 @@ export async function engineProblem(): Promise<string | undefined> {
 }
 
 /**
- * Sees to it that testcontainers can work: where its reaper (which removes what a killed run has left) neither is there
- * nor can be pulled, it goes without. Processes started later are told by the environment.
+ * Disables the testcontainers reaper, which cleans up after a killed run, if its image is missing and cannot be pulled.
+ * Child processes inherit the setting through the environment.
  */
 export async function settleReaper(): Promise<void> {
   if (process.env[RYUK_DISABLED] !== undefined) return;
@@ -44,9 +44,10 @@ export async function settleReaper(): Promise<void> {
 }
 
 /**
- * Builds an image by the docker command, which says what went wrong; the builder of testcontainers does not, and would
- * then leave an older image under the tag.
- * @param dockerfile its text, without a context; by default that of the project, with the project as its context.
+ * Builds an image with the docker command, which reports failures. The testcontainers builder does not, and would leave
+ * an older image under the tag.
+ * @param dockerfile the text of a Dockerfile to build without a context. Defaults to the project's Dockerfile, with the
+ * project as its context.
  */
 export function buildImage(tag: string, dockerfile?: string): void {
   const source = dockerfile === undefined ? ['--build-arg', `VERSION=${VERSION}`, '.'] : ['-'];
@@ -70,17 +71,18 @@ export async function removeImage(tag: string): Promise<void> {
   await container.dockerode.getImage(tag).remove({ force: true });
 }
 
-/** The labels of everything that a run makes; the second is the reaper's. */
+/** Returns the labels for a run's resources. The second label is for the reaper. */
 export async function labelsOf(run: string): Promise<Record<string, string>> {
   const { sessionId } = await getReaper(await getContainerRuntimeClient());
   return { [RUN_LABEL]: run, [LABEL_TESTCONTAINERS_SESSION_ID]: sessionId };
 }
 
-/** Removes what is left of a run, containers first. @returns the names of all that was still there. */
+/** Removes a run's remaining resources, containers first, and returns their names. */
 export async function removeAllOf(run: string): Promise<string[]> {
   const { container: client } = await getContainerRuntimeClient();
   const { dockerode } = client;
-  // What compose makes has no label of ours, but the run is its project. No filter of the engine knows beginnings.
+  // Resources created by compose lack our label, but have the run as their project. Filter here, because the engine
+  // cannot filter by prefix.
   const isOurs = ({ Labels }: { readonly Labels?: Record<string, string> | undefined }): boolean =>
     [RUN_LABEL, COMPOSE_LABEL].some((label) => Labels?.[label]?.startsWith(run) === true);
   const removed: string[] = [];
@@ -99,7 +101,7 @@ export async function removeAllOf(run: string): Promise<string[]> {
   return removed;
 }
 
-/** How docker lists things, and how it removes them. */
+/** The docker subcommands that list and remove each kind of resource. */
 const CLEANING = [
   ['ps --all', 'rm --force --volumes'],
   ['network ls', 'network rm'],
@@ -107,8 +109,8 @@ const CLEANING = [
 ] as const;
 
 /**
- * On Ctrl-C and the like nothing is left either. By the docker command, because vitest ends the process as soon as the
- * signal's handlers return; and by name, which finds what compose made, too.
+ * Removes the run's resources on SIGINT and SIGTERM. It runs the docker command synchronously, because vitest exits as
+ * soon as the signal handlers return. It matches by name, so that it also finds the resources that compose created.
  */
 export function removeOnSignal(run: string): void {
   const docker = (...args: readonly string[]): string[] =>
@@ -125,7 +127,7 @@ export function removeOnSignal(run: string): void {
       try {
         left = CLEANING.map(remove).reduce((sum, count) => sum + count);
       } catch {
-        // Somebody else is just removing it, or still using it.
+        // Another process is removing or still using the resource. Try again.
       }
     }
     process.exit(130);
@@ -138,9 +140,9 @@ export interface Output {
   readonly stderr: string;
 }
 
-/** What a container has written since it was created, all its runs together. */
+/** Returns a container's output since it was created, across restarts. */
 export async function outputOf(container: Container): Promise<Output> {
-  // Of a container without a terminal this is a sequence of frames: stream, three zeros, length, bytes.
+  // Without a terminal, the log is a sequence of frames: stream number, three zero bytes, length and data.
   const frames = await container.logs({ stdout: true, stderr: true });
   const parts: { readonly 1: Buffer[]; readonly 2: Buffer[] } = { 1: [], 2: [] };
   for (let at = 0; at + 8 <= frames.length;) {

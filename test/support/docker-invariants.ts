@@ -3,17 +3,17 @@ import { WORK_MS, type DockerNode } from './docker-node.js';
 import { waitFor } from './wait.js';
 
 export interface SettleOptions {
-  /** Does nobody mine by itself? Then the nodes are told to, until nothing waits. */
+  /** Set this if no node mines automatically. The nodes are then told to mine until their mempools are empty. */
   readonly isMinedByHand?: boolean;
   readonly limitMs?: number;
 }
 
 /**
- * The promises of a network, looked at from outside: waits until all nodes are connected, nothing waits to be mined and
- * all have one tip; then every node must have the same block at every height, every acknowledged entry exactly once, and
- * have banned nobody; and no node's chain work may have gone down at any time.
- * @returns height of the chain.
- * @throws Error with all that does not hold.
+ * Checks the network's invariants from the outside. It first waits until all nodes are connected, have empty mempools
+ * and share a tip. Every node must then have the same block at every height, contain every acknowledged entry exactly
+ * once, and have no bans. No node's chain work may ever have decreased.
+ * @returns the height of the chain.
+ * @throws Error that lists the violations.
  */
 export async function checkClusterInvariants(cluster: DockerCluster, options: SettleOptions = {}): Promise<number> {
   const { nodes } = cluster;
@@ -25,13 +25,13 @@ export async function checkClusterInvariants(cluster: DockerCluster, options: Se
     const { nodeId } = nodes[index]!;
     broken.push(...brokenLinks(nodeId, chain), ...misplaced(nodeId, chain, cluster.acknowledged));
     const height = chain.findIndex(({ hash }, at) => at < chains[0]!.length && hash !== chains[0]![at]!.hash);
-    if (height >= 0) broken.push(`${nodeId} has another block than ${nodes[0]!.nodeId} at height ${height}`);
+    if (height >= 0) broken.push(`${nodeId} and ${nodes[0]!.nodeId} have different blocks at height ${height}`);
   }
   for (const node of nodes) {
     const { bans } = await node.get<{ bans: { subject: string; code: string }[] }>('/peers/bans', WORK_MS);
     broken.push(...bans.map(({ subject, code }) => `${node.nodeId} has banned ${subject} for ${code}`));
   }
-  if (broken.length > 0) throw new Error(`broken promises:\n${broken.slice(0, 20).join('\n')}`);
+  if (broken.length > 0) throw new Error(`violated invariants:\n${broken.slice(0, 20).join('\n')}`);
   return chains[0]!.length - 1;
 }
 
@@ -51,7 +51,7 @@ async function settle(nodes: readonly DockerNode[], { isMinedByHand = false, lim
         const waiting = statuses.findIndex(({ mempool }) => mempool.transactions > 0);
         const isOneTip = statuses.every(({ tip }) => tip === statuses[0]!.tip);
         if (waiting < 0 && isOneTip) return true;
-        // Two tips of equal work stay for ever where nobody mines: one block more decides.
+        // If no node mines, two tips of equal work persist forever. One more block breaks the tie.
         if (isMinedByHand) await nodes[Math.max(0, waiting)]!.mine();
         return false;
       },
@@ -74,6 +74,6 @@ function brokenLinks(nodeId: string, chain: Chain): string[] {
 function* misplaced(nodeId: string, chain: Chain, acknowledged: ReadonlyMap<string, string>): Iterable<string> {
   const times = new Map<string, number>();
   for (const { transactions } of chain) for (const { id } of transactions) times.set(id, (times.get(id) ?? 0) + 1);
-  for (const [id, count] of times) if (count > 1) yield `${nodeId}: ${id} stands ${count} times in the chain`;
+  for (const [id, count] of times) if (count > 1) yield `${nodeId}: ${id} appears ${count} times in the chain`;
   for (const [id, data] of acknowledged) if (!times.has(id)) yield `${nodeId}: "${data}" (${id}) is gone`;
 }

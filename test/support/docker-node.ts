@@ -4,29 +4,32 @@ import type { ChainBody } from './node-process.js';
 import { waitFor } from './wait.js';
 
 const HTTP_PORT = 8091;
-/** A node that is stopped or cut off just does not answer. */
+/** A short timeout, because a stopped or partitioned node never responds. */
 const REQUEST_MS = 5_000;
 const POST_MS = 30_000;
-/** For much work of a node that is known to run. CI shares two cores with a browser. */
+/** Timeout for expensive requests to a node that is known to be running. CI shares two cores with a browser. */
 export const WORK_MS = 180_000;
 const PAGE = 1_000;
-/** As `docker stop -t 10`. */
+/** The same grace period as `docker stop -t 10`. */
 const STOP_SECONDS = 10;
 
 export interface DockerNodeOptions {
   readonly nodeId: string;
   readonly image: string;
   readonly run: string;
-  /** Of the container, and of its volume. */
+  /** Name of the container and of its volume. */
   readonly name: string;
-  /** Where its REST is published from and Prometheus reaches it; must sort before the peers' network. */
+  /**
+   * The network that publishes the REST API and on which Prometheus scrapes the node. Its name must sort before the P2P
+   * network's.
+   */
   readonly ops: Place;
   readonly p2p: Place;
   /** MINICHAIN_* variables, without the prefix. */
   readonly settings: Readonly<Record<string, string>>;
-  /** Volumes beside its own: name to path, read-only. */
+  /** Extra read-only volumes, as a map from volume name to mount path. */
   readonly volumes?: Readonly<Record<string, string>>;
-  /** Whether the engine runs the image's health check. Tests ask the node itself. */
+  /** Whether the engine runs the image's health check. Most tests query the node directly instead. */
   readonly isHealthChecked?: boolean;
 }
 
@@ -41,7 +44,7 @@ export interface NodeStatus {
 
 type Block = ChainBody['blocks'][number] & { readonly previousHash: string; readonly miner: string };
 
-/** A node in a container with a volume of its own, seen from outside: by its REST and by the engine. */
+/** A node in a container with its own volume, observed through its REST API and the Docker engine. */
 export class DockerNode {
   #container: Container | undefined;
   #url: string | undefined;
@@ -66,7 +69,7 @@ export class DockerNode {
     return this.#container;
   }
 
-  /** Makes a container, of another image if so asked, on the volume that it had, and starts it. */
+  /** Creates and starts a container on the node's volume, optionally from a different image. */
   async create(image = this.#image): Promise<this> {
     const { nodeId, run, name, ops, settings, volumes = {}, isHealthChecked = false } = this.options;
     this.#image = image;
@@ -105,7 +108,7 @@ export class DockerNode {
     return this.container.kill();
   }
 
-  /** SIGTERM. @returns the exit code; 137 where the engine had to kill it after ten seconds. */
+  /** Sends SIGTERM and returns the exit code, which is 137 if the engine had to kill the node after ten seconds. */
   async stop(): Promise<number> {
     await this.container.stop({ t: STOP_SECONDS });
     return (await this.container.inspect()).State.ExitCode;
@@ -118,7 +121,7 @@ export class DockerNode {
   }
 
   async pause(): Promise<void> {
-    // With cgroups v1 the engine cannot always freeze processes that come and go, as those of a health check, at once.
+    // Retry, because with cgroups v1 the engine can fail to freeze short-lived processes such as a health check.
     await waitFor(`${this.nodeId} is paused`, async () => {
       if ((await this.container.inspect()).State.Paused) return true;
       await this.container.pause();
@@ -136,14 +139,14 @@ export class DockerNode {
     this.#container = undefined;
   }
 
-  /** Moves it to other networks for peers; to none with no argument. */
+  /** Moves the node to other P2P networks. Without arguments, disconnects it from all of them. */
   async move(...places: readonly Place[]): Promise<void> {
     for (const { network } of this.#places) await disconnect(this.container.id, network);
     this.#places = places;
     for (const place of places) await connect(this.container.id, place);
   }
 
-  /** @throws Error where it is not on that network. */
+  /** @throws Error if the node is not on that network. */
   async addressOn(network: string): Promise<string> {
     const { NetworkSettings } = await this.container.inspect();
     const address = NetworkSettings.Networks[network]?.IPAddress;
@@ -197,7 +200,10 @@ export class DockerNode {
     }
   }
 
-  /** Published ports are others after each start. Undefined for a container that is already gone. */
+  /**
+   * Looks up the node's URL, because published ports change on every start. The URL is undefined if the container has
+   * already exited.
+   */
   async #findUrl(): Promise<void> {
     const { NetworkSettings } = await this.container.inspect();
     const port = NetworkSettings.Ports[`${HTTP_PORT}/tcp`]?.[0]?.HostPort;

@@ -2,11 +2,11 @@ import type { DockerCluster } from './docker-cluster.js';
 import type { DockerNode } from './docker-node.js';
 import { waitFor } from './wait.js';
 
-/** Of a poster, between two entries. */
+/** Delay between two posts by the same client. */
 const POST_EVERY_MS = 60;
 const LIMIT_MS = 60_000;
 
-/** Clients that post to every node without end, whatever becomes of it; what fails is claimed by nobody. */
+/** Clients that post to every node continuously, regardless of its state. Failed posts are ignored. */
 export class PostStream {
   readonly #posters: Promise<void>[];
   #isStopped = false;
@@ -16,7 +16,7 @@ export class PostStream {
     this.#posters = cluster.nodes.map((node) => this.#post(node));
   }
 
-  /** Waits until so many more entries are acknowledged, by whichever nodes answer. */
+  /** Waits until `count` more entries have been acknowledged by any node. */
   async more(count: number): Promise<void> {
     const { acknowledged } = this.cluster;
     const least = acknowledged.size + count;
@@ -36,7 +36,10 @@ export class PostStream {
   }
 }
 
-/** What is done to nodes while entries are posted to all; lasts for `entries` acknowledged ones, then all is as before. */
+/**
+ * A fault applied to some nodes while entries are posted to all. It lasts until `entries` more are acknowledged, and is
+ * then undone.
+ */
 export interface Perturbation {
   readonly name: string;
   readonly play: (

@@ -8,7 +8,7 @@ import { waitFor } from './wait.js';
 const PORT = 9090;
 const CONFIGURATION = 'deploy/prometheus';
 const FILES = ['prometheus.yml', 'alerts.yml'];
-/** Tests and dashboards run from the project's root. */
+/** The Prometheus image, which the PROMETHEUS_IMAGE variable can override. */
 export const PROMETHEUS_IMAGE = process.env['PROMETHEUS_IMAGE'] ?? 'prom/prometheus:v2.42.0';
 
 export interface Series {
@@ -21,14 +21,14 @@ export interface Alert {
   readonly state: 'pending' | 'firing';
 }
 
-/** A Prometheus that scrapes a cluster by the project's own configuration, only faster. */
+/** A Prometheus server that scrapes a cluster using the project's configuration, with shorter intervals. */
 export class DockerPrometheus {
   private constructor(
     private readonly url: string,
     private readonly directory: string,
   ) {}
 
-  /** The cluster removes the container; the directory of its configuration is this one's to remove(). */
+  /** The cluster removes the container. The caller must call remove() to delete the configuration directory. */
   static async start(cluster: DockerCluster): Promise<DockerPrometheus> {
     const directory = quickConfiguration();
     const container = new HardenedContainer(PROMETHEUS_IMAGE, cluster.run, `${cluster.run}-prometheus`)
@@ -48,13 +48,13 @@ export class DockerPrometheus {
     rmSync(this.directory, { recursive: true });
   }
 
-  /** @throws Error with what Prometheus says of a wrong expression. */
+  /** @throws Error with Prometheus's message if the expression is invalid. */
   async query(expr: string): Promise<readonly Series[]> {
     const { result } = await this.#get<{ result: Series[] }>(`/api/v1/query?query=${encodeURIComponent(expr)}`);
     return result;
   }
 
-  /** Instances that were scraped without an error the last time. */
+  /** Returns the instances whose last scrape succeeded. */
   async up(): Promise<string[]> {
     return (await this.query('up == 1')).map(({ metric }) => metric['instance']!).toSorted();
   }
@@ -71,10 +71,13 @@ export class DockerPrometheus {
   }
 }
 
-/** A copy that scrapes every second and alerts after three, so that a test need not wait for minutes. */
+/**
+ * Copies the configuration, changed to scrape every second and alert after three, so that tests need not wait for
+ * minutes.
+ */
 function quickConfiguration(): string {
   const directory = mkdtempSync(join(tmpdir(), 'minichain-prometheus-'));
-  // Prometheus is another user in its container.
+  // Prometheus runs as a different user in its container.
   chmodSync(directory, 0o755);
   for (const name of FILES) {
     cpSync(resolve(CONFIGURATION, name), join(directory, name));

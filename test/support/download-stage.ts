@@ -23,10 +23,10 @@ export class DownloadStage {
   readonly ours = openChain({ clock: this.clock });
   readonly pace = new RequestPace();
   readonly links: PeerLink[] = [];
-  /** "name code" each. */
+  /** The peers that were blamed, as "<name> <code>" strings. */
   readonly blamed: string[] = [];
 
-  /** Blocks on our genesis, and their nodes as header sync would give them. */
+  /** Mines blocks on our genesis block, and returns them with the BlockNodes that header sync would produce. */
   readonly mine = (
     count: number,
     entriesAt?: (index: number) => string[],
@@ -37,7 +37,7 @@ export class DownloadStage {
       branch.push(linkHeader(hash, header, branch.at(-1) ?? this.ours.chain.genesis));
     return { blocks, branch };
   };
-  /** Answers that hold those of these blocks that are asked for, `limit` at the most. */
+  /** Returns handlers that serve the requested blocks from this list, at most `limit` per response. */
   readonly having = (blocks: readonly Block[], limit = 512): HandlerTable => {
     const byHash = new Map<string, Block>(blocks.map((block) => [block.hash, block]));
     return {

@@ -10,13 +10,13 @@ export interface SignatureCase {
 
 export type Verify = (message: Buffer, key: Buffer, signature: Buffer) => boolean;
 
-/** The 914 of C2SP. */
+/** Reads the 914 test vectors of C2SP's CCTV. */
 export function readCctv(): SignatureCase[] {
   const cases = JSON.parse(readVectorText('ed25519/cctv.json')) as { key: string; sig: string; msg: string }[];
   return cases.map(({ key, sig, msg }) => ({ key: hex(key), signature: hex(sig), message: Buffer.from(msg) }));
 }
 
-/** The 15 of ed25519-speccheck. */
+/** Reads the 15 test vectors of ed25519-speccheck. */
 export function readSpeccheck(): SignatureCase[] {
   const cases = JSON.parse(readVectorText('ed25519/speccheck.json')) as {
     pub_key: string;
@@ -30,7 +30,7 @@ export function readSpeccheck(): SignatureCase[] {
   }));
 }
 
-/** Places of the cases that break no rule, with `verify` for the equation. */
+/** Returns the indices of the cases that pass the encoding rules and whose signature `verify` accepts. */
 export function validOf(cases: readonly SignatureCase[], verify: Verify): number[] {
   return cases.flatMap(({ key, signature, message }, index) => {
     const broken = brokenRule(() => {

@@ -5,22 +5,22 @@ import { waitFor } from './wait.js';
 export interface ReceivedEvent {
   readonly id: string;
   readonly event: string;
-  // What is in it is for the test to say.
+  // The parsed JSON is not validated. Each test checks what it needs.
   readonly data: FeedEvent;
 }
 
 export interface EventClientOptions {
   readonly headers?: Readonly<Record<string, string>>;
   readonly query?: string;
-  /** The address from which it connects, such as 127.0.0.2, which is not this machine's own. */
+  /** The local address to connect from, such as 127.0.0.2, which the node treats as a different machine. */
   readonly from?: string;
 }
 
-/** A client of GET /events, which reads the stream as the HTML standard has it. */
+/** A client for GET /events that parses the stream as the HTML standard specifies. */
 export class EventClient {
   readonly events: ReceivedEvent[] = [];
   comments = 0;
-  /** Id that the client would send to go on. */
+  /** The id that the client would send to resume the stream. */
   lastId = '';
   isClosed = false;
   #rest = '';
@@ -32,7 +32,10 @@ export class EventClient {
     response.on('close', () => (this.isClosed = true));
   }
 
-  /** Resolves once the stream is open. @param url of the node, without a path. */
+  /**
+   * Resolves once the stream is open.
+   * @param url the node's URL, without a path.
+   */
   static async open(url: string, { headers = {}, query = '', from }: EventClientOptions = {}): Promise<EventClient> {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       get(`${url}/events${query}`, { headers, agent: false, localAddress: from }, resolve).on('error', reject);
@@ -43,7 +46,7 @@ export class EventClient {
     return client;
   }
 
-  /** Numbers of the events, from their ids. */
+  /** Sequence numbers of the received events, taken from their ids. */
   get numbers(): number[] {
     return this.events.map(({ id }) => Number(id.split('-')[1]));
   }

@@ -3,24 +3,24 @@ import type { AddressInfo } from 'node:net';
 import type { FeedEvent } from '../../src/node/events/event-schemas.js';
 import { waitFor } from './wait.js';
 
-/** A server with the events of a node, which a test sends, and with answers to other questions. */
+/** A fake node that streams the events that a test sends, and returns canned responses for other paths. */
 export class EventServer {
   readonly #server: Server;
   readonly #streams = new Set<ServerResponse>();
   #sent = 0;
   #port = 0;
-  /** After which event each stream was asked to begin. */
+  /** The `lastEventId` of each stream request, in order. */
   readonly resumedFrom: (string | undefined)[] = [];
-  /** Paths that were asked for, without /events. */
+  /** The paths that were requested, excluding /events. */
   readonly asked: string[] = [];
-  /** Status of GET /events. */
+  /** The HTTP status to return for GET /events. */
   status = 200;
 
   private constructor(readonly answers: Record<string, () => unknown>) {
     this.#server = createServer((request, response) => this.#answer(request, response));
   }
 
-  /** @param answers bodies by path. */
+  /** @param answers functions that return the response body for each path. */
   static async start(answers: Record<string, () => unknown> = {}): Promise<EventServer> {
     const server = new EventServer(answers);
     await server.#listen();
@@ -35,7 +35,7 @@ export class EventServer {
     return this.#streams.size;
   }
 
-  /** Resolves once so many clients read the events. */
+  /** Resolves once exactly this many streams are open. */
   async isRead(streams = 1): Promise<void> {
     await waitFor('the events are read', () => this.#streams.size === streams);
   }
@@ -46,18 +46,18 @@ export class EventServer {
     for (const stream of this.#streams) stream.write(text);
   }
 
-  /** Writes to all streams as it is. */
+  /** Writes raw text to all streams. */
   write(text: string): void {
     for (const stream of this.#streams) stream.write(text);
   }
 
-  /** Ends all streams, as a node does that stops. */
+  /** Ends all streams, as a node does when it stops. */
   endStreams(): void {
     for (const stream of this.#streams) stream.end();
     this.#streams.clear();
   }
 
-  /** Nobody listens any more. */
+  /** Stops listening and closes all connections. */
   async stop(): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#server.close(() => resolve());

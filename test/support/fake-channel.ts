@@ -4,10 +4,10 @@ import type { SelfIdentity } from '../../src/node/peers/link/hello.js';
 import { decodeMessage, encodeMessage, type Body } from '../../src/node/peers/link/messages.js';
 import { Handshake } from '../../src/node/peers/link/handshake.js';
 
-/** A channel with nobody at the other end: a test sees what is sent, and plays the peer and the transport. */
+/** A channel without a real peer. The test inspects the sent messages and plays both the peer and the transport. */
 export class FakeChannel implements Channel {
   readonly sent: { readonly id: number; readonly inReplyTo: number; readonly body: Body }[] = [];
-  /** Answers of `send`: false asks the session to wait for `drain`. */
+  /** The return value of `send`. False tells the session to wait for `drain`. */
   takesMore = true;
   isClosed = false;
   isPaused = false;
@@ -40,12 +40,12 @@ export class FakeChannel implements Channel {
     this.isClosed = true;
   }
 
-  /** The peer sends a message. */
+  /** Delivers a message from the peer. */
   deliver(body: Body, { id = 0, inReplyTo = 0 } = {}): void {
     this.#events!.message(encodeMessage({ id, inReplyTo, body }));
   }
 
-  /** The peer, who dialled, says Hello and proves its key, if the node asks for the proof. */
+  /** Plays a dialling peer's handshake: sends Hello, and then the Proof if the node has sent its own Hello. */
   greet(self: SelfIdentity, genesis: BlockNode): void {
     const handshake = new Handshake(self, genesis, 'outbound', Buffer.alloc(32, 7));
     this.deliver({ $case: 'hello', value: handshake.hello(genesis) });
@@ -62,7 +62,7 @@ export class FakeChannel implements Channel {
     this.#events!.drained();
   }
 
-  /** The transport is gone. */
+  /** Simulates the transport closing. */
   end(reason: string): void {
     this.#events!.closed(reason);
   }

@@ -10,7 +10,7 @@ import { Session, type HandlerTable } from '../../src/node/peers/link/session.js
 import { identityOf } from './test-identity.js';
 import { waitFor } from './wait.js';
 
-/** A peer made of a session alone, over real gRPC: says Hello, then only what a test makes it say. */
+/** A minimal peer over real gRPC. It completes the handshake and then sends only what the test tells it to. */
 export interface GrpcPeer {
   readonly session: Session;
   /** The node's Hello. */
@@ -19,7 +19,7 @@ export interface GrpcPeer {
   closedBecause(): string | undefined;
 }
 
-/** @throws Error with the reason when the node turns us away instead of saying Hello. */
+/** @throws Error with the reason if the node rejects the connection instead of sending Hello. */
 export async function connectGrpcPeer(
   address: string,
   params: ConsensusParams,
@@ -36,7 +36,7 @@ export async function connectGrpcPeer(
     clock: systemClock,
     meter,
     events: {
-      // The node also sends what the test at hand has no handler for (blocks that it announces to everybody, say).
+      // Ignore messages that the test has no handler for, such as block announcements.
       misbehaved: () => {},
       failed: (error) => {
         throw error;

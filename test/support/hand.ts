@@ -5,14 +5,17 @@ import { createKernel, loadKernel } from '../../src/node/miner/kernel/kernel.js'
 
 const kernel = createKernel(loadKernel());
 
-/** Somebody who mines for a desk, and tries so many nonces a second. */
+/** A simulated miner that takes work from a WorkDesk and tries a fixed number of nonces per second. */
 export class Hand {
   readonly verdicts: Verdict[] = [];
   readonly miner: Miner;
   #work: string | undefined;
   #nonce = 0;
 
-  /** @param who its name, or a miner that has joined already. @param claimed the speed that it speaks of. */
+  /**
+   * @param who a name to join with, or a miner that has already joined.
+   * @param claimed the hash rate that the miner reports.
+   */
   constructor(
     private readonly desk: WorkDesk,
     who: string | Miner,
@@ -26,7 +29,7 @@ export class Hand {
     return this.verdicts.filter(({ kind }) => kind === 'block').length;
   }
 
-  /** Works for so long. @returns the nonces that are good enough for a share. */
+  /** Does `ms` milliseconds' worth of hashing, and returns the nonces that meet the share target. */
   search(ms: number): number[] {
     const work = this.desk.latest;
     if (work === undefined) return [];
@@ -49,7 +52,7 @@ export class Hand {
     return verdict;
   }
 
-  /** Works for so long, and hands in what it finds. */
+  /** Does `ms` milliseconds' worth of hashing, and submits the shares found. */
   mine(ms: number): void {
     for (const nonce of this.search(ms)) void this.submit(nonce);
   }

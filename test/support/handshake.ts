@@ -4,11 +4,11 @@ import { generateKeyPairSync, randomBytes, sign } from 'node:crypto';
 export interface OwnHello extends Record<string, unknown> {
   readonly genesis_hash: Buffer;
   readonly node_id: string;
-  /** Decimal. */
+  /** A 64-bit number as a decimal string. */
   readonly instance_nonce: string;
 }
 
-/** Of the other side's Hello, what is signed. */
+/** The fields of the other side's Hello that are signed. */
 export interface TheirHello {
   readonly nonce: Buffer;
   readonly public_key: Buffer;
@@ -19,7 +19,9 @@ export interface Handshake {
   readonly prove: (theirs: TheirHello) => { readonly signature: Buffer };
 }
 
-/** A Hello under a new key, and the Proof that goes with it, made without this project's code as peer.proto says. */
+/**
+ * Creates a Hello with a new key, and its matching Proof. It follows peer.proto and uses none of this project's code.
+ */
 export function newHandshake(own: OwnHello): Handshake {
   const { privateKey, publicKey } = generateKeyPairSync('ed25519');
   const public_key = Buffer.from(publicKey.export({ format: 'jwk' }).x!, 'base64url');

@@ -3,15 +3,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { HIDING_PREFIX, TOOLS } from './programs.js';
 
-/** Programs that many machines have and a bare one lacks, and that no test needs. */
+/** Common programs that a minimal machine lacks and that no test may use. */
 const OTHERS = ['make', 'pgrep', 'pkill', 'ps', 'python', 'sqlite3', 'wget'];
 
-/** Packages that every Debian has. */
+/** Packages that every Debian installation has. */
 const ESSENTIAL = new Set(['bash', 'bsdutils', 'util-linux']);
 
 /**
- * Vitest's global setup: puts a program that fails in front of each tool that a machine with Node.js alone may lack. needOf()
- * in programs.ts takes it away. So a test that uses a tool without a word fails on every machine, and not on a bare one alone.
+ * Vitest's global setup. It shadows each optional tool in PATH with a script that fails, until a test declares the tool
+ * with needOf() from programs.ts. A test that uses an undeclared tool therefore fails on every machine, not only on
+ * those that lack the tool.
  */
 export default function setup(): () => void {
   const directory = mkdtempSync(join(tmpdir(), HIDING_PREFIX));

@@ -17,7 +17,7 @@ interface Choices extends Partial<HistoryStatement> {
   readonly genesis?: string;
 }
 
-/** A history whose statement the test keys of these names have signed. */
+/** Returns a history whose statement is signed with the test keys of the named members. */
 export function signedHistory(
   signers: readonly string[],
   { events = ['packed', 'left Zürich', 'delivered'], genesis = GENESIS, ...fields }: Choices = {},
@@ -52,7 +52,7 @@ export function signedHistory(
   };
 }
 
-/** Writes the folder as `minichain history --prove` does. @returns its path. */
+/** Writes a history folder as `minichain history --prove` does, and returns its path. */
 export function writeHistoryFolder(folder: string, { statement, history, signatures }: SignedHistory): string {
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, 'statement.json'), statement);

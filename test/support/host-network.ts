@@ -8,12 +8,12 @@ import { VirtualClock } from './virtual-clock.js';
 export interface HostNetwork {
   readonly clock: VirtualClock;
   readonly net: MemoryNetwork;
-  /** Those to be closed after the test. */
+  /** The hosts to close after the test. */
   readonly hosts: PeersHost[];
   readonly open: (name: string, options?: HostOptions) => PeersHost;
 }
 
-/** Hands each test of a describe block a network of its own, and closes its hosts. */
+/** Creates a new network for each test in a describe block, and closes its hosts afterwards. */
 export function onHostNetwork(begin: (network: HostNetwork) => void): void {
   let hosts: PeersHost[];
   beforeEach(() => {

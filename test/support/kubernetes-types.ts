@@ -1,4 +1,4 @@
-/** The parts of Kubernetes' objects that the contract test looks at. */
+/** The fields of Kubernetes objects that the contract test inspects. */
 export interface Resource {
   readonly kind: string;
   readonly metadata: { readonly name: string; readonly labels?: Readonly<Record<string, string>> };
@@ -45,7 +45,7 @@ export interface Container {
 
 type Labels = Readonly<Record<string, string>>;
 
-/** matchLabels is the only kind of selector that we use; an empty one takes all. */
+/** Our manifests use only matchLabels. An empty selector matches everything. */
 export interface Selector {
   readonly matchLabels?: Labels;
 }
@@ -116,13 +116,16 @@ export function selects(selector: Selector, labels: Labels | undefined): boolean
   return Object.entries(selector.matchLabels ?? {}).every(([key, value]) => labels?.[key] === value);
 }
 
-/** Another end of a connection: a pod of the policies' own namespace, or of the one that is named. */
+/** The remote end of a connection: a pod in `namespace`, which defaults to the policies' own namespace. */
 export interface OtherEnd {
   readonly labels: Labels;
   readonly namespace?: string;
 }
 
-/** May pods with `labels` be reached at (`Ingress`), or reach (`Egress`), that end on that port, as the policies say? */
+/**
+ * Reports whether the policies allow pods with `labels` to receive a connection from `end` (`Ingress`) or to connect to
+ * it (`Egress`) on this port.
+ */
 export function admits(
   policies: readonly NetworkPolicySpec[],
   labels: Labels,

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 
-/** A fenced block of a page. */
+/** A fenced code block in a Markdown file. */
 export interface Fence {
   readonly language: string;
   readonly text: string;
 }
 
-/** The fenced blocks of a page, in order. */
+/** Returns the fenced code blocks of a Markdown file, in order. */
 export function fencesOf(page: string): Fence[] {
   const blocks = readFileSync(page, 'utf8').matchAll(/^( *)```(\w*)\n([^]*?)^\1```$/gm);
   return [...blocks].map(([, indent, language, text]) => ({

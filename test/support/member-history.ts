@@ -4,12 +4,12 @@ import type { History, ListedMember, Proposal } from '../../src/consensus/member
 import { readSignerFile } from '../../src/consensus/proofs/allowed-signers.js';
 import { testKey } from './signing.js';
 
-/** The network of proofSignedAt. */
+/** Genesis hash of the network that proofSignedAt uses. */
 export const GENESIS = 'ab'.repeat(32);
 
 const keys = new Map<string, string>();
 
-/** @param label a name, or `name:key` for a member with another test key than that of its name. */
+/** @param label a member's name, or `name:key` to give the member the test key of another name. */
 export function member(label: string): ListedMember {
   const [name = '', keyName = name] = label.split(':');
   const key = keys.get(keyName) ?? Buffer.from(testKey(keyName).publicKey).toString('hex');
@@ -27,7 +27,10 @@ export function withVersion(history: History, proposal: Proposal, time: number):
   return [...history, versionOf(proposal, 'cd'.repeat(32), time)];
 }
 
-/** @param lists of versions 1, 2, ... @param time at which each of them takes effect. */
+/**
+ * @param lists the member labels of versions 1, 2 and so on.
+ * @param time the time at which every version takes effect.
+ */
 export function historyOf(lists: readonly (readonly string[])[], time = 2_000): History {
   let history: History = [versionZero(GENESIS, (lists[0] ?? []).map(member))];
   for (const labels of lists) history = withVersion(history, successorOf(history, labels), time);

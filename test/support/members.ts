@@ -9,7 +9,7 @@ import { MembersService } from '../../src/node/members/members.service.js';
 import type { Node } from '../../src/node/node.js';
 import { keyFileOf, testKey } from './signing.js';
 
-/** Writes `members.txt` in this directory. @returns its path. */
+/** Writes `members.txt` in this directory and returns its path. */
 export function writeMembers(directory: string, names: readonly string[]): string {
   const path = join(directory, 'members.txt');
   const lines = names.map((name) => `${name.split('-')[0]} ${publicKeyLine(testKey(name).publicKey)}\n`);
@@ -17,7 +17,9 @@ export function writeMembers(directory: string, names: readonly string[]): strin
   return path;
 }
 
-/** Makes the folder of a member, with the key of this name, or another one, and the record of its votes. @returns its path. */
+/**
+ * Creates a member's folder with a test key and an empty vote record, and returns its path. `key` names the test key.
+ */
 export function memberFolder(directory: string, name: string, key = name): string {
   const folder = join(directory, name);
   mkdirSync(folder, { recursive: true });
@@ -35,6 +37,6 @@ export function asReleasedRecord(record: object): string {
   return `${JSON.stringify(Object.fromEntries(fields))}\n`;
 }
 
-/** Of a node that has a member list. */
+/** Accessors for the internals of a node that has a member list. */
 export const partsOf = ({ app }: Node): MemberParts => app.get(MembersService).membership!.parts;
 export const signedLogOf = ({ app }: Node): SignedLog => app.get(LogService).signedLog!;

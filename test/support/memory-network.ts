@@ -3,8 +3,9 @@ import type { SeededRandom } from './seeded-random.js';
 import type { VirtualClock } from './virtual-clock.js';
 
 /**
- * How a link behaves. Rates are 0..1 per message. A stream neither loses nor repeats nor reorders; what does here stands
- * for crashes and faults of the software in between, so a stream's first two messages, Hello and Proof, are spared.
+ * The behaviour of a link. Rates are probabilities per message, from 0 to 1. A real stream never loses, duplicates or
+ * reorders messages. These faults model crashes and bugs in intermediate software, so a stream's first two messages,
+ * Hello and Proof, are exempt.
  */
 export interface LinkConditions {
   readonly latencyMs: readonly [low: number, high: number];
@@ -16,23 +17,26 @@ export interface LinkConditions {
 
 export const GOOD_LINK: LinkConditions = { latencyMs: [1, 5], lossRate: 0, duplicationRate: 0, isReordering: false };
 
-/** Hello and Proof. */
+/** Number of initial messages that are exempt from faults: Hello and Proof. */
 const SPARED_MESSAGES = 2;
 
 type Accept = (channel: Channel) => void;
 
 /** A network in memory: hosts that dial each other over links whose conditions a test sets. */
 export class MemoryNetwork {
-  /** Of all links that have none of their own. */
+  /** The default conditions, for links that have none of their own. */
   conditions: LinkConditions = GOOD_LINK;
-  /** Hosts behind a name, as DNS has it; while there are none at all, the network has no DNS, and hosts go by their names. */
+  /**
+   * Simulated DNS records, from name to hosts. While the map is empty, the network has no DNS and hosts are dialled by
+   * their own names.
+   */
   readonly names = new Map<string, readonly string[]>();
-  /** Answers in place of the names, as slowly as it likes. */
+  /** A custom resolver that replaces `names`, for example to simulate slow lookups. */
   resolver: ((name: string) => Promise<readonly string[]>) | undefined;
   readonly #listeners = new Map<string, Accept>();
   readonly #pipes = new Set<Pipe>();
   readonly #links = new Map<string, LinkConditions>();
-  /** May these two hosts talk at present? */
+  /** Reports whether two hosts can currently reach each other. */
   #isLinked: (a: string, b: string) => boolean = () => true;
   #isSilent = false;
 
@@ -41,12 +45,15 @@ export class MemoryNetwork {
     readonly random: SeededRandom,
   ) {}
 
-  /** Cut links give no sign of it: what is sent waits for the heal, as TCP does, unless the session ends before. */
+  /**
+   * Whether the partition is silent. As with TCP, messages are then held until the link heals, unless the session ends
+   * first.
+   */
   get isSilent(): boolean {
     return this.#isSilent;
   }
 
-  /** Channels dialled to "host:port" come to `accept`; returns how to stop that. */
+  /** Passes channels dialled to `address` ("host:port") to `accept`. Returns a function that stops listening. */
   listen(address: string, accept: Accept): () => void {
     this.#listeners.set(address, accept);
     return () => this.#listeners.delete(address);
@@ -58,12 +65,12 @@ export class MemoryNetwork {
     return resolve === undefined ? { dial } : { dial, resolve };
   }
 
-  /** Conditions of the link between two hosts, both ways. */
+  /** Sets the conditions of the link between two hosts, in both directions. */
   setLink(a: string, b: string, conditions: LinkConditions): void {
     for (const name of [`${a} ${b}`, `${b} ${a}`]) this.#links.set(name, conditions);
   }
 
-  /** Links that were set one by one are like all others again. */
+  /** Removes all conditions set with setLink. */
   resetLinks(): void {
     this.#links.clear();
   }
@@ -72,14 +79,17 @@ export class MemoryNetwork {
     return this.#links.get(`${a} ${b}`) ?? this.conditions;
   }
 
-  /** Cuts the network into groups of hosts; a host in none of them stands alone. Channels across break at once. */
+  /**
+   * Partitions the network into groups of hosts. A host that is in no group is isolated. Channels between groups break
+   * immediately.
+   */
   partition(...groups: readonly (readonly string[])[]): void {
     this.#cut(groups);
     this.#isSilent = false;
     for (const pipe of [...this.#pipes]) if (!this.isLinked(pipe.from, pipe.to)) pipe.break('link cut');
   }
 
-  /** As partition, but nobody is told: a cable pulled out, a firewall that drops. */
+  /** Partitions the network without breaking any channel, like an unplugged cable or a firewall that drops packets. */
   partitionSilently(...groups: readonly (readonly string[])[]): void {
     this.#cut(groups);
     this.#isSilent = true;
@@ -94,7 +104,7 @@ export class MemoryNetwork {
     return this.#isLinked(a, b);
   }
 
-  /** Ends all channels of a host without a word, as a crash does. */
+  /** Breaks all channels of a host abruptly, as a crash does. */
   drop(host: string): void {
     for (const pipe of [...this.#pipes]) if (pipe.from === host || pipe.to === host) pipe.break('host is gone');
   }
@@ -114,7 +124,7 @@ export class MemoryNetwork {
     return hosts;
   }
 
-  /** A name leads to the first of its hosts. */
+  /** Dials an address. A name resolves to the first of its hosts. */
   #dial(from: string, address: string): Channel {
     const split = address.lastIndexOf(':');
     const to = this.names.get(address.slice(0, split))?.[0] ?? address.slice(0, split);
@@ -129,11 +139,11 @@ export class MemoryNetwork {
   }
 }
 
-/** Two ends of one connection. */
+/** A connection with its two ends. */
 class Pipe {
   readonly diallingEnd: End;
   readonly acceptingEnd: End;
-  /** What is to happen when the link is there again. */
+  /** Deliveries held until a silent partition heals. */
   readonly #held: (() => void)[] = [];
   #isBroken = false;
 
@@ -150,7 +160,7 @@ class Pipe {
     return end === this.diallingEnd ? this.acceptingEnd : this.diallingEnd;
   }
 
-  /** Lets something travel: it arrives after the delay unless the connection is broken by then. */
+  /** Calls `arrive` after the delay, unless the connection has broken by then. */
   after(delayMs: number, arrive: () => void): void {
     const { network } = this;
     network.clock.after(delayMs, () => {
@@ -164,7 +174,7 @@ class Pipe {
     for (const arrive of this.#held.splice(0)) this.after(1, arrive);
   }
 
-  /** Both ends learn that the connection is gone; nothing more is delivered. */
+  /** Notifies both ends that the connection is gone. No further messages are delivered. */
   break(reason: string): void {
     if (this.#isBroken) return;
     this.#isBroken = true;
@@ -176,11 +186,11 @@ class Pipe {
 class End implements Channel {
   #events: ChannelEvents | undefined;
   #endedBecause: string | undefined;
-  /** Has come, and waits for a reader. */
+  /** Messages that have arrived while the channel was not open or was paused. */
   readonly #early: Uint8Array[] = [];
   #isPaused = false;
   #sent = 0;
-  /** When the last of the spared messages arrives. */
+  /** Arrival time of the last fault-exempt message. */
   #sparedUntilMs = 0;
   #lastDeliveryMs = 0;
 
@@ -216,7 +226,7 @@ class End implements Channel {
   }
 
   close(): void {
-    // What was sent before still arrives: the end comes after the last delivery. Our own side knows at once.
+    // Break the pipe only after the last delivery, so that messages already sent still arrive.
     const waitMs = Math.max(0, this.#lastDeliveryMs - this.pipe.network.clock.monotonicMs()) + 1;
     this.pipe.after(waitMs, () => this.pipe.break('closed by the peer'));
   }

@@ -5,7 +5,7 @@ import { chooseSeed, drawnSeeds } from './seeded-random.js';
 // fast-check prints its seed when a property fails.
 fc.configureGlobal({ seed: chooseSeed() });
 
-// Puts the seed into the error of a random test. A report of failures has the errors, but not what tests have printed.
+// Adds the seed to the errors of a failed random test, because failure reports include errors but not console output.
 beforeEach(({ task, onTestFailed }) => {
   drawnSeeds.length = 0;
   const earlier = task.result?.errors?.length ?? 0;

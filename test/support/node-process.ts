@@ -7,7 +7,7 @@ import { NODE_FLAGS } from '../../src/playground/cluster/child-node.js';
 import { LAUNCHER } from './launcher.js';
 import { waitFor } from './wait.js';
 
-/** Tests and benchmarks run from the project's root. */
+/** The fields of a GET /chain response that the tests use. */
 
 export interface ChainBody {
   readonly length: number;
@@ -19,25 +19,28 @@ export interface ChainBody {
   }[];
 }
 
-/** A node that is short of places may close an idle connection at the very moment in which it is used again. */
+/**
+ * Disables keep-alive, because a node that is short of connection slots may close an idle connection just as it is
+ * reused.
+ */
 const ONCE = { connection: 'close' };
 
 /**
- * Below what systems give to outgoing connections (Linux from 32,768 on): a node that is stopped and started again finds
- * its port free, however many connections others have opened meanwhile.
+ * A range below the ephemeral ports, which start at 32,768 on Linux. A restarted node therefore never finds its port
+ * taken by an outgoing connection.
  */
 const PORTS = { least: 12_000, count: 20_000 };
-/** Test files that run at once take no port that another may be about to use: each worker of Vitest has a part of its own. */
+/** Each Vitest worker uses its own share of the ports, so that concurrent test files never pick the same one. */
 const PARTS = 16;
 const OWN_PART = Number(process.env['VITEST_POOL_ID'] ?? 0) % PARTS;
 const given = new Set<number>();
 
-/** A port of 127.0.0.1 that was free a moment ago, another one at each call. */
+/** Returns a port on 127.0.0.1 that was free a moment ago. No port is returned twice. */
 export async function freePort(): Promise<number> {
   for (;;) {
     const port = PORTS.least + PARTS * Math.floor((Math.random() * PORTS.count) / PARTS) + OWN_PART;
     if (given.has(port)) continue;
-    // Before it waits: other calls draw meanwhile.
+    // Reserve the port before awaiting, because other calls may run in the meantime.
     given.add(port);
     if (await isFree(port)) return port;
   }
@@ -56,7 +59,7 @@ export function temporaryDirectory(): { readonly path: string; remove(): void } 
   return { path, remove: () => rmSync(path, { recursive: true, force: true }) };
 }
 
-/** A node in a process of its own, as `minichain start` runs it, on ports and a data directory of its own. */
+/** A node in a child process, run with `minichain start`, with its own ports and data directory. */
 export class NodeProcess {
   readonly #output: string[] = [];
   #child: ChildProcess | undefined;
@@ -100,12 +103,12 @@ export class NodeProcess {
     return this.#child?.pid;
   }
 
-  /** What it has written to standard output and error, all runs together. */
+  /** The node's standard output and error, across all restarts. */
   get output(): string {
     return this.#output.join('');
   }
 
-  /** Starts the process; ready() says when it answers. */
+  /** Starts the process. Use ready() to wait until the node responds. */
   spawn(bootstrap: readonly Pick<NodeProcess, 'p2pAddress'>[] = []): this {
     const [command, ...args] = [...this.prefix, process.execPath, ...NODE_FLAGS, this.launcher, 'start'];
     const child = spawn(command, args, {
@@ -144,7 +147,7 @@ export class NodeProcess {
     return this;
   }
 
-  /** Sends a signal and waits for the end. @returns exit code, or the signal that ended it. */
+  /** Sends a signal, waits for the process to exit, and returns its exit code or terminating signal. */
   async kill(signal: NodeJS.Signals = 'SIGTERM', limitMs = 12_000): Promise<number | NodeJS.Signals> {
     const child = this.#child;
     if (child === undefined) throw new Error(`${this.nodeId} was not started`);
@@ -152,12 +155,15 @@ export class NodeProcess {
     return waitFor(`${this.nodeId} ends on ${signal}`, () => this.exit ?? undefined, limitMs);
   }
 
-  /** How it ended, once all that it wrote is in `output`; null before. */
+  /** The exit code or signal. Null until the process has exited and `output` is complete. */
   get exit(): number | NodeJS.Signals | null {
     return this.#exit;
   }
 
-  /** Waits until the node has written this. A log line may come after the answer to the request that caused it. */
+  /**
+   * Waits until the node's output contains this text. A log line may arrive after the response to the request that
+   * caused it.
+   */
   async says(text: string): Promise<void> {
     await waitFor(`${this.nodeId} says "${text}"`, () => this.output.includes(text));
   }
@@ -173,7 +179,8 @@ export class NodeProcess {
   async #ask<T>(path: string, init: RequestInit): Promise<T> {
     const send = (): Promise<Response> => fetch(this.url + path, { ...init, headers: ONCE });
     let response = await send();
-    // A test that is busy with thousands of sockets may connect, and send its request too late. The node has not read it.
+    // A test that is busy with thousands of sockets may send its request too long after connecting. The node has not
+    // read that request, so it is safe to retry.
     if (response.status === 408) response = await send();
     if (response.ok) return (await response.json()) as T;
     throw new Error(`${init.method} ${path} of ${this.nodeId}: ${response.status} ${await response.text()}`);
@@ -201,7 +208,7 @@ export function entriesOf(chain: ChainBody): string[] {
   return chain.blocks.flatMap((block) => block.transactions.flatMap(({ data }) => (data === null ? [] : [data])));
 }
 
-/** Waits until all nodes have the same tip and, if given, `isDone` holds for their chain; returns that chain. */
+/** Waits until all nodes have the same tip and `isDone` returns true for their chain, and returns that chain. */
 export async function converged(
   nodes: readonly NodeProcess[],
   isDone: (chain: ChainBody) => boolean = () => true,

@@ -1,12 +1,12 @@
 import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest';
 import { NodeProcess, temporaryDirectory } from './node-process.js';
 
-/** Node processes with their data below a directory of their own. */
+/** A group of node processes whose data is in one temporary directory. */
 export interface NodeProcesses {
   readonly path: string;
   /**
-   * @param settings further MINICHAIN_* variables, without the prefix.
-   * @param prefix as for NodeProcess.create(), as is `launcher`.
+   * @param settings extra MINICHAIN_* variables, without the prefix.
+   * @param prefix see NodeProcess.create(), which also describes `launcher`.
    */
   readonly create: (
     nodeId: string,
@@ -18,14 +18,17 @@ export interface NodeProcesses {
 
 type Settings = Readonly<Record<string, string>>;
 
-/** For each test of a describe block; those that still run after it are killed, and their data is removed. */
+/**
+ * Provides node processes for each test in a describe block. After each test, running nodes are killed and their data
+ * is removed.
+ */
 export function useNodeProcesses(common: Settings = {}): NodeProcesses {
   return keepProcesses(common, beforeEach, afterEach);
 }
 
 /**
- * As useNodeProcesses, for all tests of a describe block together. A start takes a second of a processor: tests that leave a
- * node as good as they found it share one.
+ * Like useNodeProcesses, but shared by all tests in a describe block. Starting a node takes a second of CPU time, so
+ * tests that leave a node intact should share one.
  */
 export function useSharedProcesses(common: Settings = {}): NodeProcesses {
   return keepProcesses(common, beforeAll, afterAll);

@@ -1,9 +1,10 @@
 import { parseArgs } from 'node:util';
 
 /**
- * Reads a program's options. `--help` prints `usage` and ends with code 0; a mistake prints one line and ends with code 2.
+ * Parses a program's options. `--help` prints `usage` and exits with code 0. An invalid option prints one line and
+ * exits with code 2.
  * @template {import('node:util').ParseArgsConfig} T
- * @param {string} usage its first line begins with the command, up to " [": "npm run fuzz [-- options]"
+ * @param {string} usage the help text. It must begin with the command, followed by " [": "npm run fuzz [-- options]"
  * @param {T} config as for parseArgs, without `args`
  */
 export function readOptions(usage, config) {
@@ -28,7 +29,7 @@ export function readOptions(usage, config) {
  */
 export function stop(problem, usage) {
   const command = usage.slice(0, usage.indexOf(' ['));
-  // What Node adds after the first sentence is about other mistakes.
+  // Print only the first sentence. The rest of Node's message is advice about unrelated mistakes.
   console.error(`${problem.split('. ')[0]}; see \`${command} -- --help\``);
   process.exit(2);
 }

@@ -11,21 +11,24 @@ import { ScriptedPeer, serving } from './scripted-peer.js';
 import { LogService } from '../../src/node/log/log.service.js';
 
 export interface HostOptions {
-  /** "host:port" each. */
+  /** Bootstrap addresses, as "host:port". */
   readonly bootstrap?: readonly string[];
   readonly maxPeers?: number;
   readonly heartbeatSeconds?: number;
   readonly dataDir?: string;
-  /** By default its name. */
+  /** Defaults to the host's name. */
   readonly nodeId?: string;
-  /** What it says of itself; by default where it is. ":9000", as from a node that listens on all interfaces. */
+  /**
+   * The address that the host advertises. Defaults to its real address. Use ":9000" for a node that listens on all
+   * interfaces.
+   */
   readonly advertised?: string;
   readonly log?: Logger;
-  /** By default the private ranges, as in the configuration. */
+  /** Defaults to the private ranges, as in the configuration. */
   readonly trustedRanges?: readonly string[];
-  /** Asks peers for a certificate, as with mTLS. */
+  /** Whether the host requires a certificate from its peers, as with mTLS. */
   readonly isCertified?: boolean;
-  /** Of another network than all the others. */
+  /** Consensus parameters, to put the host on a different network from the others. */
   readonly params?: ConsensusParams;
 }
 
@@ -34,7 +37,7 @@ export interface PeersHost extends TestChain {
   readonly name: string;
   readonly address: string;
   readonly peers: PeersService;
-  /** Node ids that it has a session with. */
+  /** Returns the ids of the connected peers. */
   connected(): string[];
 }
 
@@ -99,7 +102,10 @@ export function openHost(net: MemoryNetwork, name: string, options: HostOptions 
   };
 }
 
-/** A scripted peer that has dialled the host and has a session with it; honest, except for what `handlers` say. */
+/**
+ * Connects a scripted peer to the host and completes the handshake. The peer behaves honestly unless `handlers`
+ * override that.
+ */
 export async function greet(
   net: MemoryNetwork,
   host: PeersHost,
@@ -115,7 +121,7 @@ export async function greet(
   return peer;
 }
 
-/** Lets virtual time pass until it is so. */
+/** Advances virtual time until `isDone` returns true. */
 export async function waitUntil(
   net: MemoryNetwork,
   isDone: () => boolean,

@@ -17,10 +17,10 @@ export interface PhoneAnswer {
   readonly json: Record<string, unknown>;
 }
 
-/** One for all phones of a process: each takes up its own job for a moment. */
+/** Shared by all phones in the process. Each phone loads its own job before it scans. */
 const kernel = createKernel(loadKernel());
 
-/** Does what the page of a phone does, without a browser. */
+/** Simulates the phone page without a browser. */
 export class Phone {
   readonly events: { readonly event: string; readonly data: Record<string, unknown> }[] = [];
   work: Work | undefined;
@@ -35,7 +35,7 @@ export class Phone {
     readonly name: string,
   ) {}
 
-  /** @param link as the QR code has it. */
+  /** @param link the join URL from the QR code. */
   static async join(link: string, name: string, rate?: number): Promise<Phone> {
     const { origin, searchParams } = new URL(link);
     const { status, json } = await postTo(`${origin}/join`, { code: searchParams.get('r'), name, rate });
@@ -45,7 +45,7 @@ export class Phone {
     return phone;
   }
 
-  /** Opens the line on which work comes, also after it was lost. */
+  /** Opens or reopens the event stream that delivers work. */
   async connect(): Promise<void> {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       get(`${this.origin}/work/${this.id}`, { agent: false }, resolve).on('error', reject);
@@ -78,7 +78,7 @@ export class Phone {
     return this.events.findLast((candidate) => candidate.event === event)?.data;
   }
 
-  /** Tries so many nonces. @returns what the node said to those that were good enough. */
+  /** Tries `count` nonces, submits those that meet the share target, and returns the node's responses. */
   async try(count: number): Promise<Record<string, unknown>[]> {
     const { work } = this;
     if (work === undefined || this.isClosed) return [];

@@ -2,15 +2,15 @@ import { spawnSync } from 'node:child_process';
 import { basename } from 'node:path';
 
 interface Tool {
-  /** Debian's package that has it. */
+  /** The Debian package that provides the tool. */
   readonly package: string;
-  /** A shell command that succeeds where the tool works. On a Mac some are there in name only. */
+  /** A shell command that succeeds if the tool works. On macOS, some tools exist only as stubs. */
   readonly check: string;
 }
 
 const program = (name: string, check = `${name} --version`): Tool => ({ package: name, check });
 
-/** What tests run and a machine with Node.js alone may not have. */
+/** Tools that tests run and that a machine with only Node.js may lack. */
 export const TOOLS = {
   bash: program('bash'),
   curl: program('curl'),
@@ -22,13 +22,13 @@ export const TOOLS = {
   },
   journalctl: { package: 'systemd', check: 'journalctl --version' },
   jq: program('jq'),
-  // Before version 1.24 it does not say which kustomize it has, and the older ones know no components.
+  // kubectl before 1.24 does not report its kustomize version, and older kustomize versions do not support components.
   kubectl: { package: 'kubernetes-client', check: "kubectl version --client | grep 'Kustomize Version'" },
   libfaketime: program('libfaketime', 'ls /usr/lib/*/faketime/libfaketimeMT.so.1'),
   nsenter: { package: 'util-linux', check: 'nsenter --version' },
   openssl: program('openssl', 'openssl version'),
   python3: program('python3'),
-  // Debian's packages of Python are for Debian's Python, whatever other there is.
+  // Debian's Python packages work only with /usr/bin/python3, even if another Python is installed.
   'python3-cryptography': program('python3-cryptography', "/usr/bin/python3 -c 'import cryptography'"),
   'python3-opentimestamps': program(
     'python3-opentimestamps',
@@ -46,14 +46,17 @@ export const TOOLS = {
 
 type ToolName = keyof typeof TOOLS;
 
-/** What a suite needs to know of what it needs. */
+/** The status of a suite's prerequisite. */
 export interface Need {
   readonly isMissing: boolean;
-  /** For the title of the suite: skip-summary.ts prints the reason when the run ends. */
+  /** A suffix for the suite's title. skip-summary.ts prints the reason in it when the run ends. */
   readonly note: string;
 }
 
-/** A need that no package meets. @param reason why the tests are skipped where it is missing. */
+/**
+ * Describes a prerequisite that is not a package.
+ * @param reason why the tests are skipped if the prerequisite is not met.
+ */
 export function need(isMet: boolean, reason: string): Need {
   return { isMissing: !isMet, note: isMet ? '' : ` (skipped: ${reason})` };
 }
@@ -61,8 +64,8 @@ export function need(isMet: boolean, reason: string): Need {
 export const linux = need(process.platform === 'linux', 'only Linux can do this');
 
 /**
- * Whether these tools are installed; suites that need one that is not are skipped. Each file of tests finds only the tools that
- * it has asked for here (hidden-tools.ts), so that none fails on a machine that lacks them.
+ * Checks that these tools are installed, so that a suite can be skipped if any is missing. A test file can run only the
+ * tools that it declares here (see hidden-tools.ts), so no test fails on a machine that lacks them.
  */
 export function needOf(...names: readonly ToolName[]): Need {
   process.env['PATH'] = pathWith(names);
@@ -75,7 +78,7 @@ export function needOf(...names: readonly ToolName[]): Need {
   );
 }
 
-/** hidden-tools.ts has a directory of such a name, with one below it for each tool. */
+/** Name prefix of the directory that hidden-tools.ts creates, which has one subdirectory per tool. */
 export const HIDING_PREFIX = 'minichain-hidden-tools-';
 
 function pathWith(names: readonly string[]): string {

@@ -13,7 +13,7 @@ export interface Selector {
   readonly matchers: readonly LabelMatcher[];
 }
 
-/** Labels by which an expression groups or joins what `selectors` give. */
+/** The labels by which an expression groups or joins the series of `selectors`. */
 export interface Grouping {
   readonly labels: readonly string[];
   readonly selectors: readonly Selector[];
@@ -21,11 +21,11 @@ export interface Grouping {
 
 const COMPARISONS: ReadonlySet<string> = new Set(['Eql', 'Neq', 'Gtr', 'Gte', 'Lss', 'Lte']);
 
-/** A PromQL expression, taken apart as far as checks of dashboards and alerts need it. */
+/** A PromQL expression, parsed as far as the dashboard and alert checks need. */
 export class PromQuery {
   readonly #root: SyntaxNode;
 
-  /** @throws Error that names the first place that cannot be read. */
+  /** @throws Error with the position of the first syntax error. */
   constructor(readonly expr: string) {
     this.#root = parser.parse(expr).topNode;
     for (const node of descendants(this.#root)) {
@@ -45,12 +45,15 @@ export class PromQuery {
       .filter(({ name }) => name === 'GroupingLabels')
       .map((node) => ({
         labels: node.getChildren('LabelName').map((label) => this.#text(label)),
-        // By way of the modifier or matching clause, to what it modifies.
+        // The parent is the modifier or matching clause, and the grandparent is the expression that it modifies.
         selectors: this.#selectorsIn(node.parent!.parent!),
       }));
   }
 
-  /** The expression without its thresholds: what an alert watches, whether or not there is anything to say. */
+  /**
+   * The expression without its thresholds, which returns the value that an alert watches even if the alert is not
+   * firing.
+   */
   get measured(): string {
     return this.#measured(this.#root.firstChild!);
   }
@@ -60,7 +63,7 @@ export class PromQuery {
     if (node.name !== 'BinaryExpr') return this.#text(node);
     const [left, operator, right] = [node.firstChild!, node.firstChild!.nextSibling!, node.lastChild!];
     if (COMPARISONS.has(operator.name) && right.name === 'NumberDurationLiteral') return this.#measured(left);
-    // What is let through only where something else is not, is there without it.
+    // `unless` only filters its left side, so drop the filter.
     if (operator.name === 'Unless') return this.#measured(left);
     const between = this.expr.slice(left.to, right.from);
     return `${this.#measured(left)}${between}${this.#measured(right)}`;

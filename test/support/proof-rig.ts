@@ -22,15 +22,17 @@ import { statementOf } from '../../src/consensus/proofs/witness/statement.js';
 import { mineOn } from './chain-builders.js';
 import { signedEntry, type TestKey } from './signing.js';
 
-/** A chain in memory, and proofs of what is in it, made without a node. */
+/** An in-memory chain that builds proofs of its entries without a node. */
 export class ProofChain {
   private constructor(
     readonly params: ConsensusParams,
-    /** The index is the height. */
+    /** All blocks, indexed by height. */
     readonly blocks: readonly Block[],
   ) {}
 
-  /** @param entriesAt the entries of the block at this height. With fast blocks, all blocks have the same time. */
+  /**
+   * @param entriesAt returns the entries for the block at a height. With fast blocks, all blocks have the same time.
+   */
   static mine(
     length: number,
     entriesAt: (height: number) => readonly (string | Transaction)[],
@@ -49,7 +51,7 @@ export class ProofChain {
     return new ProofChain(params, blocks);
   }
 
-  /** The same chain up to `height`, and other blocks from there on. */
+  /** Returns a chain that shares the blocks up to `height` and continues with `length` different blocks. */
   fork(height: number, length: number): ProofChain {
     const blocks = this.blocks.slice(0, height + 1);
     let at = linkHeader(this.params.genesis.hash, this.params.genesis.header, undefined);
@@ -82,7 +84,10 @@ export class ProofChain {
     return this.blocks.slice(from).map(({ header }) => encodeHeader(header));
   }
 
-  /** @param anchor height of the block that the first header follows. */
+  /**
+   * @param baseHeight height of the base block, which the first header follows. The proof's JSON calls that block
+   * `anchor`.
+   */
   json(height: number, pos: number, anchor = 0): JsonProof {
     const block = this.blocks[height]!;
     const transaction = block.transactions[pos]!;
@@ -101,7 +106,10 @@ export class ProofChain {
     };
   }
 
-  /** The proof with headers from the block itself on, and the signatures of these keys of the block at `signed`. */
+  /**
+   * Returns a proof whose headers start at the entry's block, with these keys' signatures of the block at height
+   * `signed`.
+   */
   signedJson(height: number, signers: readonly TestKey[], signed = this.blocks.length - 1): JsonProof {
     const text = statementOf({ height: signed, hash: this.blocks[signed]!.hash });
     const witnesses = signers.map((key) => signedEntry(text, this.params.genesis.hash, key).bytes.toString('hex'));
@@ -112,7 +120,7 @@ export class ProofChain {
     return otsOfWay(wayOfEntry(this.blocks[height]!.transactions[pos]!.bytes, this.branch(height, pos)), height);
   }
 
-  /** Of the file that the entry has as its salt. */
+  /** Returns the OpenTimestamps proof of the file whose digest is the entry's salt. */
   fileOts(height: number, pos: number): Buffer {
     const transaction = this.blocks[height]!.transactions[pos]!;
     return otsOfWay(wayOfStampedFile(transaction.bytes, stampedDigest(transaction)!, this.branch(height, pos)), height);
@@ -131,7 +139,10 @@ export class ProofChain {
   }
 }
 
-/** The name of the check that refuses; anything else that is thrown is a mistake of the verifier. */
+/**
+ * Returns the name of the check that fails, or 'holds'. Any error other than ProofError is a bug in the verifier and is
+ * rethrown.
+ */
 export function failedCheck(verify: () => unknown): string {
   try {
     verify();

@@ -7,16 +7,16 @@ import { waitFor } from './wait.js';
 
 const PROTO_DIR = join(import.meta.dirname, '../../proto');
 
-/** A PeerMessage as @grpc/proto-loader shows it: `body` names the field of the oneof that is set. */
+/** A PeerMessage as @grpc/proto-loader represents it. `body` names the oneof field that is set. */
 export type ProtoMessage = { readonly id?: number; readonly in_reply_to?: number; readonly body?: string } & Record<
   string,
   unknown
 >;
 
-/** How this peer's protocol differs from peer.proto: pieces of text and what stands in their place. */
+/** Text replacements that turn peer.proto into this peer's protocol. */
 export type ProtoChanges = readonly (readonly [text: string, replacement: string])[];
 
-/** Today's protocol without features, Unsupported and what came after it. */
+/** The current protocol without features, Unsupported or any later addition. */
 export const OLDER_PROTO: ProtoChanges = [
   ['  repeated string features = 8;\n', ''],
   ['    Unsupported unsupported = 22;\n', ''],
@@ -25,7 +25,7 @@ export const OLDER_PROTO: ProtoChanges = [
   ['    BlockEntries block_entries = 26;\n', ''],
 ];
 
-/** What a later version may add. */
+/** Additions that a future version might make. */
 export const NEWER_PROTO: ProtoChanges = [
   ['  repeated string features = 8;\n', '  repeated string features = 8;\n  bytes proof = 99;\n'],
   ['    Unsupported unsupported = 22;\n', '    Unsupported unsupported = 22;\n    Tomorrow tomorrow = 1000;\n'],
@@ -41,13 +41,13 @@ interface PeerServiceClient {
 }
 
 /**
- * A peer that shares no code with this project: @grpc/proto-loader reads a .proto, made of peer.proto by `changes`, and
- * the test writes messages field by field.
+ * A peer that shares no code with this project. @grpc/proto-loader reads a modified copy of peer.proto, and the test
+ * writes messages field by field.
  */
 export class ProtoPeer {
   readonly received: ProtoMessage[] = [];
   isClosed = false;
-  /** What it answers to a request, by the name of the body; later, if it is a promise. */
+  /** Request handlers, keyed by body name. A handler can return a promise to delay its response. */
   answers: Readonly<Record<string, (request: ProtoMessage) => ProtoMessage | Promise<ProtoMessage>>> = {};
   readonly #client: PeerServiceClient;
   readonly #stream: ClientDuplexStream<ProtoMessage, ProtoMessage>;
@@ -59,7 +59,7 @@ export class ProtoPeer {
     for (const event of ['error', 'end', 'close']) this.#stream.on(event, () => (this.isClosed = true));
   }
 
-  /** @param directory for the changed .proto. */
+  /** @param directory where to write the modified .proto file. */
   static async dial(address: string, directory: string, changes: ProtoChanges): Promise<ProtoPeer> {
     const folder = join(directory, 'minichain/v1');
     mkdirSync(folder, { recursive: true });
@@ -93,7 +93,7 @@ export class ProtoPeer {
     this.send({ proof: prove(theirs) });
   }
 
-  /** The first message with this body that was received, or will be. */
+  /** Waits for the first matching message with this body. It may already have been received. */
   async next(body: string, isWanted: (message: ProtoMessage) => boolean = () => true): Promise<ProtoMessage> {
     return waitFor(`a ${body}`, () => {
       if (this.isClosed) throw new Error(`the session is over: ${JSON.stringify(this.received.at(-1))}`);

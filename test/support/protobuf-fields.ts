@@ -7,7 +7,7 @@ export interface RawField {
   readonly bytes: Uint8Array;
 }
 
-/** Cuts an encoded message into its fields, knowing nothing of their meaning. */
+/** Splits an encoded message into its fields, without a schema. */
 export function readFields(message: Uint8Array): RawField[] {
   const reader = new BinaryReader(message);
   const fields: RawField[] = [];
@@ -41,7 +41,7 @@ export function numberField(number: number, value: number): RawField {
   return { number, type: WireType.Varint, bytes: new BinaryWriter().uint32(value).finish() };
 }
 
-/** The value of a varint field; 0 where there is none, as protobuf has it. */
+/** Returns the value of a varint field, or protobuf's default of 0 if the field is absent. */
 export function numberOf(fields: readonly RawField[], number: number): number {
   const field = fields.find((candidate) => candidate.number === number);
   return field === undefined ? 0 : new BinaryReader(field.bytes).uint32();

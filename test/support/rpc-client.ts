@@ -1,6 +1,6 @@
 import { request as httpRequest } from 'node:http';
 
-/** An answer of JSON-RPC as it came. */
+/** A raw JSON-RPC response. */
 export interface RpcReply {
   readonly status: number;
   readonly headers: Record<string, string | string[] | undefined>;
@@ -13,11 +13,11 @@ export interface RpcRequestOptions {
   readonly method?: string;
   readonly path?: string;
   readonly headers?: Readonly<Record<string, string>>;
-  /** "user:password"; null sends none. */
+  /** Credentials as "user:password", or null to send none. */
   readonly auth?: string | null;
 }
 
-/** Sends bodies to the JSON-RPC server of a node as tools do, by node:http. */
+/** Sends requests to a node's JSON-RPC server through node:http, as external tools do. */
 export class RpcClient {
   constructor(
     readonly port: number,

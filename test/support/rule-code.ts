@@ -1,6 +1,6 @@
 import { RuleError, type RuleCode } from '../../src/consensus/rule-error.js';
 
-/** The code of the rule that `attempt` breaks, undefined where it breaks none; any other error is passed on. */
+/** Returns the code of the rule that `attempt` breaks, or undefined if it succeeds. Other errors are rethrown. */
 export function brokenRule(attempt: () => unknown): RuleCode | undefined {
   try {
     attempt();

@@ -4,7 +4,7 @@
  */
 export const IS_LONG = process.env['TEST_FORM'] === 'long';
 
-/** A number or a list for the form of this run. */
+/** Returns `long` in `npm run test:long`, and `short` in all other runs. */
 export function scaled<T>(short: T, long: T): T {
   return IS_LONG ? long : short;
 }

@@ -18,19 +18,19 @@ import { identityOf, keyOf } from './test-identity.js';
 
 const silentMeter = { sent: () => {}, received: () => {}, receivedUnknown: () => {} };
 
-/** How the Hello of a scripted peer differs from an honest one: as another node, and in any field. */
+/** Fields that override those of a scripted peer's honest Hello. */
 export type HelloChange = Partial<BodyOf<'hello'>>;
 
 /**
- * A peer that a test plays: it notes every message, and answers by the handlers it is given; otherwise it is silent. Once
- * both Hellos are said it proves its key, unless `isProving` is false.
+ * A peer that a test controls. It records every message and responds only through the given handlers. Once both Hellos
+ * have been exchanged it proves its key, unless `isProving` is false.
  */
 export class ScriptedPeer {
   readonly received: Body[] = [];
   handlers: HandlerTable;
   session!: Session;
   closedBecause: string | undefined;
-  /** The key that it has; by default that of its name. */
+  /** The peer's key. Defaults to a key derived from its name. */
   key: NodeKey;
   isProving = true;
   /** The Hello and the Proof that it sent last. */
@@ -53,7 +53,7 @@ export class ScriptedPeer {
     return `${this.name}:9000`;
   }
 
-  /** Takes channels that are dialled to it. */
+  /** Accepts incoming channels. */
   listen(): void {
     this.net.listen(this.address, (channel) => this.open(channel));
   }
@@ -95,7 +95,7 @@ export class ScriptedPeer {
     this.session.open();
   }
 
-  /** Says Hello as a node with this genesis and tip would. */
+  /** Sends the Hello of a node with this genesis block and tip. */
   sayHello(genesis: BlockNode, tip: BlockNode = genesis, change: HelloChange = {}): void {
     const advertisedAddress = this.address;
     const honest = identityOf(this.name, { key: this.key, advertisedAddress, userAgent: 'scripted' });
@@ -132,7 +132,7 @@ export class ScriptedPeer {
   }
 }
 
-/** Answers of an honest node that has this chain. */
+/** Returns the handlers of an honest node that has this chain. */
 export function serving(chain: ChainService): HandlerTable {
   return {
     getHeaders: ({ locator }) => {
@@ -150,7 +150,7 @@ export function serving(chain: ChainService): HandlerTable {
 export interface PeerLink {
   readonly peer: Peer;
   readonly remote: ScriptedPeer;
-  /** Codes for which the session blamed it. */
+  /** Error codes of the misbehaviour that the session reported. */
   readonly blamed: string[];
 }
 

@@ -2,12 +2,15 @@ import { randomInt } from 'node:crypto';
 import type { Random } from '../../src/node/common/random.js';
 import { scaled } from './scale.js';
 
-/** The seeds of the running test, for its errors (name-seeds.ts). */
+/** The seeds that the running test has drawn. name-seeds.ts adds them to its errors. */
 export const drawnSeeds: number[] = [];
 
 const FIXED_SEED = 20_261_226;
 
-/** The seed in TEST_SEED; otherwise a new one in `npm run test:long`, and a fixed one in every other run. */
+/**
+ * Returns TEST_SEED if it is set. Otherwise returns a random seed in `npm run test:long`, and a fixed seed in all other
+ * runs.
+ */
 export function chooseSeed(): number {
   return Number(process.env['TEST_SEED'] ?? scaled(FIXED_SEED, randomInt(2 ** 31)));
 }
@@ -48,7 +51,7 @@ export class SeededRandom implements Random {
     return items[this.below(items.length)]!;
   }
 
-  /** Another source that goes its own way from here. */
+  /** Returns an independent generator seeded from this one. */
   fork(): SeededRandom {
     return new SeededRandom(this.below(2 ** 32));
   }

@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '../../src/node/common/clock.js';
 
-/** A node's own clock, whose wall time is wrong by an offset that may be set at any time. */
+/** A clock whose wall time is skewed by an offset that can be changed at any time. */
 export class SettableClock implements Clock {
   constructor(
     private readonly base: Clock,

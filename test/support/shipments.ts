@@ -12,7 +12,10 @@ export interface Handover {
   readonly output: string;
 }
 
-/** Runs examples/shipments against three members. @param out a folder that does not exist yet. */
+/**
+ * Runs examples/shipments against three members.
+ * @param out the output folder, which must not exist yet.
+ */
 export async function runShipments(cluster: ClusterProcess, out: string): Promise<Handover> {
   const env = {
     PATH: process.env['PATH'],

@@ -5,14 +5,14 @@ import { bytesToSign, encodeArmour, signatureNamespace } from '../../src/consens
 /** An Ed25519 key for tests. */
 export interface TestKey {
   readonly privateKey: KeyObject;
-  /** 32 bytes. */
+  /** The raw 32-byte public key. */
   readonly publicKey: Buffer;
 }
 
-/** The same key for the same name, in every run. */
+/** Derives a key from a name. The same name gives the same key in every run. */
 export function testKey(name: string): TestKey {
   const seed = createHash('sha256').update(name).digest();
-  // PrivateKeyInfo of RFC 8410.
+  // Wrap the seed in a PrivateKeyInfo structure (RFC 8410).
   const der = Buffer.concat([Buffer.from('302e020100300506032b657004220420', 'hex'), seed]);
   const privateKey = createPrivateKey({ key: der, format: 'der', type: 'pkcs8' });
   const { x } = privateKey.export({ format: 'jwk' });
@@ -27,12 +27,12 @@ export function signedEntry(data: string, genesis: string, key: TestKey = alice)
   return encodeSignedTransaction(data, { publicKey: key.publicKey, signature: sign(null, message, key.privateKey) });
 }
 
-/** The SSH signature that goes with such an entry. */
+/** Returns the armoured SSH signature of the entry that signedEntry creates. */
 export function armourOf(data: string, genesis: string, key?: TestKey): string {
   return encodeArmour(signedEntry(data, genesis, key), signatureNamespace(genesis));
 }
 
-/** The same signature with S + L in the place of S, which the equation of Ed25519 does not tell apart. */
+/** Returns the signature with S replaced by S + L, which still satisfies the Ed25519 verification equation. */
 export function malleated(signature: Uint8Array): Buffer {
   const order = 2n ** 252n + 27742317777372353535851937790883648493n;
   const s = BigInt(`0x${Buffer.from(signature.subarray(32)).reverse().toString('hex')}`) + order;
@@ -40,7 +40,7 @@ export function malleated(signature: Uint8Array): Buffer {
   return Buffer.concat([signature.subarray(0, 32), bytes]);
 }
 
-/** The key as OpenSSH writes it, without a passphrase. */
+/** Returns the key in OpenSSH's private key format, without a passphrase. */
 export function keyFileOf({ privateKey, publicKey }: TestKey): string {
   const seed = Buffer.from(privateKey.export({ format: 'jwk' }).d!, 'base64url');
   const publicBlob = Buffer.concat([sshString('ssh-ed25519'), sshString(publicKey)]);

@@ -2,7 +2,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 
-/** Listens, and never accepts: one more waits, one has its place in the queue, and the system answers nobody after that. */
+/**
+ * A script that listens but never accepts. Two connections fill its backlog, after which the kernel ignores further
+ * attempts.
+ */
 const NEVER_ACCEPTS = `
 const server = require('node:net').createServer();
 server.listen({ port: 0, host: '0.0.0.0', backlog: 1 }, () => {
@@ -15,7 +18,7 @@ export interface SilentPort {
   stop(): void;
 }
 
-/** A port of this machine where nothing answers a connection attempt, on any loopback address. Linux only. */
+/** Opens a local port on which connection attempts get no response, on any loopback address. Linux only. */
 export async function openSilentPort(): Promise<SilentPort> {
   const child = spawn(process.execPath, ['-e', NEVER_ACCEPTS], { stdio: ['ignore', 'pipe', 'inherit'] });
   const [text] = (await once(child.stdout, 'data')) as [Buffer];

@@ -15,8 +15,8 @@ const inodeOf = (path: string): number | undefined => fs.statSync(path, { throwI
 const systemError = (code: string): Error => Object.assign(new Error(`${code}: simulated disk fault`), { code });
 
 /**
- * The disk of one member, below the node's own storage code: it intercepts writes, syncs and commits. It can fail, and it
- * knows what a power cut would leave. One can exist at a time; close it after use.
+ * Simulates one member's disk by intercepting the writes, syncs and commits of the node's storage code. It can inject
+ * faults, and it tracks what would survive a power cut. Only one instance can exist at a time, so close it after use.
  */
 export class SimDisk {
   fault: DiskFault | undefined;
@@ -48,7 +48,10 @@ export class SimDisk {
     this.#interceptCommits();
   }
 
-  /** @returns a function that resets the files to what is synced now. Call it once the node is dead. */
+  /**
+   * Returns a function that resets the files to their currently synced state. Call that function after the node has
+   * been killed.
+   */
   cutPower(): () => void {
     const [record, image] = [this.#contents.get(this.#recordInode) ?? '', this.#databaseImage];
     const { syncedBlockId } = this;

@@ -11,11 +11,11 @@ import type { SimNetwork } from './sim-network.js';
 
 const MAX_KNOWN_ADDRESSES = 1_000;
 const MAX_SEEN_PER_PEER = 20_000;
-/** Per session, once the network is at rest: a heartbeat, and what may follow it. */
+/** Pending requests allowed per session in an idle network: a heartbeat and its follow-ups. */
 const MAX_RESTING_REQUESTS = 3;
 const REST_MS = 40_000;
 
-/** Something that must hold after each run. It gives one line for each way in which it does not. */
+/** A condition that must be true after each run. It yields one line per violation. */
 export type Invariant = (net: SimNetwork) => Iterable<string> | AsyncIterable<string>;
 
 const nameOf = (node: Node): string => node.config.node.nodeId;
@@ -43,9 +43,9 @@ export function* sameHashes({ nodes }: SimNetwork): Iterable<string> {
 
 /** Each acknowledged entry is exactly once in the chain or the mempool of every node. */
 export function* eachEntryOnce({ nodes, acknowledged }: SimNetwork): Iterable<string> {
-  // The blocks themselves are counted once for each tip; on every node it is the index that programs would ask.
+  // Scan the blocks once per distinct tip. Then check each node's index, which is what clients query.
   for (const { chain } of new Map(nodes.map((node) => [node.chain.tip.hash, node])).values()) {
-    for (const id of repeated(chain)) yield `entry ${id} stands twice in the chain with tip ${chain.tip.hash}`;
+    for (const id of repeated(chain)) yield `entry ${id} appears twice in the chain with tip ${chain.tip.hash}`;
   }
   for (const node of nodes) {
     for (const [id, data] of acknowledged) {
@@ -55,26 +55,30 @@ export function* eachEntryOnce({ nodes, acknowledged }: SimNetwork): Iterable<st
   }
 }
 
-/** What SimNetwork saw on the way: chain work never went down at any node, not even by a restart. */
+/** SimNetwork saw no violation during the run. For example, no node's chain work decreased, even across a restart. */
 export function* noViolations({ violations }: SimNetwork): Iterable<string> {
   yield* violations;
 }
 
-/** Only one of three members can split the log, and then there is evidence against it. There is none against others. */
+/**
+ * Evidence exists only against equivocating members. Final blocks may conflict only in a three-member network, and only
+ * with evidence against a member.
+ */
 function* honestMembers({ nodes, liars, contradictions }: SimNetwork): Iterable<string> {
   const convicted = new Set<string>();
   for (const node of nodes) {
     for (const { name, evidence } of node.app.get(MembersService).members()) {
       if (evidence === null) continue;
       convicted.add(name);
-      if (!liars.has(name)) yield `${nameOf(node)} has convicted ${name}: ${JSON.stringify(evidence)}`;
+      if (!liars.has(name))
+        yield `${nameOf(node)} has evidence against the honest member ${name}: ${JSON.stringify(evidence)}`;
     }
   }
   const canBeSplit = nodes[0]?.app.get(MembersService).voters?.names.length === 3;
   if (convicted.size === 0 || !canBeSplit) yield* contradictions;
 }
 
-/** Nobody is banned but those who may be. */
+/** No peer is banned, except those named. */
 export function nobodyBanned(...except: readonly string[]): Invariant {
   const allowed = new Set(except.flatMap((name) => [`host:${name}`, `node:${name}`]));
   return function* ({ nodes, clock }) {
@@ -95,7 +99,7 @@ export function* noSyncStuck({ nodes }: SimNetwork): Iterable<string> {
   }
 }
 
-/** What nodes keep in memory stays within its bounds, and no request is forgotten. Wants a network at rest. */
+/** Nodes' in-memory state is within its limits, and no request has leaked. The network must be idle. */
 export async function* boundedMemory({ nodes, clock }: SimNetwork): AsyncIterable<string> {
   let sessions = 0;
   for (const node of nodes) {
@@ -130,13 +134,13 @@ const INVARIANTS: readonly Invariant[] = [
   noSyncStuck,
   boundedMemory,
 ];
-/** What holds even where a liar has split the network for good. */
+/** The invariants that apply even if an equivocating member has split the network permanently. */
 const SPLIT_INVARIANTS: readonly Invariant[] = [noViolations, honestMembers];
 
 /**
- * Lets the network come to rest, and checks all invariants.
- * @param options `banned`: names that may be banned, of attackers.
- * @throws Error that says what does not hold, and the seed.
+ * Lets the network become idle, then checks all invariants.
+ * @param options `banned` names the attackers, which may be banned.
+ * @throws Error that lists the violations and the seed.
  */
 export async function checkInvariants(net: SimNetwork, options: { readonly banned?: readonly string[] } = {}) {
   await net.pass(REST_MS);

@@ -19,29 +19,29 @@ import { SettableClock } from './settable-clock.js';
 import { VirtualClock } from './virtual-clock.js';
 
 export interface SimOptions {
-  /** By default that of `drawSeed()`. */
+  /** Defaults to the result of `drawSeed()`. */
   readonly seed?: number;
   /** Keeps every log line of every node, for comparing runs. */
   readonly isRecording?: boolean;
-  /** For all nodes, as in SimNodeOptions. */
+  /** Settings for all nodes, in the format of SimNodeOptions.settings. */
   readonly settings?: Readonly<Record<string, string>>;
 }
 
 interface Member {
   readonly options: SimNodeOptions;
   readonly clock: SettableClock;
-  /** Undefined while it is dead. */
+  /** Undefined while the node is not running. */
   node: Node | undefined;
   unlisten: () => void;
-  /** The most chain work it ever had; it must never have less again, unless members decide. */
+  /** The node's highest chain work so far. In a network without members, it must never decrease. */
   bestWork: bigint;
-  /** Its highest final block, which it must never leave. */
+  /** The node's highest final block, which must stay on its active chain. */
   final: BlockNode | undefined;
 }
 
 /**
- * Whole nodes in one process, over a network in memory and on virtual time: the same seed and the same calls give the
- * same run. Verbs do, `converged` waits.
+ * Runs complete nodes in one process, on an in-memory network and in virtual time. The same seed and the same calls
+ * produce the same run. Methods named with a verb perform an action, and methods such as `converged` wait for a state.
  */
 export class SimNetwork {
   readonly seed: number;
@@ -53,18 +53,18 @@ export class SimNetwork {
   #posts = 0;
   /** Data of each entry that a node has acknowledged, by id. */
   readonly acknowledged = new Map<string, string>();
-  /** What was seen during the run that must never be. */
+  /** Invariant violations observed during the run. */
   readonly violations: string[] = [];
-  /** Names of members with whose keys several nodes vote. */
+  /** Names of the equivocating members, whose keys are used by several nodes. */
   readonly liars = new Set<string>();
   /** Conflicting final blocks, and quorums that voted against a final block. Only an equivocating member can cause them. */
   readonly contradictions: string[] = [];
   readonly #finals = new Map<number, string>();
-  /** Called with each verb and the virtual time, to follow a run. */
+  /** Called with a description of each action and its virtual time, to trace a run. */
   onVerb: (verb: string, atMs: number) => void = () => {};
   /** Called with each node before it starts, also after a restart. */
   readonly startWatchers: ((node: Node) => void)[] = [];
-  /** How often things happened that a scenario wants to report. */
+  /** Counters for events that a scenario wants to report. */
   readonly counts = new Map<string, number>();
   readonly #members = new Map<string, Member>();
   readonly #isRecording: boolean;
@@ -80,7 +80,7 @@ export class SimNetwork {
     this.net = new MemoryNetwork(this.clock, this.random.fork());
   }
 
-  /** Nodes that are alive. */
+  /** The nodes that are running. */
   get nodes(): Node[] {
     return [...this.#members.values()].flatMap(({ node }) => node ?? []);
   }
@@ -91,7 +91,7 @@ export class SimNetwork {
     return node;
   }
 
-  /** Names of nodes that are dead at present. */
+  /** Names of the nodes that are currently not running. */
   get dead(): string[] {
     return [...this.#members].flatMap(([name, { node }]) => (node === undefined ? name : []));
   }
@@ -109,7 +109,7 @@ export class SimNetwork {
     return this.#start(name, member);
   }
 
-  /** The node is gone at once, without a word to anybody. */
+  /** Kills the node immediately, without notifying its peers. */
   async kill(name: string): Promise<void> {
     this.#verb(`kill ${name}`);
     const member = this.#members.get(name)!;
@@ -118,7 +118,7 @@ export class SimNetwork {
     await this.#end(member);
   }
 
-  /** The node ends as it does on SIGTERM. */
+  /** Shuts the node down cleanly, as on SIGTERM. */
   async stop(name: string): Promise<void> {
     this.#verb(`stop ${name}`);
     const member = this.#members.get(name)!;
@@ -126,26 +126,28 @@ export class SimNetwork {
     await this.#end(member);
   }
 
-  /** Starts a killed or stopped node again, with what is in its directory. */
+  /** Restarts a killed or stopped node from its data directory. */
   restart(name: string): Promise<Node> {
     return this.#start(name, this.#members.get(name)!);
   }
 
-  /** The node is killed, and never comes back. */
+  /** Kills the node and removes it permanently. */
   async remove(name: string): Promise<void> {
     if (!this.dead.includes(name)) await this.kill(name);
     this.#verb(`remove ${name}`);
     this.#members.delete(name);
   }
 
-  /** For a recovery of the member list, which may undo final blocks. All nodes must be dead. */
+  /**
+   * Forgets the final blocks seen so far, because a recovery of the member list may undo them. No node may be running.
+   */
   forgetFinalBlocks(): void {
     this.#finals.clear();
     this.contradictions.length = 0;
     for (const member of this.#members.values()) member.final = undefined;
   }
 
-  /** Adds a line to the verbs of the run. */
+  /** Adds a line to the run's trace of actions. */
   note(text: string): void {
     this.#verb(text);
   }
@@ -154,12 +156,12 @@ export class SimNetwork {
     this.counts.set(what, (this.counts.get(what) ?? 0) + times);
   }
 
-  /** Puts a disk that can fail below one durable member. Call it before the member is added. */
+  /** Gives one durable member a disk that can fail. Call this before the member is added. */
   simulateDisk(name: string, memberFolder: string): SimDisk {
     return (this.#disk = new SimDisk(memberFolder, join(this.directory, name)));
   }
 
-  /** Of a dead node. */
+  /** Deletes the data directory of a node that is not running. */
   eraseDisk(name: string): void {
     this.#verb(`erase disk ${name}`);
     const member = this.#members.get(name)!;
@@ -167,32 +169,35 @@ export class SimNetwork {
     member.final = undefined;
   }
 
-  /** Cuts the network into these groups of nodes; whoever is in none stands alone. */
+  /** Partitions the network into these groups. A node that is in no group is isolated. */
   partition(...groups: readonly (readonly string[])[]): void {
     this.#verb(`partition ${groups.map((group) => group.join(' ')).join(' | ')}`);
     this.net.partition(...groups);
   }
 
-  /** Cuts it without a sign: the nodes have to notice by their heartbeats. */
+  /** Partitions the network without breaking connections, so the nodes must detect it through their heartbeats. */
   partitionSilently(...groups: readonly (readonly string[])[]): void {
     this.#verb(`partition silently ${groups.map((group) => group.join(' ')).join(' | ')}`);
     this.net.partitionSilently(...groups);
   }
 
-  /** Ends partitions. How links behave stays as it is. */
+  /** Ends all partitions. Link conditions are unchanged. */
   heal(): void {
     this.#verb('heal');
     this.net.heal();
   }
 
-  /** From now on all links (but those set one by one) behave like this; what is left out, like good ones. */
+  /**
+   * Sets the conditions of all links that have none of their own. Omitted fields default to GOOD_LINK. Without
+   * conditions, it also resets the individually configured links.
+   */
   weather(conditions: Partial<LinkConditions> = {}): void {
     this.#verb(`weather ${JSON.stringify(conditions)}`);
     this.net.conditions = { ...GOOD_LINK, ...conditions };
     if (Object.keys(conditions).length === 0) this.net.resetLinks();
   }
 
-  /** From now on the link between two nodes behaves like this. */
+  /** Sets the conditions of the link between two nodes. */
   link(a: string, b: string, conditions: Partial<LinkConditions>): void {
     this.#verb(`link ${a} ${b} ${JSON.stringify(conditions)}`);
     this.net.setLink(a, b, { ...GOOD_LINK, ...conditions });
@@ -220,11 +225,13 @@ export class SimNetwork {
     await this.clock.advance(durationMs);
   }
 
-  /** Posts a string, every third one signed; resolves with its id when it is on disk, as the 202 of REST does. */
+  /**
+   * Posts an entry and resolves with its id once it is on disk, like the REST API's 202. Every third entry is signed.
+   */
   async post(name: string, data: string): Promise<string> {
     this.#verb(`post ${name} ${data.slice(0, 40)}`);
     const { chain, mempool } = this.node(name);
-    // The same key would make one entry of two posts of a string.
+    // Use a new key each time. With the same key, two posts of one text would be the same entry.
     const signer = this.#posts++ % 3 === 0 ? testKey(`poster ${this.#posts}`) : undefined;
     const posting =
       signer === undefined
@@ -239,7 +246,7 @@ export class SimNetwork {
   async meshed(limitMs?: number): Promise<void> {
     const isMeshed = (): boolean =>
       this.nodes.every(({ peers }) => peers.summary().connected === this.nodes.length - 1);
-    await this.until('all have a session with all', isMeshed, limitMs);
+    await this.until('every node is connected to every other', isMeshed, limitMs);
   }
 
   /** Waits until these nodes (by default all) have one tip and the same mempool, and no sync runs. */
@@ -263,7 +270,7 @@ export class SimNetwork {
     await this.until('all entries are final', () => nodes.every(isFinal), limitMs);
   }
 
-  /** Waits until these nodes (by default all) are in this version of the member list, and everything is final. */
+  /** Waits until these nodes (by default all) use this version of the member list and everything is final. */
   async inVersion(number: number, names?: readonly string[], limitMs?: number): Promise<void> {
     const nodes = names === undefined ? this.nodes : names.map((name) => this.node(name));
     const isThere = (node: Node): boolean => partsOf(node).voters.version.number === number;
@@ -271,7 +278,7 @@ export class SimNetwork {
     await this.final(names, limitMs);
   }
 
-  /** Until each node has a checkpoint of its whole chain that a quorum has signed. */
+  /** Waits until each node has a checkpoint of its whole chain that a quorum has signed. */
   async signed(limitMs?: number): Promise<void> {
     const isSigned = (node: Node): boolean => {
       const [{ log }, { tip }] = [signedLogOf(node), node.chain];
@@ -280,7 +287,7 @@ export class SimNetwork {
     await this.until('the newest block is signed', () => this.nodes.every(isSigned), limitMs);
   }
 
-  /** @throws Error that says where each node stands, and the seed. */
+  /** @throws Error with each node's state and the seed, on timeout. */
   async until(what: string, isDone: () => boolean, limitMs?: number): Promise<void> {
     try {
       await this.clock.until(what, isDone, limitMs);
@@ -332,7 +339,10 @@ export class SimNetwork {
     await node?.close();
   }
 
-  /** For files of this run: gone with the network. In memory where there is such a file system: no power fails here. */
+  /**
+   * A directory for this run's files, removed by close(). It is in memory if /dev/shm exists, because real durability
+   * is not needed.
+   */
   get directory(): string {
     return (this.#directory ??= mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'minichain-sim-')));
   }
@@ -393,7 +403,7 @@ export class SimNetwork {
   #logger(): pino.Logger {
     if (!this.#isRecording) return pino({ level: 'silent' });
     const options = { level: 'debug', base: {}, timestamp: () => `,"time":${this.clock.nowMs()}` };
-    // The name of the directory is all that two runs with one seed do not share.
+    // Strip the directory name, which is the only difference between two runs with the same seed.
     const withoutDirectory = (line: string): string =>
       this.#directory === undefined ? line : line.replaceAll(this.#directory, '');
     return pino(options, { write: (line) => void this.log.push(withoutDirectory(line)) });

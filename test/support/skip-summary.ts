@@ -1,6 +1,6 @@
 import type { TestProject } from 'vitest/node';
 
-/** A suite that is skipped because something is missing ends its title in this. */
+/** Matches the suffix in the title of a suite that is skipped for a missing prerequisite. */
 const REASON = / \(skipped: (.+?)\)(?: > |$)/;
 
 /**

@@ -1,19 +1,19 @@
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { freePort } from './node-process.js';
 
-/** How far and how thin a line is. */
+/** The latency and bandwidth of a link. */
 export interface LineConditions {
   readonly roundTripMs: number;
-  /** In each direction, for all connections of the line together; without it, any. */
+  /** Bandwidth in each direction, shared by all connections on the link. Unlimited by default. */
   readonly bytesPerSecond?: number;
-  /** Each piece may be so much later still. TCP keeps their order. */
+  /** Maximum random extra delay per chunk. Chunks stay in order, as with TCP. */
   readonly jitterMs?: number;
 }
 
-/** What a router holds before it makes the sender wait. */
+/** Number of bytes that the simulated router buffers before it pauses the sender. */
 const QUEUE_BYTES = 64 * 1024;
 
-/** One direction of a line. */
+/** One direction of a link. */
 class Direction {
   #freeAtMs = 0;
   #onItsWay = 0;
@@ -25,7 +25,7 @@ class Direction {
     const { roundTripMs, bytesPerSecond = Infinity, jitterMs = 0 } = this.given;
     let waiting = 0;
     let lastAtMs = 0;
-    // Timers of different lengths may fire in another order than they are due: each runs what is next.
+    // Timers with different delays may fire out of order, so each timer runs the oldest task instead of its own.
     const tasks: (() => void)[] = [];
     const later = (task: () => void): void => {
       const nowMs = performance.now();
@@ -50,7 +50,7 @@ class Direction {
   }
 }
 
-/** A line to other nodes on this machine: a TCP relay that delivers late, and no faster than the line is. */
+/** A TCP relay to local nodes that adds latency and limits bandwidth. */
 export class SlowLine {
   readonly #there: Direction;
   readonly #back: Direction;
@@ -62,12 +62,12 @@ export class SlowLine {
     this.#back = new Direction(conditions);
   }
 
-  /** The most bytes that ever were on the line in one direction. */
+  /** The peak number of bytes in flight in either direction. */
   get mostOnItsWay(): number {
     return Math.max(this.#there.mostOnItsWay, this.#back.mostOnItsWay);
   }
 
-  /** @returns where to dial the node with this port over the line. */
+  /** Returns the address at which the node with this port can be reached through the link. */
   async to(port: number): Promise<{ readonly p2pAddress: string }> {
     const server = createServer((near) => {
       const far = connect(port, '127.0.0.1');
@@ -83,7 +83,10 @@ export class SlowLine {
     return { p2pAddress: `127.0.0.1:${(server.address() as AddressInfo).port}` };
   }
 
-  /** A place for a node that others reach over the line only: where they dial it, and what it has to be told. */
+  /**
+   * Prepares a node that others reach only through the link. Returns the address to dial and the settings that the node
+   * needs.
+   */
   async place(): Promise<{ readonly p2pAddress: string; readonly settings: Readonly<Record<string, string>> }> {
     const port = await freePort();
     const { p2pAddress } = await this.to(port);

@@ -18,7 +18,7 @@ export function ssh(
   return { code: status, out: stdout, err: stderr };
 }
 
-/** Makes a key in the directory; its path. */
+/** Generates a key in the directory and returns its path. */
 export function makeKey(directory: string, type: 'ed25519' | 'rsa' | 'ecdsa' = 'ed25519', passphrase = ''): string {
   const path = join(directory, `id_${type}${passphrase === '' ? '' : '_locked'}`);
   const { code, err } = ssh('ssh-keygen', ['-q', '-t', type, '-N', passphrase, '-C', 'a test', '-f', path]);

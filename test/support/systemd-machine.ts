@@ -14,7 +14,7 @@ import { dirname, join, resolve } from 'node:path';
 import { need, needOf, type Need } from './programs.js';
 import { waitFor } from './wait.js';
 
-/** Where the unit expects minichain; here it is this checkout. */
+/** The path at which the systemd unit expects minichain. This checkout is mounted there. */
 const INSTALLED = '/opt/minichain';
 const SERVICE_USER = 990;
 const FILES: Readonly<Record<string, string>> = {
@@ -32,15 +32,15 @@ export interface Outcome {
   readonly err: string;
 }
 
-/** What a suite needs for this: root, and systemd with its containers. */
+/** Checks the prerequisites of SystemdMachine: root privileges and systemd-nspawn. */
 export function needOfSystemd(): Need {
   if (process.getuid?.() !== 0) return need(false, 'only root may start a container of systemd');
   return needOf('systemd-nspawn', 'nsenter');
 }
 
 /**
- * A container that systemd itself runs, on the programs of this machine (/usr), with a network and an /etc of its own, and
- * with this checkout in /opt/minichain. It has the user minichain.
+ * A container booted with systemd. It uses the host's /usr, has its own network and /etc, and has this checkout at
+ * /opt/minichain. It also has a user named minichain.
  */
 export class SystemdMachine {
   #leader = '';
@@ -57,7 +57,7 @@ export class SystemdMachine {
       mkdirSync(join(root, name), { recursive: true });
     }
     for (const name of ['bin', 'sbin', 'lib', 'lib64']) symlinkSync(`usr/${name}`, join(root, name));
-    // By this file systemd-nspawn tells a system from a folder; /usr is mounted only later.
+    // systemd-nspawn requires os-release to recognise a system, and checks for it before /usr is mounted.
     for (const name of ['etc/os-release', 'usr/lib/os-release']) copyFileSync('/usr/lib/os-release', join(root, name));
     for (const [name, text] of Object.entries(FILES)) writeFileSync(join(root, name), text);
     symlinkSync('/usr/lib/systemd/system/basic.target', join(root, 'etc/systemd/system/default.target'));
@@ -86,13 +86,13 @@ export class SystemdMachine {
     return /running|degraded/.test((await this.run('systemctl', 'is-system-running')).out);
   }
 
-  /** Puts a file there, for all to read. */
+  /** Writes a world-readable file in the container. */
   write(path: string, text: string): void {
     mkdirSync(dirname(join(this.root, path)), { recursive: true });
     writeFileSync(join(this.root, path), text);
   }
 
-  /** Runs a command there as root, in its home directory. */
+  /** Runs a command in the container as root, in /root. */
   run(command: string, ...args: readonly string[]): Promise<Outcome> {
     const inside = ['-t', this.#leader, '--all', '--wdns=/root', '/usr/bin/env', '-i', 'HOME=/root'];
     const path = `PATH=${INSTALLED}/node_modules/.bin:/usr/bin:/usr/sbin`;
@@ -103,7 +103,7 @@ export class SystemdMachine {
     });
   }
 
-  /** The minichain that is installed there. */
+  /** Runs the minichain that is installed in the container. */
   minichain(...args: readonly string[]): Promise<Outcome> {
     return this.run('node', `${INSTALLED}/scripts/minichain.mjs`, ...args);
   }
@@ -112,7 +112,7 @@ export class SystemdMachine {
     const { container } = this;
     if (container.exitCode === null && container.signalCode === null) {
       const isOver = new Promise((done) => container.once('close', done));
-      // With its first process all of the container end, and then systemd-nspawn.
+      // Killing the container's first process ends all of its processes, and then systemd-nspawn exits.
       if (this.#leader === '') container.kill('SIGKILL');
       else process.kill(Number(this.#leader), 'SIGKILL');
       await isOver;

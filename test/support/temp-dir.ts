@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 
-/** An empty directory for the running test, gone when it has finished. */
+/** Creates an empty directory that is removed when the running test finishes. */
 export function temporaryDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), 'minichain-test-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));

@@ -3,12 +3,12 @@ import { FEATURE_NAMES } from '../../src/node/peers/link/features.js';
 import type { SelfIdentity } from '../../src/node/peers/link/hello.js';
 import { NodeKey } from '../../src/node/peers/link/node-key.js';
 
-/** The key of a node that a test plays: the same for the same name. */
+/** Derives the key of a simulated node from its name. */
 export function keyOf(name: string): NodeKey {
   return NodeKey.fromSeed(createHash('sha256').update(name).digest());
 }
 
-/** Who such a node is. */
+/** Returns the identity of a simulated node. */
 export function identityOf(name: string, change: Partial<SelfIdentity> = {}): SelfIdentity {
   const instanceNonce = createHash('sha256').update(`${name} process`).digest().readBigUInt64LE();
   return {

@@ -11,7 +11,7 @@ const HASH: OtsStep = { op: 'sha256' };
 const append = (argument: Buffer): OtsStep => ({ op: 'append', argument });
 const prepend = (argument: Buffer): OtsStep => ({ op: 'prepend', argument });
 
-/** Steps up a tree whose other leaves are anybody's. */
+/** Returns the steps of a path up a Merkle tree with random siblings. */
 function up(levels: number, ...then: OtsStep[]): OtsStep[] {
   return Array.from({ length: levels }, (_, at) => [(at % 2 ? append : prepend)(randomBytes(32)), ...then]).flat();
 }
@@ -21,21 +21,24 @@ interface Reply {
   readonly body: string | Buffer;
 }
 
-/** Stands in for OpenTimestamps calendars and for Bitcoin's JSON-RPC, on loopback: no test ever asks the real ones. */
+/**
+ * Fake OpenTimestamps calendars and a fake Bitcoin JSON-RPC server on loopback, so that no test contacts the real
+ * services.
+ */
 export class TimeServers {
   readonly #servers: Server[] = [];
   readonly #waiting = new Map<string, Buffer>();
   readonly #done = new Map<string, Buffer>();
   readonly #headers = [Buffer.alloc(80, 7)];
-  /** What the calendars were given. */
+  /** The digests submitted to the calendars. */
   readonly submitted: Buffer[] = [];
   calendars: readonly string[] = [];
-  /** Those that answer with an error. */
+  /** URLs of the calendars that respond with an error. */
   readonly failing = new Set<string>();
-  /** Of "Bitcoin", with user and password. */
+  /** URL of the fake Bitcoin node, including user and password. */
   rpc = '';
 
-  /** @param calendars how many. */
+  /** @param calendars the number of calendars to start. */
   static async start(calendars = 1): Promise<TimeServers> {
     const servers = new TimeServers();
     servers.calendars = await Promise.all(
@@ -48,10 +51,13 @@ export class TimeServers {
     return servers;
   }
 
-  /** Puts all that waits into blocks of "Bitcoin", as calendars do every few hours. @returns the height of the last one. */
+  /**
+   * Confirms all pending timestamps in fake Bitcoin blocks, as real calendars do every few hours. Returns the last
+   * block's height.
+   */
   confirm(): number {
     for (const [name, promised] of this.#waiting) {
-      // Real ones are deeper: up to 100,000 hashes in a transaction, and thousands of transactions in a block.
+      // Real paths are deeper: a transaction covers up to 100,000 hashes, and a block has thousands of transactions.
       const transaction = [prepend(randomBytes(90)), append(Buffer.alloc(4)), HASH, HASH];
       const steps = [HASH, ...up(4, HASH), ...transaction, ...up(3, HASH, HASH)];
       const height = FIRST_HEIGHT + this.#headers.length;
@@ -102,7 +108,7 @@ export class TimeServers {
     return { status: error === null ? 200 : 500, body: JSON.stringify({ id, result, error }) };
   }
 
-  /** @returns its address. */
+  /** Starts a server and returns its URL. */
   async #serve(answer: (origin: string, method: string, path: string, body: Buffer) => Reply): Promise<string> {
     const server = createServer((request, response) => {
       void buffer(request).then((received) => {

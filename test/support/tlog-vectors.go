@@ -1,5 +1,5 @@
-// Reads lines "SIZE INDEX ROOT HASH..." about the log whose leaves are "leaf 0", "leaf 1" and so on. Checks each by the code of
-// Go's checksum database, and prints the line that this code makes itself.
+// Reads lines "SIZE INDEX ROOT HASH..." about the log whose leaves are "leaf 0", "leaf 1" and so on. Checks each line with the
+// tlog package of Go's checksum database, and prints the same line as computed by that package.
 package main
 
 import (
@@ -24,9 +24,9 @@ func leaf(index int64) []byte { return []byte(fmt.Sprint("leaf ", index)) }
 func main() {
 	var stored []tlog.Hash
 	var leaves int64
-	reader := tlog.HashReaderFunc(func(places []int64) (hashes []tlog.Hash, _ error) {
-		for _, place := range places {
-			hashes = append(hashes, stored[place])
+	reader := tlog.HashReaderFunc(func(indexes []int64) (hashes []tlog.Hash, _ error) {
+		for _, at := range indexes {
+			hashes = append(hashes, stored[at])
 		}
 		return hashes, nil
 	})

@@ -24,8 +24,9 @@ export function tilesInMemory(): Tiles {
 }
 
 /**
- * A proof in network our-log.
- * @param times when each member signs. @param document its content; without it, the entry is the text "paid".
+ * Returns a .tlog-proof for the network our-log.
+ * @param times the time at which each member signs.
+ * @param document the content of a stamped document. If omitted, the entry is the text "paid".
  */
 export function proofSignedAt(times: Readonly<Record<string, number>>, document?: string): string {
   const leaves = ['a', 'b', 'paid', 'd', 'e'].map((text) => entry(text).bytes);

@@ -8,11 +8,11 @@ export interface TmuxOptions {
   readonly env?: Readonly<Record<string, string>>;
 }
 
-/** A shell in a real terminal, whose screen a test reads and into which it types. */
+/** A shell in a real terminal. A test can read its screen and type into it. */
 export class Tmux {
   readonly #socket = `minichain-${randomUUID()}`;
 
-  /** @param command of the shell. */
+  /** @param command the command that starts the shell. */
   constructor(command: string, { columns = 80, rows = 24, env = {} }: TmuxOptions = {}) {
     const size = ['-x', String(columns), '-y', String(rows)];
     const variables = Object.entries({ LANG: 'C.UTF-8', ...env }).flatMap(([name, value]) => [
@@ -22,7 +22,7 @@ export class Tmux {
     this.#run('-f', '/dev/null', 'new-session', '-d', ...size, ...variables, command);
   }
 
-  /** Lines of the screen, without blanks at their ends. */
+  /** The lines of the screen, without trailing spaces. */
   get lines(): string[] {
     return this.#run('capture-pane', '-p').replace(/\n+$/, '').split('\n');
   }
@@ -31,18 +31,18 @@ export class Tmux {
     return this.lines.join('\n');
   }
 
-  /** As `text`, with the escape sequences of colours. */
+  /** Like `text`, but with colour escape sequences. */
   get coloured(): string {
     return this.#run('capture-pane', '-p', '-e');
   }
 
-  /** Whether a program has the alternate screen, and whether the cursor is shown. */
+  /** Whether the alternate screen is active, and whether the cursor is visible. */
   get modes(): { readonly isAlternate: boolean; readonly hasCursor: boolean } {
     const [alternate, cursor] = this.#run('display-message', '-p', '#{alternate_on} #{cursor_flag}').trim().split(' ');
     return { isAlternate: alternate === '1', hasCursor: cursor === '1' };
   }
 
-  /** Types keys as tmux names them: "Enter", "C-c", "Tab"; other texts as they are. */
+  /** Types keys by their tmux names, such as "Enter", "C-c" or "Tab". Other strings are typed literally. */
   keys(...keys: readonly string[]): void {
     this.#run('send-keys', '--', ...keys);
   }
@@ -51,7 +51,10 @@ export class Tmux {
     this.#run('resize-window', '-x', String(columns), '-y', String(rows));
   }
 
-  /** Waits until the screen shows all of this at once. What else it shows then may still change. */
+  /**
+   * Waits until the screen shows all of these parts at the same time. The rest of the screen may still change
+   * afterwards.
+   */
   async shows(...parts: readonly (string | RegExp)[]): Promise<void> {
     const isThere = (text: string, part: string | RegExp): boolean =>
       typeof part === 'string' ? text.includes(part) : part.test(text);
@@ -71,11 +74,11 @@ export class Tmux {
 
   close(): void {
     try {
-      // A shell that is only hung up on goes on to write its history, while the test removes its home directory.
+      // Use SIGKILL. After a mere SIGHUP, the shell would write its history while the test removes its home directory.
       process.kill(Number(this.#run('display-message', '-p', '#{pane_pid}')), 'SIGKILL');
       this.#run('kill-server');
     } catch {
-      // The server ends with its shell.
+      // The tmux server exits together with its shell, so it may already be gone.
     }
   }
 
@@ -83,7 +86,7 @@ export class Tmux {
     return execFileSync('tmux', ['-u', '-L', this.#socket, ...args], {
       encoding: 'utf8',
       stdio: ['ignore', 'pipe', 'pipe'],
-      // Whether there are colours is for the test to say, not for whoever runs it.
+      // The test decides whether to use colours, regardless of the developer's environment.
       env: { ...process.env, NO_COLOR: undefined, FORCE_COLOR: undefined },
     });
   }

@@ -1,6 +1,6 @@
-"""Checks OpenTimestamps proofs by Debian's python3-opentimestamps against the JSON-RPC of a node.
+"""Checks OpenTimestamps proofs with Debian's python3-opentimestamps against a node's JSON-RPC.
 
-usage: verify-ots.py URL < lines of "FILE PROOF"; prints for each line the time of the block, or "refused: why".
+usage: verify-ots.py URL < lines of "FILE PROOF"; prints the block's time for each line, or "refused: <reason>".
 """
 import sys
 

@@ -3,24 +3,27 @@ import type { Clock, Timer } from '../../src/node/common/clock.js';
 interface Task {
   readonly atMs: number;
   readonly order: number;
-  /** Undefined once it is cancelled or has run. */
+  /** Undefined once the task has run or been cancelled. */
   run: (() => void) | undefined;
 }
 
 /**
- * Time that moves only when told to. Timers run in the order of their due time (then of their making), and between two
- * of them everything that promises have to do is done, so a run depends on nothing but its inputs.
+ * A clock that advances only on request. Timers run in order of due time, and then of creation. All pending promise
+ * callbacks run between two timers, so a run depends only on its inputs.
  */
 export class VirtualClock implements Clock {
-  /** A binary heap, the next task first; cancelled ones stay in it until their time has come. */
+  /** A binary min-heap of tasks. Cancelled tasks stay in it until they reach the top. */
   readonly #heap: Task[] = [];
-  /** Monotonic; wall time is ahead of it by #wallAheadMs. No multiple of it resembles a date. */
+  /**
+   * Monotonic time. Wall time is ahead of it by #wallAheadMs. The initial value is chosen so that it cannot pass for a
+   * date.
+   */
   #nowMs = 12_345;
   #wallAheadMs: number;
   #made = 0;
   #pending = 0;
 
-  /** @param startMs wall time. */
+  /** @param startMs the initial wall time. */
   constructor(startMs = Date.UTC(2026, 5, 1)) {
     this.#wallAheadMs = startMs - this.#nowMs;
   }
@@ -33,13 +36,16 @@ export class VirtualClock implements Clock {
     return this.#nowMs;
   }
 
-  /** Sets the wall clock forward, or back if negative, as people and NTP do. No time passes, and no timer is due by it. */
+  /**
+   * Sets the wall clock forward, or back if negative, as an operator or NTP might. Monotonic time and timers are
+   * unaffected.
+   */
   jumpWall(byMs: number): void {
     this.#wallAheadMs += byMs;
   }
 
   after(delayMs: number, run: () => void): Timer {
-    // Whole milliseconds, as the real clock tells them.
+    // Round up to whole milliseconds, the resolution of the real clock.
     const task: Task = { atMs: this.#nowMs + Math.max(0, Math.ceil(delayMs)), order: this.#made++, run };
     this.#pending += 1;
     this.#push(task);
@@ -51,12 +57,12 @@ export class VirtualClock implements Clock {
     };
   }
 
-  /** Timers that are neither run nor cancelled. */
+  /** Number of timers that have neither run nor been cancelled. */
   get pendingTimers(): number {
     return this.#pending;
   }
 
-  /** Time that somebody is at work for: what is due meanwhile runs afterwards. */
+  /** Simulates blocking work: time advances, but timers that become due run only afterwards. */
   work(durationMs: number): void {
     this.#nowMs += durationMs;
   }
@@ -71,7 +77,7 @@ export class VirtualClock implements Clock {
     this.#nowMs = Math.max(this.#nowMs, endMs);
   }
 
-  /** Lets time pass until the promise is settled, and gives what it gives. */
+  /** Advances time until the promise resolves or rejects, and returns its result. */
   async during<T>(what: string, promise: Promise<T>, limitMs?: number): Promise<T> {
     let isSettled = false;
     const settle = (): void => {
@@ -83,8 +89,8 @@ export class VirtualClock implements Clock {
   }
 
   /**
-   * Lets time pass until `isDone`, which is asked whenever time has moved on and all of that moment is done.
-   * @throws Error naming `what` when that has not come after `limitMs` of virtual time.
+   * Advances time until `isDone` returns true. The condition is checked after all tasks of each instant have run.
+   * @throws Error naming `what` if the condition is not met within `limitMs` of virtual time.
    */
   async until(what: string, isDone: () => boolean, limitMs = 60_000): Promise<void> {
     const endMs = this.#nowMs + limitMs;
@@ -106,7 +112,7 @@ export class VirtualClock implements Clock {
     await settled();
   }
 
-  /** The next task that is not cancelled; those before it are thrown away. */
+  /** Returns the next task that is not cancelled, and discards the cancelled tasks before it. */
   #next(): Task | undefined {
     while (this.#heap.length > 0 && this.#heap[0]!.run === undefined) this.#pop();
     return this.#heap[0];
@@ -143,7 +149,7 @@ function isBefore(a: Task, b: Task): boolean {
   return a.atMs < b.atMs || (a.atMs === b.atMs && a.order < b.order);
 }
 
-/** All microtasks and the immediates that they queue are done. */
+/** Waits until all microtasks, and the immediates that they queue, have run. */
 async function settled(): Promise<void> {
   for (let turn = 0; turn < 2; turn++) await new Promise((resolve) => setImmediate(resolve));
 }

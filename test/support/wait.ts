@@ -1,6 +1,6 @@
 /**
- * Asks until the answer is not undefined (nor false), and returns it.
- * @throws Error naming `what`, and the last error met, after `limitMs`.
+ * Polls until `check` returns a value other than undefined or false, and returns that value.
+ * @throws Error after `limitMs`, naming `what` and with the last error as its cause.
  */
 export async function waitFor<T>(
   what: string,
@@ -17,7 +17,7 @@ export async function waitFor<T>(
     } catch (error) {
       lastError = error;
     }
-    // Long waits ask less often: the questions take processor time from what is waited for.
+    // Back off during long waits, because polling takes CPU time from the work being awaited.
     const pauseMs = Math.min(100, 20 + (performance.now() - startMs) / 25);
     await new Promise((resolve) => setTimeout(resolve, pauseMs));
   } while (performance.now() < endMs);

@@ -4,8 +4,8 @@ const HEADER_BYTES = 32;
 const FRAME_HEADER_BYTES = 24;
 
 /**
- * Pages at the end of a SQLite write-ahead log that belong to no finished commit (https://sqlite.org/fileformat2.html,
- * section 4): more than none tells that the process was killed while it wrote one.
+ * Counts the pages at the end of a SQLite write-ahead log that belong to no completed commit
+ * (https://sqlite.org/fileformat2.html, section 4). A non-zero count means that the process was killed during a commit.
  */
 export function unfinishedPages(walFile: string): number {
   if (!existsSync(walFile)) return 0;
@@ -15,7 +15,7 @@ export function unfinishedPages(walFile: string): number {
   const salt = wal.subarray(16, 24);
   let unfinished = 0;
   for (let at = HEADER_BYTES; at + frameBytes <= wal.length; at += frameBytes) {
-    // Frames of an earlier pass through the file follow.
+    // A different salt marks leftover frames from an earlier pass through the file.
     if (!wal.subarray(at + 8, at + 16).equals(salt)) break;
     const isCommit = wal.readUInt32BE(at + 4) > 0;
     unfinished = isCommit ? 0 : unfinished + 1;
