@@ -64,12 +64,12 @@ export function damaged(valid: fc.Arbitrary<Buffer>): fc.Arbitrary<Buffer> {
   return fc
     .record({
       bytes: valid,
-      place: fc.nat(),
+      position: fc.nat(),
       kind: fc.constantFrom('flip', 'cut', 'insert'),
       filling: fc.uint8Array({ minLength: 1, maxLength: 4 }),
     })
-    .map(({ bytes, place, kind, filling }) => {
-      const at = place % bytes.length;
+    .map(({ bytes, position, kind, filling }) => {
+      const at = position % bytes.length;
       if (kind === 'cut') return bytes.subarray(0, at);
       if (kind === 'insert') return Buffer.concat([bytes.subarray(0, at), filling, bytes.subarray(at)]);
       const copy = Buffer.from(bytes);

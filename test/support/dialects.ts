@@ -16,7 +16,7 @@ const HELLO_FEATURES = 8;
 const VERDICT_RESULT = 1;
 const RESULT_DUPLICATE = 2;
 /** Numbers that no version of the protocol uses yet. */
-const TOMORROW = {
+const FUTURE = {
   body: 1_000,
   bodyField: 900,
   messageField: 901,
@@ -79,7 +79,7 @@ export class NewerDialect implements Dialect {
       return [novelty(0, message.inReplyTo)];
     }
     const rewritten = writeMessage({ ...message, body: this.#newer(message) }, [
-      textField(TOMORROW.messageField, 'more'),
+      textField(FUTURE.messageField, 'more'),
     ]);
     this.sent.fields += 1;
     // No message may precede the Hello or follow the Goodbye.
@@ -87,26 +87,26 @@ export class NewerDialect implements Dialect {
     this.sent.notifications += 1;
     this.sent.requests += 1;
     this.sent.answers += 1;
-    const id = TOMORROW.firstRequest + this.#messages;
+    const id = FUTURE.firstRequest + this.#messages;
     return [rewritten, novelty(0, 0), novelty(id, 0), novelty(0, id)];
   }
 
   incoming(bytes: Uint8Array): Uint8Array | undefined {
     const { kind, inReplyTo } = readMessage(bytes);
-    if (kind !== MESSAGE.unsupported || inReplyTo < TOMORROW.firstRequest) return bytes;
+    if (kind !== MESSAGE.unsupported || inReplyTo < FUTURE.firstRequest) return bytes;
     this.refusals += 1;
     return undefined;
   }
 
   #newer({ kind, body }: Message): RawField[] {
-    const extra = textField(TOMORROW.bodyField, 'of tomorrow');
+    const extra = textField(FUTURE.bodyField, 'of tomorrow');
     if (kind === MESSAGE.hello) {
       return [...body, ...['of-tomorrow', 'of.the-day-after'].map((name) => textField(HELLO_FEATURES, name)), extra];
     }
     if (kind !== MESSAGE.verdict || numberOf(body, VERDICT_RESULT) !== RESULT_DUPLICATE) return [...body, extra];
     this.sent.enums += 1;
     const others = body.filter(({ number }) => number !== VERDICT_RESULT);
-    return [numberField(VERDICT_RESULT, TOMORROW.verdictResult), ...others, extra];
+    return [numberField(VERDICT_RESULT, FUTURE.verdictResult), ...others, extra];
   }
 }
 
@@ -160,7 +160,7 @@ function withoutFeatures(bytes: Uint8Array): Uint8Array {
 }
 
 function novelty(id: number, inReplyTo: number): Uint8Array {
-  return writeMessage({ id, inReplyTo, kind: TOMORROW.body, body: [textField(1, 'what only tomorrow knows')] });
+  return writeMessage({ id, inReplyTo, kind: FUTURE.body, body: [textField(1, 'what only tomorrow knows')] });
 }
 
 function readMessage(bytes: Uint8Array): Message {

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { getContainerRuntimeClient } from 'testcontainers';
-import type { Place } from './docker-container.js';
+import type { NetworkAttachment } from './docker-container.js';
 import { labelsOf, removeAllOf } from './docker-engine.js';
 import { DockerNode } from './docker-node.js';
 import { waitFor } from './wait.js';
@@ -94,7 +94,7 @@ export class DockerCluster {
       run: this.run,
       name: await this.#createVolume(`${this.run}-${nodeId}`),
       ops: { network: this.opsNetwork, aliases: [nodeId.replace('-', '')] },
-      p2p: this.#place(nodeId),
+      p2p: this.#attachment(nodeId),
       settings: {
         NETWORK_BOOTSTRAP_NODES: names.map((name) => `${name}:${P2P_PORT}`).join(','),
         NETWORK_HEARTBEAT_SECONDS: '1',
@@ -129,11 +129,11 @@ export class DockerCluster {
     if (nodes.length === 1) return nodes[0]!.move();
     const island = `${this.p2pNetwork}-${++this.#islands}`;
     await this.#createNetwork(island);
-    await Promise.all(nodes.map((node) => node.move(this.#place(node.nodeId, island))));
+    await Promise.all(nodes.map((node) => node.move(this.#attachment(node.nodeId, island))));
   }
 
   async heal(...nodes: readonly DockerNode[]): Promise<void> {
-    await Promise.all(nodes.map((node) => node.move(this.#place(node.nodeId))));
+    await Promise.all(nodes.map((node) => node.move(this.#attachment(node.nodeId))));
   }
 
   /** Waits until these nodes (by default all) are connected to each other. */
@@ -177,7 +177,7 @@ export class DockerCluster {
     await removeAllOf(this.run);
   }
 
-  #place(nodeId: string, network = this.p2pNetwork): Place {
+  #attachment(nodeId: string, network = this.p2pNetwork): NetworkAttachment {
     return { network, aliases: [nodeId, SEED_NAME] };
   }
 

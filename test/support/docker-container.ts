@@ -3,7 +3,7 @@ import { labelsOf, outputOf, type Container, type Output } from './docker-engine
 import { waitFor } from './wait.js';
 
 /** A network that a container joins, and the container's host names on it. */
-export interface Place {
+export interface NetworkAttachment {
   readonly network: string;
   readonly aliases: readonly string[];
 }
@@ -18,7 +18,7 @@ const NO_WAIT: WaitStrategy = {
 
 /** A container as docker-compose.yml runs it: nothing writable but its volume and /tmp, no capabilities. */
 export class HardenedContainer extends GenericContainer {
-  readonly #later: Place[] = [];
+  readonly #later: NetworkAttachment[] = [];
 
   constructor(
     image: string,
@@ -32,7 +32,7 @@ export class HardenedContainer extends GenericContainer {
   }
 
   /** @param first the network that published ports belong to, provided that its name sorts first. */
-  withPlaces(first: Place, ...later: readonly Place[]): this {
+  withNetworks(first: NetworkAttachment, ...later: readonly NetworkAttachment[]): this {
     // Avoid withNetworkAliases, which would also leave the container on Docker's default network.
     this.withNetworkMode(first.network);
     this.createOpts.NetworkingConfig = { EndpointsConfig: { [first.network]: { Aliases: [...first.aliases] } } };
@@ -67,7 +67,7 @@ export class HardenedContainer extends GenericContainer {
   }
 
   protected override async containerCreated(id: string): Promise<void> {
-    for (const place of this.#later) await connect(id, place);
+    for (const attachment of this.#later) await connect(id, attachment);
   }
 }
 
@@ -76,7 +76,7 @@ export async function containerById(id: string): Promise<Container> {
 }
 
 /** Adds a container, running or not, to a network. */
-export async function connect(id: string, { network, aliases }: Place): Promise<void> {
+export async function connect(id: string, { network, aliases }: NetworkAttachment): Promise<void> {
   const { container } = await getContainerRuntimeClient();
   const config = { Container: id, EndpointConfig: { Aliases: [...aliases] } };
   await container.dockerode.getNetwork(network).connect(config);

@@ -2,7 +2,7 @@ import type { DockerCluster } from './docker-cluster.js';
 import { WORK_MS, type DockerNode } from './docker-node.js';
 import { waitFor } from './wait.js';
 
-export interface SettleOptions {
+export interface ConvergeOptions {
   /** Set this if no node mines automatically. The nodes are then told to mine until their mempools are empty. */
   readonly isMinedByHand?: boolean;
   readonly limitMs?: number;
@@ -15,10 +15,10 @@ export interface SettleOptions {
  * @returns the height of the chain.
  * @throws Error that lists the violations.
  */
-export async function checkClusterInvariants(cluster: DockerCluster, options: SettleOptions = {}): Promise<number> {
+export async function checkClusterInvariants(cluster: DockerCluster, options: ConvergeOptions = {}): Promise<number> {
   const { nodes } = cluster;
   await cluster.meshed();
-  await settle(nodes, options);
+  await converge(nodes, options);
   const chains = await Promise.all(nodes.map((node) => node.chain()));
   const broken = [...cluster.violations];
   for (const [index, chain] of chains.entries()) {
@@ -35,7 +35,7 @@ export async function checkClusterInvariants(cluster: DockerCluster, options: Se
   return chains[0]!.length - 1;
 }
 
-async function settle(nodes: readonly DockerNode[], { isMinedByHand = false, limitMs = 60_000 }: SettleOptions) {
+async function converge(nodes: readonly DockerNode[], { isMinedByHand = false, limitMs = 60_000 }: ConvergeOptions) {
   let seen = '';
   try {
     await waitFor(

@@ -1,4 +1,4 @@
-import { HardenedContainer, connect, containerById, disconnect, type Place } from './docker-container.js';
+import { HardenedContainer, connect, containerById, disconnect, type NetworkAttachment } from './docker-container.js';
 import { outputOf, type Container } from './docker-engine.js';
 import type { ChainBody } from './node-process.js';
 import { waitFor } from './wait.js';
@@ -23,8 +23,8 @@ export interface DockerNodeOptions {
    * The network that publishes the REST API and on which Prometheus scrapes the node. Its name must sort before the P2P
    * network's.
    */
-  readonly ops: Place;
-  readonly p2p: Place;
+  readonly ops: NetworkAttachment;
+  readonly p2p: NetworkAttachment;
   /** MINICHAIN_* variables, without the prefix. */
   readonly settings: Readonly<Record<string, string>>;
   /** Extra read-only volumes, as a map from volume name to mount path. */
@@ -48,11 +48,11 @@ type Block = ChainBody['blocks'][number] & { readonly previousHash: string; read
 export class DockerNode {
   #container: Container | undefined;
   #url: string | undefined;
-  #places: readonly Place[];
+  #attachments: readonly NetworkAttachment[];
   #image: string;
 
   constructor(private readonly options: DockerNodeOptions) {
-    this.#places = [options.p2p];
+    this.#attachments = [options.p2p];
     this.#image = options.image;
   }
 
@@ -75,7 +75,7 @@ export class DockerNode {
     this.#image = image;
     const variables = Object.entries({ NODE_NODE_ID: nodeId, BLOCKCHAIN_THREADS: '1', ...settings });
     const container = new HardenedContainer(image, run, name)
-      .withPlaces(ops, ...this.#places)
+      .withNetworks(ops, ...this.#attachments)
       .withLoopbackPort(HTTP_PORT)
       .withEnvironment(Object.fromEntries(variables.map(([key, value]) => [`MINICHAIN_${key}`, value])))
       .withBindMounts([
@@ -140,10 +140,10 @@ export class DockerNode {
   }
 
   /** Moves the node to other P2P networks. Without arguments, disconnects it from all of them. */
-  async move(...places: readonly Place[]): Promise<void> {
-    for (const { network } of this.#places) await disconnect(this.container.id, network);
-    this.#places = places;
-    for (const place of places) await connect(this.container.id, place);
+  async move(...attachments: readonly NetworkAttachment[]): Promise<void> {
+    for (const { network } of this.#attachments) await disconnect(this.container.id, network);
+    this.#attachments = attachments;
+    for (const attachment of attachments) await connect(this.container.id, attachment);
   }
 
   /** @throws Error if the node is not on that network. */

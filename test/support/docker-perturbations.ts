@@ -19,8 +19,8 @@ export class PostStream {
   /** Waits until `count` more entries have been acknowledged by any node. */
   async more(count: number): Promise<void> {
     const { acknowledged } = this.cluster;
-    const least = acknowledged.size + count;
-    await waitFor(`${count} more entries are acknowledged`, () => acknowledged.size >= least, LIMIT_MS);
+    const target = acknowledged.size + count;
+    await waitFor(`${count} more entries are acknowledged`, () => acknowledged.size >= target, LIMIT_MS);
   }
 
   async stop(): Promise<void> {

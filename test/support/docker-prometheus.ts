@@ -32,7 +32,7 @@ export class DockerPrometheus {
   static async start(cluster: DockerCluster): Promise<DockerPrometheus> {
     const directory = quickConfiguration();
     const container = new HardenedContainer(PROMETHEUS_IMAGE, cluster.run, `${cluster.run}-prometheus`)
-      .withPlaces({ network: cluster.opsNetwork, aliases: ['prometheus'] })
+      .withNetworks({ network: cluster.opsNetwork, aliases: ['prometheus'] })
       .withLoopbackPort(PORT)
       .withBindMounts([{ source: directory, target: '/etc/prometheus', mode: 'ro' }]);
     const { NetworkSettings } = await (await containerById((await container.start()).getId())).inspect();

@@ -27,7 +27,7 @@ export class EventClient {
 
   private constructor(readonly response: IncomingMessage) {
     response.setEncoding('utf8');
-    response.on('data', (chunk: string) => this.#take(chunk));
+    response.on('data', (chunk: string) => this.#parse(chunk));
     response.on('error', () => {});
     response.on('close', () => (this.isClosed = true));
   }
@@ -59,7 +59,7 @@ export class EventClient {
     this.response.destroy();
   }
 
-  #take(chunk: string): void {
+  #parse(chunk: string): void {
     const messages = (this.#rest + chunk).split('\n\n');
     this.#rest = messages.pop()!;
     for (const message of messages) {

@@ -12,7 +12,7 @@ export class EventServer {
   /** The `lastEventId` of each stream request, in order. */
   readonly resumedFrom: (string | undefined)[] = [];
   /** The paths that were requested, excluding /events. */
-  readonly asked: string[] = [];
+  readonly requested: string[] = [];
   /** The HTTP status to return for GET /events. */
   status = 200;
 
@@ -85,7 +85,7 @@ export class EventServer {
       this.#openStream(searchParams.get('lastEventId') ?? undefined, response);
       return;
     }
-    this.asked.push(request.url!);
+    this.requested.push(request.url!);
     const answer = this.answers[request.url!];
     response.writeHead(answer === undefined ? 404 : 200, { 'content-type': 'application/json' });
     response.end(JSON.stringify(answer?.() ?? { detail: `no route ${request.url}`, code: 'not-found' }));

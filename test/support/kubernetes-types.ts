@@ -142,16 +142,16 @@ export function admits(
       ? ingress.map(({ from, ports }) => ({ ends: from, ports }))
       : egress.map(({ to, ports }) => ({ ends: to, ports })),
   );
-  const isMeant = ({ podSelector = {}, namespaceSelector }: NetworkPolicyPeer): boolean => {
-    const isPlace =
+  const matchesPeer = ({ podSelector = {}, namespaceSelector }: NetworkPolicyPeer): boolean => {
+    const isInNamespace =
       namespaceSelector === undefined
         ? end.namespace === undefined
         : selects(namespaceSelector, { 'kubernetes.io/metadata.name': end.namespace ?? 'own' });
-    return isPlace && selects(podSelector, end.labels);
+    return isInNamespace && selects(podSelector, end.labels);
   };
   return rules.some(
     ({ ends, ports }) =>
-      (ends === undefined || ends.some(isMeant)) &&
+      (ends === undefined || ends.some(matchesPeer)) &&
       (ports === undefined || ports.some((allowed) => allowed.port === port && allowed.protocol === protocol)),
   );
 }

@@ -202,7 +202,7 @@ class End implements Channel {
   open(events: ChannelEvents): void {
     this.#events = events;
     this.#deliverEarly();
-    if (this.#endedBecause !== undefined) this.#tellEnd();
+    if (this.#endedBecause !== undefined) this.#emitClosed();
   }
 
   send(bytes: Uint8Array): boolean {
@@ -233,7 +233,7 @@ class End implements Channel {
 
   ended(reason: string): void {
     this.#endedBecause = reason;
-    if (this.#events !== undefined) this.#tellEnd();
+    if (this.#events !== undefined) this.#emitClosed();
   }
 
   #post(bytes: Uint8Array): void {
@@ -257,7 +257,7 @@ class End implements Channel {
     }
   }
 
-  #tellEnd(): void {
+  #emitClosed(): void {
     const events = this.#events!;
     const reason = this.#endedBecause!;
     this.pipe.network.clock.after(0, () => events.closed(reason));

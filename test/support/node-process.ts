@@ -23,25 +23,25 @@ export interface ChainBody {
  * Disables keep-alive, because a node that is short of connection slots may close an idle connection just as it is
  * reused.
  */
-const ONCE = { connection: 'close' };
+const NO_KEEP_ALIVE = { connection: 'close' };
 
 /**
  * A range below the ephemeral ports, which start at 32,768 on Linux. A restarted node therefore never finds its port
  * taken by an outgoing connection.
  */
-const PORTS = { least: 12_000, count: 20_000 };
+const PORTS = { min: 12_000, count: 20_000 };
 /** Each Vitest worker uses its own share of the ports, so that concurrent test files never pick the same one. */
 const PARTS = 16;
 const OWN_PART = Number(process.env['VITEST_POOL_ID'] ?? 0) % PARTS;
-const given = new Set<number>();
+const usedPorts = new Set<number>();
 
 /** Returns a port on 127.0.0.1 that was free a moment ago. No port is returned twice. */
 export async function freePort(): Promise<number> {
   for (;;) {
-    const port = PORTS.least + PARTS * Math.floor((Math.random() * PORTS.count) / PARTS) + OWN_PART;
-    if (given.has(port)) continue;
+    const port = PORTS.min + PARTS * Math.floor((Math.random() * PORTS.count) / PARTS) + OWN_PART;
+    if (usedPorts.has(port)) continue;
     // Reserve the port before awaiting, because other calls may run in the meantime.
-    given.add(port);
+    usedPorts.add(port);
     if (await isFree(port)) return port;
   }
 }
@@ -139,7 +139,7 @@ export class NodeProcess {
       `${this.nodeId} is ready`,
       async () => {
         if (this.exit !== null) return 'no';
-        return (await fetch(`${this.url}/health/ready`, { headers: ONCE })).ok && 'yes';
+        return (await fetch(`${this.url}/health/ready`, { headers: NO_KEEP_ALIVE })).ok && 'yes';
       },
       limitMs,
     );
@@ -169,15 +169,15 @@ export class NodeProcess {
   }
 
   get<T>(path: string): Promise<T> {
-    return this.#ask(path, { method: 'GET' });
+    return this.#request(path, { method: 'GET' });
   }
 
   post<T>(path: string, body: unknown): Promise<T> {
-    return this.#ask(path, { method: 'POST', body: JSON.stringify(body) });
+    return this.#request(path, { method: 'POST', body: JSON.stringify(body) });
   }
 
-  async #ask<T>(path: string, init: RequestInit): Promise<T> {
-    const send = (): Promise<Response> => fetch(this.url + path, { ...init, headers: ONCE });
+  async #request<T>(path: string, init: RequestInit): Promise<T> {
+    const send = (): Promise<Response> => fetch(this.url + path, { ...init, headers: NO_KEEP_ALIVE });
     let response = await send();
     // A test that is busy with thousands of sockets may send its request too long after connecting. The node has not
     // read that request, so it is safe to retry.

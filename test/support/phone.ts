@@ -60,7 +60,7 @@ export class Phone {
     response.setEncoding('utf8').on('data', (chunk: string) => {
       const messages = (rest + chunk).split('\n\n');
       rest = messages.pop()!;
-      for (const message of messages) this.#take(message);
+      for (const message of messages) this.#parse(message);
     });
     response.on('error', () => {}).on('close', () => (this.isClosed = true));
   }
@@ -105,7 +105,7 @@ export class Phone {
     return postTo(this.origin + path, body, headers);
   }
 
-  #take(message: string): void {
+  #parse(message: string): void {
     const [, event, data] = /^event: (\w+)\ndata: (.*)$/s.exec(message) ?? [];
     if (event === undefined) return;
     const parsed = JSON.parse(data!) as Record<string, unknown>;

@@ -88,7 +88,7 @@ export class ProofChain {
    * @param baseHeight height of the base block, which the first header follows. The proof's JSON calls that block
    * `anchor`.
    */
-  json(height: number, pos: number, anchor = 0): JsonProof {
+  json(height: number, pos: number, baseHeight = 0): JsonProof {
     const block = this.blocks[height]!;
     const transaction = block.transactions[pos]!;
     return {
@@ -100,9 +100,9 @@ export class ProofChain {
       block_height: height,
       block_hash: block.hash,
       ...this.branch(height, pos),
-      anchor: { height: anchor, hash: this.blocks[anchor]!.hash },
+      anchor: { height: baseHeight, hash: this.blocks[baseHeight]!.hash },
       tip: { height: this.blocks.length - 1, hash: this.tip.hash },
-      headers: this.headers(anchor + 1).map((header) => header.toString('hex')),
+      headers: this.headers(baseHeight + 1).map((header) => header.toString('hex')),
     };
   }
 

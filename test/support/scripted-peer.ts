@@ -87,7 +87,7 @@ export class ScriptedPeer {
       {
         get: (_, kind: BodyCase) => (value: never) => {
           this.received.push({ $case: kind, value });
-          if (kind === 'hello') this.#heardHello(value);
+          if (kind === 'hello') this.#onHello(value);
           return this.handlers[kind]?.(value);
         },
       },
@@ -112,7 +112,7 @@ export class ScriptedPeer {
     this.#prove();
   }
 
-  #heardHello(hello: BodyOf<'hello'>): void {
+  #onHello(hello: BodyOf<'hello'>): void {
     this.#theirs = hello;
     this.#prove();
   }

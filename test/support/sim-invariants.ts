@@ -12,8 +12,8 @@ import type { SimNetwork } from './sim-network.js';
 const MAX_KNOWN_ADDRESSES = 1_000;
 const MAX_SEEN_PER_PEER = 20_000;
 /** Pending requests allowed per session in an idle network: a heartbeat and its follow-ups. */
-const MAX_RESTING_REQUESTS = 3;
-const REST_MS = 40_000;
+const MAX_IDLE_REQUESTS = 3;
+const IDLE_MS = 40_000;
 
 /** A condition that must be true after each run. It yields one line per violation. */
 export type Invariant = (net: SimNetwork) => Iterable<string> | AsyncIterable<string>;
@@ -65,17 +65,17 @@ export function* noViolations({ violations }: SimNetwork): Iterable<string> {
  * with evidence against a member.
  */
 function* honestMembers({ nodes, liars, contradictions }: SimNetwork): Iterable<string> {
-  const convicted = new Set<string>();
+  const provenEquivocators = new Set<string>();
   for (const node of nodes) {
     for (const { name, evidence } of node.app.get(MembersService).members()) {
       if (evidence === null) continue;
-      convicted.add(name);
+      provenEquivocators.add(name);
       if (!liars.has(name))
         yield `${nameOf(node)} has evidence against the honest member ${name}: ${JSON.stringify(evidence)}`;
     }
   }
   const canBeSplit = nodes[0]?.app.get(MembersService).voters?.names.length === 3;
-  if (convicted.size === 0 || !canBeSplit) yield* contradictions;
+  if (provenEquivocators.size === 0 || !canBeSplit) yield* contradictions;
 }
 
 /** No peer is banned, except those named. */
@@ -109,20 +109,20 @@ export async function* boundedMemory({ nodes, clock }: SimNetwork): AsyncIterabl
     const bounds = {
       minichain_peers_known: MAX_KNOWN_ADDRESSES,
       minichain_peer_seen_items: MAX_SEEN_PER_PEER * connected,
-      minichain_peer_requests_pending: MAX_RESTING_REQUESTS * connected,
+      minichain_peer_requests_pending: MAX_IDLE_REQUESTS * connected,
       minichain_peer_outgoing_bytes: 0,
     };
-    for (const [name, most] of Object.entries(bounds)) {
+    for (const [name, max] of Object.entries(bounds)) {
       const value = (await registry.getSingleMetric(name)!.get()).values[0]!.value;
-      if (value > most) yield `${nameOf(node)} has ${name} ${value}, more than ${most}`;
+      if (value > max) yield `${nameOf(node)} has ${name} ${value}, more than ${max}`;
     }
     const { orphanCount, orphanBytes } = node.chain;
     if (orphanCount > ORPHAN_LIMITS.maxCount || orphanBytes > ORPHAN_LIMITS.maxBytes) {
       yield `${nameOf(node)} keeps ${orphanCount} orphans of ${orphanBytes} bytes`;
     }
   }
-  const mostTimers = 4 * sessions + 17 * nodes.length;
-  if (clock.pendingTimers > mostTimers) yield `${clock.pendingTimers} timers are set, more than ${mostTimers}`;
+  const maxTimers = 4 * sessions + 17 * nodes.length;
+  if (clock.pendingTimers > maxTimers) yield `${clock.pendingTimers} timers are set, more than ${maxTimers}`;
 }
 
 const INVARIANTS: readonly Invariant[] = [
@@ -143,7 +143,7 @@ const SPLIT_INVARIANTS: readonly Invariant[] = [noViolations, honestMembers];
  * @throws Error that lists the violations and the seed.
  */
 export async function checkInvariants(net: SimNetwork, options: { readonly banned?: readonly string[] } = {}) {
-  await net.pass(REST_MS);
+  await net.pass(IDLE_MS);
   const broken: string[] = [];
   const invariants = net.contradictions.length === 0 ? INVARIANTS : SPLIT_INVARIANTS;
   for (const invariant of [...invariants, nobodyBanned(...(options.banned ?? []))]) {

@@ -61,7 +61,7 @@ export class SimNetwork {
   readonly contradictions: string[] = [];
   readonly #finals = new Map<number, string>();
   /** Called with a description of each action and its virtual time, to trace a run. */
-  onVerb: (verb: string, atMs: number) => void = () => {};
+  onVerb: (action: string, atMs: number) => void = () => {};
   /** Called with each node before it starts, also after a restart. */
   readonly startWatchers: ((node: Node) => void)[] = [];
   /** Counters for events that a scenario wants to report. */
@@ -111,7 +111,7 @@ export class SimNetwork {
 
   /** Kills the node immediately, without notifying its peers. */
   async kill(name: string): Promise<void> {
-    this.#verb(`kill ${name}`);
+    this.#trace(`kill ${name}`);
     const member = this.#members.get(name)!;
     member.unlisten();
     this.net.drop(name);
@@ -120,7 +120,7 @@ export class SimNetwork {
 
   /** Shuts the node down cleanly, as on SIGTERM. */
   async stop(name: string): Promise<void> {
-    this.#verb(`stop ${name}`);
+    this.#trace(`stop ${name}`);
     const member = this.#members.get(name)!;
     member.unlisten();
     await this.#end(member);
@@ -134,7 +134,7 @@ export class SimNetwork {
   /** Kills the node and removes it permanently. */
   async remove(name: string): Promise<void> {
     if (!this.dead.includes(name)) await this.kill(name);
-    this.#verb(`remove ${name}`);
+    this.#trace(`remove ${name}`);
     this.#members.delete(name);
   }
 
@@ -149,7 +149,7 @@ export class SimNetwork {
 
   /** Adds a line to the run's trace of actions. */
   note(text: string): void {
-    this.#verb(text);
+    this.#trace(text);
   }
 
   count(what: string, times = 1): void {
@@ -163,7 +163,7 @@ export class SimNetwork {
 
   /** Deletes the data directory of a node that is not running. */
   eraseDisk(name: string): void {
-    this.#verb(`erase disk ${name}`);
+    this.#trace(`erase disk ${name}`);
     const member = this.#members.get(name)!;
     rmSync(this.#dataDirOf(name, member), { recursive: true });
     member.final = undefined;
@@ -171,19 +171,19 @@ export class SimNetwork {
 
   /** Partitions the network into these groups. A node that is in no group is isolated. */
   partition(...groups: readonly (readonly string[])[]): void {
-    this.#verb(`partition ${groups.map((group) => group.join(' ')).join(' | ')}`);
+    this.#trace(`partition ${groups.map((group) => group.join(' ')).join(' | ')}`);
     this.net.partition(...groups);
   }
 
   /** Partitions the network without breaking connections, so the nodes must detect it through their heartbeats. */
   partitionSilently(...groups: readonly (readonly string[])[]): void {
-    this.#verb(`partition silently ${groups.map((group) => group.join(' ')).join(' | ')}`);
+    this.#trace(`partition silently ${groups.map((group) => group.join(' ')).join(' | ')}`);
     this.net.partitionSilently(...groups);
   }
 
   /** Ends all partitions. Link conditions are unchanged. */
   heal(): void {
-    this.#verb('heal');
+    this.#trace('heal');
     this.net.heal();
   }
 
@@ -192,25 +192,25 @@ export class SimNetwork {
    * conditions, it also resets the individually configured links.
    */
   weather(conditions: Partial<LinkConditions> = {}): void {
-    this.#verb(`weather ${JSON.stringify(conditions)}`);
+    this.#trace(`weather ${JSON.stringify(conditions)}`);
     this.net.conditions = { ...GOOD_LINK, ...conditions };
     if (Object.keys(conditions).length === 0) this.net.resetLinks();
   }
 
   /** Sets the conditions of the link between two nodes. */
   link(a: string, b: string, conditions: Partial<LinkConditions>): void {
-    this.#verb(`link ${a} ${b} ${JSON.stringify(conditions)}`);
+    this.#trace(`link ${a} ${b} ${JSON.stringify(conditions)}`);
     this.net.setLink(a, b, { ...GOOD_LINK, ...conditions });
   }
 
   /** Sets the wall clock of a node forward, or back if negative. */
   jumpClock(name: string, byMs: number): void {
-    this.#verb(`jump clock ${name} ${byMs}`);
+    this.#trace(`jump clock ${name} ${byMs}`);
     this.#members.get(name)!.clock.offsetMs += byMs;
   }
 
   async mine(name: string, blocks: number): Promise<BlockNode[]> {
-    this.#verb(`mine ${name} ${blocks}`);
+    this.#trace(`mine ${name} ${blocks}`);
     const mined: BlockNode[] = [];
     while (mined.length < blocks) {
       const count = Math.min(blocks - mined.length, MAX_MINE_BLOCKS);
@@ -221,7 +221,7 @@ export class SimNetwork {
 
   /** Lets virtual time pass. */
   async pass(durationMs: number): Promise<void> {
-    this.#verb(`pass ${durationMs}`);
+    this.#trace(`pass ${durationMs}`);
     await this.clock.advance(durationMs);
   }
 
@@ -229,7 +229,7 @@ export class SimNetwork {
    * Posts an entry and resolves with its id once it is on disk, like the REST API's 202. Every third entry is signed.
    */
   async post(name: string, data: string): Promise<string> {
-    this.#verb(`post ${name} ${data.slice(0, 40)}`);
+    this.#trace(`post ${name} ${data.slice(0, 40)}`);
     const { chain, mempool } = this.node(name);
     // Use a new key each time. With the same key, two posts of one text would be the same entry.
     const signer = this.#posts++ % 3 === 0 ? testKey(`poster ${this.#posts}`) : undefined;
@@ -306,7 +306,7 @@ export class SimNetwork {
   }
 
   async #start(name: string, member: Member): Promise<Node> {
-    this.#verb(`start ${name}`);
+    this.#trace(`start ${name}`);
     const { dialect } = member.options;
     const spoken = (channel: Channel): Channel =>
       dialect === undefined ? channel : new DialectChannel(channel, dialect);
@@ -394,10 +394,10 @@ export class SimNetwork {
     chain.events.on('tip', check);
   }
 
-  #verb(verb: string): void {
+  #trace(action: string): void {
     const nowMs = this.clock.nowMs();
-    if (this.#isRecording) this.log.push(`${nowMs} ${verb}\n`);
-    this.onVerb(verb, this.clock.monotonicMs());
+    if (this.#isRecording) this.log.push(`${nowMs} ${action}\n`);
+    this.onVerb(action, this.clock.monotonicMs());
   }
 
   #logger(): pino.Logger {

@@ -16,13 +16,13 @@ const QUEUE_BYTES = 64 * 1024;
 /** One direction of a link. */
 class Direction {
   #freeAtMs = 0;
-  #onItsWay = 0;
+  #inFlight = 0;
   mostOnItsWay = 0;
 
-  constructor(private readonly given: LineConditions) {}
+  constructor(private readonly conditions: LineConditions) {}
 
   carry(from: Socket, to: Socket): void {
-    const { roundTripMs, bytesPerSecond = Infinity, jitterMs = 0 } = this.given;
+    const { roundTripMs, bytesPerSecond = Infinity, jitterMs = 0 } = this.conditions;
     let waiting = 0;
     let lastAtMs = 0;
     // Timers with different delays may fire out of order, so each timer runs the oldest task instead of its own.
@@ -36,12 +36,12 @@ class Direction {
     from.on('data', (bytes: Buffer) => {
       this.#freeAtMs = Math.max(this.#freeAtMs, performance.now()) + (bytes.length / bytesPerSecond) * 1_000;
       waiting += bytes.length;
-      this.#onItsWay += bytes.length;
-      this.mostOnItsWay = Math.max(this.mostOnItsWay, this.#onItsWay);
+      this.#inFlight += bytes.length;
+      this.mostOnItsWay = Math.max(this.mostOnItsWay, this.#inFlight);
       if (bytesPerSecond < Infinity && waiting > QUEUE_BYTES) from.pause();
       later(() => {
         waiting -= bytes.length;
-        this.#onItsWay -= bytes.length;
+        this.#inFlight -= bytes.length;
         if (waiting <= QUEUE_BYTES) from.resume();
         if (to.writable) to.write(bytes);
       });

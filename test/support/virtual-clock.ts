@@ -70,7 +70,7 @@ export class VirtualClock implements Clock {
   /** Lets `durationMs` pass. */
   async advance(durationMs: number): Promise<void> {
     const endMs = this.#nowMs + durationMs;
-    await settled();
+    await flushPending();
     for (let task = this.#next(); task !== undefined && task.atMs <= endMs; task = this.#next()) {
       await this.#runNext(task);
     }
@@ -94,7 +94,7 @@ export class VirtualClock implements Clock {
    */
   async until(what: string, isDone: () => boolean, limitMs = 60_000): Promise<void> {
     const endMs = this.#nowMs + limitMs;
-    await settled();
+    await flushPending();
     while (!isDone()) {
       const next = this.#next();
       if (next === undefined || next.atMs > endMs) throw new Error(`not within ${limitMs} ms of virtual time: ${what}`);
@@ -109,7 +109,7 @@ export class VirtualClock implements Clock {
     this.#pending -= 1;
     this.#nowMs = Math.max(this.#nowMs, task.atMs);
     run();
-    await settled();
+    await flushPending();
   }
 
   /** Returns the next task that is not cancelled, and discards the cancelled tasks before it. */
@@ -150,6 +150,6 @@ function isBefore(a: Task, b: Task): boolean {
 }
 
 /** Waits until all microtasks, and the immediates that they queue, have run. */
-async function settled(): Promise<void> {
-  for (let turn = 0; turn < 2; turn++) await new Promise((resolve) => setImmediate(resolve));
+async function flushPending(): Promise<void> {
+  for (let iteration = 0; iteration < 2; iteration++) await new Promise((resolve) => setImmediate(resolve));
 }

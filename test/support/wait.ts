@@ -4,7 +4,7 @@
  */
 export async function waitFor<T>(
   what: string,
-  ask: () => T | undefined | false | Promise<T | undefined | false>,
+  check: () => T | undefined | false | Promise<T | undefined | false>,
   limitMs = 60_000,
 ): Promise<T> {
   const startMs = performance.now();
@@ -12,7 +12,7 @@ export async function waitFor<T>(
   let lastError: unknown;
   do {
     try {
-      const answer = await ask();
+      const answer = await check();
       if (answer !== undefined && answer !== false) return answer;
     } catch (error) {
       lastError = error;

@@ -5,7 +5,7 @@ import type { GivenFile } from '../../consensus/proofs/log/pair-files.js';
 import { MAX_TLOG_BYTES } from '../../consensus/proofs/log/tlog-proof.js';
 
 /** Documents are read in chunks of this size. */
-const PIECE_BYTES = 4 * 1024 * 1024;
+const CHUNK_BYTES = 4 * 1024 * 1024;
 
 /** A file that has not been read yet. */
 export interface Source {
@@ -67,14 +67,14 @@ export async function readFile({ path, open }: Source): Promise<GivenFile> {
   try {
     const file = await open();
     const piece = async (at: number): Promise<Buffer> =>
-      Buffer.from(await file.slice(at, at + PIECE_BYTES).arrayBuffer());
+      Buffer.from(await file.slice(at, at + CHUNK_BYTES).arrayBuffer());
     if (path.split('/').at(-1) === HISTORY_FILE && file.size <= MAX_HISTORY_FILE_BYTES) {
       const bytes = Buffer.from(await file.arrayBuffer());
       return { path, sha256: Buffer.from(sha256(bytes)), bytes };
     }
     const first = await piece(0);
     const hash = sha256.create().update(first);
-    for (let at = PIECE_BYTES; at < file.size; at += PIECE_BYTES) hash.update(await piece(at));
+    for (let at = CHUNK_BYTES; at < file.size; at += CHUNK_BYTES) hash.update(await piece(at));
     return { path, sha256: Buffer.from(hash.digest()), bytes: file.size <= MAX_TLOG_BYTES ? first : undefined };
   } catch (error) {
     const problem = `it cannot be read (${(error as Error).name}); try the buttons instead of dropping it`;

@@ -15,6 +15,6 @@ it.each([
   [['de-CH', 'en'], 'de'],
   [['de-!'], 'de'],
   [[null, undefined, '', 'ja', 'en-US'], 'en'],
-])('resolves the preferences %j to %s', (wishes, code) => {
-  expect(bestLanguage(LANGUAGES, wishes)).toEqual({ code });
+])('resolves the preferences %j to %s', (preferences, code) => {
+  expect(bestLanguage(LANGUAGES, preferences)).toEqual({ code });
 });

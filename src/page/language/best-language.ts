@@ -4,16 +4,16 @@
  */
 export function bestLanguage<T extends { readonly code: string }>(
   languages: readonly T[],
-  wishes: readonly (string | null | undefined)[],
+  preferences: readonly (string | null | undefined)[],
 ): T | undefined {
-  return wishes.flatMap((wish) => {
-    const wanted = (wish ?? '').toLowerCase().replace(/_/g, '-');
+  return preferences.flatMap((preference) => {
+    const wanted = (preference ?? '').toLowerCase().replace(/_/g, '-');
     const variants = languages.filter(({ code }) => code.split('-')[0] === wanted.split('-')[0]);
-    return variants.sort((a, b) => fit(b.code, wanted) - fit(a.code, wanted));
+    return variants.sort((a, b) => matchScore(b.code, wanted) - matchScore(a.code, wanted));
   })[0];
 }
 
-function fit(code: string, wanted: string): number {
+function matchScore(code: string, wanted: string): number {
   if (code.toLowerCase() === wanted) return 8;
   const general = code.includes('-') ? 0 : 1;
   try {

@@ -10,12 +10,12 @@ export function faultOf(text: string | undefined, english: string): string | und
   if (/[{}]/.test(text.replaceAll(PLACE, ''))) return 'has a brace that is not part of a placeholder';
   const hasOther = (forms: string): boolean => [...forms.matchAll(FORM)].some(([, form]) => form === 'other');
   if ([...text.matchAll(PLACE)].some(([, , forms]) => forms && !hasOther(forms))) return 'has a plural without "other"';
-  const [own, wanted] = [text, english].map((each) => [...new Set(placesOf(each))].sort().join(', '));
+  const [own, wanted] = [text, english].map((each) => [...new Set(placeholdersOf(each))].sort().join(', '));
   return own === wanted ? undefined : `has the placeholders (${own}), but English has (${wanted})`;
 }
 
-function placesOf(text: string): string[] {
-  const inForms = (forms = ''): string[] => [...forms.matchAll(FORM)].flatMap((form) => placesOf(form[2]!));
+function placeholdersOf(text: string): string[] {
+  const inForms = (forms = ''): string[] => [...forms.matchAll(FORM)].flatMap((form) => placeholdersOf(form[2]!));
   return [...text.matchAll(PLACE)].flatMap(([, place, forms]) => inForms(forms).concat(place!));
 }
 

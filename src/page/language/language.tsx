@@ -4,8 +4,13 @@ import { addTexts, t } from '../../common/texts.js';
 import { bestLanguage } from './best-language.js';
 import { keep, recall } from './kept.js';
 
-const wishes = [new URLSearchParams(location.search).get('lang'), recall('language'), ...navigator.languages, 'en'];
-const language = bestLanguage(languages, wishes)!;
+const preferences = [
+  new URLSearchParams(location.search).get('lang'),
+  recall('language'),
+  ...navigator.languages,
+  'en',
+];
+const language = bestLanguage(languages, preferences)!;
 
 /** Fetches the texts of the first view, or those of the parts that are loaded later. */
 export async function loadTexts(part: 'first' | 'later'): Promise<void> {

@@ -3,7 +3,7 @@ export const STEP_MS = 600;
 /** If more steps than this are queued, long steps are shortened to STEP_MS. */
 const FEW_WAITING = 3;
 /** If more steps than this are queued, all but the last are drawn immediately. */
-const MOST_WAITING = 20;
+const MAX_WAITING = 20;
 
 export interface Timer {
   nowMs(): number;
@@ -21,16 +21,16 @@ interface Step {
  */
 export class DrawnSteps {
   readonly #timer: Timer;
-  readonly #standMs: (key: string) => number;
+  readonly #durationMs: (key: string) => number;
   #waiting: Step[] = [];
   #lastKey: string | undefined;
   #lastMs = Number.NEGATIVE_INFINITY;
   #isSet = false;
 
   /** @param durationMs returns how long a step is shown before the next step is drawn. */
-  constructor(timer: Timer, standMs: (key: string) => number = () => STEP_MS) {
+  constructor(timer: Timer, durationMs: (key: string) => number = () => STEP_MS) {
     this.#timer = timer;
-    this.#standMs = standMs;
+    this.#durationMs = durationMs;
   }
 
   get waiting(): number {
@@ -54,7 +54,7 @@ export class DrawnSteps {
     else if (key === undefined || (key === this.#lastKey && last < 0)) run();
     else {
       this.#waiting.push({ key, actions: [action] });
-      if (this.#waiting.length > MOST_WAITING) this.#catchUp();
+      if (this.#waiting.length > MAX_WAITING) this.#catchUp();
       this.#arm();
     }
   }
@@ -88,7 +88,7 @@ export class DrawnSteps {
 
   get #nextMs(): number {
     const isHurried = this.#lastKey === undefined || this.#waiting.length > FEW_WAITING;
-    return this.#lastMs + (isHurried ? STEP_MS : this.#standMs(this.#lastKey!));
+    return this.#lastMs + (isHurried ? STEP_MS : this.#durationMs(this.#lastKey!));
   }
 
   #draw({ key, actions }: Step): void {

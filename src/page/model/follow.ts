@@ -1,13 +1,13 @@
 import { computed, signal } from '@preact/signals';
-import { endNews, news, tell } from './news.js';
-import type { EntryEvent, NodeEvent, Place } from './wire.js';
+import { endNews, news, showNews } from './news.js';
+import type { EntryEvent, NodeEvent, BlockRef } from './wire.js';
 
 /** The progress of an entry at one node. */
 export interface Stage {
   /** When the entry reached the mempool, in milliseconds since the epoch by that node's clock. */
   readonly pendingMs: number | undefined;
   /** The block of the node's active chain that contains the entry. */
-  readonly block: Place | undefined;
+  readonly block: BlockRef | undefined;
 }
 
 /** An entry that was posted on this page, with its progress at each node. */
@@ -19,11 +19,11 @@ interface Followed {
 
 /** Tracked entries by id, oldest first. */
 const journeys = signal<ReadonlyMap<string, Followed>>(new Map());
-const MOST_JOURNEYS = 50;
-const toldId = signal('');
+const MAX_JOURNEYS = 50;
+const shownId = signal('');
 
 /** The entry whose progress the page displays. */
-export const followed = computed(() => journeys.value.get(toldId.value));
+export const followed = computed(() => journeys.value.get(shownId.value));
 
 /** Once the entry is in a block, the news line shows it for this long after each update. */
 const NEWS_MS = 20_000;
@@ -32,14 +32,14 @@ const RECENT = 500;
 const recent: { readonly nodeId: string; readonly event: EntryEvent }[] = [];
 
 export function followEntry(id: string, data: string): void {
-  toldId.value = id;
+  shownId.value = id;
   watchEntry(id, data);
-  tell('entry');
+  showNews('entry');
 }
 
 /** Tracks an entry's progress without showing it in the news line. */
 export function watchEntry(id: string, data: string): void {
-  const others = [...journeys.peek()].filter(([other]) => other !== id).slice(1 - MOST_JOURNEYS);
+  const others = [...journeys.peek()].filter(([other]) => other !== id).slice(1 - MAX_JOURNEYS);
   journeys.value = new Map([...others, [id, { id, data, byNode: new Map() }]]);
   for (const { nodeId, event } of recent) advance(nodeId, event, id);
 }
@@ -74,6 +74,6 @@ function advance(nodeId: string, { ids, state, atMs, block }: EntryEvent, only?:
     const byNode = new Map(entry.byNode).set(nodeId, stage);
     journeys.value = new Map(journeys.peek()).set(entry.id, { ...entry, byNode });
     // A reorganisation takes precedence over the entry in the news line.
-    if (entry.id === toldId.peek() && news.peek() !== 'reorg') tell('entry', stage.block && NEWS_MS);
+    if (entry.id === shownId.peek() && news.peek() !== 'reorg') showNews('entry', stage.block && NEWS_MS);
   }
 }

@@ -33,10 +33,10 @@ export function keepReorgs(): void {
 }
 
 /** Caches the tree of each record, once all of its blocks have arrived. */
-const wholeTrees = new WeakMap<ReorgRecord, readonly TreeBlock[]>();
+const completeTrees = new WeakMap<ReorgRecord, readonly TreeBlock[]>();
 
 function treeToKeep(record: ReorgRecord): readonly TreeBlock[] {
-  const known = record.tree ?? wholeTrees.get(record);
+  const known = record.tree ?? completeTrees.get(record);
   if (known !== undefined) return known;
   const { fork, previous, tip } = record;
   const then = new Map(treeThen(record).map((block) => [block.hash, block]));
@@ -49,7 +49,7 @@ function treeToKeep(record: ReorgRecord): readonly TreeBlock[] {
     tree.push({ hash: lowest!.parent, parent: '', height: rest - 1, run: rest, miner: '', entries: 0 });
   }
   const isWhole = lowest !== undefined && [off, on].every((path) => then.get(path!.at(-1) ?? '')?.parent === fork.hash);
-  if (isWhole) wholeTrees.set(record, tree);
+  if (isWhole) completeTrees.set(record, tree);
   return tree;
 }
 

@@ -7,10 +7,10 @@ interface MinedBlock {
 }
 
 /** Returns the newest blocks of the active chain with their miners, newest first. */
-export function lastMiners(most: number): MinedBlock[] {
+export function lastMiners(limit: number): MinedBlock[] {
   void blocks.version.value;
   const mined: MinedBlock[] = [];
-  for (let at = home.value?.tip?.hash; at !== undefined && mined.length < most; at = blocks.parentOf(at)) {
+  for (let at = home.value?.tip?.hash; at !== undefined && mined.length < limit; at = blocks.parentOf(at)) {
     const block = blocks.get(at);
     if (block === undefined || block.run !== undefined || block.height === 0) break;
     mined.push({ hash: block.hash, height: block.height, miner: block.miner });

@@ -13,7 +13,7 @@ interface Badge {
   readonly colour: number | undefined;
 }
 
-const STRANGER: Badge = { letter: '·', colour: undefined };
+const UNKNOWN_MINER: Badge = { letter: '·', colour: undefined };
 
 const letters = new NodeLetters();
 
@@ -28,5 +28,5 @@ const badges = computed(() => {
 export function badgeOf(miner: string): Badge {
   const guest = guestNumber(miner);
   if (guest !== undefined) return { letter: String(guest), colour: guestColour(guest) };
-  return badges.value.get(miner) ?? STRANGER;
+  return badges.value.get(miner) ?? UNKNOWN_MINER;
 }

@@ -57,8 +57,8 @@ export const nodeTips = computed<readonly NodeTip[]>(() => {
   const seen = new Set(own.map(({ nodeId }) => nodeId));
   const others = (home.value?.peers ?? []).filter(({ id, connected }) => connected && id !== null && !seen.has(id));
   // While the home node is down, the tips in its peer list may be stale.
-  const isBlind = home.value?.link === 'down';
-  return [...own, ...(isBlind ? [] : others.map(tipOfPeer).sort(byName))];
+  const isHomeDown = home.value?.link === 'down';
+  return [...own, ...(isHomeDown ? [] : others.map(tipOfPeer).sort(byName))];
 });
 
 /** Whether the lab has partitioned the nodes into groups that cannot reach each other. */
@@ -79,7 +79,7 @@ export const summary = computed(() => {
 export const finalBlock = computed(() => home.value?.status?.final ?? undefined);
 
 /** A sentence that explains why the newest block is not becoming final. Undefined if nothing prevents finality. */
-export const doubt = computed(() => {
+export const finalityProblem = computed(() => {
   const { status, tip } = home.value ?? {};
   const summary = status?.members;
   if (summary === undefined) return undefined;

@@ -13,7 +13,7 @@ export function endNews(): void {
 }
 
 /** @param ms how long to show the topic. If undefined, it stays until another topic replaces it. */
-export function tell(what: News, ms?: number): void {
+export function showNews(what: News, ms?: number): void {
   clearTimeout(end);
   end = ms === undefined ? undefined : setTimeout(endNews, ms);
   news.value = what;

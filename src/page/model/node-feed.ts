@@ -1,5 +1,5 @@
 import { followStream, unfollowStream } from '../streams/streams.js';
-import { askDated, sequenceOf } from './rest.js';
+import { requestSequenced, sequenceOf } from './rest.js';
 import type { NodeEvent, Snapshot } from './wire.js';
 
 /** Delay before retrying after a node's state could not be fetched. */
@@ -77,12 +77,12 @@ export class NodeFeed {
 }
 /** Returns a snapshot and the sequence number of the last event that all of its parts reflect. */
 async function fetchSnapshot(url: string): Promise<{ snapshot: Snapshot; sequence: number }> {
-  const status = await askDated(url, 'GET /status', {});
+  const status = await requestSequenced(url, 'GET /status', {});
   const from = Math.max(0, status.body.height - TREE_HEIGHTS + 1);
   const [peers, mempool, forks] = await Promise.all([
-    askDated(url, 'GET /peers', {}),
-    askDated(url, 'GET /mempool', { query: { limit: MEMPOOL_PAGE } }),
-    askDated(url, 'GET /forks', { query: { from } }),
+    requestSequenced(url, 'GET /peers', {}),
+    requestSequenced(url, 'GET /mempool', { query: { limit: MEMPOOL_PAGE } }),
+    requestSequenced(url, 'GET /forks', { query: { from } }),
   ]);
   const sequence = Math.min(...[status, peers, mempool, forks].map((answer) => answer.sequence));
   return {

@@ -2,7 +2,7 @@
  * Invisible characters: controls, direction marks, zero-width characters, blank letters and the BOM. Some of them
  * change how the surrounding text is rendered.
  */
-const UNSEEN =
+const INVISIBLE =
   '[\\u0000-\\u0008\\u000b-\\u001f\\u007f-\\u009f\\u00ad\\u061c\\u180e\\u200b-\\u200f\\u2028-\\u202e\\u2060-\\u206f\\u2800\\u3164\\ufeff\\uffa0\\ufff9-\\ufffb]';
 /** A letter of a script in which a joiner between two letters changes their shape, such as Arabic or Devanagari. */
 const JOINING = '[[\\p{L}\\p{M}]--[\\p{scx=Latin}\\p{scx=Greek}\\p{scx=Cyrillic}\\p{scx=Common}]]';
@@ -10,7 +10,7 @@ const PICTURE = '\\p{Extended_Pictographic}';
 
 /** Matches every invisible character. Joiners that ordinary text needs are captured in group 1. */
 const MARKS = new RegExp(
-  `((?<=[${PICTURE}\\p{Emoji_Modifier}\\ufe0f])\\u200d(?=${PICTURE})|(?<=${JOINING})[\\u200c\\u200d](?=${JOINING}))|${UNSEEN}`,
+  `((?<=[${PICTURE}\\p{Emoji_Modifier}\\ufe0f])\\u200d(?=${PICTURE})|(?<=${JOINING})[\\u200c\\u200d](?=${JOINING}))|${INVISIBLE}`,
   'gv',
 );
 

@@ -50,19 +50,19 @@ export async function refreshFigures(): Promise<void> {
 const FEW_ENTRIES = 8;
 
 /** Number of `confirmed` entry events received, by node URL. */
-const takings = new Map<string, number>();
+const confirmedEvents = new Map<string, number>();
 
 /**
  * Adds new entries to the displayed mempool individually, and keeps them there until their block is drawn. Fetching the
  * mempool instead would miss entries that a miner has already taken.
  */
 export async function drawEntries(url: string, { state, count, ids }: EntryEvent): Promise<void> {
-  const taking = takings.get(url) ?? 0;
-  if (state === 'confirmed') takings.set(url, taking + 1);
+  const confirmedBefore = confirmedEvents.get(url) ?? 0;
+  if (state === 'confirmed') confirmedEvents.set(url, confirmedBefore + 1);
   if (state === 'confirmed' || count > FEW_ENTRIES) return refresh(url, 'mempool');
   const answers = ids.map((id) => ask(url, 'GET /transactions/:id', { params: { id } }).catch(() => undefined));
   const fresh = (await Promise.all(answers)).filter((entry) => entry !== undefined);
-  if ((takings.get(url) ?? 0) !== taking) return refresh(url, 'mempool');
+  if ((confirmedEvents.get(url) ?? 0) !== confirmedBefore) return refresh(url, 'mempool');
   const { mempool } = states.value.get(url)!;
   const known = new Set(mempool.entries.map(({ id }) => id));
   const added = fresh.filter(({ id }) => !known.has(id));

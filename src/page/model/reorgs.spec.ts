@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import '../../common/english.js';
 import type { KnownBlock } from './block-store.js';
-import { blocksThen, describeReorg, extendReorg, recordReorg, reorgs, toldReorg } from './reorgs.js';
+import { blocksThen, describeReorg, extendReorg, recordReorg, reorgs, featuredReorg } from './reorgs.js';
 import type { Reorg, TipEvent } from './wire.js';
 
 const place = (name: string) => ({ hash: name, height: Number(name.slice(1)) });
@@ -20,7 +20,7 @@ function follow(nodeId: string, event: ReturnType<typeof moved>, miner = 'node-9
   else recordReorg(nodeId, event, event.reorg);
 }
 
-const told = (): string[] => reorgs.value.map(describeReorg);
+const descriptions = (): string[] => reorgs.value.map(describeReorg);
 
 describe('reorganisation records', () => {
   beforeEach(() => {
@@ -30,7 +30,7 @@ describe('reorganisation records', () => {
   it('merges the identical reorganisations of several nodes', () => {
     follow('node-3', moved('a2 > b3', 1_000, 'g1'));
     follow('node-2', moved('a2 > b3', 1_010, 'g1'));
-    expect(told()).toEqual([
+    expect(descriptions()).toEqual([
       'node-2 and node-3 changed branch after block 1: 1 block disconnected, 2 connected. 1 entry went back to the mempool.',
     ]);
   });
@@ -38,21 +38,21 @@ describe('reorganisation records', () => {
   it('features the deepest of a group of reorganisations until a later one occurs', () => {
     follow('node-1', moved('a6 > b9', 1_000, 'g1'));
     follow('node-2', moved('b9 > c9', 2_000, 'g8'));
-    expect(toldReorg.value).toMatchObject({ nodeIds: ['node-1'], depth: 5 });
+    expect(featuredReorg.value).toMatchObject({ nodeIds: ['node-1'], depth: 5 });
     follow('node-2', moved('c9 > d9', 90_000, 'g8'));
-    expect(toldReorg.value).toMatchObject({ nodeIds: ['node-2'], atMs: 90_000 });
+    expect(featuredReorg.value).toMatchObject({ nodeIds: ['node-2'], atMs: 90_000 });
   });
 
   it('includes blocks that the node connects immediately, but not its own or later blocks', () => {
     follow('node-1', moved('a2 > b3', 1_000, 'g1'));
     follow('node-1', moved('b3 > b9', 1_040));
-    expect(told()).toEqual([expect.stringContaining('1 block disconnected, 8 connected.')]);
+    expect(descriptions()).toEqual([expect.stringContaining('1 block disconnected, 8 connected.')]);
     follow('node-1', moved('b9 > b10', 1_060), 'node-1');
     follow('node-2', moved('a2 > b3', 1_100, 'g1'));
     follow('node-2', moved('b3 > b9', 1_120));
-    expect(told()).toEqual([expect.stringContaining('node-1 and node-2 changed branch')]);
+    expect(descriptions()).toEqual([expect.stringContaining('node-1 and node-2 changed branch')]);
     follow('node-1', moved('b9 > b10', 6_000));
-    expect(told()).toEqual([expect.stringContaining('8 connected.')]);
+    expect(descriptions()).toEqual([expect.stringContaining('8 connected.')]);
   });
 
   it('replays a reorganisation with the blocks that existed at the time', () => {

@@ -2,9 +2,9 @@ import { computed, signal } from '@preact/signals';
 import { announce } from './announce.js';
 import type { KnownBlock } from './block-store.js';
 import { t } from './format.js';
-import { tell } from './news.js';
+import { showNews } from './news.js';
 import type { TreeBlock } from '../tree/tree-block.js';
-import type { Place, Reorg, TipEvent } from './wire.js';
+import type { BlockRef, Reorg, TipEvent } from './wire.js';
 
 /** A reorganisation that the page saw. */
 export interface ReorgRecord {
@@ -13,9 +13,9 @@ export interface ReorgRecord {
   /** Start and end of the reorganisation, in milliseconds since the epoch by the first node's clock. */
   readonly atMs: number;
   readonly endMs: number;
-  readonly fork: Place;
-  readonly previous: Place;
-  readonly tip: Place;
+  readonly fork: BlockRef;
+  readonly previous: BlockRef;
+  readonly tip: BlockRef;
   /** Number of blocks that left the node's active chain. */
   readonly depth: number;
   /** Number of entries that returned to the mempool. */
@@ -26,7 +26,7 @@ export interface ReorgRecord {
   readonly tree?: readonly TreeBlock[];
 }
 
-const MOST_KEPT = 20;
+const MAX_RECORDS = 20;
 /** Blocks that a node connects within this time after a reorganisation count as part of it. */
 const CATCH_UP_MS = 1_000;
 /** How long the news line shows a reorganisation: long enough to explain it to a class. */
@@ -42,7 +42,7 @@ const TOGETHER_MS = 30_000;
  * The reorganisation to show: the deepest of the recent ones, since a deep one is often followed by others that undo a
  * single block.
  */
-export const toldReorg = computed(() => {
+export const featuredReorg = computed(() => {
   const [newest] = reorgs.value;
   if (newest === undefined) return undefined;
   const latest = reorgs.value.filter(({ atMs }) => newest.atMs - atMs < TOGETHER_MS);
@@ -71,8 +71,8 @@ function keep(record: ReorgRecord): ReorgRecord {
     ({ previous, tip }) => previous.hash === record.previous.hash && tip.hash === record.tip.hash,
   );
   const kept = same === undefined ? record : { ...same, nodeIds: [...same.nodeIds, ...record.nodeIds] };
-  reorgs.value = [kept, ...reorgs.value.filter((other) => other !== same)].slice(0, MOST_KEPT);
-  tell('reorg', NEWS_MS);
+  reorgs.value = [kept, ...reorgs.value.filter((other) => other !== same)].slice(0, MAX_RECORDS);
+  showNews('reorg', NEWS_MS);
   announce(describeReorg(kept));
   return kept;
 }

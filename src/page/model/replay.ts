@@ -7,7 +7,7 @@ import type { TreeBlock } from '../tree/tree-block.js';
 
 /** Maximum duration of a reorganisation's animation. */
 const ANIMATION_MS = 1_500;
-const LONGEST_STEP_MS = 300;
+const MAX_STEP_MS = 300;
 
 /** One frame of a replay. */
 interface Step {
@@ -70,7 +70,7 @@ export function playReorg(record: ReorgRecord): void {
   if (replay.value?.isPlaying === false || matchMedia('(prefers-reduced-motion: reduce)').matches) return;
   const steps = stepsOf(record);
   replay.value = { record, steps, at: 0, isPlaying: true };
-  const stepMs = Math.min(LONGEST_STEP_MS, ANIMATION_MS / steps.length);
+  const stepMs = Math.min(MAX_STEP_MS, ANIMATION_MS / steps.length);
   const advance = (): void => {
     const shown = replay.value;
     if (shown?.record !== record || !shown.isPlaying) return;

@@ -36,7 +36,7 @@ export async function ask<R extends Route>(
   input: InputOf<R>,
   options?: RequestOptions,
 ): Promise<AnswerOf<R>> {
-  return (await answerOf(node, route, input, options)).body;
+  return (await responseOf(node, route, input, options)).body;
 }
 
 /**
@@ -53,22 +53,22 @@ export async function getJson(url: string): Promise<unknown> {
  * token.
  * @throws MinichainError
  */
-export async function send<T>(method: string, url: string, body?: unknown, isPatient = true): Promise<T> {
+export async function send<T>(method: string, url: string, body?: unknown, isInteractive = true): Promise<T> {
   const { origin } = new URL(url);
   for (;;) {
     const token = tokenOf(origin);
     const { http, path } = locate(url, token);
     try {
-      return (await http.json<T>(method, path, body, { timeoutMs: isPatient ? Infinity : undefined })).body;
+      return (await http.json<T>(method, path, body, { timeoutMs: isInteractive ? Infinity : undefined })).body;
     } catch (error) {
-      const wantsToken = isPatient && error instanceof MinichainError && error.status === 401;
+      const wantsToken = isInteractive && error instanceof MinichainError && error.status === 401;
       if (!wantsToken || (await tokenAfterRefusal(origin, token)) === undefined) throw error;
     }
   }
 }
 
 /** A response body and the sequence number of the last event that it reflects. */
-interface Dated<T> {
+interface Sequenced<T> {
   readonly body: T;
   readonly sequence: number;
 }
@@ -77,12 +77,12 @@ interface Dated<T> {
  * Requests a route, and also returns the sequence number of the last event that the response reflects.
  * @throws MinichainError
  */
-export async function askDated<R extends Route>(
+export async function requestSequenced<R extends Route>(
   node: string,
   route: R,
   input: InputOf<R>,
-): Promise<Dated<AnswerOf<R>>> {
-  const { body, eventId = '' } = await answerOf(node, route, input);
+): Promise<Sequenced<AnswerOf<R>>> {
+  const { body, eventId = '' } = await responseOf(node, route, input);
   return { body, sequence: sequenceOf(eventId) };
 }
 
@@ -100,7 +100,7 @@ export function getBytes(url: string): Promise<Uint8Array> {
   return http.bytes(path);
 }
 
-function answerOf<R extends Route>(
+function responseOf<R extends Route>(
   node: string,
   route: R,
   input: InputOf<R>,

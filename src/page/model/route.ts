@@ -6,7 +6,7 @@ export type Route =
   | { readonly name: 'overview' }
   | { readonly name: 'block' | 'past' | 'entry' | 'proof' | 'search'; readonly id: string };
 
-const PLACES = ['block', 'past', 'entry', 'proof', 'search'] as const;
+const DETAIL_ROUTES = ['block', 'past', 'entry', 'proof', 'search'] as const;
 
 export const route = signal<Route>(parse(location.hash));
 /** Whether the page is in projector mode, which uses large type and shows only what a class needs. */
@@ -77,7 +77,7 @@ export function goTo(to: Route): void {
 
 function parse(hash: string): Route {
   const [, place, id] = /^#\/(\w+)\/(.+)$/.exec(hash) ?? [];
-  const name = PLACES.find((known) => known === place);
+  const name = DETAIL_ROUTES.find((known) => known === place);
   if (name === undefined || id === undefined) return { name: 'overview' };
   const text = decode(id);
   // Chat programs include a trailing full stop in a link, so clean up the hash. The ids of the other routes are not

@@ -14,7 +14,7 @@ import type {
 export type { EntryEvent, Forks, PeerEvent, TipEvent };
 export type ForkBlock = TreeBlock;
 /** A block's hash and height. */
-export type Place = Forks['tip'];
+export type BlockRef = Forks['tip'];
 export type Reorg = NonNullable<TipEvent['reorg']>;
 export type PeerRow = Peers['peers'][number];
 export type Entry = TransactionView;

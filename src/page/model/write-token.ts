@@ -30,7 +30,7 @@ export function tokenOf(origin: string): string | undefined {
  * @param refused the token that was sent, or undefined if there was none.
  */
 export function tokenAfterRefusal(origin: string, refused: string | undefined): Promise<string | undefined> {
-  const turn = asking.then(async () => {
+  const result = asking.then(async () => {
     const known = tokens.peek().get(origin) ?? latest;
     // The user may have entered a token for another request in the meantime.
     const token = known !== undefined && known !== refused ? known : await ask(origin, refused !== undefined);
@@ -39,8 +39,8 @@ export function tokenAfterRefusal(origin: string, refused: string | undefined): 
     latest = token;
     return token;
   });
-  asking = turn;
-  return turn;
+  asking = result;
+  return result;
 }
 
 function ask(origin: string, isWrong: boolean): Promise<string | undefined> {

@@ -22,7 +22,7 @@ interface Found {
   readonly url: string;
 }
 
-const MOST_ENTRIES = 50;
+const MAX_ENTRIES = 50;
 
 /** Shows a block's entries and its header bytes. */
 export function BlockPage({ id }: { readonly id: string }): JSX.Element {
@@ -34,7 +34,7 @@ export function BlockPage({ id }: { readonly id: string }): JSX.Element {
   const entries = view.transactions.filter(({ kind }) => kind !== 'coinbase');
   return (
     <div class="block-page">
-      <Panel title={t('block.title', { height: view.index })} url={url} class="wide" aside={<Standing view={view} />}>
+      <Panel title={t('block.title', { height: view.index })} url={url} class="wide" aside={<StatusTags view={view} />}>
         <dl class="facts">
           <Fact name={t('block.miner')}>{view.index === 0 ? t('block.noMiner') : <NodeName id={view.miner} />}</Fact>
           <Fact name={t('block.time')}>
@@ -53,7 +53,7 @@ export function BlockPage({ id }: { readonly id: string }): JSX.Element {
         </dl>
         <h3>{t('block.entries', { n: entries.length })}</h3>
         <ol class="entries">
-          {entries.slice(0, MOST_ENTRIES).map((entry) => (
+          {entries.slice(0, MAX_ENTRIES).map((entry) => (
             <li key={entry.id}>
               <EntryText text={entry.data ?? ''} />
               <span class="links-row">
@@ -67,7 +67,7 @@ export function BlockPage({ id }: { readonly id: string }): JSX.Element {
             </li>
           ))}
         </ol>
-        {entries.length > MOST_ENTRIES && <p class="faint">{t('block.more', { n: entries.length - MOST_ENTRIES })}</p>}
+        {entries.length > MAX_ENTRIES && <p class="faint">{t('block.more', { n: entries.length - MAX_ENTRIES })}</p>}
       </Panel>
       <Panel
         title={t('block.header')}
@@ -81,7 +81,7 @@ export function BlockPage({ id }: { readonly id: string }): JSX.Element {
   );
 }
 
-function Standing({ view: { confirmations, index, final } }: { readonly view: StoredBlock }): JSX.Element {
+function StatusTags({ view: { confirmations, index, final } }: { readonly view: StoredBlock }): JSX.Element {
   if (index === 0) return <span class="tag">{t('block.genesis')}</span>;
   if (confirmations === 0) return <span class="tag side">{t('block.side')}</span>;
   return (

@@ -6,8 +6,8 @@ import { hrefOf } from '../model/route.js';
 import { Panel } from '../ui/panel.jsx';
 import { Author } from './author.jsx';
 
-const MOST_SHOWN = 6;
-const MOST_TEXT = 44;
+const MAX_SHOWN = 6;
+const MAX_TEXT_CHARS = 44;
 
 /** Lists the pending entries in the order in which the next block will include them. */
 export function MempoolPanel(): JSX.Element {
@@ -27,17 +27,17 @@ export function MempoolPanel(): JSX.Element {
           <p class="faint">{t('mempool.empty')}</p>
         ) : (
           <ol class="entries">
-            {entries.slice(0, MOST_SHOWN).map((entry) => (
+            {entries.slice(0, MAX_SHOWN).map((entry) => (
               <li key={entry.id}>
                 <a href={hrefOf({ name: 'entry', id: entry.id })}>
-                  <bdi>{excerpt(entry.data ?? '', MOST_TEXT)}</bdi>
+                  <bdi>{excerpt(entry.data ?? '', MAX_TEXT_CHARS)}</bdi>
                 </a>
                 <Author entry={entry} />
               </li>
             ))}
           </ol>
         )}
-        {waiting > MOST_SHOWN && <p class="faint">{t('mempool.more', { n: waiting - MOST_SHOWN })}</p>}
+        {waiting > MAX_SHOWN && <p class="faint">{t('mempool.more', { n: waiting - MAX_SHOWN })}</p>}
       </div>
     </Panel>
   );

@@ -51,12 +51,12 @@ export function NetworkPanel(): JSX.Element {
 /** The nodes in a circle, with a line for each session that a followed node reports. */
 function Links(): JSX.Element {
   const all = nodeTips.value;
-  const place = (i: number): { x: number; y: number } => {
+  const positionOf = (i: number): { x: number; y: number } => {
     const angle = (2 * Math.PI * i) / Math.max(1, all.length) - Math.PI / 2;
     const far = all.length === 1 ? 0 : RADIUS;
     return { x: SIZE.width / 2 + far * Math.cos(angle), y: SIZE.height / 2 + 6 + far * Math.sin(angle) };
   };
-  const where = new Map(all.map(({ nodeId }, i) => [nodeId, place(i)]));
+  const where = new Map(all.map(({ nodeId }, i) => [nodeId, positionOf(i)]));
   const links = new Map<string, { from: string; to: string }>();
   for (const { nodeId: from, peers, link } of nodes.value) {
     for (const { id: to, connected } of peers) {

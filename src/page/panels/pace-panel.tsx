@@ -35,7 +35,7 @@ export function PacePanel(): JSX.Element {
 function Chart({ pace }: { readonly pace: Pace }): JSX.Element {
   const { blocks, targetSpacingSeconds: goal } = pace;
   const top = longestShown(pace);
-  const across = (place: number): string => `${(100 * (place + 0.5)) / blocks.length}%`;
+  const across = (slot: number): string => `${(100 * (slot + 0.5)) / blocks.length}%`;
   const up = (seconds: number): string => `${100 - (100 * Math.min(Math.max(seconds, 0), top)) / top}%`;
   const hardest = Math.max(...blocks.map(({ hashes }) => hashes));
   const isFixed = pace.nextRetarget === null;
@@ -43,19 +43,19 @@ function Chart({ pace }: { readonly pace: Pace }): JSX.Element {
     <figure role="img" aria-label={spoken(pace)}>
       <svg class="times" aria-hidden="true">
         <text class="scale" x="0" y="0" dy="0.8em">
-          {say(top)}
+          {formatSeconds(top)}
         </text>
         {goal !== null && (
           <>
             <line class="goal" x1="0" x2="100%" y1={up(goal)} y2={up(goal)} />
             <text class="goal" x="0" y={up(goal)} dy="-0.5em">
-              {t('pace.goal', { time: say(goal) })}
+              {t('pace.goal', { time: formatSeconds(goal) })}
             </text>
           </>
         )}
-        {blocks.map(({ index, seconds }, place) =>
+        {blocks.map(({ index, seconds }, slot) =>
           seconds === null ? null : (
-            <circle key={index} class={seconds > top ? 'beyond' : ''} cx={across(place)} cy={up(seconds)} r={DOT}>
+            <circle key={index} class={seconds > top ? 'beyond' : ''} cx={across(slot)} cy={up(seconds)} r={DOT}>
               <title>{t('pace.dot', { index, seconds })}</title>
             </circle>
           ),
@@ -63,10 +63,10 @@ function Chart({ pace }: { readonly pace: Pace }): JSX.Element {
       </svg>
       {!isFixed && (
         <svg class="tries" aria-hidden="true">
-          {blocks.map(({ index, hashes }, place) => (
+          {blocks.map(({ index, hashes }, slot) => (
             <rect
               key={index}
-              x={`${(100 * place) / blocks.length}%`}
+              x={`${(100 * slot) / blocks.length}%`}
               y={`${100 - (100 * hashes) / hardest}%`}
               width={`${100 / blocks.length}%`}
               height={`${(100 * hashes) / hardest}%`}
@@ -85,7 +85,7 @@ function Chart({ pace }: { readonly pace: Pace }): JSX.Element {
   );
 }
 
-const say = (seconds: number): string => duration(seconds * 1_000).replace(/[.,]0 s/, ' s');
+const formatSeconds = (seconds: number): string => duration(seconds * 1_000).replace(/[.,]0 s/, ' s');
 
 function spoken({ blocks }: Pace): string {
   const times = blocks.slice(-SPOKEN).flatMap(({ seconds }) => seconds ?? []);

@@ -5,11 +5,11 @@ import { openReplay } from '../model/replay.js';
 import { describeReorg, reorgs } from '../model/reorgs.js';
 import { Panel } from '../ui/panel.jsx';
 
-const MOST_SHOWN = 5;
+const MAX_SHOWN = 5;
 
 /** Lists the reorganisations that this page has seen. The panel's JSON view shows the block tree at their heights. */
 export function ReorgPanel(): JSX.Element {
-  const shown = reorgs.value.slice(0, MOST_SHOWN);
+  const shown = reorgs.value.slice(0, MAX_SHOWN);
   const from = Math.min(...shown.map(({ fork }) => fork.height));
   return (
     <Panel

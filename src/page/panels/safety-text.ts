@@ -3,7 +3,7 @@ import { locale } from '../../common/texts.js';
 import { duration, t } from '../model/format.js';
 
 /** Smaller probabilities are displayed as zero. */
-const RAREST = 1e-9;
+const MIN_CHANCE = 1e-9;
 
 /**
  * Describes in the user's language what it would take to undo an entry. The node's own sentence is always in English.
@@ -13,7 +13,7 @@ export function safetyText(safety: EntrySafety): string {
   if (block === null) return t('entry.safety.none');
   if (final === true) return t('entry.safety.final');
   const odds = chances.map(({ powerPercent: power, chance }) => {
-    const share = (chance < RAREST ? 0 : chance).toLocaleString(locale(), {
+    const share = (chance < MIN_CHANCE ? 0 : chance).toLocaleString(locale(), {
       style: 'percent',
       maximumSignificantDigits: 2,
     });

@@ -15,8 +15,8 @@ import { useAnswer } from '../ui/use-answer.js';
 /** Number of recent blocks that a text search scans. */
 const TEXT_BLOCKS = 2_000;
 const PAGE_BLOCKS = 500;
-const MOST_HITS = 50;
-const MOST_TEXT = 120;
+const MAX_HITS = 50;
+const MAX_TEXT_CHARS = 120;
 
 interface Hit {
   readonly to: Route;
@@ -68,8 +68,8 @@ async function search(query: string): Promise<Result> {
   const { hits, blocks, hasReadAll } = await findText(query);
   const known = new Set(exact.map(({ to }) => hrefOf(to)));
   const all = [...exact, ...hits.filter(({ to }) => !known.has(hrefOf(to)))];
-  const isCut = all.length > MOST_HITS || (!hasReadAll && hits.length >= MOST_HITS);
-  if (isCut) return { hits: all.slice(0, MOST_HITS), scope: t('search.cut', { n: MOST_HITS }) };
+  const isCut = all.length > MAX_HITS || (!hasReadAll && hits.length >= MAX_HITS);
+  if (isCut) return { hits: all.slice(0, MAX_HITS), scope: t('search.cut', { n: MAX_HITS }) };
   const scope = t('search.scope', { n: blocks });
   return { hits: all, scope: hasReadAll ? scope : `${scope} ${t('search.older')}` };
 }
@@ -83,7 +83,7 @@ async function findHash(hash: string): Promise<Hit[]> {
           {
             to: { name: 'entry', id: hash },
             title: t('entry.title'),
-            about: excerpt(entry.data ?? t('search.coinbase'), MOST_TEXT),
+            about: excerpt(entry.data ?? t('search.coinbase'), MAX_TEXT_CHARS),
           },
         ];
   return [...(await findBlock(hash)), ...found];
@@ -105,19 +105,23 @@ async function findText(query: string): Promise<{ hits: Hit[]; blocks: number; h
   const { matchesHash, matchesEntry } = matcherOf(query);
   const hits: Hit[] = [];
   const seen = new Set<string>();
-  const look = (entry: TransactionView, where: string): void => {
+  const collect = (entry: TransactionView, where: string): void => {
     const { id, data } = entry;
     if (seen.has(id) || !matchesEntry(entry)) return;
     seen.add(id);
-    hits.push({ to: { name: 'entry', id }, title: where, about: excerpt(data ?? t('search.coinbase'), MOST_TEXT) });
+    hits.push({
+      to: { name: 'entry', id },
+      title: where,
+      about: excerpt(data ?? t('search.coinbase'), MAX_TEXT_CHARS),
+    });
   };
   for await (const entries of mempoolPages((page) => ask(HOME_URL, 'GET /mempool', { query: page }))) {
-    for (const entry of entries) look(entry, t('search.mempool'));
-    if (hits.length >= MOST_HITS) break;
+    for (const entry of entries) collect(entry, t('search.mempool'));
+    if (hits.length >= MAX_HITS) break;
   }
   let read = 0;
   let next: number | undefined;
-  while (read < TEXT_BLOCKS && hits.length < MOST_HITS && next !== -1) {
+  while (read < TEXT_BLOCKS && hits.length < MAX_HITS && next !== -1) {
     const end: number | undefined = next;
     const from = end === undefined ? undefined : Math.max(0, end - PAGE_BLOCKS + 1);
     const limit = from === undefined ? PAGE_BLOCKS : end! - from + 1;
@@ -125,7 +129,7 @@ async function findText(query: string): Promise<{ hits: Hit[]; blocks: number; h
     for (const block of page.blocks.toReversed()) {
       const { index, hash, transactions } = block;
       if (matchesHash(hash)) hits.push(hitOf(block));
-      for (const entry of transactions) look(entry, t('block.title', { height: index }));
+      for (const entry of transactions) collect(entry, t('block.title', { height: index }));
     }
     read += page.blocks.length;
     next = page.from - 1;

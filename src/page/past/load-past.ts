@@ -6,8 +6,8 @@ import { home, HOME_URL } from '../model/network.js';
 import { ask, getBytes } from '../model/rest.js';
 
 /** Maximum number of later blocks to load and mine again. This is more than enough for the demonstration. */
-const MOST_LATER = 40;
-const AT_ONCE = 5;
+const MAX_LATER_BLOCKS = 40;
+const CONCURRENT_REQUESTS = 5;
 
 /** A range of the active chain that the user can rewrite in the browser. */
 export interface Past {
@@ -38,10 +38,10 @@ export async function loadPast(place: string): Promise<Past> {
   const entry = first.transactions.find(({ id }) => id === entryId);
   if (typeof entry?.data !== 'string') throw new Error(t('past.noEntry', { height: firstHeight }));
   const tip = home.peek()?.tip?.height ?? firstHeight;
-  const last = Math.min(tip, firstHeight + MOST_LATER);
+  const last = Math.min(tip, firstHeight + MAX_LATER_BLOCKS);
   const blocks: Block[] = [];
-  for (let from = firstHeight; from <= last; from += AT_ONCE) {
-    const heights = Array.from({ length: Math.min(AT_ONCE, last - from + 1) }, (_, i) => from + i);
+  for (let from = firstHeight; from <= last; from += CONCURRENT_REQUESTS) {
+    const heights = Array.from({ length: Math.min(CONCURRENT_REQUESTS, last - from + 1) }, (_, i) => from + i);
     const raw = await Promise.all(heights.map((at) => getBytes(`${HOME_URL}/blocks/${at}?format=raw`)));
     blocks.push(...raw.map((bytes) => rules.decodeBlock(bytes)));
   }

@@ -12,7 +12,7 @@ import { useAnswer } from '../ui/use-answer.js';
 import { loadPast, type Past } from './load-past.js';
 import { mineAgain } from './mine.js';
 import { pastProgress } from './progress.js';
-import { changeText, judge, repairRoot, withHeader, type Judgement } from './rewrite.js';
+import { changeText, validateChain, repairRoot, withHeader, type BlockValidity } from './rewrite.js';
 import { WhyRefused } from './why-refused.jsx';
 
 /**
@@ -35,10 +35,10 @@ function Workshop({ past }: { readonly past: Past }): JSX.Element {
   const abort = useRef(new AbortController());
   useEffect(() => () => abort.current.abort(), []);
 
-  const judgements = judge(rules, blocks, { firstHeight, parentHash, params, checked });
-  const bad = judgements.filter(({ code }) => code !== undefined).length;
+  const results = validateChain(rules, blocks, { firstHeight, parentHash, params, checked });
+  const bad = results.filter(({ code }) => code !== undefined).length;
   const isChanged = text !== oldText;
-  const [first] = judgements;
+  const [first] = results;
   const isMining = tried !== undefined;
 
   const edit = (to: string): void => {
@@ -129,8 +129,8 @@ function Workshop({ past }: { readonly past: Past }): JSX.Element {
         {!isMining && hashes > 0 && <p class="faint">{t('past.took', { n: hashes })}</p>}
       </div>
       <ol class="judged" aria-label={t('past.judged')}>
-        {judgements.map((judgement, i) => (
-          <JudgedBlock key={i} place={i} height={firstHeight + i} block={blocks[i]!} judgement={judgement} />
+        {results.map((validity, i) => (
+          <BlockResult key={i} index={i} height={firstHeight + i} block={blocks[i]!} validity={validity} />
         ))}
         {more > 0 && <li class="more">{t('past.more', { n: more })}</li>}
       </ol>
@@ -150,18 +150,18 @@ function stepOf(isChanged: boolean, code: RuleCode | undefined, bad: number): 0 
   return bad > 0 ? 3 : 4;
 }
 
-interface JudgedProps {
-  readonly place: number;
+interface BlockResultProps {
+  readonly index: number;
   readonly height: number;
   readonly block: Block;
-  readonly judgement: Judgement;
+  readonly validity: BlockValidity;
 }
 
-function JudgedBlock({ place, height, block, judgement: { code, reason } }: JudgedProps): JSX.Element {
+function BlockResult({ index, height, block, validity: { code, reason } }: BlockResultProps): JSX.Element {
   return (
     <li
       class={code === undefined ? 'valid' : 'invalid'}
-      style={{ '--place': place }}
+      style={{ '--place': index }}
       title={excerpt(code === undefined ? reason : `${code}: ${reason}`, 160)}
     >
       <b>{count(height)}</b>

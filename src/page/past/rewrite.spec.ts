@@ -13,7 +13,7 @@ import { RuleError } from '../../consensus/rule-error.js';
 import { encodeSignedTransaction } from '../../consensus/signed-entry.js';
 import { workOf } from '../../consensus/target.js';
 import { verifyBlock } from '../../consensus/verify-block.js';
-import { changeText, judge, repairRoot, withHeader, workBehind, type Rules } from './rewrite.js';
+import { changeText, validateChain, repairRoot, withHeader, workBehind, type Rules } from './rewrite.js';
 import { isWithin, searchNonce, targetBytes } from './search.js';
 
 const rules: Rules = {
@@ -57,7 +57,7 @@ function chain(isSigned = false): Block[] {
 }
 
 const codes = (blocks: readonly Block[]): (string | undefined)[] =>
-  judge(rules, blocks, { firstHeight: 1, parentHash: params.genesis.hash, params, checked: new Set() }).map(
+  validateChain(rules, blocks, { firstHeight: 1, parentHash: params.genesis.hash, params, checked: new Set() }).map(
     ({ code }) => code,
   );
 

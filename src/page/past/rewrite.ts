@@ -6,7 +6,7 @@ import type { Consensus } from '../browser/load-consensus.js';
 import { t } from '../model/format.js';
 
 /** The result of validating a block of the rewritten chain, as a node would report it. */
-export interface Judgement {
+export interface BlockValidity {
   /** The rule that the block breaks, or undefined if the block is valid. */
   readonly code: RuleCode | undefined;
   readonly reason: string;
@@ -48,7 +48,7 @@ export function withHeader(rules: Rules, block: Block, changes: Partial<BlockHea
 }
 
 /** The context needed to validate a range of blocks. */
-interface Stretch {
+interface RangeContext {
   /** Height of the first block. */
   readonly firstHeight: number;
   /** Hash of the first block's parent. */
@@ -62,29 +62,29 @@ interface Stretch {
 }
 
 /** Validates each block of a chain, as a node would if it received them in this order. */
-export function judge(
+export function validateChain(
   rules: Rules,
   blocks: readonly Block[],
-  { firstHeight, parentHash, params, checked }: Stretch,
-): Judgement[] {
-  const judgements: Judgement[] = [];
+  { firstHeight, parentHash, params, checked }: RangeContext,
+): BlockValidity[] {
+  const results: BlockValidity[] = [];
   let parent = { hash: parentHash, isValid: true };
   for (const [i, block] of blocks.entries()) {
-    const judgement = judgeOne(rules, block, firstHeight + i, parent, params, checked);
-    judgements.push(judgement);
-    parent = { hash: block.hash, isValid: judgement.code === undefined };
+    const validity = validateBlock(rules, block, firstHeight + i, parent, params, checked);
+    results.push(validity);
+    parent = { hash: block.hash, isValid: validity.code === undefined };
   }
-  return judgements;
+  return results;
 }
 
-function judgeOne(
+function validateBlock(
   rules: Rules,
   block: Block,
   height: number,
   parent: { readonly hash: string; readonly isValid: boolean },
   params: ConsensusParams,
   checked: Set<string>,
-): Judgement {
+): BlockValidity {
   try {
     rules.verifyBlock(block, params, checked);
     rules.checkBlockContext(block, height);

@@ -18,15 +18,15 @@ export function WhyRefused({ past, blocks }: { readonly past: Past; readonly blo
   const each = rules.workOf(blocks.at(-1)!.header.bits);
   const theirs = mine + BigInt(Math.max(0, theirBlocks - blocks.length)) * each;
   const who = nodeTips.value.map(({ nodeId }) => nodeId);
-  const most = Number(theirs > mine ? theirs : mine);
+  const maxWork = Number(theirs > mine ? theirs : mine);
   const isFinal = firstHeight <= (finalBlock.value?.height ?? -1);
   return (
     <div class="why">
       <p>
         <b>{t('past.refused', { who })}</b>
       </p>
-      <WorkBar name={t('past.yours')} work={mine} most={most} blocks={blocks.length} />
-      <WorkBar name={t('past.theirs')} work={theirs} most={most} blocks={theirBlocks} />
+      <WorkBar name={t('past.yours')} work={mine} maxWork={maxWork} blocks={blocks.length} />
+      <WorkBar name={t('past.theirs')} work={theirs} maxWork={maxWork} blocks={theirBlocks} />
       <p>{t(isFinal ? 'past.final' : theirs > mine ? 'past.behind' : 'past.tie', { height: firstHeight })}</p>
     </div>
   );
@@ -35,19 +35,19 @@ export function WhyRefused({ past, blocks }: { readonly past: Past; readonly blo
 function WorkBar({
   name,
   work,
-  most,
+  maxWork,
   blocks,
 }: {
   name: string;
   work: bigint;
-  most: number;
+  maxWork: number;
   blocks: number;
 }): JSX.Element {
   return (
     <p class="work">
       <span>{name}</span>
       <span class="track" aria-hidden="true">
-        <span class="bar" style={{ display: 'block', width: `${(100 * Number(work)) / most}%` }} />
+        <span class="bar" style={{ display: 'block', width: `${(100 * Number(work)) / maxWork}%` }} />
       </span>
       <span>{t('past.work', { n: blocks, hashes: Number(work) })}</span>
     </p>

@@ -15,8 +15,8 @@ import { t } from '../model/format.js';
 import { HOME_URL } from '../model/network.js';
 import { ask } from '../model/rest.js';
 import { checkTlog } from './check-tlog.js';
-import { inTurns } from './in-turns.js';
-import { judge, type Verdict } from './verdict.js';
+import { runInSlices } from './in-turns.js';
+import { runCheck, type Verdict } from './verdict.js';
 
 /**
  * Limits memory use, because the browser keeps several copies of a proof. This size corresponds to about 600,000
@@ -54,15 +54,15 @@ export async function checkProof(file: Uint8Array, signal: AbortSignal): Promise
   if (needs === 'members') return { form, signed: await checkTlog(bytes) };
   if (needs === 'nothing') {
     let proof: JsonProof | undefined;
-    const verdict = await judge(() => {
+    const verdict = await runCheck(() => {
       // Proofs are ASCII. Use TextDecoder, because the Buffer polyfill takes seconds to decode a long chain.
       proof = parseJsonProof(new TextDecoder('latin1').decode(bytes));
-      return inTurns(stepsOfJsonProof(proof), signal);
+      return runInSlices(stepsOfJsonProof(proof), signal);
     });
     return { form, verdict, proof };
   }
   const headers = await homeHeaders(signal);
-  const verdict = await judge(() =>
+  const verdict = await runCheck(() =>
     Promise.resolve(form === 'ots' ? verifyOtsProof(bytes, headers) : verifyMerkleBlock(bytes, headers)),
   );
   return { form, verdict, proof: undefined };
@@ -77,11 +77,11 @@ async function homeHeaders(signal: AbortSignal): Promise<TrustedHeaders> {
       return ask(HOME_URL, 'GET /headers', { query: { from, limit } });
     },
   });
-  return inTurns(stepsToTrust([headers]), signal);
+  return runInSlices(stepsToTrust([headers]), signal);
 }
 
 /** How a proof's chain relates to the home node's chain. */
-export type ChainAnswer =
+export type ChainRelation =
   | { readonly kind: 'on-chain' | 'off-chain' }
   | { readonly kind: 'other-network'; readonly network: string; readonly genesis: string };
 
@@ -89,7 +89,7 @@ export type ChainAnswer =
  * Checks whether the last block of a proof is on the home node's active chain.
  * @throws MinichainError
  */
-export async function askChain({ tip, network: of }: Proven): Promise<ChainAnswer> {
+export async function locateOnChain({ tip, network: of }: Proven): Promise<ChainRelation> {
   const { network, genesis } = await ask(HOME_URL, 'GET /network', {});
   if (of !== undefined && of.genesis !== genesis) return { kind: 'other-network', network, genesis };
   const { headers } = await ask(HOME_URL, 'GET /headers', { query: { from: tip.height, limit: 1 } });

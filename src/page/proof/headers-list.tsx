@@ -10,7 +10,7 @@ import { HEADER_SEGMENTS } from './proof-bytes.js';
 import { isHeaderGood, type Verdict } from './verdict.js';
 
 /** Number of headers revealed by one click on a collapsed range. */
-const OPENED_AT_ONCE = 10;
+const HEADERS_PER_CLICK = 10;
 
 interface HeadersListProps {
   readonly proof: JsonProof;
@@ -41,7 +41,7 @@ export function HeadersList({ proof, before, verdict, onChange }: HeadersListPro
     setOpen(next);
   };
   const unfold = (from: number, to: number): void => {
-    const length = Math.min(OPENED_AT_ONCE, to - from + 1);
+    const length = Math.min(HEADERS_PER_CLICK, to - from + 1);
     setUnfolded([...unfolded, ...Array.from({ length }, (_, i) => from + i)]);
     opened.current = from;
   };

@@ -1,7 +1,7 @@
 import { useRef, useState } from 'preact/hooks';
 import type { JSX } from 'preact';
 import { t } from '../model/format.js';
-import { changedBytes, marked, shownRanges, turned, withDigit, type Segment } from './proof-bytes.js';
+import { changedBytes, marked, shownRanges, shiftedDigit, withDigit, type Segment } from './proof-bytes.js';
 
 interface HexFieldProps {
   /** The field's label for screen readers. */
@@ -30,26 +30,26 @@ export function HexField({ name, hex, before, segments = [], onChange }: HexFiel
     setChosen(to);
     box.current?.querySelector<HTMLElement>(`[data-at="${to}"]`)?.focus();
   };
-  const turn = (at: number, by: number): void => onChange(withDigit(hex, at, turned(hex[at]!, by)));
+  const stepDigit = (at: number, by: number): void => onChange(withDigit(hex, at, shiftedDigit(hex[at]!, by)));
   const onClick = ({ target }: MouseEvent): void => {
     const at = (target as HTMLElement).dataset['at'];
     if (at === undefined) return;
     setChosen(Number(at));
-    turn(Number(at), 1);
+    stepDigit(Number(at), 1);
   };
   const onKeyDown = (event: KeyboardEvent): void => {
     if (event.ctrlKey || event.metaKey || event.altKey) return;
-    const place = digits.indexOf(cursor);
+    const index = digits.indexOf(cursor);
     const { key } = event;
-    if (key === 'ArrowRight') move(digits[place + 1]);
-    else if (key === 'ArrowLeft') move(digits[place - 1]);
+    if (key === 'ArrowRight') move(digits[index + 1]);
+    else if (key === 'ArrowLeft') move(digits[index - 1]);
     else if (key === 'Home') move(digits[0]);
     else if (key === 'End') move(digits.at(-1));
-    else if (key === 'ArrowUp') turn(cursor, 1);
-    else if (key === 'ArrowDown') turn(cursor, -1);
+    else if (key === 'ArrowUp') stepDigit(cursor, 1);
+    else if (key === 'ArrowDown') stepDigit(cursor, -1);
     else if (/^[0-9a-f]$/i.test(key)) {
       onChange(withDigit(hex, cursor, key.toLowerCase()));
-      move(digits[place + 1]);
+      move(digits[index + 1]);
     } else return;
     event.preventDefault();
   };
@@ -79,7 +79,7 @@ export function HexField({ name, hex, before, segments = [], onChange }: HexFiel
           {i > 0 && <span class="gap"> … {t('block.bytes', { n: from - ranges[i - 1]![1] })} … </span>}
           {cutAt(segments, from, to).map(({ tint, from: start, to: end }, n) => (
             <span key={n} class={tint === undefined ? '' : `part field-${tint}`}>
-              {Array.from({ length: end - start }, (_, place) => byte(start + place))}
+              {Array.from({ length: end - start }, (_, index) => byte(start + index))}
             </span>
           ))}
         </>

@@ -1,25 +1,25 @@
 import type { Steps } from '../../consensus/proofs/pausable-check.js';
 
 /** How long to compute before yielding, so that the page can render and handle input. */
-const TURN_MS = 12;
+const SLICE_MS = 12;
 
 /**
  * Runs the steps in short time slices, so that the page stays responsive.
  * @throws any error from a step, or the abort reason of `signal`.
  */
-export async function inTurns<T>(steps: Steps<T>, signal: AbortSignal): Promise<T> {
+export async function runInSlices<T>(steps: Steps<T>, signal: AbortSignal): Promise<T> {
   for (;;) {
-    for (const end = performance.now() + TURN_MS; performance.now() < end;) {
+    for (const end = performance.now() + SLICE_MS; performance.now() < end;) {
       const step = steps.next();
       if (step.done === true) return step.value;
     }
-    await nextTurn();
+    await yieldToEventLoop();
     signal.throwIfAborted();
   }
 }
 
 /** Yields through a MessageChannel, because timers in a hidden tab are throttled to one per second. */
-function nextTurn(): Promise<void> {
+function yieldToEventLoop(): Promise<void> {
   const { port1, port2 } = new MessageChannel();
   return new Promise((resolve) => {
     port1.addEventListener('message', () => {

@@ -15,7 +15,7 @@ const ROW = 76;
 /** Space for the mark that shows whether two hashes are equal. */
 const GAP = 46;
 const CHAIN = { height: 60, side: 92, middle: 128 } as const;
-const MOST_TEXT = 34;
+const MAX_TEXT_CHARS = 34;
 
 interface PictureProps {
   readonly proof: JsonProof;
@@ -102,7 +102,7 @@ export function PathPicture({ proof, path, verdict, before }: PictureProps): JSX
 
 function textOf({ transaction }: JsonProof): string {
   const read = readTransaction(transaction);
-  return read === undefined || read.kind === 'coinbase' ? t('proof.path.noEntry') : excerpt(read.data, MOST_TEXT);
+  return read === undefined || read.kind === 'coinbase' ? t('proof.path.noEntry') : excerpt(read.data, MAX_TEXT_CHARS);
 }
 
 function inWords({ block_height: height }: JsonProof, { pairs, root, headerRoot, entryHash, id }: MerklePath): string {

@@ -11,7 +11,7 @@ import {
   entrySegments,
   hexOf,
   shownRanges,
-  turned,
+  shiftedDigit,
   withDigit,
   withHex,
 } from './proof-bytes.js';
@@ -26,14 +26,19 @@ const segmentsOf = (hex: string): Record<string, string> =>
 
 describe('editing the digits of a proof', () => {
   it('wraps around in both directions', () => {
-    expect([turned('9', 1), turned('f', 1), turned('0', -1), turned('a', -1)]).toEqual(['a', '0', 'f', '9']);
+    expect([shiftedDigit('9', 1), shiftedDigit('f', 1), shiftedDigit('0', -1), shiftedDigit('a', -1)]).toEqual([
+      'a',
+      '0',
+      'f',
+      '9',
+    ]);
     expect(withDigit('00ff', 2, 'a')).toBe('00af');
   });
 
   it.each(['transaction', 'id', 'merkle', 'headers'] as const)('changes only the selected byte of %s', (name) => {
     const part = { name, at: name === 'headers' ? 4 : name === 'merkle' ? 1 : 0 };
     const hex = hexOf(proof, part);
-    const changed = withHex(proof, part, withDigit(hex, 5, turned(hex[5]!, 1)));
+    const changed = withHex(proof, part, withDigit(hex, 5, shiftedDigit(hex[5]!, 1)));
     expect(changesOf(changed, proof)).toEqual([{ part, bytes: [2] }]);
     expect(changesOf(withHex(changed, part, hex), proof)).toEqual([]);
   });

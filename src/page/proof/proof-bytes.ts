@@ -50,7 +50,7 @@ export function withDigit(hex: string, at: number, digit: string): string {
 }
 
 /** Adds `by` to a hex digit, wrapping from f to 0. */
-export function turned(digit: string, by: number): string {
+export function shiftedDigit(digit: string, by: number): string {
   return DIGITS[(DIGITS.indexOf(digit) + by + DIGITS.length) % DIGITS.length]!;
 }
 
@@ -85,11 +85,11 @@ export const marked = (label: string, isChanged: boolean): string => (isChanged 
 
 /** Returns the offsets of the bytes that differ between two hex strings of equal length. */
 export function changedBytes(hex: string, before: string): number[] {
-  const places: number[] = [];
-  if (hex === before) return places;
+  const offsets: number[] = [];
+  if (hex === before) return offsets;
   for (let at = 0; at < hex.length; at += 2)
-    if (hex.slice(at, at + 2) !== before.slice(at, at + 2)) places.push(at / 2);
-  return places;
+    if (hex.slice(at, at + 2) !== before.slice(at, at + 2)) offsets.push(at / 2);
+  return offsets;
 }
 
 /**

@@ -27,7 +27,7 @@ export function ProofOffer({ id, block, isPending, onCheck }: ProofOfferProps): 
   // Probe with the merkleblock format, which is small regardless of the chain's length.
   const { value, error } = useAnswer<Answer>(
     `${id} ${block} ${isPending} ${block === undefined ? '' : tip?.hash}`,
-    () => (isPending ? Promise.resolve(PENDING) : ask(`${url}?format=merkleblock${of}`)),
+    () => (isPending ? Promise.resolve(PENDING) : probe(`${url}?format=merkleblock${of}`)),
   );
   const anchored = `${url}?format=ots&anchor=bitcoin${of}`;
   const { value: isInBitcoin = false } = useAnswer(`${id} ${block} ${isPending} ${tip?.hash}`, () =>
@@ -70,7 +70,7 @@ export function ProofOffer({ id, block, isPending, onCheck }: ProofOfferProps): 
 
 const PENDING: Answer = { kind: 'refused', code: 'entry-pending', detail: '' };
 
-async function ask(url: string): Promise<Answer> {
+async function probe(url: string): Promise<Answer> {
   try {
     await getBytes(url);
     return { kind: 'given' };
@@ -93,7 +93,7 @@ function sizeOf(headers: number): string {
  */
 async function isAnchored(url: string): Promise<boolean> {
   const { anchors } = await askNode(HOME_URL, 'GET /anchors', {});
-  return anchors.length > 0 && (await ask(url)).kind === 'given';
+  return anchors.length > 0 && (await probe(url)).kind === 'given';
 }
 
 interface FormProps {

@@ -7,10 +7,10 @@ import type { JsonProof } from '../../consensus/proofs/work/json-proof.js';
 import type { Steps } from '../../consensus/proofs/pausable-check.js';
 import { nextForgery } from './forgery.js';
 import { headerRows } from './header-rows.js';
-import { inTurns } from './in-turns.js';
+import { runInSlices } from './in-turns.js';
 import { pathOf } from './merkle-path.js';
-import { hexOf, turned, withDigit, withHex, type Part } from './proof-bytes.js';
-import { isHeaderGood, judge, judgeJson, whyOf, type Verdict } from './verdict.js';
+import { hexOf, shiftedDigit, withDigit, withHex, type Part } from './proof-bytes.js';
+import { isHeaderGood, runCheck, judgeJson, whyOf, type Verdict } from './verdict.js';
 
 const LENGTH = 9;
 const HEIGHT = 4;
@@ -27,7 +27,7 @@ const verdictOf = (changed: JsonProof): Promise<Verdict> => judgeJson(changed, n
 
 function tampered(part: Part, digit: number, by = 1): JsonProof {
   const hex = hexOf(proof, part);
-  return withHex(proof, part, withDigit(hex, digit, turned(hex[digit]!, by)));
+  return withHex(proof, part, withDigit(hex, digit, shiftedDigit(hex[digit]!, by)));
 }
 
 /** Edits a header so that it fails the proof of work. At this difficulty, one edited header in 16 passes by chance. */
@@ -94,7 +94,7 @@ describe('checking a tampered proof', () => {
   });
 
   it('rethrows an internal error instead of returning a verdict', async () => {
-    await expect(judge(() => Promise.reject(new TypeError('a mistake')))).rejects.toThrow('a mistake');
+    await expect(runCheck(() => Promise.reject(new TypeError('a mistake')))).rejects.toThrow('a mistake');
   });
 
   it('yields to the event loop while it runs', async () => {
@@ -104,12 +104,12 @@ describe('checking a tampered proof', () => {
       while (clicks.length === 0) yield;
       return clicks[0]!;
     }
-    expect(await inTurns(untilClicked(), new AbortController().signal)).toBe('clicked');
+    expect(await runInSlices(untilClicked(), new AbortController().signal)).toBe('clicked');
   });
 
   it('stops when it is aborted', async () => {
     const running = new AbortController();
-    const long = judge(() => inTurns(endless(), running.signal));
+    const long = runCheck(() => runInSlices(endless(), running.signal));
     running.abort(new Error('another byte was changed'));
     await expect(long).rejects.toThrow('another byte was changed');
   });
@@ -176,7 +176,7 @@ describe('a proof with witness signatures', () => {
 
   it('fails if one digit of a signature is changed', async () => {
     const [witness] = signed.witnesses as [string];
-    const changed = withDigit(witness, 100, turned(witness[100]!, 1));
+    const changed = withDigit(witness, 100, shiftedDigit(witness[100]!, 1));
     expect(await verdictOf({ ...signed, witnesses: [changed] })).toMatchObject({ holds: false, check: 'signature' });
   });
 });

@@ -4,8 +4,8 @@ import { rich, t } from '../model/format.js';
 import { home } from '../model/network.js';
 import { printable } from '../model/printable.js';
 import { useAnswer } from '../ui/use-answer.js';
-import { askChain, type ChainAnswer } from './check-proof.js';
-import { titleOf, whyOf, type Fails, type Holds, type Verdict } from './verdict.js';
+import { locateOnChain, type ChainRelation } from './check-proof.js';
+import { titleOf, whyOf, type InvalidVerdict, type ValidVerdict, type Verdict } from './verdict.js';
 
 interface VerdictCardProps {
   readonly verdict: Verdict;
@@ -19,28 +19,28 @@ interface VerdictCardProps {
 export function VerdictCard({ verdict, changes, isStale = false }: VerdictCardProps): JSX.Element {
   // A proof of work cannot show that its chain is the one that the home node follows, so query the node.
   const open = verdict.holds && verdict.proven.basis === 'work' ? verdict.proven : undefined;
-  const { value } = useAnswer(open?.tip.hash ?? '', async () => open && askChain(open));
+  const { value } = useAnswer(open?.tip.hash ?? '', async () => open && locateOnChain(open));
   const answer = open && value;
   const isDoubtful = answer !== undefined && answer.kind !== 'on-chain';
   const tone = !verdict.holds ? 'bad' : isDoubtful ? 'doubtful' : 'good';
   return (
     <div class={`verdict-card ${tone} ${isStale ? 'stale' : ''}`} role="status" aria-live="polite" aria-busy={isStale}>
       {verdict.holds ? (
-        <HoldsWords verdict={verdict} answer={answer} />
+        <ValidWords verdict={verdict} answer={answer} />
       ) : (
-        <FailsWords verdict={verdict} changes={changes} />
+        <InvalidWords verdict={verdict} changes={changes} />
       )}
     </div>
   );
 }
 
-interface HoldsProps {
-  readonly verdict: Holds;
+interface ValidProps {
+  readonly verdict: ValidVerdict;
   /** Undefined if the node was not queried or has not responded yet. */
-  readonly answer: ChainAnswer | undefined;
+  readonly answer: ChainRelation | undefined;
 }
 
-function HoldsWords({ verdict: { words, proven }, answer }: HoldsProps): JSX.Element {
+function ValidWords({ verdict: { words, proven }, answer }: ValidProps): JSX.Element {
   const who = home.value?.nodeId ?? t('proof.thisNode');
   return (
     <>
@@ -73,17 +73,17 @@ function HoldsWords({ verdict: { words, proven }, answer }: HoldsProps): JSX.Ele
   );
 }
 
-function askedInWords(who: string, answer: ChainAnswer, { tip }: Proven): string {
+function askedInWords(who: string, answer: ChainRelation, { tip }: Proven): string {
   if (answer.kind === 'other-network')
     return t('proof.asked.other-network', { who, network: answer.network, genesis: answer.genesis.slice(0, 12) });
   return t(`proof.asked.${answer.kind}`, { who, height: tip.height });
 }
 
-function FailsWords({
+function InvalidWords({
   verdict: { check, reason },
   changes,
 }: {
-  readonly verdict: Fails;
+  readonly verdict: InvalidVerdict;
   readonly changes: string;
 }): JSX.Element {
   return (

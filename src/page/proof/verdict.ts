@@ -3,15 +3,15 @@ import { ProofError, type ProofCheck } from '../../consensus/proofs/proof-error.
 import { stepsOfJsonProof, type Proven } from '../../consensus/proofs/work/verify-proof.js';
 import { describeProof, type ProofWords } from '../../consensus/proofs/work/words.js';
 import { t } from '../model/format.js';
-import { inTurns } from './in-turns.js';
+import { runInSlices } from './in-turns.js';
 
-export interface Holds {
+export interface ValidVerdict {
   readonly holds: true;
   readonly proven: Proven;
   readonly words: ProofWords;
 }
 
-export interface Fails {
+export interface InvalidVerdict {
   readonly holds: false;
   readonly check: ProofCheck;
   /** The error message of the failed check. */
@@ -20,13 +20,13 @@ export interface Fails {
   readonly height: number | undefined;
 }
 
-export type Verdict = Holds | Fails;
+export type Verdict = ValidVerdict | InvalidVerdict;
 
 /**
  * Runs a check and returns its verdict.
  * @throws any error other than ProofError, which indicates a fault in the check itself.
  */
-export async function judge(verify: () => Promise<Proven>): Promise<Verdict> {
+export async function runCheck(verify: () => Promise<Proven>): Promise<Verdict> {
   try {
     const proven = await verify();
     return { holds: true, proven, words: describeProof(proven) };
@@ -41,7 +41,7 @@ export async function judge(verify: () => Promise<Proven>): Promise<Verdict> {
  * @throws the abort reason of `signal`.
  */
 export function judgeJson(proof: JsonProof, signal: AbortSignal): Promise<Verdict> {
-  return judge(() => inTurns(stepsOfJsonProof(proof), signal));
+  return runCheck(() => runInSlices(stepsOfJsonProof(proof), signal));
 }
 
 /** Checks that run after the header checks. If one of these fails, all headers are valid. */

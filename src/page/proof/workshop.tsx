@@ -22,7 +22,7 @@ import {
 import { judgeJson, type Verdict, titleOf } from './verdict.js';
 import { VerdictCard } from './verdict-card.jsx';
 
-const MOST_NAMED = 3;
+const MAX_NAMED = 3;
 
 interface WorkshopProps {
   readonly before: JsonProof;
@@ -44,7 +44,7 @@ export function Workshop({ before, first, mayRewrite }: WorkshopProps): JSX.Elem
   const made = useRef(0);
   const undo = useRef<HTMLButtonElement>(null);
   const { proof, number } = states.at(-1)!;
-  const [{ verdict, of }, setJudged] = useState({ verdict: first, of: 0 });
+  const [{ verdict, of }, setChecked] = useState({ verdict: first, of: 0 });
   const [error, setError] = useState('');
   useEffect(() => {
     if (of === number) return undefined;
@@ -52,7 +52,7 @@ export function Workshop({ before, first, mayRewrite }: WorkshopProps): JSX.Elem
     const running = new AbortController();
     const { signal } = running;
     void (number === 0 ? Promise.resolve(first) : judgeJson(proof, signal)).then(
-      (judged) => !signal.aborted && setJudged({ verdict: judged, of: number }),
+      (result) => !signal.aborted && setChecked({ verdict: result, of: number }),
       (failure: unknown) => !signal.aborted && setError(reasonOf(failure)),
     );
     return () => running.abort();
@@ -196,10 +196,10 @@ export function Workshop({ before, first, mayRewrite }: WorkshopProps): JSX.Elem
 
 /** Describes the edits, for example "byte 12 of the entry and bytes 36 to 67 of header 812". */
 function changesInWords(changes: readonly Change[], { anchor }: JsonProof): string {
-  const named = changes.slice(0, MOST_NAMED).map(({ part, bytes }) => {
+  const named = changes.slice(0, MAX_NAMED).map(({ part, bytes }) => {
     const { name, at } = part;
     const number = (name === 'headers' ? anchor.height : 0) + at + 1;
     return t(`proof.changed.${name}`, { n: bytes.length, at: String(bytes[0]), number });
   });
-  return list(changes.length > MOST_NAMED ? [...named, t('proof.changed.more')] : named);
+  return list(changes.length > MAX_NAMED ? [...named, t('proof.changed.more')] : named);
 }

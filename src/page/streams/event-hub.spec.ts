@@ -30,75 +30,79 @@ describe('EventHub', () => {
   });
 
   /** Opens a tab that records the hub's messages as strings such as "joined" or "event 3". */
-  function openTab(): { heard: string[]; say: (message: TabMessage) => void; see: (isVisible: boolean) => void } {
+  function openTab(): {
+    received: string[];
+    send: (message: TabMessage) => void;
+    setVisible: (isVisible: boolean) => void;
+  } {
     const { port1, port2 } = new MessageChannel();
     ports.push(port1);
-    const heard: string[] = [];
+    const received: string[] = [];
     port1.addEventListener('message', ({ data }: MessageEvent<HubMessage>) => {
-      if (data.kind === 'event') heard.push(`event ${(data.event as { height: number }).height}`);
-      else if (data.kind !== 'ready') heard.push(data.kind);
+      if (data.kind === 'event') received.push(`event ${(data.event as { height: number }).height}`);
+      else if (data.kind !== 'ready') received.push(data.kind);
     });
     port1.start();
     hub.attach(port2);
-    const say = (message: TabMessage): void => port1.postMessage(message);
-    const see = (isVisible: boolean): void => say({ kind: 'here', urls: [server.url], isVisible });
-    see(true);
-    return { heard, say, see };
+    const send = (message: TabMessage): void => port1.postMessage(message);
+    const setVisible = (isVisible: boolean): void => send({ kind: 'here', urls: [server.url], isVisible });
+    setVisible(true);
+    return { received, send, setVisible };
   }
 
-  const hears = (tab: { heard: string[] }, ...expected: string[]): Promise<unknown> =>
-    waitFor(`a tab receives ${expected.join(', ')}; it has received ${tab.heard.join(', ')}`, () =>
-      expected.every((word, i) => tab.heard[i] === word),
+  const receives = (tab: { received: string[] }, ...expected: string[]): Promise<unknown> =>
+    waitFor(`a tab receives ${expected.join(', ')}; it has received ${tab.received.join(', ')}`, () =>
+      expected.every((word, i) => tab.received[i] === word),
     );
 
   it('opens one stream per node, regardless of the number of tabs', async () => {
     const tabs = Array.from({ length: 20 }, openTab);
-    for (const tab of tabs) await hears(tab, 'joined');
+    for (const tab of tabs) await receives(tab, 'joined');
     server.send(sync(1));
-    for (const tab of tabs) await hears(tab, 'joined', 'event 1');
+    for (const tab of tabs) await receives(tab, 'joined', 'event 1');
     expect(server.resumedFrom).toEqual([undefined]);
     expect(server.streams).toBe(1);
   });
 
   it('resumes a broken stream and notifies every tab', async () => {
     const [one, other] = [openTab(), openTab()];
-    await hears(one, 'joined');
-    await hears(other, 'joined');
+    await receives(one, 'joined');
+    await receives(other, 'joined');
     server.send(sync(1));
-    await hears(one, 'joined', 'event 1');
+    await receives(one, 'joined', 'event 1');
     server.endStreams();
-    await hears(one, 'joined', 'event 1', 'lost', 'resumed');
-    await hears(other, 'joined', 'event 1', 'lost', 'resumed');
+    await receives(one, 'joined', 'event 1', 'lost', 'resumed');
+    await receives(other, 'joined', 'event 1', 'lost', 'resumed');
     expect(server.resumedFrom).toEqual([undefined, 'boot-1']);
   });
 
   it('reopens a stream that is connected but silent', async () => {
     silenceMs = 200;
     const tab = openTab();
-    await hears(tab, 'joined', 'lost', 'resumed');
+    await receives(tab, 'joined', 'lost', 'resumed');
   });
 
   it('closes the stream while no tab is visible, and resumes it when a tab becomes visible', async () => {
     const tab = openTab();
-    await hears(tab, 'joined');
+    await receives(tab, 'joined');
     server.send(sync(1));
-    await hears(tab, 'joined', 'event 1');
-    tab.see(false);
+    await receives(tab, 'joined', 'event 1');
+    tab.setVisible(false);
     await waitFor('the stream ends', () => {
       hub.sweep(performance.now() + 100_000);
       return server.streams === 0;
     });
-    tab.see(true);
-    await hears(tab, 'joined', 'event 1', 'resumed');
+    tab.setVisible(true);
+    await receives(tab, 'joined', 'event 1', 'resumed');
     expect(server.resumedFrom).toEqual([undefined, 'boot-1']);
   });
 
   it('forgets a silent tab, and lets it join again when it wakes up', async () => {
     const tab = openTab();
-    await hears(tab, 'joined');
+    await receives(tab, 'joined');
     hub.sweep(performance.now() + LATER_MS);
     await waitFor('the stream ends', () => server.streams === 0);
-    tab.see(true);
-    await hears(tab, 'joined', 'joined');
+    tab.setVisible(true);
+    await receives(tab, 'joined', 'joined');
   });
 });

@@ -17,13 +17,13 @@ type OpenStream = (url: string, options: EventsOptions) => AsyncIterable<Receive
  */
 const GONE_MS = 150_000;
 /** How long a stream stays open while no tab is visible, so that briefly switching tabs does not interrupt it. */
-const UNSEEN_MS = 30_000;
+const HIDDEN_GRACE_MS = 30_000;
 
 interface Tab {
   readonly port: TabPort;
   urls: ReadonlySet<string>;
   isVisible: boolean;
-  heardMs: number;
+  lastMessageMs: number;
 }
 
 /** The event stream of one node. */
@@ -33,7 +33,7 @@ class NodeStream {
   isOpen = false;
   #lastId: string | undefined;
   #stop: AbortController | undefined;
-  #unseenSinceMs: number | undefined;
+  #hiddenSinceMs: number | undefined;
 
   constructor(
     readonly url: string,
@@ -47,12 +47,12 @@ class NodeStream {
    */
   update(nowMs: number): void {
     if (this.tabs().some(({ isVisible }) => isVisible)) {
-      this.#unseenSinceMs = undefined;
+      this.#hiddenSinceMs = undefined;
       if (this.#stop === undefined) void this.#run();
       return;
     }
-    this.#unseenSinceMs ??= nowMs;
-    if (nowMs - this.#unseenSinceMs >= UNSEEN_MS) this.close();
+    this.#hiddenSinceMs ??= nowMs;
+    if (nowMs - this.#hiddenSinceMs >= HIDDEN_GRACE_MS) this.close();
   }
 
   close(): void {
@@ -103,19 +103,19 @@ export class EventHub {
   constructor(private readonly open: OpenStream) {}
 
   attach(port: TabPort): void {
-    const tab: Tab = { port, urls: new Set(), isVisible: false, heardMs: performance.now() };
-    port.addEventListener('message', ({ data }) => this.#hear(tab, data));
+    const tab: Tab = { port, urls: new Set(), isVisible: false, lastMessageMs: performance.now() };
+    port.addEventListener('message', ({ data }) => this.#onMessage(tab, data));
     port.start?.();
     port.postMessage({ kind: 'ready' });
   }
 
   /** Forgets tabs that are gone and closes streams that no visible tab uses. Must be called every few seconds. */
   sweep(nowMs = performance.now()): void {
-    for (const tab of this.#tabs) if (nowMs - tab.heardMs >= GONE_MS) this.#forget(tab);
+    for (const tab of this.#tabs) if (nowMs - tab.lastMessageMs >= GONE_MS) this.#forget(tab);
     this.#update(nowMs);
   }
 
-  #hear(tab: Tab, message: TabMessage): void {
+  #onMessage(tab: Tab, message: TabMessage): void {
     const nowMs = performance.now();
     if (message.kind === 'bye') {
       this.#forget(tab);

@@ -18,4 +18,4 @@ export type HubMessage =
   | { readonly kind: 'event'; readonly url: string; readonly id: string; readonly event: FeedEvent };
 
 /** Interval between a tab's heartbeats. Browsers throttle a hidden tab to one per minute. */
-export const HERE_MS = 20_000;
+export const HEARTBEAT_MS = 20_000;

@@ -1,5 +1,5 @@
 import type { FeedEvent } from '../../client/answers.js';
-import { HERE_MS, type HubMessage, type TabMessage } from './messages.js';
+import { HEARTBEAT_MS, type HubMessage, type TabMessage } from './messages.js';
 
 interface StreamListener {
   /** Called when events start to arrive. The listener must fetch a snapshot. */
@@ -21,31 +21,31 @@ export function followStream(url: string, listener: StreamListener): void {
   listeners.set(url, listener);
   if (port === undefined) {
     port = connect();
-    document.addEventListener('visibilitychange', sayHere);
-    addEventListener('pageshow', sayHere);
-    addEventListener('pagehide', () => say({ kind: 'bye' }));
-    repeatHere();
+    document.addEventListener('visibilitychange', sendHeartbeat);
+    addEventListener('pageshow', sendHeartbeat);
+    addEventListener('pagehide', () => send({ kind: 'bye' }));
+    repeatHeartbeat();
   } else {
-    sayHere();
+    sendHeartbeat();
   }
 }
 
 export function unfollowStream(url: string): void {
   listeners.delete(url);
-  sayHere();
+  sendHeartbeat();
 }
 
-function say(message: TabMessage): void {
+function send(message: TabMessage): void {
   void port?.then((open) => open.postMessage(message));
 }
 
-function sayHere(): void {
-  say({ kind: 'here', urls: [...listeners.keys()], isVisible: !document.hidden });
+function sendHeartbeat(): void {
+  send({ kind: 'here', urls: [...listeners.keys()], isVisible: !document.hidden });
 }
 
-function repeatHere(): void {
-  sayHere();
-  setTimeout(repeatHere, HERE_MS);
+function repeatHeartbeat(): void {
+  sendHeartbeat();
+  setTimeout(repeatHeartbeat, HEARTBEAT_MS);
 }
 
 async function connect(): Promise<Port> {

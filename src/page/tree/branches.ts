@@ -61,7 +61,7 @@ export function findBranches({ byHash, children, top, sorted }: TreeIndex): Bran
     const above = children.get(block.hash)?.map(({ hash }) => reach.get(hash) ?? 0) ?? [];
     reach.set(block.hash, Math.max(block.height, ...above));
   }
-  const goesOn = (parent: TreeBlock): TreeBlock | undefined => {
+  const continuationOf = (parent: TreeBlock): TreeBlock | undefined => {
     let best: TreeBlock | undefined;
     for (const child of children.get(parent.hash) ?? []) {
       if (top.has(child.hash) !== top.has(parent.hash)) continue;
@@ -72,9 +72,9 @@ export function findBranches({ byHash, children, top, sorted }: TreeIndex): Bran
   const branches: Branch[] = [];
   for (const head of sorted) {
     const parent = byHash.get(head.parent);
-    if (parent !== undefined && goesOn(parent) === head) continue;
+    if (parent !== undefined && continuationOf(parent) === head) continue;
     const blocks: TreeBlock[] = [];
-    for (let at: TreeBlock | undefined = head; at !== undefined; at = goesOn(at)) blocks.push(at);
+    for (let at: TreeBlock | undefined = head; at !== undefined; at = continuationOf(at)) blocks.push(at);
     branches.push({ blocks, from: firstHeight(head), to: blocks.at(-1)!.height, isTop: top.has(head.hash) });
   }
   return branches;

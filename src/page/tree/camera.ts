@@ -17,15 +17,15 @@ export const BOX_HEIGHT = 48;
 const TOP = 66;
 /** Bottom margin. In a narrow viewport the buttons are below the tree instead of beside it. */
 const bottom = computed(() => (isNarrow.value ? 48 : 14));
-const ZOOM = { least: 0.4, most: 3 } as const;
+const ZOOM = { min: 0.4, max: 3 } as const;
 /** Limits of the automatic zoom: the highest zoom and the minimum number of visible columns. */
 const USUAL = { zoom: 1, columns: 1 } as const;
 /** Limits in projector mode, which makes blocks as large as possible. */
-const PRESENT = { zoom: ZOOM.most, columns: 7 } as const;
+const PRESENT = { zoom: ZOOM.max, columns: 7 } as const;
 /** Lowest automatic zoom. Text is not legible below it. */
-const LEAST_LEGIBLE = 0.72;
+const MIN_LEGIBLE_ZOOM = 0.72;
 /** The automatic zoom ignores a fork that is more than this many columns from the tip. */
-const MOST_FRAMED = 24;
+const MAX_FRAMED_COLUMNS = 24;
 /** Horizontal margins in pixels. The right margin leaves space for the buttons. */
 const margin = computed(() => (isNarrow.value ? { left: 18, right: 16 } : { left: 28, right: 104 }));
 
@@ -54,11 +54,11 @@ const chosenZoom = signal<number | undefined>(undefined);
 const ownZoom = computed(() => {
   const { width, from, lanes } = extent.value;
   const usual = isPresenting.value ? PRESENT : USUAL;
-  const columns = width - from > MOST_FRAMED ? 1 : width - from;
-  const room = viewport.value.width - margin.value.left - margin.value.right;
-  const wide = room / (Math.max(columns, usual.columns) * grid.value.column);
+  const columns = width - from > MAX_FRAMED_COLUMNS ? 1 : width - from;
+  const usableWidth = viewport.value.width - margin.value.left - margin.value.right;
+  const wide = usableWidth / (Math.max(columns, usual.columns) * grid.value.column);
   const high = viewport.value.height / heightOf(lanes);
-  return clamp(Math.min(wide, high), LEAST_LEGIBLE, usual.zoom);
+  return clamp(Math.min(wide, high), MIN_LEGIBLE_ZOOM, usual.zoom);
 });
 export const zoom = computed(() => chosenZoom.value ?? ownZoom.value);
 
@@ -119,7 +119,7 @@ export function pan(dx: number, dy: number): void {
 export function zoomBy(factor: number, at = viewport.value.width / 2): void {
   const before = zoom.value;
   const { x, y } = camera.value;
-  const next = clamp(before * factor, ZOOM.least, ZOOM.most);
+  const next = clamp(before * factor, ZOOM.min, ZOOM.max);
   chosenZoom.value = next;
   if (moved.value !== undefined) moved.value = { x: at - ((at - x) * next) / before, y: (y * next) / before };
 }
@@ -137,6 +137,6 @@ export function reveal(column: number): void {
   else if (column + 1 > to - 0.3) pan((to - 1.3 - column) * scale, 0);
 }
 
-function clamp(value: number, least: number, most: number): number {
-  return Math.min(Math.max(value, least), Math.max(least, most));
+function clamp(value: number, min: number, max: number): number {
+  return Math.min(Math.max(value, min), Math.max(min, max));
 }

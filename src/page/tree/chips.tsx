@@ -11,11 +11,11 @@ const RADIUS = 12;
 const GAP = 26;
 /** Distance between chips if there are more than three and they have delay labels. */
 const DELAY_GAP = 50;
-const STAND_ABOVE = 3;
+const CHIPS_PER_BLOCK = 3;
 /** Delays are not shown for more nodes than this, because they would hide the tree. */
-const MOST_DELAYS = 5;
+const MAX_DELAYS = 5;
 /** Width available for a block's chips if no other block has any. */
-const ROOM = 400;
+const MAX_ROW_WIDTH = 400;
 /** Vertical distance from the centre of a block to the centre of its chips. */
 const RISE = BOX_HEIGHT / 2 + 25;
 /** Half the width of the triangle that points at the block. */
@@ -35,9 +35,9 @@ interface Row {
 /** @param isAlone whether all nodes are on this block, which leaves the space beside it free. */
 function rowOf(box: BlockBox, delays: ReadonlyMap<string, number>, isAlone: boolean): Row {
   const { length } = box.chips;
-  const hasDelays = isAlone && delays.size > 1 && length <= MOST_DELAYS && !isNarrow.value;
-  const room = isAlone && !isNarrow.value ? ROOM : grid.value.column + 20;
-  const gap = hasDelays && length > STAND_ABOVE ? DELAY_GAP : Math.min(GAP, room / length);
+  const hasDelays = isAlone && delays.size > 1 && length <= MAX_DELAYS && !isNarrow.value;
+  const rowWidth = isAlone && !isNarrow.value ? MAX_ROW_WIDTH : grid.value.column + 20;
+  const gap = hasDelays && length > CHIPS_PER_BLOCK ? DELAY_GAP : Math.min(GAP, rowWidth / length);
   return { box, delays: hasDelays ? delays : new Map(), gap };
 }
 
@@ -72,13 +72,13 @@ export function ChipBar({ box, delays, isAlone }: ChipsProps): JSX.Element | nul
 export function ChipMark({ nodeId, box, delays, isAlone }: ChipsProps & { readonly nodeId: string }): JSX.Element {
   const row = rowOf(box, delays, isAlone);
   const { x, y } = centre(box);
-  const place = box.chips.indexOf(nodeId);
+  const index = box.chips.indexOf(nodeId);
   const delayMs = row.delays.get(nodeId) ?? 0;
   const half = Math.min(RADIUS, row.gap / 2);
   // If the chips are close together, their delay labels alternate between two lines.
-  const line = row.gap < DELAY_GAP ? place % 2 : 0;
+  const line = row.gap < DELAY_GAP ? index % 2 : 0;
   return (
-    <g class={`chip ${nodeColour(nodeId)}`} style={translate(x + place * row.gap - reach(row), y - RISE)}>
+    <g class={`chip ${nodeColour(nodeId)}`} style={translate(x + index * row.gap - reach(row), y - RISE)}>
       {!isWide(row) && (
         <path class="pointer" d={`M${-POINTER} ${RADIUS - 4}L0 ${RADIUS + 7}L${POINTER} ${RADIUS - 4}Z`} />
       )}

@@ -3,14 +3,14 @@ import type { TreeBlock, TreeView } from './tree-block.js';
 
 interface Folding {
   /** Minimum length of a run of quiet blocks that is folded. */
-  readonly leastRun: number;
+  readonly minRun: number;
   /** Number of blocks below a tip that are never folded. */
   readonly nearTip: number;
 }
 
-const USUAL: Folding = { leastRun: 6, nearTip: 5 };
+const USUAL: Folding = { minRun: 6, nearTip: 5 };
 /** Folding for phones, where both ends of a fork are visible only if the blocks between them are folded. */
-const TIGHT: Folding = { leastRun: 3, nearTip: 1 };
+const TIGHT: Folding = { minRun: 3, nearTip: 1 };
 /** Width of a capsule (a folded run of blocks), in columns. */
 const CAPSULE_WIDTH = 1.6;
 
@@ -32,7 +32,7 @@ interface Level {
 
 /** Assigns a column to every height. A long run of quiet heights shares one column. */
 export function findColumns(index: TreeIndex, view: TreeView): Column[] {
-  const { leastRun, nearTip } = view.isTight === true ? TIGHT : USUAL;
+  const { minRun, nearTip } = view.isTight === true ? TIGHT : USUAL;
   const columns: Column[] = [];
   let x = 0;
   const add = (from: number, to: number, isFolded: boolean): void => {
@@ -44,7 +44,7 @@ export function findColumns(index: TreeIndex, view: TreeView): Column[] {
   const flush = (): void => {
     const count = run.length === 0 ? 0 : run.at(-1)!.to - run[0]!.from + 1;
     const isWhole = run.every(({ from, to }) => from === to);
-    if (count >= leastRun) add(run[0]!.from, run.at(-1)!.to, true);
+    if (count >= minRun) add(run[0]!.from, run.at(-1)!.to, true);
     else for (const { from, to } of run) add(from, to, !isWhole && from !== to);
     run = [];
   };

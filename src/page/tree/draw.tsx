@@ -15,9 +15,9 @@ export type Detail = 'full' | 'some' | 'bare';
 
 const CAPSULE_HEIGHT = 34;
 /** Number of node letters that fit in a block. */
-const MOST_LETTERS = 4;
+const MAX_LETTERS = 4;
 /** Number of characters of a name that fit in a block. */
-const MOST_NAME = 7;
+const MAX_NAME_CHARS = 7;
 
 /** Draws an arrow from a child to its parent, in the direction of the header's hash link. */
 export function EdgeLine({ edge: { child, parent } }: { readonly edge: Edge }): JSX.Element {
@@ -128,7 +128,7 @@ function BlockText({ box: { block }, isFull }: { readonly box: BlockBox; readonl
             textLength={textLength}
             lengthAdjust="spacingAndGlyphs"
           >
-            {isGuest ? excerpt(minerName(block.miner), MOST_NAME) : entries}
+            {isGuest ? excerpt(minerName(block.miner), MAX_NAME_CHARS) : entries}
           </text>
           <text aria-hidden="true" class="letter" x={grid.value.box / 2 - 10} y="-4" text-anchor="end">
             {letter}
@@ -142,7 +142,7 @@ function BlockText({ box: { block }, isFull }: { readonly box: BlockBox; readonl
 function GhostText({ box }: { readonly box: GhostBox }): JSX.Element {
   const { length } = box.nodeIds;
   const letters = box.nodeIds.map((id) => badgeOf(id).letter).join(isNarrow.value ? '' : ' ');
-  const who = length <= MOST_LETTERS ? letters : isNarrow.value ? length : t('tree.nodes', { n: length });
+  const who = length <= MAX_LETTERS ? letters : isNarrow.value ? length : t('tree.nodes', { n: length });
   return <Lines height={who} about={isNarrow.value ? '…' : t('tree.searching')} isFull />;
 }
 

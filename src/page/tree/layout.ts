@@ -25,10 +25,10 @@ export function layout(blocks: readonly TreeBlock[], view: TreeView): Layout {
       const { x, width, isFolded } = column;
       const [block] = blocks as [TreeBlock];
       const state: BlockState = active.has(block.hash) ? 'active' : beside;
-      const standing = chips.get(block.hash)?.map(({ nodeId }) => nodeId) ?? [];
+      const nodeIds = chips.get(block.hash)?.map(({ nodeId }) => nodeId) ?? [];
       const box: Box = isFolded
         ? capsule(column, lane, state, blocks)
-        : { kind: 'block', key: block.hash, x, width, lane, block, state, chips: standing };
+        : { kind: 'block', key: block.hash, x, width, lane, block, state, chips: nodeIds };
       boxes.push(box);
       for (const { hash } of blocks) boxOf.set(hash, box);
     }
@@ -41,7 +41,7 @@ export function layout(blocks: readonly TreeBlock[], view: TreeView): Layout {
     edges.push({ key: ghost.key, child: ghost, parent });
   }
   boxes.sort((a, b) => a.x - b.x || a.lane - b.lane);
-  const right = boxes.reduce((most, box) => Math.max(most, box.x + box.width), width);
+  const right = boxes.reduce((max, box) => Math.max(max, box.x + box.width), width);
   return { boxes, edges, width: right };
 }
 

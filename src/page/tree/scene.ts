@@ -3,7 +3,7 @@ import { forkHeight } from '../../common/network-sentence.js';
 import { badgeOf } from '../model/letters.js';
 import { blocks, finalBlock, home, nodes, nodeTips, summary } from '../model/network.js';
 import { news } from '../model/news.js';
-import { toldReorg } from '../model/reorgs.js';
+import { featuredReorg } from '../model/reorgs.js';
 import { replayed, treeThen } from '../model/replay.js';
 import { route } from '../model/route.js';
 import { drawn, extent, isNarrow } from './camera.js';
@@ -71,8 +71,8 @@ export const scene = computed(() => crop(tree.value, drawn.value));
  */
 const focusHeight = computed(() => {
   void blocks.version.value;
-  const isTold = news.value === 'reorg' && summary.value.mood !== 'split';
-  const record = replayed.value?.record ?? (isTold ? toldReorg.value : undefined);
+  const isFeatured = news.value === 'reorg' && summary.value.mood !== 'split';
+  const record = replayed.value?.record ?? (isFeatured ? featuredReorg.value : undefined);
   if (record !== undefined) return record.fork.height;
   const tips = nodeTips.value.flatMap(({ isDown, tip }) => (isDown || tip === undefined ? [] : [tip]));
   const common = tips.length === 0 ? undefined : forkHeight(tips, { parentOf: (hash) => blocks.parentOf(hash) });
@@ -92,7 +92,7 @@ export function watchExtent(): () => void {
     const at = boxes.find(({ key }) => key === replayed.value?.hash)?.x;
     const from = columnAt(tree.value, focusHeight.value) ?? width;
     const near = boxes.filter((box) => box.x >= Math.min(from, width - USUAL_COLUMNS));
-    const lanes = near.reduce((most, { lane }) => Math.max(most, lane), 0) + 1;
+    const lanes = near.reduce((max, { lane }) => Math.max(max, lane), 0) + 1;
     const before = extent.peek();
     const after = { width, from, lanes, at };
     if (JSON.stringify(before) !== JSON.stringify(after)) extent.value = after;

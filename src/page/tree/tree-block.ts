@@ -45,7 +45,7 @@ export interface TreeView {
 
 export type BlockState = 'active' | 'side' | 'orphan';
 
-interface Place {
+interface BoxPosition {
   /** A unique key that is stable across layouts, so that movement can be animated. */
   readonly key: string;
   /** Distance from the left end of the tree, in columns. A column is one block wide. */
@@ -55,7 +55,7 @@ interface Place {
   readonly lane: number;
 }
 
-export interface BlockBox extends Place {
+export interface BlockBox extends BoxPosition {
   readonly kind: 'block';
   readonly block: TreeBlock;
   readonly state: BlockState;
@@ -64,7 +64,7 @@ export interface BlockBox extends Place {
 }
 
 /** Represents `count` folded blocks, starting at height `from`. */
-export interface CapsuleBox extends Place {
+export interface CapsuleBox extends BoxPosition {
   readonly kind: 'capsule';
   readonly state: BlockState;
   readonly from: number;
@@ -72,7 +72,7 @@ export interface CapsuleBox extends Place {
   readonly count: number;
 }
 
-export interface GhostBox extends Place {
+export interface GhostBox extends BoxPosition {
   readonly kind: 'ghost';
   readonly nodeIds: readonly string[];
   readonly height: number;

@@ -25,7 +25,7 @@ const ZOOM_STEP = 1.25;
  * Sorts boxes in an order that does not change when branches swap lanes. Chromium can keep painting an element in its
  * old state after the element has been moved within the DOM.
  */
-function inPlace(a: Box, b: Box): number {
+function byPosition(a: Box, b: Box): number {
   return a.x - b.x || (a.key < b.key ? -1 : 1);
 }
 
@@ -134,8 +134,8 @@ export function TreeWindow(): JSX.Element {
     activate(box);
   };
 
-  const standing = boxes.filter((box) => box.kind === 'block').filter(({ chips }) => chips.length > 0);
-  const chips = standing.flatMap((box) => box.chips.map((nodeId) => ({ nodeId, box })));
+  const withChips = boxes.filter((box) => box.kind === 'block').filter(({ chips }) => chips.length > 0);
+  const chips = withChips.flatMap((box) => box.chips.map((nodeId) => ({ nodeId, box })));
   const isStill = isDragging || !isFollowing.value;
   return (
     <section id="tree" class="tree" aria-label={t('tree.title')}>
@@ -161,7 +161,7 @@ export function TreeWindow(): JSX.Element {
               ))}
             </g>
             <g role="tree" aria-label={t('tree.label')} onKeyDown={onKeyDown}>
-              {boxes.toSorted(inPlace).map((box) => (
+              {boxes.toSorted(byPosition).map((box) => (
                 <TreeItem
                   key={box.key}
                   box={box}
@@ -173,8 +173,8 @@ export function TreeWindow(): JSX.Element {
               ))}
             </g>
             <g aria-hidden="true">
-              {standing.map((box) => (
-                <ChipBar key={box.key} box={box} delays={blocks.delays(box.key)} isAlone={standing.length === 1} />
+              {withChips.map((box) => (
+                <ChipBar key={box.key} box={box} delays={blocks.delays(box.key)} isAlone={withChips.length === 1} />
               ))}
               {chips.toSorted(byNode).map(({ nodeId, box }) => (
                 <ChipMark
@@ -182,7 +182,7 @@ export function TreeWindow(): JSX.Element {
                   nodeId={nodeId}
                   box={box}
                   delays={blocks.delays(box.key)}
-                  isAlone={standing.length === 1}
+                  isAlone={withChips.length === 1}
                 />
               ))}
             </g>

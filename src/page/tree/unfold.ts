@@ -5,11 +5,11 @@ import { unfolded } from './scene.js';
 import type { CapsuleBox } from './tree-block.js';
 
 /** Opening a longer run reveals only this many of its newest blocks. */
-const MOST_SHOWN = 60;
+const MAX_SHOWN = 60;
 
 /** Opens a capsule, fetching any of its blocks that are not yet known. */
 export async function openCapsule({ from, to }: CapsuleBox): Promise<void> {
-  const first = Math.max(from, to - MOST_SHOWN + 1);
+  const first = Math.max(from, to - MAX_SHOWN + 1);
   const heights = new Set(unfolded.value);
   for (let height = first; height <= to; height++) heights.add(height);
   const runs = blocks.all().filter(({ run, height }) => run !== undefined && height >= first && height - run < to);
@@ -19,7 +19,7 @@ export async function openCapsule({ from, to }: CapsuleBox): Promise<void> {
 
 async function fetchRun(hash: string, from: number, to: number): Promise<void> {
   const nodeId = home.value!.nodeId;
-  const start = Math.max(from, to - MOST_SHOWN + 1);
+  const start = Math.max(from, to - MAX_SHOWN + 1);
   const page = await ask(HOME_URL, 'GET /chain', { query: { from: start, limit: to - start + 1 } });
   const found = page.blocks.map((block): ForkBlock => ({
     height: block.index,

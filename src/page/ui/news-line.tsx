@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { duration, rich, t } from '../model/format.js';
 import { blocks, finalBlock, home, isCut, nodeTips, summary, nodes } from '../model/network.js';
 import { news } from '../model/news.js';
-import { describeReorg, toldReorg } from '../model/reorgs.js';
+import { describeReorg, featuredReorg } from '../model/reorgs.js';
 import { closeReplay, openReplay, replay, stepTo } from '../model/replay.js';
 import { followed, type Stage } from '../model/follow.js';
 import { excerpt } from '../model/printable.js';
@@ -11,9 +11,9 @@ import { hrefOf } from '../model/route.js';
 import { NodeName } from './node-badge.jsx';
 
 /** Maximum number of nodes whose arrival times are listed individually. */
-const MOST_ARRIVALS = 4;
+const MAX_ARRIVALS = 4;
 
-const MOST_TEXT = 60;
+const MAX_TEXT_CHARS = 60;
 
 /** The line between the headline and the tree, which describes the latest event. */
 export function NewsLine(): JSX.Element {
@@ -34,7 +34,7 @@ function Newest(): JSX.Element | null {
 }
 
 function Reorganisation(): JSX.Element {
-  const record = toldReorg.value!;
+  const record = featuredReorg.value!;
   return (
     <>
       <p class="told">
@@ -90,7 +90,7 @@ function NewestBlock(): JSX.Element | null {
   if (block === undefined) return null;
   if (block.height === 0) return <p>{t(nodeTips.value.length > 1 ? 'news.genesisOfAll' : 'news.genesis')}</p>;
   const later = [...blocks.delays(block.hash)].slice(1).filter(([nodeId]) => nodeId !== block.miner);
-  const rest = later.splice(MOST_ARRIVALS);
+  const rest = later.splice(MAX_ARRIVALS);
   return (
     <p class="newest">
       {rich('news.block', { height: String(block.height), n: block.entries, miner: <NodeName id={block.miner} /> })}
@@ -116,7 +116,7 @@ function Journey(): JSX.Element | null {
   return (
     <section class="journey" aria-label={t('news.journey')}>
       <a class="what" href={hrefOf({ name: 'entry', id: entry.id })}>
-        <bdi>{t('news.quoted', { text: excerpt(entry.data, MOST_TEXT) })}</bdi>
+        <bdi>{t('news.quoted', { text: excerpt(entry.data, MAX_TEXT_CHARS) })}</bdi>
       </a>
       <ol>
         {where.map(({ nodeId }) => (

@@ -4,7 +4,7 @@ import { t } from '../model/format.js';
 import { badgeOf } from '../model/letters.js';
 import { excerpt } from '../model/printable.js';
 
-const MOST_NAME = 24;
+const MAX_NAME_CHARS = 24;
 
 /** Returns the CSS class for a node's colour. */
 export function nodeColour(nodeId: string): string {
@@ -26,7 +26,7 @@ export function NodeName({ id }: { readonly id: string }): JSX.Element {
   return (
     <span class="node-name">
       <NodeBadge id={id} />
-      <bdi>{id === '' ? t('ui.unknown') : excerpt(minerName(id), MOST_NAME)}</bdi>
+      <bdi>{id === '' ? t('ui.unknown') : excerpt(minerName(id), MAX_NAME_CHARS)}</bdi>
     </span>
   );
 }

@@ -65,7 +65,7 @@ export function CurlLine({ line }: { readonly line: string }): JSX.Element {
   );
 }
 
-const MOST_JSON = 40_000;
+const MAX_JSON_CHARS = 40_000;
 
 const tip = computed(() => home.value?.tip?.hash);
 
@@ -75,23 +75,27 @@ const tip = computed(() => home.value?.tip?.hash);
  */
 function Json({ url }: { readonly url: string }): JSX.Element {
   const [text, setText] = useState('…');
-  const state = useRef({ isAsking: false, isStale: false, isLong: false });
-  const ask = async (): Promise<void> => {
+  const state = useRef({ isLoading: false, isStale: false, isLong: false });
+  const reload = async (): Promise<void> => {
     const { current } = state;
     current.isStale = true;
-    if (current.isAsking) return;
-    current.isAsking = true;
+    if (current.isLoading) return;
+    current.isLoading = true;
     while (current.isStale) {
       current.isStale = false;
       const all = await getJson(url).then((body) => JSON.stringify(body, null, 2), reasonOf);
-      current.isLong = all.length > MOST_JSON;
-      setText(current.isLong ? `${all.slice(0, MOST_JSON)}\n${t('ui.jsonRest', { n: all.length - MOST_JSON })}` : all);
+      current.isLong = all.length > MAX_JSON_CHARS;
+      setText(
+        current.isLong
+          ? `${all.slice(0, MAX_JSON_CHARS)}\n${t('ui.jsonRest', { n: all.length - MAX_JSON_CHARS })}`
+          : all,
+      );
     }
-    current.isAsking = false;
+    current.isLoading = false;
   };
   useSignalEffect(() => {
     void (state.current.isLong ? tip : home).value;
-    void ask();
+    void reload();
   });
   return (
     <pre class="json" tabIndex={0} aria-label={t('ui.json')} dir="ltr">

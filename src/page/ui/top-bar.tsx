@@ -59,7 +59,7 @@ export function TopBar(): JSX.Element {
       </form>
       <nav aria-label={t('top.more')}>
         {route.value.name !== 'overview' && <a href={hrefOf({ name: 'overview' })}>{t('top.overview')}</a>}
-        {/* The Learn chapters cover only proof of work, so hide the link in a network with members. New chains in the lab have no members. */}
+        {/* Hidden if there are members: the chapters cover only proof of work, and new lab chains have no members. */}
         {chapterNumber.value === undefined && finalBlock.value === undefined && (
           <a href={learnHref(1)} onClick={(event) => here(event, () => learn(1))}>
             {t('top.learn')}

@@ -21,10 +21,11 @@ const TRANSLATED = 'font';
  * Compares the running page with the page that the node now serves.
  * @param isChunkMissing whether a chunk of the running page has failed to load.
  */
-async function checkVersion(isTorn = false): Promise<void> {
+async function checkVersion(isChunkMissing = false): Promise<void> {
   const script = document.querySelector<HTMLScriptElement>('script[type=module][src]')?.getAttribute('src');
   const served = await new Http(HOME_URL).text('/').catch(() => undefined);
-  if (script != null && served?.includes('<script') && (isTorn || !served.includes(script))) trouble.value = 'outdated';
+  if (script != null && served?.includes('<script') && (isChunkMissing || !served.includes(script)))
+    trouble.value = 'outdated';
 }
 
 export function watchForTrouble(): void {

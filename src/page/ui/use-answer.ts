@@ -12,7 +12,7 @@ interface Answer<T> {
  * Returns the result of `load`, and calls `load` again when `key` changes. The previous result is kept until the new
  * one arrives. Transient errors are retried.
  */
-export function useAnswer<T>(key: string, ask: () => Promise<T>): Answer<T> {
+export function useAnswer<T>(key: string, load: () => Promise<T>): Answer<T> {
   const [answer, setAnswer] = useState<Answer<T> & { readonly key: string }>({
     key,
     value: undefined,
@@ -22,7 +22,7 @@ export function useAnswer<T>(key: string, ask: () => Promise<T>): Answer<T> {
     let isCurrent = true;
     const attempt = async (): Promise<void> => {
       try {
-        const value = await ask();
+        const value = await load();
         if (isCurrent) setAnswer({ key, value, error: undefined });
       } catch (error) {
         if (!isCurrent) return;
