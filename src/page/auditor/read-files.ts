@@ -4,8 +4,8 @@ import { HISTORY_FILE, MAX_HISTORY_FILE_BYTES } from '../../consensus/proofs/his
 import type { GivenFile } from '../../consensus/proofs/log/pair-files.js';
 import { MAX_TLOG_BYTES } from '../../consensus/proofs/log/tlog-proof.js';
 
-/** A document is read in pieces of this size. */
-const PIECE_BYTES = 4 * 1024 * 1024;
+/** Documents are read in chunks of this size. */
+const CHUNK_BYTES = 4 * 1024 * 1024;
 
 /** A file that has not been read yet. */
 export interface Source {
@@ -25,14 +25,14 @@ export function chosenFiles(files: FileList): Source[] {
   return [...files].map((file) => ({ path: file.webkitRelativePath || file.name, open: () => Promise.resolve(file) }));
 }
 
-/** Call it while the drop event is handled: the browser empties the items afterwards. */
+/** Must be called during the drop event, because the browser clears the items afterwards. */
 export async function droppedFiles({ items, files }: DataTransfer): Promise<Source[]> {
   const plain = chosenFiles(files);
   const dropped: DroppedItem[] = [...items].filter(({ kind }) => kind === 'file');
   const found = dropped.map(async (item, at) => {
     const entry = item.webkitGetAsEntry();
     if (!entry?.isDirectory) return plain.slice(at, at + 1);
-    // Chromium cannot list entries on a page from file://, and other browsers have no handles.
+    // Chromium cannot list directory entries on a file:// page, and other browsers do not support file system handles.
     const handle = await item.getAsFileSystemHandle?.();
     return handle ? filesOfHandle(handle, handle.name) : filesOfEntry(entry);
   });
@@ -67,14 +67,14 @@ export async function readFile({ path, open }: Source): Promise<GivenFile> {
   try {
     const file = await open();
     const piece = async (at: number): Promise<Buffer> =>
-      Buffer.from(await file.slice(at, at + PIECE_BYTES).arrayBuffer());
+      Buffer.from(await file.slice(at, at + CHUNK_BYTES).arrayBuffer());
     if (path.split('/').at(-1) === HISTORY_FILE && file.size <= MAX_HISTORY_FILE_BYTES) {
       const bytes = Buffer.from(await file.arrayBuffer());
       return { path, sha256: Buffer.from(sha256(bytes)), bytes };
     }
     const first = await piece(0);
     const hash = sha256.create().update(first);
-    for (let at = PIECE_BYTES; at < file.size; at += PIECE_BYTES) hash.update(await piece(at));
+    for (let at = CHUNK_BYTES; at < file.size; at += CHUNK_BYTES) hash.update(await piece(at));
     return { path, sha256: Buffer.from(hash.digest()), bytes: file.size <= MAX_TLOG_BYTES ? first : undefined };
   } catch (error) {
     const problem = `it cannot be read (${(error as Error).name}); try the buttons instead of dropping it`;

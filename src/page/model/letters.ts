@@ -3,14 +3,17 @@ import { COLOURS, guestColour, guestNumber } from '../../common/guest-label.js';
 import { NodeLetters } from '../../common/words.js';
 import { nodes, nodeTips } from './network.js';
 
-/** Letter and colour of a node, which keeps them while the page is open; of a guest of a class, its number. */
+/**
+ * The letter and colour of a node, which stay the same while the page is open. A class guest has a number instead of a
+ * letter.
+ */
 interface Badge {
   readonly letter: string;
-  /** 0 to 6, the number of a colour in the style sheet; undefined for a miner that no node here is. */
+  /** Index of a colour in the style sheet, 0 to 6. Undefined if the miner is not a known node. */
   readonly colour: number | undefined;
 }
 
-const STRANGER: Badge = { letter: '·', colour: undefined };
+const UNKNOWN_MINER: Badge = { letter: '·', colour: undefined };
 
 const letters = new NodeLetters();
 
@@ -25,5 +28,5 @@ const badges = computed(() => {
 export function badgeOf(miner: string): Badge {
   const guest = guestNumber(miner);
   if (guest !== undefined) return { letter: String(guest), colour: guestColour(guest) };
-  return badges.value.get(miner) ?? STRANGER;
+  return badges.value.get(miner) ?? UNKNOWN_MINER;
 }

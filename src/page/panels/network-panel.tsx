@@ -8,11 +8,11 @@ import { Panel } from '../ui/panel.jsx';
 const RADIUS = 62;
 const SIZE = { width: 220, height: 190 } as const;
 
-/** Who is connected to whom, and who is on which block. */
+/** Shows the connections between nodes and each node's tip. */
 export function NetworkPanel(): JSX.Element {
   void blocks.version.value;
   const { peers = [], nodeId = '', link } = home.value ?? {};
-  // A node that is down measures nothing.
+  // Latencies are stale while the home node is down.
   const latencies = new Map(link === 'down' ? [] : peers.map(({ id, latencyMs }) => [id, latencyMs]));
   const connected = peers.filter((peer) => peer.connected).length;
   return (
@@ -51,12 +51,12 @@ export function NetworkPanel(): JSX.Element {
 /** The nodes in a circle, with a line for each session that a followed node reports. */
 function Links(): JSX.Element {
   const all = nodeTips.value;
-  const place = (i: number): { x: number; y: number } => {
+  const positionOf = (i: number): { x: number; y: number } => {
     const angle = (2 * Math.PI * i) / Math.max(1, all.length) - Math.PI / 2;
     const far = all.length === 1 ? 0 : RADIUS;
     return { x: SIZE.width / 2 + far * Math.cos(angle), y: SIZE.height / 2 + 6 + far * Math.sin(angle) };
   };
-  const where = new Map(all.map(({ nodeId }, i) => [nodeId, place(i)]));
+  const where = new Map(all.map(({ nodeId }, i) => [nodeId, positionOf(i)]));
   const links = new Map<string, { from: string; to: string }>();
   for (const { nodeId: from, peers, link } of nodes.value) {
     for (const { id: to, connected } of peers) {

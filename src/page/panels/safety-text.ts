@@ -2,16 +2,18 @@ import type { EntrySafety } from '../../client/answers.js';
 import { locale } from '../../common/texts.js';
 import { duration, t } from '../model/format.js';
 
-/** A smaller chance is none, for people. */
-const RAREST = 1e-9;
+/** Smaller probabilities are displayed as zero. */
+const MIN_CHANCE = 1e-9;
 
-/** What it takes to undo an entry, in the reader's language. The node's own sentence is always English. */
+/**
+ * Describes in the user's language what it would take to undo an entry. The node's own sentence is always in English.
+ */
 export function safetyText(safety: EntrySafety): string {
   const { block, confirmations, final, hashes, chances, minesAlways, secondsToRedo } = safety;
   if (block === null) return t('entry.safety.none');
   if (final === true) return t('entry.safety.final');
   const odds = chances.map(({ powerPercent: power, chance }) => {
-    const share = (chance < RAREST ? 0 : chance).toLocaleString(locale(), {
+    const share = (chance < MIN_CHANCE ? 0 : chance).toLocaleString(locale(), {
       style: 'percent',
       maximumSignificantDigits: 2,
     });

@@ -5,25 +5,28 @@ import { finalBlock, home, nodeTips } from '../model/network.js';
 import type { Past } from './load-past.js';
 import { workBehind } from './rewrite.js';
 
-/** The rewritten branch is valid, and still no node would take it: work decides, and they have at least as much. */
+/**
+ * Explains why no node would switch to the rewritten branch although it is valid: the nodes' chain has at least as much
+ * work.
+ */
 export function WhyRefused({ past, blocks }: { readonly past: Past; readonly blocks: readonly Block[] }): JSX.Element {
   const { rules, firstHeight } = past;
   const mine = workBehind(rules, blocks);
   const tip = home.value?.tip?.height ?? firstHeight;
   const theirBlocks = tip - firstHeight + 1;
-  // The work of the blocks that were mined meanwhile is that of the last one that was loaded.
+  // Assume that each block mined since then has the same work as the last loaded block.
   const each = rules.workOf(blocks.at(-1)!.header.bits);
   const theirs = mine + BigInt(Math.max(0, theirBlocks - blocks.length)) * each;
   const who = nodeTips.value.map(({ nodeId }) => nodeId);
-  const most = Number(theirs > mine ? theirs : mine);
+  const maxWork = Number(theirs > mine ? theirs : mine);
   const isFinal = firstHeight <= (finalBlock.value?.height ?? -1);
   return (
     <div class="why">
       <p>
         <b>{t('past.refused', { who })}</b>
       </p>
-      <WorkBar name={t('past.yours')} work={mine} most={most} blocks={blocks.length} />
-      <WorkBar name={t('past.theirs')} work={theirs} most={most} blocks={theirBlocks} />
+      <WorkBar name={t('past.yours')} work={mine} maxWork={maxWork} blocks={blocks.length} />
+      <WorkBar name={t('past.theirs')} work={theirs} maxWork={maxWork} blocks={theirBlocks} />
       <p>{t(isFinal ? 'past.final' : theirs > mine ? 'past.behind' : 'past.tie', { height: firstHeight })}</p>
     </div>
   );
@@ -32,19 +35,19 @@ export function WhyRefused({ past, blocks }: { readonly past: Past; readonly blo
 function WorkBar({
   name,
   work,
-  most,
+  maxWork,
   blocks,
 }: {
   name: string;
   work: bigint;
-  most: number;
+  maxWork: number;
   blocks: number;
 }): JSX.Element {
   return (
     <p class="work">
       <span>{name}</span>
       <span class="track" aria-hidden="true">
-        <span class="bar" style={{ display: 'block', width: `${(100 * Number(work)) / most}%` }} />
+        <span class="bar" style={{ display: 'block', width: `${(100 * Number(work)) / maxWork}%` }} />
       </span>
       <span>{t('past.work', { n: blocks, hashes: Number(work) })}</span>
     </p>

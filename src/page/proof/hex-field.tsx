@@ -1,19 +1,22 @@
 import { useRef, useState } from 'preact/hooks';
 import type { JSX } from 'preact';
 import { t } from '../model/format.js';
-import { changedBytes, marked, shownRanges, turned, withDigit, type Segment } from './proof-bytes.js';
+import { changedBytes, marked, shownRanges, shiftedDigit, withDigit, type Segment } from './proof-bytes.js';
 
 interface HexFieldProps {
-  /** What these bytes are, for a screen reader. */
+  /** The field's label for screen readers. */
   readonly name: string;
   readonly hex: string;
-  /** As it was at first: what differs from it is marked. */
+  /** The original value. Bytes that differ from it are highlighted. */
   readonly before: string;
   readonly segments?: readonly Segment[];
   readonly onChange: (hex: string) => void;
 }
 
-/** Bytes as hex digits, each of which turns by a click. With the keyboard: arrows to move and to turn, or the digit itself. */
+/**
+ * An editor for hex digits. A click increments a digit. The left and right arrow keys move the cursor, the up and down
+ * keys change the digit, and typing a digit replaces it.
+ */
 export function HexField({ name, hex, before, segments = [], onChange }: HexFieldProps): JSX.Element {
   const [chosen, setChosen] = useState(0);
   const box = useRef<HTMLDivElement>(null);
@@ -27,26 +30,26 @@ export function HexField({ name, hex, before, segments = [], onChange }: HexFiel
     setChosen(to);
     box.current?.querySelector<HTMLElement>(`[data-at="${to}"]`)?.focus();
   };
-  const turn = (at: number, by: number): void => onChange(withDigit(hex, at, turned(hex[at]!, by)));
+  const stepDigit = (at: number, by: number): void => onChange(withDigit(hex, at, shiftedDigit(hex[at]!, by)));
   const onClick = ({ target }: MouseEvent): void => {
     const at = (target as HTMLElement).dataset['at'];
     if (at === undefined) return;
     setChosen(Number(at));
-    turn(Number(at), 1);
+    stepDigit(Number(at), 1);
   };
   const onKeyDown = (event: KeyboardEvent): void => {
     if (event.ctrlKey || event.metaKey || event.altKey) return;
-    const place = digits.indexOf(cursor);
+    const index = digits.indexOf(cursor);
     const { key } = event;
-    if (key === 'ArrowRight') move(digits[place + 1]);
-    else if (key === 'ArrowLeft') move(digits[place - 1]);
+    if (key === 'ArrowRight') move(digits[index + 1]);
+    else if (key === 'ArrowLeft') move(digits[index - 1]);
     else if (key === 'Home') move(digits[0]);
     else if (key === 'End') move(digits.at(-1));
-    else if (key === 'ArrowUp') turn(cursor, 1);
-    else if (key === 'ArrowDown') turn(cursor, -1);
+    else if (key === 'ArrowUp') stepDigit(cursor, 1);
+    else if (key === 'ArrowDown') stepDigit(cursor, -1);
     else if (/^[0-9a-f]$/i.test(key)) {
       onChange(withDigit(hex, cursor, key.toLowerCase()));
-      move(digits[place + 1]);
+      move(digits[index + 1]);
     } else return;
     event.preventDefault();
   };
@@ -76,7 +79,7 @@ export function HexField({ name, hex, before, segments = [], onChange }: HexFiel
           {i > 0 && <span class="gap"> … {t('block.bytes', { n: from - ranges[i - 1]![1] })} … </span>}
           {cutAt(segments, from, to).map(({ tint, from: start, to: end }, n) => (
             <span key={n} class={tint === undefined ? '' : `part field-${tint}`}>
-              {Array.from({ length: end - start }, (_, place) => byte(start + place))}
+              {Array.from({ length: end - start }, (_, index) => byte(start + index))}
             </span>
           ))}
         </>
@@ -85,7 +88,7 @@ export function HexField({ name, hex, before, segments = [], onChange }: HexFiel
   );
 }
 
-/** The colours and names of the segments of a field. */
+/** A legend with the colours and names of a field's segments. */
 export function SegmentNames({ segments }: { readonly segments: readonly Segment[] }): JSX.Element {
   return (
     <ul class="segments">
@@ -104,7 +107,7 @@ interface Stretch {
   readonly to: number;
 }
 
-/** The bytes from `from` to `to`, cut where a segment begins. */
+/** Splits the byte range [from, to) at segment boundaries. */
 function cutAt(segments: readonly Segment[], from: number, to: number): Stretch[] {
   if (segments.length === 0) return [{ tint: undefined, from, to }];
   return segments.flatMap((segment, tint) => {

@@ -4,15 +4,15 @@ import { t } from '../model/format.js';
 import { badgeOf } from '../model/letters.js';
 import { excerpt } from '../model/printable.js';
 
-const MOST_NAME = 24;
+const MAX_NAME_CHARS = 24;
 
-/** The class that gives an element the colour of a node. */
+/** Returns the CSS class for a node's colour. */
 export function nodeColour(nodeId: string): string {
   const { colour } = badgeOf(nodeId);
   return colour === undefined ? 'node-stranger' : `node-${colour}`;
 }
 
-/** The letter of a node on its colour. */
+/** A node's letter on a background of the node's colour. */
 export function NodeBadge({ id }: { readonly id: string }): JSX.Element {
   return (
     <span class={`badge ${nodeColour(id)}`} aria-hidden="true">
@@ -21,12 +21,12 @@ export function NodeBadge({ id }: { readonly id: string }): JSX.Element {
   );
 }
 
-/** Letter and name of a node, or of a guest who mined. */
+/** The badge and name of a node or of a guest miner. */
 export function NodeName({ id }: { readonly id: string }): JSX.Element {
   return (
     <span class="node-name">
       <NodeBadge id={id} />
-      <bdi>{id === '' ? t('ui.unknown') : excerpt(minerName(id), MOST_NAME)}</bdi>
+      <bdi>{id === '' ? t('ui.unknown') : excerpt(minerName(id), MAX_NAME_CHARS)}</bdi>
     </span>
   );
 }
