@@ -1,6 +1,8 @@
 import { printable } from '../../cli/output/format.js';
 
-/** Kept from the beginning, and again from the end, where a stack trace is. */
+/**
+ * Number of lines kept from the start of the output. The same number is kept from the end, where a stack trace appears.
+ */
 const KEPT_LINES = 50;
 const LINE_CHARS = 400;
 
@@ -11,7 +13,7 @@ export class ErrorOutput {
   #omitted = 0;
   #unfinished = '';
 
-  /** @param show gets the first lines as they arrive, and the others from `end`. */
+  /** @param show receives the first lines as they arrive, and the remaining lines when `end` is called. */
   constructor(private readonly show: (line: string) => void) {}
 
   get lines(): string[] {

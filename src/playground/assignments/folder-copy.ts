@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { quietly } from './processes.js';
 
 export const MOST_BYTES = 200e6;
-/** What each file counts at least, so that there are at most 10,000. */
+/** Minimum size charged for each file, which limits a folder to 10,000 files. */
 const FILE_BYTES = 20_000;
 export const TOO_LARGE = 'its folder has more than 200 MB or 10,000 files';
 
-/** @returns what is wrong, and what to do. */
+/** @returns undefined on success, or a message that describes the problem and how to fix it. */
 export function copyFolder(folder: string, to: string): string | undefined {
   try {
     if (isTooLarge(folder)) return `${TOO_LARGE}; remove what the program does not need`;

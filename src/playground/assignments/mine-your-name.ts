@@ -16,16 +16,21 @@ const settings = {
   MINICHAIN_CLASS_PORT: '0',
   MINICHAIN_CLASS_SPACING_SECONDS: '1',
 };
-/** How long the nodes may take to answer or to pass on a block. Generous, for a busy machine. */
+/** Timeout for the nodes to respond or to relay a block. It is generous because the machine may be busy. */
 const NODE_WAIT_MS = 120_000;
-/** If the node takes longer to answer the marker, it probably keeps the program waiting too. */
+/** If the node takes longer than this to respond to the marker, it is probably keeping the program waiting too. */
 const SLOW_ANSWER_MS = 1_000;
-/** Another program can take a port between the search for free ones and the start of the nodes. */
+/**
+ * Maximum attempts to start the nodes. Another program can take a port between the search for free ports and the start.
+ */
 const NODE_STARTS = 3;
 
 type LiveAttempt = Attempt & { readonly live?: boolean };
 
-/** Lets the program mine for three nodes, until it has its blocks; with `live` the nodes then stay, to be looked at. */
+/**
+ * Runs the program as a miner for three nodes until it has found enough blocks. With `live`, the nodes then keep
+ * running so that the user can inspect them.
+ */
 export function mineYourName(attempt: LiveAttempt): Promise<Mark[]> {
   return withLog(attempt, async (record) => {
     for (let starts = 1; ; starts++) {
@@ -44,7 +49,7 @@ function nodesFailed(why: string): NotMarkedError {
   return new NotMarkedError(`the marker's nodes failed (${why}); mark it again on a less busy machine`);
 }
 
-/** Repeats a request while the node is too busy to answer. */
+/** Retries a request while the node is too busy to respond. */
 async function patiently<T>(stage: Stage, ask: () => Promise<T>): Promise<T> {
   let answer: T | undefined;
   await stage.until(NODE_WAIT_MS, async () => {
@@ -65,10 +70,10 @@ async function markOn(stage: Stage, attempt: LiveAttempt, record: RunRecord): Pr
     let answeredMs = performance.now();
     solution.isHeldUp = (): boolean => performance.now() - answeredMs > SLOW_ANSWER_MS;
     await stage.until(Infinity, async () => {
-      // Read before the request, so that the answer includes all that the program did.
+      // Read this before the request, so that the response reflects everything that the program did.
       const hasEnded = solution.fault !== undefined;
       const guest = await patiently(stage, best).catch((error: unknown): never => {
-        // `until` would repeat the request for ever.
+        // Convert the error, or `until` would retry the request forever.
         throw error instanceof NodeBusyError ? nodesFailed(error.reason) : error;
       });
       answeredMs = performance.now();
@@ -84,7 +89,7 @@ async function markOn(stage: Stage, attempt: LiveAttempt, record: RunRecord): Pr
     taken = Math.min(...chains.map((chain) => chain.blocks.filter(({ miner }) => miner === guestLabel(number)).length));
     return taken >= Math.min(blocks, BLOCKS);
   });
-  if (!haveAll) throw nodesFailed('they did not pass on its blocks');
+  if (!haveAll) throw nodesFailed('they did not relay its blocks');
   if (attempt.live && taken > 0) await stage.until(attempt.seconds * 1000, async () => false);
   const why = taken < BLOCKS ? `, and ${BLOCKS} are needed; ${fault}` : '';
   const hint = name && shares === 0 ? ': read what POST /found answers, and check the order of bytes' : '';

@@ -9,14 +9,14 @@ const info = (pid: number, parent: number, cpuSeconds: number): ProcessInfo => (
   isAsleep: true,
 });
 
-it('counts an ended child once, and keeps the time of an orphan', () => {
+it('counts an exited child once and keeps the CPU time of an orphan', () => {
   const meter = new CpuMeter();
   expect(meter.add([info(10, 2, 1), info(11, 10, 2), info(12, 1, 4)]).cpuSeconds).toBe(7);
   expect(meter.add([info(10, 2, 3), info(12, 1, 4)]).cpuSeconds).toBe(7);
   expect(meter.add([info(10, 2, 5)]).cpuSeconds).toBe(9);
 });
 
-it('reads the process list in the format of macOS', () => {
+it('parses the macOS format of the process list', () => {
   expect(parsePs('   10     2    10 Ss     1:02.50\n   11    10    10 R+   0:00.25\n')).toEqual([
     info(10, 2, 62.5),
     { ...info(11, 10, 0.25), isAsleep: false },

@@ -1,18 +1,18 @@
-// The processes of a solution: finds them, adds up their CPU time, and ends them.
+// Finds the processes of a solution, adds up their CPU time and kills them.
 import { execFileSync, spawnSync, type ChildProcess } from 'node:child_process';
 import { readFileSync, readdirSync } from 'node:fs';
 
 export const IS_WINDOWS = process.platform === 'win32';
-/** The unit of /proc, which does not depend on the kernel's own tick rate. */
+/** Unit of the times in /proc, which does not depend on the kernel's own tick rate. */
 const TICKS_PER_SECOND = 100;
 
 export interface ProcessInfo {
   readonly pid: number;
   readonly parent: number;
   readonly group: number;
-  /** Includes its threads, and the children that it has waited for. */
+  /** CPU time of the process, including its threads and the children that it has waited for. */
   readonly cpuSeconds: number;
-  /** False while it runs, waits for a core or a disk, or is suspended. */
+  /** False while the process is running, is waiting for a core or a disk, or is suspended. */
   readonly isAsleep: boolean;
 }
 
@@ -21,7 +21,7 @@ export interface Usage {
   readonly isAsleep: boolean;
 }
 
-/** Adds up CPU time over successive lists of processes, including those that have ended. */
+/** Adds up CPU time over successive process lists, including the time of processes that have exited. */
 export class CpuMeter {
   #previous = new Map<number, ProcessInfo>();
   #endedSeconds = 0;
@@ -30,7 +30,7 @@ export class CpuMeter {
   add(processes: readonly ProcessInfo[]): Usage {
     const current = new Map(processes.map((info) => [info.pid, info]));
     for (const info of this.#previous.values()) {
-      // The time of an ended process moves to the ancestor that waits for it. An orphan has none.
+      // The time of an exited process moves to the ancestor that waits for it. An orphan has no such ancestor.
       let heir: ProcessInfo | undefined = info;
       while (heir !== undefined && !current.has(heir.pid)) heir = this.#previous.get(heir.parent);
       if (heir === undefined) this.#endedSeconds += info.cpuSeconds;
@@ -43,8 +43,9 @@ export class CpuMeter {
 }
 
 /**
- * The process group of `leader` and its descendants. On Linux also the processes that have `folder` as their TMPDIR.
- * @returns undefined where processes cannot be listed.
+ * Lists the process group of `leader` and its descendants. On Linux, the list also includes processes whose TMPDIR is
+ * `folder`.
+ * @returns undefined if processes cannot be listed.
  */
 export function processesOf(leader: number, folder: string): ProcessInfo[] | undefined {
   if (IS_WINDOWS) return undefined;
@@ -63,7 +64,7 @@ function listFromProc(): ProcessInfo[] {
   return pids.flatMap((pid) => {
     const stat = quietly(() => readFileSync(`/proc/${pid}/stat`, 'latin1'));
     if (stat === undefined) return [];
-    // The fields of proc_pid_stat(5) that follow the name, which can contain anything.
+    // Parse the proc_pid_stat(5) fields after the process name. The name itself can contain any character.
     const [state, parent, group, ...rest] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
     const cpuSeconds = rest.slice(8, 12).reduce((sum, ticks) => sum + Number(ticks), 0) / TICKS_PER_SECOND;
     return { pid, parent: Number(parent), group: Number(group), cpuSeconds, isAsleep: 'SZ'.includes(state!) };
@@ -76,7 +77,7 @@ function listFromPs(): ProcessInfo[] {
   return parsePs(execFileSync('ps', ['-A', '-S', ...columns], { encoding: 'utf8', env, timeout: 10_000 }));
 }
 
-/** Reads lines of process id, parent, group, state, and time as [hours:]minutes:seconds. */
+/** Parses lines that contain a process id, parent, group, state and time ([hours:]minutes:seconds). */
 export function parsePs(text: string): ProcessInfo[] {
   return [...text.matchAll(/^ *(\d+) +(\d+) +(\d+) +(\S+) +([\d:.]+) *$/gm)].map(
     ([, pid, parent, group, state, time]) => ({
@@ -89,19 +90,19 @@ export function parsePs(text: string): ProcessInfo[] {
   );
 }
 
-/** Ends the child and all that it has started. */
+/** Kills the child and every process that it has started. */
 export function killAll({ pid, exitCode }: ChildProcess, folder: string): void {
-  // Windows soon gives the id of a process that has ended to another one.
+  // Windows quickly reuses the id of an exited process.
   if (pid === undefined || (IS_WINDOWS && exitCode !== null)) return;
   if (IS_WINDOWS) return void spawnSync('taskkill', ['/pid', String(pid), '/t', '/f']);
   const processes = processesOf(pid, folder) ?? [];
   quietly(() => process.kill(-pid, 'SIGKILL'));
-  // The second list has those that were started in the meantime.
+  // List the processes again to catch any that were started in the meantime.
   for (const info of [...processes, ...(processesOf(pid, folder) ?? [])])
     quietly(() => process.kill(info.pid, 'SIGKILL'));
 }
 
-/** For processes and files that may be gone at any moment. */
+/** Runs `act` and returns undefined if it throws. Used for processes and files that may disappear at any moment. */
 export function quietly<T>(act: () => T): T | undefined {
   try {
     return act();

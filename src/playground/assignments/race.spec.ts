@@ -22,14 +22,17 @@ it.each([
   [0.45, 0, 0.652],
   [0.25, 0.5, 0.25],
   [0.4, 1, 0.567],
-])('with a = %d and g = %d races give %d, and the margin is over 3.5 standard deviations', (alpha, gamma, share) => {
-  expect(selfishShare({ alpha, gamma })).toBeCloseTo(share, 3);
-  const errors = Array.from({ length: 60 }, (_, seed) => shareOf({ alpha, gamma, seed }) - share);
-  expect(Math.abs(mean(errors))).toBeLessThan(0.002);
-  expect(3.5 * Math.sqrt(mean(errors.map((error) => error ** 2)))).toBeLessThan(marginOf(alpha));
-});
+])(
+  'races with a = %d and g = %d yield a share of %d, and the margin exceeds 3.5 standard deviations',
+  (alpha, gamma, share) => {
+    expect(selfishShare({ alpha, gamma })).toBeCloseTo(share, 3);
+    const errors = Array.from({ length: 60 }, (_, seed) => shareOf({ alpha, gamma, seed }) - share);
+    expect(Math.abs(mean(errors))).toBeLessThan(0.002);
+    expect(3.5 * Math.sqrt(mean(errors.map((error) => error ** 2)))).toBeLessThan(marginOf(alpha));
+  },
+);
 
-it('an honest miner gets its share of the hashes, and one that never publishes gets nothing', () => {
+it('an honest miner earns its share of the hash rate, and a miner that never publishes earns nothing', () => {
   const odds = { alpha: 0.4, gamma: 0.5, seed: 1 };
   expect(shareOf(odds, (_, { found }) => (found === 'you' ? 'publish' : 'give-up'))).toBeCloseTo(0.4, 2);
   expect(shareOf(odds, () => 'keep')).toBe(0);

@@ -1,4 +1,4 @@
-// One miner against all others, in the model of Eyal and Sirer ("Majority is not Enough", 2013).
+// Simulates one miner against all others in the model of Eyal and Sirer ("Majority is not Enough", 2013).
 import { createHash } from 'node:crypto';
 
 export const RACE_BLOCKS = 100_000;
@@ -7,29 +7,35 @@ export type Action = (typeof ACTIONS)[number];
 export type RaceEvent = { readonly found: 'you' } | { readonly found: 'others'; readonly on: 'theirs' | 'yours' };
 
 export interface Odds {
-  /** The miner's share of all hashes. */
+  /** The miner's share of the total hash rate. */
   readonly alpha: number;
-  /** The share of the others that builds on its branch in a tie. */
+  /** Fraction of the other miners that builds on this miner's branch in a tie. */
   readonly gamma: number;
   readonly seed: number;
 }
 
-/** The share of the chain that selfish mining gets in the long run. */
+/** Returns the share of the chain that selfish mining earns in the long run. */
 export function selfishShare({ alpha: a, gamma: g }: Omit<Odds, 'seed'>): number {
   return (a * (1 - a) ** 2 * (4 * a + g * (1 - 2 * a)) - a ** 3) / (1 - a * (1 + (2 - a) * a));
 }
 
-/** How far luck may move that in a race: at least 3.5 standard deviations, which race.spec.ts measures. */
+/**
+ * Tolerance for chance in the share earned in one race. It is at least 3.5 standard deviations, as race.spec.ts
+ * verifies.
+ */
 export const marginOf = (alpha: number): number => 0.006 / (1 - 2 * alpha) ** (2 / 3);
 
 export class Race {
-  /** Blocks of each branch since the fork. */
+  /** Number of blocks on each branch since the fork. */
   own = 0;
   others = 0;
   found = 0;
   readonly #chain = { own: 0, others: 0 };
   readonly #luck: Buffer;
-  /** The others have just found a block, so a branch of the same length can still reach some of them first. */
+  /**
+   * True if the other miners have just found a block, so that a branch of equal length can still reach some of them
+   * first.
+   */
   #canTie = false;
   #isTie = false;
 
@@ -39,7 +45,7 @@ export class Race {
       .digest();
   }
 
-  /** Of the chain, if the miner published now. */
+  /** The miner's share of the chain if it published its branch now. */
   get share(): number {
     const own = this.#chain.own + (this.own > this.others ? this.own : 0);
     return own / Math.max(1, this.#chain.own + this.#chain.others + Math.max(this.own, this.others));
@@ -59,7 +65,10 @@ export class Race {
     return { found: 'others', on: won > 0 ? 'yours' : 'theirs' };
   }
 
-  /** @returns whether the fork is over. */
+  /**
+   * Applies the miner's action.
+   * @returns whether the fork is resolved.
+   */
   decide(action: Action): boolean {
     this.#isTie ||= action === 'publish' && this.#canTie && this.own === this.others;
     if (action === 'give-up') this.#chain.others += this.others;

@@ -5,7 +5,7 @@ import type { Attempt, Mark, RunRecord } from './solution.js';
 
 const LINE_CHARS = 1_000;
 
-/** Marks an attempt with `mark`, which fills in the record. Writes the log to `logPath`, also if there are no marks. */
+/** Marks an attempt by calling `mark`, which fills in the record. Writes the log to `logPath` even if marking fails. */
 export async function withLog(
   attempt: Attempt & { readonly seed?: number },
   mark: (record: RunRecord) => Promise<Mark[]>,

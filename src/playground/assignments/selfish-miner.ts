@@ -8,9 +8,9 @@ import { withSolution, type Attempt, type Mark, type RunRecord, type Solution } 
 
 const nodeIds = ['selfish', 'honest-1', 'honest-2'];
 const settings = { MINICHAIN_BLOCKCHAIN_DIFFICULTY: '3', MINICHAIN_BLOCKCHAIN_AUTO_MINE: 'false' };
-/** Between blocks on real nodes, so that people can follow. */
+/** Pause between blocks on real nodes, so that viewers can follow the race. */
 const PAUSE_MS = 700;
-/** Generous, for a busy machine. */
+/** Timeout for the nodes to converge. It is generous because the machine may be busy. */
 const AGREE_MS = 120_000;
 const percent = (share: number): string => `${(100 * share).toFixed(1)} %`;
 
@@ -28,7 +28,7 @@ function markRace(attempt: Attempt & Odds, record: RunRecord): Promise<Mark[]> {
       race.decide(action);
     }
     const least = selfishShare(attempt) - marginOf(alpha);
-    // A weak miner gains nothing by selfishness, and cannot be asked to.
+    // A weak miner gains nothing from selfish mining, so it is not required to beat honest mining.
     const ahead = Math.min(least, alpha + marginOf(alpha));
     const against = (points: number, who: string, share: number, needed: number): Mark => {
       const reason = `It got ${percent(race.share)} of the chain; ${who} ${percent(share)} (needed: ${percent(needed)})`;
@@ -38,7 +38,7 @@ function markRace(attempt: Attempt & Odds, record: RunRecord): Promise<Mark[]> {
       { points: 2, isEarned: true, reason: `It answered all ${count(RACE_BLOCKS)} blocks (--seed ${seed})` },
       against(
         3,
-        ahead < alpha ? 'it need not pay at this size: honest mining gets' : 'honest mining gets',
+        ahead < alpha ? 'selfish mining need not pay off at this size: honest mining gets' : 'honest mining gets',
         alpha,
         ahead,
       ),
@@ -47,20 +47,23 @@ function markRace(attempt: Attempt & Odds, record: RunRecord): Promise<Mark[]> {
   });
 }
 
-/** undefined after a fault. */
+/** Sends an event to the program and returns its action, or undefined after a fault. */
 async function actionOf(solution: Solution, event: RaceEvent): Promise<Action | undefined> {
   const line = await solution.ask(JSON.stringify(event));
   try {
     const { action } = JSON.parse(line ?? '') as { action: Action };
     if (ACTIONS.includes(action)) return action;
   } catch {
-    // Said below.
+    // The fault is reported below.
   }
   solution.fault ??= `it printed \`${line?.slice(0, 60)}\`, not {"action": "keep"}, "publish" or "give-up"`;
   return undefined;
 }
 
-/** The dice say which node mines. The selfish one is cut off while it has a secret, and the nodes choose their chain themselves. */
+/**
+ * Plays the race on real nodes. A random draw decides which node mines. The selfish node is disconnected while it has
+ * unpublished blocks, and the nodes choose their active chain themselves.
+ */
 function playLive(attempt: Attempt & Odds, record: RunRecord): Promise<Mark[]> {
   const { stdout } = attempt.terminal;
   return onStage({ nodeIds, settings }, attempt, async (stage) => {
@@ -70,7 +73,7 @@ function playLive(attempt: Attempt & Odds, record: RunRecord): Promise<Mark[]> {
     const agree = async (ids: readonly string[]): Promise<void> => {
       if (await stage.until(AGREE_MS, async () => new Set((await stage.look(ids)).map(({ hash }) => hash)).size === 1))
         return;
-      throw new CliError(`${ids.join(', ')} have not come to one chain`, EXIT.failed);
+      throw new CliError(`${ids.join(', ')} did not converge on one chain`, EXIT.failed);
     };
     return withSolution(attempt, record, { ALPHA: `${attempt.alpha}`, GAMMA: '0' }, async (solution) => {
       const race = new Race({ ...attempt, gamma: 0 });

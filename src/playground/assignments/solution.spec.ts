@@ -10,7 +10,7 @@ import { NotMarkedError } from './solution.js';
 const need = needOf('python3', 'setsid');
 const NODE = `"${process.execPath}"`;
 
-/** Marks `command` with one second of CPU time, in a folder that has `code` as a.py. */
+/** Marks `command` with a limit of one second of CPU time, in a folder that contains `code` as a.py. */
 async function mark(
   command: string,
   code = '',
@@ -31,7 +31,7 @@ async function mark(
 }
 
 describe.skipIf(need.isMissing)(`running a solution${need.note}`, { timeout: 120_000 }, () => {
-  it('waiting does not count as CPU time', async () => {
+  it('does not count waiting as CPU time', async () => {
     expect((await mark(`sleep 2; echo '{"action": "keep"}'; read a; read b`)).result).toBe(
       'At block 2 it ended with exit code 0',
     );
@@ -45,7 +45,7 @@ describe.skipIf(need.isMissing)(`running a solution${need.note}`, { timeout: 120
     ],
     ['short-lived children', 'while :; do python3 a.py; done', ''],
     ['an orphan in its own session', '(setsid python3 a.py &); sleep 600', 'while True: pass'],
-  ])('the CPU time of %s counts', async (_, command, code) => {
+  ])('counts the CPU time of %s', async (_, command, code) => {
     expect((await mark(command, code)).result).toContain('used up its 1 second of CPU time');
   });
 
@@ -56,7 +56,7 @@ describe.skipIf(need.isMissing)(`running a solution${need.note}`, { timeout: 120
     ['sh run.sh', /run\.sh is missing/],
     [`${NODE} miner.js`, /miner\.js is missing/],
     ['kill -9 $$', /it was killed/],
-  ])('`%s` is not marked', async (command, reason) => {
+  ])('does not mark `%s`', async (command, reason) => {
     const { result, log } = await mark(command);
     expect(result).toBeInstanceOf(NotMarkedError);
     expect((result as Error).message).toMatch(reason);
@@ -66,7 +66,7 @@ describe.skipIf(need.isMissing)(`running a solution${need.note}`, { timeout: 120
   it.each([
     ['open("data.txt")', /At block 1 .*FileNotFoundError/],
     ['input(); print(\'{"action": "keep"}\'); input(); exit(127)', /At block 2 .*exit code 127/],
-  ])('a program that starts and fails is marked: %s', async (code, reason) => {
+  ])('marks a program that starts and then fails: %s', async (code, reason) => {
     expect((await mark('python3 a.py', code)).result).toMatch(reason);
   });
 
@@ -81,7 +81,7 @@ describe.skipIf(need.isMissing)(`running a solution${need.note}`, { timeout: 120
     expect(log).toMatch(/^Command: python3 a\.py\n.*CPU time: \d.*Exit: code 1\n\n0\/10 {2}At block 1/s);
   });
 
-  it('only logs standard error if it is not to be shown', async () => {
+  it('logs standard error without showing it if showsStderr is false', async () => {
     expect(await mark('printf oops >&2', '', false)).toMatchObject({
       shown: '',
       log: expect.stringContaining('| oops'),

@@ -13,24 +13,24 @@ import { startFailure } from './start-failure.js';
 import { CHECK_EVERY_MS, TimeLimits } from './time-limits.js';
 
 const KEPT_CHARS = 4_096;
-/** For the rest of standard error, if a process that could not be ended keeps the pipe open. */
+/** Timeout for reading the rest of standard error, in case a process that could not be killed keeps the pipe open. */
 const DRAIN_MS = 5_000;
 
 /** A student's program, and the limits within which it is marked. */
 export interface Attempt {
   readonly command: string;
   readonly folder: string;
-  /** Of CPU time, for all its processes and threads together. */
+  /** CPU time limit for all of the program's processes and threads together. */
   readonly seconds: number;
   readonly terminal: Terminal;
   readonly signal: AbortSignal;
-  /** Where the log of the run is written. Missing directories are created. */
+  /** Path of the run's log file. Missing directories are created. */
   readonly logPath?: string;
-  /** Whether the program's standard error is copied to that of the terminal. */
+  /** Whether the program's standard error is copied to the terminal's standard error. */
   readonly showsStderr: boolean;
 }
 
-/** The run says nothing about the solution. The message gives the reason and says what to do. */
+/** Thrown if a run gives no evidence about the solution's quality. The message gives the reason and says what to do. */
 export class NotMarkedError extends CliError {
   constructor(reason: string) {
     super(reason, EXIT.failed);
@@ -43,7 +43,7 @@ export interface Mark {
   readonly reason: string;
 }
 
-/** What is known of a run, for its log. */
+/** Facts about a run that are collected for its log. */
 export interface RunRecord {
   cpuSeconds?: number | undefined;
   wallSeconds?: number;
@@ -51,20 +51,21 @@ export interface RunRecord {
   errorLines: readonly string[];
 }
 
-/** The program while it runs. */
+/** Handle to the running program. */
 export interface Solution {
-  /** Why it can do no more. */
+  /** The reason why the program cannot continue, or undefined if it can. */
   fault: string | undefined;
-  /** It has shown that it runs, so no exit code means that it did not start. */
+  /** Whether the program has shown that it runs. After that, no exit code is interpreted as a failure to start. */
   hasStarted: boolean;
-  /** True while it may be waiting for the marker, which does not count as idle time. */
+  /** Reports whether the program may be waiting for the marker. Such waiting does not count as idle time. */
   isHeldUp: () => boolean;
-  /** Gives it a line, and waits for one; undefined after a fault. */
+  /** Writes a line to the program and waits for one line in response. Returns undefined after a fault. */
   ask(line: string): Promise<string | undefined>;
 }
 
 /**
- * Runs the program in a copy of its folder. Afterwards the copy is gone, and all that the program has started.
+ * Runs the program in a copy of its folder. Afterwards, deletes the copy and kills every process that the program
+ * started.
  * @throws NotMarkedError
  */
 export async function withSolution<T>(
@@ -117,7 +118,7 @@ export async function withSolution<T>(
   };
 
   const env = { ...terminal.env, ...variables, TMPDIR: cwd, PYTHONUNBUFFERED: '1' };
-  // Also bounds a file outside of the folder. The unit is 512 bytes.
+  // The ulimit also bounds files outside the folder. Its unit is 512 bytes.
   const limited = IS_WINDOWS ? command : `ulimit -c 0; ulimit -f ${MOST_BYTES / 512}; ${command}`;
   const child = spawn(limited, { cwd, env, shell: true, detached: !IS_WINDOWS });
   const closed = new Promise<void>((done) => child.on('close', () => done()));
@@ -128,7 +129,7 @@ export async function withSolution<T>(
   child.stderr
     .setEncoding('utf8')
     .on('data', (text: string) => errors.add(text.replaceAll(cwd, () => resolve(folder))));
-  // Its end says more than a broken pipe.
+  // Ignore a broken pipe, because the program's exit status is more informative.
   child.stdin.on('error', () => {});
   child.on('error', (error) => giveUp(`it did not start (${error.message}); check the machine, and mark it again`));
   child.on('exit', (code, by) => {
@@ -185,7 +186,7 @@ export async function withSolution<T>(
     cleanUp();
     errors.end();
     record.errorLines = errors.lines;
-    // Otherwise the marks can appear in the middle of a stack trace.
+    // Wait for the last write, or the marks could appear in the middle of a stack trace.
     await lastWrite;
   }
 }

@@ -1,15 +1,20 @@
 import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 
-/** The shell's codes for a command that is not executable or not found, and that of Windows. */
+/** Shell exit codes for a command that is not executable (126) or not found (127, or 9009 on Windows). */
 const NOT_STARTED_CODES = new Set([126, 127, 9009]);
-/** cmd.exe and Java exit with 1, as any failing program does. */
+/**
+ * Start failures of cmd.exe and Java are recognised by their text, because both exit with 1 like any failing program.
+ */
 const NOT_STARTED_TEXT = /is not recognized as an internal or external command|Could not find or load main class/;
 
-/** Why a command that ended without any sign of work never ran the solution; undefined if it did run it. */
+/**
+ * Diagnoses a command that exited without any sign of work. Returns advice if the command never ran the solution, and
+ * undefined if it did.
+ */
 export function startFailure(command: string, cwd: string, code: number | null, errors: string): string | undefined {
   if (code === null || code === 0) return undefined;
-  // Interpreters have no common exit code for a missing script, but all of them name it.
+  // Interpreters have no common exit code for a missing script, but all of them print the script's name.
   const words = [...command.matchAll(/"([^"]*)"|'([^']*)'|[^\s;&|<>]+/g)].map(
     (match) => match[1] ?? match[2] ?? match[0],
   );

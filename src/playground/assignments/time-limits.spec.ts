@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { Usage } from './processes.js';
 import { CHECK_EVERY_MS, TimeLimits } from './time-limits.js';
 
-/** After how many seconds a program with this usage and 45 seconds is stopped, and why. */
+/** Returns when and why a program with this usage is stopped under a limit of 45 seconds. */
 function endOf(usageAt: (seconds: number) => Usage | undefined): unknown[] {
   const limits = new TimeLimits(45);
   for (let seconds = 0; ; seconds += CHECK_EVERY_MS / 1000) {
@@ -19,7 +19,7 @@ it.each([
   ['only polls', 0.001, true, 45, true, 'did nothing for 45 seconds'],
   ['mostly sleeps but works', 0.05, true, 450, false, 'mark it again'],
   ['never gets a core', 0, false, 450, false, 'mark it again'],
-])('a program that %s', (_, cores, isAsleep, seconds, isOwnFault, reason) => {
+])('stops a program that %s', (_, cores, isAsleep, seconds, isOwnFault, reason) => {
   expect(endOf((at) => ({ cpuSeconds: at * cores, isAsleep }))).toEqual([
     seconds,
     isOwnFault,
@@ -27,6 +27,6 @@ it.each([
   ]);
 });
 
-it('only the wall clock applies where CPU time cannot be measured', () => {
+it('applies only the wall-clock limit if CPU time cannot be measured', () => {
   expect(endOf(() => undefined)).toEqual([135, false, expect.stringContaining('--seconds')]);
 });

@@ -3,7 +3,7 @@ import type { Usage } from './processes.js';
 
 export const CHECK_EVERY_MS = 250;
 const LEAST_IDLE_SECONDS = 20;
-/** A program that has used this much CPU time is not idle. One that only wakes up to poll uses less. */
+/** Using this much CPU time resets the idle timer. A program that only wakes up to poll uses less. */
 const ACTIVE_CPU_SECONDS = 0.1;
 const BACKSTOP = { factor: 10, unmeasuredFactor: 3, leastSeconds: 120 };
 
@@ -13,7 +13,7 @@ export interface Overrun {
   readonly isOwnFault: boolean;
 }
 
-/** Decides when a program has had enough time: by its CPU time, by how long it is idle, and by the wall clock. */
+/** Decides when to stop a program, based on its CPU time, its idle time and the wall clock. */
 export class TimeLimits {
   #idleMs = 0;
   #activeAtCpuSeconds = 0;
@@ -21,12 +21,12 @@ export class TimeLimits {
 
   constructor(private readonly seconds: number) {}
 
-  /** The program has answered, or is waiting for the marker. */
+  /** Called when the program has responded or is waiting for the marker. */
   resetIdleTime(): void {
     this.#idleMs = 0;
   }
 
-  /** To be called every CHECK_EVERY_MS. `usage` is undefined where it cannot be measured. */
+  /** Must be called every CHECK_EVERY_MS. `usage` is undefined if it cannot be measured. */
   check(wallSeconds: number, usage: Usage | undefined): Overrun | undefined {
     const reason = usage && this.#checkUsage(usage);
     if (reason !== undefined) return { reason, isOwnFault: true };
@@ -46,7 +46,7 @@ export class TimeLimits {
       this.#activeAtCpuSeconds = cpuSeconds;
       this.resetIdleTime();
     }
-    // Counts checks instead of reading the clock, so that a delay of the marker itself does not count.
+    // Count checks instead of reading the clock, so that a stall of the marker itself is not charged as idle time.
     if (isAsleep) this.#idleMs += CHECK_EVERY_MS;
     const idleSeconds = Math.max(LEAST_IDLE_SECONDS, this.seconds);
     return this.#idleMs > idleSeconds * 1000 ? `it did nothing for ${idleSeconds} seconds (--seconds)` : undefined;

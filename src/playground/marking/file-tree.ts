@@ -24,19 +24,22 @@ export interface File {
 export interface Unusable {
   readonly kind: 'unusable';
   readonly name: string;
-  /** Follows the name in a sentence. */
+  /** The problem, phrased to follow the item's name in a sentence. */
   readonly reason: string;
 }
 
 export const LINK_REASON = 'is a symbolic link, which is not followed';
 const CLUTTER = /^(__MACOSX|__pycache__|\.git|\.DS_Store|\._.*|Thumbs\.db|desktop\.ini)$/i;
 
-/** Whether an operating system or a tool added it. */
+/** Reports whether the item was added by an operating system or a tool. */
 export function isClutter({ name }: Item): boolean {
   return CLUTTER.test(name);
 }
 
-/** @param followsLinks for the path that the lecturer named, and for links to folders directly in it. */
+/**
+ * @param followsLinks whether to follow a symbolic link at this path and links to folders directly inside it. It is set
+ * only for the path that the lecturer named.
+ */
 export function itemOnDisk(path: Buffer, name: string, followsLinks = false): Item {
   try {
     const stats = followsLinks ? statSync(path) : lstatSync(path);

@@ -20,7 +20,7 @@ with zipfile.ZipFile(sys.argv[1], "w", zipfile.ZIP_DEFLATED) as z:
         if data.startswith("2d3e"): info.external_attr = 0o120777 << 16
         z.writestr(info, bytes.fromhex(data))`;
 
-/** A content that begins with -> makes a symbolic link. */
+/** Builds a zip file. Content that begins with -> becomes a symbolic link. */
 function zip(files: Files): Buffer {
   const path = join(temporaryDirectory(), 'made.zip');
   const entries = Object.entries(files).map(([name, content]) => [name, Buffer.from(content).toString('hex')]);
@@ -116,7 +116,7 @@ describe.skipIf(need.isMissing)(`exports${need.note}`, () => {
     expect(readdirSync(join(home, 'class'))).toEqual(['all.zip']);
   });
 
-  it('tells a single student from a folder around the class', async () => {
+  it("distinguishes a single student's folder from a folder that wraps the class", async () => {
     expect((await mark(homeWith({ 'bob/src/mine.py': 'right', 'bob/tests/a.py': 'x' }))).points).toEqual({ bob: 10 });
     const { points } = await mark(homeWith({ 'all/ada/mine.py': 'right', 'all/bob/a.pdf': 'x' }));
     expect(points).toEqual({ 'all/ada': 10, 'all/bob': null });
@@ -147,7 +147,7 @@ describe.skipIf(need.isMissing)(`exports${need.note}`, () => {
     ['symbolic link', () => ({ 'a.zip': zip({ 'mine.py': '->elsewhere' }) })],
     ['more than 32 deep', () => ({ [`${'a/'.repeat(40)}mine.py`]: 'right' })],
     ['inside 3 other', () => ({ 'a.zip': zip({ 'b.zip': zip({ 'c.zip': zip({ 'd.zip': zip(right) }) }) }) })],
-  ])('is not marked, and the others are: %s', async (reason, files) => {
+  ])('leaves an unusable submission unmarked and marks the rest: %s', async (reason, files) => {
     const own = Object.entries(files()).map(([path, content]) => [`ada/${path}`, content] as const);
     const home = homeWith({ ...Object.fromEntries(own), 'bob/mine.py': 'right' });
     const { rows, error, said } = await mark(home);
@@ -206,7 +206,7 @@ it('keeps earlier marks, logs and an edit during an interrupted run', async () =
   expect(readdirSync(join(home, 'marks-logs')).sort()).toEqual(['run-1', 'run-2']);
 });
 
-it('does not take its own files for submissions', async () => {
+it('does not mistake its own output for submissions', async () => {
   const home = homeWith({ 'ada/mine.py': 'right' });
   for (let round = 0; round < 3; round++)
     expect((await mark(home, { out: join(home, 'class/marks.csv') })).points).toEqual({ ada: 10 });

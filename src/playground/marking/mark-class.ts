@@ -26,7 +26,10 @@ export interface Marking {
   run(folder: string, logPath: string | undefined): Promise<Mark[]>;
 }
 
-/** Gives every submission a row. @throws CliError at the end if any is not marked. */
+/**
+ * Marks all submissions and writes one row for each.
+ * @throws CliError at the end if any submission could not be marked.
+ */
 export async function markClass(marking: Marking): Promise<void> {
   const { path, wanted, out, terminal, signal } = marking;
   const tell = (text: string): void => void terminal.stderr.write(`${printable(text)}\n`);
@@ -44,7 +47,7 @@ export async function markClass(marking: Marking): Promise<void> {
   } catch (error) {
     tell(`No logs are kept: ${(error as Error).message}`);
   }
-  // Before and after each run, so that an interrupted run leaves a row for everybody.
+  // Save before the first run and after every run, so that an interruption still leaves a row for every student.
   table.save(rows);
   for (const [index, { submission, row }] of pending.entries()) {
     if (signal.aborted) break;
@@ -97,7 +100,7 @@ async function inspect(
 async function outcomeOf(submission: Submission, log: string | undefined, marking: Marking): Promise<Outcome> {
   const folder = makeTemporaryDirectory();
   const remove = (): void => rmSync(folder, { recursive: true, force: true });
-  // The temporary folder means nothing to the reader.
+  // Replace the temporary path, which means nothing to the reader, with the submission's name.
   const shown = (reason: string): string => reason.replaceAll(folder, () => submission.name);
   process.once('exit', remove);
   try {
@@ -114,7 +117,7 @@ async function outcomeOf(submission: Submission, log: string | undefined, markin
   }
 }
 
-/** The number keeps names apart that differ only in case or punctuation. */
+/** Returns the log's file name. The number distinguishes names that differ only in case or punctuation. */
 function logName(index: number, student: string): string {
   const name = Array.from(student.replace(/[^\p{L}\p{M}\p{N}_-]+/gu, '-')).slice(0, 50);
   return `${String(index + 1).padStart(3, '0')}-${name.join('')}.log`;

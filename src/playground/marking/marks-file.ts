@@ -9,7 +9,7 @@ const COLUMNS = ['folder', 'points', 'passed', 'reasons', 'status', 'identical',
 
 /** The table of marks, the copies of earlier tables and the folder of logs. */
 export class MarksFile {
-  /** Undefined for a pipe or a device. */
+  /** The regular file to write, or undefined if the path is a pipe or a device. */
   private readonly target: string | undefined;
   /** The path without its extension. */
   private readonly stem: string;
@@ -37,7 +37,7 @@ export class MarksFile {
     return isBeside || resolve(path) === resolve(this.path);
   }
 
-  /** Makes a new folder for the logs of this run. */
+  /** Creates a new folder for the logs of this run. */
   makeLogFolder(): string {
     return createNumbered(
       (number) => join(`${this.stem}-logs`, `run-${number}`),
@@ -48,7 +48,10 @@ export class MarksFile {
     );
   }
 
-  /** Replaces the table. Anything in it that this run did not write is first copied, also an edit during the run. */
+  /**
+   * Replaces the table. If the file has content that this run did not write, including an edit made during the run, a
+   * copy is saved first.
+   */
   save(rows: readonly Row[]): void {
     if (this.target === undefined) return;
     this.keepEarlier(this.target);
@@ -57,7 +60,7 @@ export class MarksFile {
     this.written = text;
   }
 
-  /** A pipe gets the table once, at the end. */
+  /** Writes the table to a pipe or device, which receives it only once, at the end. */
   finish(rows: readonly Row[]): void {
     if (this.target === undefined) writeOut(this.path, this.format(rows));
   }

@@ -6,14 +6,14 @@ const CANVAS_TEXT = /^(\D.*?)_(?:late_)?(\d+)_((?:text|link)\.html)$/i;
 
 export interface PlatformName {
   readonly platform: 'moodle' | 'canvas';
-  /** The same for all files and folders of a student. */
+  /** A key that is the same for all files and folders of one student. */
   readonly student: string;
   readonly rowName: string;
-  /** The name that the student gave it; empty for a folder that the platform made. */
+  /** The file name that the student chose. It is empty for a folder that the platform created. */
   readonly ownName: string;
 }
 
-/** Reads the name that a learning platform gave to a file or folder. */
+/** Parses the name that a learning platform gave to a file or folder. */
 export function platformNameOf({ kind, name }: Item): PlatformName | undefined {
   const [, student, plugin, ownName = ''] = MOODLE.exec(name) ?? [];
   if (student !== undefined) {

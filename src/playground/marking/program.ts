@@ -14,22 +14,22 @@ const MAX_LISTED = 3;
 /** What the marking command needs from a submission. */
 export interface Wanted {
   readonly words: readonly string[];
-  /** The words that look like files. Some may be products of the command. */
+  /** The words of the command that look like file names. Some of these files may be created by the command. */
   readonly files: readonly string[];
   readonly starter: Buffer;
   readonly isDefaultCommand: boolean;
 }
 
 export interface Program {
-  /** Its file or folder in the submission. */
+  /** Path of the program's file or folder within the submission. */
   readonly path: string;
-  /** The folder in which the command runs. */
+  /** Contents of the folder in which the command runs. */
   readonly files: readonly SubmittedFile[];
-  /** Why it may not be the student's solution. It is then not given 0 points. */
+  /** A reason why this may not be the student's solution. If set, a result of 0 points is reported as not marked. */
   readonly doubt: string | undefined;
   readonly notes: readonly string[];
   readonly isStarter: boolean;
-  /** Equal for equal source files, whatever their names and line ends. */
+  /** Hash of the source files that ignores their names and line endings. */
   readonly fingerprint: string;
 }
 
@@ -48,7 +48,10 @@ export function isProgramName(name: string, { files }: Wanted): boolean {
   return files.some((file) => isVersionOf(name, posix.basename(file)));
 }
 
-/** Finds the program and the folder to run it in. @throws NotMarkedError if there is none, or several. */
+/**
+ * Finds the program and the folder to run it in.
+ * @throws NotMarkedError if there is no program or more than one.
+ */
 export function findProgram({ files, problems }: Unpacked, wanted: Wanted): Program {
   const own = files.filter(({ path }) => !NOT_OWN_WORK.test(path));
   const isStarter = ({ content }: SubmittedFile): boolean => digestOf(content) === digestOf(wanted.starter);
@@ -77,7 +80,7 @@ export function findProgram({ files, problems }: Unpacked, wanted: Wanted): Prog
   const hasWantedFolder = `/${home}`.endsWith(`/${folderOf(name)}`);
   const base = hasWantedFolder ? home.slice(0, home.length - folderOf(name).length) : home;
   const renamed = { path: base + name, content: file.content, isExecutable: true };
-  // Also in another case, which is the same file on macOS and Windows.
+  // Compare case-insensitively, because names that differ only in case are the same file on macOS and Windows.
   const rest = files.filter(({ path }) => path.toLowerCase() !== renamed.path.toLowerCase() && path !== file.path);
   const isSource = (other: SubmittedFile): boolean =>
     LAUNCHER.test(name) ? !isDocument(other.path) : extensionOf(other.path) === extensionOf(name) && !isStarter(other);
@@ -92,7 +95,7 @@ export function findProgram({ files, problems }: Unpacked, wanted: Wanted): Prog
   };
 }
 
-/** The files whose names fit best. The untouched starter counts only if there is nothing else. */
+/** Returns the files whose names match best. The untouched starter counts only if there is nothing else. */
 function candidatesFor(
   name: string,
   files: readonly SubmittedFile[],
@@ -109,7 +112,10 @@ function candidatesFor(
   return tiers.find((tier) => tier.length > 0) ?? [];
 }
 
-/** Among different versions, only the one with the exact name above all others is a clear choice. */
+/**
+ * Chooses among the candidates. If their contents differ, the only clear choice is a file with the exact name in a
+ * folder above all the others.
+ */
 function choose(candidates: readonly SubmittedFile[], name: string): SubmittedFile {
   const isAbove = (file: SubmittedFile, other: SubmittedFile): boolean =>
     posix.basename(file.path) === posix.basename(name) &&
@@ -135,7 +141,7 @@ function extensionOf(path: string): string {
   return posix.extname(path).toLowerCase();
 }
 
-/** With a slash at the end, or empty. */
+/** Returns the path's folder with a trailing slash, or an empty string if it has none. */
 function folderOf(path: string): string {
   return path.slice(0, path.lastIndexOf('/') + 1);
 }
@@ -146,7 +152,10 @@ function commonFolder(files: readonly SubmittedFile[]): string {
   return folder;
 }
 
-/** A command that names the folder, as in `cd src && make`, starts above it. */
+/**
+ * Returns the folder in which the command starts. A command that names the folder, as in `cd src && make`, starts above
+ * it.
+ */
 function startFolder(folder: string, { words }: Wanted): string {
   const isNamed = (word: string, index: number): boolean =>
     ['cd', '-C', '-cp'].includes(words[index - 1] ?? '') && `/${folder}`.endsWith(posix.join('/', word, '/'));

@@ -8,7 +8,7 @@ export type Outcome =
 export interface Row {
   readonly folder: string;
   readonly outcome: Outcome;
-  /** The other submissions with the same program, or the starter. */
+  /** Names of the other submissions with the same program, or a note that it is the untouched starter. */
   readonly identical: readonly string[];
   readonly program?: string;
   readonly notes: readonly string[];

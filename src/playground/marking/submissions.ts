@@ -9,7 +9,7 @@ import { isZip, openZip } from './zip.js';
 const MAX_WRAPPERS = 5;
 const PART_OF_PROJECT = /^(src|lib|tests?|docs?|venv|node_modules|Makefile|mine-your-name|selfish-miner)$/i;
 
-/** What one student handed in. */
+/** The files that one student submitted. */
 export interface Submission {
   readonly name: string;
   readonly items: readonly Item[];
@@ -17,7 +17,7 @@ export interface Submission {
 
 interface Search {
   readonly wanted: Wanted;
-  /** Whether marking wrote this file or folder of the class's folder. */
+  /** Reports whether this item in the class's folder was written by the marking itself. */
   isOutput(name: string): boolean;
   onSkipped(name: string): void;
 }
@@ -78,7 +78,7 @@ function fromPlatform(group: readonly Item[]): Submission {
   });
   const items = named.flatMap(({ item, platform, ownName }) => {
     if (ownName === '') return opened(item);
-    // Canvas numbers every file that is handed in again, which would break imports.
+    // Canvas appends a number to every resubmitted file, which would break imports.
     const original = withoutCopySuffix(ownName);
     const isOnlyVersion = named.filter((other) => withoutCopySuffix(other.ownName) === original).length === 1;
     return { ...item, name: platform === 'canvas' && isOnlyVersion ? original : ownName };
@@ -87,7 +87,7 @@ function fromPlatform(group: readonly Item[]): Submission {
   return { name: main?.rowName ?? '', items };
 }
 
-/** Whether a folder or zip file holds submissions, rather than the work of one student. */
+/** Reports whether a folder or zip file contains several submissions rather than the work of one student. */
 async function isClass(item: Item, isAlone: boolean, wanted: Wanted, depth: number): Promise<boolean> {
   if (depth >= MAX_WRAPPERS || platformNameOf(item) !== undefined) return false;
   const all = await contentsOf(item);
@@ -110,12 +110,18 @@ async function isClass(item: Item, isAlone: boolean, wanted: Wanted, depth: numb
   return items.filter((inside) => inside.kind === 'folder' || isZip(inside) || isSource(inside.name)).length > 1;
 }
 
-/** Whether its name comes from a platform. Otherwise the folder around it may be what names the student. */
+/**
+ * Reports whether the submission's name comes from a platform. If not, the enclosing folder may be what identifies the
+ * student.
+ */
 function hasOwnName({ name, items }: Submission): boolean {
   return /_\d+(_assignsubmission_\w+)?$/.test(name) || items.some((item) => item.name === '.git');
 }
 
-/** Empty for what cannot be opened: its row gives the reason later. */
+/**
+ * Lists a folder or zip file. Returns an empty list for an item that cannot be opened; its row reports the reason
+ * later.
+ */
 async function contentsOf(item: Item): Promise<Item[]> {
   if (item.kind === 'folder') return opened(item);
   if (item.kind === 'unusable' || !isZip(item)) return [];

@@ -11,7 +11,7 @@ const MAX_ZIP_DEPTH = 3;
 const OTHER_ARCHIVE = /\.(rar|7z|tar|tgz|gz|bz2|xz|zst|zipx)$/i;
 
 export interface SubmittedFile {
-  /** Relative, with forward slashes. A zip file counts as a folder. */
+  /** Relative path with forward slashes. A zip file counts as a folder. */
   readonly path: string;
   readonly content: Buffer;
   readonly isExecutable: boolean;
@@ -19,11 +19,14 @@ export interface SubmittedFile {
 
 export interface Unpacked {
   readonly files: SubmittedFile[];
-  /** What was left out, and why. */
+  /** Descriptions of the items that were skipped, with the reasons. */
   readonly problems: string[];
 }
 
-/** Reads a submission into memory, with the contents of its zip files. @throws NotMarkedError beyond a limit. */
+/**
+ * Reads a submission into memory, including the contents of its zip files.
+ * @throws NotMarkedError if a limit is exceeded.
+ */
 export async function unpack(submitted: readonly Item[]): Promise<Unpacked> {
   const { files, problems }: Unpacked = { files: [], problems: [] };
   let bytes = 0;

@@ -13,7 +13,7 @@ const LINK_TYPE = 0o120000;
 
 interface Placed {
   readonly folders: readonly string[];
-  /** Absent for the entry of a folder. */
+  /** Undefined if the zip entry is a folder. */
   readonly item?: Item;
 }
 
@@ -21,7 +21,7 @@ export function isZip(item: Item): boolean {
   return item.kind === 'file' && /\.zip$/i.test(item.name);
 }
 
-/** Shows a zip file as a folder, in memory. Nothing is written. */
+/** Presents a zip file as an in-memory folder. Nothing is written to disk. */
 export async function openZip(file: File): Promise<Folder> {
   if (file.bytes > MAX_ZIP_BYTES) throw new Error('it is larger than 1 GB');
   const content = await file.read();

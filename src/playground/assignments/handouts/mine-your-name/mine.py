@@ -1,4 +1,4 @@
-"""Mine your name. README.md has the task; write mine()."""
+"""Mine your name. README.md describes the task; write mine()."""
 import json
 import os
 import sys
@@ -16,8 +16,8 @@ web = build_opener(ProxyHandler({}))  # the room is never behind a proxy
 def post(path: str, body: dict) -> dict:
     request = Request(SERVER + path, json.dumps(body).encode(), {"Content-Type": "application/json"})
     try:
-        with web.open(request) as answer:
-            return json.load(answer)
+        with web.open(request) as response:
+            return json.load(response)
     except HTTPError as error:
         sys.exit(f"POST {path}: {error.read().decode()}")
 
@@ -31,7 +31,7 @@ def get_work(guest: str) -> dict:
 
 
 def mine(guest: str, work: dict) -> None:
-    """Try nonces, and hand in each that meets the target. Return when you need new work."""
+    """Try nonces, and submit each one that meets the target. Return when you need new work."""
     raise NotImplementedError("write mine()")
 
 

@@ -1,4 +1,4 @@
-"""The selfish miner. README.md has the task; this one is still honest."""
+"""The selfish miner. README.md describes the task; this starter still mines honestly."""
 import json
 import sys
 
