@@ -3,12 +3,15 @@ import { ownHosts, type OwnHost } from '../../cli/open/own-hosts.js';
 import type { Terminal } from '../../cli/output/terminal.js';
 import { ask, isAttended } from './prompt.js';
 
-/** The address at which phones reach this machine: the only one, or the one that somebody chooses. @throws CliError (usage) */
+/**
+ * Returns the address at which phones reach this machine. If there are several, the user is asked to choose.
+ * @throws CliError (usage)
+ */
 export async function chooseHost(terminal: Terminal, hosts: readonly OwnHost[] = ownHosts('0.0.0.0')): Promise<string> {
   const [first] = hosts;
   if (first === undefined) {
     const hint = 'join the Wi-Fi of the phones, or try it on this machine alone with --class-host 127.0.0.1';
-    throw new CliError(`this machine is in no network, so no phone can reach it: ${hint}`, EXIT.usage);
+    throw new CliError(`this machine is not connected to a network, so no phone can reach it: ${hint}`, EXIT.usage);
   }
   if (hosts.length === 1) return first.host;
   const list = hosts.map(({ host, name }) => `${host} (${name})`);
@@ -17,7 +20,7 @@ export async function chooseHost(terminal: Terminal, hosts: readonly OwnHost[] =
     throw new CliError(`this machine has several addresses; ${hint}`, EXIT.usage);
   }
   const rows = list.map((text, i) => `  ${i + 1}  ${text}\n`).join('');
-  const question = `This machine has several addresses. In which network are the phones?\n${rows}Number (Enter for 1): `;
+  const question = `This machine has several addresses. Which network are the phones on?\n${rows}Number (Enter for 1): `;
   for (;;) {
     const answer = await ask(terminal, question);
     const chosen = hosts[answer === '' ? 0 : Number(answer) - 1];

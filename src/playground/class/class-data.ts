@@ -6,15 +6,15 @@ import { loadConfig } from '../../node/config/load-config.js';
 import { CliError, EXIT } from '../../cli/exit.js';
 import { makeOutDirectory, writeOut } from '../../cli/files/out-file.js';
 
-/** It makes a directory one of a class. */
+/** The presence of this file marks a directory as belonging to a class. */
 const FILE = 'class.toml';
-/** Without letters and digits that look alike. */
+/** Alphabet of room codes. It omits letters and digits that look alike. */
 const CODE_LETTERS = '23456789ABCDEFGHJKMNPQRSTUVWXYZ';
 const CODE_LENGTH = 4;
-/** What else a cluster keeps beside the data of its nodes. */
+/** Directories that a cluster creates in addition to the data directories of its nodes. */
 const OF_CLUSTER = ['certs', 'chains'];
 
-/** The data of one class: a directory, a network with a name, and the code with which phones join. */
+/** The stored data of one class: its directory, its network name and the code with which phones join. */
 export class ClassData {
   private constructor(
     readonly directory: string,
@@ -24,9 +24,9 @@ export class ClassData {
   ) {}
 
   /**
-   * Makes a new one, or opens that of an earlier lesson.
-   * @param directory by default a new one in data.
-   * @throws CliError when other data is there, or nothing can be written.
+   * Creates the data of a new class, or opens the data of an earlier lesson.
+   * @param directory defaults to a new directory under `data`.
+   * @throws CliError if the directory contains other data or is not writable.
    */
   static open(directory?: string): ClassData {
     const name = `class-${new Date().toISOString().slice(0, 10)}-${randomBytes(3).toString('hex')}`;
@@ -37,8 +37,8 @@ export class ClassData {
       return new ClassData(path, config.network.name, config.class.code ?? newCode(), false);
     }
     if (existsSync(path) && userFilesIn(path).length > 0) {
-      const hint = 'name an empty directory, a new one, or that of an earlier class';
-      throw new CliError(`${path} holds something else than a class: ${hint}`, EXIT.usage);
+      const hint = 'choose an empty or new directory, or the directory of an earlier class';
+      throw new CliError(`${path} contains something other than a class: ${hint}`, EXIT.usage);
     }
     makeOutDirectory(path);
     const code = newCode();
@@ -47,15 +47,18 @@ export class ClassData {
     return new ClassData(path, name, code, true);
   }
 
-  /** Takes back what `open` has made, if no node has begun there. @returns whether it has. */
+  /**
+   * Deletes what `open` created, provided that no node has stored anything there.
+   * @returns whether the data was deleted.
+   */
   removeUnused(): boolean {
     return this.isNew && userFilesIn(this.directory).join() === FILE && this.remove([]);
   }
 
   /**
-   * Deletes what a cluster has made here, and nothing else.
-   * @param nodeDirectories where its nodes have their data.
-   * @returns whether all is gone, apart from files of the operating system.
+   * Deletes the files that a cluster created here, and nothing else.
+   * @param nodeDirectories the data directories of the cluster's nodes.
+   * @returns whether nothing remains apart from operating system files.
    */
   remove(nodeDirectories: readonly string[]): boolean {
     for (const path of [...nodeDirectories, ...[...OF_CLUSTER, FILE].map((name) => join(this.directory, name))]) {
@@ -65,7 +68,7 @@ export class ClassData {
       rmdirSync(this.directory);
       return true;
     } catch {
-      // Somebody has put something there, or the folder is a mount point.
+      // The directory contains other files or is a mount point.
       return !existsSync(this.directory) || userFilesIn(this.directory).length === 0;
     }
   }

@@ -4,23 +4,23 @@ import { colour, hasColours, widthOf, type Terminal } from '../../cli/output/ter
 
 const MOST_COLUMNS = 80;
 
-/** What usually keeps phones away, and how to tell. */
+/** Returns the usual reasons why phones cannot connect, each with its symptom and remedy. */
 function troubles(port: number): readonly (readonly [string, string])[] {
   return [
-    ['Mobile data', 'One phone fails, others do not: it is not in this Wi-Fi. Switch its mobile data off.'],
-    ['Login page', 'The phone shows a login page of the Wi-Fi: log in there, then scan the code again.'],
-    ['Firewall', `The link opens on this machine, and on no phone: let TCP port ${port} through.`],
+    ['Mobile data', 'One phone fails while others work: it is not on this Wi-Fi. Switch its mobile data off.'],
+    ['Login page', "The phone shows the Wi-Fi's login page: log in there, then scan the code again."],
+    ['Firewall', `The link opens on this machine but not on any phone: allow TCP port ${port} in the firewall.`],
     [
       'Guest network',
-      'The firewall is open, and still no phone gets here: the Wi-Fi keeps devices apart (client isolation). Use the hotspot of a phone or of this machine.',
+      'The firewall is open but no phone can connect: the Wi-Fi keeps devices apart (client isolation). Use the hotspot of a phone or of this machine.',
     ],
   ];
 }
 
-/** How phones join, for the terminal of the teacher. */
+/** Returns the joining instructions that are printed in the teacher's terminal. */
 export function classInvitation(link: string, page: string, { stdout, env }: Terminal): string {
   const isColoured = hasColours(stdout, env);
-  // White on black, whatever the terminal has: many phones do not read a code with its colours swapped.
+  // Use white on black regardless of the terminal's theme, because many phones cannot read an inverted QR code.
   const code = renderUnicodeCompact(link, { border: 2 })
     .split('\n')
     .map((line) => `  ${isColoured ? colour(['whiteBright', 'bgBlack'], line) : line}\n`)
@@ -42,7 +42,7 @@ export function classInvitation(link: string, page: string, { stdout, env }: Ter
     `On the projector:  ${page}/?present`,
     `For you:           ${page}`,
     '',
-    'If a phone does not get here:',
+    'If a phone cannot connect:',
     ...list.map((line) => line.trimEnd()),
     '',
     'Ctrl-C ends the lesson.',

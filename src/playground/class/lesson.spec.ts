@@ -18,7 +18,7 @@ beforeEach(() => {
 });
 afterEach(() => directory.remove());
 
-/** @param lines that somebody types; undefined: nobody is there. */
+/** @param lines the lines that the user types, or undefined for a non-interactive terminal. */
 function terminal(lines?: readonly string[]): Terminal {
   const isTTY = lines !== undefined;
   const stdin = Object.assign(new PassThrough(), { isTTY });
@@ -27,51 +27,51 @@ function terminal(lines?: readonly string[]): Terminal {
   return { env: { NO_COLOR: '1' }, stdin, stdout: output, stderr: output };
 }
 
-describe('the address of the link', () => {
+describe('chooseHost', () => {
   const hosts = [
     { host: '192.168.1.20', name: 'wlan0' },
     { host: '10.0.0.7', name: 'eth0' },
   ];
 
-  it('is the only one that there is', async () => {
+  it('returns the only address without asking', async () => {
     expect(await chooseHost(terminal(), hosts.slice(1))).toBe('10.0.0.7');
   });
 
   it.each([
-    ['the chosen one', ['2'], '10.0.0.7'],
-    ['the first after Enter', [''], '192.168.1.20'],
-  ])('is %s of several', async (_name, lines, host) => {
+    ['the chosen address', ['2'], '10.0.0.7'],
+    ['the first address on Enter', [''], '192.168.1.20'],
+  ])('returns %s if there are several', async (_name, lines, host) => {
     expect(await chooseHost(terminal(lines), hosts)).toBe(host);
     expect(said).toContain('  2  10.0.0.7 (eth0)\n');
   });
 
-  it('has to be named where nobody can be asked, or there is none', async () => {
+  it('fails if there are several addresses and no terminal, or no address at all', async () => {
     await expect(chooseHost(terminal(), hosts)).rejects.toThrow(/--class-host: 192\.168\.1\.20 \(wlan0\), 10/);
-    await expect(chooseHost(terminal(), [])).rejects.toThrow('this machine is in no network');
+    await expect(chooseHost(terminal(), [])).rejects.toThrow('this machine is not connected to a network');
   });
 });
 
-describe('the data of a class', () => {
-  it('is never that of somebody else', () => {
+describe('ClassData', () => {
+  it('rejects a directory that contains other data', () => {
     writeFileSync(join(directory.path, 'node.db'), '');
-    expect(() => ClassData.open(directory.path)).toThrow('holds something else than a class');
+    expect(() => ClassData.open(directory.path)).toThrow('contains something other than a class');
     expect(readdirSync(directory.path)).toEqual(['node.db']);
   });
 
-  it('may begin beside the files of the operating system, and is taken back if unused', () => {
+  it('tolerates operating system files and is removed if unused', () => {
     writeFileSync(join(directory.path, '.DS_Store'), '');
     expect(ClassData.open(directory.path).removeUnused()).toBe(true);
     expect(readdirSync(directory.path)).toEqual(['.DS_Store']);
   });
 
-  it('belongs to a network of its own, and is found again', () => {
+  it('gives each class its own network name and restores it on reopening', () => {
     const [one, other] = ['one', 'other'].map((name) => ClassData.open(join(directory.path, name)));
     expect(one!.network).toMatch(/^class-\d{4}-\d\d-\d\d-\w{6}$/);
     expect(other!.network).not.toBe(one!.network);
     expect(ClassData.open(one!.directory).network).toBe(one!.network);
   });
 
-  it('keeps its code, so that a link or a QR code of an earlier lesson is still right', () => {
+  it('keeps its room code, so that the link and QR code of an earlier lesson stay valid', () => {
     const { code, directory: path } = ClassData.open(join(directory.path, 'one'));
     expect(code).toMatch(/^\w{4}$/);
     expect(ClassData.open(path).code).toBe(code);
@@ -93,14 +93,14 @@ describe('at the end of a lesson', () => {
   }
 
   it.each<[string, string[] | undefined, 'keep' | 'delete' | undefined, boolean, boolean]>([
-    ['stays after Enter', [''], undefined, false, true],
-    ['stays after anything but "delete"', ['yes'], undefined, false, true],
-    ['goes after "delete"', ['delete'], undefined, false, false],
-    ['stays where nobody can be asked', undefined, undefined, false, true],
-    ['goes where --fresh says so', undefined, undefined, true, false],
-    ['goes if the page says so', [''], 'delete', false, false],
-    ['stays if the page says so', ['delete'], 'keep', false, true],
-    ['stays if the page says so, also with --fresh', undefined, 'keep', true, true],
+    ['is kept after Enter', [''], undefined, false, true],
+    ['is kept after any input other than "delete"', ['yes'], undefined, false, true],
+    ['is deleted after "delete"', ['delete'], undefined, false, false],
+    ['is kept without an interactive terminal', undefined, undefined, false, true],
+    ['is deleted with --fresh', undefined, undefined, true, false],
+    ['is deleted if the page requests it', [''], 'delete', false, false],
+    ['is kept if the page requests it', ['delete'], 'keep', false, true],
+    ['is kept if the page requests it, even with --fresh', undefined, 'keep', true, true],
   ])('the chain %s', async (_name, lines, chain, fresh, stays) => {
     const lesson = await played(terminal(lines), fresh);
     expect(await lesson.end(chain)).toBe(stays ? 'keep' : 'delete');
@@ -108,15 +108,15 @@ describe('at the end of a lesson', () => {
     expect(said).toContain(stays ? `cluster --class --data-dir ${lesson.directory}` : 'is deleted');
   });
 
-  it('what somebody else has put there stays', async () => {
+  it('unrelated files in the directory are kept', async () => {
     const lesson = await played(terminal(['delete']));
     writeFileSync(join(lesson.directory, 'notes.txt'), 'mine');
     await lesson.end(undefined);
     expect(readdirSync(lesson.directory)).toEqual(['notes.txt']);
-    expect(said).toContain('deleted, except for what else is in');
+    expect(said).toContain('deleted, except for other files in');
   });
 
-  it('if the cluster cannot start, no data is left; if it breaks down, the chain stays', async () => {
+  it('no data is left if the cluster cannot start, but the chain is kept if it fails later', async () => {
     const dataDir = join(directory.path, 'unused');
     const options = { classHost: '192.168.1.20', classPort: 8080 };
     await (await Lesson.prepare({ ...options, dataDir }, terminal([]))).breakOff();

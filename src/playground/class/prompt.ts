@@ -1,12 +1,15 @@
 import { createInterface } from 'node:readline';
 import type { Terminal } from '../../cli/output/terminal.js';
 
-/** Is there somebody who can answer? */
+/** Reports whether the terminal is interactive, so that a user can answer questions. */
 export function isAttended({ stdin, stderr }: Terminal): boolean {
   return 'isTTY' in stdin && stdin.isTTY === true && stderr.isTTY === true;
 }
 
-/** Asks whoever sits at the terminal. @returns the line, without blanks around it; nothing if there is none. */
+/**
+ * Asks the user a question.
+ * @returns the trimmed line, or an empty string if the input has ended.
+ */
 export async function ask({ stdin, stderr }: Terminal, question: string): Promise<string> {
   stderr.write(question);
   const lines = createInterface({ input: stdin });
@@ -15,7 +18,7 @@ export async function ask({ stdin, stderr }: Terminal, question: string): Promis
     return '';
   } finally {
     lines.close();
-    // Otherwise it would keep this process running.
+    // An active stdin would keep this process running.
     stdin.pause();
   }
 }

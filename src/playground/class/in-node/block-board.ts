@@ -4,23 +4,26 @@ import { guestNumber } from '../../../common/guest-label.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 
 const SHOWN = 8;
-/** Numbers of earlier guests are looked for in so many blocks. */
+/** Number of recent blocks that are scanned for the numbers of earlier guests. */
 const MAX_READ = 1_000;
 
 export interface BoardBlock {
   readonly height: number;
-  /** As its coinbase has it. */
+  /** The miner's name from the coinbase. */
   readonly miner: string;
 }
 
-/** Who found the blocks of the active chain. */
+/** Tracks who mined the blocks of the active chain. */
 export class BlockBoard {
-  /** The newest blocks, the newest last. */
+  /** The most recent blocks, oldest first. */
   latest: readonly BoardBlock[] = [];
 
   constructor(private readonly chain: ChainService) {}
 
-  /** Reads what is there already. @returns the highest number of a guest in it: nobody should get it again. */
+  /**
+   * Loads the existing chain.
+   * @returns the highest guest number found, so that no number is assigned twice.
+   */
   read(): number {
     const { tip } = this.chain;
     const blocks: BoardBlock[] = [];
@@ -31,7 +34,10 @@ export class BlockBoard {
     return Math.max(0, ...blocks.map(({ miner }) => guestNumber(miner) ?? 0));
   }
 
-  /** @returns the blocks that have come into the chain, and those that have left it. */
+  /**
+   * Applies a tip change.
+   * @returns the blocks that joined the active chain and the blocks that left it.
+   */
   follow({ connected, disconnected, forkPoint, arrived }: TipChange): { came: BoardBlock[]; left: BoardBlock[] } {
     const came = connected.map((node) => {
       const first = arrived.get(node)?.transactions[0];

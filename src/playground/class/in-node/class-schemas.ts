@@ -13,8 +13,8 @@ export const classSettingsSchema = z.strictObject(
     mode: z.enum(MODES, { error: expected('"all" or "fastest"') }).optional(),
     approvesNames: flag
       .optional()
-      .meta({ description: 'Newcomers wait until POST /class/guests/:number lets them in.' }),
-    isOpen: flag.optional().meta({ description: 'Whether newcomers can join.' }),
+      .meta({ description: 'New guests wait until POST /class/guests/:number admits them.' }),
+    isOpen: flag.optional().meta({ description: 'Whether new guests can join.' }),
   },
   { error: bodyError(['mode', 'approvesNames', 'isOpen'], 'a JSON object such as {"mode": "fastest"}') },
 );
@@ -30,7 +30,7 @@ export const classEndSchema = z.strictObject(
   {
     chain: z
       .enum(CHAIN_ENDS, { error: expected('"keep" or "delete"') })
-      .meta({ description: 'What becomes of the data.' }),
+      .meta({ description: 'Whether the chain is kept or deleted.' }),
   },
   { error: bodyError(['chain'], 'a JSON object such as {"chain": "keep"}') },
 );
@@ -40,22 +40,22 @@ export const guestNumberSchema = integerText({ min: 1 }, { description: 'The num
 export const classSchema = z
   .object({
     url: z.string().meta({ description: 'The link with which phones join.' }),
-    code: z.string().meta({ description: 'The code of the room, which the link has too.' }),
+    code: z.string().meta({ description: 'The room code, which is also part of the link.' }),
     isOpen: z.boolean(),
     mode: z.enum(MODES).meta({
-      description: '`all`: everybody finds about as many blocks; `fastest`: each hash counts the same.',
+      description: '`all`: every guest finds about the same number of blocks; `fastest`: each hash counts the same.',
     }),
     approvesNames: z.boolean(),
-    most: z.int().meta({ description: 'Guests that fit in at a time.' }),
+    most: z.int().meta({ description: 'Maximum number of guests at a time.' }),
     guests: z.array(
       z.object({
         number: z.int().meta({ description: 'Blocks of guest 7 have the miner "guest 7".' }),
         name: z.string(),
         state: z.enum(GUEST_STATES),
-        hashesPerSecond: z.int().meta({ description: 'As its shares show.' }),
+        hashesPerSecond: z.int().meta({ description: 'Estimated from the shares that the guest submits.' }),
         shares: z.int(),
-        blocks: z.int().meta({ description: 'Its blocks in the active chain.' }),
-        lastSeenSeconds: z.int().meta({ description: '0 while it is connected.' }),
+        blocks: z.int().meta({ description: 'Number of blocks in the active chain that the guest mined.' }),
+        lastSeenSeconds: z.int().meta({ description: '0 while the guest is connected.' }),
       }),
     ),
     messages: z
@@ -65,12 +65,12 @@ export const classSchema = z
           name: z.string(),
           text: z.string(),
           atMs: z.int(),
-          entryId: z.string().meta({ description: 'The entry that holds the text.' }),
+          entryId: z.string().meta({ description: 'The entry that contains the text.' }),
         }),
       )
-      .meta({ description: 'What guests have posted, the newest first.' }),
+      .meta({ description: 'Messages that guests have posted, newest first.' }),
   })
-  .meta({ id: 'Class', description: 'The room that phones join. Names are in the memory of this node alone.' });
+  .meta({ id: 'Class', description: 'The room that phones join. Names are kept only in the memory of this node.' });
 
 export type ClassView = z.infer<typeof classSchema>;
 export type ClassSettings = z.infer<typeof classSettingsSchema>;

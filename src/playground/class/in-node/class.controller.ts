@@ -16,9 +16,9 @@ import {
 } from './class-schemas.js';
 import { ClassService } from './class.service.js';
 
-const CLASS = { description: 'The class after it', standardSchema: classSchema };
+const CLASS = { description: 'The updated class', standardSchema: classSchema };
 
-/** For the teacher; guests have a server of their own. */
+/** Routes for the teacher. Guests use a separate server. */
 @ApiTags('class')
 @Controller('class')
 export class ClassController {
@@ -26,7 +26,7 @@ export class ClassController {
 
   @Get()
   @Reads()
-  @ApiOperation({ summary: 'Who is in the class, and what each has found', description: 'Docs: docs/rest.md.' })
+  @ApiOperation({ summary: 'List the guests of the class and what each has mined', description: 'Docs: docs/rest.md.' })
   @ApiOkResponse({ description: 'The class', standardSchema: classSchema })
   getClass(): ClassView {
     return this.room.view();
@@ -36,7 +36,7 @@ export class ClassController {
   @Reads()
   @Header('Content-Type', 'image/svg+xml')
   @ApiOperation({ summary: 'The QR code that phones scan' })
-  @ApiOkResponse({ description: 'A picture', content: { 'image/svg+xml': { schema: { type: 'string' } } } })
+  @ApiOkResponse({ description: 'An SVG image', content: { 'image/svg+xml': { schema: { type: 'string' } } } })
   getCode(): string {
     return renderSVG(this.room.url, { border: 4 });
   }
@@ -44,7 +44,7 @@ export class ClassController {
   @Post('settings')
   @HttpCode(200)
   @Writes({ isGuarded: true })
-  @ApiOperation({ summary: 'Who may join, and how blocks are shared out' })
+  @ApiOperation({ summary: 'Set who may join and how blocks are distributed' })
   @ApiOkResponse(CLASS)
   setClass(@Body({ schema: classSettingsSchema }) settings: ClassSettings): ClassView {
     this.room.set(settings);
@@ -54,7 +54,7 @@ export class ClassController {
   @Post('guests/:number')
   @HttpCode(200)
   @Writes({ isGuarded: true })
-  @ApiOperation({ summary: 'Let a guest in, hide its name, or take it out of the room' })
+  @ApiOperation({ summary: 'Admit a guest, hide its name, or remove it from the room' })
   @ApiOkResponse(CLASS)
   changeGuest(
     @Param('number', { schema: guestNumberSchema }) number: number,
@@ -69,7 +69,7 @@ export class ClassController {
   @Writes({ isGuarded: true })
   @ApiOperation({
     summary: 'End the lesson, and keep or delete its chain',
-    description: 'All nodes stop after the answer. 409 `no-cluster` if `minichain cluster` does not run this node.',
+    description: 'All nodes stop after the response. 409 `no-cluster` if `minichain cluster` does not run this node.',
   })
   @ApiOkResponse(CLASS)
   endClass(

@@ -7,7 +7,10 @@ import { MempoolModule } from '../../../node/mempool/mempool.module.js';
 import { ClassController } from './class.controller.js';
 import { ClassService } from './class.service.js';
 
-/** Phones that join and mine. Part of a node only where `class.port` says so; they come in through playground/class/in-node/room-server.ts. */
+/**
+ * Lets phones join and mine. A node loads this module only if `class.port` is set. Phones connect through
+ * room-server.ts.
+ */
 @Module({
   imports: [ChainModule, DeskModule, EventsModule, LabModule, MempoolModule],
   controllers: [ClassController],

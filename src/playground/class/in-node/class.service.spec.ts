@@ -27,7 +27,7 @@ beforeEach(async () => {
 
 afterEach(() => network.close());
 
-/** Until the guest has found a share. */
+/** Mines until the guest has found a share. */
 async function work(guest: Guest): Promise<void> {
   const desk = node.app.get(WorkDesk);
   const hand = new Hand(desk, guest.miner!, 1_000_000);
@@ -38,9 +38,9 @@ async function work(guest: Guest): Promise<void> {
   expect(['share', 'block']).toContain(kind);
 }
 
-it('the node leaves mining to the guests, and mines as configured a minute after the last has left', async () => {
+it('the node leaves mining to the guests and resumes its configured mining a minute after the last guest stops', async () => {
   const guest = room.join({ code: 'K7M2', name: 'Ada' });
-  // It may never mine.
+  // Joining is not enough, because the guest might never mine.
   expect(node.miner.settings.autoMine).toBe(true);
   await work(guest);
   expect(node.miner.settings.autoMine).toBe(false);
@@ -57,7 +57,7 @@ it('the node leaves mining to the guests, and mines as configured a minute after
   expect(node.miner.settings.autoMine).toBe(false);
 });
 
-it('what the lab says of mining holds, whether guests mine or not', async () => {
+it('a mining mode set in the lab applies whether or not guests mine', async () => {
   const lab = node.app.get(LabService);
   await lab.setMining({ mode: 'always', hashRate: 1 });
   await work(room.join({ code: 'K7M2', name: 'Ada' }));
@@ -69,7 +69,7 @@ it('what the lab says of mining holds, whether guests mine or not', async () => 
   expect(lab.view().mining.mode).toBe('off');
 });
 
-it('guests of another lesson on the same chain have numbers of their own', async () => {
+it('guests of a later lesson on the same chain get new numbers', async () => {
   const hand = new Hand(node.app.get(WorkDesk), 'guest 2', 5_000, 100);
   for (let ms = 0; hand.blocks === 0 && ms < 60_000; ms += 500) {
     await network.pass(500);
@@ -81,7 +81,7 @@ it('guests of another lesson on the same chain have numbers of their own', async
   expect(room.join({ code: 'K7M2', name: 'Cleo' }).number).toBe(3);
 });
 
-it('a guest that was away finds its place taken, and one that is only cut off for a moment keeps it', async () => {
+it('a guest loses its slot after a long absence but keeps it during a brief disconnection', async () => {
   const small = await network.add('b', { settings: { ...SETTINGS, CLASS_MAX_GUESTS: '1' } });
   room = small.app.get(ClassService);
   const ada = room.join({ code: 'K7M2', name: 'Ada' });

@@ -19,26 +19,26 @@ import { Guests, type Guest, type Line } from './guests.js';
 import { charactersOf, plainLine } from './plain-line.js';
 import { RoomNews } from './room-news.js';
 
-/** Without letters and digits that look alike. */
+/** Alphabet of room codes. It omits letters and digits that look alike. */
 const CODE_LETTERS = '23456789ABCDEFGHJKMNPQRSTUVWXYZ';
 const CODE_LENGTH = 4;
 const MAX_TEXT_CHARACTERS = 200;
 const MAX_MESSAGES = 50;
-/** The nodes mine as configured again when no guest has mined for so long. */
+/** The nodes resume their configured mining once no guest has mined for this long. */
 const LEFT_MS = 60_000;
-/** What a phone may say of its speed, in hashes a second. */
+/** Range to which the hash rate claimed by a phone is clamped, in hashes per second. */
 const SPEEDS = { least: 10_000, most: 100_000_000 };
 
 type Message = Omit<ClassView['messages'][number], 'name'>;
 
-/** What somebody who joins says; nothing of it is checked yet. */
+/** The unvalidated body of a join request. */
 export interface Newcomer {
   readonly code?: unknown;
   readonly name?: unknown;
   readonly rate?: unknown;
 }
 
-/** A room of people who mine on their phones, and the teacher who leads it. */
+/** Manages a room of guests who mine on their phones, and carries out the teacher's commands. */
 @Injectable()
 export class ClassService implements OnApplicationBootstrap, BeforeApplicationShutdown {
   readonly code: string;
@@ -51,7 +51,7 @@ export class ClassService implements OnApplicationBootstrap, BeforeApplicationSh
   #messages: Message[] = [];
   #isOpen = true;
   #approvesNames = false;
-  /** Set while guests mine: when they count as gone. */
+  /** Timer that is set while guests mine. It fires when they are considered to have stopped. */
   #leaving: Timer | undefined;
 
   constructor(
@@ -83,7 +83,7 @@ export class ClassService implements OnApplicationBootstrap, BeforeApplicationSh
     });
   }
 
-  /** Before the servers close: they would wait for the lines. */
+  /** Closes the event streams first, because the servers would otherwise wait for them. */
   beforeApplicationShutdown(): void {
     this.endLines();
   }
@@ -97,14 +97,14 @@ export class ClassService implements OnApplicationBootstrap, BeforeApplicationSh
     this.#port = port;
   }
 
-  // What guests do.
+  // Guest actions.
 
   /** @throws HttpProblem */
   join({ code, name, rate }: Newcomer): Guest {
     if (typeof code !== 'string' || code.trim().toUpperCase() !== this.code) {
-      throw new HttpProblem(403, 'wrong-code', 'This is not the code of the room: please scan the QR code again.');
+      throw new HttpProblem(403, 'wrong-code', 'This room code is wrong: please scan the QR code again.');
     }
-    if (!this.#isOpen) throw new HttpProblem(403, 'room-closed', 'The teacher has closed the room for newcomers.');
+    if (!this.#isOpen) throw new HttpProblem(403, 'room-closed', 'The teacher has closed the room to new guests.');
     const guest = this.#guests.add(name, this.#approvesNames ? 'waiting' : 'here');
     const { least, most } = SPEEDS;
     this.#speeds.set(guest, typeof rate === 'number' && rate > 0 ? Math.min(most, Math.max(least, rate)) : undefined);
@@ -113,18 +113,29 @@ export class ClassService implements OnApplicationBootstrap, BeforeApplicationSh
     return guest;
   }
 
-  /** @throws HttpProblem for a stranger, and for one who asks too often. */
+  /**
+   * Authenticates a guest's request and applies the guest's rate limit.
+   * @throws HttpProblem if the guest is unknown or sends too many requests.
+   */
   admit(id: unknown): Guest {
     const guest = this.#guests.withId(id);
     const nowMs = this.clock.monotonicMs();
     if (!guest.requests.takeWhole(1, nowMs)) {
       const waitMs = guest.requests.msUntil(1, nowMs);
-      throw tryAgainLater(429, 'too-many-requests', 'Your phone asks too often', Math.ceil(waitMs / 1000));
+      throw tryAgainLater(
+        429,
+        'too-many-requests',
+        'Your phone is sending too many requests',
+        Math.ceil(waitMs / 1000),
+      );
     }
     return guest;
   }
 
-  /** From now on the guest hears what happens. A second line takes the place of the first. @throws HttpProblem */
+  /**
+   * Starts sending events to the guest. A second stream replaces the first.
+   * @throws HttpProblem
+   */
   connect(guest: Guest, line: Line): void {
     this.#guests.comesBack(guest);
     guest.line?.send('elsewhere', {});
@@ -157,7 +168,10 @@ export class ClassService implements OnApplicationBootstrap, BeforeApplicationSh
     return verdict;
   }
 
-  /** Posts a text as an entry. The chain does not say whose it is. @throws HttpProblem, and as MempoolService.submit */
+  /**
+   * Posts a text as an entry. The chain does not record the author.
+   * @throws HttpProblem, or any error of MempoolService.submit.
+   */
   async post(guest: Guest, given: unknown): Promise<string> {
     const text = typeof given === 'string' ? plainLine(given) : '';
     if (text === '' || charactersOf(text).length > MAX_TEXT_CHARACTERS) {
@@ -167,7 +181,7 @@ export class ClassService implements OnApplicationBootstrap, BeforeApplicationSh
     const nowMs = this.clock.monotonicMs();
     if (!guest.texts.takeWhole(1, nowMs)) {
       const waitMs = guest.texts.msUntil(1, nowMs);
-      throw tryAgainLater(429, 'too-many-requests', 'That was a lot at once', Math.ceil(waitMs / 1000));
+      throw tryAgainLater(429, 'too-many-requests', 'You are sending messages too quickly', Math.ceil(waitMs / 1000));
     }
     const { id } = await this.mempool.submit(text);
     const message = { number: guest.number, text, atMs: this.clock.nowMs(), entryId: id };
@@ -176,7 +190,7 @@ export class ClassService implements OnApplicationBootstrap, BeforeApplicationSh
     return id;
   }
 
-  // What the teacher does.
+  // Teacher actions.
 
   view(): ClassView {
     const nowMs = this.clock.monotonicMs();
@@ -224,12 +238,12 @@ export class ClassService implements OnApplicationBootstrap, BeforeApplicationSh
     this.#news.roomSoon();
   }
 
-  /** @throws HttpProblem where no cluster runs this node, which could end it. */
+  /** @throws HttpProblem if this node is not run by a cluster, because only a cluster can end the lesson. */
   checkEnd(): void {
     this.lab.checkCluster();
   }
 
-  /** The lesson is over: all nodes of the cluster stop. */
+  /** Ends the lesson and stops all nodes of the cluster. */
   async end(chain: ChainEnd): Promise<void> {
     this.endLines();
     await this.lab.endCluster(chain);
@@ -248,7 +262,7 @@ export class ClassService implements OnApplicationBootstrap, BeforeApplicationSh
     else this.#news.work(guest);
   }
 
-  /** Or not, as its state says. */
+  /** Registers or unregisters the guest as a miner, according to its state. */
   #letMine(guest: Guest): void {
     const mayMine = guest.state === 'here' || guest.state === 'hidden';
     if (mayMine && guest.miner === undefined) {

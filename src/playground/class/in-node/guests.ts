@@ -5,42 +5,45 @@ import { TokenBucket } from '../../../node/common/token-bucket.js';
 import type { Miner } from './desk/work-desk.js';
 import { nameOf } from './names.js';
 
-/** A guest that lost its connection keeps its place for so long. */
+/** How long a guest keeps its slot after losing its connection. */
 const AWAY_MS = 60_000;
-/** One that never connects is no phone: it must not keep others out for long. */
+/**
+ * How long a new guest keeps its slot before it connects. A client that never connects is not a phone and must not lock
+ * others out for long.
+ */
 const ARRIVAL_MS = 5_000;
-/** Guests that are remembered for each place: their blocks still need names when they have left. */
+/** Number of guests remembered per slot. The blocks of guests who have left still need names. */
 const REMEMBERED = 10;
-/** A phone finds a share every 3 s, or a few in a second until its speed is known. */
+/** Request limit per guest. A phone finds a share every 3 s, or several per second until its speed is known. */
 const REQUESTS = { perSecond: 10, burst: 40 };
 const TEXTS = { perSecond: 0.25, burst: 5 };
 
 /**
- * `waiting`: the teacher has to let it in. `hidden`: others do not see its name. `removed`: it gets no work, and cannot come
- * back as the same guest.
+ * `waiting`: the teacher has yet to admit the guest. `hidden`: other guests do not see its name. `removed`: the guest
+ * gets no work and cannot return under the same id.
  */
 export const GUEST_STATES = ['waiting', 'here', 'hidden', 'removed'] as const;
 export type GuestState = (typeof GUEST_STATES)[number];
 
-/** Where the events of a guest go. */
+/** The stream on which a guest receives events. */
 export interface Line {
   send(event: string, data: object): void;
   end(): void;
 }
 
 export interface Guest {
-  /** Its secret. */
+  /** The secret that authenticates the guest. */
   readonly id: string;
   readonly number: number;
   readonly name: string;
   state: GuestState;
-  /** While it may mine. */
+  /** Set while the guest is allowed to mine. */
   miner: Miner | undefined;
-  /** While it is connected. */
+  /** Set while the guest is connected. */
   line: Line | undefined;
-  /** Monotonic. */
+  /** When the guest was last seen, on the monotonic clock. */
   seenMs: number;
-  /** How long it keeps its place without a connection. */
+  /** How long the guest keeps its slot without a connection. */
   keepsPlaceMs: number;
   shares: number;
   blocks: number;
@@ -48,10 +51,10 @@ export interface Guest {
   readonly texts: TokenBucket;
 }
 
-/** Everybody who has joined, in memory alone. */
+/** Registry of the guests who have joined. It is kept only in memory. */
 export class Guests {
   readonly #byId = new Map<string, Guest>();
-  /** The number that the last one got. */
+  /** The most recently assigned guest number. */
   lastNumber = 0;
 
   constructor(
@@ -65,7 +68,7 @@ export class Guests {
     return [...this.#byId.values()];
   }
 
-  /** Those who take a place. */
+  /** The guests who currently occupy a slot. */
   get present(): readonly Guest[] {
     return this.all.filter((guest) => this.#isPresent(guest));
   }
@@ -75,7 +78,7 @@ export class Guests {
     const names = this.all.map(({ name }) => name);
     const name = nameOf(given, names);
     if (name === undefined) {
-      throw new HttpProblem(400, 'bad-name', 'Please choose another name: 1 to 20 letters that can be seen.');
+      throw new HttpProblem(400, 'bad-name', 'Please choose another name: use 1 to 20 visible letters.');
     }
     this.#checkRoom();
     this.#forgetOldest();
@@ -98,12 +101,15 @@ export class Guests {
     return guest;
   }
 
-  /** The guest whose secret this is. @throws HttpProblem */
+  /**
+   * Returns the guest with this secret id.
+   * @throws HttpProblem
+   */
   withId(id: unknown): Guest {
     const guest = typeof id === 'string' ? this.#byId.get(id) : undefined;
     if (guest === undefined)
       throw new HttpProblem(404, 'unknown-guest', 'The room does not know you: please join again.');
-    if (guest.state === 'removed') throw new HttpProblem(403, 'removed', 'The teacher has taken you out of the room.');
+    if (guest.state === 'removed') throw new HttpProblem(403, 'removed', 'The teacher has removed you from the room.');
     return guest;
   }
 
@@ -111,7 +117,10 @@ export class Guests {
     return this.all.find((guest) => guest.number === number);
   }
 
-  /** It comes back. @throws HttpProblem when somebody else has its place. */
+  /**
+   * Records that the guest has connected or reconnected.
+   * @throws HttpProblem if its slot has been taken.
+   */
   comesBack(guest: Guest): void {
     if (!this.#isPresent(guest)) this.#checkRoom();
     guest.seenMs = this.clock.monotonicMs();
@@ -124,10 +133,10 @@ export class Guests {
 
   #checkRoom(): void {
     if (this.present.length < this.most) return;
-    throw new HttpProblem(503, 'room-full', `The room is full: ${this.most} phones fit in.`);
+    throw new HttpProblem(503, 'room-full', `The room is full: the limit is ${this.most} phones.`);
   }
 
-  /** A guest that has long left, to make room in memory. */
+  /** Evicts the oldest absent guest if the registry is full. */
   #forgetOldest(): void {
     if (this.#byId.size < this.most * REMEMBERED) return;
     const oldest = this.all.find((guest) => !this.#isPresent(guest));

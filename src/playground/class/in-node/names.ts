@@ -4,8 +4,8 @@ import { charactersOf, plainLine } from './plain-line.js';
 const MAX_CHARACTERS = 20;
 
 /**
- * A name for the projector: short, plain, and unlike those that are taken, or it gets a number. Undefined where nothing is
- * left of it, or it is what blocks call a guest.
+ * Returns a short, sanitised name for the projector. A number is appended if the name is taken. Returns undefined if
+ * nothing remains after sanitising, or if the name has the form that blocks use for guests ("guest 7").
  */
 export function nameOf(given: unknown, taken: readonly string[]): string | undefined {
   if (typeof given !== 'string') return undefined;

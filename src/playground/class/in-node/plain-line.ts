@@ -1,9 +1,9 @@
-/** Far more than anything here may have. */
+/** Input is truncated to this length, which is far above the limit for any name or message. */
 const MAX_READ = 2_000;
 
 /**
- * A text of a stranger as one line, without what is invisible, turns the direction round or stacks marks on a letter. Markup
- * stays: whoever shows it shows it as text.
+ * Reduces untrusted text to one line. Removes invisible characters, direction overrides and stacks of combining marks.
+ * Markup is kept, so callers must display the result as text.
  */
 export function plainLine(given: string): string {
   return given
@@ -16,7 +16,7 @@ export function plainLine(given: string): string {
     .trim();
 }
 
-/** What a reader takes for single characters, an emoji with its colour too. */
+/** Splits text into user-perceived characters. An emoji with a skin tone counts as one. */
 export function charactersOf(text: string): string[] {
   return Array.from(new Intl.Segmenter().segment(text), ({ segment }) => segment);
 }

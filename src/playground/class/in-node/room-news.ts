@@ -6,7 +6,7 @@ import { targetBytes, type Work } from './desk/work.js';
 import type { BlockBoard, BoardBlock } from './block-board.js';
 import type { Guest, Guests } from './guests.js';
 
-/** How often everybody hears who is there. */
+/** Minimum interval between `room` events. */
 const NEWS_MS = 1_000;
 
 interface RoomNewsInit {
@@ -14,17 +14,17 @@ interface RoomNewsInit {
   readonly board: BlockBoard;
   readonly desk: WorkDesk;
   readonly clock: Clock;
-  /** Everybody has heard who is there. */
+  /** Called after a `room` event has been sent to all guests. */
   readonly told: () => void;
 }
 
-/** What the phones hear, each event in the form that their page reads. */
+/** Sends events to the phones, in the format that their page expects. */
 export class RoomNews {
   #next: Timer | undefined;
 
   constructor(private readonly given: RoomNewsInit) {}
 
-  /** For somebody who has just come. */
+  /** Sends the initial events to a guest that has just connected. */
   greet(guest: Guest): void {
     this.you(guest);
     guest.line?.send('room', this.#room());
@@ -35,7 +35,9 @@ export class RoomNews {
     line?.send('you', { name, state, mode: this.given.desk.mode, blocks, shares });
   }
 
-  /** All that a phone needs: a header with its own coinbase in it, of which it only changes the nonce. */
+  /**
+   * Sends the phone a header that already commits to its own coinbase, so that the phone only has to vary the nonce.
+   */
   work({ miner, line }: Guest, work: Work | undefined = this.given.desk.latest): void {
     if (miner === undefined || line === undefined || work === undefined) return;
     const { desk } = this.given;
@@ -57,7 +59,7 @@ export class RoomNews {
     }
   }
 
-  /** Everybody hears who is there, but not each time that somebody comes or goes. */
+  /** Schedules a `room` event for all guests. Joins and departures in quick succession share one event. */
   roomSoon(): void {
     this.#next ??= this.given.clock.after(NEWS_MS, () => {
       this.#next = undefined;
@@ -67,7 +69,7 @@ export class RoomNews {
     });
   }
 
-  /** The lesson is over. */
+  /** Notifies all guests that the lesson is over and closes their streams. */
   end(): void {
     this.#next?.cancel();
     for (const { line } of this.given.guests.all) {
@@ -81,7 +83,7 @@ export class RoomNews {
     return { guests: guests.present.length, blocks: board.latest.map((block) => this.#shown(block)) };
   }
 
-  /** With the name that others may see. */
+  /** Returns the block with the miner name that other guests may see. */
   #shown({ height, miner }: BoardBlock): { height: number; number: number | null; name: string } {
     const number = guestNumber(miner);
     const guest = number === undefined ? undefined : this.given.guests.withNumber(number);

@@ -8,13 +8,13 @@ import { HOME_URL } from '../../../page/model/network.js';
 import { lastMiners } from '../../../page/model/last-miners.js';
 import { NodeBadge, NodeName } from '../../../page/ui/node-badge.jsx';
 
-/** While people still join, the code takes the place of the tree: it must be read from the last row. */
+/** While guests are joining, the QR code replaces the block tree so that it can be scanned from the back row. */
 const isJoining = signal(true);
 const MOST_NAMES = 60;
 const MOST_SCORES = 10;
 const MOST_FINDERS = 5;
 
-/** For a projector. */
+/** The projector view of the class. */
 export function ClassBoard({ view }: { readonly view: ClassView }): JSX.Element {
   const guests = view.guests.filter(({ state }) => state === 'here' || state === 'hidden');
   return (

@@ -13,7 +13,7 @@ import { changeClass, classError } from './watch-class.js';
 
 const MOST_TEXT = 200;
 
-/** What the teacher sees and does. Phones cannot reach it. */
+/** The teacher's control panel. Phones cannot reach it. */
 export function ClassPanel({ view }: { readonly view: ClassView }): JSX.Element {
   const guests = view.guests.filter(({ state }) => state !== 'removed');
   const connected = guests.filter(({ lastSeenSeconds }) => lastSeenSeconds === 0).length;
@@ -87,7 +87,7 @@ function Switch({ isOn, act, title, children }: SwitchProps): JSX.Element {
   );
 }
 
-/** Those who wait to be let in stand first. */
+/** Table of guests. Guests waiting for approval are listed first. */
 function Guests({ guests }: { readonly guests: readonly Guest[] }): JSX.Element {
   if (guests.length === 0) return <p class="faint">{t('class.nobody')}</p>;
   const waiting = ({ state }: Guest): number => (state === 'waiting' ? 0 : 1);
@@ -157,7 +157,7 @@ function Change({ guest: { number, name }, to, text }: ChangeProps): JSX.Element
   );
 }
 
-/** What guests have written, the newest first. It is in the chain, or soon will be. */
+/** List of the guests' messages, newest first. Each message is already in the chain or soon will be. */
 function Messages({ view: { messages, guests } }: { readonly view: ClassView }): JSX.Element {
   if (messages.length === 0) return <p class="faint">{t('class.messages.none')}</p>;
   const shown = new Set(guests.flatMap(({ number, state }) => (state === 'here' ? [number] : [])));
@@ -185,7 +185,9 @@ function Messages({ view: { messages, guests } }: { readonly view: ClassView }):
   );
 }
 
-/** All nodes stop with the lesson, so the page says beforehand what becomes of the chain. */
+/**
+ * Controls for ending the lesson. All nodes stop when it ends, so the user must first choose whether to keep the chain.
+ */
 function EndOfLesson(): JSX.Element {
   const [step, setStep] = useState<'idle' | 'asks' | 'keep' | 'delete'>('idle');
   const end = async (chain: 'keep' | 'delete'): Promise<void> => {

@@ -9,7 +9,7 @@ async function load(): Promise<Pick<typeof import('./class-views.js'), 'ClassBoa
   return { ClassBoard, ClassPanel };
 }
 
-/** What the teacher steers, or what a projector shows of the class; fetched only where there is one. */
+/** Renders the teacher's panel or the projector view. The code is loaded only if the node hosts a class. */
 export function LazyClass({ on }: { readonly on: 'page' | 'projector' }): JSX.Element | null {
   const { value: views, error } = useAnswer('', load);
   const view = classroom.value;

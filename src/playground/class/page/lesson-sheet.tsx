@@ -29,7 +29,7 @@ const step = (topic: Topic, title: string, minutes = 5): JSX.Element => (
   </section>
 );
 
-/** For the teacher to print: what to ask, and what the class should take home. */
+/** A printable sheet for the teacher, with questions to ask and the answers that the class should learn. */
 export function LessonSheet(): JSX.Element {
   return (
     <main class="sheet">

@@ -5,12 +5,12 @@ import { classroom } from '../../../page/model/classroom.js';
 import { classChanges, home, homeRestarts, HOME_URL } from '../../../page/model/network.js';
 import { ask, reasonOf, send } from '../../../page/model/rest.js';
 
-/** Why the node refused the last change. */
+/** The reason why the node rejected the last change. */
 export const classError = signal('');
 
 const hasClass = computed(() => home.value?.status?.class === true);
 
-/** Reads the class where there is one, and again whenever the node says that something in it has changed. */
+/** Fetches the class if the node hosts one, and fetches it again whenever the node reports a change. */
 export function watchClass(): void {
   effect(() => {
     void classChanges.value;
@@ -26,16 +26,19 @@ async function readClass(): Promise<void> {
   const own = ++reading;
   try {
     const view = await ask(HOME_URL, 'GET /class', {});
-    // A later answer is newer.
+    // Ignore the response if a newer request has been sent.
     if (own === reading) classroom.value = view;
   } catch {
-    // The node is read anew when it answers again.
+    // The class is fetched again once the node is reachable.
   }
 }
 
 type ClassChange = Extract<Route, `POST /class/${string}`>;
 
-/** @param path as in the route, with what stands for its parameters. @returns whether the node has done it. */
+/**
+ * @param path the route after /class/, with its parameters filled in.
+ * @returns whether the node applied the change.
+ */
 export async function changeClass<R extends ClassChange>(
   path: string,
   body: BodyOf<R>,

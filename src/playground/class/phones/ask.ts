@@ -1,9 +1,9 @@
 import { t } from '../../../common/texts.js';
 
-/** Much longer than a request takes in a room. */
+/** Request timeout. It is much longer than a request takes on a classroom network. */
 const LONGEST_MS = 10_000;
 
-/** Says in a sentence what is wrong and what to do. */
+/** A failed request. The message is a sentence that says what is wrong and what to do. */
 export class Refusal extends Error {
   constructor(
     readonly code: string,
@@ -13,7 +13,7 @@ export class Refusal extends Error {
   }
 }
 
-/** The refusals that a pupil can meet. Others are shown as the server words them. */
+/** Error codes that a pupil can encounter, which have translations. For other codes, the server's message is shown. */
 const CODES = [
   'bad-name',
   'bad-text',
@@ -35,7 +35,10 @@ export async function refusalOf(answer: Response): Promise<Refusal> {
   return new Refusal(code, known === undefined ? detail : t(`phone.refusal.${known}`, { seconds }));
 }
 
-/** Posts to the server for the room. @throws Refusal */
+/**
+ * Sends a POST request to the room server.
+ * @throws Refusal
+ */
 export async function ask<T>(path: string, body: object): Promise<T> {
   const late = new AbortController();
   const timer = setTimeout(() => late.abort(), LONGEST_MS);

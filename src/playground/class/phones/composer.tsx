@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { t } from '../../../common/texts.js';
 import { tell, write } from './room.js';
 
-/** Writes a text into the chain. */
+/** Form for posting a text to the chain. */
 export function Composer(): JSX.Element {
   const [text, setText] = useState('');
   const [isBusy, setBusy] = useState(false);

@@ -9,7 +9,7 @@ import { join, lastName, notice, roomCode } from './room.js';
 export function JoinForm(): JSX.Element {
   const [name, setName] = useState(lastName.value);
   const [code, setCode] = useState(roomCode);
-  // Whoever has scanned the code on the wall need not see it.
+  // Hide the code field if the room code came from the scanned QR code.
   const [asksCode, setAsksCode] = useState(roomCode === '');
   const [problem, setProblem] = useState('');
   const [isBusy, setBusy] = useState(false);

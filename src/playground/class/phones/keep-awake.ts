@@ -1,13 +1,14 @@
 /**
- * Keeps the screen on. On plain http browsers have no wake lock, but leave the screen on while a film plays: this one is a
- * transparent canvas. Chrome and Firefox want it to be in view, Safari also wants it to have sound.
+ * A video of a transparent canvas that keeps the screen on. Browsers offer no wake lock over plain HTTP, but they keep
+ * the screen on while a video plays. Chrome and Firefox require the video to be visible, and Safari also requires an
+ * audio track.
  */
 let film: HTMLVideoElement | undefined;
 
-/** Call it when somebody touches the page: before that, browsers play nothing. */
+/** Keeps the screen on. Call this from a user gesture, because browsers block playback until then. */
 export function keepAwake(): void {
   film ??= createFilm();
-  // Whoever does not let it play lets the screen go dark. Mining then goes on when somebody looks again.
+  // If the browser blocks playback, the screen may turn off. Mining resumes when the page is visible again.
   void film.play().catch(() => undefined);
 }
 
@@ -21,7 +22,7 @@ function createFilm(): HTMLVideoElement {
   const picture = canvas.getContext('2d')!;
   const draw = (): void => {
     picture.clearRect(0, 0, 2, 2);
-    // A film needs a picture now and then.
+    // The video needs a new frame from time to time.
     setTimeout(draw, 1_000);
   };
   draw();
@@ -30,7 +31,7 @@ function createFilm(): HTMLVideoElement {
   const { audioSession } = navigator as { audioSession?: { type: string } };
   if (audioSession === undefined) video.muted = true;
   else {
-    // Only Safari has this. The sound is silence, and does not stop the music of another app.
+    // Only Safari has audioSession. The track is silent and does not interrupt another app's music.
     audioSession.type = 'ambient';
     const silence = new AudioContext().createMediaStreamDestination().stream;
     for (const track of silence.getAudioTracks()) stream.addTrack(track);

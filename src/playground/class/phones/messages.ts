@@ -1,29 +1,29 @@
-/** What the phone looks for a nonce of. */
+/** The work for which the phone searches a nonce. */
 export interface Work {
   readonly work: string;
-  /** Of the block that it would be. */
+  /** Height of the block being mined. */
   readonly height: number;
   readonly entries: number;
   /** 80 bytes as hex digits. */
   readonly header: string;
-  /** 32 bytes as hex digits, little endian: what the room's server wants to see. */
+  /** The target that a hash must meet to be submitted to the room server: 32 bytes as hex digits, little endian. */
   readonly shareTarget: string;
-  /** How many tries a block takes this phone on average. */
+  /** Average number of hashes that this phone needs for a block. */
   readonly tries: number;
 }
 
-/** A nonce that meets the share's target. */
+/** A nonce that meets the share target. */
 export interface Found {
   readonly job: Work;
   readonly nonce: number;
   readonly hash: string;
 }
 
-/** undefined: stop. */
+/** Message to the mining worker: new work, or undefined to stop mining. */
 export type ToMiner = Work | undefined;
 
 export type FromMiner =
   | { readonly kind: 'speed'; readonly triesPerSecond: number }
-  /** One of many tries, to be shown. */
+  /** A sample hash for display. */
   | { readonly kind: 'try'; readonly hash: string }
   | ({ readonly kind: 'found' } & Found);

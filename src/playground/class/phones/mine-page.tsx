@@ -8,11 +8,11 @@ import { isMining, lastTry, mine, triesPerSecond } from './miner.js';
 import { limitOf, oddsInWords, roughly } from './odds.js';
 import { link, notice, ownBlock, room, work, type Finder, type Me } from './room.js';
 
-/** Of a hash; the rest decides nothing. */
+/** Number of leading hash digits shown. The remaining digits practically never decide the comparison. */
 const SHOWN_DIGITS = 16;
 const ODDS_SECONDS = 60;
 
-/** One big button, and what it does. */
+/** The mining screen: one large start/stop button and the current mining status. */
 export function MinePage({ guest }: { readonly guest: Me }): JSX.Element {
   const isOn = isMining.value;
   const { guests, blocks } = room.value;
@@ -43,12 +43,12 @@ export function MinePage({ guest }: { readonly guest: Me }): JSX.Element {
   );
 }
 
-/** In the colour that the guest has on the wall. Nodes have none here. */
+/** A guest's number in the same colour as on the projector. Blocks mined by nodes get a neutral badge. */
 function Badge({ number }: { readonly number: number | null }): JSX.Element {
   return <span class={`badge node-${number === null ? 'stranger' : guestColour(number)}`}>{number ?? '·'}</span>;
 }
 
-/** What the phone does at this moment. Mining has no progress: each try is as likely as the first one. */
+/** Shows what the phone is doing now. There is no progress bar, because every hash has the same chance as the first. */
 function Stage({ mode }: { readonly mode: Me['mode'] }): JSX.Element {
   const job = work.value;
   if (link.value === 'lost') {
@@ -85,7 +85,7 @@ function Stage({ mode }: { readonly mode: Me['mode'] }): JSX.Element {
   );
 }
 
-/** One of the many tries beside what it has to be. */
+/** Shows a sample hash next to the limit that it must stay below. */
 function Tries({ job }: { readonly job: Work }): JSX.Element {
   const hash = lastTry.value.slice(0, SHOWN_DIGITS);
   const limit = limitOf(job.tries).slice(0, SHOWN_DIGITS);
@@ -101,7 +101,7 @@ function Tries({ job }: { readonly job: Work }): JSX.Element {
   );
 }
 
-/** The zeros at the beginning are what counts. */
+/** Shows a hash with its leading zeros in bold. */
 function Digits({ text }: { readonly text: string }): JSX.Element {
   const zeros = /^0*/.exec(text)![0];
   return (
@@ -124,7 +124,7 @@ function Found({ height }: { readonly height: number }): JSX.Element {
   );
 }
 
-/** In place of a hidden name, the server sends what the block says: "guest 7". */
+/** Translates the label "guest 7", which the server sends in place of a hidden name. */
 function shownName(name: string): string {
   const number = guestNumber(name);
   return number === undefined ? name : t('both.guest', { number: String(number) });

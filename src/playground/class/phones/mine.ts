@@ -1,14 +1,14 @@
 import type { FromMiner, ToMiner } from './messages.js';
 import { createScriptHasher, type Hasher } from './script-hasher.js';
 
-/** Without shared memory nothing can stop a slice before its end. */
+/** Target duration of one slice of hashing. It is short because a slice cannot be interrupted without shared memory. */
 const SLICE_MS = 40;
 const [FEWEST, MOST] = [50, 4_000_000];
 const SPEED_MS = 1_000;
 const SHOW_MS = 250;
 const MEASURE_MS = 200;
 
-/** What src/node/miner/kernel/assembly/scan.ts exports. */
+/** The exports of src/node/miner/kernel/assembly/scan.ts. */
 interface Kernel {
   readonly memory: WebAssembly.Memory;
   readonly HEADER: WebAssembly.Global<'i32'>;
@@ -22,7 +22,7 @@ const KERNELS = [
   new URL('../../../node/miner/kernel/generated/scan-scalar.wasm', import.meta.url),
 ];
 
-/** The fastest that this browser has. */
+/** Creates the fastest hasher that this browser supports. */
 async function createHasher(): Promise<Hasher> {
   for (const url of 'WebAssembly' in globalThis ? KERNELS : []) {
     try {
@@ -38,7 +38,7 @@ async function createHasher(): Promise<Hasher> {
         scan: (start, count) => kernel.scan(start, count),
       };
     } catch {
-      // Without SIMD the other one works, and without either the script does.
+      // Fall back from the SIMD kernel to the scalar kernel, and from there to plain JavaScript.
     }
   }
   return createScriptHasher();
@@ -89,7 +89,7 @@ function begin(wanted: ToMiner): void {
   job = wanted;
   if (job === undefined || hasher === undefined) return;
   for (const each of [hasher, shown]) each.setJob(bytesOf(job.header), bytesOf(job.shareTarget));
-  // Whoever loads the page again should not find the same nonces again.
+  // Start at a random nonce, so that reloading the page does not find the same nonces again.
   next = Math.floor(Math.random() * 2 ** 32);
   if (!isIdle) return;
   [tried, sinceMs] = [0, performance.now()];
@@ -100,7 +100,7 @@ function bytesOf(hex: string): Uint8Array {
   return Uint8Array.from(hex.match(/../g)!, (pair) => Number.parseInt(pair, 16));
 }
 
-/** How fast this phone is, by tries that nobody wants: the room's server then knows what to ask of it. */
+/** Measures the hash rate on a dummy header. The room server uses the result to set this phone's first targets. */
 function measure(by: Hasher): number {
   by.setJob(new Uint8Array(80), new Uint8Array(32));
   const startedMs = performance.now();
@@ -114,7 +114,7 @@ function measure(by: Hasher): number {
   return (tries * 1_000) / (performance.now() - startedMs);
 }
 
-// Before anything is awaited: a message without a listener is lost.
+// Register the listener before the first await, because a message that arrives without a listener is lost.
 let early: ToMiner;
 addEventListener('message', ({ data }: MessageEvent<ToMiner>) => {
   if (hasher === undefined) early = data;

@@ -7,23 +7,23 @@ import { handIn, LONG_NOTICE_MS, me, tell, textsLoaded, work } from './room.js';
 
 const KEY = 'minichain mines';
 
-/** Whether the person wants to mine. */
+/** Whether the user has switched mining on. */
 export const isMining = signal(recall(KEY) !== undefined);
 export const triesPerSecond = signal(0);
-/** The hash of one of the last tries. */
+/** A recently computed hash, for display. */
 export const lastTry = signal('');
 
-/** One worker leaves the phone usable. More of them heat it, and then it slows down. */
+/** A single worker keeps the phone responsive. More workers would heat the phone until it throttles. */
 const worker = new Worker(new URL('./mine.ts', import.meta.url), { type: 'module' });
 worker.addEventListener('message', ({ data }: MessageEvent<FromMiner>) => {
   if (data.kind === 'speed') triesPerSecond.value = data.triesPerSecond;
   else if (data.kind === 'try') lastTry.value = data.hash;
   else void handIn(data);
 });
-// Older browsers know no modules in workers.
+// Older browsers do not support module workers.
 worker.addEventListener('error', () => void textsLoaded.then(() => tell(t('phone.old'), LONG_NOTICE_MS)));
 
-/** Call it when somebody touches the page. */
+/** Starts or stops mining. Call this from a user gesture. */
 export function mine(isOn: boolean): void {
   isMining.value = isOn;
   keep(KEY, isOn ? 'yes' : undefined);

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import '../../../common/english.js';
 import { oddsInWords, roughly } from './odds.js';
 
-describe('the odds on the phone', () => {
+describe('the odds shown on the phone', () => {
   it.each([
     [10, 100_000, 'about 1 in 167'],
     [1_000, 150_000, 'about 1 in 3'],
@@ -13,7 +13,7 @@ describe('the odds on the phone', () => {
     [1_000, 5_000, 'almost certain'],
     [1, 1e9, 'less than 1 in 1,000'],
     [0, 1e9, 'less than 1 in 1,000'],
-  ])('%i tries a second, a block in %i: %s', (triesPerSecond, tries, words) => {
+  ])('describes %i hashes per second at %i hashes per block as "%s"', (triesPerSecond, tries, words) => {
     expect(oddsInWords(triesPerSecond, tries, 60)).toBe(words);
   });
 
@@ -24,7 +24,7 @@ describe('the odds on the phone', () => {
     [354_321, '350,000'],
     [1_234_567, '1.2 million'],
     [23_456_789, '23 million'],
-  ])('%i tries are roughly %s', (value, words) => {
+  ])('rounds %i to "%s"', (value, words) => {
     expect(roughly(value)).toBe(words);
   });
 });

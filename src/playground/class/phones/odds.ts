@@ -1,8 +1,8 @@
 import { count, locale, t } from '../../../common/texts.js';
 
-/** Above this nobody should bet against it. */
+/** Probabilities above this value are described as "almost certain". */
 const ALMOST_CERTAIN = 0.95;
-/** Above one in two, fractions that people use. */
+/** Familiar fractions for describing probabilities of one half and above. */
 const FRACTIONS = [
   [1, 2],
   [2, 3],
@@ -13,8 +13,9 @@ const FRACTIONS = [
 const LONGEST_ODDS = 1_000;
 
 /**
- * How likely it is to find a block within some time, in words: "about 1 in 3". It is the same however long one has tried before.
- * @param tries how many a block takes on average.
+ * Describes the chance of finding a block within `seconds` in words, such as "about 1 in 3". The chance does not depend
+ * on how long the phone has already mined.
+ * @param tries the average number of hashes per block.
  */
 export function oddsInWords(triesPerSecond: number, tries: number, seconds: number): string {
   const chance = 1 - Math.exp((-triesPerSecond * seconds) / tries);
@@ -27,12 +28,12 @@ export function oddsInWords(triesPerSecond: number, tries: number, seconds: numb
   return t('phone.odds.about', { part, whole });
 }
 
-/** A block's hash is below this: 64 hex digits. */
+/** Returns the limit that a block's hash must stay below, as 64 hex digits. */
 export function limitOf(tries: number): string {
   return ((1n << 256n) / BigInt(Math.ceil(tries))).toString(16).padStart(64, '0');
 }
 
-/** "1.2 million", "350,000", "48" */
+/** Formats a rounded number, such as "1.2 million", "350,000" or "48". */
 export function roughly(value: number): string {
   if (value >= 1e6) return value.toLocaleString(locale(), { notation: 'compact', compactDisplay: 'long' });
   const unit = 10 ** Math.max(0, Math.floor(Math.log10(Math.max(1, value))) - 1);

@@ -6,13 +6,13 @@ import { keep, recall } from '../../../page/language/kept.js';
 import type { Found, Work } from './messages.js';
 import { limitOf } from './odds.js';
 
-/** How the phone stands with the room. */
+/** This phone's identity and state in the room. */
 export interface Me {
-  /** A secret, with which the phone goes on after a lost connection. */
+  /** The secret with which the phone resumes after a lost connection. */
   readonly id: string;
   readonly number: number;
   readonly name: string;
-  /** `waiting`: the teacher reads names first. `hidden`: others see the number only. */
+  /** `waiting`: the teacher has yet to approve the name. `hidden`: other guests see only the number. */
   readonly state: 'here' | 'waiting' | 'hidden' | 'removed';
   readonly mode?: 'all' | 'fastest';
   readonly blocks?: number;
@@ -20,14 +20,14 @@ export interface Me {
 
 export interface Finder {
   readonly height: number;
-  /** null: a node found it. */
+  /** The guest's number, or null if a node mined the block. */
   readonly number: number | null;
   readonly name: string;
 }
 
 interface Room {
   readonly guests: number;
-  /** The last ones. */
+  /** The most recent blocks. */
   readonly blocks: readonly Finder[];
 }
 
@@ -35,19 +35,25 @@ type Verdict =
   | { readonly kind: 'block' | 'share' }
   | { readonly kind: 'late' | 'duplicate' | 'too-weak' | 'refused'; readonly detail: string };
 
-/** The server says something at least this often; otherwise the line is dead, and no browser notices. */
+/**
+ * The server sends something at least this often. Longer silence means that the connection is dead, which browsers do
+ * not detect.
+ */
 const SILENCE_MS = 60_000;
 const RETRY_MS = 3_000;
 const NOTICE_MS = 12_000;
-/** Whoever was sent back to the start may look at the phone much later. */
+/**
+ * Display time for important notices. A user who was sent back to the join form may not look at the phone until much
+ * later.
+ */
 export const LONG_NOTICE_MS = 600_000;
 
-/** Nothing can be said before this. */
+/** Resolves when the translations are loaded. No text can be shown before then. */
 export const textsLoaded = loadTexts('first');
 
-/** The code in the link that was scanned. */
+/** The room code from the scanned link. */
 export const roomCode = new URLSearchParams(location.search).get('r') ?? '';
-/** Each class has its own, so that a phone is nobody's guest in the next one. */
+/** The storage key includes the room code, so that a guest identity does not carry over to the next class. */
 const KEY = `minichain guest ${roomCode}`;
 
 export const me = signal<Me | undefined>(recallMe());
@@ -55,15 +61,15 @@ export const work = signal<Work | undefined>(undefined);
 export const room = signal<Room>({ guests: 0, blocks: [] });
 export const link = signal<'connecting' | 'live' | 'lost'>('connecting');
 export const isOver = signal(false);
-/** Another tab of this browser goes on as the same guest. */
+/** Whether another tab of this browser has taken over as the same guest. */
 export const isElsewhere = signal(false);
 export const lastName = signal('');
-/** The block that this phone found last. */
+/** Height of the last block that this phone found. */
 export const ownBlock = signal<number | undefined>(undefined);
-/** What happened to what the phone has found or written. */
+/** Status message about the phone's last submitted nonce or text. */
 export const notice = signal('');
 
-/** A phone that loads the page again, or scans the code again, is still the same guest. */
+/** Loads the stored identity, so that the phone is still the same guest after a reload or a second scan. */
 function recallMe(): Me | undefined {
   const kept = recall(KEY);
   return kept === undefined ? undefined : (JSON.parse(kept) as Me);
@@ -76,7 +82,10 @@ function remember(next: Me | undefined): void {
 
 let end: ReturnType<typeof setTimeout> | undefined;
 
-/** @param ms how long it can be read. */
+/**
+ * Shows a notice.
+ * @param ms how long the notice stays visible.
+ */
 export function tell(text: string, ms = NOTICE_MS): void {
   clearTimeout(end);
   notice.value = text;
@@ -92,7 +101,7 @@ export async function join(code: string, name: string, triesPerSecond: number): 
   follow();
 }
 
-/** Forgets who this phone was, but for the name. */
+/** Forgets this phone's guest identity, but keeps the name for the join form. */
 export function leave(): void {
   close();
   batch(() => {
@@ -115,7 +124,7 @@ function close(): void {
   work.value = undefined;
 }
 
-/** What the room's server says, by the names of its events. */
+/** Handlers for the room server's events, keyed by event name. */
 const HEARD = {
   work: (next: Work) => (work.value = next),
   room: (next: Room) => (room.value = next),
@@ -136,7 +145,7 @@ const HEARD = {
   },
 };
 
-/** Hears from the room as long as somebody sees the page. */
+/** Opens the room's event stream, or closes it if the page is hidden. */
 export function follow(): void {
   close();
   isElsewhere.value = false;
@@ -153,7 +162,7 @@ export function follow(): void {
   source.addEventListener('error', () => {
     work.value = undefined;
     link.value = 'lost';
-    // Otherwise the browser tries again by itself.
+    // Unless the stream is closed, the browser reconnects by itself.
     if (source.readyState === EventSource.CLOSED) retry = setTimeout(() => void findOut(), RETRY_MS);
   });
   listenOn();
@@ -164,32 +173,33 @@ function listenOn(): void {
   silence = setTimeout(follow, SILENCE_MS);
 }
 
-/** An event stream does not say why it was refused. */
+/** Repeats the request with fetch to learn why it was rejected, which EventSource does not reveal. */
 async function findOut(): Promise<void> {
   const end = new AbortController();
   try {
     const answer = await fetch(`work/${me.value?.id}`, { signal: end.signal });
     if (!answer.ok) {
       const { message } = await refusalOf(answer);
-      // The node may have been started again, and then knows nobody.
+      // The node may have restarted and forgotten all guests.
       if (answer.status === 404 || answer.status === 403) leave();
       tell(message, LONG_NOTICE_MS);
     }
   } catch {
-    // Still out of reach.
+    // The server is still unreachable.
   } finally {
     end.abort();
   }
   follow();
 }
 
-/** What the phone has found goes to the teacher's node, which checks it. */
+/** Submits a nonce to the teacher's node, which validates it. */
 export async function handIn({ job, nonce, hash }: Found): Promise<void> {
   const { id } = me.value ?? {};
   if (id === undefined) return;
   try {
     const verdict = await ask<Verdict>('found', { id, work: job.work, nonce });
-    // Most finds are only shares. Of those that come too late nobody has to know, nor of what comes after one's own block.
+    // Most nonces are only shares. Report a late nonce only if it would have been a block and this phone did not find
+    // that block itself.
     const isLoss = hash < limitOf(job.tries) && ownBlock.value !== job.height;
     if ('detail' in verdict && (verdict.kind !== 'late' || isLoss)) {
       tell(t(`phone.verdict.${verdict.kind}`, { height: String(job.height), detail: verdict.detail }));

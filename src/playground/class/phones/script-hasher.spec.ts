@@ -4,11 +4,11 @@ import { createKernel } from '../../../node/miner/kernel/kernel.js';
 import { createScriptHasher } from './script-hasher.js';
 
 const header = Uint8Array.from({ length: 80 }, (_, i) => (i * 37 + 11) % 256);
-/** One hash in 256 meets it. */
+/** One hash in 256 meets this target. */
 const target = new Uint8Array(32).fill(0xff, 0, 31);
 
 describe('the hasher for browsers without WebAssembly', () => {
-  it('finds the nonces that the node finds, also across the end of the range', () => {
+  it('finds the same nonces as the node, including across the wrap-around at 2^32', () => {
     const ours = createScriptHasher();
     const nodes = createKernel({ kind: 'crypto' });
     ours.setJob(header, target);
@@ -23,7 +23,7 @@ describe('the hasher for browsers without WebAssembly', () => {
     expect(ours.scan(start, 0)).toBe(-1);
   });
 
-  it('shows a hash as the node does', () => {
+  it('formats a hash like the node', () => {
     const ours = createScriptHasher();
     ours.setJob(header, target);
     const whole = header.slice();

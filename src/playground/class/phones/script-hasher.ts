@@ -2,14 +2,14 @@ const ROUNDS = 64;
 const WORDS = 8;
 const HEADER_BITS = 640;
 const HASH_BITS = 256;
-/** A one bit, which ends every message. */
+/** The 1 bit that SHA-256 appends to every message. */
 const PADDING = 1 << 31;
-/** Words of the header's second part before the nonce. */
+/** Index of the nonce among the words of the header's second SHA-256 block. */
 const NONCE_WORD = 3;
 
 const rounds = new Int32Array(ROUNDS);
 const initial = new Int32Array(WORDS);
-// FIPS 180-4: the fractions of the square and cube roots of the first primes.
+// FIPS 180-4 defines the constants as the fractional parts of the square and cube roots of the first primes.
 for (let candidate = 2, found = 0; found < ROUNDS; candidate++) {
   if (!isPrime(candidate)) continue;
   if (found < WORDS) initial[found] = fractionBits(Math.sqrt(candidate));
@@ -25,25 +25,28 @@ function fractionBits(value: number): number {
   return (value % 1) * 2 ** 32;
 }
 
-/** Tries the nonces of one header, as a kernel of the node does. */
+/** Searches the nonces of one header, like the node's mining kernels. */
 export interface Hasher {
-  /** @param header 80 bytes; its nonce is ignored. @param target 32 bytes, little endian. */
+  /**
+   * @param header 80 bytes; its nonce is ignored.
+   * @param target 32 bytes, little endian.
+   */
   setJob(header: Uint8Array, target: Uint8Array): void;
   /** Offset of the first nonce in start..start+count-1 (modulo 2^32) that meets the target, or -1. */
   scan(start: number, count: number): number;
 }
 
 /**
- * In plain JavaScript, for browsers without WebAssembly, such as that of an iPhone in Lockdown Mode.
- * Also shows single hashes, as 64 hex digits.
+ * Creates a hasher in plain JavaScript for browsers without WebAssembly, such as an iPhone's in Lockdown Mode. Its
+ * `hashOf` also returns single hashes, as 64 hex digits.
  */
 export function createScriptHasher(): Hasher & { hashOf(nonce: number): string } {
   const midstate = new Int32Array(WORDS);
-  /** The second part of the header. */
+  /** The header's second SHA-256 block. */
   const tail = new Int32Array(16);
   const schedule = new Int32Array(ROUNDS);
   const hash = new Int32Array(WORDS);
-  /** Words of the number, the highest last. */
+  /** The target as 32-bit words, least significant first. */
   const limit = new Uint32Array(WORDS);
 
   const tryNonce = (nonce: number): void => {
@@ -90,12 +93,15 @@ export function createScriptHasher(): Hasher & { hashOf(nonce: number): string }
   };
 }
 
-/** The same four bytes the other way round. */
+/** Reverses the byte order of a 32-bit word. */
 function swapped(word: number): number {
   return ((word << 24) | ((word & 0xff00) << 8) | ((word >>> 8) & 0xff00) | (word >>> 24)) >>> 0;
 }
 
-/** One block of SHA-256. The message is in the first 16 words of the schedule; the other ones are written here. */
+/**
+ * Applies the SHA-256 compression function to one block. The message is in the first 16 words of `schedule`; the
+ * remaining words are overwritten.
+ */
 function compress(schedule: Int32Array, state: Int32Array, result: Int32Array): void {
   for (let i = 16; i < ROUNDS; i++) {
     const x = schedule[i - 15]!;

@@ -5,7 +5,7 @@ import { languageFiles } from '../../../page/language/language-files.js';
 
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
-/** The server for the room has a fixed list of files, so none has a hash in its name. */
+/** File names contain no content hash, because the room server serves a fixed list of files. */
 const names = { entryFileNames: '[name].js', chunkFileNames: '[name].js', assetFileNames: '[name][extname]' };
 
 /** Builds the page for phones into dist/phones. */

@@ -4,7 +4,7 @@ import { mirrorCounter, mirrorGauge } from '../../../../node/common/mirror-metri
 import { REGISTRY } from '../../../../node/common/tokens.js';
 import { LOSS_REASONS } from '../../../../node/miner/miner.metrics.js';
 
-/** What the desk says to somebody who hands in a nonce. */
+/** Possible results of submitting a nonce. */
 export const VERDICTS = ['block', 'share', 'late', 'duplicate', 'too-weak', 'refused'] as const;
 
 interface DeskReadings {
@@ -23,29 +23,34 @@ export class DeskMetrics {
     const registers = [registry];
     this.finds = new Counter({
       name: 'minichain_desk_finds_total',
-      help: 'Nonces that others handed in, by what they were worth.',
+      help: 'Nonces submitted by external miners, by result.',
       labelNames: ['result'],
       registers,
     });
     this.blocksMined = new Counter({
       name: 'minichain_desk_blocks_total',
-      help: 'Blocks that others found for this node and that became the tip.',
+      help: 'Blocks that external miners found for this node and that became the tip.',
       registers,
     });
     this.blocksLost = new Counter({
       name: 'minichain_desk_blocks_lost_total',
-      help: 'Blocks that others found for this node and that did not become the tip, by reason.',
+      help: 'Blocks that external miners found for this node and that did not become the tip, by reason.',
       labelNames: ['reason'],
       registers,
     });
     for (const result of VERDICTS) this.finds.inc({ result }, 0);
     for (const reason of LOSS_REASONS) this.blocksLost.inc({ reason }, 0);
-    const hashesHelp = 'Hashes that others tried for this node, as their shares prove.';
+    const hashesHelp = 'Hashes that external miners computed for this node, estimated from their shares.';
     mirrorCounter(registry, 'minichain_desk_hashes_total', hashesHelp, () => this.#read().hashes);
-    mirrorGauge(registry, 'minichain_desk_miners', 'Others that mine for this node now.', () => this.#read().miners);
+    mirrorGauge(
+      registry,
+      'minichain_desk_miners',
+      'External miners that are currently mining for this node.',
+      () => this.#read().miners,
+    );
   }
 
-  /** Where the readings come from. */
+  /** Sets the function that supplies the current readings. */
   watch(read: () => DeskReadings): void {
     this.#read = read;
   }

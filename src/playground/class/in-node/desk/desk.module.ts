@@ -5,7 +5,7 @@ import { PeersModule } from '../../../../node/peers/peers.module.js';
 import { DeskMetrics } from './desk.metrics.js';
 import { WorkDesk } from './work-desk.js';
 
-/** Part of a node only where somebody else mines for it. */
+/** A node loads this module only if external miners can mine for it. */
 @Module({
   imports: [ChainModule, MempoolModule, PeersModule],
   providers: [DeskMetrics, WorkDesk],

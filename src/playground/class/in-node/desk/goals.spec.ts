@@ -9,12 +9,14 @@ const STEP_MS = 500;
 
 interface Miner {
   readonly hashesPerSecond: number;
-  /** What it does to get easier blocks. */
+  /** The ways in which the miner cheats to get easier blocks. */
   readonly tricks: readonly ('holds shares back' | 'comes back')[];
   blocks: number;
 }
 
-/** Thirty miners for an hour, 16:1 in speed; how many hashes a block takes is left to chance. */
+/**
+ * Simulates thirty miners for an hour. The fastest is 16 times as fast as the slowest, and blocks are found at random.
+ */
 function play(tricks: Miner['tricks'], mode: DeskMode = 'all'): readonly Miner[] {
   const random = new SeededRandom(drawSeed());
   const book = new GoalBook<Miner>(SPACING_SECONDS);
@@ -32,7 +34,7 @@ function play(tricks: Miner['tricks'], mode: DeskMode = 'all'): readonly Miner[]
       const { shareWork, blockWork } = goals.get(miner)!;
       const tries = (miner.hashesPerSecond * STEP_MS) / 1000;
       const shares = tries / shareWork;
-      // One that holds them back shows just enough not to count as asleep.
+      // A miner that withholds shares submits just enough of them to count as active.
       const shown = miner.tricks.includes('holds shares back') ? Number(nowMs % 20_000 === 0) : shares;
       for (let left = shown; left > random.next(); left -= 1) book.foundShare(miner, nowMs);
       if (isFound || random.next() > 1 - Math.exp(-tries / blockWork)) continue;
@@ -54,8 +56,8 @@ function play(tricks: Miner['tricks'], mode: DeskMode = 'all'): readonly Miner[]
 
 const totalOf = (miners: readonly Miner[]): number => miners.reduce((sum, { blocks }) => sum + blocks, 0);
 
-describe('in a class of thirty, 16:1 in speed', () => {
-  it('a block comes every 5 s, and a third of them from the slowest third', () => {
+describe('a class of thirty miners whose speeds differ by 16:1', () => {
+  it('finds a block every 5 s, and the slowest third finds a third of them', () => {
     const miners = play([]);
     const total = totalOf(miners);
     expect(total).toBeGreaterThan(620);
@@ -65,23 +67,24 @@ describe('in a class of thirty, 16:1 in speed', () => {
   });
 
   it.each([
-    { trick: 'comes back under new names', tricks: ['comes back'] },
-    { trick: 'holds shares back to look slow', tricks: ['holds shares back'] },
+    { trick: 'rejoins under new names', tricks: ['comes back'] },
+    { trick: 'withholds shares to look slow', tricks: ['holds shares back'] },
     { trick: 'does both', tricks: ['holds shares back', 'comes back'] },
-  ] as const)('the fastest gains little if it $trick', ({ tricks }) => {
+  ] as const)('gives the fastest miner little advantage if it $trick', ({ tricks }) => {
     const miners = play(tricks);
-    // A fair share is 24 blocks. The fastest finds some more anyway, and chance has its part.
+    // A fair share is 24 blocks. The bound allows for chance, and for the fastest miner finding somewhat more even
+    // without cheating.
     expect(miners.at(-1)!.blocks).toBeLessThan(2.4 * (totalOf(miners) / MINERS));
   });
 
-  it('the fastest win if the teacher says so', () => {
+  it('lets the fastest miners win in mode "fastest"', () => {
     const miners = play([], 'fastest');
     expect(totalOf(miners.slice(20))).toBeGreaterThan(4 * totalOf(miners.slice(0, 10)));
     expect(totalOf(miners)).toBeGreaterThan(600);
   });
 });
 
-it('newcomers that never mine make the blocks of others no harder', () => {
+it('new miners that never mine do not make the blocks of other miners harder', () => {
   const book = new GoalBook<object>(SPACING_SECONDS);
   const miners = Array.from({ length: 4 }, () => ({}));
   for (const miner of miners) {
@@ -93,7 +96,7 @@ it('newcomers that never mine make the blocks of others no harder', () => {
   expect(miners.map((miner) => book.set(miner, 2_000, 1).blockWork)).toEqual(before);
 });
 
-it('newcomers do not flood the chain before their first shares: they count each other', () => {
+it('new miners count each other before their first shares, so they do not flood the chain', () => {
   const book = new GoalBook<object>(SPACING_SECONDS);
   const miners = Array.from({ length: 30 }, () => ({}));
   for (const miner of miners) book.join(miner, 0, 1_000_000);

@@ -1,59 +1,73 @@
-/** A share every so many seconds shows how fast a miner is. */
+/** Target interval between a miner's shares, from which its speed is measured. */
 const SHARE_SECONDS = 3;
-/** Older shares count less and less. */
+/** Time constant of the exponential decay that discounts older shares. */
 const MEMORY_SECONDS = 60;
-/** Hashes per second of a newcomer that says nothing of itself: a share or two correct it. */
+/** Hashes per second assumed for a new miner that reports no speed. One or two shares correct the estimate. */
 const FIRST_SPEED = 1_000_000;
-/** A miner that has shown nothing for so long has left, or is asleep. */
+/** A miner that has submitted no share for this long is considered inactive. */
 const SILENT_MS = 45_000;
 /**
- * For this part of a round after its arrival, and after each of its blocks, a miner counts as being as fast as the fastest.
- * Longer, and slow ones find too little; shorter, and it pays to look slow (now it brings a third more).
+ * Fraction of a round, after a miner joins or finds a block, during which it is assumed to be as fast as the fastest
+ * miner. A larger value makes slow miners find too few blocks. A smaller value rewards pretending to be slow, which
+ * currently gains a third more blocks.
  */
 const DOUBT = 0.7;
 
-/** `all`: each finds as many blocks, however fast it is. `fastest`: each hash counts the same, as in Bitcoin. */
+/**
+ * `all`: every miner finds the same number of blocks regardless of its speed. `fastest`: each hash counts the same, as
+ * in Bitcoin.
+ */
 export type DeskMode = 'all' | 'fastest';
 
-/** Expected numbers of hashes: of a share, which shows that a miner works, and of a block. */
+/** Expected number of hashes needed for a share, which proves that a miner is working, and for a block. */
 export interface Goals {
   readonly shareWork: number;
   readonly blockWork: number;
 }
 
-/** What is known of one miner. Times are monotonic. */
+/** Statistics of one miner. Times come from the monotonic clock. */
 interface Pace {
-  /** Shares, and the number that a speed of 1 hash a second would have found meanwhile: their quotient is the speed. */
+  /**
+   * `shares` counts the shares found, and `expected` the shares that one hash per second would have found in the same
+   * time. Their quotient is the miner's speed.
+   */
   shares: number;
   expected: number;
   shareWork: number;
   measuredMs: number;
-  /** Its last block, or its arrival. */
+  /** Time at which the miner last found a block, or at which it joined. */
   sinceMs: number;
   lastShareMs: number;
-  /** Has it found a share? Until then it is taken at its word, and others do not count it. */
+  /**
+   * Whether the miner has found a share. Until then its claimed speed is used, and it does not affect the goals of
+   * proven miners.
+   */
   hasWorked: boolean;
 }
 
-/** All miners together, as they were when they were last looked at. */
+/** Cached totals over the active miners. */
 interface Room {
   readonly speed: number;
   readonly fastest: number;
-  /** In which each should find one block. */
+  /** Period in which each miner should find one block. */
   readonly roundMs: number;
   readonly wishes: number;
 }
 
 /**
- * Decides how hard the blocks of each miner are, so that one comes every `spacingSeconds`.
+ * Sets the block difficulty for each miner so that a block is found every `spacingSeconds` on average.
  *
- * In mode `all`, a miner's chance to find the next block grows with the time since its last one, and not with its speed. Speed is
- * measured by shares. A miner can hold shares back and look slow, or come back under another name: see DOUBT.
+ * In mode `all`, a miner's chance of finding the next block grows with the time since its last block, not with its
+ * speed. Speed is measured from shares. A miner can withhold shares to look slow, or rejoin under another name.
+ * PROBATION_FRACTION limits the gain.
  */
 export class GoalBook<Miner extends object> {
   mode: DeskMode = 'all';
   readonly #paces = new Map<Miner, Pace>();
-  /** Of those who have worked, as these see it; and of all who have joined, as a newcomer sees it. */
+  /**
+   * Cached totals, keyed by `hasWorked`. Miners that have found a share are compared only with each other. A new miner
+   * is compared with all miners.
+   */
   readonly #rooms = new Map<boolean, Room>();
 
   constructor(private readonly spacingSeconds: number) {}
@@ -66,7 +80,7 @@ export class GoalBook<Miner extends object> {
     return this.#paces.has(miner);
   }
 
-  /** @param speed hashes per second, as it says: only its first shares go by it. */
+  /** @param speed the hash rate that the miner claims, in hashes per second. It affects only the first shares. */
   join(miner: Miner, nowMs: number, speed = FIRST_SPEED): void {
     this.#rooms.clear();
     this.#paces.set(miner, {
@@ -85,23 +99,29 @@ export class GoalBook<Miner extends object> {
     this.#paces.delete(miner);
   }
 
-  /** Measured hashes per second; 0 for a miner that shows nothing. */
+  /** Returns the measured hashes per second, or 0 for an inactive miner. */
   speedOf(miner: Miner, nowMs: number): number {
     const pace = this.#paces.get(miner);
     return pace !== undefined && isAtWork(pace, nowMs) ? speedOf(pace) : 0;
   }
 
-  /** Time has passed, or there is other work: goals that are set from now on go by it. */
+  /**
+   * Discards the cached totals. Call this when time has passed or the work has changed, so that later goals use current
+   * values.
+   */
   refresh(): void {
     this.#rooms.clear();
   }
 
-  /** @param least work of a block by the rules of the network. */
+  /**
+   * Computes the miner's goals.
+   * @param minWork the work that the network's rules require for a block.
+   */
   set(miner: Miner, nowMs: number, least: number): Goals {
     const pace = this.#paces.get(miner)!;
     measure(pace, nowMs);
     const room = this.#rooms.get(pace.hasWorked) ?? this.#look(nowMs, pace.hasWorked);
-    // Alone, and silent until now.
+    // The total is 0 if this is the only miner and it has been inactive until now.
     const wishes = room.wishes || wish(pace, room, nowMs);
     const wanted =
       this.mode === 'fastest'
@@ -137,7 +157,7 @@ export class GoalBook<Miner extends object> {
       roundMs: Math.max(1, present.length) * this.spacingSeconds * 1000,
       wishes: 0,
     };
-    // Who is slower than it is taken for finds less than it is given.
+    // A miner that is slower than assumed finds fewer blocks than its weight allots, so scale its weight down.
     const wishes = present.reduce(
       (sum, pace) => sum + (wish(pace, room, nowMs) * speedOf(pace)) / taken(pace, room, nowMs),
       0,
@@ -156,7 +176,7 @@ function speedOf({ shares, expected }: Pace): number {
   return shares / expected;
 }
 
-/** Takes the time since the last look into account. */
+/** Updates the statistics for the time elapsed since the last measurement. */
 function measure(pace: Pace, nowMs: number): void {
   const seconds = (nowMs - pace.measuredMs) / 1000;
   const kept = Math.exp(-seconds / MEMORY_SECONDS);
@@ -165,17 +185,20 @@ function measure(pace: Pace, nowMs: number): void {
   pace.measuredMs = nowMs;
 }
 
-/** Time since its last block or its arrival. Nobody earns a better chance by sleeping. */
+/**
+ * Returns the time since the miner joined or last found a block. Inactive time is excluded, so that it cannot improve
+ * the miner's chances.
+ */
 function ageOf({ sinceMs, lastShareMs }: Pace, nowMs: number): number {
   return Math.max(0, Math.min(nowMs, lastShareMs + SILENT_MS) - sinceMs);
 }
 
-/** How much a miner should find compared with the others. */
+/** Returns the rate at which a miner should find blocks, relative to the other miners. */
 function wish(pace: Pace, { roundMs }: Room, nowMs: number): number {
   return (ageOf(pace, nowMs) / roundMs + 0.1) ** 2;
 }
 
-/** How fast a miner is taken to be. */
+/** Returns the speed that is assumed for a miner when its goals are set. */
 function taken(pace: Pace, { fastest, roundMs }: Room, nowMs: number): number {
   const speed = speedOf(pace);
   return ageOf(pace, nowMs) < DOUBT * roundMs ? Math.max(speed, fastest) : speed;

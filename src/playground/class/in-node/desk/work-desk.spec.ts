@@ -18,7 +18,7 @@ beforeEach(async () => {
 
 afterEach(() => network.close());
 
-/** Until the hand has found a block. */
+/** Mines until the test miner has found a block. */
 async function findBlock(hand: Hand): Promise<Verdict> {
   const before = hand.blocks;
   while (hand.blocks === before) {
@@ -28,7 +28,7 @@ async function findBlock(hand: Hand): Promise<Verdict> {
   return hand.verdicts.findLast(({ kind }) => kind === 'block')!;
 }
 
-it('with thirty miners, 16:1 in speed, nobody is without a block after ten minutes', async () => {
+it('each of thirty miners whose speeds differ by 16:1 finds a block within ten minutes', async () => {
   const hands = Array.from({ length: 30 }, (_, i) => new Hand(desk, `guest ${i + 1}`, 30 * 16 ** (i / 29), 1_000));
   const step = 500;
   for (let ms = 0; ms < 600_000; ms += step) {
@@ -44,8 +44,8 @@ it('with thirty miners, 16:1 in speed, nobody is without a block after ten minut
   expect(node.chain.tip.height).toBe(total);
 });
 
-describe('a nonce', () => {
-  it('that solves the work is a block with the name of its miner, on the tip', async () => {
+describe('a submitted nonce', () => {
+  it('extends the tip with a block that names its miner if it solves the work', async () => {
     await network.post('a', 'hello');
     const hand = new Hand(desk, 'guest 7', 5_000);
     expect(await findBlock(hand)).toMatchObject({ kind: 'block', height: 1, hash: node.chain.tip.hash });
@@ -54,7 +54,7 @@ describe('a nonce', () => {
     expect(node.mempool.size).toBe(0);
   });
 
-  it('that made a block ends that work at once, before the next one is ready', async () => {
+  it('withdraws the work as soon as it yields a block, before the next work is ready', async () => {
     const offered: unknown[] = [];
     desk.events.on('block', () => offered.push(desk.latest));
     await findBlock(new Hand(desk, 'guest 7', 5_000));
@@ -63,7 +63,7 @@ describe('a nonce', () => {
     expect(desk.latest!.parent).toBe(node.chain.tip);
   });
 
-  it('is refused if it is wrong, was handed in before, or belongs to somebody else', async () => {
+  it('is rejected if it is wrong, is a duplicate, or belongs to another miner', async () => {
     const [one, other] = [new Hand(desk, 'guest 1', 5_000), new Hand(desk, 'guest 2', 5_000)];
     await network.pass(100);
     desk.mode = 'fastest';
@@ -78,28 +78,28 @@ describe('a nonce', () => {
     if (first.kind === 'share') expect(await one.submit(nonces[0]!, work)).toMatchObject({ kind: 'duplicate' });
   });
 
-  it('is late once there is another tip, and where nobody is known', async () => {
+  it('is late if the tip has changed or the miner is unknown', async () => {
     const hand = new Hand(desk, 'guest 1', 5_000, 1_000);
     await network.pass(100);
     const [work, nonces] = [desk.latest!.id, hand.search(60_000)];
     await network.mine('a', 1);
     const speed = desk.speedOf(hand.miner);
     expect(await hand.submit(nonces[0]!, work)).toMatchObject({ kind: 'late', detail: expect.stringContaining('1') });
-    // It has worked all the same.
+    // The late share still counts towards the miner's speed.
     expect(desk.speedOf(hand.miner)).toBeGreaterThan(speed);
     desk.leave(hand.miner);
     expect(await hand.submit(0, desk.latest?.id)).toMatchObject({ kind: 'late' });
   });
 });
 
-it('callers of POST /mine are not answered with the block of a guest', async () => {
+it("POST /mine does not respond with a guest's block", async () => {
   const hand = new Hand(desk, 'guest 1', 5_000);
   await findBlock(hand);
   const [mined] = await network.mine('a', 1);
   expect(mined!.height).toBe(2);
 });
 
-it('gives out no work during a sync, and goes on afterwards', async () => {
+it('issues no work during a sync and resumes afterwards', async () => {
   const hand = new Hand(desk, 'guest 1', 5_000);
   await network.pass(100);
   desk.setPaused('sync', true);
@@ -113,7 +113,7 @@ it('gives out no work during a sync, and goes on afterwards', async () => {
   expect(hand.search(1)).toBeDefined();
 });
 
-it('keeps a block that cannot be stored for now, and stores it later', async () => {
+it('keeps a block that cannot be stored yet and stores it later', async () => {
   const hand = new Hand(desk, 'guest 1', 5_000);
   const accepting = vi.spyOn(node.chain, 'accept').mockImplementationOnce(() => {
     throw new PassingFault('another program locks the database', 'database-locked', 1);

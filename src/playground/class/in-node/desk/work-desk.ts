@@ -28,18 +28,21 @@ import { GoalBook, type DeskMode, type Goals } from './goals.js';
 import { targetFor, type Work } from './work.js';
 import { WorkSource } from './work-source.js';
 
-/** Entries come in bursts, and each new work goes to all miners. */
+/**
+ * Delay before new entries trigger new work. Entries arrive in bursts, and all miners must be sent each new piece of
+ * work.
+ */
 const ENTRIES_DELAY_MS = 1_000;
 
-/** Somebody who mines for this node. */
+/** An external miner that mines for this node. */
 export interface Miner {
-  /** As the coinbase has it. */
+  /** The name that appears in the miner's coinbase. */
   readonly name: string;
-  /** The first 4 bytes of its extra nonces, which nobody else has. */
+  /** The first 4 bytes of the miner's extra nonces, which are unique to this miner. */
   readonly prefix: number;
 }
 
-/** What a miner may choose of its header, and found. */
+/** A submitted solution: the header fields that the miner may choose. */
 export interface Found {
   readonly work: string;
   readonly nonce: number;
@@ -55,15 +58,15 @@ export type Verdict =
   | { readonly kind: Exclude<(typeof VERDICTS)[number], 'block' | 'share'>; readonly detail: string };
 
 interface DeskEvents {
-  /** There is other work for everybody. */
+  /** New work is available for all miners. */
   readonly work: Work;
   /** A miner's block has become the tip. */
   readonly block: { readonly miner: Miner; readonly node: BlockNode };
 }
 
 /**
- * Gives out work and takes back what was found, for whoever mines outside of this process. Doors of any kind lead here; blocks
- * are valid by the ordinary rules.
+ * Issues work to miners outside this process and accepts their solutions, independently of the protocol that they use.
+ * Their blocks are validated by the ordinary rules.
  */
 @Injectable()
 export class WorkDesk implements OnApplicationBootstrap, BeforeApplicationShutdown {
@@ -73,15 +76,15 @@ export class WorkDesk implements OnApplicationBootstrap, BeforeApplicationShutdo
   readonly #found: FoundBlocks;
   readonly #backoff: RetryBackoff;
   readonly #goals: GoalBook<Miner>;
-  /** Goals stay as they were given, for as long as the work is good. */
+  /** The goals issued to each miner. They do not change while the work is valid. */
   readonly #given = new WeakMap<Work, Map<Miner, Goals>>();
-  /** What was handed in for the present tip, and for the one before. */
+  /** Hashes submitted for the current tip and for the previous tip. */
   #seen = new Set<Hash>();
   #seenLate = new Set<Hash>();
   readonly #finders = new WeakMap<SearchStarted, Miner>();
   readonly #pauses = new Set<string>();
   readonly #subscriptions: (() => void)[] = [];
-  /** The last block that was handed in, while it is being checked and stored. */
+  /** Resolves when the most recently submitted block has been validated and stored. */
   #taking: Promise<unknown> = Promise.resolve();
   #nextPrefix: number;
   #hashes = 0;
@@ -120,9 +123,9 @@ export class WorkDesk implements OnApplicationBootstrap, BeforeApplicationShutdo
       stored: this.#onStored,
       dropped: () => {},
     });
-    // Random, so that a node that starts again gives nobody the headers of before.
+    // Start at a random prefix, so that a restarted node does not issue the same headers again.
     this.#nextPrefix = Buffer.from(random.bytes(4)).readUInt32LE();
-    // While this node still fetches blocks, others would only mine on old ones.
+    // Pause while this node is syncing, because miners would only build on old blocks.
     this.#subscriptions.push(peers.events.on('catchingUp', (isCatchingUp) => this.setPaused('sync', isCatchingUp)));
     metrics.watch(() => ({
       miners: this.miners.filter((miner) => this.speedOf(miner) > 0).length,
@@ -149,7 +152,7 @@ export class WorkDesk implements OnApplicationBootstrap, BeforeApplicationShutdo
     await this.#taking;
   }
 
-  /** What miners should work on; undefined during a sync, and between a new tip and the work on it. */
+  /** The current work. It is undefined during a sync, and after a tip change until new work is ready. */
   get latest(): Work | undefined {
     const { latest } = this.#source;
     return latest?.parent === this.chain.tip ? latest : undefined;
@@ -159,7 +162,7 @@ export class WorkDesk implements OnApplicationBootstrap, BeforeApplicationShutdo
     return [...this.#goals.miners];
   }
 
-  /** How blocks are shared out among the miners. */
+  /** How blocks are distributed among the miners. */
   get mode(): DeskMode {
     return this.#goals.mode;
   }
@@ -170,8 +173,8 @@ export class WorkDesk implements OnApplicationBootstrap, BeforeApplicationShutdo
   }
 
   /**
-   * @param name for its coinbases: at most 64 bytes.
-   * @param speed hashes per second, as the miner says. Only the first shares go by it.
+   * @param name the name for the miner's coinbases, at most 64 bytes.
+   * @param speed the hash rate that the miner claims, in hashes per second. It affects only the first shares.
    */
   join(name: string, speed?: number): Miner {
     const miner = { name, prefix: this.#nextPrefix };
@@ -185,12 +188,12 @@ export class WorkDesk implements OnApplicationBootstrap, BeforeApplicationShutdo
     this.#goals.leave(miner);
   }
 
-  /** Hashes per second, as its shares show; 0 while it does not mine. */
+  /** Returns the miner's hashes per second as estimated from its shares, or 0 while it is not mining. */
   speedOf(miner: Miner): number {
     return this.#goals.speedOf(miner, this.clock.monotonicMs());
   }
 
-  /** What this miner has to reach with this work. */
+  /** Returns the share and block difficulty that this miner must meet for this work. */
   goalsOf(miner: Miner, work: Work): Goals {
     const given = this.#given.get(work) ?? new Map<Miner, Goals>();
     this.#given.set(work, given);
@@ -205,12 +208,12 @@ export class WorkDesk implements OnApplicationBootstrap, BeforeApplicationShutdo
     return createCoinbase(work.parent.height + 1, BigInt(prefix) | (BigInt(suffix) << 32n), name);
   }
 
-  /** The header whose nonce this miner looks for. */
+  /** Returns the header for which this miner searches a nonce. */
   headerOf(miner: Miner, work: Work, suffix = 0): BlockHeader {
     return { ...work.header, merkleRoot: rootOf(this.coinbaseOf(miner, work, suffix).id, work.branch) };
   }
 
-  /** No work is given out while at least one cause to pause holds (the initial sync, for example). */
+  /** Adds or removes a cause to pause, such as the initial sync. No work is issued while any cause remains. */
   setPaused(cause: string, isPaused: boolean): void {
     if (isPaused) this.#pauses.add(cause);
     else this.#pauses.delete(cause);
@@ -237,11 +240,12 @@ export class WorkDesk implements OnApplicationBootstrap, BeforeApplicationShutdo
       return { kind: 'too-weak', detail: 'This nonce does not solve your work: its hash is too high.' };
     }
     if (this.#seen.has(hash) || this.#seenLate.has(hash))
-      return { kind: 'duplicate', detail: 'This nonce was handed in before.' };
+      return { kind: 'duplicate', detail: 'This nonce has already been submitted.' };
     this.#seen.add(hash);
     this.#goals.foundShare(miner, this.clock.monotonicMs());
     this.#hashes += shareWork;
-    // Otherwise miners with a slow connection would seem slow, and get easier blocks, which makes more of their work late.
+    // A late share is counted above. Otherwise miners with a slow connection would seem slow and get easier blocks,
+    // which would make even more of their work late.
     if (isLate) return this.#late();
     if (hash > targetFor(blockWork) || !isHashBelowTarget(hash, work.header.bits)) return { kind: 'share' };
     return this.#take(miner, work, createBlock(header, [this.coinbaseOf(miner, work, suffix), ...work.entries]));
@@ -250,7 +254,7 @@ export class WorkDesk implements OnApplicationBootstrap, BeforeApplicationShutdo
   async #take(miner: Miner, work: Work, block: Block): Promise<Verdict> {
     const search: SearchStarted = { parent: work.parent, entries: work.entries.length, reason: 'request' };
     this.#finders.set(search, miner);
-    // One after another: of two blocks on one tip, peers should see only the first.
+    // Process blocks one at a time, so that peers see only the first of two blocks on the same tip.
     const taking = this.#taking.then(() => (this.#found.isKeeping ? 'stale' : this.#found.take(block, search)));
     this.#taking = taking.catch(() => undefined);
     try {

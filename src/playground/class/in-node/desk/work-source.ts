@@ -2,27 +2,27 @@ import type { Clock, Timer } from '../../../../node/common/clock.js';
 import type { TemplateSource } from '../../../../node/miner/block-template.js';
 import { workOfTemplate, type Work } from './work.js';
 
-/** Goals go by the time, and so does the time in the header. */
+/** Work is renewed at this interval because the goals and the header's timestamp depend on the time. */
 const RENEW_MS = 4_000;
 const BUSY_MS = 5;
-/** Older work on the same tip stays good: a miner may be a few seconds behind. */
+/** Maximum number of works kept per tip. Older work stays valid because a miner may be a few seconds behind. */
 const MAX_WORKS = 16;
 
 interface WorkSourceInit {
   readonly templates: TemplateSource;
   readonly clock: Clock;
-  /** Is there anybody to work for? */
+  /** Reports whether any miner needs work. */
   readonly isWanted: () => boolean;
-  /** What was given out before is of no use any more. */
+  /** Called when all previously issued work becomes stale. */
   readonly outdated: () => void;
   readonly made: (work: Work) => void;
   readonly onFault: (error: Error) => void;
 }
 
-/** Makes work when there is reason to, and remembers what is still good. */
+/** Creates work when it is needed and remembers the work that is still valid. */
 export class WorkSource {
   #works = new Map<string, Work>();
-  /** On the tip before: its shares still show how fast a miner is. */
+  /** Work on the previous tip. Its shares still count towards a miner's measured speed. */
   #late = new Map<string, Work>();
   #latest: Work | undefined;
   #next: { readonly dueMs: number; readonly timer: Timer } | undefined;
@@ -35,12 +35,12 @@ export class WorkSource {
     return this.#latest;
   }
 
-  /** Also work on the tip before. */
+  /** Looks up work on the current or the previous tip. */
   withId(id: string): Work | undefined {
     return this.#works.get(id) ?? this.#late.get(id);
   }
 
-  /** Makes other work after this time, unless some comes sooner. */
+  /** Schedules new work after `delayMs`, unless new work is already due sooner. */
   renewIn(delayMs: number): void {
     const { clock, isWanted } = this.given;
     if (!isWanted()) return;
@@ -50,7 +50,7 @@ export class WorkSource {
     this.#next = { dueMs, timer: clock.after(delayMs, () => void this.#renew()) };
   }
 
-  /** Until the next `renewIn` there is none. */
+  /** Withdraws the current work. None is created until the next call to `renewIn`. */
   stop(): void {
     this.#next?.timer.cancel();
     this.#next = undefined;

@@ -8,14 +8,14 @@ import { MerkleTree } from '../../../../consensus/proofs/work/merkle-tree.js';
 
 const TWO_256 = 1n << 256n;
 
-/** One template for all miners: only the coinbase is each miner's own. */
+/** A block template shared by all miners. Only the coinbase differs between miners. */
 export interface Work {
   readonly id: string;
   readonly parent: BlockNode;
-  /** With the Merkle root of nobody's coinbase. */
+  /** The template's header. Its Merkle root must be replaced by the root for the miner's own coinbase. */
   readonly header: BlockHeader;
   readonly entries: readonly Entry[];
-  /** From the coinbase up to the Merkle root. */
+  /** Merkle branch from the coinbase to the root. */
   readonly branch: MerkleBranch;
 }
 
@@ -24,13 +24,16 @@ export function workOfTemplate(id: string, { parent, header, transactions }: Blo
   return { id, parent, header, entries: transactions.filter(isEntry), branch: branchOf(tree, 0) };
 }
 
-/** The highest hash that takes so many tries, as a hash is written: such texts compare as the numbers do. */
+/**
+ * Returns the target that takes `tries` hashes on average to meet. It is formatted like a hash, so string comparison
+ * gives numeric order.
+ */
 export function targetFor(tries: number): Hash {
   const target = TWO_256 / BigInt(Math.ceil(tries)) - 1n;
   return target.toString(16).padStart(64, '0');
 }
 
-/** The same as a hasher takes it: 32 bytes, little endian. */
+/** Returns the same target as `targetFor` in the hasher's format: 32 bytes, little endian. */
 export function targetBytes(tries: number): Buffer {
   return hashToBytes(targetFor(tries));
 }
