@@ -6,9 +6,12 @@ import { ClusterRefusal, chainChanging } from './cluster-refusal.js';
 import { KeptChains, type Chain } from './kept-chains.js';
 import type { PlannedNode } from './plan-cluster.js';
 
-/** The node that was asked says when its caller has the answer. If it does not, the change begins all the same. */
+/**
+ * How long to wait for the requesting node to report that it has sent its response. After that the change begins
+ * anyway.
+ */
 const ANSWER_MS = 2_000;
-/** A node that takes longer to start loads a long chain. */
+/** How long to wait for a node to start. A node that takes longer is assumed to be loading a long chain. */
 const START_MS = 60_000;
 const POLL_MS = 50;
 const PROBE_MS = 1_000;
@@ -25,21 +28,23 @@ interface Change {
 }
 
 interface Hooks {
-  /** All nodes are about to end. */
+  /** Called just before all nodes are stopped. */
   readonly begins: () => void;
-  /** `chains` has changed. */
+  /** Called when `chains` has changed. */
   readonly changed: () => void;
-  /** To be told by all nodes. */
+  /** Makes every node announce this text. */
   readonly tell: (text: string) => Promise<void>;
 }
 
-/** Takes all nodes of a cluster to another chain, and back to the one before if they cannot start there. */
+/**
+ * Switches all nodes of a cluster to another chain, and back to the previous chain if they cannot start on the new one.
+ */
 export class ChainChange {
   readonly #cluster: Cluster;
   readonly #hooks: Hooks;
   readonly #kept: KeptChains;
   #chains: readonly Chain[];
-  /** During a change the one that the nodes go to. */
+  /** The current chain. During a change, this is the destination. */
   #current: Chain;
   #change: Change | undefined;
 
@@ -63,7 +68,10 @@ export class ChainChange {
     }));
   }
 
-  /** Makes sure that it can begin; `begin` does. @throws ClusterRefusal, CliError, ConfigError */
+  /**
+   * Validates the request and prepares the change, which `begin` then carries out.
+   * @throws ClusterRefusal, CliError, ConfigError
+   */
   prepare(request: ChainRequest): void {
     if (this.#change !== undefined) throw chainChanging();
     const isNew = request.kind === 'new-chain';
@@ -77,7 +85,7 @@ export class ChainChange {
     this.#hooks.changed();
   }
 
-  /** Does what was prepared, once. Never rejects. */
+  /** Carries out the prepared change, at most once. Never rejects. */
   async begin(): Promise<void> {
     const change = this.#change;
     if (change === undefined || change.hasBegun) return;
@@ -110,7 +118,10 @@ export class ChainChange {
     throw new ClusterRefusal('unknown-chain', `there is no chain ${JSON.stringify(name)} here, only ${names}`);
   }
 
-  /** @returns why not all of them run. */
+  /**
+   * Starts the nodes.
+   * @returns undefined on success, or the reason why a node is not running.
+   */
   async #start(plans: readonly PlannedNode[], nodeIds: readonly string[]): Promise<string | undefined> {
     try {
       await this.#cluster.startAs(plans, nodeIds);
@@ -127,14 +138,14 @@ export class ChainChange {
     this.#chains = this.#kept.read();
     const plans = this.#kept.plan(from);
     for (const nodeId of nodeIds) {
-      // What keeps one of them down must not keep the others.
+      // Start the nodes one at a time, so that one failure does not keep the other nodes down.
       await this.#cluster.startAs(plans, [nodeId]).catch((error: unknown) => {
         this.#cluster.say(`${nodeId} stays down: ${(error as Error).message}`);
       });
     }
   }
 
-  /** Resolves when all of them answer, or one has ended; then with the reason. */
+  /** Waits until all the nodes respond. If a node exits instead, resolves with the reason. */
   async #whyNotUp(nodeIds: readonly string[]): Promise<string | undefined> {
     const endMs = performance.now() + START_MS;
     let problem: string | undefined;

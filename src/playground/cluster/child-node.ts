@@ -11,26 +11,26 @@ import type { PlannedNode } from './plan-cluster.js';
 export interface ChildEnd {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
-  /** The reason, as far as the process wrote one to stderr. */
+  /** The reason for the exit, if the process wrote one to stderr. */
   readonly errorLine?: string | undefined;
 }
 
 /** The script that a node's process runs. */
 export const LAUNCHER = join(import.meta.dirname, '../../../scripts/minichain.mjs');
 
-/** As scripts/minichain.mjs has them. */
+/** The same Node.js flags that scripts/minichain.mjs uses. */
 export const NODE_FLAGS = ['--max-semi-space-size=4'];
 
 const IS_WINDOWS = process.platform === 'win32';
 const KEPT_LINES = 20;
 const MAX_SHOWN = 300;
-/** What Node.js writes around the message of an uncaught error. */
+/** Matches the lines that Node.js prints around the message of an uncaught error. */
 const FRAME = /^(\s+at |Node\.js v|\s*[\^~]+\s*$|\s*[{}]|\s*$)/;
 const ERROR = /\b(\w*error|fatal|minichain:)/i;
 
-/** One node of the cluster as a process of its own. */
+/** One node of the cluster, running as a child process. */
 export class ChildNode {
-  /** Resolves when the process has ended and all that it wrote is relayed; never rejects. */
+  /** Resolves when the process has exited and all its output has been relayed. Never rejects. */
   readonly ended: Promise<ChildEnd>;
   readonly #process: ChildProcess;
 
@@ -38,10 +38,10 @@ export class ChildNode {
     const config = plan.configPath === undefined ? [] : ['--config', plan.configPath];
     this.#process = spawn(process.execPath, [...NODE_FLAGS, launcher, 'start', ...config], {
       env: plan.env,
-      // The channel closes when this process is gone, and the node stops itself then.
+      // The IPC channel closes when this process exits, and the node then stops itself.
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
-      // Ctrl-C reaches this process alone, which then stops the nodes in order: they have a process group or, on Windows, a
-      // console of their own.
+      // Each node gets its own process group (on Windows, its own console). Ctrl-C then reaches only this process,
+      // which stops the nodes in an orderly way.
       detached: !IS_WINDOWS,
       windowsHide: true,
     });
@@ -52,17 +52,17 @@ export class ChildNode {
     this.#process.on('message', listener);
   }
 
-  /** False: the channel to the process is closed. */
+  /** Returns false if the IPC channel to the process is closed. */
   send(message: ToNode): boolean {
     if (!this.#process.connected) return false;
-    // It may close at this very moment.
+    // Ignore send errors, because the channel may close at any moment.
     this.#process.send(message, () => undefined);
     return true;
   }
 
   kill(signal: NodeJS.Signals): void {
     if (!IS_WINDOWS || signal === 'SIGKILL') this.#process.kill(signal);
-    // Windows has no other signals. A node whose channel closes stops itself.
+    // Windows has no signal other than SIGKILL. Close the channel instead, which makes the node stop itself.
     else if (signal === 'SIGTERM' && this.#process.connected) this.#process.disconnect();
   }
 
@@ -88,7 +88,7 @@ export class ChildNode {
   }
 }
 
-/** Remembers the end of what a process writes to stderr, to name the reason when it ends. */
+/** Keeps the last lines that a process wrote to stderr, so that the reason for its exit can be reported. */
 class LastErrors {
   readonly #lines: string[] = [];
 
@@ -97,7 +97,7 @@ class LastErrors {
     this.#lines.splice(0, this.#lines.length - KEPT_LINES);
   }
 
-  /** The line that most probably says why; undefined when nothing was written. */
+  /** The line that most likely explains the exit, or undefined if nothing was written. */
   get reason(): string | undefined {
     const line = this.#lines.findLast((candidate) => ERROR.test(candidate)) ?? this.#lines.at(-1);
     return line === undefined ? undefined : printable(line.trim(), MAX_SHOWN);

@@ -11,10 +11,10 @@ import { ChainChange } from './chain-change.js';
 import type { Cluster } from './cluster.js';
 import { refusalOf } from './cluster-refusal.js';
 
-/** A node that does not say by then that it is done is busy, or dead without our knowing. */
+/** How long to wait for a node to acknowledge an order. A node that takes longer is busy or has died unnoticed. */
 const ORDER_TIMEOUT_MS = 3_000;
 
-/** Takes what the lab of one node asks for to all nodes. */
+/** Forwards the requests of any node's lab to all nodes of the cluster. */
 export function openLab(cluster: Cluster): void {
   const lab = new ClusterLab(cluster);
   cluster.events.on('message', (nodeId, message) => lab.received(nodeId, message)).on('changed', () => lab.changed());
@@ -25,7 +25,10 @@ interface Awaited {
   readonly resolve: () => void;
 }
 
-/** A partition and shares are kept here, so that a node that is started while they hold takes part. */
+/**
+ * The cluster's side of the lab. It remembers the current partition and hash rate shares, so that they also apply to a
+ * node that starts later.
+ */
 class ClusterLab {
   readonly #cluster: Cluster;
   readonly #awaited = new Map<number, Awaited>();
@@ -33,7 +36,7 @@ class ClusterLab {
   readonly #chain: ChainChange;
   #partition: (Partition & { readonly endsAtMs: number }) | undefined;
   readonly #shares = new LabSetting<SharedHashRate>();
-  /** The node whose guests mine. */
+  /** Id of the node whose guests are mining. */
   #host: string | undefined;
   #lastId = 0;
 
@@ -43,7 +46,10 @@ class ClusterLab {
     this.#chain = new ChainChange(cluster, { begins: () => this.#endFaults(), changed: () => this.changed(), tell });
   }
 
-  /** The node has sent a message. Whoever runs this program may have put another one in the place of a node. */
+  /**
+   * Handles a message from a node. The message is not assumed to be well-formed, because the user may have substituted
+   * another program for the node.
+   */
   received(nodeId: string, message: unknown): void {
     const { lab, ...rest } = (message ?? {}) as Partial<ToParent>;
     if (lab === 'hello') this.#welcome(nodeId);
@@ -51,7 +57,7 @@ class ClusterLab {
     else if (lab === 'ask' && 'request' in rest) void this.#answer(nodeId, rest.id!, rest.request);
   }
 
-  /** The state of a node has changed. */
+  /** Called when the state of a node has changed. */
   changed(): void {
     const nodes = this.#nodes();
     const down = new Set(nodes.filter(({ state }) => state !== 'running').map(({ nodeId }) => nodeId));
@@ -61,11 +67,11 @@ class ClusterLab {
       resolve();
     }
     for (const { nodeId } of nodes) this.#introduce(nodeId);
-    // Its guests have nowhere to go.
+    // Guests cannot mine while their host node is down.
     if (this.#host !== undefined && down.has(this.#host)) void this.#setGuests(this.#host, false);
   }
 
-  /** Says which nodes and chains there are. */
+  /** Sends the current lists of nodes and chains to a node. */
   #introduce(nodeId: string): void {
     this.#cluster.send(nodeId, { lab: 'nodes', nodes: this.#nodes(), chains: this.#chain.chains });
   }
@@ -128,7 +134,7 @@ class ClusterLab {
     }
   }
 
-  /** What was done to the nodes ends with their processes. */
+  /** Forgets all injected faults, which end together with the node processes. */
   #endFaults(): void {
     this.#partition = undefined;
     this.#shares.end();
@@ -161,13 +167,16 @@ class ClusterLab {
     this.#resumes.delete(nodeId);
     if (verb !== 'pause' || seconds === undefined) return;
     const resume = (): void => {
-      // It may have been killed meanwhile.
+      // The node may have been killed in the meantime.
       void this.#cluster.act('resume', nodeId).catch(() => undefined);
     };
     this.#resumes.set(nodeId, setTimeout(resume, seconds * 1000).unref());
   }
 
-  /** Resolves when all nodes that run have obeyed. A paused node gets the message when it goes on. */
+  /**
+   * Sends an order to all nodes, and resolves when the running nodes have carried it out. A paused node receives the
+   * order when it resumes.
+   */
   async #order(order: ClusterOrder): Promise<void> {
     const all = this.#nodes().map(async ({ nodeId, state }) => {
       const id = (this.#lastId += 1);

@@ -1,6 +1,6 @@
 import type { Refusal } from '../lab/in-node/cluster-port.js';
 
-/** The cluster is not in a state for this. The codes are part of REST and of the command line. */
+/** Thrown if the cluster's state does not allow a request. The codes are part of the REST API and the command line. */
 export class ClusterRefusal extends Error {
   constructor(
     readonly code:
@@ -20,10 +20,10 @@ export class ClusterRefusal extends Error {
 }
 
 export function chainChanging(): ClusterRefusal {
-  return new ClusterRefusal('chain-changing', 'the nodes are going to another chain: try again in a few seconds');
+  return new ClusterRefusal('chain-changing', 'the nodes are switching to another chain: try again in a few seconds');
 }
 
-/** An error of `act` or `check`, as the lab and the command line report it. */
+/** Converts an error from `act` or `check` to the form that the lab and the command line report. */
 export function refusalOf(error: unknown): Refusal {
   return { code: error instanceof ClusterRefusal ? error.code : 'failed', message: (error as Error).message };
 }

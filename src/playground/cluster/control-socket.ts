@@ -10,25 +10,30 @@ import type { Cluster, ClusterNodeView } from './cluster.js';
 import { refusalOf } from './cluster-refusal.js';
 
 const IS_WINDOWS = process.platform === 'win32';
-/** Far more than any request needs; a client that sends nothing is not waited for. */
+/**
+ * Limits for reading a request. The size is far above any valid request, and the timeout drops a client that sends
+ * nothing.
+ */
 const MAX_REQUEST_BYTES = 4_096;
 const REQUEST_TIMEOUT_MS = 5_000;
-/** Linux allows 107, macOS 103. */
+/** Longest socket path that is used directly. Linux allows 107 bytes, macOS 103. */
 const MAX_ADDRESS_BYTES = 100;
 
-/** What a client sends: one line of JSON. */
+/** A request, which is sent as one line of JSON. */
 const requestSchema = z.union([
   z.strictObject({ command: z.literal('list') }),
   z.strictObject({ command: z.enum(['start', 'stop', 'kill']), nodeId: z.string() }),
 ]);
 export type ControlRequest = z.infer<typeof requestSchema>;
 
-/** What it gets: one line of JSON with the nodes that the command is about, or why it was refused. */
+/** A response, which is sent as one line of JSON: the affected nodes, or the reason why the request was rejected. */
 type ControlAnswer = { readonly nodes: ClusterNodeView[] } | { readonly code: string; readonly message: string };
 
 /**
- * Lets other processes of this user control the cluster: one line of JSON in, one out, for each connection.
- * @returns how to close it. @throws Error of the system when there can be no socket at this path.
+ * Opens a socket through which the same user's other processes control the cluster. Each connection carries one request
+ * and one response.
+ * @returns a function that closes the socket.
+ * @throws a system error if no socket can be created at this path.
  */
 export async function openControl(path: string, cluster: Cluster): Promise<() => void> {
   const server = createServer({ allowHalfOpen: true }, (socket) => void serve(socket, cluster));
@@ -37,13 +42,13 @@ export async function openControl(path: string, cluster: Cluster): Promise<() =>
     await listen(server, path);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE' || (await isAnswered(path))) throw error;
-    // Left behind by a cluster that was killed.
+    // Remove the stale socket of a cluster that was killed.
     rmSync(path, { force: true });
     await listen(server, path);
   }
-  // Only its owner may write to a pipe of Windows as it is.
+  // On Windows, only the owner can write to a pipe by default.
   if (!IS_WINDOWS) chmodSync(path, 0o600);
-  // The nodes keep the process running, not this.
+  // The nodes keep this process alive; the socket must not.
   server.unref();
   return () => {
     server.close();
@@ -52,14 +57,14 @@ export async function openControl(path: string, cluster: Cluster): Promise<() =>
 }
 
 /**
- * Asks the cluster whose socket is at `path`.
- * @throws CliError when no cluster answers there, or it refuses.
+ * Sends a request to the cluster whose socket is at `path`.
+ * @throws CliError if no cluster responds there, or if the cluster rejects the request.
  */
 export async function askCluster(path: string, request: ControlRequest): Promise<ClusterNodeView[]> {
   let text = '';
   try {
     const socket = withAddress(path, (address) => connect(address));
-    // Not its end yet: a pipe of Windows has only one for both directions.
+    // Do not half-close the socket: closing a Windows pipe ends both directions.
     socket.write(`${JSON.stringify(request)}\n`);
     for await (const chunk of socket.setEncoding('utf8')) text += String(chunk);
   } catch (error) {
@@ -74,7 +79,7 @@ export async function askCluster(path: string, request: ControlRequest): Promise
 }
 
 async function serve(socket: Socket, cluster: Cluster): Promise<void> {
-  // A client that has gone needs no answer.
+  // A client that has disconnected needs no response.
   socket.on('error', () => socket.destroy());
   socket.setTimeout(REQUEST_TIMEOUT_MS, () => socket.destroy());
   const line = await firstLine(socket);
@@ -86,7 +91,7 @@ async function serve(socket: Socket, cluster: Cluster): Promise<void> {
   socket.end(`${JSON.stringify(answer)}\n`);
 }
 
-/** Does what a request says. Never rejects. */
+/** Executes a request. Never rejects. */
 async function obey(cluster: Cluster, request: ControlRequest): Promise<ControlAnswer> {
   try {
     if (request.command === 'list') return { nodes: cluster.list() };
@@ -96,7 +101,7 @@ async function obey(cluster: Cluster, request: ControlRequest): Promise<ControlA
   }
 }
 
-/** '' when there is none. */
+/** Reads the first line from the socket, or returns '' if there is none. */
 async function firstLine(socket: Socket): Promise<string> {
   const { promise, resolve } = Promise.withResolvers<string>();
   let bytes = 0;
@@ -128,9 +133,12 @@ function isAnswered(path: string): Promise<boolean> {
   });
 }
 
-/** Where the path of a socket is too long for an address, its name is used, from its own directory. */
+/**
+ * Calls `use` with the socket's address. If the path is too long for an address, the call runs in the socket's
+ * directory and gets only the file name.
+ */
 function withAddress<T>(path: string, use: (address: string) => T): T {
-  // Windows has pipes with names instead.
+  // Windows uses named pipes instead of socket files.
   if (IS_WINDOWS) return use(`\\\\.\\pipe\\minichain-${createHash('sha256').update(path.toLowerCase()).digest('hex')}`);
   if (Buffer.byteLength(path) <= MAX_ADDRESS_BYTES) return use(path);
   const before = process.cwd();

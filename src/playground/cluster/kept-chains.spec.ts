@@ -20,7 +20,7 @@ function open(env: Record<string, string> = {}): KeptChains {
   return new KeptChains(nodes, (text) => warnings.push(text));
 }
 
-it('a chain keeps its rules, whatever the configuration says later; its nodes have data of their own', () => {
+it('a chain keeps its rules when the configuration changes, and its nodes have separate data directories', () => {
   const made = open({ MINICHAIN_BLOCKCHAIN_MAX_BLOCK_BYTES: '50000' }).make(RULES);
   expect(made.rules).toEqual({ ...RULES, maxBlockBytes: 50_000 });
   expect(made.name).toMatch(/^lab-\d{8}-\d{6}$/);
@@ -36,12 +36,12 @@ it('a chain keeps its rules, whatever the configuration says later; its nodes ha
   expect(later.plan(later.first)[0]!.config.blockchain.checkpoints.size).toBe(1);
 });
 
-it('two chains that are made in one second have two names', () => {
+it('two chains created in the same second get different names', () => {
   const chains = open();
   expect(chains.make(RULES).name).not.toBe(chains.make(RULES).name);
 });
 
-it('what cannot be written is refused with the reason, and what cannot be read is left out', () => {
+it('reports why a chain cannot be written, and skips a chain that cannot be read', () => {
   const place = join(directory.path, 'chains');
   writeFileSync(place, 'in the way');
   expect(() => open().make(RULES)).toThrow(/^cannot write .*: a part of its path is not a directory/);

@@ -7,7 +7,7 @@ import { SETTINGS } from '../../node/config/schema.js';
 import { makeOutDirectory, writeOut } from '../../cli/files/out-file.js';
 import { planNode, type PlannedNode } from './plan-cluster.js';
 
-/** Together with its name they make the first block of a chain, so they are kept with it. */
+/** These settings and the network name determine a chain's genesis block, so they are stored with the chain. */
 const RULES = ['difficulty', 'retargetInterval', 'targetSpacingSeconds', 'maxBlockBytes'] as const;
 const RULE_SETTINGS = RULES.map((property) =>
   SETTINGS.find((setting) => setting.section === 'blockchain' && setting.property === property)!,
@@ -17,21 +17,27 @@ const FILE = 'chain.toml';
 type ChainRules = Readonly<Record<(typeof RULES)[number], number>>;
 
 export interface Chain {
-  /** Of its network. */
+  /** The chain's network name. */
   readonly name: string;
   readonly rules: ChainRules;
-  /** Where its nodes have their data; undefined for the first chain, whose data is where the configuration says. */
+  /**
+   * Parent directory of the nodes' data. It is undefined for the first chain, which uses the configured data
+   * directories.
+   */
   readonly directory: string | undefined;
 }
 
-/** The chains that the nodes of a cluster can be on: that of their configuration, and those that the lab made, beside its data. */
+/**
+ * The chains that a cluster can run on: the configured ("first") chain, and the chains that the lab created, which are
+ * stored next to its data.
+ */
 export class KeptChains {
   readonly first: Chain;
   readonly #nodes: readonly PlannedNode[];
   readonly #directory: string;
   readonly #warn: (text: string) => void;
 
-  /** @param nodes as they are on the first chain. */
+  /** @param nodes the nodes as planned for the first chain. */
   constructor(nodes: readonly PlannedNode[], warn: (text: string) => void) {
     const { config } = nodes[0]!;
     this.first = { ...chainOf(config), directory: undefined };
@@ -40,7 +46,7 @@ export class KeptChains {
     this.#warn = warn;
   }
 
-  /** The first one, then the others in the order in which they were made. */
+  /** Returns the first chain, followed by the other chains in order of creation. */
   read(): Chain[] {
     const directories = this.#names()
       .map((name) => join(this.#directory, name))
@@ -48,7 +54,10 @@ export class KeptChains {
     return [this.first, ...directories.flatMap((directory) => this.#readOne(directory) ?? [])];
   }
 
-  /** What the lab cannot choose is as the first one has it. @throws CliError when its file cannot be written; then nothing is left of it. */
+  /**
+   * Creates a chain. Rules that the lab cannot choose are copied from the first chain.
+   * @throws CliError if the chain's file cannot be written, in which case nothing is left behind.
+   */
   make(given: LabRules): Chain {
     const name = this.#newName();
     const directory = join(this.#directory, name);
@@ -63,12 +72,15 @@ export class KeptChains {
     return chain;
   }
 
-  /** With all its data; never the first one. */
+  /** Deletes a chain and all its data. Does nothing for the first chain. */
   remove({ directory }: Chain): void {
     if (directory !== undefined) rmSync(directory, { recursive: true, force: true });
   }
 
-  /** The same nodes on this chain. Ports and node ids stay. @throws ConfigError */
+  /**
+   * Returns the cluster's nodes configured for this chain. Ports and node ids are unchanged.
+   * @throws ConfigError
+   */
   plan({ name, rules, directory }: Chain): readonly PlannedNode[] {
     if (directory === undefined) return this.#nodes;
     const ofRules = RULES.map((rule, i) => [RULE_SETTINGS[i]!.variable, String(rules[rule])]);
@@ -76,13 +88,13 @@ export class KeptChains {
       planNode(configPath, {
         ...env,
         ...Object.fromEntries(ofRules),
-        // A chain of the lab may retarget, which excludes fast blocks.
+        // A lab chain may use retargeting, which is incompatible with fast blocks.
         MINICHAIN_BLOCKCHAIN_FAST_BLOCKS: 'false',
         MINICHAIN_NETWORK_NAME: name,
         MINICHAIN_NODE_DATA_DIR: join(directory, config.node.nodeId),
-        // They are blocks of the first chain.
+        // The pinned blocks belong to the first chain.
         MINICHAIN_BLOCKCHAIN_CHECKPOINTS: '',
-        // Their votes are about it, too.
+        // The members' votes also refer to the first chain.
         MINICHAIN_MEMBERS_LIST: undefined,
         MINICHAIN_MEMBERS_FOLDER: undefined,
       }),
@@ -104,12 +116,15 @@ export class KeptChains {
       const config = loadConfig({ path: join(directory, FILE), env: { MINICHAIN_NODE_NODE_ID: 'node' } });
       return { ...chainOf(config), directory };
     } catch (error) {
-      this.#warn(`left out a chain of the lab: ${(error as Error).message}`);
+      this.#warn(`skipped a chain of the lab: ${(error as Error).message}`);
       return undefined;
     }
   }
 
-  /** By the second: two networks with one name could become one. */
+  /**
+   * Returns an unused name based on the time in seconds. Names must be unique, because two networks with the same name
+   * could merge.
+   */
   #newName(): string {
     for (let ms = Date.now(); ; ms += 1_000) {
       const [date, time] = new Date(ms)

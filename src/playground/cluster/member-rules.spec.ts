@@ -50,7 +50,7 @@ it('a folder of an earlier release keeps the rules of the configuration', () => 
   expectRules(plan(), 4, false);
 });
 
-it('the lab can go from a fast network to a chain that retargets', () => {
+it('the lab can switch from a network with fast blocks to a chain that retargets', () => {
   const chains = new KeptChains(plan(), (text) => expect.fail(text));
   expectRules(chains.plan(chains.make({ difficulty: 2, retargetInterval: 5, targetSpacingSeconds: 2 })), 2, false);
 });

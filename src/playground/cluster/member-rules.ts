@@ -16,7 +16,7 @@ interface MemberRules {
   readonly fastBlocks: boolean;
 }
 
-/** What the command line sets. */
+/** The rules that are set on the command line. */
 export type RuleFlags = { readonly [Rule in keyof MemberRules]?: MemberRules[Rule] | undefined };
 
 /** Chooses the rules of a new network and stores them in `directory`. @throws CliError */

@@ -13,8 +13,9 @@ import { askCluster } from './control-socket.js';
 import { runCluster, type ClusterOptions } from './run-cluster.js';
 
 /**
- * Stands for a node's process: answers as a node does that has two peers, says what it receives, and misbehaves as
- * STUB_<its index> says. What it does on the end of its parent's channel is start's business, not the cluster's.
+ * A stub for a node's process. It responds like a node with two peers, prints what it receives, and misbehaves as the
+ * variable STUB_<node id> specifies. It does not react when the IPC channel closes, because that is the job of
+ * `minichain start`, not of the cluster.
  */
 const STUB = `
 import { createServer } from 'node:http';
@@ -45,7 +46,7 @@ async function listen(port: number): Promise<Server> {
   return server;
 }
 
-/** Listens there in a process that is killed. */
+/** Creates a stale socket file by killing the process that listens on it. */
 async function leaveSocketBehind(path: string): Promise<void> {
   mkdirSync(dirname(path), { recursive: true });
   const code = `require('node:net').createServer().listen(process.argv[1], () => process.kill(process.pid, 'SIGKILL'))`;
@@ -95,7 +96,7 @@ describe('runCluster', () => {
     await vi.waitFor(() => expect(out).toContain(text), { timeout: 120_000, interval: 20 });
   }
 
-  it('relays logs line by line, says where the nodes are, and stops them on a signal', async () => {
+  it("relays logs line by line, prints the nodes' URLs, and stops the nodes on a signal", async () => {
     const nodes = await plan();
     const cluster = runCluster({ nodes, ...common() }, terminal());
     await waitForOutput('three nodes connected in ');
@@ -103,7 +104,7 @@ describe('runCluster', () => {
     expect(out).toContain(`n1    ${url}\n`);
     expect(out).toContain(`minichain submit "Hello, chain" --wait --url ${url}\n`);
     signals.emit('SIGINT');
-    signals.emit('SIGINT'); // npm hands the same Ctrl-C on
+    signals.emit('SIGINT'); // npm forwards the same Ctrl-C
     await cluster;
     expect(out.match(/^n[123] \| half a line$/gm)).toHaveLength(3);
     expect(out.match(/^n[123] \| last line without an end$/gm)).toHaveLength(3);
@@ -113,7 +114,7 @@ describe('runCluster', () => {
     expect(signals.listenerCount('SIGINT')).toBe(0);
   });
 
-  it('colours the prefixes where colours are wanted, and lets the nodes know', async () => {
+  it('colours the prefixes if colours are enabled, and passes the setting to the nodes', async () => {
     const env = { FORCE_COLOR: '1' };
     const cluster = runCluster({ nodes: await plan(env), ...common() }, terminal(env));
     await waitForOutput('three nodes connected');
@@ -123,13 +124,13 @@ describe('runCluster', () => {
     expect(out).toContain('\u001b[35mn2 |\u001b[39m half a line\n');
   });
 
-  it('when a node ends by itself: the others go on, and it can be started again', async () => {
+  it('keeps the other nodes running when a node exits, and can restart that node', async () => {
     const env = { ...process.env, STUB_n2: 'dying' };
     const nodes = await plan(env);
     const cluster = runCluster({ nodes, ...common() }, terminal());
     await vi.waitFor(() => expect(err).toContain('n2 has ended'), { timeout: 120_000 });
     expect(err).toContain(
-      'n2 has ended unexpectedly (exit code 7): Error: no luck; the others go on; start it again with `minichain cluster start n2`\n',
+      'n2 has ended unexpectedly (exit code 7): Error: no luck; the other nodes keep running; start it again with `minichain cluster start n2`\n',
     );
     await waitForOutput('two nodes connected in ');
     const { controlPath } = common();
@@ -154,9 +155,9 @@ describe('runCluster', () => {
     await expect(askCluster(controlPath, { command: 'list' })).rejects.toThrow(`no cluster answers at ${controlPath}`);
   });
 
-  it('stops and kills one node on request, but not the last; ends with an error when all have ended', async () => {
+  it('stops or kills any node but the last on request, and fails when all nodes have exited', async () => {
     const nodes = await plan();
-    // As a cluster leaves it that was killed.
+    // Simulate the stale socket of a killed cluster.
     await leaveSocketBehind(common().controlPath);
     const cluster = runCluster({ nodes, ...common() }, terminal());
     await waitForOutput('three nodes connected');
@@ -165,7 +166,7 @@ describe('runCluster', () => {
     expect(stopped).toMatchObject({ nodeId: 'n1', state: 'ended', end: 'exit code 0' });
     const [killed] = await askCluster(controlPath, { command: 'kill', nodeId: 'n3' });
     expect(killed).toMatchObject({ nodeId: 'n3', state: 'ended', end: 'killed by SIGKILL' });
-    expect(err).toContain('n3 has ended as it was told; the others go on; start it again with');
+    expect(err).toContain('n3 has ended as requested; the other nodes keep running; start it again with');
     await expect(askCluster(controlPath, { command: 'kill', nodeId: 'n2' })).rejects.toThrow('(last-node)');
     const [outcome] = await Promise.allSettled([
       cluster,
@@ -176,7 +177,7 @@ describe('runCluster', () => {
     });
   });
 
-  it('goes on without a control socket where there can be none', async () => {
+  it('continues without a control socket if none can be created', async () => {
     const nodes = await plan();
     const controlPath = join(launcher, 'cluster.sock');
     const cluster = runCluster({ nodes, ...common(), controlPath }, terminal());
@@ -189,7 +190,7 @@ describe('runCluster', () => {
   it.each([
     ['has 200 characters', 'x'.repeat(200)],
     ['has 120 bytes in 60 characters', 'ü'.repeat(60)],
-  ])('is reached where the name of its directory %s', async (_, name) => {
+  ])('is reachable if the name of its directory %s', async (_, name) => {
     const [node] = await plan();
     const controlPath = join(directory, name, 'cluster.sock');
     const cluster = runCluster({ nodes: [node!], ...common(), controlPath }, terminal());
@@ -200,16 +201,16 @@ describe('runCluster', () => {
     expect(existsSync(controlPath)).toBe(false);
   });
 
-  it('kills what does not stop in time', async () => {
+  it('kills a node that does not stop in time', async () => {
     const env = { ...process.env, STUB_n3: 'stubborn' };
     const cluster = runCluster({ nodes: await plan(env), ...common(), stopTimeoutMs: 200 }, terminal());
     await waitForOutput('three nodes connected');
     signals.emit('SIGTERM');
-    await expect(cluster).rejects.toThrow('not all nodes stopped well: n3 (killed by SIGKILL)');
+    await expect(cluster).rejects.toThrow('not all nodes stopped cleanly: n3 (killed by SIGKILL)');
     expect(err).toContain('n3 does not stop, killing it\n');
   });
 
-  it('kills at once on a second signal', async () => {
+  it('kills the nodes immediately on a second signal', async () => {
     const env = { ...process.env, STUB_n1: 'stubborn', STUB_n2: 'stubborn' };
     const cluster = runCluster({ nodes: await plan(env), ...common(), stopTimeoutMs: 3_600_000 }, terminal());
     await waitForOutput('three nodes connected');
@@ -218,7 +219,7 @@ describe('runCluster', () => {
     expect(err).not.toContain('does not stop');
   });
 
-  it('starts nothing when ports are taken: names all of them', async () => {
+  it('starts nothing if ports are taken, and lists all taken ports', async () => {
     const nodes = await plan();
     const { httpPort } = nodes[0]!.config.node;
     const { p2pPort } = nodes[2]!.config.node;
@@ -228,7 +229,7 @@ describe('runCluster', () => {
     await expect(run).rejects.toThrow(
       `ports are taken: ${httpPort} (REST of n1), ${p2pPort} (gRPC of n3); stop what holds them (\`lsof -i :${httpPort}\``,
     );
-    // Not by a variable, which a cluster refuses.
+    // The advice must not suggest an environment variable, which a cluster rejects.
     await expect(run).rejects.toThrow('node.http_port (in config/node1.toml and so on)');
     expect(out + err).toBe('');
     for (const holder of holders) holder.close();

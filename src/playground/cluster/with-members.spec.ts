@@ -7,7 +7,7 @@ import { withMembers } from './with-members.js';
 
 const SHIPPED = join(import.meta.dirname, '../../../config');
 
-it('withMembers: makes a network, a list and keys once; a node that comes later watches; chains of the lab have no members', () => {
+it('withMembers creates the network, list and keys once, makes later nodes non-voting, and gives lab chains no members', () => {
   const dataDir = temporaryDirectory();
   const plan = (nodes: number) => withMembers(planCluster({ nodes, configDir: SHIPPED, dataDir, env: {} }));
   const first = plan(3).map(({ config }) => config);

@@ -9,8 +9,8 @@ import { planNode, type PlannedNode } from './plan-cluster.js';
 const LIST = 'members.txt';
 
 /**
- * The same nodes in a network of its own, each with a key of a member. Its data, its rules, its list of members and their keys are kept in
- * the directory `members`, beside the data of the nodes; what is not there yet is made.
+ * Returns the nodes configured as members of a separate network. The network's data, rules, member list and keys are
+ * stored in the directory `members` next to the nodes' data, and are created if missing.
  * @throws CliError, ConfigError
  */
 export function withMembers(nodes: readonly PlannedNode[], flags: RuleFlags = {}): PlannedNode[] {
@@ -20,13 +20,13 @@ export function withMembers(nodes: readonly PlannedNode[], flags: RuleFlags = {}
   if (!existsSync(name)) {
     makeMembers(nodes, directory);
     createRules(directory, first, flags);
-    // Last: without it, all is made again.
+    // Write the name last. If it is missing, the next run creates everything again.
     writeOut(name, `members-${randomBytes(4).toString('hex')}\n`);
   }
   const ofNetwork = {
     ...loadRules(directory, first, flags),
     MINICHAIN_NETWORK_NAME: readFileSync(name, 'utf8').trim(),
-    // They are blocks of another chain.
+    // The pinned blocks belong to another chain.
     MINICHAIN_BLOCKCHAIN_CHECKPOINTS: '',
   };
   const moved = nodes.map(({ configPath, env }, i) =>
@@ -35,13 +35,19 @@ export function withMembers(nodes: readonly PlannedNode[], flags: RuleFlags = {}
   return asMembers(moved, directory);
 }
 
-/** Makes a key for each of these nodes, and the list that names them all. @throws CliError */
+/**
+ * Creates a member key for each node, and the member list that names them all.
+ * @throws CliError
+ */
 export function makeMembers(nodes: readonly PlannedNode[], directory: string): void {
   const lines = nodes.map(({ config: { node } }) => memberLine(node.nodeId, folderOf(directory, node.nodeId)));
   writeOut(join(directory, LIST), lines.join(''));
 }
 
-/** The same nodes with the members whose list and keys are in `directory`. One without a key there only watches. @throws ConfigError */
+/**
+ * Returns the nodes configured with the member list and keys in `directory`. A node without a key there does not vote.
+ * @throws ConfigError
+ */
 export function asMembers(nodes: readonly PlannedNode[], directory: string): PlannedNode[] {
   return nodes.map(({ configPath, env, config }) => {
     const folder = folderOf(directory, config.node.nodeId);

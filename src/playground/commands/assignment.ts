@@ -40,16 +40,25 @@ type Options = Omit<Odds, 'seed'> &
 export function assignmentCommand(terminal: Terminal): Command {
   return new Command('assignment')
     .description('hand out a programming assignment, and mark solutions')
-    .addArgument(new Argument('[name]', 'writes its folder (default: list them)').choices(Object.keys(ASSIGNMENTS)))
-    .option('--mark <command>', 'run the solution in this folder, with your rights; exit code 0 means passed')
+    .addArgument(
+      new Argument('[name]', 'the assignment to hand out or mark (default: list them)').choices(
+        Object.keys(ASSIGNMENTS),
+      ),
+    )
+    .option('--mark <command>', 'run the solution in this folder, with your permissions; exit code 0 means passed')
     .option('--mark-all <path>', 'mark each submission in a folder or zip file; exit code 0 means all were marked')
     .option('--semicolons', 'with --mark-all: separate the columns with semicolons')
-    .option('--out <path>', 'the folder to write (default: its name), or the marks of all (default: marks.csv)')
-    .addOption(new Option('--live', 'watch it on the page of three nodes').conflicts(['markAll', 'gamma', 'json']))
+    .option(
+      '--out <path>',
+      "the folder to write (default: the assignment's name), or the file for all marks (default: marks.csv)",
+    )
+    .addOption(
+      new Option('--live', 'run it on three nodes and watch it on their page').conflicts(['markAll', 'gamma', 'json']),
+    )
     .option('--seconds <n>', 'CPU time for a solution (default: 45, with --live 300)', wholeNumberArgument(1, 600))
-    .option('--alpha <share>', "selfish-miner: the miner's share of all hashes", shareUpTo(0.45), 0.4)
-    .option('--gamma <share>', 'selfish-miner: the share of the others that follows it in a tie', shareUpTo(1), 0)
-    .option('--seed <n>', 'selfish-miner: repeat the luck of a race', wholeNumberArgument(0, 1e9))
+    .option('--alpha <share>', "selfish-miner: the miner's share of the hash rate", shareUpTo(0.45), 0.4)
+    .option('--gamma <share>', 'selfish-miner: the share of other miners that follow it in a tie', shareUpTo(1), 0)
+    .option('--seed <n>', 'selfish-miner: the random seed, to repeat a race', wholeNumberArgument(0, 1e9))
     .option('--json', 'print the list or the marks as JSON')
     .addHelpText('after', '\nExample:\n  minichain assignment mine-your-name --mark "python3 mine.py"')
     .action(async (name: Name | undefined, options: Options, command: Command) => {
@@ -73,7 +82,7 @@ const shareUpTo =
   };
 
 function handOut(name: Name, folder: string, { stdout }: Terminal): void {
-  if (isThere(folder)) throw new CliError(`${printable(folder)} is there already: name another --out`, EXIT.failed);
+  if (isThere(folder)) throw new CliError(`${printable(folder)} already exists: choose another --out`, EXIT.failed);
   makeOutDirectory(folder);
   for (const file of ['README.md', ASSIGNMENTS[name].file]) writeOut(join(folder, file), handoutOf(name, file));
   stdout.write(`Begin with ${printable(join(folder, 'README.md'))}\n`);

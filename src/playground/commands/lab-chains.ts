@@ -11,7 +11,7 @@ import { CliError, EXIT } from '../../cli/exit.js';
 import { printable, table } from '../../cli/output/format.js';
 import { widthOf, type Terminal } from '../../cli/output/terminal.js';
 
-/** The nodes have 10 s to stop, and then start. */
+/** Timeout for a chain switch. The nodes have 10 s to stop and must then start again. */
 const ARRIVAL_MS = 90_000;
 const POLL_MS = 100;
 
@@ -23,12 +23,12 @@ interface NewChainOptions extends ClientOptions {
   readonly targetSpacing?: number;
 }
 
-/** The commands of the lab about chains, each with an example. */
+/** Returns the lab's chain commands, each with an example. */
 export function chainCommands(terminal: Terminal): readonly (readonly [Command, string])[] {
   const show = (options: ClientOptions, answer: Answer<LabView>): void =>
     print(terminal, options, answer, (lab) => showChains(chainsOf(lab), widthOf(terminal.stdout)));
 
-  /** Asks for another chain, and waits until all nodes are there. */
+  /** Returns lab calls that request another chain and wait until all nodes have switched. */
   const callsOf = (one: Command) =>
     labCalls(async (route, input) => {
       const options = one.optsWithGlobals<ClientOptions>();
@@ -40,7 +40,7 @@ export function chainCommands(terminal: Terminal): readonly (readonly [Command, 
     });
 
   const settings = SECTIONS.blockchain;
-  const newChain = clientCommand('new-chain', 'let all nodes start again with an empty chain; the old one is kept')
+  const newChain = clientCommand('new-chain', 'restart all nodes with an empty chain; the old one is kept')
     .option('--difficulty <n>', 'leading zero hex digits of a block hash', settingArgument(settings.difficulty))
     .option(
       '--retarget-interval <n>',
@@ -49,22 +49,22 @@ export function chainCommands(terminal: Terminal): readonly (readonly [Command, 
     )
     .option(
       '--target-spacing <seconds>',
-      'time between two blocks that the adjustment aims at',
+      'time between blocks that the adjustment aims for',
       settingArgument(settings.targetSpacingSeconds),
     );
   newChain
-    .description(`${newChain.description()}\nWhat you leave out is as the first chain has it.`)
+    .description(`${newChain.description()}\nOptions that you omit keep the values of the first chain.`)
     .action(({ difficulty, retargetInterval, targetSpacing }: NewChainOptions) =>
       callsOf(newChain).newChain({ difficulty, retargetInterval, targetSpacingSeconds: targetSpacing }),
     );
 
-  const chain = clientCommand('chain', 'let all nodes go to another chain, or back').argument(
+  const chain = clientCommand('chain', 'switch all nodes to another chain, or back').argument(
     '<name>',
-    'as `minichain lab chains` lists it',
+    'a name from `minichain lab chains`',
   );
   chain.action((name: string) => callsOf(chain).toChain(name));
 
-  const chains = clientCommand('chains', 'list the chains that the nodes of the cluster can be on');
+  const chains = clientCommand('chains', 'list the chains that the cluster can switch to');
   chains.action(async () => {
     const options = chains.optsWithGlobals<ClientOptions>();
     show(options, await reachNode(options, terminal, (client) => client.ask('GET /lab', {})));
@@ -76,7 +76,11 @@ export function chainCommands(terminal: Terminal): readonly (readonly [Command, 
   ];
 }
 
-/** The lab once all nodes are on this chain; until then the asked one may not answer. @throws CliError if they went back. */
+/**
+ * Polls until all nodes are on this chain, and returns the lab's state. The polled node may be unreachable in the
+ * meantime.
+ * @throws CliError if the nodes returned to the previous chain.
+ */
 async function arrival(node: NodeClient, name: string): Promise<Answer<LabView>> {
   const endMs = performance.now() + ARRIVAL_MS;
   for (;;) {

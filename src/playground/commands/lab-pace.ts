@@ -16,10 +16,14 @@ interface PaceOptions extends ClientOptions {
 /** `minichain lab pace` */
 export function labPaceCommand(terminal: Terminal): Command {
   const command = clientCommand('pace', 'draw the time between the newest blocks, and how hard each was to find')
-    .option('--blocks <n>', 'how many (default: 50); a narrow terminal shows fewer', wholeNumberArgument(1, MAX_BLOCKS))
+    .option(
+      '--blocks <n>',
+      'the number of blocks (default: 50); a narrow terminal shows fewer',
+      wholeNumberArgument(1, MAX_BLOCKS),
+    )
     .addHelpText(
       'after',
-      '\n● is a block, as high as it took long; ▲ took longer than the chart is high.\n\nExample:\n  minichain lab pace --blocks 30',
+      '\n● is a block, and its height shows how long it took; ▲ is off the chart.\n\nExample:\n  minichain lab pace --blocks 30',
     );
   return command.action(async () => {
     const { blocks, ...options } = command.optsWithGlobals<PaceOptions>();

@@ -15,7 +15,7 @@ const LAB: LabView = {
 const CUT = { nodeId: 'node-2', cut: true, delayMs: 0, jitterMs: 0, endsInSeconds: 600 };
 
 describe('lab', () => {
-  it('says that the network is whole only where no link is cut', async () => {
+  it('reports an intact network only if no link is cut', async () => {
     let links: LabView['links'] = [];
     const bodies: string[] = [];
     const url = await serve({
@@ -33,7 +33,7 @@ describe('lab', () => {
     expect((await run(['lab', 'status', '--url', url])).out).toBe(out);
   });
 
-  it('draws the pace of a node, also where it has no lab', async () => {
+  it('draws the pace of a node even if its lab is off', async () => {
     const blocks = [1, 2, 3].map((index) => ({ index, time: index, seconds: index - 1, difficulty: 1, hashes: 16 }));
     const pace = { averageSeconds: 1.5, targetSpacingSeconds: 2, nextRetarget: 10, blocks };
     const url = await serve({ 'GET /chain/pace?blocks=3': () => ({ body: pace }) });
@@ -46,7 +46,7 @@ describe('lab', () => {
     expect(await run(['lab', 'pace', '--blocks', '0', '--url', url])).toMatchObject({ code: 2, out: '' });
   });
 
-  it('asks for each change at its route', async () => {
+  it('sends each change to its route', async () => {
     const asked: string[] = [];
     const answer =
       (name: string) =>
@@ -97,28 +97,31 @@ describe('lab', () => {
     ['heal', ['one', 'other']],
     ['partition node-1', ['one', 'other']],
     ['cut node-2', ['one']],
-  ])('asks each node where no cluster passes it on, and only one about its own links: %s', async (line, expected) => {
-    const asked: string[] = [];
-    const node = (name: string, nodes: () => string[]): Promise<string> => {
-      const answer = (): { body: LabView } => ({ body: { ...LAB, cluster: null, nodes: nodes() } });
-      const changed = (): { body: LabView } => {
-        asked.push(name);
-        return answer();
+  ])(
+    'without a cluster, sends network-wide changes to every node and link changes to one node: %s',
+    async (line, expected) => {
+      const asked: string[] = [];
+      const node = (name: string, nodes: () => string[]): Promise<string> => {
+        const answer = (): { body: LabView } => ({ body: { ...LAB, cluster: null, nodes: nodes() } });
+        const changed = (): { body: LabView } => {
+          asked.push(name);
+          return answer();
+        };
+        const routes = ['heal', 'partition', 'links/node-2'].map((route) => [`POST /lab/${route}`, changed]);
+        return serve({ 'GET /lab': answer, ...Object.fromEntries(routes) });
       };
-      const routes = ['heal', 'partition', 'links/node-2'].map((route) => [`POST /lab/${route}`, changed]);
-      return serve({ 'GET /lab': answer, ...Object.fromEntries(routes) });
-    };
-    const urls: string[] = [];
-    urls.push(await node('one', () => urls), await node('other', () => urls));
-    expect(await run(['lab', ...line.split(' '), '--url', urls[0]!])).toMatchObject({ code: 0, err: '' });
-    expect(asked).toEqual(expected);
-  });
+      const urls: string[] = [];
+      urls.push(await node('one', () => urls), await node('other', () => urls));
+      expect(await run(['lab', ...line.split(' '), '--url', urls[0]!])).toMatchObject({ code: 0, err: '' });
+      expect(asked).toEqual(expected);
+    },
+  );
 
   it.each([
-    ['node-3', '"node-3" is no share: write a node id and its percentage, as node-3=30'],
-    ['node-3=-5', '"node-3=-5" is no share'],
+    ['node-3', '"node-3" is not a share: write a node id and its percentage, such as node-3=30'],
+    ['node-3=-5', '"node-3=-5" is not a share'],
     ['node-3=30 node-3=40', 'node-3 is given two shares: name it once'],
-  ])('refuses the shares %s, and asks for nothing', async (words, message) => {
+  ])('rejects the shares %s without requesting a change', async (words, message) => {
     const url = await serve({ 'GET /lab': () => ({ body: LAB }) });
     const { code, err } = await run(['lab', 'shares', ...words.split(' '), '--url', url]);
     expect([code, err]).toEqual([2, expect.stringContaining(message)]);

@@ -17,7 +17,7 @@ import type { Answer, NodeClient } from '../../cli/ask/node-client.js';
 import { isSameAddress, reachNode } from '../../cli/ask/reach-node.js';
 import { widthOf, type Terminal } from '../../cli/output/terminal.js';
 
-/** A node that is stopped has 10 s to end. */
+/** Request timeout, which allows for the 10 s that a node may take to stop. */
 const PATIENCE = { timeoutMs: 20_000 };
 interface Timed extends ClientOptions {
   readonly seconds?: number;
@@ -32,7 +32,7 @@ const VERBS = {
 } as const;
 
 export function labCommand(terminal: Terminal): Command {
-  const command = clientCommand('lab', 'break the network on purpose, and make it whole again')
+  const command = clientCommand('lab', 'break the network on purpose, and repair it')
     .addHelpText(
       'after',
       [
@@ -53,7 +53,7 @@ export function labCommand(terminal: Terminal): Command {
   const add = (one: Command, example: string): void => {
     command.addCommand(one.addHelpText('after', `\nExample:\n  minichain lab ${example}`));
   };
-  /** The calls of the lab, with the options of this command. It prints what the first node answers. */
+  /** Returns lab calls that use this command's options and print the first node's response. */
   const callsOf = (one: Command) =>
     labCalls(async (route, input) => {
       const options = one.optsWithGlobals<ClientOptions>();
@@ -66,7 +66,7 @@ export function labCommand(terminal: Terminal): Command {
       for (const result of results) if (result.status === 'rejected') throw result.reason;
     });
 
-  const status = clientCommand('status', 'list faults in force, and the nodes of the cluster');
+  const status = clientCommand('status', 'list the active faults and the nodes of the cluster');
   add(
     status.action(async () => {
       const options = status.optsWithGlobals<ClientOptions>();
@@ -75,7 +75,7 @@ export function labCommand(terminal: Terminal): Command {
     'status',
   );
 
-  const partition = timed(clientCommand('partition', 'cut the network into groups that do not hear each other'));
+  const partition = timed(clientCommand('partition', 'split the network into groups that cannot reach each other'));
   partition.argument(
     '<groups...>',
     'node ids, with commas within a group and " / " between groups; all other nodes form one more group',
@@ -87,7 +87,7 @@ export function labCommand(terminal: Terminal): Command {
     'partition node-1 / node-2,node-3',
   );
 
-  const slow = timed(clientCommand('slow', 'delay the messages between the asked node and another one'));
+  const slow = timed(clientCommand('slow', 'delay the messages between the addressed node and another node'));
   slow
     .argument('<node-id>', 'the other node')
     .argument(
@@ -107,7 +107,7 @@ export function labCommand(terminal: Terminal): Command {
     'slow node-2 800 --jitter 200',
   );
 
-  const cut = timed(clientCommand('cut', 'cut the link between the asked node and another one'));
+  const cut = timed(clientCommand('cut', 'cut the link between the addressed node and another node'));
   cut.argument('<node-id>', 'the other node');
   add(
     cut.action((id: string, { seconds }: Timed) => callsOf(cut).disturb(id, { cut: true, seconds })),
@@ -122,7 +122,11 @@ export function labCommand(terminal: Terminal): Command {
       ),
     )
     .argument('[node-ids...]', 'which nodes (default: all of the cluster)')
-    .option('--hash-rate <n>', 'most hashes per second of each; 0 = no limit', wholeNumberArgument(0, MAX.hashRate));
+    .option(
+      '--hash-rate <n>',
+      'maximum hashes per second of each node; 0 = no limit',
+      wholeNumberArgument(0, MAX.hashRate),
+    );
   add(
     mining.action(async (mode: MiningMode, nodeIds: string[], { hashRate }: { hashRate?: number }) => {
       const options = mining.optsWithGlobals<ClientOptions>();
@@ -161,7 +165,7 @@ export function labCommand(terminal: Terminal): Command {
   }
   for (const [one, example] of chainCommands(terminal)) add(one, example);
 
-  const heal = clientCommand('heal', 'make the network whole; processes and mining stay as they are');
+  const heal = clientCommand('heal', 'restore all links; processes and mining stay as they are');
   add(
     heal.action(() => callsOf(heal).heal()),
     'heal',
@@ -184,7 +188,10 @@ interface Reached {
   readonly answer: Answer<LabView>;
 }
 
-/** The lab of the node that is to be asked. @throws CliError, of the first node if none answers. */
+/**
+ * Fetches the lab state from the node that the options select.
+ * @throws the first node's CliError if no node responds.
+ */
 function read(terminal: Terminal, options: ClientOptions): Promise<Reached> {
   return reachNode(options, terminal, async (client) => ({ client, answer: await client.ask('GET /lab', {}) }));
 }
@@ -193,12 +200,15 @@ function show(terminal: Terminal, options: ClientOptions, { answer }: Pick<Reach
   print(terminal, options, answer, (lab) => showLab(lab, widthOf(terminal.stdout)));
 }
 
-/** The addresses of these nodes, or of all that run; undefined stands for the node that was asked. */
+/**
+ * Returns the URLs of these nodes, or of all running nodes if `nodeIds` is empty. An undefined element means the node
+ * that responded.
+ */
 function urlsOf({ nodeId: own, cluster }: LabView, nodeIds: readonly string[]): (string | undefined)[] {
   if (cluster === null) {
     const other = nodeIds.find((nodeId) => nodeId !== own);
     if (other === undefined) return [undefined];
-    throw new CliError(`no cluster runs ${own}: ask ${other} itself with --url`, EXIT.failed);
+    throw new CliError(`${own} is not part of a cluster: address ${other} directly with --url`, EXIT.failed);
   }
   if (nodeIds.length === 0) return cluster.nodes.filter(({ state }) => state === 'running').map(({ url }) => url);
   return nodeIds.map((nodeId) => {
@@ -209,7 +219,7 @@ function urlsOf({ nodeId: own, cluster }: LabView, nodeIds: readonly string[]): 
   });
 }
 
-/** "node-1 / node-2,node-3", however the shell has cut it. */
+/** Parses "node-1 / node-2,node-3", regardless of how the shell split it into words. */
 function parseGroups(words: readonly string[]): string[][] {
   return words
     .join(' ')
@@ -217,14 +227,14 @@ function parseGroups(words: readonly string[]): string[][] {
     .map((group) => group.split(/[\s,]+/).filter((nodeId) => nodeId !== ''));
 }
 
-/** "node-3=30" and so on; commas and percent signs do no harm. */
+/** Parses shares such as "node-3=30". Commas and percent signs are allowed. */
 function parseShares(words: readonly string[]): Record<string, number> {
   const given = words.flatMap((word) => word.split(',')).filter((word) => word !== '');
   const shares = given.map((word): [string, number] => {
     const [, nodeId, percent] = /^([^=]+)=(\d+(?:\.\d+)?)%?$/.exec(word) ?? [];
     if (nodeId !== undefined) return [nodeId, Number(percent)];
     throw new CliError(
-      `"${printable(word)}" is no share: write a node id and its percentage, as node-3=30`,
+      `"${printable(word)}" is not a share: write a node id and its percentage, such as node-3=30`,
       EXIT.usage,
     );
   });
@@ -238,7 +248,7 @@ function showLab({ nodeId, mining, links, groups, groupsEndInSeconds, cluster }:
   const sides = groups?.map((group) => printable(group.join(', '))).join(' / ');
   const whole = isAlone ? `${printable(nodeId)} hears all nodes` : 'No link is cut or slow';
   const cut = isAlone ? `${printable(nodeId)} hears only the nodes of its group` : 'The network is cut';
-  // A node of an earlier version knows no shares.
+  // A node of an earlier version does not report `share`.
   const share = mining.share == null ? '' : `, ${mining.share} % of the hash rate`;
   const lines = [
     ...(sides === undefined ? [] : [`${cut}: ${sides}, for ${duration((groupsEndInSeconds ?? 0) * 1000)}`]),

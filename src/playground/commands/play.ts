@@ -12,7 +12,7 @@ import { playScenario } from '../play/play-scenario.js';
 import { readScenario } from '../play/read-scenario.js';
 import { jsonStory, plainStory } from '../play/story.js';
 
-/** Scenarios that come with the program. */
+/** Directory of the built-in scenarios. */
 const BUILT_IN = join(import.meta.dirname, '../play/scenarios');
 const MAX_FILE_BYTES = 1_048_576;
 
@@ -27,14 +27,14 @@ export function playCommand(terminal: Terminal): Command {
   return new Command('play')
     .summary('play a scenario: a story about nodes, from a file')
     .description(
-      'Plays a scenario, a story about nodes that a file tells: cut, mine, post, wait, expect. It runs on nodes of its own,\n' +
-        'which are gone afterwards. The exit code is 0 if all that the story expects came true.',
+      'Plays a scenario, a story about nodes that is read from a file: cut, mine, post, wait, expect. It runs on temporary\n' +
+        'nodes, which are deleted afterwards. The exit code is 0 if all expectations were met.',
     )
     .argument('[file]', 'the scenario (TOML; - for stdin), or the name of a built-in one (default: list these)')
-    .option('--show', 'print the file, as a beginning for your own, and do not play it')
-    .option('--step', 'go on after a text only when you press Enter, so that a class can guess first')
+    .option('--show', 'print the file, as a starting point for your own, instead of playing it')
+    .option('--step', 'wait for Enter after each text, so that a class can guess first')
     .option('--logs', 'print the logs of the nodes to standard error')
-    .option('--json', 'print one JSON object a line')
+    .option('--json', 'print one JSON object per line')
     .addHelpText(
       'after',
       '\nExamples:\n  minichain play                              list the built-in scenarios\n' +
@@ -54,7 +54,7 @@ export function playCommand(terminal: Terminal): Command {
     });
 }
 
-/** @throws CliError when there is nothing of this name. */
+/** @throws CliError if no file or built-in scenario has this name. */
 function pathOf(file: string): string {
   const names = namesOfBuiltIn();
   if (names.includes(file)) return join(BUILT_IN, `${file}.toml`);

@@ -1,26 +1,26 @@
 import type { Clock } from '../../../node/common/clock.js';
 import type { Shares } from './share-of.js';
 
-/** What the parent of a cluster says about one of its nodes. */
+/** One node of a cluster, as reported by the parent process. */
 export interface ClusterNode {
   readonly nodeId: string;
-  /** Its REST API. */
+  /** URL of the node's REST API. */
   readonly url: string;
   readonly state: 'running' | 'paused' | 'stopping' | 'ended';
 }
 
-/** A network of its own, which the nodes of the cluster can be on. */
+/** A separate network that the cluster's nodes can switch to. */
 export interface ClusterChain extends LabRules {
   readonly name: string;
-  /** The nodes are on it, or on their way to it. */
+  /** Whether the nodes are on this chain or are switching to it. */
   readonly isCurrent: boolean;
-  /** They are on their way. */
+  /** Whether the nodes are switching to this chain. */
   readonly isStarting: boolean;
-  /** Of the configuration: the next start of the cluster opens it. */
+  /** Whether this is the configured chain, which the cluster opens at its next start. */
   readonly isFirst: boolean;
 }
 
-/** What a new chain can have of its own. */
+/** The rules that can be chosen for a new chain. */
 export interface LabRules {
   readonly difficulty: number;
   readonly retargetInterval: number;
@@ -30,43 +30,45 @@ export interface LabRules {
 export const PROCESS_VERBS = ['kill', 'stop', 'start', 'pause', 'resume'] as const;
 export type ProcessVerb = (typeof PROCESS_VERBS)[number];
 
-/** Which nodes hear each other; those of different groups do not. */
+/** A network partition. Nodes in different groups cannot reach each other. */
 export interface Partition {
   readonly groups: readonly (readonly string[])[];
-  /** Until it ends by itself. */
+  /** Time until the partition ends by itself. */
   readonly seconds: number;
-  /** It ends sooner if nobody renews this. */
+  /** If set, the partition ends early unless this lease is renewed. */
   readonly lease?: string | undefined;
 }
 
-/** How the nodes that run divide what they try in a second. */
+/** How the total hash rate is divided among the running nodes. */
 export interface SharedHashRate {
-  /** Of some nodes; the others share the rest. */
+  /** The shares of the listed nodes. The other nodes divide the remainder. */
   readonly shares: Shares;
-  /** Of all nodes together. */
+  /** Total hashes per second of all nodes. */
   readonly hashRate: number;
   readonly lease?: string | undefined;
 }
 
-/** While guests mine, the nodes leave it to them. */
+/** Announces whether guests are mining. While they are, the nodes do not mine. */
 export interface GuestMining {
   readonly kind: 'guests';
   readonly areMining: boolean;
 }
 
-/** What one node asks of the parent, for all of them. */
+/** A request from one node to the parent process that affects the whole cluster. */
 export type ClusterRequest =
   | ({ readonly kind: 'partition' } & Partition)
   | ({ readonly kind: 'shares' } & SharedHashRate)
-  /** A node mines in another way now. The others go on, but none that starts later takes part. */
+  /** One node's mining has been changed. The other nodes keep their shares, but nodes that start later get none. */
   | { readonly kind: 'end-shares'; readonly lease: string | undefined }
-  /** After 'end-lease' no node that starts later takes part in what was set with it. */
+  /** After 'end-lease', settings made with that lease no longer apply to nodes that start later. */
   | { readonly kind: 'renew' | 'end-lease'; readonly lease: string }
   | { readonly kind: 'heal' | 'reset' }
   | GuestMining
-  /** All nodes are to stop for good. `chain`: what becomes of their data. */
+  /** Stops all nodes permanently. `chain` says whether their data is kept. */
   | { readonly kind: 'end-class'; readonly chain: 'keep' | 'delete' }
-  /** `check`: only say whether it would be refused. `seconds`: until a paused node goes on by itself. */
+  /**
+   * `check`: only report whether the request would be rejected. `seconds`: time until a paused node resumes by itself.
+   */
   | {
       readonly kind: 'process';
       readonly verb: ProcessVerb;
@@ -74,35 +76,43 @@ export type ClusterRequest =
       readonly seconds?: number;
       readonly check?: true;
     }
-  /** All nodes are to go to another chain. They do so at 'leave-chain': the caller has the answer by then. */
+  /**
+   * Prepares a switch to another chain. The switch happens at 'leave-chain', after the caller has received its
+   * response.
+   */
   | { readonly kind: 'new-chain'; readonly rules: LabRules }
   | { readonly kind: 'chain'; readonly name: string }
   | { readonly kind: 'leave-chain' };
 
-/** What the parent has each node do. */
+/** An instruction from the parent process to each node. */
 export type ClusterOrder =
   | ({ readonly kind: 'partition' } & Partition)
   | ({ readonly kind: 'shares' } & SharedHashRate)
   | GuestMining
   | { readonly kind: 'renew'; readonly lease: string }
-  /** 'dial' follows 'heal' or 'reset' once all nodes have done that: until then the others refuse. */
+  /**
+   * 'dial' is sent after all nodes have applied 'heal' or 'reset', because peers would reject connections until then.
+   */
   | { readonly kind: 'heal' | 'reset' | 'dial' }
-  /** Only to be said: where the nodes go, or are. */
+  /** A text about a chain switch, which the node only announces. */
   | { readonly kind: 'news'; readonly text: string };
 
-/** From a node to its parent. */
+/** A message from a node to the parent process. */
 export type ToParent =
   | { readonly lab: 'hello' }
   | { readonly lab: 'ask'; readonly id: number; readonly request: ClusterRequest }
   | { readonly lab: 'done'; readonly id: number };
 
-/** From the parent to a node. `nodes` answers a hello, and comes again at every change. */
+/**
+ * A message from the parent process to a node. `nodes` is the response to `hello`, and is sent again after every
+ * change.
+ */
 export type ToNode =
   | { readonly lab: 'nodes'; readonly nodes: readonly ClusterNode[]; readonly chains: readonly ClusterChain[] }
   | { readonly lab: 'answer'; readonly id: number; readonly refusal?: Refusal }
   | { readonly lab: 'order'; readonly id: number; readonly order: ClusterOrder };
 
-/** Why the parent did not do what it was asked to. */
+/** The reason why the parent process rejected a request. */
 export interface Refusal {
   readonly code: string;
   readonly message: string;
@@ -110,14 +120,14 @@ export interface Refusal {
 
 export interface ClusterListener {
   obey(order: ClusterOrder): void;
-  /** The processes of the cluster are not what they were. */
+  /** Called when the state of the cluster's processes has changed. */
   nodesChanged(nodes: readonly ClusterNode[], before: readonly ClusterNode[] | undefined): void;
 }
 
-/** The parent answers at once if it is ours. */
+/** Timeout for the response to `hello`. A parent that runs a cluster responds immediately. */
 const HELLO_MS = 1_000;
 
-/** As much of a process as it takes to talk to its parent. */
+/** The subset of `process` that is needed to communicate with the parent. */
 interface ParentChannel {
   on(event: 'message', listener: (message: unknown) => void): unknown;
   send?: ((message: ToParent) => boolean) | undefined;
@@ -126,7 +136,7 @@ interface ParentChannel {
 
 /** A node's end of the channel to its parent, which also runs the other nodes of the cluster. */
 export class ClusterPort {
-  /** Undefined as long as no parent has said that it runs a cluster. */
+  /** The cluster's nodes, or undefined until the parent has reported that it runs a cluster. */
   nodes: readonly ClusterNode[] | undefined;
   chains: readonly ClusterChain[] | undefined;
   readonly #asked = new Map<number, (refusal: Refusal | undefined) => void>();
@@ -137,7 +147,7 @@ export class ClusterPort {
     private readonly clock: Clock,
   ) {}
 
-  /** Resolves when the parent has said what its nodes are, or after a moment if it does not. */
+  /** Resolves when the parent has sent its list of nodes, or after a short timeout. */
   async open(listener: ClusterListener): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.channel.on('message', (message) => {
@@ -150,7 +160,7 @@ export class ClusterPort {
     timer.cancel();
   }
 
-  /** Resolves when it is done, or with the reason why not. */
+  /** Sends a request. Resolves with undefined once it has been carried out, or with the reason for its rejection. */
   ask(request: ClusterRequest): Promise<Refusal | undefined> {
     const id = (this.#lastId += 1);
     return new Promise((resolve) => {
@@ -159,7 +169,7 @@ export class ClusterPort {
     });
   }
 
-  /** Another kind of parent may send messages of its own. */
+  /** Ignores unknown messages, because a parent that is not a cluster may send its own. */
   #receive(given: Partial<ToNode> | undefined, listener: ClusterListener): void {
     const message = given as ToNode | undefined;
     switch (message?.lab) {
@@ -183,7 +193,7 @@ export class ClusterPort {
   }
 
   #send(message: ToParent): void {
-    // A parent that is gone takes this node with it.
+    // If the parent has exited, this node is about to stop too.
     if (this.channel.connected) this.channel.send?.(message);
   }
 }

@@ -5,7 +5,7 @@ import { DelayedChannel } from './delayed-channel.js';
 
 const MEBIBYTE = 1024 * 1024;
 
-/** The channel below, and what came out at both ends of the delayed one, in order. */
+/** Creates a delayed channel over a fake channel, with an ordered log of the output at both ends. */
 function setUp(): {
   readonly clock: VirtualClock;
   readonly channel: DelayedChannel;
@@ -50,15 +50,15 @@ function setUp(): {
   };
 }
 
-describe('a delayed channel', () => {
-  it('without a delay hands everything on at once', () => {
+describe('DelayedChannel', () => {
+  it('forwards messages immediately if there is no delay', () => {
     const { log, receive, send } = setUp();
     expect(send('a')).toBe(true);
     receive('b');
     expect(log).toEqual(['out a', 'in b']);
   });
 
-  it('makes both directions late', async () => {
+  it('delays both directions', async () => {
     const { clock, delayBy, log, receive, send } = setUp();
     delayBy(() => 800);
     send('a');
@@ -69,7 +69,7 @@ describe('a delayed channel', () => {
     expect(log).toEqual(['out a', 'in b']);
   });
 
-  it('keeps the order, whatever the delays are, also when they end', async () => {
+  it('preserves message order when the delay varies or ends', async () => {
     const { clock, delayBy, log, send } = setUp();
     const delays = [500, 10, 300, 0];
     delayBy(() => delays.shift() ?? 0);
@@ -82,7 +82,7 @@ describe('a delayed channel', () => {
     expect(log.at(-1)).toBe('out 6');
   });
 
-  it('makes a sender wait who has too much on its way', async () => {
+  it('applies backpressure to a sender with too much data in flight', async () => {
     const { channel, clock, delayBy, log } = setUp();
     delayBy(() => 100);
     let sent = 0;
@@ -93,7 +93,7 @@ describe('a delayed channel', () => {
     expect(log.filter((line) => line === 'drained')).toHaveLength(1);
   });
 
-  it('makes the other side wait if too much has come in, and lets it go on', async () => {
+  it('pauses the inner channel while too much received data is queued, then resumes it', async () => {
     const { below, clock, delayBy, log } = setUp();
     delayBy(() => 100);
     for (let n = 0; n < 10; n++) below().message(new Uint8Array(MEBIBYTE));
@@ -103,7 +103,7 @@ describe('a delayed channel', () => {
     expect(log.filter((line) => line.startsWith('in'))).toHaveLength(10);
   });
 
-  it('hands on nothing while it is paused', async () => {
+  it('delivers nothing while it is paused', async () => {
     const { channel, clock, delayBy, log, receive } = setUp();
     delayBy(() => 100);
     receive('a');
@@ -115,7 +115,7 @@ describe('a delayed channel', () => {
     expect(log).toEqual(['wait', 'go on', 'in a']);
   });
 
-  it('loses nothing at its end: what was to be sent is sent, what came is handed on', () => {
+  it('flushes queued outgoing and incoming messages when it closes', () => {
     const first = setUp();
     first.delayBy(() => 100);
     first.send('goodbye');

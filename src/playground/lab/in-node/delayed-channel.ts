@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '../../../node/common/clock.js';
 import type { Channel, ChannelEvents } from '../../../node/peers/link/channel.js';
 
-/** As much may be on its way in each direction; more makes the sender wait. */
+/** Maximum bytes queued in each direction. Beyond this, the sender has to wait. */
 const MAX_HELD_BYTES = 8 * 1024 * 1024;
 
 interface Held {
@@ -9,7 +9,7 @@ interface Held {
   readonly dueMs: number;
 }
 
-/** Messages of one direction, each handed on when its time has come, in the order in which they came. */
+/** Queue for one direction. It forwards each message when it is due, in order of arrival. */
 class Line {
   readonly #held: Held[] = [];
   #timer: Timer | undefined;
@@ -47,7 +47,7 @@ class Line {
     this.#wait();
   }
 
-  /** Hands on everything. */
+  /** Forwards all queued messages immediately. */
   flush(): void {
     while (!this.isEmpty) this.#next();
     this.#timer?.cancel();
@@ -79,22 +79,22 @@ class Line {
 }
 
 /**
- * A channel whose messages can be made late on purpose, in both directions, in order. Without a delay it is the channel
- * below it and nothing more.
+ * A channel that can delay messages in both directions while preserving their order. Without a delay it passes
+ * everything straight to the inner channel.
  */
 export class DelayedChannel implements Channel {
   #nodeId: string | undefined;
   readonly #sending: Line;
   readonly #receiving: Line;
   #events: ChannelEvents | undefined;
-  /** Was the sender told to wait by us, not by the channel below? */
+  /** Whether this channel's queue, rather than the inner channel, has told the sender to wait. */
   #isFull = false;
   #isBlocked = false;
   #isPaused = false;
-  /** Has so much come in that the other side has to wait? */
+  /** Whether the receive queue is so full that the inner channel has been paused. */
   #isOverfull = false;
 
-  /** @param delayOf milliseconds by which the next message of a node is late; asked for each. */
+  /** @param delayOf returns the delay in milliseconds for a node's next message. It is called for every message. */
   constructor(
     private readonly inner: Channel,
     clock: Clock,

@@ -3,11 +3,11 @@ import type { MinerService } from '../../../node/miner/miner.service.js';
 import type { LabView, MiningMode, MiningRequest } from './lab-schemas.js';
 import { LabSetting } from './lab-setting.js';
 
-/** When and how fast this node mines, as its lab says: until a reset or the end of the process. */
+/** The lab's overrides of when and how fast this node mines. They last until a reset or until the process exits. */
 export class LabMining {
   readonly #mode = new LabSetting<MiningMode>();
   readonly #hashRate = new LabSetting<number>();
-  /** Percent of the network's hash rate; undefined if it was given none. */
+  /** This node's percentage of the network's hash rate, or undefined if no share is assigned. */
   readonly #share = new LabSetting<number>();
   #areGuestsMining = false;
 
@@ -22,7 +22,7 @@ export class LabMining {
     return { mode, hashRate: Math.ceil(this.miner.status.maxHashRate), share: this.#share.value ?? null };
   }
 
-  /** For people. */
+  /** A human-readable description of the mining settings. */
   get text(): string {
     const { mode, hashRate, share } = this.view;
     const limit = hashRate === 0 ? 'as fast as it can' : `at most ${hashRate} hashes/s`;
@@ -36,7 +36,7 @@ export class LabMining {
     this.#apply();
   }
 
-  /** Mines all the time, as fast as `percent` of `hashRate` is; not at all for 0. */
+  /** Mines continuously at `percent` of `hashRate`, or not at all if `percent` is 0. */
   take(percent: number, hashRate: number, lease?: string): void {
     this.#share.set(percent, lease);
     this.#hashRate.set(percent === 0 ? undefined : (hashRate * percent) / 100, lease);
@@ -44,13 +44,13 @@ export class LabMining {
     this.#apply();
   }
 
-  /** While guests mine, this node leaves it to them, unless the lab says otherwise. */
+  /** Suspends automatic mining while guests mine, unless the lab has set a mining mode. */
   leaveToGuests(areMining: boolean): void {
     this.#areGuestsMining = areMining;
     this.#apply();
   }
 
-  /** Ends what was set with this lease; without one, all. */
+  /** Clears the settings made with this lease, or all settings if no lease is given. */
   reset(lease?: string): void {
     for (const setting of [this.#mode, this.#hashRate, this.#share]) setting.end(lease);
     this.#apply();
@@ -60,7 +60,7 @@ export class LabMining {
     const mode = this.#mode.value;
     const { autoMine, mineEmptyBlocks } = this.configured;
     const usual: MineEmptyBlocks = mode === undefined || mineEmptyBlocks !== 'always' ? mineEmptyBlocks : 'on_tie';
-    // Without the limit first, the node would find some blocks at full speed.
+    // Apply the limit first, or the node would find a few blocks at full speed.
     if (mode === 'always') this.#limit();
     this.miner.setSettings({
       autoMine: mode === undefined ? autoMine && !this.#areGuestsMining : mode !== 'off',

@@ -4,7 +4,7 @@ import { bodyError, expected } from '../../../node/common/http-input.js';
 import { SECTIONS } from '../../../node/config/schema.js';
 import { PROCESS_VERBS } from './cluster-port.js';
 
-/** A fault that nobody ends is over after so long. */
+/** Default time after which a fault ends by itself. */
 const DEFAULT_SECONDS = 600;
 const MAX_NODES = 1_000;
 const DEFAULT_BLOCK_SECONDS = 5;
@@ -18,7 +18,12 @@ const seconds = wholeNumber(1, MAX.seconds)
 
 export const leaseId = z
   .string({ error: expected('a text') })
-  .meta({ openapi: { type: 'string', description: 'Your own id: what it names ends if it is not renewed for 20 s.' } });
+  .meta({
+    openapi: {
+      type: 'string',
+      description: 'An id of your choice. Changes made with it end unless it is renewed within 20 s.',
+    },
+  });
 const lease = leaseId.optional();
 
 function wholeNumber(min: number, max: number) {
@@ -42,7 +47,7 @@ export const partitionRequestSchema = z.strictObject(
     groups: z
       .array(z.array(nodeId, { error: groupsError }).max(MAX_NODES, { error: groupsError }), { error: groupsError })
       .max(MAX_NODES, { error: groupsError })
-      .meta({ description: 'Nodes that are in no group form one more.' }),
+      .meta({ description: 'Nodes that are not listed form one additional group.' }),
     seconds,
     lease,
   },
@@ -77,7 +82,9 @@ export const miningRequestSchema = z
         .meta({
           description: '`off`: only on POST /mine; `entries`: what is in the mempool; `always`: empty blocks too.',
         }),
-      hashRate: wholeNumber(0, MAX.hashRate).optional().meta({ description: 'Most hashes per second; 0 = no limit.' }),
+      hashRate: wholeNumber(0, MAX.hashRate)
+        .optional()
+        .meta({ description: 'Maximum hashes per second; 0 = no limit.' }),
       lease,
     },
     { error: bodyError(['mode', 'hashRate', 'lease'], 'a JSON object such as {"mode": "always", "hashRate": 4400}') },
@@ -103,7 +110,8 @@ export const sharesRequestSchema = z.strictObject(
       })
       .default({})
       .meta({
-        description: 'Percent of the hash rate of these nodes; the others share the rest evenly. 0 = does not mine.',
+        description:
+          'Percentage of the hash rate for each listed node; the other nodes share the rest evenly. 0 = does not mine.',
         example: { 'node-3': 30 },
       }),
     seconds: wholeNumber(1, MAX.blockSeconds)
@@ -150,12 +158,12 @@ export const processRequestSchema = z
 
 export const labSchema = z
   .object({
-    nodeId: z.string().meta({ description: 'This node.' }),
+    nodeId: z.string().meta({ description: 'The id of this node.' }),
     mining: z.object({
       mode: z.enum(MINING_MODES),
-      hashRate: z.int().meta({ description: 'Most hashes per second; 0 = no limit.' }),
+      hashRate: z.int().meta({ description: 'Maximum hashes per second; 0 = no limit.' }),
       share: z.number().nullable().meta({
-        description: 'Percent of the hash rate of all nodes, by POST /lab/shares; null if it was given none.',
+        description: 'Percentage of the total hash rate assigned by POST /lab/shares; null if none is assigned.',
       }),
     }),
     links: z
@@ -168,11 +176,11 @@ export const labSchema = z
           endsInSeconds: z.int(),
         }),
       )
-      .meta({ description: 'What was done to single links of this node.' }),
+      .meta({ description: 'Faults on individual links of this node.' }),
     groups: z
       .array(z.array(z.string()))
       .nullable()
-      .meta({ description: 'The partition in force; null if the network is whole.' }),
+      .meta({ description: 'The active partition; null if there is none.' }),
     groupsEndInSeconds: z.int().nullable(),
     nodes: z.array(z.string()).meta({ description: '`lab.nodes`: REST addresses of the nodes of one network.' }),
     cluster: z
@@ -190,10 +198,12 @@ export const labSchema = z
     chains: z
       .array(
         z.object({
-          name: z.string().meta({ description: 'Of its network.' }),
-          isCurrent: z.boolean().meta({ description: 'The nodes are on it, or on their way to it.' }),
-          isStarting: z.boolean().meta({ description: 'They are on their way.' }),
-          isFirst: z.boolean().meta({ description: 'Of the configuration: the next start opens it.' }),
+          name: z.string().meta({ description: 'The network name of the chain.' }),
+          isCurrent: z.boolean().meta({ description: 'Whether the nodes are on this chain or are switching to it.' }),
+          isStarting: z.boolean().meta({ description: 'Whether the nodes are switching to this chain.' }),
+          isFirst: z
+            .boolean()
+            .meta({ description: 'Whether this is the configured chain, which the next start opens.' }),
           difficulty: z.int(),
           retargetInterval: z.int(),
           targetSpacingSeconds: z.int(),
@@ -201,14 +211,14 @@ export const labSchema = z
       )
       .nullable()
       .meta({
-        description: 'The chains that the nodes of the cluster can be on; null if this node was started alone.',
+        description: 'The chains that the cluster can switch to; null if this node was started alone.',
       }),
   })
-  .meta({ id: 'Lab', description: 'Faults that were caused on purpose, and what else can be done.' });
+  .meta({ id: 'Lab', description: 'The injected faults, and the nodes and chains that the lab can control.' });
 
 export type LabView = z.infer<typeof labSchema>;
 export type LinkRequest = z.infer<typeof linkRequestSchema>;
-/** As clients send it. */
+/** The request bodies as clients send them, before defaults are applied. */
 export type LinkInput = z.input<typeof linkRequestSchema>;
 export type PartitionInput = z.input<typeof partitionRequestSchema>;
 export type ProcessInput = z.input<typeof processRequestSchema>;

@@ -1,4 +1,4 @@
-/** A value that the lab sets. One with a lease holds in place of the lasting one, until the lease ends. */
+/** A value that the lab sets. A value set with a lease overrides the permanent value until the lease ends. */
 export class LabSetting<T> {
   #lasting: T | undefined;
   #leased: { readonly value: T | undefined; readonly lease: string } | undefined;
@@ -12,7 +12,7 @@ export class LabSetting<T> {
     this.#leased = lease === undefined ? undefined : { value, lease };
   }
 
-  /** Ends what was set with this lease; without one, all. */
+  /** Clears the value set with this lease, or all values if no lease is given. */
   end(lease?: string): void {
     if (lease === undefined) this.set(undefined);
     else if (this.#leased?.lease === lease) this.#leased = undefined;

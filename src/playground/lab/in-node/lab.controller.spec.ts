@@ -23,7 +23,7 @@ const NODES: ClusterNode[] = ['rest', 'node-2', 'node-3'].map((nodeId, n) => ({
 const RULES = { difficulty: 4, retargetInterval: 0, targetSpacingSeconds: 10 };
 const CHAINS: ClusterChain[] = [{ name: 'minichain', isCurrent: true, isStarting: false, isFirst: true, ...RULES }];
 
-/** Obeys at once, and remembers what was asked. */
+/** A fake cluster process that carries out requests immediately and records them. */
 class FakeParent extends EventEmitter {
   readonly connected = true;
   readonly asked: ClusterRequest[] = [];
@@ -70,7 +70,7 @@ beforeEach(async () => {
 
 afterAll(() => rest.close());
 
-it('the lab is off unless it is configured: 404, and nothing in the API documentation', async () => {
+it('the lab is off by default: its routes return 404 and are missing from the API documentation', async () => {
   const plain = await startRestApp();
   expect((await plain.get('/lab')).status).toBe(404);
   expect((await plain.post('/lab/heal')).status).toBe(404);
@@ -79,7 +79,7 @@ it('the lab is off unless it is configured: 404, and nothing in the API document
 });
 
 describe('the lab of a node', () => {
-  it('shows what holds', async () => {
+  it('reports its current state', async () => {
     expect((await rest.get('/lab')).json).toEqual({
       nodeId: 'rest',
       mining: { mode: 'off', hashRate: 0, share: null },
@@ -92,7 +92,7 @@ describe('the lab of a node', () => {
     });
   });
 
-  it('cuts the network, says so in the log and in /metrics, and heals it', async () => {
+  it('partitions the network, reports that in the log and in /metrics, and heals it', async () => {
     const { json } = await rest.post('/lab/partition', { groups: [['rest']], seconds: 9 });
     expect(json).toMatchObject({ groups: [['rest'], ['node-2', 'node-3']], groupsEndInSeconds: 9 });
     expect(rest.logged.at(-1)).toMatchObject({
@@ -110,7 +110,7 @@ describe('the lab of a node', () => {
     expect((await rest.fetch('/lab/links/node-2', { method: 'DELETE' })).json.links).toEqual([]);
   });
 
-  it('changes how it mines, and POST /mine works in every mode; heal leaves it so, reset does not', async () => {
+  it('changes the mining mode, allows POST /mine in every mode, and restores the mode on reset but not on heal', async () => {
     const body = { mode: 'entries', hashRate: 1_000_000 };
     expect((await rest.post('/lab/mining', body)).json.mining).toMatchObject(body);
     expect((await rest.post('/lab/mining', { mode: 'off' })).json.mining).toMatchObject({ ...body, mode: 'off' });
@@ -120,7 +120,7 @@ describe('the lab of a node', () => {
     expect((await rest.post('/lab/reset')).json.mining).toEqual({ mode: 'off', hashRate: 0, share: null });
   });
 
-  it('mines with its share of what takes so long for a block, until its mining is changed', async () => {
+  it('mines at its share of the hash rate for the requested block time until its mining is changed', async () => {
     const tries = 16 ** (await rest.get('/network')).json.difficulty;
     const { json } = await rest.post('/lab/shares', { shares: { rest: 40 }, seconds: 600 });
     const hashRate = Math.ceil((tries / 600) * 0.4);
@@ -134,12 +134,12 @@ describe('the lab of a node', () => {
     expect(parent.asked.at(-1)).toEqual({ kind: 'end-shares' });
   });
 
-  it('has the cluster renew a lease at all nodes', async () => {
+  it('asks the cluster to renew a lease on all nodes', async () => {
     await rest.post('/lab/leases/lesson%201');
     expect(parent.asked).toEqual([{ kind: 'renew', lease: 'lesson 1' }]);
   });
 
-  it('has the cluster end another node at once, and this one after the answer', async () => {
+  it('asks the cluster to end another node immediately, and this node only after the response', async () => {
     await rest.post('/lab/nodes/node-2/kill');
     expect(parent.asked).toEqual([{ kind: 'process', nodeId: 'node-2', verb: 'kill', seconds: 600 }]);
     parent.asked.length = 0;
@@ -148,10 +148,10 @@ describe('the lab of a node', () => {
     expect(parent.asked[0]).toMatchObject({ check: true });
   });
 
-  it('has the cluster go to another chain once the caller has the answer', async () => {
+  it('asks the cluster to switch chains after the response is sent', async () => {
     await rest.post('/lab/new-chain', { retargetInterval: 10 });
     await rest.post('/lab/chains/minichain');
-    await waitFor('both answers are out', () => parent.asked.length === 4);
+    await waitFor('both responses are sent', () => parent.asked.length === 4);
     const leave = { kind: 'leave-chain' };
     const made = { kind: 'new-chain', rules: { ...RULES, retargetInterval: 10 } };
     expect(parent.asked).toEqual([made, leave, { kind: 'chain', name: 'minichain' }, leave]);
@@ -163,26 +163,33 @@ describe('the lab of a node', () => {
     ['a node in two groups', 'POST', '/lab/partition', { groups: [['rest'], ['rest']] }, 400, 'node-in-two-groups'],
     ['an unknown node in a group', 'POST', '/lab/partition', { groups: [['node-9']] }, 404, 'unknown-node'],
     ['no groups at all', 'POST', '/lab/partition', {}, 400, 'invalid-request'],
-    ['groups that are no lists', 'POST', '/lab/partition', { groups: ['rest'] }, 400, 'invalid-request'],
-    ['no time', 'POST', '/lab/partition', { groups: [['rest']], seconds: 0 }, 400, 'invalid-request'],
+    ['groups that are not lists', 'POST', '/lab/partition', { groups: ['rest'] }, 400, 'invalid-request'],
+    ['a duration of zero', 'POST', '/lab/partition', { groups: [['rest']], seconds: 0 }, 400, 'invalid-request'],
     ['a link with an unknown node', 'POST', '/lab/links/node-9', { cut: true }, 404, 'unknown-node'],
     ['a link with itself', 'POST', '/lab/links/rest', { cut: true }, 400, 'own-node'],
     ['a link both cut and slow', 'POST', '/lab/links/node-2', { cut: true, delayMs: 5 }, 400, 'invalid-request'],
     ['a link neither cut nor slow', 'POST', '/lab/links/node-2', {}, 400, 'invalid-request'],
     ['a delay beyond the heartbeat', 'POST', '/lab/links/node-2', { delayMs: 60_000 }, 400, 'invalid-request'],
-    ['an unknown link to mend', 'DELETE', '/lab/links/node-9', undefined, 404, 'unknown-node'],
+    ['restoring an unknown link', 'DELETE', '/lab/links/node-9', undefined, 404, 'unknown-node'],
     ['an unknown mode', 'POST', '/lab/mining', { mode: 'on' }, 400, 'invalid-request'],
-    ['nothing about mining', 'POST', '/lab/mining', {}, 400, 'invalid-request'],
+    ['an empty mining request', 'POST', '/lab/mining', {}, 400, 'invalid-request'],
     ['a negative hash rate', 'POST', '/lab/mining', { hashRate: -1 }, 400, 'invalid-request'],
-    ['shares of more than all', 'POST', '/lab/shares', { shares: { rest: 60, 'node-2': 50 } }, 400, 'invalid-request'],
+    ['shares above 100 %', 'POST', '/lab/shares', { shares: { rest: 60, 'node-2': 50 } }, 400, 'invalid-request'],
     ['a negative share', 'POST', '/lab/shares', { shares: { rest: -1 } }, 400, 'invalid-request'],
-    ['a share that is a text', 'POST', '/lab/shares', { shares: { rest: '30' } }, 400, 'invalid-request'],
+    ['a share that is a string', 'POST', '/lab/shares', { shares: { rest: '30' } }, 400, 'invalid-request'],
     ['shares as a list', 'POST', '/lab/shares', { shares: [30] }, 400, 'invalid-request'],
     ['a block every 0 s', 'POST', '/lab/shares', { seconds: 0 }, 400, 'invalid-request'],
     ['the share of an unknown node', 'POST', '/lab/shares', { shares: { 'node-9': 30 } }, 404, 'unknown-node'],
     ['a chain that is too hard', 'POST', '/lab/new-chain', { difficulty: 17 }, 400, 'invalid-request'],
     ['a chain that adjusts at each block', 'POST', '/lab/new-chain', { retargetInterval: 1 }, 400, 'invalid-request'],
-    ['a chain without pace', 'POST', '/lab/new-chain', { targetSpacingSeconds: 0 }, 400, 'invalid-request'],
+    [
+      'a chain with a target spacing of zero',
+      'POST',
+      '/lab/new-chain',
+      { targetSpacingSeconds: 0 },
+      400,
+      'invalid-request',
+    ],
     [
       'a chain that adjusts every 2 s',
       'POST',
@@ -194,13 +201,13 @@ describe('the lab of a node', () => {
     ['the name of a chain in the body', 'POST', '/lab/new-chain', { name: '../x' }, 400, 'invalid-request'],
     ['an unknown node to kill', 'POST', '/lab/nodes/node-9/kill', undefined, 404, 'unknown-node'],
     ['an unknown verb', 'POST', '/lab/nodes/node-2/explode', undefined, 400, 'invalid-request'],
-  ])('refuses %s', async (_name, method, path, body, status, code) => {
+  ])('rejects %s', async (_name, method, path, body, status, code) => {
     const init = body === undefined ? { method } : { method, body: JSON.stringify(body) };
     expectProblem(await rest.fetch(path, init), status, code);
     expect(parent.asked).toEqual([]);
   });
 
-  it('hands on what the cluster refuses, and refuses itself without one', async () => {
+  it("relays the cluster's rejection, and rejects cluster requests if there is no cluster", async () => {
     parent.refusal = 'last-node';
     expectProblem(await rest.post('/lab/nodes/rest/kill'), 409, 'last-node');
     cluster.nodes = undefined;
@@ -209,7 +216,7 @@ describe('the lab of a node', () => {
     }
   });
 
-  it('says that it does only its own part where no cluster runs it', async () => {
+  it('logs that it heals only its own links if there is no cluster', async () => {
     cluster.nodes = undefined;
     await rest.post('/lab/heal');
     expect(rest.logged.at(-1)).toMatchObject({ msg: 'Lab: Links of this node healed' });
@@ -217,7 +224,7 @@ describe('the lab of a node', () => {
   });
 });
 
-describe('pages', () => {
+describe('web pages', () => {
   const json = { 'content-type': 'application/json' };
 
   function kill(headers: Record<string, string>): Promise<Answer> {
@@ -225,20 +232,25 @@ describe('pages', () => {
   }
 
   it.each([
-    ['of a foreign origin', { origin: 'https://evil.example', ...json }, 403, 'cross-origin'],
-    ['of a name that begins like ours', { origin: 'http://127.0.0.1.evil.com', ...json }, 403, 'cross-origin'],
-    ['of another port of this machine', { origin: 'http://127.0.0.1:18777', ...json }, 403, 'cross-origin'],
-    ['of no origin', { origin: 'null', ...json }, 403, 'cross-origin'],
+    ['from a foreign origin', { origin: 'https://evil.example', ...json }, 403, 'cross-origin'],
+    ['from a host whose name starts like ours', { origin: 'http://127.0.0.1.evil.com', ...json }, 403, 'cross-origin'],
+    ['from another port of this machine', { origin: 'http://127.0.0.1:18777', ...json }, 403, 'cross-origin'],
+    ['with a null origin', { origin: 'null', ...json }, 403, 'cross-origin'],
     ['that send text/plain', { origin: SISTER, 'content-type': 'text/plain' }, 415, 'not-json'],
     ['that send a form', { origin: SISTER, 'content-type': 'application/x-www-form-urlencoded' }, 415, 'not-json'],
-    ['that send nearly JSON', { origin: SISTER, 'content-type': 'application/json-not' }, 415, 'not-json'],
-  ])('%s are refused before anything happens', async (_name, headers, status, code) => {
+    [
+      'that send a content type resembling JSON',
+      { origin: SISTER, 'content-type': 'application/json-not' },
+      415,
+      'not-json',
+    ],
+  ])('%s are rejected before anything changes', async (_name, headers, status, code) => {
     expectProblem(await kill(headers), status, code);
     expect(parent.asked).toEqual([]);
   });
 
   it.each(['127.0.0.1.evil.com', 'evil.com', 'localhost.evil.com:8091'])(
-    'that call the node by %s are refused (421)',
+    'that address the node as %s are rejected (421)',
     async (host) => {
       const head = `POST /lab/heal HTTP/1.1\r\nHost: ${host}\r\nOrigin: http://${host}\r\nConnection: close\r\n\r\n`;
       const answer = await rest.raw(head);
@@ -248,7 +260,7 @@ describe('pages', () => {
     },
   );
 
-  it('of the nodes of the lab may write, by either name of this machine, and read and listen', async () => {
+  it("of the lab's nodes may write under either local host name, read, and subscribe to events", async () => {
     for (const origin of [SISTER, SISTER.replace('127.0.0.1', 'localhost'), `http://127.0.0.1:${rest.port}`]) {
       expect((await kill({ origin, ...json })).status).toBe(200);
     }
@@ -265,7 +277,7 @@ describe('pages', () => {
     expect([status, headers.get('access-control-allow-origin')]).toEqual([204, SISTER]);
   });
 
-  it('that http.cors_origins lets in may post entries, but not break the network', async () => {
+  it('allowed by http.cors_origins may post entries but not use the lab', async () => {
     const origin = 'https://app.example';
     const open = await startRestApp({ MINICHAIN_LAB_ENABLED: 'true', MINICHAIN_HTTP_CORS_ORIGINS: '*' });
     const headers = { origin, ...json };

@@ -24,7 +24,7 @@ import {
 } from './lab-schemas.js';
 import { LabService } from './lab.service.js';
 
-const LAB = { description: 'The lab after it', standardSchema: labSchema };
+const LAB = { description: 'The updated lab state', standardSchema: labSchema };
 
 @ApiTags('lab')
 @Controller('lab')
@@ -33,8 +33,8 @@ export class LabController {
 
   @Get()
   @Reads()
-  @ApiOperation({ summary: 'Faults in force, and the nodes of the cluster', description: 'Docs: docs/lab.md.' })
-  @ApiOkResponse({ description: 'The lab', standardSchema: labSchema })
+  @ApiOperation({ summary: 'List the active faults and the nodes of the cluster', description: 'Docs: docs/lab.md.' })
+  @ApiOkResponse({ description: 'The lab state', standardSchema: labSchema })
   getLab(): LabView {
     return this.lab.view();
   }
@@ -43,9 +43,9 @@ export class LabController {
   @HttpCode(200)
   @Writes({ isGuarded: true })
   @ApiOperation({
-    summary: 'Cut the network into groups that do not hear each other',
+    summary: 'Split the network into groups that cannot reach each other',
     description:
-      'All nodes of the cluster take part, whichever is asked. Nodes that are in no group form one more. A node that no cluster runs cuts only its own links: ask each node.',
+      'Applies to all nodes of the cluster, whichever node receives the request. Nodes that are not listed form one additional group. A node outside a cluster cuts only its own links, so send the request to each node.',
   })
   @ApiOkResponse(LAB)
   async partition(
@@ -70,7 +70,7 @@ export class LabController {
 
   @Delete('links/:id')
   @Writes({ isGuarded: true })
-  @ApiOperation({ summary: 'End what was done to this link; a partition stays' })
+  @ApiOperation({ summary: 'Remove the fault on this link; a partition is not affected' })
   @ApiOkResponse(LAB)
   mend(@Param('id', { schema: nodeIdSchema }) id: string): LabView {
     this.lab.mend(id);
@@ -81,8 +81,8 @@ export class LabController {
   @HttpCode(200)
   @Writes({ isGuarded: true })
   @ApiOperation({
-    summary: 'When and how fast this node mines',
-    description: 'Until POST /lab/reset or the end of the process. POST /mine works in every mode.',
+    summary: 'Set when and how fast this node mines',
+    description: 'Applies until POST /lab/reset or until the process exits. POST /mine works in every mode.',
   })
   @ApiOkResponse(LAB)
   async mining(@Body({ schema: miningRequestSchema }) request: MiningRequest): Promise<LabView> {
@@ -94,9 +94,9 @@ export class LabController {
   @HttpCode(200)
   @Writes({ isGuarded: true })
   @ApiOperation({
-    summary: 'All nodes mine steadily, each with its share of the hash rate',
+    summary: 'Make all nodes mine steadily, each with its share of the hash rate',
     description:
-      'Until POST /lab/reset. All nodes of the cluster take part, also those that start later. A node that no cluster runs changes only its own mining: ask each node.',
+      'Applies until POST /lab/reset to all nodes of the cluster, including nodes that start later. A node outside a cluster changes only its own mining, so send the request to each node.',
   })
   @ApiOkResponse(LAB)
   async share(@Body({ schema: sharesRequestSchema }) request: SharesRequest): Promise<LabView> {
@@ -107,7 +107,7 @@ export class LabController {
   @Post('leases/:id')
   @HttpCode(200)
   @Writes({ isGuarded: true })
-  @ApiOperation({ summary: 'Keep what was set with this lease for some 20 s more' })
+  @ApiOperation({ summary: 'Extend the changes made with this lease by about 20 s' })
   @ApiOkResponse(LAB)
   async renew(@Param('id', { schema: leaseId }) id: string): Promise<LabView> {
     await this.lab.renew(id);
@@ -120,7 +120,7 @@ export class LabController {
   @ApiOperation({
     summary: 'Kill, stop, start, pause or resume the process of a node',
     description:
-      'A node that was killed or stopped stays down until it is started. 409 `last-node` for the last one that runs, 409 `no-cluster` if `minichain cluster` does not run this node.',
+      'A node that was killed or stopped stays down until it is started. 409 `last-node` for the last running node, 409 `no-cluster` if `minichain cluster` does not run this node.',
   })
   @ApiBody({ required: false })
   @ApiOkResponse(LAB)
@@ -132,7 +132,8 @@ export class LabController {
   ): Promise<LabView> {
     const isOwn = this.lab.isOwn(id);
     await this.lab.process(id, verb, seconds, isOwn);
-    // Refused meanwhile: nothing happens, and the caller sees that in GET /lab.
+    // This node's own process is changed only after the response. If the request is rejected by then, nothing happens,
+    // which the caller can see in GET /lab.
     if (!isOwn) return this.lab.view();
     reply.raw.once('close', () => void this.lab.process(id, verb, seconds).catch(() => undefined));
     return this.lab.viewAfter(verb);
@@ -142,9 +143,9 @@ export class LabController {
   @HttpCode(200)
   @Writes({ isGuarded: true })
   @ApiOperation({
-    summary: 'All nodes start again with an empty chain',
+    summary: 'Restart all nodes with an empty chain',
     description:
-      'It is a network with a name of its own; what is left out is as the first chain has it. The old data is kept. The nodes stop after the answer; GET /network says which chain a node is on. 409 `chain-changing` while they are on their way.',
+      'The new chain is a network with its own name. Omitted rules are copied from the first chain, and the old data is kept. The nodes stop after the response; GET /network shows which chain a node is on. 409 `chain-changing` while a switch is in progress.',
   })
   @ApiBody({ required: false })
   @ApiOkResponse(LAB)
@@ -160,8 +161,8 @@ export class LabController {
   @HttpCode(200)
   @Writes({ isGuarded: true })
   @ApiOperation({
-    summary: 'All nodes go to another chain, or back',
-    description: 'They stop after the answer. 404 `unknown-chain` names the chains that there are.',
+    summary: 'Switch all nodes to another chain, or back',
+    description: 'The nodes stop after the response. 404 `unknown-chain` lists the available chains.',
   })
   @ApiOkResponse(LAB)
   async chooseChain(
@@ -181,9 +182,8 @@ export class LabController {
   @HttpCode(200)
   @Writes({ isGuarded: true })
   @ApiOperation({
-    summary: 'Make the network whole',
-    description:
-      'All links of all nodes are as usual again, and dialled at once. Processes and mining stay as they are.',
+    summary: 'Restore all links of the network',
+    description: 'All links of all nodes are restored and dialled immediately. Processes and mining stay as they are.',
   })
   @ApiOkResponse(LAB)
   async heal(): Promise<LabView> {

@@ -6,7 +6,7 @@ import { REGISTRY } from '../../../node/common/tokens.js';
 export class LabMetrics {
   constructor(@Inject(REGISTRY) private readonly registry: Registry) {}
 
-  /** Registers the gauge of links that the lab disturbs. */
+  /** Registers the gauge of links that the lab has cut or slowed. */
   watch(read: () => { readonly cut: number; readonly slow: number }): void {
     new Gauge({
       name: 'minichain_lab_links',

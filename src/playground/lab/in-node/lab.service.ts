@@ -39,16 +39,22 @@ import { checkKnown, planGroups } from './plan-groups.js';
 import { shareOf } from './share-of.js';
 import { SlowLinks } from './slow-links.js';
 
-/** More than a lab has nodes; strangers may come and go under any name. */
+/**
+ * Maximum number of disconnected peers to remember. It exceeds the size of any lab, and is needed because unknown peers
+ * can connect under any name.
+ */
 const MAX_REMEMBERED = 100;
 
-/** A lease that is not renewed ends after so many steps. A process that was halted counts one, and then hears of renewals. */
+/**
+ * Number of timer ticks after which an unrenewed lease expires. Counting ticks means that a paused process loses only
+ * one tick and then receives the pending renewals.
+ */
 const LEASE_STEPS = 5;
 const LEASE_STEP_MS = 5_000;
 
 /**
- * Causes faults on purpose, for those who want to see what the network does about them. Nothing of it is stored. What
- * concerns several nodes goes through the parent that runs them; without one, this node does its own part.
+ * Injects faults so that users can watch how the network reacts. Nothing is persisted. Changes that affect several
+ * nodes go through the cluster's parent process. Without a cluster, this node applies only its own part.
  */
 @Injectable()
 export class LabService implements OnApplicationBootstrap, BeforeApplicationShutdown, ClusterListener {
@@ -56,11 +62,11 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
   readonly #log: Logger;
   readonly #faults: LinkFaults;
   readonly #mining: LabMining;
-  /** As long as this node takes part. */
+  /** The hash rate shares, set while this node takes part in them. */
   readonly #shared = new LabSetting<SharedHashRate>();
   readonly #leaseSteps = new Map<string, number>();
   readonly #leaseTimer: Timer;
-  /** Nodes whose session has ended: one of them may have cut the link just now, and can still be named. The latest last. */
+  /** Ids of disconnected peers, most recent last. A peer may have just cut the link, and requests can still name it. */
   readonly #left = new Set<string>();
 
   constructor(
@@ -110,12 +116,18 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
     };
   }
 
-  /** Lets only nodes of one group hear each other. @throws HttpProblem */
+  /**
+   * Partitions the network so that only nodes in the same group can communicate.
+   * @throws HttpProblem
+   */
   async partition({ groups, ...rest }: Partition): Promise<void> {
     await this.#everywhere({ kind: 'partition', groups: planGroups(groups, this.#known), ...rest });
   }
 
-  /** Cuts the link between this node and another one, or makes it slow. @throws HttpProblem */
+  /**
+   * Cuts or slows the link between this node and another node.
+   * @throws HttpProblem
+   */
   disturb(nodeId: string, { cut, delayMs = 0, jitterMs = 0, seconds, lease }: LinkRequest): void {
     this.#checkOther(nodeId);
     this.#keep(lease);
@@ -124,7 +136,10 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
     this.#tell('link', `Link with ${nodeId} ${cut ? 'cut' : `slower by ${late}`} for ${seconds} s`);
   }
 
-  /** Ends what `disturb` began. @throws HttpProblem */
+  /**
+   * Removes the fault that `disturb` put on a link.
+   * @throws HttpProblem
+   */
   mend(nodeId: string): void {
     this.#checkOther(nodeId);
     if (this.#faults.mend(nodeId)) this.#tell('link', `Link with ${nodeId} as usual again`);
@@ -139,11 +154,14 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
     if (hadShare && !this.#isAlone) await this.#ask({ kind: 'end-shares', lease: request.lease });
   }
 
-  /** All nodes mine all the time, each with its share of what takes `seconds` for a block. @throws HttpProblem */
+  /**
+   * Makes all nodes mine continuously, each with its share of the hash rate that yields one block every `seconds`.
+   * @throws HttpProblem
+   */
   async share({ shares, seconds, lease }: SharesRequest): Promise<void> {
     const named = Object.entries(shares);
     for (const [nodeId] of named) checkKnown(nodeId, this.#known);
-    // One rate for all: a node that starts later need not have these blocks yet.
+    // Compute one rate for all nodes here, because a node that starts later may not have the latest blocks yet.
     const tries = Number(workOf(nextBits(this.chain.tip, this.chain.params)));
     const hashRate = Math.min(MAX.hashRate, tries / seconds);
     await this.#everywhere({ kind: 'shares', shares: named, hashRate, lease });
@@ -153,19 +171,27 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
     await this.#everywhere({ kind: 'renew', lease });
   }
 
-  /** Is the process of this node meant? Then the answer has to be out before it is done. */
+  /**
+   * Reports whether `nodeId` is this node. If so, the response must be sent before its process is stopped or paused.
+   */
   isOwn(nodeId: string): boolean {
     return nodeId === this.#config.node.nodeId;
   }
 
-  /** @param check only say whether it would be refused. @throws HttpProblem */
+  /**
+   * @param check only report whether the request would be rejected.
+   * @throws HttpProblem
+   */
   async process(nodeId: string, verb: ProcessVerb, seconds: number, check = false): Promise<void> {
     this.checkCluster();
     checkKnown(nodeId, this.#known);
     await this.#ask({ kind: 'process', nodeId, verb, seconds, ...(check ? { check } : {}) });
   }
 
-  /** All nodes are to start again with an empty chain, at `leaveChain`. @throws HttpProblem */
+  /**
+   * Prepares a restart of all nodes with an empty chain. The restart happens at `leaveChain`.
+   * @throws HttpProblem
+   */
   async makeChain(request: NewChainRequest): Promise<void> {
     const chains = this.checkCluster();
     const first = chains.find(({ isFirst }) => isFirst)!;
@@ -182,19 +208,22 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
     await this.#ask({ kind: 'new-chain', rules: { difficulty, retargetInterval, targetSpacingSeconds } });
   }
 
-  /** All nodes are to go to this chain, at `leaveChain`. @throws HttpProblem */
+  /**
+   * Prepares a switch of all nodes to this chain. The switch happens at `leaveChain`.
+   * @throws HttpProblem
+   */
   async chooseChain(name: string): Promise<void> {
     this.checkCluster();
     await this.#ask({ kind: 'chain', name });
   }
 
-  /** The caller has the answer, so the nodes may go. */
+  /** Starts the prepared switch. Called once the response has been sent. */
   leaveChain(): void {
-    // This process ends before it hears how that went.
+    // This process exits before it can receive the result.
     void this.#ask({ kind: 'leave-chain' }).catch(() => undefined);
   }
 
-  /** What holds once the process of this node, which is still here, has done this. */
+  /** Returns the lab state as it will be after `verb` has been applied to this node's own process. */
   viewAfter(verb: ProcessVerb): LabView {
     const { cluster, ...rest } = this.view();
     const state = ({ kill: 'ended', stop: 'ended', pause: 'paused' } as const)[verb as string];
@@ -202,22 +231,25 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
     return { ...rest, cluster: { nodes } };
   }
 
-  /** Makes the network whole. Processes and mining stay as they are. */
+  /** Restores all links. Processes and mining stay as they are. */
   async heal(): Promise<void> {
     await this.#everywhere({ kind: 'heal' });
   }
 
-  /** Makes the network whole, starts all nodes, and lets all mine as they are configured. */
+  /** Restores all links, starts all nodes, and restores their configured mining. */
   async reset(): Promise<void> {
     await this.#everywhere({ kind: 'reset' });
   }
 
-  /** Do guests mine? Then all nodes leave it to them. */
+  /** Notifies all nodes whether guests are mining. While they are, the nodes do not mine. */
   async leaveMining(areMining: boolean): Promise<void> {
     await this.#everywhere({ kind: 'guests', areMining });
   }
 
-  /** All nodes stop for good. @throws HttpProblem */
+  /**
+   * Stops all nodes permanently.
+   * @throws HttpProblem
+   */
   async endCluster(chain: 'keep' | 'delete'): Promise<void> {
     this.checkCluster();
     await this.#ask({ kind: 'end-class', chain });
@@ -263,7 +295,7 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
     this.#takeShare();
   }
 
-  /** To be called again when other nodes run than before. */
+  /** Applies this node's share of the hash rate. Must be called again whenever the set of running nodes changes. */
   #takeShare(): void {
     if (this.#shared.value === undefined) return;
     const { shares, hashRate, lease } = this.#shared.value;
@@ -271,7 +303,7 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
     const ofCluster = this.cluster?.nodes?.flatMap((node) => (node.state === 'running' ? [node.nodeId] : []));
     const ofPeers = this.peers.list().flatMap(({ id, connected }) => (connected && id !== null ? [id] : []));
     const running = ofCluster ?? [nodeId, ...ofPeers];
-    // This node may be the one that is stopping.
+    // This node is missing from the list if it is stopping.
     if (running.includes(nodeId)) this.#mining.take(shareOf(nodeId, shares, running), hashRate, lease);
   }
 
@@ -286,11 +318,11 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
       this.#leaseSteps.delete(lease);
       this.#end(lease);
       if (!this.#isAlone) void this.#ask({ kind: 'end-lease', lease });
-      this.#tell('end', `What a page had set ended with it; mining: ${this.#mining.text}`);
+      this.#tell('end', `A page's lease expired and its changes were undone; mining: ${this.#mining.text}`);
     }
   }
 
-  /** Ends what was set with this lease; without one, all. */
+  /** Undoes the changes made with this lease, or all changes if no lease is given. */
   #end(lease?: string): void {
     this.#faults.mendAll(lease);
     this.#shared.end(lease);
@@ -304,19 +336,22 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
     if (order.kind === 'heal' || order.kind === 'reset') this.obey({ kind: 'dial' });
   }
 
-  /** @throws HttpProblem where the parent refuses. */
+  /** @throws HttpProblem if the parent process rejects the request. */
   async #ask(request: ClusterRequest): Promise<void> {
     const refusal = await this.cluster!.ask(request);
     if (refusal === undefined) return;
     throw new HttpProblem(refusal.code.startsWith('unknown-') ? 404 : 409, refusal.code, refusal.message);
   }
 
-  /** No parent runs this node together with others. */
+  /** Whether this node runs outside a cluster. */
   get #isAlone(): boolean {
     return this.cluster?.nodes === undefined;
   }
 
-  /** @returns its chains. @throws HttpProblem if there is no cluster. */
+  /**
+   * @returns the cluster's chains.
+   * @throws HttpProblem if there is no cluster.
+   */
   checkCluster(): readonly ClusterChain[] {
     if (!this.#isAlone) return this.cluster?.chains ?? [];
     const detail =
@@ -344,7 +379,7 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
     const ofPeers = this.peers.list().flatMap(({ id }) => id ?? []);
     checkKnown(nodeId, new Set([...this.#known, ...ofPeers]));
     if (!this.isOwn(nodeId)) return;
-    throw new HttpProblem(400, 'own-node', `${nodeId} is this node; a link is one between it and another node`);
+    throw new HttpProblem(400, 'own-node', `${nodeId} is this node; name the node at the other end of the link`);
   }
 
   #tell(change: LabEvent['change'], text: string): void {

@@ -2,13 +2,13 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { startRestApp, type RestApp } from '../../../../test/support/rest-app.js';
 import { VirtualClock } from '../../../../test/support/virtual-clock.js';
 
-/** A lease that is not renewed has ended by then. */
+/** Time after which an unrenewed lease has certainly expired. */
 const GONE_MS = 25_000;
 const RENEWED_MS = 5_000;
 
 const CONFIGURED = { mode: 'entries', hashRate: 900, share: null };
 
-describe('what was set with a lease', () => {
+describe('a change made with a lease', () => {
   let clock: VirtualClock;
   let rest: RestApp;
   beforeEach(async () => {
@@ -23,7 +23,7 @@ describe('what was set with a lease', () => {
   };
   const mining = async (): Promise<unknown> => (await rest.get('/lab')).json.mining;
 
-  /** Time in which these are renewed. */
+  /** Advances the clock by `ms` while renewing these leases. */
   async function pass(ms: number, ...leases: readonly string[]): Promise<void> {
     for (let passed = 0; passed < ms; passed += RENEWED_MS) {
       for (const lease of leases) expect((await rest.post(`/lab/leases/${lease}`)).status).toBe(200);
@@ -31,16 +31,16 @@ describe('what was set with a lease', () => {
     }
   }
 
-  it('holds as long as somebody renews the lease, and then ends', async () => {
+  it('lasts while the lease is renewed, and then ends', async () => {
     await set({ mode: 'off', hashRate: 5, lease: 'a' });
     await pass(10 * GONE_MS, 'a');
     expect(await mining()).toMatchObject({ mode: 'off', hashRate: 5 });
     await pass(GONE_MS);
     expect(await mining()).toEqual(CONFIGURED);
-    expect(rest.logged.at(-1)).toMatchObject({ msg: expect.stringMatching(/ended with it; mining: entries/) });
+    expect(rest.logged.at(-1)).toMatchObject({ msg: expect.stringMatching(/changes were undone; mining: entries/) });
   });
 
-  it('gives way to what was set before without one', async () => {
+  it('reverts to the earlier unleased setting', async () => {
     await set({ mode: 'off', hashRate: 70 });
     await rest.post('/lab/shares', { seconds: 60, lease: 'a' });
     expect(await mining()).toMatchObject({ mode: 'always', share: 100 });
@@ -48,7 +48,7 @@ describe('what was set with a lease', () => {
     expect(await mining()).toEqual({ mode: 'off', hashRate: 70, share: null });
   });
 
-  it('gives way to shares that were set before without one', async () => {
+  it('reverts to the earlier unleased shares', async () => {
     await rest.post('/lab/shares', { seconds: 60 });
     const before = await mining();
     await set({ mode: 'off', hashRate: 5, lease: 'a' });
@@ -56,7 +56,7 @@ describe('what was set with a lease', () => {
     expect(await mining()).toEqual(before);
   });
 
-  it('is taken over by a later change without one, as far as that goes', async () => {
+  it('is overridden by a later unleased change, for the fields that it sets', async () => {
     await set({ mode: 'off', hashRate: 5, lease: 'a' });
     await set({ hashRate: 70 });
     expect(await mining()).toMatchObject({ mode: 'off', hashRate: 70 });
@@ -64,7 +64,7 @@ describe('what was set with a lease', () => {
     expect(await mining()).toMatchObject({ mode: 'entries', hashRate: 70 });
   });
 
-  it('is taken over by a later change with another one', async () => {
+  it('is overridden by a later change with another lease', async () => {
     await set({ mode: 'off', hashRate: 5, lease: 'a' });
     await set({ mode: 'always', hashRate: 6, lease: 'b' });
     await pass(GONE_MS, 'b');
@@ -73,7 +73,7 @@ describe('what was set with a lease', () => {
     expect(await mining()).toEqual(CONFIGURED);
   });
 
-  it('ends with a reset, and does not come back', async () => {
+  it('ends on reset and does not return', async () => {
     await set({ mode: 'off', lease: 'a' });
     await rest.post('/lab/reset');
     expect(await mining()).toEqual(CONFIGURED);

@@ -29,8 +29,8 @@ function taken(): string[] {
 
 const CUT = { cut: true, delayMs: 0, jitterMs: 0 };
 
-describe('faults of links', () => {
-  it('a partition refuses the nodes of other groups, and ends by itself', async () => {
+describe('LinkFaults', () => {
+  it('refuses the nodes of other groups during a partition, until it expires', async () => {
     faults.divide({ groups: [['b'], ['a', 'c'], ['d']], seconds: 2 });
     expect(taken()).toEqual(['refuse b', 'refuse d']);
     expect(faults.count).toEqual({ cut: 2, slow: 0 });
@@ -41,7 +41,7 @@ describe('faults of links', () => {
     expect(faults.partition).toBeUndefined();
   });
 
-  it('another partition takes the place of the first: only what changes is changed', async () => {
+  it('replaces a partition and updates only the links that differ', async () => {
     faults.divide({ groups: [['a'], ['b', 'c']], seconds: 2 });
     taken();
     await clock.advance(1999);
@@ -51,7 +51,7 @@ describe('faults of links', () => {
     expect(taken()).toEqual([]);
   });
 
-  it('a link that is cut by itself stays cut when the partition ends', async () => {
+  it('keeps an individually cut link cut when the partition ends', async () => {
     faults.divide({ groups: [['a'], ['b']], seconds: 2 });
     faults.disturb('b', CUT, 5);
     await clock.advance(2000);
@@ -60,7 +60,7 @@ describe('faults of links', () => {
     expect(taken()).toEqual(['b as usual', 'allow b', 'The link with b is as usual again']);
   });
 
-  it('a link is slow until it is mended', () => {
+  it('keeps a link slow until it is restored', () => {
     faults.disturb('b', { cut: false, delayMs: 800, jitterMs: 0 }, 5);
     expect(faults.count).toEqual({ cut: 0, slow: 1 });
     expect(faults.mend('b')).toBe(true);
@@ -68,7 +68,7 @@ describe('faults of links', () => {
     expect(taken()).toEqual(['b 800', 'b as usual']);
   });
 
-  it('mendAll ends all, and what would have ended later says nothing', async () => {
+  it('restoreAll ends all faults and cancels their expiry notifications', async () => {
     faults.divide({ groups: [['a'], ['b']], seconds: 2 });
     faults.disturb('c', CUT, 5);
     faults.disturb('d', { cut: false, delayMs: 5, jitterMs: 0 }, 5);
@@ -80,7 +80,7 @@ describe('faults of links', () => {
     expect(taken()).toEqual([]);
   });
 
-  it('mendAll with a lease ends only what was done with it, and not what has taken its place', () => {
+  it("restoreAll with a lease ends only that lease's faults, not faults that replaced them", () => {
     faults.divide({ groups: [['a'], ['b']], seconds: 9, lease: 'x' });
     faults.disturb('c', CUT, 9, 'x');
     faults.disturb('d', CUT, 9, 'x');

@@ -3,7 +3,7 @@ import type { PeersService } from '../../../node/peers/peers.service.js';
 import type { Partition } from './cluster-port.js';
 import type { SlowLinks } from './slow-links.js';
 
-/** What is done to one link. */
+/** The fault that is applied to one link. */
 interface LinkFault {
   readonly cut: boolean;
   readonly delayMs: number;
@@ -22,15 +22,15 @@ interface LinkFaultsInit {
   readonly peers: Pick<PeersService, 'refuse' | 'allow'>;
   readonly slowLinks: Pick<SlowLinks, 'set'>;
   readonly clock: Clock;
-  /** A fault has ended by itself. */
+  /** Called with a description when a fault expires. */
   readonly ended: (what: string) => void;
 }
 
-/** The faults of this node's links: which are cut or slow, and when they end by themselves. */
+/** Tracks which of this node's links are cut or slow, and when each fault expires. */
 export class LinkFaults {
   readonly #given: LinkFaultsInit;
   readonly #links = new Map<string, Lasting<LinkFault>>();
-  /** Nodes with which this node refuses links, because a fault says so. */
+  /** Ids of the nodes whose connections this node currently refuses because of a fault. */
   readonly #refused = new Set<string>();
   #partition: Lasting<Partition['groups']> | undefined;
 
@@ -38,7 +38,7 @@ export class LinkFaults {
     this.#given = given;
   }
 
-  /** What was done to single links, by node id, and the seconds until it ends. */
+  /** The faults on individual links, each with the peer's node id and the seconds remaining. */
   get links(): { readonly nodeId: string; readonly fault: LinkFault; readonly endsInSeconds: number }[] {
     return [...this.#links].map(([nodeId, { fault, endsAtMs }]) => ({
       nodeId,
@@ -52,13 +52,13 @@ export class LinkFaults {
     return { groups: this.#partition.fault, seconds: this.#secondsTo(this.#partition.endsAtMs) };
   }
 
-  /** Links that are cut, and links that are slow. */
+  /** The number of cut links and the number of slow links. */
   get count(): { readonly cut: number; readonly slow: number } {
     const slow = [...this.#links.values()].filter(({ fault }) => !fault.cut).length;
     return { cut: this.#refused.size, slow };
   }
 
-  /** In place of an earlier partition. */
+  /** Applies a partition, replacing any earlier partition. */
   divide({ groups, seconds, lease }: Partition): void {
     this.#partition?.timer.cancel();
     this.#partition = this.#lasting(groups, seconds, lease, () => {
@@ -68,7 +68,7 @@ export class LinkFaults {
     this.#settle();
   }
 
-  /** In place of an earlier fault of this link. */
+  /** Applies a fault to a link, replacing any earlier fault on that link. */
   disturb(nodeId: string, fault: LinkFault, seconds: number, lease?: string): void {
     this.#links.get(nodeId)?.timer.cancel();
     const lasting = this.#lasting(fault, seconds, lease, () => {
@@ -81,7 +81,7 @@ export class LinkFaults {
     this.#settle();
   }
 
-  /** Ends what `disturb` began; false: there was nothing. */
+  /** Removes the fault on a link. Returns false if there was none. */
   mend(nodeId: string): boolean {
     const link = this.#links.get(nodeId);
     if (link === undefined) return false;
@@ -92,7 +92,7 @@ export class LinkFaults {
     return true;
   }
 
-  /** Ends what was done with this lease; without one, all. */
+  /** Removes the faults that were set with this lease, or all faults if no lease is given. */
   mendAll(lease?: string): void {
     const isMeant = (fault?: Lasting<unknown>): boolean => lease === undefined || fault?.lease === lease;
     if (isMeant(this.#partition)) {
@@ -118,7 +118,7 @@ export class LinkFaults {
     return { fault, endsAtMs: clock.monotonicMs() + seconds * 1000, timer, lease };
   }
 
-  /** Refuses the links that are to be cut now, and allows those that are no longer. */
+  /** Refuses the links that should now be cut, and allows the links that no longer should be. */
   #settle(): void {
     const { peers } = this.#given;
     const wanted = this.#cutOff();

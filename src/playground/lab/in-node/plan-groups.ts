@@ -1,6 +1,6 @@
 import { HttpProblem } from '../../../node/common/http-problem.js';
 
-/** Refuses what cannot be done about a node that nobody knows. */
+/** @throws HttpProblem 404 if the node id is unknown. */
 export function checkKnown(nodeId: string, known: ReadonlySet<string>): void {
   if (known.has(nodeId)) return;
   const names = [...known].toSorted().join(', ');
@@ -8,8 +8,9 @@ export function checkKnown(nodeId: string, known: ReadonlySet<string>): void {
 }
 
 /**
- * The groups of a partition: those that are named, and one more of the nodes that none of them names.
- * @param known the ids of all nodes. @throws HttpProblem 400 or 404 that says what is wrong with the groups.
+ * Returns the groups of a partition: the given groups, plus one for any unlisted nodes.
+ * @param known the ids of all nodes.
+ * @throws HttpProblem 400 or 404 that says what is wrong with the groups.
  */
 export function planGroups(groups: readonly (readonly string[])[], known: ReadonlySet<string>): string[][] {
   const seen = new Set<string>();
@@ -17,7 +18,7 @@ export function planGroups(groups: readonly (readonly string[])[], known: Readon
     if (group.length === 0) refuse('empty-group', `group ${index + 1} has no node; leave it out, or name its nodes`);
     for (const nodeId of group) {
       checkKnown(nodeId, known);
-      if (seen.has(nodeId)) refuse('node-in-two-groups', `${nodeId} is named twice; a node is in one group`);
+      if (seen.has(nodeId)) refuse('node-in-two-groups', `${nodeId} is named twice; a node can be in only one group`);
       seen.add(nodeId);
     }
   }

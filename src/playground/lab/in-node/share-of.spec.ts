@@ -2,12 +2,12 @@ import { expect, it } from 'vitest';
 import { shareOf } from './share-of.js';
 
 it.each([
-  ['all have the same share if none is named', [], [25, 25, 25, 25]],
-  ['the others share what is left', [['a', 70]], [70, 10, 10, 10]],
-  ['a node that does not run leaves its share to the others', [['down', 40]], [25, 25, 25, 25]],
-  ['a share of 0 counts as named', [['b', 0]], [33.33, 0, 33.33, 33.33]],
+  ['all nodes get equal shares if none is listed', [], [25, 25, 25, 25]],
+  ['unlisted nodes divide the remainder', [['a', 70]], [70, 10, 10, 10]],
+  ['the share of a node that is not running goes to the other nodes', [['down', 40]], [25, 25, 25, 25]],
+  ['a node with a share of 0 counts as listed', [['b', 0]], [33.33, 0, 33.33, 33.33]],
   [
-    'nothing is left for the others',
+    'unlisted nodes get nothing if the shares add up to 100',
     [
       ['a', 33.4],
       ['b', 33.3],
@@ -16,7 +16,7 @@ it.each([
     [33.4, 33.3, 33.3, 0],
   ],
   [
-    "the rest is nobody's if all are named",
+    'the remainder is unused if all nodes are listed',
     [
       ['a', 10],
       ['b', 10],

@@ -3,14 +3,14 @@ import { between, type Random } from '../../../node/common/random.js';
 import type { Channel } from '../../../node/peers/link/channel.js';
 import { DelayedChannel } from './delayed-channel.js';
 
-/** How much later than by itself each message of a link arrives, in both directions. */
+/** The extra delay of each message on a link, in both directions. */
 export interface LinkDelay {
   readonly delayMs: number;
-  /** Up to so much more, another amount for each message; they keep their order. */
+  /** Maximum additional random delay per message. Message order is preserved. */
   readonly jitterMs: number;
 }
 
-/** Links that are slow on purpose, by node id, now and in later sessions. Kept in memory only. */
+/** The delays injected on links, by node id. They apply to current and future sessions, and are kept only in memory. */
 export class SlowLinks {
   readonly #delays = new Map<string, LinkDelay>();
 
@@ -19,13 +19,13 @@ export class SlowLinks {
     private readonly random: Random,
   ) {}
 
-  /** @param delay undefined = none any more. */
+  /** @param delay the delay, or undefined to remove it. */
   set(nodeId: string, delay: LinkDelay | undefined): void {
     if (delay === undefined) this.#delays.delete(nodeId);
     else this.#delays.set(nodeId, delay);
   }
 
-  /** The channel, which is as slow as its link is to be as soon as the other node is known. */
+  /** Wraps a channel so that it applies the link's delay once the peer's node id is known. */
   wrap(channel: Channel): Channel {
     return new DelayedChannel(channel, this.clock, (nodeId) => {
       const delay = this.#delays.get(nodeId);

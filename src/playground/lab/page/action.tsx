@@ -3,19 +3,19 @@ import type { ComponentChildren, JSX } from 'preact';
 import { run, shownCalls, type LabCall } from './lab.js';
 
 interface ActionProps {
-  /** Longer than what stands on the button, where that is short. */
+  /** Accessible name and tooltip, for a button whose label is short. */
   readonly name?: string;
-  /** Asked for at the last moment: which node answers can change. */
+  /** Returns the requests to send. It is called as late as possible, because the node that responds can change. */
   readonly calls: () => readonly LabCall[];
-  /** Said when it is done. */
+  /** Text that is announced on success. */
   readonly done: string;
   readonly isMain?: boolean;
-  /** Of a switch: whether it is on. */
+  /** For a toggle button, whether it is on. */
   readonly isPressed?: boolean;
   readonly children: ComponentChildren;
 }
 
-/** A button of the lab; while the reader is at it, the lines show what it sends. */
+/** A lab button. Hovering over it or focusing it shows the requests that it sends as curl commands. */
 export function Action({ name, calls, done, isMain = false, isPressed, children }: ActionProps): JSX.Element {
   const [isBusy, setBusy] = useState(false);
   const show = (): void => void (shownCalls.value = calls());

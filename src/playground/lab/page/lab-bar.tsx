@@ -25,10 +25,13 @@ import {
 import { NodeControls } from './node-controls.jsx';
 
 const STEADY_SECONDS = 5;
-/** Both sides of a cut should have a block soon, and each has only a part of the hash rate. */
+/**
+ * Block interval during a cut. It is short because each side has only part of the hash rate and should still find a
+ * block soon.
+ */
 const CUT_SECONDS = 3;
 
-/** Causes faults in the running network. Stands only where the node has its lab on. */
+/** Controls for injecting faults into the running network. They are shown only if the node's lab is enabled. */
 export function LabBar(): JSX.Element | null {
   if (lab.value === undefined) return null;
   const all = labNodes.value;
@@ -66,7 +69,7 @@ export function LabBar(): JSX.Element | null {
   );
 }
 
-/** Nothing is lost: the old chain is kept, and comes back. */
+/** Button that starts a new chain or returns to the old chain, which is kept. */
 function ChainSwitch(): JSX.Element | null {
   if (lab.value?.chains == null) return null;
   const before = chainBefore.value;
@@ -81,7 +84,7 @@ function ChainSwitch(): JSX.Element | null {
   );
 }
 
-/** The first click of two: a fork. */
+/** First step of the two-click demonstration: cuts a node off and mines to cause a fork. */
 function CutAndMine(): JSX.Element | null {
   const running = labNodes.value.filter(({ state }) => state === 'running');
   const [first, second] = running;
@@ -90,7 +93,8 @@ function CutAndMine(): JSX.Element | null {
     <Action
       calls={() => leased([...cutOff(first.nodeId), ...steady(CUT_SECONDS)])}
       done={t('lab.fork.done', { nodeId: first.nodeId })}
-      // With an empty chain, an entry is what to try first; with a dead node, to start it.
+      // Do not highlight this button if the chain is empty (posting an entry comes first) or if a node is down
+      // (starting it comes first).
       isMain={(home.value?.tip?.height ?? 0) > 0 && running.length === labNodes.value.length}
     >
       {t('lab.fork', { nodeId: first.nodeId })}
@@ -98,7 +102,10 @@ function CutAndMine(): JSX.Element | null {
   );
 }
 
-/** The second click: a reorganisation, which stays in view since no more blocks push it away. */
+/**
+ * Second step of the demonstration: heals the network to cause a reorganisation, and stops steady mining so that new
+ * blocks do not push it out of view.
+ */
 function HealAndStop(): JSX.Element | null {
   if (!isSteady.value) return null;
   return (
@@ -121,7 +128,10 @@ function SteadySwitch(): JSX.Element {
   );
 }
 
-/** What the button that the reader is at stands for. It has its own room, so that nothing moves under the pointer. */
+/**
+ * Shows the curl commands of the hovered or focused button. Its space is reserved, so that nothing moves under the
+ * pointer.
+ */
 function CallLines(): JSX.Element {
   const lines = shownCalls.value.map(curlOf);
   return (
@@ -131,7 +141,7 @@ function CallLines(): JSX.Element {
   );
 }
 
-/** What is cut or slow on purpose, whoever did it, and until when. */
+/** Lists the active link faults and their end times, regardless of which client caused them. */
 function Faults(): JSX.Element | null {
   const { groups, groupsEndInSeconds, readAtMs = 0 } = lab.value ?? {};
   const cut =
@@ -158,7 +168,7 @@ function Faults(): JSX.Element | null {
   return all.length === 0 ? null : <p class="faults">{all.join(' ')}</p>;
 }
 
-/** "12:04" */
+/** Formats the time `seconds` after `fromMs`, such as "12:04". */
 function timeAfter(fromMs: number, seconds: number): string {
   return clockTime(fromMs + seconds * 1_000).slice(0, 5);
 }

@@ -9,14 +9,14 @@ import { ask, curlLine, MinichainError, reasonOf, send } from '../../../page/mod
 export interface LabNode {
   readonly nodeId: string;
   readonly url: string;
-  /** `running`, or what else its process is; `down` where no cluster runs it and it does not answer. */
+  /** The state of the node's process, or `down` for an unresponsive node outside a cluster. */
   readonly state: NonNullable<LabView['cluster']>['nodes'][number]['state'] | 'down';
 }
 
-/** What a lab said, and when: milliseconds since the epoch, by the clock of this browser. */
+/** A lab's state and the time at which it was read, in milliseconds since the epoch on this browser's clock. */
 type LabReading = LabView & { readonly readAtMs: number };
 
-/** A request to the lab, which a button stands for. */
+/** A lab request that a button sends. */
 export interface LabCall {
   readonly method: string;
   readonly url: string;
@@ -24,20 +24,22 @@ export interface LabCall {
   readonly lease?: string;
 }
 
-/** A lab that did not answer is asked again after so long. */
+/** Delay before a failed read of the lab is retried. */
 const RETRY_MS = 2_000;
-/** A process that was paused takes requests and answers none. */
+/** Request timeout. A paused process accepts requests but never responds. */
 const ANSWER_MS = 3_000;
 
-/** The lab of the node that the page asks, this one as long as it answers. Undefined where the lab is off. */
+/**
+ * The lab state of the page's own node, or of another node while that one is unreachable. Undefined if the lab is off.
+ */
 export const lab = signal<LabReading | undefined>(undefined);
-/** The lab of each node, as far as it said: how it mines, and which of its links are slow. */
+/** The last known lab state of each node, which includes its mining settings and slow links. */
 export const labs = signal<ReadonlyMap<string, LabReading>>(new Map());
 export const labError = signal('');
-/** The requests of the button that the reader is at. */
+/** The requests of the hovered or focused button. */
 export const shownCalls = signal<readonly LabCall[]>([]);
 
-/** The nodes of the cluster; without one, those that `lab.nodes` lists, as soon as they have said who they are. */
+/** The nodes of the cluster. Without a cluster, these are the nodes in `lab.nodes` whose ids are known. */
 export const labNodes = computed<readonly LabNode[]>(() => {
   const { cluster } = lab.value ?? {};
   if (cluster) {
@@ -49,7 +51,7 @@ export const labNodes = computed<readonly LabNode[]>(() => {
     .map(({ nodeId, url, link }) => ({ nodeId, url, state: link === 'down' ? 'down' : 'running' }));
 });
 
-/** Reads the lab now, and whenever a node says that something in it has changed. */
+/** Reads the lab state now, and again whenever a node reports a change. */
 export function watchLab(): void {
   effect(() => {
     void labChanges.value;
@@ -59,13 +61,13 @@ export function watchLab(): void {
 
 const running = (): LabNode[] => labNodes.peek().filter(({ state }) => state === 'running');
 
-/** Nodes that said that their lab is off. */
+/** Ids of the nodes that reported that their lab is off. */
 const withoutLab = new Set<string>();
 
-/** Those that run, whether they have told yet what holds in their lab or not. */
+/** Returns the running nodes whose lab is not known to be off, including nodes that have not reported yet. */
 const able = (): LabNode[] => running().filter(({ nodeId }) => !withoutLab.has(nodeId));
 
-/** This node first, if it can answer; otherwise any other one. */
+/** Returns the URLs to try, in order: the page's own node if it can respond, then the other nodes. */
 function candidates(): string[] {
   const halted = new Set(labNodes.peek().flatMap(({ url, state }) => (state === 'running' ? [] : [url])));
   const live = nodes.peek().filter(({ url, link }) => link === 'live' && !halted.has(url));
@@ -79,7 +81,9 @@ let reading: Promise<void> | undefined;
 let isStale = false;
 let retry: ReturnType<typeof setTimeout> | undefined;
 
-/** One reading at a time. What changes meanwhile is read before the promise resolves. */
+/**
+ * Reads the lab state, one read at a time. Changes that occur during a read are also read before the promise resolves.
+ */
 function readLab(): Promise<void> {
   isStale = true;
   reading ??= (async () => {
@@ -114,7 +118,7 @@ function readLater(): void {
   }, RETRY_MS);
 }
 
-/** Whether the node itself has said no. */
+/** Reports whether the error is a response from the node rather than a network failure. */
 function isRefusal(error: unknown): error is MinichainError {
   return error instanceof MinichainError && error.status !== undefined;
 }
@@ -123,7 +127,10 @@ async function askLab(url: string): Promise<LabReading> {
   return { ...(await ask(url, 'GET /lab', {}, { timeoutMs: ANSWER_MS })), readAtMs: Date.now() };
 }
 
-/** @throws as ask, where no node answers or the first one refuses. */
+/**
+ * Reads the lab state from the first node that responds.
+ * @throws like `ask`, if no node responds or the first response is an error.
+ */
 async function askAny(): Promise<LabReading> {
   let failure: unknown;
   for (const url of candidates()) {
@@ -143,7 +150,7 @@ async function readNode({ nodeId, url }: LabNode): Promise<void> {
     withoutLab.delete(nodeId);
     labs.value = new Map(labs.peek()).set(nodeId, answer);
   } catch (error) {
-    // Others keep what was known of them.
+    // After a network failure, keep the node's last known state.
     if (!isRefusal(error)) return;
     withoutLab.add(nodeId);
     labs.value = new Map([...labs.peek()].filter(([id]) => id !== nodeId));
@@ -153,12 +160,15 @@ async function readNode({ nodeId, url }: LabNode): Promise<void> {
 const LEASE = Math.random().toString(36).slice(2);
 let ticks: Worker | undefined;
 
-/** What these set ends by itself soon after the page is gone. */
+/** Adds this page's lease to the calls, so that their effects end soon after the page is closed. */
 export function leased(calls: readonly LabCall[]): LabCall[] {
   return calls.map((call) => (/\/(partition|links|mining|shares)/.test(call.url) ? { ...call, lease: LEASE } : call));
 }
 
-/** From now on tells the nodes that this page is there: all, since a hidden page does not hear which of them are gone. */
+/**
+ * Starts renewing this page's lease. Renewals go to every node, because a hidden page does not learn which nodes are
+ * down.
+ */
 export function stay(): void {
   if (ticks !== undefined) return;
   ticks = new Worker(new URL('./ticks.ts', import.meta.url), { type: 'module' });
@@ -168,7 +178,10 @@ export function stay(): void {
   });
 }
 
-/** Ends what `stay` began. @returns whether it had. */
+/**
+ * Stops renewing this page's lease.
+ * @returns whether it was being renewed.
+ */
 export function leave(): boolean {
   const wasHere = ticks !== undefined;
   ticks?.terminate();
@@ -176,7 +189,7 @@ export function leave(): boolean {
   return wasHere;
 }
 
-/** Makes the requests one after the other, and says what was done, or what the lab refused. */
+/** Sends the requests in sequence, then announces `done` or shows the lab's error. */
 export async function run(done: string, calls: readonly LabCall[]): Promise<void> {
   labError.value = '';
   if (calls.some(({ lease }) => lease !== undefined)) stay();
@@ -188,7 +201,10 @@ export async function run(done: string, calls: readonly LabCall[]): Promise<void
   }
 }
 
-/** Makes the requests one after the other, and reads what holds then. @throws MinichainError */
+/**
+ * Sends the requests in sequence, then reads the resulting lab state.
+ * @throws MinichainError
+ */
 async function performAll(calls: readonly LabCall[]): Promise<void> {
   try {
     for (const { method, url, body, lease } of calls)
@@ -198,14 +214,20 @@ async function performAll(calls: readonly LabCall[]): Promise<void> {
   }
 }
 
-/** The same for a chapter: what it sets is for this page. @throws MinichainError */
+/**
+ * Like `performAll`, but with this page's lease. The chapters use this function.
+ * @throws MinichainError
+ */
 export const perform = (calls: readonly LabCall[]): Promise<void> => performAll(leased(calls));
 
 export function curlOf({ method, url, body }: LabCall): string {
   return curlLine(method, url, body);
 }
 
-/** The requests to this node; by default to the one that answers, or to each where that is needed. */
+/**
+ * Builds requests for `node`. Without `node`, they go to the responding node, or to every node if the route requires
+ * that.
+ */
 const callsOf = (node?: LabNode) =>
   labCalls((route, input): LabCall[] => {
     const { method, path, body } = requestOf(route, input);
@@ -221,7 +243,7 @@ const othersOf = (nodeId: string): string[] =>
 /** Cuts one node off from all others. */
 export const cutOff = (nodeId: string): LabCall[] => callsOf().partition([[nodeId], othersOf(nodeId)]);
 
-/** Delays what this node and all others say to each other. */
+/** Delays all messages between this node and the other nodes. */
 export function slowAll(node: LabNode, delayMs: number): LabCall[] {
   return othersOf(node.nodeId).flatMap((other) => callsOf(node).disturb(other, { delayMs }));
 }
@@ -230,7 +252,7 @@ export const setMining = (node: LabNode, settings: MiningRequest): LabCall[] => 
 
 export const mineOne = ({ url }: LabNode): LabCall[] => [{ method: 'POST', url: `${url}/mine` }];
 
-/** The chain that the next start opens, where the nodes are on another one. */
+/** The configured chain if the nodes are currently on a different chain, and otherwise undefined. */
 export const chainBefore = computed(() => {
   const chains = lab.value?.chains ?? [];
   return chains.find(({ isCurrent }) => isCurrent)?.isFirst === false
@@ -238,7 +260,7 @@ export const chainBefore = computed(() => {
     : undefined;
 });
 
-/** Whether all nodes mine without a pause, as `steady` makes them. */
+/** Whether all nodes mine continuously, as they do after `steady`. */
 export const isSteady = computed(() => {
   const modes = labNodes.value.flatMap(({ nodeId, state }) => {
     const mode = labs.value.get(nodeId)?.mining.mode;
@@ -247,7 +269,7 @@ export const isSteady = computed(() => {
   return modes.length > 0 && modes.every((mode) => mode === 'always');
 });
 
-/** Ends what `steady` began: from then on they mine only what is posted, as fast as they can. */
+/** Undoes `steady`: the nodes then mine only posted entries, at full speed. */
 export function mineEntries(): LabCall[] {
   return able().flatMap((node) => setMining(node, { mode: 'entries', hashRate: 0 }));
 }

@@ -12,13 +12,13 @@ const RATES = [0, 10, 50, 200, 1_000];
 
 type Verb = 'mine' | 'cut' | 'pause' | 'unpause' | 'fast' | 'slow' | 'kill' | 'resume' | 'start';
 
-/** What stands on a node's button, its longer name, and what is said when it is done. */
+/** Returns a node button's label, its accessible name, and the text that is announced on success. */
 function wordsOf(verb: Verb, nodeId: string): Record<'children' | 'name' | 'done', string> {
   const values = { nodeId, ms: SLOW_MS };
   return { children: t(`lab.${verb}`), name: t(`lab.${verb}.name`, values), done: t(`lab.${verb}.done`, values) };
 }
 
-/** What can be done to one node. */
+/** The lab's controls for one node. */
 export function NodeControls({ node, isAlone }: { readonly node: LabNode; readonly isAlone: boolean }): JSX.Element {
   const { nodeId, state } = node;
   const isUp = state === 'running';
@@ -41,7 +41,10 @@ interface MiningProps {
   readonly mining: LabView['mining'];
 }
 
-/** Both show what the node does now, whoever asked it to. */
+/**
+ * Controls for the mining mode and hash rate. Both show the node's current settings, regardless of which client set
+ * them.
+ */
 function MiningControls({ node, mining: { mode, hashRate: limit } }: MiningProps): JSX.Element {
   const { nodeId } = node;
   const isOff = mode === 'off';
@@ -70,7 +73,7 @@ function MiningControls({ node, mining: { mode, hashRate: limit } }: MiningProps
   );
 }
 
-/** Of the link between the node that the page asks and another one. */
+/** Toggles a delay on the link between the node that the page queries and this node. */
 function SlowButton({ nodeId }: { readonly nodeId: string }): JSX.Element | null {
   const asked = lab.value?.nodeId;
   if (asked === undefined || asked === nodeId) return null;

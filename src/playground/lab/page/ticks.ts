@@ -1,4 +1,4 @@
-/** Ticks for a page that may be hidden: there browsers hold back timers for up to a minute, but not those of a worker. */
+/** Sends a tick to the page every 5 s. Browsers delay a hidden page's timers by up to a minute, but not a worker's. */
 function tick(): void {
   (self as unknown as Worker).postMessage('tick', []);
   setTimeout(tick, 5_000);
