@@ -1,13 +1,16 @@
-// Remembers how a chapter has set up the network, so that a change by somebody else can be told from a long wait.
+// Records how a chapter has set up the network, so that an outside change can be distinguished from a long wait.
 import { MAX } from '../../client/lab-limits.js';
 import { lab, labs, perform, type LabCall } from '../lab/page/lab.js';
 
-/** Settings of the lab by name, each as text that can be compared. */
+/** The lab's settings by name, each serialised for comparison. */
 type Settings = Map<string, string>;
 
 let expected: Settings = new Map();
 
-/** Changes the network for a chapter, and remembers the result. @throws MinichainError */
+/**
+ * Changes the network for a chapter and records the result.
+ * @throws MinichainError
+ */
 export async function arrange(calls: readonly LabCall[]): Promise<void> {
   const before = settings();
   const beganMs = Date.now();
@@ -21,7 +24,7 @@ export async function arrange(calls: readonly LabCall[]): Promise<void> {
   }
 }
 
-/** Expects nothing until the next call of `arrange`. */
+/** Clears the expected settings until the next call of `arrange`. */
 export function forgetArrangement(): void {
   expected = new Map();
 }
@@ -37,7 +40,7 @@ function lasting(call: LabCall): LabCall {
   return isFault ? { ...call, body: { ...(call.body as object), seconds: MAX.seconds } } : call;
 }
 
-/** Leaves out the nodes that have not answered since `sinceMs`. */
+/** Returns the current settings, omitting nodes that have not responded since `sinceMs`. */
 function settings(sinceMs = 0): Settings {
   const found: Settings = new Map();
   const chain = lab.value?.chains?.find(({ isCurrent }) => isCurrent);

@@ -1,53 +1,56 @@
 import type { ComponentChildren } from 'preact';
 
-/** A question to answer before it happens. */
+/** A multiple-choice question that asks the reader to predict a step's outcome. */
 export interface Guess {
   readonly question: string;
   readonly answers: readonly string[];
-  /** Place of the right one. */
+  /** Index of the correct answer. */
   readonly right: number;
 }
 
-/** One thing to do, and the real event that completes it. */
+/** One step of a chapter: an action, and the real event that completes it. */
 export interface Step {
   text(): string;
   readonly guess?: Guess;
-  /** On the button. Without it the reader acts on the page, or watches. */
+  /** The button's label. In a step without a button, the reader acts elsewhere on the page or just watches. */
   readonly button?: string;
-  /** What the button does. @throws MinichainError */
+  /**
+   * Runs when the button is pressed.
+   * @throws MinichainError
+   */
   act?(): Promise<void>;
-  /** The button has to be pressed again until it has happened. */
+  /** Whether the button must be pressed repeatedly until the step is complete. */
   readonly isRepeated?: boolean;
-  /** Has it happened? Asked again and again. */
+  /** Reports whether the step is complete. It is polled. */
   hasHappened(): boolean | Promise<boolean>;
-  /** What the page says until then. */
+  /** Returns the text that is shown while waiting for the step to complete. */
   waiting?(): string;
-  /** Stands above the button. */
+  /** Returns content that is shown above the button. */
   view?(): ComponentChildren;
 }
 
-/** A chapter as it is played: its steps share what they note. */
+/** One run of a chapter. Its steps share state. */
 export interface Play {
   readonly steps: readonly Step[];
-  /** What has just happened, with the real names, numbers and times. */
+  /** Returns sentences that explain what just happened, with the actual names, numbers and times. */
   explain(): readonly string[];
-  /** Stands below the explanation. */
+  /** Returns content that is shown below the explanation. */
   more?(): ComponentChildren;
 }
 
-/** Something true from the history of Bitcoin. */
+/** A true story from the history of Bitcoin. */
 export interface Story {
   readonly text: string;
   readonly source: string;
 }
 
-/** How the nodes mine when a chapter begins, together: `off`, or a block in about so many seconds. */
+/** How the nodes mine when a chapter begins: `off`, or about one block every `seconds` across all nodes. */
 export type Mining = 'off' | { readonly mode: 'entries' | 'always'; readonly seconds: number };
 
 export interface Chapter {
   readonly title: string;
   readonly intro: string;
-  /** Undefined: it needs no lab, and leaves the network as it is. */
+  /** Undefined if the chapter does not need the lab and leaves the network unchanged. */
   readonly mining?: Mining;
   readonly story: Story;
   play(): Play;

@@ -10,5 +10,5 @@ import { proof } from './chapters/proof.jsx';
 import { winner } from './chapters/winner.js';
 import { work } from './chapters/work.jsx';
 
-/** In the order in which they are read; each can be played alone. */
+/** The chapters in reading order. Each can also be played on its own. */
 export const CHAPTERS: readonly Chapter[] = [block, work, past, news, fork, winner, cut, cheating, proof, pace];

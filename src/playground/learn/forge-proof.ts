@@ -3,8 +3,8 @@ import type { JsonProof } from '../../consensus/proofs/work/json-proof.js';
 import { judgeJson, whyOf } from '../../page/proof/verdict.js';
 
 /**
- * Checks a proof in which the text of the entry is another one.
- * @returns why it is wrong; undefined if it holds, since the text is the old one.
+ * Verifies a proof after replacing the entry's text with `forged`.
+ * @returns the reason why the proof is invalid, or undefined if it is still valid because the text is unchanged.
  */
 export async function checkForged(proof: JsonProof, text: string, forged: string): Promise<string | undefined> {
   const transaction = proof.transaction.replace(hexOf(text), hexOf(forged));

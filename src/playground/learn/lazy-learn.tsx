@@ -9,7 +9,7 @@ async function loadPanel(): Promise<{ LearnPanel: typeof import('./learn-panel.j
   return { LearnPanel };
 }
 
-/** The guided mode, fetched when the reader first opens it. */
+/** The guided mode, loaded when the reader first opens it. */
 export function LazyLearn({ number }: { readonly number: number }): JSX.Element {
   const { value: panel, error } = useAnswer('', loadPanel);
   if (error !== undefined) return <p class="notice">{error}</p>;

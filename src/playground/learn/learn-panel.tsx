@@ -29,7 +29,7 @@ export function LearnPanel({ number }: { readonly number: number }): JSX.Element
   );
 }
 
-/** Whoever wants another tab gets one. */
+/** Opens a chapter in this page. A click with a modifier key is left to the browser, which opens a new tab. */
 function open(event: MouseEvent, number: number | undefined): void {
   if (event.ctrlKey || event.metaKey || event.shiftKey) return;
   event.preventDefault();
@@ -64,7 +64,7 @@ function Contents({ number }: { readonly number: number }): JSX.Element {
 function Played({ now }: { readonly now: Lesson }): JSX.Element {
   const { chapter, number, phase, at, setUp, play } = now;
   const heading = useRef<HTMLHeadingElement>(null);
-  // Who came by the keyboard goes on here.
+  // Focus the heading, so that keyboard users continue from here.
   useEffect(() => heading.current!.focus({ preventScroll: true }), []);
   return (
     <>
@@ -204,7 +204,7 @@ function OldChain(): JSX.Element | null {
   );
 }
 
-/** Offers a new start after an error, or when the network is not as the chapter needs it. */
+/** Offers to restart the chapter after an error, or if the network is not in the state that the chapter needs. */
 function Restart({ now: { number, chapter, error } }: { readonly now: Lesson }): JSX.Element | null {
   const trouble = troubleOf(chapter);
   if (trouble === undefined && error === '') return null;

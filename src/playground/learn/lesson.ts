@@ -8,9 +8,9 @@ import type { Chapter, Play } from './chapter.js';
 import { CHAPTERS } from './chapters.js';
 import { setUp, tidyUp } from './set-up.js';
 
-/** How often the page looks whether it has happened. */
+/** Interval at which the page checks whether a step is complete. */
 const LOOK_MS = 250;
-/** No step has a time limit. After this time the reader is told if something is wrong with the network. */
+/** Time after which the reader is told about any problem with the network. Steps themselves have no time limit. */
 const LATE_MS = 30_000;
 
 /** A chapter that is being played. */
@@ -18,18 +18,18 @@ export interface Lesson {
   readonly number: number;
   readonly chapter: Chapter;
   readonly play: Play;
-  /** What was in the way in the network before. */
+  /** Sentences that describe the faults that had to be removed before the chapter began. */
   readonly setUp: readonly string[];
-  /** Place of the step. */
+  /** Index of the current step. */
   readonly at: number;
   readonly phase: 'setting-up' | 'no-lab' | 'ready' | 'acting' | 'waiting' | 'over';
   readonly isLate: boolean;
   readonly error: string;
-  /** Places of the answers that were guessed, by step. */
+  /** Index of the guessed answer, by step index. */
   readonly guesses: ReadonlyMap<number, number>;
 }
 
-/** A chapter is made when the nodes are there: it names them. */
+/** Placeholder during set-up. The real `Play` is created once the nodes are up, because its texts name them. */
 const NOTHING: Play = { steps: [], explain: () => [] };
 
 export const lesson = signal<Lesson | undefined>(undefined);
@@ -56,7 +56,7 @@ export function begin(number: number): void {
   void prepare(chapter, running.signal);
 }
 
-/** Leaves the network as it was configured. */
+/** Ends the lesson and restores the network's configured state. */
 export function end(): void {
   running.abort();
   void tidyUp();
@@ -67,7 +67,7 @@ export function guess(answer: number): void {
   change({ guesses: new Map(lesson.peek()!.guesses).set(lesson.peek()!.at, answer) });
 }
 
-/** Does what stands on the button. */
+/** Runs the action of the current step's button. */
 export async function press(): Promise<void> {
   const { signal: ended } = running;
   const { play, at } = lesson.peek()!;
@@ -124,7 +124,7 @@ async function enter(at: number, ended: AbortSignal): Promise<void> {
   if (step.button === undefined) await watch(ended);
 }
 
-/** Waits for what completes the step, however long that takes. */
+/** Waits, without a time limit, until the current step is complete. */
 async function watch(ended: AbortSignal): Promise<void> {
   const { play, at } = lesson.peek()!;
   change({ phase: 'waiting' });

@@ -7,11 +7,11 @@ import { nodeColour } from '../../page/ui/node-badge.jsx';
 
 const SIZE = { width: 300, height: 156 };
 const RADIUS = { x: 110, y: 60 };
-/** A dot takes at least so long, or no eye would see it. */
+/** Minimum duration of a dot's animation, so that it is visible. */
 const SHORTEST_MS = 350;
 
 interface LinksProps {
-  /** The node whose lines are slow, and by how much. */
+  /** The node whose links are slow, and their delay. */
   readonly slow: { readonly nodeId: string; readonly ms: number } | undefined;
 }
 
@@ -20,7 +20,7 @@ interface Point {
   readonly y: number;
 }
 
-/** The nodes and the lines between them. When a node finds a block, a dot goes from it to each other one. */
+/** Draws the nodes and their links. When a node finds a block, a dot travels from it to every other node. */
 export function LinksPicture({ slow }: LinksProps): JSX.Element {
   const tips = nodeTips.value.filter(({ isDown }) => !isDown);
   const names = tips.map(({ nodeId }) => nodeId);
@@ -73,7 +73,7 @@ export function LinksPicture({ slow }: LinksProps): JSX.Element {
   );
 }
 
-/** Round an ellipse, the first one on top. */
+/** Places the nodes around an ellipse, with the first node at the top. */
 function pointOf(index: number, of: number): Point {
   const angle = (2 * Math.PI * index) / Math.max(1, of) - Math.PI / 2;
   return { x: SIZE.width / 2 + RADIUS.x * Math.cos(angle), y: 80 + RADIUS.y * Math.sin(angle) };

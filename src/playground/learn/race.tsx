@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { t } from '../../page/model/format.js';
 import { nodeTips } from '../../page/model/network.js';
 
-/** More blocks than this are said as a number. */
+/** Maximum number of boxes drawn for a branch. Further blocks appear only in the count. */
 const MOST_BOXES = 14;
 
 interface RaceProps {
@@ -11,7 +11,7 @@ interface RaceProps {
   readonly cheat: string;
 }
 
-/** Blocks of both branches since they parted. */
+/** Returns the length of both branches since the fork. */
 export function lengthsOf({ forkHeight, honest, cheat }: RaceProps): { honest: number; cheat: number } {
   const lengthOf = (nodeId: string): number =>
     Math.max(0, (nodeTips.value.find((node) => node.nodeId === nodeId)?.tip?.height ?? forkHeight) - forkHeight);

@@ -6,19 +6,20 @@ import type { Mining } from './chapter.js';
 import { agree, members, mineAt } from './world.js';
 
 const LOOK_MS = 250;
-/** Nodes that were on different branches, and have found nothing since, get a block that decides. */
+/** If the nodes are still on different branches after this time, a block is mined to break the tie. */
 const DECIDE_AFTER_MS = 3_000;
 const GIVE_UP_MS = 60_000;
 
 /**
- * Gives a chapter the network that it needs: whole, all nodes running and on one block.
- * @returns what was different before, in sentences. @throws MinichainError; Error that says what is missing.
+ * Prepares the network for a chapter: no link faults, and all nodes running with the same tip.
+ * @returns sentences that describe what had to be changed.
+ * @throws MinichainError, or an Error that says what is missing.
  */
 export async function setUp(mining: Mining, signal: AbortSignal): Promise<readonly string[]> {
   stay();
   const said = oddities();
   if (said.length > 0) await perform(reset());
-  // A node that is starting takes no orders yet.
+  // Wait for all nodes, because a node that is still starting accepts no requests.
   await until(() => members().length === labNodes.peek().length, signal);
   if (signal.aborted) return said;
   forgetArrangement();
@@ -31,22 +32,29 @@ export async function setUp(mining: Mining, signal: AbortSignal): Promise<readon
   return said;
 }
 
-/** Makes the network as it was configured, if this page has changed it. */
+/** Restores the network's configured state if this page has changed it. */
 export async function tidyUp(): Promise<void> {
   if (leave()) await perform(reset()).catch(() => undefined);
 }
 
-/** All nodes that run, together. @throws MinichainError */
+/**
+ * Sets how all running nodes mine. The block interval applies to all nodes together.
+ * @throws MinichainError
+ */
 export async function mineLike(mining: Mining): Promise<void> {
   if (mining !== 'off' && mining.mode === 'always') return arrange(steady(mining.seconds));
   const running = labNodes.peek().filter(({ state }) => state === 'running');
-  // Where nodes do not mine by themselves, a block that a chapter asks for comes at once.
+  // With mining off, leave the hash rate unlimited, so that a block that a chapter requests is found immediately.
   const rate = mining === 'off' ? 0 : Math.max(1, Math.round(triesPerBlock.peek() / mining.seconds / running.length));
   const settings = { mode: mining === 'off' ? mining : mining.mode, hashRate: rate };
   await arrange(running.flatMap((node) => setMining(node, settings)));
 }
 
-/** @returns false once `patienceMs` are over. @throws Error after the longest time that this may take. */
+/**
+ * Polls until the condition is true.
+ * @returns false if `timeoutMs` elapses first.
+ * @throws Error after GIVE_UP_MS.
+ */
 async function until(holds: () => boolean, signal: AbortSignal, patienceMs = Infinity): Promise<boolean> {
   const beganMs = performance.now();
   while (!signal.aborted && !holds()) {

@@ -4,14 +4,14 @@ import type { PreparedEntry } from '../../client/prepare-entry.js';
 import { publicKeyOf, signWith } from '../../consensus/ed25519.js';
 import { publicKeyLine } from '../../consensus/ssh-signature.js';
 
-/** A message that was signed with a key which nobody has any more. */
+/** An entry that was signed with a throwaway key. */
 export interface SignedHere {
   readonly entry: PreparedEntry;
-  /** As ssh-keygen writes it. */
+  /** The public key, in ssh-keygen format. */
   readonly author: string;
 }
 
-/** Makes a key, signs this one text with it, and forgets it. */
+/** Generates a key, signs this text with it, and discards the key. */
 export async function signOnce(text: string, genesis: string): Promise<SignedHere> {
   const seed = crypto.getRandomValues(new Uint8Array(32));
   const publicKey = publicKeyOf(seed);

@@ -5,8 +5,8 @@ import { wasChanged } from './arrange.js';
 import type { Chapter } from './chapter.js';
 
 /**
- * What is wrong with the network of a chapter, if anything. Time alone is no evidence:
- * a step may wait for the reader, for a slow search or for luck.
+ * Describes what is wrong with a chapter's network, or returns undefined. Elapsed time alone is not evidence of a
+ * problem, because a step may be waiting for the reader, a slow search or a random event.
  */
 export function troubleOf({ mining }: Chapter): string | undefined {
   const usesNetwork = mining !== undefined;

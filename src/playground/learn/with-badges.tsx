@@ -3,12 +3,12 @@ import { badgeOf } from '../../page/model/letters.js';
 import { nodeTips } from '../../page/model/network.js';
 import { nodeColour } from '../../page/ui/node-badge.jsx';
 
-/** A text in which each node has the letter and colour that it has in the tree. */
+/** Renders text in which each node id has the same letter and colour as in the block tree. */
 export function WithBadges({ text }: { readonly text: string }): JSX.Element {
   const ids = nodeTips.value.map(({ nodeId }) => nodeId).filter((id) => id !== '');
   if (ids.length === 0) return <>{text}</>;
   const names = ids.toSorted((a, b) => b.length - a.length).map((id) => id.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&'));
-  // Splitting at a group leaves the names at the odd places.
+  // Splitting on a capture group puts the names at the odd indices.
   const parts = text.split(new RegExp(`\\b(${names.join('|')})\\b`));
   return <>{parts.map((part, i) => (i % 2 === 0 ? part : <Named key={i} id={part} />))}</>;
 }

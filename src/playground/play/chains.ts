@@ -1,7 +1,7 @@
 import type { ChainPage } from '../../client/answers.js';
 import { forkHeight } from '../../common/network-sentence.js';
 
-/** Most looks find a few new blocks. */
+/** Size of the first page requested. Most polls find only a few new blocks. */
 const FIRST_BLOCKS = 20;
 const MOST_BLOCKS = 1_000;
 
@@ -9,22 +9,22 @@ export interface SeenBlock {
   readonly hash: string;
   readonly height: number;
   readonly parent: string;
-  /** Leading zero hex digits that its hash had to have. */
+  /** Number of leading zero hex digits that the block's hash required. */
   readonly difficulty: number;
-  /** Of its entries, in order. */
+  /** Texts of the block's entries, in order. */
   readonly texts: readonly string[];
 }
 
 type AskPage = (query: { readonly from?: number; readonly limit: number }) => Promise<ChainPage>;
 
-/** The chains of all nodes, as far as somebody has looked: where each node is, and how it came there. */
+/** The observed chains of all nodes: each node's last seen tip and the blocks that lead to it. */
 export class Chains {
   readonly #blocks = new Map<string, SeenBlock>();
   readonly #tips = new Map<string, SeenBlock>();
-  /** By node: how many blocks left its chain when it changed to another branch. Each change is told once. */
+  /** Number of blocks that each node disconnected in its last reorganisation. Each reorganisation is reported once. */
   readonly #undone = new Map<string, number>();
 
-  /** The tip of the node, now. */
+  /** Fetches the node's new blocks and returns its current tip. */
   async look(nodeId: string, ask: AskPage): Promise<SeenBlock> {
     const newest = await ask({ limit: FIRST_BLOCKS });
     for (let page = newest; ;) {
@@ -36,30 +36,33 @@ export class Chains {
       if (page.from === 0 || this.#blocks.has(parent)) break;
       const from = Math.max(0, page.from - MOST_BLOCKS);
       page = await ask({ from, limit: page.from - from });
-      // The node has changed to another branch meanwhile.
+      // Start again if the node has switched to another branch in the meantime.
       if (page.blocks.at(-1)?.hash !== parent) return this.look(nodeId, ask);
     }
     return this.#arrived(nodeId, this.#blocks.get(newest.tip)!);
   }
 
-  /** The blocks that lead to this one, which comes first; the genesis is last. */
+  /** Yields `tip` and its ancestors, ending with the genesis block. */
   *back(tip: SeenBlock): Generator<SeenBlock, void, void> {
     for (let block: SeenBlock | undefined = tip; block !== undefined; block = this.#blocks.get(block.parent))
       yield block;
   }
 
-  /** Height of the last block that both have, if they are on different branches. One that is only behind is on the same. */
+  /**
+   * Returns the height of the last common block, or undefined if both blocks are on the same branch. A block that is
+   * merely behind is on the same branch.
+   */
   forkOf(one: SeenBlock, other: SeenBlock): number | undefined {
     const fork = forkHeight([one, other], { parentOf: (hash) => this.#blocks.get(hash)?.parent });
     return fork === undefined || fork === one.height || fork === other.height ? undefined : fork;
   }
 
-  /** How many blocks left the chain of this node in its last change to another branch that was not yet settled. */
+  /** Returns the number of blocks that this node disconnected in its last unacknowledged reorganisation. */
   undoneOn(nodeId: string): number | undefined {
     return this.#undone.get(nodeId);
   }
 
-  /** The next change will be another one. */
+  /** Acknowledges the node's last reorganisation, so that it is not reported again. */
   settle(nodeId: string): void {
     this.#undone.delete(nodeId);
   }

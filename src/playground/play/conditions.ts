@@ -6,18 +6,18 @@ import { kindsOf, readKeys, whole, type Cast, type Kinds, type Problem } from '.
 import type { Stage } from './stage.js';
 
 const MAX_SHOWN_TEXT = 60;
-/** The most that one request gives. */
+/** Query for the largest mempool page that one request can return. */
 const PENDING = { query: { limit: 1_000 } };
 
 interface Finding {
   readonly holds: boolean;
-  /** What there is, for people, whether it holds or not. */
+  /** Human-readable description of the actual state, whether or not the condition is met. */
   readonly found: string;
 }
 
-/** Something that a story waits for or expects. */
+/** A condition that a scenario waits for or expects. */
 export interface Condition {
-  /** For people. */
+  /** Human-readable description of the expected state. */
   readonly expected: string;
   readonly check: (stage: Stage) => Promise<Finding>;
 }
@@ -38,7 +38,7 @@ function condition<S extends z.ZodRawShape>(
   };
 }
 
-/** By the word that stands after `wait_until` or `expect`. */
+/** The conditions, keyed by the value of `wait_until` or `expect`. */
 export const CONDITIONS: Readonly<Record<string, ReadCondition>> = {
   connected: condition(
     ({ running }) => ({ on: running }),
@@ -174,7 +174,7 @@ export const CONDITIONS: Readonly<Record<string, ReadCondition>> = {
 type EntryState = 'confirmed' | 'pending' | 'unknown';
 
 function entriesAre(state: EntryState, wording: string): ReadCondition {
-  // One node has no other with which to share the block.
+  // With a single node, say "in a block" instead of "in the same block".
   const wordingFor = (on: readonly string[]): string => (on.length === 1 ? wording.replace('the same', 'a') : wording);
   return condition(
     ({ entries, running }) => ({ entry: entries, on: running }),
@@ -196,16 +196,16 @@ function entriesAre(state: EntryState, wording: string): ReadCondition {
 
 interface EntryPlace {
   readonly state: EntryState | 'repeated';
-  /** Hashes of the blocks that hold it. */
+  /** Hashes of the blocks that contain the entry. */
   readonly where: string;
   readonly wording: string;
 }
 
-/** Where each of the nodes has the entry. */
+/** Finds the entry's location on each of the nodes. */
 function placesOfEntry(stage: Stage, text: string, on: readonly string[]): Promise<EntryPlace[]> {
   return Promise.all(
     on.map(async (nodeId) => {
-      // First the mempool: an entry that is mined meanwhile is in the chain afterwards.
+      // Read the mempool first, so that an entry that is mined in between is then found in the chain.
       const { entries } = await stage.ask(nodeId, 'GET /mempool', PENDING);
       const [tip] = await stage.look([nodeId]);
       const blocks = [...stage.chains.back(tip!)].flatMap((block) =>
@@ -226,20 +226,20 @@ async function describeEntry(stage: Stage, text: string, on: readonly string[], 
   return describePlaces(text, on, await placesOfEntry(stage, text, on), who);
 }
 
-/** '"Tx1" is in block 2 on node-1 and node-2, pending on node-3' */
+/** Returns a text such as '"Tx1" is in block 2 on node-1 and node-2, pending on node-3'. */
 function describePlaces(text: string, on: readonly string[], places: readonly EntryPlace[], who: Kinds['who']): string {
   const groups = Map.groupBy(on.keys(), (i) => `${places[i]!.wording}\0${places[i]!.where}`);
   const wordings = [...groups.values()].map(([first]) => places[first!]!.wording);
   const said = [...groups.values()].map((members) => {
     const { wording, where } = places[members[0]!]!;
-    // Two blocks of one height.
+    // Add the hash to distinguish two blocks of the same height.
     const hash = wordings.filter((other) => other === wording).length > 1 ? ` (${shortHash(where)})` : '';
     return `${wording}${hash} on ${who(members.map((i) => on[i]!))}`;
   });
   return `${quote(text)} is ${said.join(', ')}`;
 }
 
-/** "eve is on block 3, shop and bank are on block 1" */
+/** Returns a text such as "eve is on block 3, shop and bank are on block 1". */
 function placesOf(on: readonly string[], tips: readonly SeenBlock[]): string {
   const groups = [...Map.groupBy(on.keys(), (i) => tips[i]!.hash).values()];
   return groups

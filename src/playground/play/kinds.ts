@@ -5,21 +5,21 @@ import { closest } from '../../node/config/wording.js';
 import { prepareEntry } from '../../client/prepare-entry.js';
 import { MinichainError } from '../../client/minichain-error.js';
 
-/** How long a wait may take unless the step says it, in seconds. */
+/** Default timeout of a wait, in seconds. */
 const DEFAULT_WITHIN = 60;
 const MAX_WITHIN = 3_600;
 const PERCENT = 'must be a percentage from 0 to 100';
 
-/** The nodes at one step of a story. */
+/** The nodes at one step of a scenario. */
 export interface Cast {
   readonly all: readonly string[];
-  /** Those that run, in the same order. */
+  /** The running nodes, in the same order as in `all`. */
   readonly up: readonly string[];
 }
 
-/** What is wrong with a table of the file. */
+/** An error in one table of the scenario file. */
 export interface Problem {
-  /** The key that it is about, if any. */
+  /** The offending key, if any. */
   readonly key: string | undefined;
   readonly text: string;
 }
@@ -45,7 +45,9 @@ function problemsOf(issue: z.core.$ZodIssue, known: readonly string[]): Problem[
   return [{ key, text: `${issue.message}, ${got}` }];
 }
 
-/** To follow the name of something that there is not: what it was probably meant to be, or else all that there is. */
+/**
+ * Returns the suffix for a message about an unknown name: the closest known name, or else a list of all known names.
+ */
 export function suggest(word: string, known: readonly string[]): string {
   const begun = word.length > 2 ? known.find((name) => name.startsWith(word.toLowerCase())) : undefined;
   const near = closest(word, known) ?? begun;
@@ -58,7 +60,7 @@ export function whole(low: number, high: number) {
   return z.int({ error }).min(low, { error }).max(high, { error });
 }
 
-/** A value, or a list of them: always a list, with each once. */
+/** Schema that accepts one value or a list, and always yields a list without duplicates. */
 function several<T extends z.ZodType>(one: T, error: string) {
   const inList = (value: unknown): unknown => (Array.isArray(value) || value === undefined ? value : [value]);
   return z.preprocess(inList, z.array(one, { error }).min(1, { error })).transform((values) => [...new Set(values)]);
@@ -66,7 +68,7 @@ function several<T extends z.ZodType>(one: T, error: string) {
 
 const text = z.string({ error: 'must be a text' });
 
-/** A text that can be posted. */
+/** Schema for a text that is valid as an entry. */
 const entry = text.transform((data, context) => {
   try {
     prepareEntry(data);
@@ -77,34 +79,37 @@ const entry = text.transform((data, context) => {
   return data;
 });
 
-/** The kinds of values in steps. Which nodes can be named depends on who runs at that step. */
+/**
+ * Returns the schemas for the values in a step. Which node names are valid depends on which nodes are running at that
+ * step.
+ */
 export function kindsOf({ all, up }: Cast) {
   const known = z.string({ error: 'must be the name of a node' }).refine((name) => all.includes(name), {
     error: ({ input }) => `there is no node ${shown(input)}${suggest(String(input), all)}`,
   });
   const running = known.refine((name) => !all.includes(name) || up.includes(name), {
-    error: ({ input }) => `${String(input)} does not run at this step`,
+    error: ({ input }) => `${String(input)} is not running at this step`,
   });
   const ended = known.refine((name) => !up.includes(name), {
-    error: ({ input }) => `${String(input)} runs already at this step`,
+    error: ({ input }) => `${String(input)} is already running at this step`,
   });
   const names = 'must be the name of a node, or a list of names';
   return {
     text,
     entry,
     entries: several(entry, 'must be the text of an entry, or a list of texts'),
-    /** By default the first that runs. */
+    /** One running node. Defaults to the first. */
     one: up.length === 0 ? running : running.default(up[0]!),
-    /** By default all that run. */
+    /** A list of running nodes. Defaults to all of them. */
     running: several(running, names).default([...up]),
     known: several(known, names),
     toKill: several(running, names).refine((killed) => killed.length < up.length, {
-      error: 'one node has to go on: the last one that runs cannot be killed',
+      error: 'the last running node cannot be killed',
     }),
     toStart: several(ended, names),
-    /** Texts by the nodes that get them. */
+    /** Entry texts, keyed by the node that receives each. */
     perNode: z.record(running, entry),
-    /** Parts of the hash rate by node. */
+    /** Percentages of the hash rate, keyed by node. */
     percentages: z
       .record(known, z.number({ error: PERCENT }).min(0, { error: PERCENT }).max(100, { error: PERCENT }), {
         error: 'must be written as { node-1 = 30 }',

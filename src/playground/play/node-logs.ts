@@ -4,7 +4,10 @@ import type { Output, Terminal } from '../../cli/output/terminal.js';
 const KEPT_LINES = 500;
 const SHOWN_LINES = 5;
 
-/** What the nodes write. Their audience watches the story, so it is shown only on request, and the end of it when one has died. */
+/**
+ * Collects the nodes' output. It would distract from the scenario, so it is shown only on request. If a node dies, its
+ * last lines are shown.
+ */
 export class NodeLogs {
   readonly terminal: Terminal;
   readonly #lines: string[] = [];

@@ -17,23 +17,23 @@ import { waitFor } from './verbs.js';
 
 const CONNECT_SECONDS = 60;
 const PROGRESS_EVERY_MS = 1_000;
-/** Where output is a log, only long waits are worth a line. */
+/** If the output is not a terminal, progress is reported only for waits longer than this. */
 const QUIET_LOG_MS = 15_000;
-/** A request to a node that dies fails before its process is seen to have ended. */
+/** How long to wait for a node's exit to be noticed. A request to a dying node fails before that happens. */
 const DEATH_NEWS_MS = 1_000;
 
 interface PlayOptions {
   readonly terminal: Terminal;
   readonly story: Story;
-  /** Show what the nodes write. */
+  /** Whether to show the nodes' output. */
   readonly hasLogs: boolean;
-  /** Go on after a text only when the user presses Enter. */
+  /** Whether to wait for Enter after each narration. */
   readonly isStepwise: boolean;
 }
 
 /**
- * Plays the scenario on nodes of its own. Whatever happens, they and their data are gone afterwards.
- * @throws CliError when something that it expects does not hold, a node ends by itself, or the user stops it.
+ * Plays the scenario on temporary nodes. The nodes and their data are always removed afterwards.
+ * @throws CliError if an expectation fails, a node exits by itself, or the user interrupts.
  */
 export async function playScenario(scenario: Scenario, options: PlayOptions): Promise<void> {
   const { terminal, hasLogs } = options;
@@ -42,7 +42,7 @@ export async function playScenario(scenario: Scenario, options: PlayOptions): Pr
   );
 }
 
-/** Plans these nodes for `use`. Whatever happens, they and their data are gone afterwards. */
+/** Plans temporary nodes and passes them to `use`. The nodes and their data are always removed afterwards. */
 export async function onStage<T>(
   { nodeIds, settings }: Pick<Scenario, 'nodeIds' | 'settings'>,
   { terminal, signal, hasLogs = false }: { terminal: Terminal; signal: AbortSignal; hasLogs?: boolean },
@@ -51,7 +51,7 @@ export async function onStage<T>(
   const directory = makeTemporaryDirectory();
   let stage: Stage | undefined;
   const remove = (): void => rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
-  // This process may end in the middle, as when nobody reads its output any more.
+  // Also clean up if this process exits early, for example because its output pipe was closed.
   const onExit = (): void => {
     stage?.killAll();
     remove();
@@ -97,7 +97,7 @@ async function perform(scenario: Scenario, stage: Stage, options: PlayOptions): 
   }
 }
 
-/** Starts the nodes that are there from the beginning. */
+/** Starts the nodes that run from the beginning, and waits until they are connected. */
 export async function begin({ nodeIds, first }: Pick<Scenario, 'nodeIds' | 'first'>, stage: Stage): Promise<string> {
   await stage.start(first);
   const read = CONDITIONS['connected']!({}, { all: nodeIds, up: first });
@@ -106,18 +106,21 @@ export async function begin({ nodeIds, first }: Pick<Scenario, 'nodeIds' | 'firs
   return first.length === 1 ? `${first[0]} runs` : text;
 }
 
-/** Why the story ends. @throws what is a fault of this program. */
+/**
+ * Returns the reason why the scenario failed.
+ * @throws the original error if it is a bug in this program.
+ */
 async function reasonOf({ signal }: Stage, error: unknown): Promise<CliError> {
   if (error instanceof NodeBusyError) await sleep(DEATH_NEWS_MS, undefined, { signal }).catch(() => undefined);
   const cause: unknown = signal.aborted ? signal.reason : error;
-  // What else one would do about a node that does not answer is not possible here.
+  // Drop the usual advice about an unresponsive node, which does not apply here.
   if (cause instanceof NodeBusyError) return new CliError(cause.reason, EXIT.failed);
   if (cause instanceof CliError) return cause;
   if (signal.aborted) return new CliError('stopped before the end', EXIT.failed);
   throw cause;
 }
 
-/** Resolves when the user presses Enter; at once where nobody can. */
+/** Resolves when the user presses Enter, or immediately if standard input has ended. */
 async function enter({ stdin, stderr }: Terminal, signal: AbortSignal): Promise<void> {
   if (stdin.readableEnded) return;
   if (stderr.isTTY) stderr.write('[Enter] ');
@@ -127,7 +130,7 @@ async function enter({ stdin, stderr }: Terminal, signal: AbortSignal): Promise<
     await Promise.race([once(stdin, 'data', either), once(stdin, 'end', either)]);
   } finally {
     done.abort();
-    // Otherwise it would keep this process running.
+    // An active stdin would keep this process running.
     stdin.pause();
   }
 }

@@ -5,7 +5,7 @@ import { readScenario } from './read-scenario.js';
 const read = (toml: string | Uint8Array): ReturnType<typeof readScenario> =>
   readScenario(typeof toml === 'string' ? Buffer.from(toml) : toml, 'x.toml');
 
-/** Of a file with these steps, the first of which is on line 3. */
+/** Returns the problems in a file with these steps. The first step is on line 3. */
 function problemsOf(steps: string, head = 'title = "A"'): readonly string[] {
   try {
     read(`${head}\nsteps = [\n${steps}\n]\n`);
@@ -17,7 +17,7 @@ function problemsOf(steps: string, head = 'title = "A"'): readonly string[] {
 }
 
 describe('readScenario', () => {
-  it('reads steps with their lines, and who runs at the beginning', () => {
+  it('reads the steps with their line numbers, and the nodes that run from the start', () => {
     const toml = 'title = "A"\nnodes = ["a", "b", "c"]\n\n[[steps]]\nkill = "a"\n\n[[steps]]\nstart = ["a", "c"]\n';
     const scenario = read(toml);
     expect(scenario).toMatchObject({ title: 'A', nodeIds: ['a', 'b', 'c'], first: ['a', 'b'] });
@@ -27,7 +27,7 @@ describe('readScenario', () => {
     ]);
   });
 
-  it('passes the parameters of the network on', () => {
+  it('converts the network parameters to settings', () => {
     const head = 'title = "A"\nnodes = 1\ndifficulty = 2\nretarget_interval = 5\ntarget_spacing_seconds = 3';
     expect(read(`${head}\nsteps = [{ mine = 1 }]`).settings).toEqual({
       MINICHAIN_BLOCKCHAIN_DIFFICULTY: '2',
@@ -36,7 +36,7 @@ describe('readScenario', () => {
     });
   });
 
-  it('reads files as Windows saves them', () => {
+  it('reads files in Windows encodings', () => {
     const toml = 'title = "Zoë"\r\nsteps = [\r\n\t{ heal = true },\r\n]\r\n';
     const wide = Buffer.from(`\ufeff${toml}`, 'utf16le');
     for (const file of [Buffer.from(`\ufeff${toml}`), wide, Buffer.from(wide).swap16(), wide.subarray(2)]) {
@@ -47,7 +47,7 @@ describe('readScenario', () => {
 
   it.each([
     ['an unknown step', '{ kil = "node-1" }', 'kil: there is no such step, did you mean kill?'],
-    ['the beginning of a step', '{ wait = "agree" }', 'wait: there is no such step, did you mean wait_until?'],
+    ['a truncated step name', '{ wait = "agree" }', 'wait: there is no such step, did you mean wait_until?'],
     ['a step without a verb', '{ on = "node-1" }', 'on: there is no such step; there are say, post, mine, '],
     ['an empty step', '{}', 'there is no such step; there are say, post, mine, '],
     [
@@ -55,7 +55,7 @@ describe('readScenario', () => {
       '{ mine = 1, heal = true }',
       'heal: is a step of its own: write { mine = ... }, { heal = ... }',
     ],
-    ['a text as a step', '"heal"', 'a step is written as { post = "Hello", on = "node-1" }, got "heal"'],
+    ['a string as a step', '"heal"', 'a step is written as { post = "Hello", on = "node-1" }, got "heal"'],
     ['a wrong type', '{ mine = "3" }', 'mine: must be a whole number from 1 to 1000, got "3"'],
     [
       'a number that is too large',
@@ -64,18 +64,26 @@ describe('readScenario', () => {
     ],
     ['a missing key', '{ slow = "node-1" }', 'ms: must be a whole number from 0 to 5000, and is missing'],
     ['an unknown key', '{ mine = 1, om = "node-1" }', 'om: there is no such key here, did you mean on?'],
-    ['a node that is not there', '{ cut = "node-4" }', 'cut: there is no node "node-4", did you mean node-1?'],
+    ['an unknown node', '{ cut = "node-4" }', 'cut: there is no node "node-4", did you mean node-1?'],
     [
-      'one in a list',
+      'an unknown node in a list',
       '{ cut = ["eve", "node-1"] }',
       'cut: there is no node "eve"; there are node-1, node-2 and node-3',
     ],
-    ['one in a table', '{ post = { eve = "a" } }', 'post: there is no node "eve"; there are node-1, node-2 and node-3'],
+    [
+      'an unknown node in a table',
+      '{ post = { eve = "a" } }',
+      'post: there is no node "eve"; there are node-1, node-2 and node-3',
+    ],
     ['a number as a node', '{ kill = 1 }', 'kill: must be the name of a node, got 1'],
-    ['a cut of all', '{ cut = ["node-1", "node-2", "node-3"] }', 'cut: leaves nobody on the other side'],
-    ['an entry that nobody takes', '{ post = "" }', 'post: cannot be posted: '],
-    ['more than all power', '{ shares = { node-1 = 60, node-2 = 50 } }', 'shares: is more than 100 % in all'],
-    ['a power that is none', '{ shares = { node-1 = "60" } }', 'shares: must be a percentage from 0 to 100, got "60"'],
+    ['a cut of all nodes', '{ cut = ["node-1", "node-2", "node-3"] }', 'cut: leaves nobody on the other side'],
+    ['an invalid entry', '{ post = "" }', 'post: cannot be posted: '],
+    ['shares above 100 %', '{ shares = { node-1 = 60, node-2 = 50 } }', 'shares: is more than 100 % in all'],
+    [
+      'a share that is not a number',
+      '{ shares = { node-1 = "60" } }',
+      'shares: must be a percentage from 0 to 100, got "60"',
+    ],
     ['heal = false', '{ heal = false }', 'heal: must be true, got false'],
     [
       'a wait without a condition',
@@ -89,13 +97,17 @@ describe('readScenario', () => {
       '{ expect = "pending" }',
       'entry: must be the text of an entry, or a list of texts, and is',
     ],
-    ['a limit of what does not wait', '{ expect = "agree", within = 5 }', 'within: there is no such key here, only on'],
     [
-      'a limit without an end',
+      'a timeout on a step that does not wait',
+      '{ expect = "agree", within = 5 }',
+      'within: there is no such key here, only on',
+    ],
+    [
+      'an infinite timeout',
       '{ wait_until = "agree", within = inf }',
       'within: must be a number of seconds, up to 3600, got',
     ],
-  ])('%s: says what is wrong, and on which line', (_, step, problem) => {
+  ])('reports the error and its line for %s', (_, step, problem) => {
     const [first, ...others] = problemsOf(`  { heal = true },\n  ${step}`);
     expect(first).toContain(`x.toml:4: ${problem}`);
     expect(others).toEqual([]);
@@ -124,11 +136,11 @@ describe('readScenario', () => {
       '{ heal }',
       '3:8: not valid TOML: illegal character in key; write = and a value after a key',
     ],
-  ])('%s: says where, and what to write', (_, steps, problem) => {
+  ])('reports the position and the fix for %s', (_, steps, problem) => {
     expect(problemsOf(steps)).toEqual([expect.stringContaining(problem)]);
   });
 
-  it('follows who runs, and names all mistakes', () => {
+  it('tracks which nodes are running and reports all errors', () => {
     const steps = [
       '{ kill = "node-2" }, { post = "a", on = "node-2" },',
       '{ start = "node-1" },',
@@ -136,11 +148,11 @@ describe('readScenario', () => {
       '{ start = "node-2" }, { mine = 1, on = "node-2" },',
     ];
     expect(problemsOf(steps.join('\n'))).toEqual([
-      'x.toml:3: on: node-2 does not run at this step',
-      'x.toml:5: kill: one node has to go on: the last one that runs cannot be killed',
+      'x.toml:3: on: node-2 is not running at this step',
+      'x.toml:5: kill: the last running node cannot be killed',
     ]);
     expect(problemsOf('{ start = "node-1" },\n{ start = "node-1" }')).toEqual([
-      'x.toml:4: start: node-1 runs already at this step',
+      'x.toml:4: start: node-1 is already running at this step',
     ]);
   });
 
@@ -155,13 +167,13 @@ describe('readScenario', () => {
       'retarget_interval = 2\ntarget_spacing_seconds = 1',
       'x.toml:2: retarget_interval: times target_spacing_seconds must',
     ],
-  ])('%s: says what is wrong above the steps', (line, problem) => {
+  ])('reports an invalid top-level setting: %s', (line, problem) => {
     const [first, ...others] = problemsOf('{ heal = true }', `title = "A"\n${line}`);
     expect(first).toContain(problem);
     expect(others).toEqual([]);
   });
 
-  it('a file without steps, and an empty one, are told what belongs there', () => {
+  it('explains what is missing from an empty file or a file without steps', () => {
     expect(() => read('title = "A"')).toThrow(
       'x.toml:1: steps: must be a list of steps such as { post = "Hello", on = "node-1" }, and is missing',
     );

@@ -10,27 +10,27 @@ import { readKeys, suggest, type Problem } from './kinds.js';
 import { TomlLines, type Path } from './toml-lines.js';
 import { VERBS, type Deed } from './verbs.js';
 
-/** Each is a process that needs 100 MiB. */
+/** Each node is a process that needs 100 MiB. */
 const MAX_NODES = 20;
 const MAX_STEPS = 1_000;
 const NODES = `must be a whole number from 1 to ${MAX_NODES}, or a list of up to ${MAX_NODES} names`;
 const EXAMPLE = '{ post = "Hello", on = "node-1" }';
 
 export interface Step extends Deed {
-  /** Of the file. */
+  /** Line number in the scenario file. */
   readonly line: number;
   readonly verb: string;
 }
 
-/** A story about the nodes of a network. */
+/** A scripted story about the nodes of a network. */
 export interface Scenario {
-  /** The name of its file. */
+  /** Name of the scenario file. */
   readonly source: string;
   readonly title: string;
   readonly nodeIds: readonly string[];
   /** The nodes that run before the first step. */
   readonly first: readonly string[];
-  /** Parameters of the network, as variables. */
+  /** The network parameters, as environment variables. */
   readonly settings: Terminal['env'];
   readonly steps: readonly Step[];
 }
@@ -64,7 +64,10 @@ const HEAD = {
     .max(MAX_STEPS, { error: `must have at most ${MAX_STEPS} steps` }),
 };
 
-/** Reads a scenario, and checks all that can be known before it is played. @throws ConfigError that names every mistake with its line. */
+/**
+ * Parses a scenario and validates everything that can be checked before it is played.
+ * @throws ConfigError that lists every error with its line.
+ */
 export function readScenario(file: Uint8Array, source: string): Scenario {
   const toml = decode(file, source);
   const document = parseDocument(toml, source);
@@ -131,7 +134,7 @@ function readStep(
   return 'problems' in read ? read : { ...read.deed, verb };
 }
 
-/** All but those that a step starts before any kills them: they join the story later. */
+/** Returns the nodes that run from the beginning. A node that a step starts before any step kills it joins later. */
 function startedFirst(nodeIds: readonly string[], steps: readonly unknown[]): string[] {
   const later = new Set<string>();
   const killed = new Set<string>();
@@ -142,7 +145,7 @@ function startedFirst(nodeIds: readonly string[], steps: readonly unknown[]): st
   return nodeIds.filter((nodeId) => !later.has(nodeId));
 }
 
-/** The nodes after this verb, in a step that is not checked yet. */
+/** Returns the node names that an unvalidated step gives for this verb. */
 function namedBy(step: unknown, verb: 'kill' | 'start'): string[] {
   const value = isTable(step) ? step[verb] : undefined;
   return [value].flat().filter((name) => typeof name === 'string');

@@ -3,20 +3,20 @@ import { plural, printable, wrapped } from '../../cli/output/format.js';
 import { colour, hasColours, widthOf, type Terminal } from '../../cli/output/terminal.js';
 import type { Scenario, Step } from './read-scenario.js';
 
-/** Of the time before each line. */
+/** Width of the timestamp column before each line. */
 const MARGIN = '   0.0 s  '.length;
 
-/** Tells those who watch what happens. All times are milliseconds since the beginning. */
+/** Reports a scenario's progress. All times are milliseconds since its start. */
 export interface Story {
   begin(scenario: Scenario): void;
-  /** @param step undefined for what comes before the first one. */
+  /** @param step undefined for events before the first step. */
   step(atMs: number, text: string, step?: Step): void;
   end(atMs: number, held: number): void;
-  /** @param step during which it failed. */
+  /** @param step the step that failed. */
   failed(atMs: number, held: number, reason: string, step: Step | undefined): void;
 }
 
-/** One line a step, for people. The command itself reports the failure, on standard error. */
+/** Prints one human-readable line per step. Failures are reported by the command itself, on standard error. */
 export function plainStory({ stdout, env }: Terminal): Story {
   const paint = (name: Parameters<typeof colour>[0], text: string): string =>
     hasColours(stdout, env) ? colour(name, text) : text;
@@ -27,7 +27,7 @@ export function plainStory({ stdout, env }: Terminal): Story {
       stdout.write(`${paint('bold', heading)}\n${wrapped(`Nodes: ${list(nodeIds)}`, widthOf(stdout))}\n`);
     },
     step(atMs, text, step) {
-      // What the story says stands like a heading above what happens then.
+      // Print narration as a heading above the steps that follow it.
       const isSaid = step?.verb === 'say';
       const gap = isSaid && !wasSaid ? '\n' : '';
       wasSaid = isSaid;
@@ -46,7 +46,7 @@ export function plainStory({ stdout, env }: Terminal): Story {
   };
 }
 
-/** One JSON object a line, for programs. */
+/** Prints one JSON object per line. */
 export function jsonStory({ stdout }: Terminal): Story {
   const write = (fields: object): unknown => stdout.write(`${JSON.stringify(fields)}\n`);
   const place = (step: Step | undefined): object => ({ line: step?.line ?? null, verb: step?.verb ?? null });

@@ -1,4 +1,7 @@
-/** Comments, the four kinds of strings, line breaks, what TOML is made of, and all else: names, numbers and dates. */
+/**
+ * Matches one token: a comment, one of the four kinds of string, punctuation, a line break, or a bare name, number or
+ * date.
+ */
 const TOKEN =
   /#[^\n]*|"""(?:\\[^]|[^\\])*?"{3,5}(?!")|'''[^]*?'{3,5}(?!')|"(?:\\.|[^"\\\n])*"|'[^'\n]*'|[[\]{}=,.\n]|[^\s#"'[\]{}=,.]+/g;
 
@@ -7,14 +10,14 @@ interface Token {
   readonly line: number;
 }
 
-/** From a key or a place in a list to what stands there, such as `steps`, 3, `on`. */
+/** The keys and array indices that lead to a value, such as `steps`, 3, `on`. */
 export type Path = readonly (string | number)[];
 
-/** On which line of a document each value stands. The parser of TOML keeps no places. */
+/** Maps each value in a TOML document to its line number, because the TOML parser keeps no positions. */
 export class TomlLines {
   readonly #lines = new Map<string, number>();
   readonly #tokens: readonly Token[];
-  /** How many tables a list has that is written as [[name]]. */
+  /** Number of tables seen so far in each [[name]] array. */
   readonly #lengths = new Map<string, number>();
   #next = 0;
 
@@ -28,7 +31,7 @@ export class TomlLines {
     }
   }
 
-  /** Of this value, or else of what it stands in. */
+  /** Returns the line of this value, or of the nearest enclosing value whose line is known. */
   lineOf(path: Path): number {
     return this.#lines.get(nameOf(path)) ?? (path.length === 0 ? 1 : this.lineOf(path.slice(0, -1)));
   }
@@ -41,13 +44,13 @@ export class TomlLines {
     return this.#tokens[this.#next++]!;
   }
 
-  /** Goes on to what is none of these; false at the end. */
+  /** Skips any of these tokens. Returns false at the end of the document. */
   #skip(...texts: readonly string[]): boolean {
     while (this.#peek !== undefined && texts.includes(this.#peek)) this.#next++;
     return this.#peek !== undefined;
   }
 
-  /** `[name]` or `[[name]]` */
+  /** Parses `[name]` or `[[name]]`. */
   #header(): Path {
     const { line } = this.#take();
     const isList = this.#peek === '[';
@@ -68,7 +71,7 @@ export class TomlLines {
     return path;
   }
 
-  /** `name = value` */
+  /** Parses `name = value`. */
   #pair(table: Path): void {
     const { line } = this.#tokens[this.#next]!;
     const path = [...table, ...this.#key()];
@@ -99,7 +102,7 @@ export class TomlLines {
       while (this.#skip('\n', ',') && this.#peek !== '}') this.#pair(path);
       this.#take();
     } else {
-      // A date may have a blank in it, and a number a point.
+      // A scalar can span several tokens: a date may contain a space, and a number a decimal point.
       while (this.#peek !== undefined && !/^[\]},\n]$/.test(this.#peek)) this.#take();
     }
   }

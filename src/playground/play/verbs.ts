@@ -11,13 +11,16 @@ import type { Stage } from './stage.js';
 
 const MAX_BLOCKS = 1_000;
 
-/** What a step does. */
+/** The executable form of a step. */
 export interface Deed {
-  /** For people, while it takes long. */
+  /** Progress text that is shown while a slow step runs. */
   readonly doing: string;
-  /** It says what has to hold, and counts at the end. */
+  /** Whether the step is an expectation, which is counted in the final summary. */
   readonly isExpectation: boolean;
-  /** Resolves with what has happened, for people. @throws CliError */
+  /**
+   * Runs the step, and resolves with a human-readable description of what happened.
+   * @throws CliError
+   */
   readonly play: (stage: Stage) => Promise<string>;
 }
 
@@ -42,7 +45,7 @@ const postToOne = verb(
   ({ post, on }, stage) => submit([[on, post]], stage),
 );
 
-/** At the same moment. */
+/** Posts to several nodes concurrently. */
 const postToEach = verb(
   ({ perNode }) => ({ post: perNode }),
   ({ post }, stage) => submit(Object.entries(post), stage),
@@ -54,7 +57,7 @@ async function submit(posts: readonly (readonly [nodeId: string, text: string])[
   return `posted ${posts.map(([nodeId, text]) => `${quote(text)} on ${nodeId}`).join(', ')}`;
 }
 
-/** The verbs, by the key with which a step begins. Each table has the keys of its step. */
+/** The verbs, keyed by the first key of a step. Each verb declares the keys that its step accepts. */
 export const VERBS: Readonly<Record<string, ReadDeed>> = {
   say: verb(
     ({ text }) => ({ say: text }),
@@ -169,7 +172,10 @@ function isTimeout(error: unknown): boolean {
   return error instanceof CliError && error.cause instanceof MinichainError && error.cause.code === 'timeout';
 }
 
-/** Resolves with what there is when the condition holds. @throws CliError when it does not within so many seconds. */
+/**
+ * Waits until the condition is met, and resolves with a description of the state.
+ * @throws CliError if the condition is not met within `seconds`.
+ */
 export async function waitFor({ expected, check }: Condition, seconds: number, stage: Stage): Promise<string> {
   let last = 'the nodes do not answer';
   const holds = await stage.until(seconds * 1_000, async () => {

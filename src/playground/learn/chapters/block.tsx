@@ -17,7 +17,10 @@ export const block: Chapter = {
   play,
 };
 
-/** A node that the page lost sight of for a moment may never say it. */
+/**
+ * Maximum polls to wait for every node's events. The page may have missed those of a node that was briefly
+ * disconnected.
+ */
 const MOST_LOOKS = 20;
 
 function play(): Play {
@@ -57,7 +60,7 @@ function play(): Play {
   };
 }
 
-/** Has the page heard from each node when it had the message, and in which block? */
+/** Reports whether the page knows, for every node, when it received the entry and which block contains it. */
 function isTold(id: string): boolean {
   const { byNode } = journeyOf(id)!;
   return byNode.size >= members().length && [...byNode.values()].every(({ block: of }) => of !== undefined);

@@ -163,7 +163,7 @@ function play(): Play {
   };
 }
 
-/** Both payments in the order of the chain: of one coin, the first counts. */
+/** Returns both payments in chain order. They spend the same coin, so only the first counts. */
 async function judge(node: Parameters<typeof blockOf>[0], honestId: string, secretId: string): Promise<Payment[]> {
   const found = [
     { text: TO_SHOP, ...(await blockOf(node, honestId))! },
@@ -182,7 +182,7 @@ function howOften(percent: number): string {
   return t('learn.cheating.howOften', { percent, one: one!, three: three!, six: six! });
 }
 
-/** "13 times in 100" */
+/** Formats a probability, such as "13 times in 100". */
 function timesIn100(chance: number): string {
   return chance < 0.01 ? t('learn.cheating.rarely') : t('learn.cheating.timesIn100', { n: Math.round(100 * chance) });
 }

@@ -6,7 +6,7 @@ import type { Chapter, Play } from '../chapter.js';
 import { mineLike } from '../set-up.js';
 import { blockOf, heightOf, isSettled, members, namesOf, postTo } from '../world.js';
 
-/** Of each side, before the line is repaired. */
+/** Number of blocks that each side mines before the link is repaired. */
 const BLOCKS = 2;
 
 export const cut: Chapter = {
@@ -56,7 +56,7 @@ function play(): Play {
             await post(rest[0]!.nodeId, t('learn.cut.example1')),
             await post(alone, t('learn.cut.example2')),
           ];
-          // Both sides should have blocks soon.
+          // Split the hash rate almost evenly, so that both sides find blocks soon.
           await arrange(steady(2, { [alone]: 45 }));
         },
         async hasHappened() {

@@ -7,7 +7,7 @@ import type { Chapter, Play } from '../chapter.js';
 import { mineLike } from '../set-up.js';
 import { heightOf, members } from '../world.js';
 
-/** News takes as long as it takes to find a block: then two at once are only a matter of time. */
+/** Link delay. It is about as long as the block interval, so two competing blocks soon appear. */
 const SLOW_MS = 2_500;
 const SECONDS = 2;
 
@@ -77,7 +77,7 @@ function firstMs({ receivedMs }: KnownBlock): number {
   return Math.min(...receivedMs.values());
 }
 
-/** Two blocks of one height above this one, the older one first. */
+/** Finds two blocks of equal height above the given height, and returns them older first. */
 function twins(above: number): readonly [KnownBlock, KnownBlock] | undefined {
   const byHeight = Map.groupBy(
     blocks.all().filter(({ height, run }) => height > above && run === undefined),

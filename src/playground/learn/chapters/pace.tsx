@@ -8,10 +8,10 @@ import { arrange, forgetArrangement } from '../arrange.js';
 import type { Chapter, Play } from '../chapter.js';
 import { agree, heightOf, members } from '../world.js';
 
-/** Small enough that a class sees two adjustments in a minute. */
+/** Retarget interval in blocks. It is small enough for a class to see two adjustments in a minute. */
 const INTERVAL = 8;
 const SPACING = 2;
-/** What counts as harder: chance alone moves the puzzle by less. */
+/** Factor by which the work must grow to count as harder. Chance alone changes it by less. */
 const HARDER = 1.4;
 
 export const pace: Chapter = {
@@ -89,7 +89,7 @@ function play(): Play {
   };
 }
 
-/** What the newest block took on average. */
+/** Returns the expected number of hashes for the newest block. */
 function triesOf({ blocks }: Pace): number {
   return Math.round(blocks.at(-1)?.hashes ?? 0);
 }

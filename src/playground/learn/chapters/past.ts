@@ -7,7 +7,7 @@ import { mineLike } from '../set-up.js';
 import { agree, blockOf, heightOf, members, mineAt, namesOf, postTo } from '../world.js';
 
 const TEXT = t('learn.past.example');
-/** With the one that has the text. */
+/** Number of blocks to mine, including the block that contains the text. */
 const BLOCKS = 4;
 
 export const past: Chapter = {

@@ -95,7 +95,7 @@ function play(): Play {
   };
 }
 
-/** With another last letter. */
+/** Returns the text with its last letter changed. */
 function changed(text: string): string {
   const last = text.at(-1) === 'x' ? 'y' : 'x';
   return text.slice(0, -1) + last;

@@ -9,7 +9,10 @@ import { mineAgain } from '../../../page/past/mine.js';
 import { withHeader } from '../../../page/past/rewrite.js';
 import type { Chapter, Play } from '../chapter.js';
 
-/** So many zeros a browser finds in a second or two, whatever the network asks for. */
+/**
+ * Leading zeros of the practice target, independent of the network's difficulty. A browser finds such a hash in a
+ * second or two.
+ */
 const ZEROS = 4;
 const BY_HAND = 5;
 
@@ -101,7 +104,7 @@ function play(): Play {
   };
 }
 
-/** A block that could follow the newest one, with the practice's own target. It stays in this browser. */
+/** Builds a block on top of the tip, with the practice target. The block never leaves this browser. */
 async function practiceBlock(): Promise<{ rules: Consensus; block: Block }> {
   const [rules, bytes] = await Promise.all([
     loadConsensus(),
