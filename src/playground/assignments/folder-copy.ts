@@ -1,8 +1,8 @@
 import { cpSync, lstatSync, readdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
-import { quietly } from './processes.js';
+import { ignoringErrors } from './processes.js';
 
-export const MOST_BYTES = 200e6;
+export const MAX_BYTES = 200e6;
 /** Minimum size charged for each file, which limits a folder to 10,000 files. */
 const FILE_BYTES = 20_000;
 export const TOO_LARGE = 'its folder has more than 200 MB or 10,000 files';
@@ -19,13 +19,13 @@ export function copyFolder(folder: string, to: string): string | undefined {
 }
 
 export function isTooLarge(folder: string): boolean {
-  return roomLeft(folder, MOST_BYTES) < 0;
+  return bytesLeft(folder, MAX_BYTES) < 0;
 }
 
-function roomLeft(folder: string, room: number): number {
-  return (quietly(() => readdirSync(folder)) ?? []).reduce((left, name) => {
-    const stats = left < 0 ? undefined : quietly(() => lstatSync(join(folder, name)));
+function bytesLeft(folder: string, budget: number): number {
+  return (ignoringErrors(() => readdirSync(folder)) ?? []).reduce((left, name) => {
+    const stats = left < 0 ? undefined : ignoringErrors(() => lstatSync(join(folder, name)));
     const rest = left - Math.max(FILE_BYTES, stats?.size ?? 0);
-    return stats?.isDirectory() ? roomLeft(join(folder, name), rest) : rest;
-  }, room);
+    return stats?.isDirectory() ? bytesLeft(join(folder, name), rest) : rest;
+  }, budget);
 }

@@ -50,7 +50,7 @@ function nodesFailed(why: string): NotMarkedError {
 }
 
 /** Retries a request while the node is too busy to respond. */
-async function patiently<T>(stage: Stage, ask: () => Promise<T>): Promise<T> {
+async function retryWhileBusy<T>(stage: Stage, ask: () => Promise<T>): Promise<T> {
   let answer: T | undefined;
   await stage.until(NODE_WAIT_MS, async () => {
     answer = await ask();
@@ -61,7 +61,7 @@ async function patiently<T>(stage: Stage, ask: () => Promise<T>): Promise<T> {
 
 async function markOn(stage: Stage, attempt: LiveAttempt, record: RunRecord): Promise<Mark[]> {
   await begin({ nodeIds, first: nodeIds }, stage);
-  const { url } = await patiently(stage, () =>
+  const { url } = await retryWhileBusy(stage, () =>
     stage.ask('node-1', 'POST /class/settings', { body: { mode: 'fastest' } }),
   );
   if (attempt.live) attempt.terminal.stdout.write(`Watch it at ${stage.client('node-1').url} (Ctrl-C ends it)\n`);
@@ -72,7 +72,7 @@ async function markOn(stage: Stage, attempt: LiveAttempt, record: RunRecord): Pr
     await stage.until(Infinity, async () => {
       // Read this before the request, so that the response reflects everything that the program did.
       const hasEnded = solution.fault !== undefined;
-      const guest = await patiently(stage, best).catch((error: unknown): never => {
+      const guest = await retryWhileBusy(stage, best).catch((error: unknown): never => {
         // Convert the error, or `until` would retry the request forever.
         throw error instanceof NodeBusyError ? nodesFailed(error.reason) : error;
       });
@@ -82,7 +82,7 @@ async function markOn(stage: Stage, attempt: LiveAttempt, record: RunRecord): Pr
     });
     return solution.fault;
   });
-  const { name, number = 0, shares = 0, blocks = 0 } = (await patiently(stage, best)) ?? {};
+  const { name, number = 0, shares = 0, blocks = 0 } = (await retryWhileBusy(stage, best)) ?? {};
   let taken = 0;
   const haveAll = await stage.until(NODE_WAIT_MS, async () => {
     const chains = await Promise.all(nodeIds.map((id) => stage.ask(id, 'GET /chain', { query: { limit: 1_000 } })));

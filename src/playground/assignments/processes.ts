@@ -49,10 +49,10 @@ export class CpuMeter {
  */
 export function processesOf(leader: number, folder: string): ProcessInfo[] | undefined {
   if (IS_WINDOWS) return undefined;
-  const all = quietly(process.platform === 'linux' ? listFromProc : listFromPs);
+  const all = ignoringErrors(process.platform === 'linux' ? listFromProc : listFromPs);
   if (all === undefined) return undefined;
   const hasFolder = (pid: number): boolean | undefined =>
-    quietly(() => readFileSync(`/proc/${pid}/environ`).includes(`TMPDIR=${folder}\0`));
+    ignoringErrors(() => readFileSync(`/proc/${pid}/environ`).includes(`TMPDIR=${folder}\0`));
   const found = new Set(all.filter(({ pid, group }) => group === leader || hasFolder(pid)));
   // The loop also visits the entries that it adds.
   for (const { pid } of found) for (const info of all) if (info.parent === pid) found.add(info);
@@ -62,7 +62,7 @@ export function processesOf(leader: number, folder: string): ProcessInfo[] | und
 function listFromProc(): ProcessInfo[] {
   const pids = readdirSync('/proc').map(Number).filter(Boolean);
   return pids.flatMap((pid) => {
-    const stat = quietly(() => readFileSync(`/proc/${pid}/stat`, 'latin1'));
+    const stat = ignoringErrors(() => readFileSync(`/proc/${pid}/stat`, 'latin1'));
     if (stat === undefined) return [];
     // Parse the proc_pid_stat(5) fields after the process name. The name itself can contain any character.
     const [state, parent, group, ...rest] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
@@ -96,14 +96,14 @@ export function killAll({ pid, exitCode }: ChildProcess, folder: string): void {
   if (pid === undefined || (IS_WINDOWS && exitCode !== null)) return;
   if (IS_WINDOWS) return void spawnSync('taskkill', ['/pid', String(pid), '/t', '/f']);
   const processes = processesOf(pid, folder) ?? [];
-  quietly(() => process.kill(-pid, 'SIGKILL'));
+  ignoringErrors(() => process.kill(-pid, 'SIGKILL'));
   // List the processes again to catch any that were started in the meantime.
   for (const info of [...processes, ...(processesOf(pid, folder) ?? [])])
-    quietly(() => process.kill(info.pid, 'SIGKILL'));
+    ignoringErrors(() => process.kill(info.pid, 'SIGKILL'));
 }
 
 /** Runs `act` and returns undefined if it throws. Used for processes and files that may disappear at any moment. */
-export function quietly<T>(act: () => T): T | undefined {
+export function ignoringErrors<T>(act: () => T): T | undefined {
   try {
     return act();
   } catch {

@@ -27,9 +27,9 @@ function markRace(attempt: Attempt & Odds, record: RunRecord): Promise<Mark[]> {
       if (!action) return [{ points: 10, isEarned: false, reason: `At block ${count(race.found)} ${solution.fault}` }];
       race.decide(action);
     }
-    const least = selfishShare(attempt) - marginOf(alpha);
+    const minShare = selfishShare(attempt) - marginOf(alpha);
     // A weak miner gains nothing from selfish mining, so it is not required to beat honest mining.
-    const ahead = Math.min(least, alpha + marginOf(alpha));
+    const ahead = Math.min(minShare, alpha + marginOf(alpha));
     const against = (points: number, who: string, share: number, needed: number): Mark => {
       const reason = `It got ${percent(race.share)} of the chain; ${who} ${percent(share)} (needed: ${percent(needed)})`;
       return { points, isEarned: race.share >= needed, reason };
@@ -42,7 +42,7 @@ function markRace(attempt: Attempt & Odds, record: RunRecord): Promise<Mark[]> {
         alpha,
         ahead,
       ),
-      against(5, 'the formula gives', selfishShare(attempt), least),
+      against(5, 'the formula gives', selfishShare(attempt), minShare),
     ];
   });
 }
@@ -71,7 +71,12 @@ function playLive(attempt: Attempt & Odds, record: RunRecord): Promise<Mark[]> {
     stdout.write(`Watch it at ${stage.client('honest-1').url} (Ctrl-C ends it)\n`);
     stdout.write('No points are given. 2:1 means two blocks in your branch, one in theirs.\n');
     const agree = async (ids: readonly string[]): Promise<void> => {
-      if (await stage.until(AGREE_MS, async () => new Set((await stage.look(ids)).map(({ hash }) => hash)).size === 1))
+      if (
+        await stage.until(
+          AGREE_MS,
+          async () => new Set((await stage.fetchTips(ids)).map(({ hash }) => hash)).size === 1,
+        )
+      )
         return;
       throw new CliError(`${ids.join(', ')} did not converge on one chain`, EXIT.failed);
     };

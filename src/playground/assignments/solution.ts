@@ -7,8 +7,8 @@ import { makeTemporaryDirectory } from '../../cli/files/out-file.js';
 import { printable } from '../../cli/output/format.js';
 import type { Terminal } from '../../cli/output/terminal.js';
 import { ErrorOutput } from './error-output.js';
-import { MOST_BYTES, TOO_LARGE, copyFolder, isTooLarge } from './folder-copy.js';
-import { CpuMeter, IS_WINDOWS, killAll, processesOf, quietly, type Usage } from './processes.js';
+import { MAX_BYTES, TOO_LARGE, copyFolder, isTooLarge } from './folder-copy.js';
+import { CpuMeter, IS_WINDOWS, killAll, processesOf, ignoringErrors, type Usage } from './processes.js';
 import { startFailure } from './start-failure.js';
 import { CHECK_EVERY_MS, TimeLimits } from './time-limits.js';
 
@@ -75,7 +75,7 @@ export async function withSolution<T>(
   use: (solution: Solution) => Promise<T>,
 ): Promise<T> {
   const cwd = realpathSync(makeTemporaryDirectory());
-  const removeCopy = (): void => quietly(() => rmSync(cwd, { recursive: true, force: true, maxRetries: 5 }));
+  const removeCopy = (): void => ignoringErrors(() => rmSync(cwd, { recursive: true, force: true, maxRetries: 5 }));
   const copyProblem = copyFolder(folder, cwd);
   if (copyProblem !== undefined) {
     removeCopy();
@@ -119,7 +119,7 @@ export async function withSolution<T>(
 
   const env = { ...terminal.env, ...variables, TMPDIR: cwd, PYTHONUNBUFFERED: '1' };
   // The ulimit also bounds files outside the folder. Its unit is 512 bytes.
-  const limited = IS_WINDOWS ? command : `ulimit -c 0; ulimit -f ${MOST_BYTES / 512}; ${command}`;
+  const limited = IS_WINDOWS ? command : `ulimit -c 0; ulimit -f ${MAX_BYTES / 512}; ${command}`;
   const child = spawn(limited, { cwd, env, shell: true, detached: !IS_WINDOWS });
   const closed = new Promise<void>((done) => child.on('close', () => done()));
   child.stdout.setEncoding('utf8').on('data', (text: string) => {

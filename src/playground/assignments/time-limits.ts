@@ -2,10 +2,10 @@ import { plural } from '../../common/words.js';
 import type { Usage } from './processes.js';
 
 export const CHECK_EVERY_MS = 250;
-const LEAST_IDLE_SECONDS = 20;
+const MIN_IDLE_SECONDS = 20;
 /** Using this much CPU time resets the idle timer. A program that only wakes up to poll uses less. */
 const ACTIVE_CPU_SECONDS = 0.1;
-const BACKSTOP = { factor: 10, unmeasuredFactor: 3, leastSeconds: 120 };
+const BACKSTOP = { factor: 10, unmeasuredFactor: 3, minSeconds: 120 };
 
 export interface Overrun {
   readonly reason: string;
@@ -31,7 +31,7 @@ export class TimeLimits {
     const reason = usage && this.#checkUsage(usage);
     if (reason !== undefined) return { reason, isOwnFault: true };
     const factor = this.#isMeasured ? BACKSTOP.factor : BACKSTOP.unmeasuredFactor;
-    const backstop = Math.max(BACKSTOP.leastSeconds, factor * this.seconds);
+    const backstop = Math.max(BACKSTOP.minSeconds, factor * this.seconds);
     if (wallSeconds <= backstop) return undefined;
     return {
       reason: `it had not finished after ${backstop} seconds on the clock; mark it again on a less busy machine, or with more --seconds`,
@@ -48,7 +48,7 @@ export class TimeLimits {
     }
     // Count checks instead of reading the clock, so that a stall of the marker itself is not charged as idle time.
     if (isAsleep) this.#idleMs += CHECK_EVERY_MS;
-    const idleSeconds = Math.max(LEAST_IDLE_SECONDS, this.seconds);
+    const idleSeconds = Math.max(MIN_IDLE_SECONDS, this.seconds);
     return this.#idleMs > idleSeconds * 1000 ? `it did nothing for ${idleSeconds} seconds (--seconds)` : undefined;
   }
 }

@@ -1,7 +1,7 @@
 import { CliError, EXIT } from '../../cli/exit.js';
 import { ownHosts, type OwnHost } from '../../cli/open/own-hosts.js';
 import type { Terminal } from '../../cli/output/terminal.js';
-import { ask, isAttended } from './prompt.js';
+import { ask, isInteractive } from './prompt.js';
 
 /**
  * Returns the address at which phones reach this machine. If there are several, the user is asked to choose.
@@ -15,7 +15,7 @@ export async function chooseHost(terminal: Terminal, hosts: readonly OwnHost[] =
   }
   if (hosts.length === 1) return first.host;
   const list = hosts.map(({ host, name }) => `${host} (${name})`);
-  if (!isAttended(terminal)) {
+  if (!isInteractive(terminal)) {
     const hint = `name the one that phones reach with --class-host: ${list.join(', ')}`;
     throw new CliError(`this machine has several addresses; ${hint}`, EXIT.usage);
   }

@@ -12,7 +12,7 @@ const FILE = 'class.toml';
 const CODE_LETTERS = '23456789ABCDEFGHJKMNPQRSTUVWXYZ';
 const CODE_LENGTH = 4;
 /** Directories that a cluster creates in addition to the data directories of its nodes. */
-const OF_CLUSTER = ['certs', 'chains'];
+const CLUSTER_DIRECTORIES = ['certs', 'chains'];
 
 /** The stored data of one class: its directory, its network name and the code with which phones join. */
 export class ClassData {
@@ -61,7 +61,10 @@ export class ClassData {
    * @returns whether nothing remains apart from operating system files.
    */
   remove(nodeDirectories: readonly string[]): boolean {
-    for (const path of [...nodeDirectories, ...[...OF_CLUSTER, FILE].map((name) => join(this.directory, name))]) {
+    for (const path of [
+      ...nodeDirectories,
+      ...[...CLUSTER_DIRECTORIES, FILE].map((name) => join(this.directory, name)),
+    ]) {
       rmSync(path, { recursive: true, force: true });
     }
     try {

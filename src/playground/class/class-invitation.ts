@@ -2,7 +2,7 @@ import { renderUnicodeCompact } from 'uqr';
 import { wrapped } from '../../cli/output/format.js';
 import { colour, hasColours, widthOf, type Terminal } from '../../cli/output/terminal.js';
 
-const MOST_COLUMNS = 80;
+const MAX_COLUMNS = 80;
 
 /** Returns the usual reasons why phones cannot connect, each with its symptom and remedy. */
 function troubles(port: number): readonly (readonly [string, string])[] {
@@ -25,7 +25,7 @@ export function classInvitation(link: string, page: string, { stdout, env }: Ter
     .split('\n')
     .map((line) => `  ${isColoured ? colour(['whiteBright', 'bgBlack'], line) : line}\n`)
     .join('');
-  const width = Math.min(MOST_COLUMNS, widthOf(stdout));
+  const width = Math.min(MAX_COLUMNS, widthOf(stdout));
   const list = troubles(Number(new URL(link).port)).map(([name, text]) => {
     const margin = ' '.repeat(17);
     return `  ${name.padEnd(15)}${wrapped(text, width - margin.length)

@@ -79,9 +79,9 @@ describe('ClassData', () => {
 });
 
 describe('at the end of a lesson', () => {
-  async function played(given: Terminal, fresh = false): Promise<Lesson> {
+  async function played(tty: Terminal, fresh = false): Promise<Lesson> {
     const dataDir = join(directory.path, 'class');
-    const lesson = await Lesson.prepare({ classHost: '192.168.1.20', classPort: 8080, dataDir, fresh }, given);
+    const lesson = await Lesson.prepare({ classHost: '192.168.1.20', classPort: 8080, dataDir, fresh }, tty);
     const env = { ...lesson.env, MINICHAIN_LAB_ENABLED: 'true' };
     const [first] = lesson.open(planCluster({ nodes: 3, configDir: undefined, dataDir, env }));
     expect(first!.config).toMatchObject({
@@ -119,10 +119,10 @@ describe('at the end of a lesson', () => {
   it('no data is left if the cluster cannot start, but the chain is kept if it fails later', async () => {
     const dataDir = join(directory.path, 'unused');
     const options = { classHost: '192.168.1.20', classPort: 8080 };
-    await (await Lesson.prepare({ ...options, dataDir }, terminal([]))).breakOff();
+    await (await Lesson.prepare({ ...options, dataDir }, terminal([]))).abort();
     expect(existsSync(dataDir)).toBe(false);
     const lesson = await played(terminal(['delete']));
-    await lesson.breakOff();
+    await lesson.abort();
     expect(existsSync(join(lesson.directory, 'node1'))).toBe(true);
     expect(said).toContain(`stays in ${lesson.directory}`);
   });

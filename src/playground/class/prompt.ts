@@ -2,7 +2,7 @@ import { createInterface } from 'node:readline';
 import type { Terminal } from '../../cli/output/terminal.js';
 
 /** Reports whether the terminal is interactive, so that a user can answer questions. */
-export function isAttended({ stdin, stderr }: Terminal): boolean {
+export function isInteractive({ stdin, stderr }: Terminal): boolean {
   return 'isTTY' in stdin && stdin.isTTY === true && stderr.isTTY === true;
 }
 

@@ -10,7 +10,7 @@ import type { PlannedNode } from './plan-cluster.js';
  * How long to wait for the requesting node to report that it has sent its response. After that the change begins
  * anyway.
  */
-const ANSWER_MS = 2_000;
+const RESPONSE_TIMEOUT_MS = 2_000;
 /** How long to wait for a node to start. A node that takes longer is assumed to be loading a long chain. */
 const START_MS = 60_000;
 const POLL_MS = 50;
@@ -29,11 +29,11 @@ interface Change {
 
 interface Hooks {
   /** Called just before all nodes are stopped. */
-  readonly begins: () => void;
+  readonly onBegin: () => void;
   /** Called when `chains` has changed. */
   readonly changed: () => void;
   /** Makes every node announce this text. */
-  readonly tell: (text: string) => Promise<void>;
+  readonly announce: (text: string) => Promise<void>;
 }
 
 /**
@@ -51,7 +51,7 @@ export class ChainChange {
   constructor(cluster: Cluster, hooks: Hooks) {
     this.#cluster = cluster;
     this.#hooks = hooks;
-    this.#kept = new KeptChains(cluster.plans, (text) => cluster.say(text));
+    this.#kept = new KeptChains(cluster.plans, (text) => cluster.print(text));
     this.#chains = this.#kept.read();
     this.#current = this.#kept.first;
   }
@@ -75,11 +75,11 @@ export class ChainChange {
   prepare(request: ChainRequest): void {
     if (this.#change !== undefined) throw chainChanging();
     const isNew = request.kind === 'new-chain';
-    const to = isNew ? this.#kept.make(request.rules) : this.#find(request.name);
+    const to = isNew ? this.#kept.create(request.rules) : this.#find(request.name);
     if (to.name === this.#current.name) return;
     const plans = this.#kept.plan(to);
     this.#chains = this.#kept.read();
-    const timer = setTimeout(() => void this.begin(), ANSWER_MS).unref();
+    const timer = setTimeout(() => void this.begin(), RESPONSE_TIMEOUT_MS).unref();
     this.#change = { from: this.#current, to, plans, isNew, timer, hasBegun: false };
     this.#current = to;
     this.#hooks.changed();
@@ -92,20 +92,20 @@ export class ChainChange {
     change.hasBegun = true;
     clearTimeout(change.timer);
     const { from, to } = change;
-    await this.#hooks.tell(`All nodes stop, and start again on the chain ${to.name}`);
-    this.#hooks.begins();
+    await this.#hooks.announce(`All nodes stop, and start again on the chain ${to.name}`);
+    this.#hooks.onBegin();
     let nodeIds: readonly string[] = [];
     const problem = await this.#cluster.hold(async () => {
       nodeIds = await this.#cluster.endAll();
       const found = await this.#start(change.plans, nodeIds);
-      if (found !== undefined) await this.#goBack(change, nodeIds);
+      if (found !== undefined) await this.#rollBack(change, nodeIds);
       return found;
     });
     this.#change = undefined;
     this.#hooks.changed();
-    if (problem === undefined) return this.#hooks.tell(`All nodes are on the chain ${to.name}`);
+    if (problem === undefined) return this.#hooks.announce(`All nodes are on the chain ${to.name}`);
     await this.#whyNotUp(nodeIds);
-    await this.#hooks.tell(
+    await this.#hooks.announce(
       `The nodes are back on the chain ${from.name}, since ${to.name} could not start: ${problem}`,
     );
   }
@@ -131,7 +131,7 @@ export class ChainChange {
     return this.#whyNotUp(nodeIds);
   }
 
-  async #goBack({ from, to, isNew }: Change, nodeIds: readonly string[]): Promise<void> {
+  async #rollBack({ from, to, isNew }: Change, nodeIds: readonly string[]): Promise<void> {
     await this.#cluster.endAll();
     this.#current = from;
     if (isNew) this.#kept.remove(to);
@@ -140,7 +140,7 @@ export class ChainChange {
     for (const nodeId of nodeIds) {
       // Start the nodes one at a time, so that one failure does not keep the other nodes down.
       await this.#cluster.startAs(plans, [nodeId]).catch((error: unknown) => {
-        this.#cluster.say(`${nodeId} stays down: ${(error as Error).message}`);
+        this.#cluster.print(`${nodeId} stays down: ${(error as Error).message}`);
       });
     }
   }

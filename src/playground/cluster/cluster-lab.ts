@@ -42,8 +42,12 @@ class ClusterLab {
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
-    const tell = (text: string): Promise<void> => this.#order({ kind: 'news', text });
-    this.#chain = new ChainChange(cluster, { begins: () => this.#endFaults(), changed: () => this.changed(), tell });
+    const announce = (text: string): Promise<void> => this.#order({ kind: 'news', text });
+    this.#chain = new ChainChange(cluster, {
+      onBegin: () => this.#endFaults(),
+      changed: () => this.changed(),
+      announce,
+    });
   }
 
   /**
@@ -54,7 +58,7 @@ class ClusterLab {
     const { lab, ...rest } = (message ?? {}) as Partial<ToParent>;
     if (lab === 'hello') this.#welcome(nodeId);
     else if (lab === 'done' && 'id' in rest) this.#done(rest.id);
-    else if (lab === 'ask' && 'request' in rest) void this.#answer(nodeId, rest.id!, rest.request);
+    else if (lab === 'ask' && 'request' in rest) void this.#respond(nodeId, rest.id!, rest.request);
   }
 
   /** Called when the state of a node has changed. */
@@ -66,30 +70,30 @@ class ClusterLab {
       this.#awaited.delete(id);
       resolve();
     }
-    for (const { nodeId } of nodes) this.#introduce(nodeId);
+    for (const { nodeId } of nodes) this.#sendNodes(nodeId);
     // Guests cannot mine while their host node is down.
     if (this.#host !== undefined && down.has(this.#host)) void this.#setGuests(this.#host, false);
   }
 
   /** Sends the current lists of nodes and chains to a node. */
-  #introduce(nodeId: string): void {
+  #sendNodes(nodeId: string): void {
     this.#cluster.send(nodeId, { lab: 'nodes', nodes: this.#nodes(), chains: this.#chain.chains });
   }
 
-  #tell(nodeId: string, order: ClusterOrder): void {
+  #sendOrder(nodeId: string, order: ClusterOrder): void {
     this.#cluster.send(nodeId, { lab: 'order', id: (this.#lastId += 1), order });
   }
 
   #welcome(nodeId: string): void {
-    this.#introduce(nodeId);
-    if (this.#shares.value !== undefined) this.#tell(nodeId, { kind: 'shares', ...this.#shares.value });
-    if (this.#host !== undefined) this.#tell(nodeId, { kind: 'guests', areMining: true });
+    this.#sendNodes(nodeId);
+    if (this.#shares.value !== undefined) this.#sendOrder(nodeId, { kind: 'shares', ...this.#shares.value });
+    if (this.#host !== undefined) this.#sendOrder(nodeId, { kind: 'guests', areMining: true });
     const seconds = Math.ceil(((this.#partition?.endsAtMs ?? 0) - performance.now()) / 1000);
     if (seconds <= 0) return;
-    this.#tell(nodeId, { kind: 'partition', ...this.#partition!, seconds });
+    this.#sendOrder(nodeId, { kind: 'partition', ...this.#partition!, seconds });
   }
 
-  async #answer(nodeId: string, id: number, request: ClusterRequest): Promise<void> {
+  async #respond(nodeId: string, id: number, request: ClusterRequest): Promise<void> {
     try {
       await this.#do(request, nodeId);
       this.#cluster.send(nodeId, { lab: 'answer', id });

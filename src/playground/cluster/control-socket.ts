@@ -27,7 +27,7 @@ const requestSchema = z.union([
 export type ControlRequest = z.infer<typeof requestSchema>;
 
 /** A response, which is sent as one line of JSON: the affected nodes, or the reason why the request was rejected. */
-type ControlAnswer = { readonly nodes: ClusterNodeView[] } | { readonly code: string; readonly message: string };
+type ControlResponse = { readonly nodes: ClusterNodeView[] } | { readonly code: string; readonly message: string };
 
 /**
  * Opens a socket through which the same user's other processes control the cluster. Each connection carries one request
@@ -41,7 +41,7 @@ export async function openControl(path: string, cluster: Cluster): Promise<() =>
   try {
     await listen(server, path);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE' || (await isAnswered(path))) throw error;
+    if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE' || (await isListening(path))) throw error;
     // Remove the stale socket of a cluster that was killed.
     rmSync(path, { force: true });
     await listen(server, path);
@@ -72,10 +72,10 @@ export async function askCluster(path: string, request: ControlRequest): Promise
     const hint = 'start one with `minichain cluster`, or give the --config-dir and --data-dir that it was started with';
     throw new CliError(`no cluster answers at ${path} (${code}): ${hint}`, EXIT.unreachable);
   }
-  const answer = jsonOf(text) as ControlAnswer | undefined;
-  if (answer === undefined) throw new CliError(`the cluster at ${path} ended before it answered`, EXIT.failed);
-  if ('message' in answer) throw new CliError(`${answer.message} (${answer.code})`, EXIT.failed);
-  return answer.nodes;
+  const response = jsonOf(text) as ControlResponse | undefined;
+  if (response === undefined) throw new CliError(`the cluster at ${path} ended before it answered`, EXIT.failed);
+  if ('message' in response) throw new CliError(`${response.message} (${response.code})`, EXIT.failed);
+  return response.nodes;
 }
 
 async function serve(socket: Socket, cluster: Cluster): Promise<void> {
@@ -85,14 +85,14 @@ async function serve(socket: Socket, cluster: Cluster): Promise<void> {
   const line = await firstLine(socket);
   socket.setTimeout(0);
   const request = requestSchema.safeParse(jsonOf(line));
-  const answer: ControlAnswer = request.success
-    ? await obey(cluster, request.data)
+  const response: ControlResponse = request.success
+    ? await execute(cluster, request.data)
     : { code: 'bad-request', message: 'a request is {"command": "list"}, or start, stop or kill with a nodeId' };
-  socket.end(`${JSON.stringify(answer)}\n`);
+  socket.end(`${JSON.stringify(response)}\n`);
 }
 
 /** Executes a request. Never rejects. */
-async function obey(cluster: Cluster, request: ControlRequest): Promise<ControlAnswer> {
+async function execute(cluster: Cluster, request: ControlRequest): Promise<ControlResponse> {
   try {
     if (request.command === 'list') return { nodes: cluster.list() };
     return { nodes: [await cluster.act(request.command, request.nodeId)] };
@@ -122,7 +122,7 @@ function listen(server: Server, path: string): Promise<void> {
   });
 }
 
-function isAnswered(path: string): Promise<boolean> {
+function isListening(path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = withAddress(path, (address) => connect(address));
     socket.once('connect', () => {

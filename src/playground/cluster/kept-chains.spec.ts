@@ -21,7 +21,7 @@ function open(env: Record<string, string> = {}): KeptChains {
 }
 
 it('a chain keeps its rules when the configuration changes, and its nodes have separate data directories', () => {
-  const made = open({ MINICHAIN_BLOCKCHAIN_MAX_BLOCK_BYTES: '50000' }).make(RULES);
+  const made = open({ MINICHAIN_BLOCKCHAIN_MAX_BLOCK_BYTES: '50000' }).create(RULES);
   expect(made.rules).toEqual({ ...RULES, maxBlockBytes: 50_000 });
   expect(made.name).toMatch(/^lab-\d{8}-\d{6}$/);
   const checkpoint = `5=${'ab'.repeat(32)}`;
@@ -38,13 +38,13 @@ it('a chain keeps its rules when the configuration changes, and its nodes have s
 
 it('two chains created in the same second get different names', () => {
   const chains = open();
-  expect(chains.make(RULES).name).not.toBe(chains.make(RULES).name);
+  expect(chains.create(RULES).name).not.toBe(chains.create(RULES).name);
 });
 
 it('reports why a chain cannot be written, and skips a chain that cannot be read', () => {
   const place = join(directory.path, 'chains');
   writeFileSync(place, 'in the way');
-  expect(() => open().make(RULES)).toThrow(/^cannot write .*: a part of its path is not a directory/);
+  expect(() => open().create(RULES)).toThrow(/^cannot write .*: a part of its path is not a directory/);
   expect(readFileSync(place, 'utf8')).toBe('in the way');
   expect(open().read()).toHaveLength(1);
   expect(warnings.join()).toMatch(/cannot be read: ENOTDIR/);

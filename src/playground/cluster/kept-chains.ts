@@ -58,10 +58,10 @@ export class KeptChains {
    * Creates a chain. Rules that the lab cannot choose are copied from the first chain.
    * @throws CliError if the chain's file cannot be written, in which case nothing is left behind.
    */
-  make(given: LabRules): Chain {
+  create(rules: LabRules): Chain {
     const name = this.#newName();
     const directory = join(this.#directory, name);
-    const chain: Chain = { name, rules: { ...this.first.rules, ...given }, directory };
+    const chain: Chain = { name, rules: { ...this.first.rules, ...rules }, directory };
     makeOutDirectory(directory);
     try {
       writeOut(join(directory, FILE), fileOf(chain));
@@ -83,11 +83,11 @@ export class KeptChains {
    */
   plan({ name, rules, directory }: Chain): readonly PlannedNode[] {
     if (directory === undefined) return this.#nodes;
-    const ofRules = RULES.map((rule, i) => [RULE_SETTINGS[i]!.variable, String(rules[rule])]);
+    const ruleVariables = RULES.map((rule, i) => [RULE_SETTINGS[i]!.variable, String(rules[rule])]);
     return this.#nodes.map(({ configPath, env, config }) =>
       planNode(configPath, {
         ...env,
-        ...Object.fromEntries(ofRules),
+        ...Object.fromEntries(ruleVariables),
         // A lab chain may use retargeting, which is incompatible with fast blocks.
         MINICHAIN_BLOCKCHAIN_FAST_BLOCKS: 'false',
         MINICHAIN_NETWORK_NAME: name,

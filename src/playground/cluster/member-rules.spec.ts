@@ -52,7 +52,7 @@ it('a folder of an earlier release keeps the rules of the configuration', () => 
 
 it('the lab can switch from a network with fast blocks to a chain that retargets', () => {
   const chains = new KeptChains(plan(), (text) => expect.fail(text));
-  expectRules(chains.plan(chains.make({ difficulty: 2, retargetInterval: 5, targetSpacingSeconds: 2 })), 2, false);
+  expectRules(chains.plan(chains.create({ difficulty: 2, retargetInterval: 5, targetSpacingSeconds: 2 })), 2, false);
 });
 
 it.each([[['--difficulty', '2']], [['--no-fast-blocks']]])('cluster %j needs --members', async (flags) => {

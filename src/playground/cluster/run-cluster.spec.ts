@@ -214,8 +214,8 @@ describe('runCluster', () => {
     const env = { ...process.env, STUB_n1: 'stubborn', STUB_n2: 'stubborn' };
     const cluster = runCluster({ nodes: await plan(env), ...common(), stopTimeoutMs: 3_600_000 }, terminal());
     await waitForOutput('three nodes connected');
-    const impatience = setInterval(() => signals.emit('SIGINT'), 50);
-    await expect(cluster.finally(() => clearInterval(impatience))).rejects.toThrow('n2 (killed by SIGKILL)');
+    const repeatSignal = setInterval(() => signals.emit('SIGINT'), 50);
+    await expect(cluster.finally(() => clearInterval(repeatSignal))).rejects.toThrow('n2 (killed by SIGKILL)');
     expect(err).not.toContain('does not stop');
   });
 

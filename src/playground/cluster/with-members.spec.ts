@@ -25,6 +25,6 @@ it('withMembers creates the network, list and keys once, makes later nodes non-v
   expect(configs[3]!.members.list).toEqual(first[0]!.members.list);
 
   const chains = new KeptChains(later, (text) => expect.fail(text));
-  const [other] = chains.plan(chains.make({ difficulty: 4, retargetInterval: 0, targetSpacingSeconds: 10 }));
+  const [other] = chains.plan(chains.create({ difficulty: 4, retargetInterval: 0, targetSpacingSeconds: 10 }));
   expect(other!.config.members).toEqual({ list: undefined, key: undefined, votesPath: undefined });
 });

@@ -23,14 +23,14 @@ export function withMembers(nodes: readonly PlannedNode[], flags: RuleFlags = {}
     // Write the name last. If it is missing, the next run creates everything again.
     writeOut(name, `members-${randomBytes(4).toString('hex')}\n`);
   }
-  const ofNetwork = {
+  const networkEnv = {
     ...loadRules(directory, first, flags),
     MINICHAIN_NETWORK_NAME: readFileSync(name, 'utf8').trim(),
     // The pinned blocks belong to another chain.
     MINICHAIN_BLOCKCHAIN_CHECKPOINTS: '',
   };
   const moved = nodes.map(({ configPath, env }, i) =>
-    planNode(configPath, { ...env, ...ofNetwork, MINICHAIN_NODE_DATA_DIR: join(directory, `node${i + 1}`) }),
+    planNode(configPath, { ...env, ...networkEnv, MINICHAIN_NODE_DATA_DIR: join(directory, `node${i + 1}`) }),
   );
   return asMembers(moved, directory);
 }

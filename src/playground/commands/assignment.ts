@@ -22,7 +22,7 @@ const ASSIGNMENTS = {
   'mine-your-name': { about: 'an hour: find a block, see your name on it', file: 'mine.py', run: mineYourName },
   'selfish-miner': { about: 'a day: get more blocks than your share', file: 'selfish.py', run: selfishMiner },
 };
-const OF_MARKING = ['mark', 'markAll', 'live', 'seconds', 'alpha', 'gamma', 'seed'];
+const MARKING_OPTIONS = ['mark', 'markAll', 'live', 'seconds', 'alpha', 'gamma', 'seed'];
 const HINT = '\n`minichain assignment NAME` writes a folder with the text and a starter.\n';
 type Name = keyof typeof ASSIGNMENTS;
 type Options = Omit<Odds, 'seed'> &
@@ -62,7 +62,7 @@ export function assignmentCommand(terminal: Terminal): Command {
     .option('--json', 'print the list or the marks as JSON')
     .addHelpText('after', '\nExample:\n  minichain assignment mine-your-name --mark "python3 mine.py"')
     .action(async (name: Name | undefined, options: Options, command: Command) => {
-      const isRun = OF_MARKING.some((option) => command.getOptionValueSource(option) === 'cli');
+      const isRun = MARKING_OPTIONS.some((option) => command.getOptionValueSource(option) === 'cli');
       const list = Object.entries(ASSIGNMENTS).map(([key, { about }]) => [key, about] as const);
       if (options.semicolons && options.markAll === undefined)
         throw new CliError('--semicolons needs --mark-all', EXIT.usage);
@@ -75,10 +75,10 @@ export function assignmentCommand(terminal: Terminal): Command {
 }
 
 const shareUpTo =
-  (most: number) =>
+  (max: number) =>
   (text: string): number => {
-    if (/^\d*\.?\d+$/.test(text) && Number(text) <= most) return Number(text);
-    throw new InvalidArgumentError(`It must be a number from 0 to ${most}, such as 0.3.`);
+    if (/^\d*\.?\d+$/.test(text) && Number(text) <= max) return Number(text);
+    throw new InvalidArgumentError(`It must be a number from 0 to ${max}, such as 0.3.`);
   };
 
 function handOut(name: Name, folder: string, { stdout }: Terminal): void {

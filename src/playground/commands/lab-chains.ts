@@ -12,7 +12,7 @@ import { printable, table } from '../../cli/output/format.js';
 import { widthOf, type Terminal } from '../../cli/output/terminal.js';
 
 /** Timeout for a chain switch. The nodes have 10 s to stop and must then start again. */
-const ARRIVAL_MS = 90_000;
+const SWITCH_TIMEOUT_MS = 90_000;
 const POLL_MS = 100;
 
 type Chain = NonNullable<LabView['chains']>[number];
@@ -36,7 +36,7 @@ export function chainCommands(terminal: Terminal): readonly (readonly [Command, 
         client: reached,
         answer: await reached.ask(route, input),
       }));
-      show(options, await arrival(client, currentOf(answer.body).name));
+      show(options, await waitForChain(client, currentOf(answer.body).name));
     });
 
   const settings = SECTIONS.blockchain;
@@ -81,8 +81,8 @@ export function chainCommands(terminal: Terminal): readonly (readonly [Command, 
  * meantime.
  * @throws CliError if the nodes returned to the previous chain.
  */
-async function arrival(node: NodeClient, name: string): Promise<Answer<LabView>> {
-  const endMs = performance.now() + ARRIVAL_MS;
+async function waitForChain(node: NodeClient, name: string): Promise<Answer<LabView>> {
+  const endMs = performance.now() + SWITCH_TIMEOUT_MS;
   for (;;) {
     try {
       const answer = await node.ask('GET /lab', {});

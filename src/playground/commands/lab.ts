@@ -18,7 +18,7 @@ import { isSameAddress, reachNode } from '../../cli/ask/reach-node.js';
 import { widthOf, type Terminal } from '../../cli/output/terminal.js';
 
 /** Request timeout, which allows for the 10 s that a node may take to stop. */
-const PATIENCE = { timeoutMs: 20_000 };
+const TIMEOUT = { timeoutMs: 20_000 };
 interface Timed extends ClientOptions {
   readonly seconds?: number;
 }
@@ -58,7 +58,7 @@ export function labCommand(terminal: Terminal): Command {
     labCalls(async (route, input) => {
       const options = one.optsWithGlobals<ClientOptions>();
       const { client, answer } = await read(terminal, options);
-      const ask = (node: NodeClient): Promise<Answer<LabView>> => node.ask(route, input, PATIENCE);
+      const ask = (node: NodeClient): Promise<Answer<LabView>> => node.ask(route, input, TIMEOUT);
       show(terminal, options, { answer: await ask(client) });
       if (!isForEachNode(route, answer.body)) return;
       const others = answer.body.nodes.filter((url) => !isSameAddress(url, client.url));
@@ -229,8 +229,8 @@ function parseGroups(words: readonly string[]): string[][] {
 
 /** Parses shares such as "node-3=30". Commas and percent signs are allowed. */
 function parseShares(words: readonly string[]): Record<string, number> {
-  const given = words.flatMap((word) => word.split(',')).filter((word) => word !== '');
-  const shares = given.map((word): [string, number] => {
+  const pairs = words.flatMap((word) => word.split(',')).filter((word) => word !== '');
+  const shares = pairs.map((word): [string, number] => {
     const [, nodeId, percent] = /^([^=]+)=(\d+(?:\.\d+)?)%?$/.exec(word) ?? [];
     if (nodeId !== undefined) return [nodeId, Number(percent)];
     throw new CliError(

@@ -15,7 +15,7 @@ export async function arrange(calls: readonly LabCall[]): Promise<void> {
   const before = settings();
   const beganMs = Date.now();
   try {
-    await perform(calls.map(lasting));
+    await perform(calls.map(withMaxDuration));
   } finally {
     // A setting that these calls left alone keeps its expected value, even if somebody else has changed it.
     const kept = (name: string, value: string): string =>
@@ -35,7 +35,7 @@ export function wasChanged(): boolean {
 }
 
 /** A cut or a delay must not expire while the teacher talks. Its lease still ends it when the page is closed. */
-function lasting(call: LabCall): LabCall {
+function withMaxDuration(call: LabCall): LabCall {
   const isFault = call.body !== undefined && /\/lab\/(partition|links)/.test(call.url);
   return isFault ? { ...call, body: { ...(call.body as object), seconds: MAX.seconds } } : call;
 }

@@ -9,7 +9,7 @@ import { CHAPTERS } from './chapters.js';
 import { setUp, tidyUp } from './set-up.js';
 
 /** Interval at which the page checks whether a step is complete. */
-const LOOK_MS = 250;
+const POLL_MS = 250;
 /** Time after which the reader is told about any problem with the network. Steps themselves have no time limit. */
 const LATE_MS = 30_000;
 
@@ -39,10 +39,10 @@ let running = new AbortController();
 export function begin(number: number): void {
   running.abort();
   running = new AbortController();
-  const place = Math.min(number, CHAPTERS.length) - 1;
-  const chapter = CHAPTERS[place]!;
+  const index = Math.min(number, CHAPTERS.length) - 1;
+  const chapter = CHAPTERS[index]!;
   lesson.value = {
-    number: place + 1,
+    number: index + 1,
     chapter,
     play: NOTHING,
     setUp: [],
@@ -90,8 +90,8 @@ async function prepare(chapter: Chapter, ended: AbortSignal): Promise<void> {
     if (mining !== undefined) {
       if (!(await hasLab())) return change({ phase: 'no-lab' });
       await until(() => lab.peek() !== undefined, ended);
-      const said = await setUp(mining, ended);
-      if (!ended.aborted) change({ setUp: said, isLate: false });
+      const notes = await setUp(mining, ended);
+      if (!ended.aborted) change({ setUp: notes, isLate: false });
     }
     if (ended.aborted) return;
     change({ play: chapter.play() });
@@ -132,11 +132,11 @@ async function watch(ended: AbortSignal): Promise<void> {
   if (!ended.aborted) await enter(at + 1, ended);
 }
 
-async function until(holds: () => boolean | Promise<boolean>, ended: AbortSignal): Promise<void> {
+async function until(condition: () => boolean | Promise<boolean>, ended: AbortSignal): Promise<void> {
   const beganMs = performance.now();
-  while (!ended.aborted && !(await holds())) {
+  while (!ended.aborted && !(await condition())) {
     if (performance.now() - beganMs > LATE_MS && !lesson.peek()!.isLate) change({ isLate: true });
-    await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
+    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
   }
 }
 

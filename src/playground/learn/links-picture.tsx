@@ -32,7 +32,7 @@ export function LinksPicture({ slow }: LinksProps): JSX.Element {
   useEffect(() => {
     if (tip !== seen) setTravelling(tip);
   }, [tip]);
-  const lines = names.flatMap((one, i) => names.slice(i + 1).map((other) => [one, other] as const));
+  const links = names.flatMap((one, i) => names.slice(i + 1).map((other) => [one, other] as const));
   const isSlow = (one: string, other: string): boolean => slow?.nodeId === one || slow?.nodeId === other;
   const label =
     slow === undefined
@@ -40,7 +40,7 @@ export function LinksPicture({ slow }: LinksProps): JSX.Element {
       : t('learn.news.pictureSlow', { n: names.length, node: slow.nodeId });
   return (
     <svg class="links" viewBox={`0 0 ${SIZE.width} ${SIZE.height}`} role="img" aria-label={label}>
-      {lines.map(([one, other]) => {
+      {links.map(([one, other]) => {
         const [a, b] = [place(one), place(other)];
         return (
           <line key={`${one} ${other}`} x1={a.x} y1={a.y} x2={b.x} y2={b.y} class={isSlow(one, other) ? 'slow' : ''} />

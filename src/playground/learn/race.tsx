@@ -3,7 +3,7 @@ import { t } from '../../page/model/format.js';
 import { nodeTips } from '../../page/model/network.js';
 
 /** Maximum number of boxes drawn for a branch. Further blocks appear only in the count. */
-const MOST_BOXES = 14;
+const MAX_BOXES = 14;
 
 interface RaceProps {
   readonly forkHeight: number;
@@ -33,7 +33,7 @@ function Bar({ blocks, kind }: { blocks: number; kind: 'honest' | 'cheat' }): JS
     <p>
       <span>{t(`learn.cheating.${kind}Bar`, { blocks })}</span>
       <span class={`boxes ${kind}`} aria-hidden="true">
-        {Array.from({ length: Math.min(blocks, MOST_BOXES) }, (_, i) => (
+        {Array.from({ length: Math.min(blocks, MAX_BOXES) }, (_, i) => (
           <i key={i} />
         ))}
       </span>

@@ -1,11 +1,11 @@
 import { t } from '../../page/model/format.js';
 import { isCut, triesPerBlock } from '../../page/model/network.js';
-import { labNodes, labs, leave, perform, reset, setMining, stay, steady } from '../lab/page/lab.js';
+import { labNodes, labs, stopLease, perform, reset, setMining, startLease, steady } from '../lab/page/lab.js';
 import { arrange, forgetArrangement } from './arrange.js';
 import type { Mining } from './chapter.js';
-import { agree, members, mineAt } from './world.js';
+import { agree, liveNodes, mineAt } from './world.js';
 
-const LOOK_MS = 250;
+const POLL_MS = 250;
 /** If the nodes are still on different branches after this time, a block is mined to break the tie. */
 const DECIDE_AFTER_MS = 3_000;
 const GIVE_UP_MS = 60_000;
@@ -16,25 +16,25 @@ const GIVE_UP_MS = 60_000;
  * @throws MinichainError, or an Error that says what is missing.
  */
 export async function setUp(mining: Mining, signal: AbortSignal): Promise<readonly string[]> {
-  stay();
-  const said = oddities();
-  if (said.length > 0) await perform(reset());
+  startLease();
+  const notes = describeFaults();
+  if (notes.length > 0) await perform(reset());
   // Wait for all nodes, because a node that is still starting accepts no requests.
-  await until(() => members().length === labNodes.peek().length, signal);
-  if (signal.aborted) return said;
+  await until(() => liveNodes().length === labNodes.peek().length, signal);
+  if (signal.aborted) return notes;
   forgetArrangement();
   await mineLike('off');
   if (!(await until(agree, signal, DECIDE_AFTER_MS))) {
-    await mineAt(members()[0]!);
+    await mineAt(liveNodes()[0]!);
     await until(agree, signal);
   }
   if (!signal.aborted) await mineLike(mining);
-  return said;
+  return notes;
 }
 
 /** Restores the network's configured state if this page has changed it. */
 export async function tidyUp(): Promise<void> {
-  if (leave()) await perform(reset()).catch(() => undefined);
+  if (stopLease()) await perform(reset()).catch(() => undefined);
 }
 
 /**
@@ -55,18 +55,18 @@ export async function mineLike(mining: Mining): Promise<void> {
  * @returns false if `timeoutMs` elapses first.
  * @throws Error after GIVE_UP_MS.
  */
-async function until(holds: () => boolean, signal: AbortSignal, patienceMs = Infinity): Promise<boolean> {
+async function until(condition: () => boolean, signal: AbortSignal, timeoutMs = Infinity): Promise<boolean> {
   const beganMs = performance.now();
-  while (!signal.aborted && !holds()) {
+  while (!signal.aborted && !condition()) {
     const tookMs = performance.now() - beganMs;
-    if (tookMs > patienceMs) return false;
+    if (tookMs > timeoutMs) return false;
     if (tookMs > GIVE_UP_MS) throw new Error(t('learn.disagree'));
-    await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
+    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
   }
   return true;
 }
 
-function oddities(): string[] {
+function describeFaults(): string[] {
   const down = labNodes.peek().filter(({ state }) => state !== 'running');
   const isSlow = [...labs.peek().values()].some(({ links }) => links.length > 0);
   return [

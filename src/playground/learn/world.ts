@@ -3,23 +3,23 @@ import { watchEntry } from '../../page/model/follow.js';
 import { ask, send } from '../../page/model/rest.js';
 
 /** A node that is reachable from the page. */
-export interface Member {
+export interface LiveNode {
   readonly nodeId: string;
   readonly url: string;
 }
 
 /** Returns the reachable nodes: the page's own node first, then the others sorted by id. */
-export function members(): readonly Member[] {
+export function liveNodes(): readonly LiveNode[] {
   const own = home.peek()?.nodeId;
   const live = nodes.peek().filter(({ link, nodeId }) => link === 'live' && nodeId !== '');
   return live.toSorted((a, b) => Number(b.nodeId === own) - Number(a.nodeId === own) || byName(a, b));
 }
 
-function byName(a: Member, b: Member): number {
+function byName(a: LiveNode, b: LiveNode): number {
   return a.nodeId.localeCompare(b.nodeId, 'en', { numeric: true });
 }
 
-export function namesOf(some: readonly Member[]): string[] {
+export function namesOf(some: readonly LiveNode[]): string[] {
   return some.map(({ nodeId }) => nodeId);
 }
 
@@ -28,14 +28,14 @@ export function namesOf(some: readonly Member[]): string[] {
  * @returns the entry's id.
  * @throws MinichainError
  */
-export async function postTo({ url }: Member, data: string): Promise<string> {
+export async function postTo({ url }: LiveNode, data: string): Promise<string> {
   const { id } = await send<{ readonly id: string }>('POST', `${url}/blocks`, { data });
   watchEntry(id, data);
   return id;
 }
 
 /** @throws MinichainError */
-export async function mineAt({ url }: Member, blocks = 1): Promise<void> {
+export async function mineAt({ url }: LiveNode, blocks = 1): Promise<void> {
   await send('POST', `${url}/mine`, { blocks });
 }
 
@@ -43,7 +43,7 @@ export async function mineAt({ url }: Member, blocks = 1): Promise<void> {
  * Returns the block in the node's active chain that contains the entry, or undefined if there is none or the node does
  * not respond.
  */
-export async function blockOf({ url }: Member, id: string): Promise<{ hash: string; height: number } | undefined> {
+export async function blockOf({ url }: LiveNode, id: string): Promise<{ hash: string; height: number } | undefined> {
   const status = await ask(url, 'GET /transactions/:id', { params: { id } }).catch(() => undefined);
   return status?.block == null ? undefined : { hash: status.block.hash, height: status.block.index };
 }
@@ -55,13 +55,13 @@ export function agree(): boolean {
 }
 
 /** Reports whether all nodes have the same tip and have each of these entries in a block. */
-export async function isSettled(...ids: readonly string[]): Promise<boolean> {
+export async function isMinedEverywhere(...ids: readonly string[]): Promise<boolean> {
   if (!agree()) return false;
-  const found = await Promise.all(members().flatMap((node) => ids.map((id) => blockOf(node, id))));
+  const found = await Promise.all(liveNodes().flatMap((node) => ids.map((id) => blockOf(node, id))));
   return found.every((block) => block !== undefined) && agree();
 }
 
 /** Returns the height of the node's tip, as shown on the page. */
-export function heightOf({ nodeId }: Member): number {
+export function heightOf({ nodeId }: LiveNode): number {
   return nodeTips.peek().find((node) => node.nodeId === nodeId)?.tip?.height ?? 0;
 }

@@ -32,12 +32,12 @@ export interface Marking {
  */
 export async function markClass(marking: Marking): Promise<void> {
   const { path, wanted, out, terminal, signal } = marking;
-  const tell = (text: string): void => void terminal.stderr.write(`${printable(text)}\n`);
-  const table = new MarksFile(out, marking.separator, (copy) => tell(`The earlier ${out} is kept as ${copy}`));
+  const report = (text: string): void => void terminal.stderr.write(`${printable(text)}\n`);
+  const table = new MarksFile(out, marking.separator, (copy) => report(`The earlier ${out} is kept as ${copy}`));
   const submissions = await findSubmissions(path, {
     wanted,
     isOutput: (name) => table.isOutput(join(path, name)),
-    onSkipped: (name) => tell(`Skipped ${name}, because its name begins with a dot`),
+    onSkipped: (name) => report(`Skipped ${name}, because its name begins with a dot`),
   });
   const pending = await inspect(submissions, wanted);
   const rows = pending.map(({ row }) => row);
@@ -45,7 +45,7 @@ export async function markClass(marking: Marking): Promise<void> {
   try {
     logs = table.makeLogFolder();
   } catch (error) {
-    tell(`No logs are kept: ${(error as Error).message}`);
+    report(`No logs are kept: ${(error as Error).message}`);
   }
   // Save before the first run and after every run, so that an interruption still leaves a row for every student.
   table.save(rows);
@@ -64,8 +64,8 @@ export async function markClass(marking: Marking): Promise<void> {
   const notMarked = rows.filter(({ outcome }) => outcome.status === 'not marked').length;
   const identical = rows.filter((row) => row.identical.length > 0).length;
   const counts = `${rows.length - notMarked} marked, ${notMarked} not marked, ${identical} flagged as identical`;
-  tell(`${plural(rows.length, 'submission')}: ${counts}`);
-  tell(`Marks: ${out}${logs === undefined ? '' : `, logs: ${logs}`}`);
+  report(`${plural(rows.length, 'submission')}: ${counts}`);
+  report(`Marks: ${out}${logs === undefined ? '' : `, logs: ${logs}`}`);
   if (signal.aborted) throw new CliError('stopped before the end', EXIT.failed);
   if (notMarked > 0)
     throw new CliError(

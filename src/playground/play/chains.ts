@@ -3,7 +3,7 @@ import { forkHeight } from '../../common/network-sentence.js';
 
 /** Size of the first page requested. Most polls find only a few new blocks. */
 const FIRST_BLOCKS = 20;
-const MOST_BLOCKS = 1_000;
+const MAX_PAGE_BLOCKS = 1_000;
 
 export interface SeenBlock {
   readonly hash: string;
@@ -15,7 +15,7 @@ export interface SeenBlock {
   readonly texts: readonly string[];
 }
 
-type AskPage = (query: { readonly from?: number; readonly limit: number }) => Promise<ChainPage>;
+type FetchPage = (query: { readonly from?: number; readonly limit: number }) => Promise<ChainPage>;
 
 /** The observed chains of all nodes: each node's last seen tip and the blocks that lead to it. */
 export class Chains {
@@ -25,8 +25,8 @@ export class Chains {
   readonly #undone = new Map<string, number>();
 
   /** Fetches the node's new blocks and returns its current tip. */
-  async look(nodeId: string, ask: AskPage): Promise<SeenBlock> {
-    const newest = await ask({ limit: FIRST_BLOCKS });
+  async fetchTip(nodeId: string, fetchPage: FetchPage): Promise<SeenBlock> {
+    const newest = await fetchPage({ limit: FIRST_BLOCKS });
     for (let page = newest; ;) {
       for (const { hash, index, previousHash, difficulty, transactions } of page.blocks) {
         const texts = transactions.flatMap(({ data }) => data ?? []);
@@ -34,12 +34,12 @@ export class Chains {
       }
       const parent = page.blocks[0]!.previousHash;
       if (page.from === 0 || this.#blocks.has(parent)) break;
-      const from = Math.max(0, page.from - MOST_BLOCKS);
-      page = await ask({ from, limit: page.from - from });
+      const from = Math.max(0, page.from - MAX_PAGE_BLOCKS);
+      page = await fetchPage({ from, limit: page.from - from });
       // Start again if the node has switched to another branch in the meantime.
-      if (page.blocks.at(-1)?.hash !== parent) return this.look(nodeId, ask);
+      if (page.blocks.at(-1)?.hash !== parent) return this.fetchTip(nodeId, fetchPage);
     }
-    return this.#arrived(nodeId, this.#blocks.get(newest.tip)!);
+    return this.#recordTip(nodeId, this.#blocks.get(newest.tip)!);
   }
 
   /** Yields `tip` and its ancestors, ending with the genesis block. */
@@ -63,11 +63,11 @@ export class Chains {
   }
 
   /** Acknowledges the node's last reorganisation, so that it is not reported again. */
-  settle(nodeId: string): void {
+  acknowledge(nodeId: string): void {
     this.#undone.delete(nodeId);
   }
 
-  #arrived(nodeId: string, tip: SeenBlock): SeenBlock {
+  #recordTip(nodeId: string, tip: SeenBlock): SeenBlock {
     const before = this.#tips.get(nodeId);
     const fork = before && this.forkOf(before, tip);
     if (fork !== undefined) this.#undone.set(nodeId, before!.height - fork);

@@ -10,7 +10,7 @@ const MAX_SHOWN_TEXT = 60;
 const PENDING = { query: { limit: 1_000 } };
 
 interface Finding {
-  readonly holds: boolean;
+  readonly isMet: boolean;
   /** Human-readable description of the actual state, whether or not the condition is met. */
   readonly found: string;
 }
@@ -29,12 +29,12 @@ type ReadCondition = (
 
 function condition<S extends z.ZodRawShape>(
   shapeOf: (kinds: Kinds) => S,
-  make: (given: z.output<z.ZodObject<S>>, who: Kinds['who']) => Condition,
+  make: (values: z.output<z.ZodObject<S>>, who: Kinds['who']) => Condition,
 ): ReadCondition {
   return (raw, cast) => {
     const kinds = kindsOf(cast);
     const read = readKeys(raw, shapeOf(kinds));
-    return 'problems' in read ? read : { condition: make(read.given, kinds.who) };
+    return 'problems' in read ? read : { condition: make(read.values, kinds.who) };
   };
 }
 
@@ -46,14 +46,14 @@ export const CONDITIONS: Readonly<Record<string, ReadCondition>> = {
       expected: `${who(on)} are connected`,
       check: async (stage) => {
         const peers = await Promise.all(on.map((nodeId) => stage.ask(nodeId, 'GET /peers', {})));
-        const ofEach = peers.map((all) => all.peers.filter(({ connected }) => connected).map(({ id }) => id));
+        const peerIds = peers.map((all) => all.peers.filter(({ connected }) => connected).map(({ id }) => id));
         const pairs = on.flatMap((one, i) => on.slice(i + 1).map((other, j) => ({ one, other, i, j: i + 1 + j })));
         const missing = pairs.filter(
-          ({ one, other, i, j }) => !ofEach[i]!.includes(other) || !ofEach[j]!.includes(one),
+          ({ one, other, i, j }) => !peerIds[i]!.includes(other) || !peerIds[j]!.includes(one),
         );
-        if (missing.length === 0) return { holds: true, found: `${who(on)} are connected` };
+        if (missing.length === 0) return { isMet: true, found: `${who(on)} are connected` };
         const links = missing.map(({ one, other }) => `${one} with ${other}`).join(', ');
-        return { holds: false, found: `not connected: ${links}` };
+        return { isMet: false, found: `not connected: ${links}` };
       },
     }),
   ),
@@ -62,9 +62,9 @@ export const CONDITIONS: Readonly<Record<string, ReadCondition>> = {
     ({ on }, who) => ({
       expected: `${who(on)} agree`,
       check: async (stage) => {
-        const tips = await stage.look(on);
-        const holds = tips.every(({ hash }) => hash === tips[0]!.hash);
-        return { holds, found: holds ? `${who(on)} agree on block ${tips[0]!.height}` : placesOf(on, tips) };
+        const tips = await stage.fetchTips(on);
+        const isMet = tips.every(({ hash }) => hash === tips[0]!.hash);
+        return { isMet, found: isMet ? `${who(on)} agree on block ${tips[0]!.height}` : placesOf(on, tips) };
       },
     }),
   ),
@@ -73,12 +73,12 @@ export const CONDITIONS: Readonly<Record<string, ReadCondition>> = {
     ({ on }, who) => ({
       expected: `${who(on)} are on different branches`,
       check: async (stage) => {
-        const tips = await stage.look(on);
+        const tips = await stage.fetchTips(on);
         const forks = tips.flatMap((one) => tips.map((other) => stage.chains.forkOf(one, other)));
         const fork = forks.find((height) => height !== undefined);
         const places = placesOf(on, tips);
         return {
-          holds: fork !== undefined,
+          isMet: fork !== undefined,
           found: fork === undefined ? places : `a fork after block ${fork}: ${places}`,
         };
       },
@@ -89,14 +89,14 @@ export const CONDITIONS: Readonly<Record<string, ReadCondition>> = {
     ({ on }, who) => ({
       expected: `${on === undefined ? 'a node has' : `${who(on)} ${on.length === 1 ? 'has' : 'have'}`} changed to another branch`,
       check: async (stage) => {
-        const looked = on ?? stage.up;
-        await stage.look(looked);
-        const changed = looked.filter((nodeId) => stage.chains.undoneOn(nodeId) !== undefined);
-        const holds = on === undefined ? changed.length > 0 : changed.length === on.length;
-        if (changed.length === 0) return { holds, found: `no block has left the chain of ${list(looked)}` };
+        const nodeIds = on ?? stage.up;
+        await stage.fetchTips(nodeIds);
+        const changed = nodeIds.filter((nodeId) => stage.chains.undoneOn(nodeId) !== undefined);
+        const isMet = on === undefined ? changed.length > 0 : changed.length === on.length;
+        if (changed.length === 0) return { isMet, found: `no block has left the chain of ${list(nodeIds)}` };
         const undone = changed.map((nodeId) => `${nodeId} (${plural(stage.chains.undoneOn(nodeId)!, 'block')} undone)`);
-        if (holds) for (const nodeId of changed) stage.chains.settle(nodeId);
-        return { holds, found: `changed to another branch: ${list(undone)}` };
+        if (isMet) for (const nodeId of changed) stage.chains.acknowledge(nodeId);
+        return { isMet, found: `changed to another branch: ${list(undone)}` };
       },
     }),
   ),
@@ -107,9 +107,9 @@ export const CONDITIONS: Readonly<Record<string, ReadCondition>> = {
       return {
         expected,
         check: async (stage) => {
-          const tips = await stage.look(on);
-          const holds = tips.every(({ height }) => height >= number);
-          return { holds, found: holds ? expected : placesOf(on, tips) };
+          const tips = await stage.fetchTips(on);
+          const isMet = tips.every(({ height }) => height >= number);
+          return { isMet, found: isMet ? expected : placesOf(on, tips) };
         },
       };
     },
@@ -119,10 +119,10 @@ export const CONDITIONS: Readonly<Record<string, ReadCondition>> = {
     ({ on, by }) => ({
       expected: `${on} is ${plural(by, 'block')} ahead of all others`,
       check: async (stage) => {
-        const tips = await stage.look(stage.up);
+        const tips = await stage.fetchTips(stage.up);
         const heights = new Map(stage.up.map((nodeId, i) => [nodeId, tips[i]!.height]));
         const others = [...heights].filter(([nodeId]) => nodeId !== on).map(([, height]) => height);
-        return { holds: heights.get(on)! >= Math.max(0, ...others) + by, found: placesOf(stage.up, tips) };
+        return { isMet: heights.get(on)! >= Math.max(0, ...others) + by, found: placesOf(stage.up, tips) };
       },
     }),
   ),
@@ -131,10 +131,10 @@ export const CONDITIONS: Readonly<Record<string, ReadCondition>> = {
     ({ on }) => ({
       expected: 'a block takes more work than the first one',
       check: async (stage) => {
-        const [tip] = await stage.look([on]);
+        const [tip] = await stage.fetchTips([on]);
         const first = [...stage.chains.back(tip!)].at(-1)!;
         const times = 16 ** (tip!.difficulty - first.difficulty);
-        return { holds: times > 1, found: `block ${tip!.height} took ${times.toFixed(1)} times the work of the first` };
+        return { isMet: times > 1, found: `block ${tip!.height} took ${times.toFixed(1)} times the work of the first` };
       },
     }),
   ),
@@ -144,9 +144,9 @@ export const CONDITIONS: Readonly<Record<string, ReadCondition>> = {
       expected: `the newest block is final on ${who(on)}`,
       check: async (stage) => {
         const all = await Promise.all(on.map((nodeId) => stage.ask(nodeId, 'GET /status', {})));
-        const holds = all.every(({ tip, final }) => tip === final?.hash);
+        const isMet = all.every(({ tip, final }) => tip === final?.hash);
         const found = all.map(({ final }, i) => `${final === null ? 'nothing' : `block ${final.height}`} on ${on[i]}`);
-        return { holds, found: `final: ${found.join(', ')}` };
+        return { isMet, found: `final: ${found.join(', ')}` };
       },
     }),
   ),
@@ -158,14 +158,14 @@ export const CONDITIONS: Readonly<Record<string, ReadCondition>> = {
     ({ entry, than, on }, who) => ({
       expected: `${quote(entry)} is in the chain before ${quote(than)} on ${who(on)}`,
       check: async (stage) => {
-        const tips = await stage.look(on);
+        const tips = await stage.fetchTips(on);
         const wrong = tips.findIndex((tip) => {
           const texts = [...stage.chains.back(tip)].reverse().flatMap((block) => block.texts);
           return !texts.includes(entry) || !texts.includes(than) || texts.indexOf(entry) > texts.indexOf(than);
         });
         const shown = wrong < 0 ? on : [on[wrong]!];
         const found = [await describeEntry(stage, entry, shown, who), await describeEntry(stage, than, shown, who)];
-        return { holds: wrong < 0, found: found.join(', ') };
+        return { isMet: wrong < 0, found: found.join(', ') };
       },
     }),
   ),
@@ -182,13 +182,13 @@ function entriesAre(state: EntryState, wording: string): ReadCondition {
       expected: `${list(entry.map(quote))} ${entry.length === 1 ? 'is' : 'are'} ${wordingFor(on)} on ${who(on)}`,
       check: async (stage) => {
         const found: string[] = [];
-        let holds = true;
+        let isMet = true;
         for (const text of entry) {
           const places = await placesOfEntry(stage, text, on);
-          holds &&= places.every((place) => place.state === state && place.where === places[0]!.where);
+          isMet &&= places.every((place) => place.state === state && place.where === places[0]!.where);
           found.push(describePlaces(text, on, places, who));
         }
-        return { holds, found: found.join('; ') };
+        return { isMet, found: found.join('; ') };
       },
     }),
   );
@@ -207,7 +207,7 @@ function placesOfEntry(stage: Stage, text: string, on: readonly string[]): Promi
     on.map(async (nodeId) => {
       // Read the mempool first, so that an entry that is mined in between is then found in the chain.
       const { entries } = await stage.ask(nodeId, 'GET /mempool', PENDING);
-      const [tip] = await stage.look([nodeId]);
+      const [tip] = await stage.fetchTips([nodeId]);
       const blocks = [...stage.chains.back(tip!)].flatMap((block) =>
         block.texts.flatMap((own) => (own === text ? block : [])),
       );
@@ -230,11 +230,11 @@ async function describeEntry(stage: Stage, text: string, on: readonly string[], 
 function describePlaces(text: string, on: readonly string[], places: readonly EntryPlace[], who: Kinds['who']): string {
   const groups = Map.groupBy(on.keys(), (i) => `${places[i]!.wording}\0${places[i]!.where}`);
   const wordings = [...groups.values()].map(([first]) => places[first!]!.wording);
-  const said = [...groups.values()].map((members) => {
-    const { wording, where } = places[members[0]!]!;
+  const said = [...groups.values()].map((indices) => {
+    const { wording, where } = places[indices[0]!]!;
     // Add the hash to distinguish two blocks of the same height.
     const hash = wordings.filter((other) => other === wording).length > 1 ? ` (${shortHash(where)})` : '';
-    return `${wording}${hash} on ${who(members.map((i) => on[i]!))}`;
+    return `${wording}${hash} on ${who(indices.map((i) => on[i]!))}`;
   });
   return `${quote(text)} is ${said.join(', ')}`;
 }
@@ -243,11 +243,11 @@ function describePlaces(text: string, on: readonly string[], places: readonly En
 function placesOf(on: readonly string[], tips: readonly SeenBlock[]): string {
   const groups = [...Map.groupBy(on.keys(), (i) => tips[i]!.hash).values()];
   return groups
-    .map((members) => {
-      const { hash, height } = tips[members[0]!]!;
+    .map((indices) => {
+      const { hash, height } = tips[indices[0]!]!;
       const isTie = groups.some(([other]) => tips[other!]!.hash !== hash && tips[other!]!.height === height);
       const where = isTie ? `block ${height} (${shortHash(hash)})` : `block ${height}`;
-      return `${list(members.map((i) => on[i]!))} ${members.length === 1 ? 'is' : 'are'} on ${where}`;
+      return `${list(indices.map((i) => on[i]!))} ${indices.length === 1 ? 'is' : 'are'} on ${where}`;
     })
     .join(', ');
 }

@@ -24,13 +24,13 @@ export interface Problem {
   readonly text: string;
 }
 
-type Given<S extends z.ZodRawShape> = z.output<z.ZodObject<S>>;
-type Reading<T> = { readonly given: T } | { readonly problems: readonly Problem[] };
+type Values<S extends z.ZodRawShape> = z.output<z.ZodObject<S>>;
+type Reading<T> = { readonly values: T } | { readonly problems: readonly Problem[] };
 
 /** Checks the keys of a table and their values. */
-export function readKeys<S extends z.ZodRawShape>(raw: unknown, shape: S): Reading<Given<S>> {
+export function readKeys<S extends z.ZodRawShape>(raw: unknown, shape: S): Reading<Values<S>> {
   const result = z.strictObject(shape).safeParse(raw, { reportInput: true });
-  if (result.success) return { given: result.data };
+  if (result.success) return { values: result.data };
   return { problems: result.error.issues.flatMap((issue) => problemsOf(issue, Object.keys(shape))) };
 }
 

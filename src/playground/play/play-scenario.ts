@@ -20,7 +20,7 @@ const PROGRESS_EVERY_MS = 1_000;
 /** If the output is not a terminal, progress is reported only for waits longer than this. */
 const QUIET_LOG_MS = 15_000;
 /** How long to wait for a node's exit to be noticed. A request to a dying node fails before that happens. */
-const DEATH_NEWS_MS = 1_000;
+const EXIT_NOTICE_MS = 1_000;
 
 interface PlayOptions {
   readonly terminal: Terminal;
@@ -83,7 +83,7 @@ async function perform(scenario: Scenario, stage: Stage, options: PlayOptions): 
     for (const step of scenario.steps) {
       if (isStepwise && current?.verb === 'say' && step.verb !== 'say') await enter(terminal, stage.signal);
       current = step;
-      await stage.lookAround();
+      await stage.recordTips();
       const text = await withProgress(step.doing, step.play(stage), terminal);
       if (step.isExpectation) held += 1;
       story.step(now(), text, step);
@@ -111,7 +111,7 @@ export async function begin({ nodeIds, first }: Pick<Scenario, 'nodeIds' | 'firs
  * @throws the original error if it is a bug in this program.
  */
 async function reasonOf({ signal }: Stage, error: unknown): Promise<CliError> {
-  if (error instanceof NodeBusyError) await sleep(DEATH_NEWS_MS, undefined, { signal }).catch(() => undefined);
+  if (error instanceof NodeBusyError) await sleep(EXIT_NOTICE_MS, undefined, { signal }).catch(() => undefined);
   const cause: unknown = signal.aborted ? signal.reason : error;
   // Drop the usual advice about an unresponsive node, which does not apply here.
   if (cause instanceof NodeBusyError) return new CliError(cause.reason, EXIT.failed);

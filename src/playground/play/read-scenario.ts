@@ -8,7 +8,7 @@ import { plainText } from '../../consensus/proofs/plain-text.js';
 import type { Terminal } from '../../cli/output/terminal.js';
 import { readKeys, suggest, type Problem } from './kinds.js';
 import { TomlLines, type Path } from './toml-lines.js';
-import { VERBS, type Deed } from './verbs.js';
+import { VERBS, type StepAction } from './verbs.js';
 
 /** Each node is a process that needs 100 MiB. */
 const MAX_NODES = 20;
@@ -16,7 +16,7 @@ const MAX_STEPS = 1_000;
 const NODES = `must be a whole number from 1 to ${MAX_NODES}, or a list of up to ${MAX_NODES} names`;
 const EXAMPLE = '{ post = "Hello", on = "node-1" }';
 
-export interface Step extends Deed {
+export interface Step extends StepAction {
   /** Line number in the scenario file. */
   readonly line: number;
   readonly verb: string;
@@ -79,7 +79,7 @@ export function readScenario(file: Uint8Array, source: string): Scenario {
   };
   const head = readKeys(document, HEAD);
   if ('problems' in head) throw new ConfigError(head.problems.map((problem) => say([], problem)));
-  const { title, nodes: nodeIds, steps, ...network } = head.given;
+  const { title, nodes: nodeIds, steps, ...network } = head.values;
   const problems: string[] = [];
   const period = network.retarget_interval * network.target_spacing_seconds;
   if (period > 0 && period < MIN_RETARGET_SECONDS) {
@@ -117,7 +117,7 @@ function decode(file: Uint8Array, source: string): string {
 function readStep(
   raw: unknown,
   cast: Parameters<(typeof VERBS)[string]>[1],
-): (Deed & { readonly verb: string }) | { readonly problems: readonly Problem[] } {
+): (StepAction & { readonly verb: string }) | { readonly problems: readonly Problem[] } {
   if (!isTable(raw))
     return { problems: [{ key: undefined, text: `a step is written as ${EXAMPLE}, got ${shown(raw)}` }] };
   const keys = Object.keys(raw);
@@ -131,7 +131,7 @@ function readStep(
     return { problems: [{ key: second, text: `is a step of its own: write { ${verb} = ... }, { ${second} = ... }` }] };
   }
   const read = VERBS[verb]!(raw, cast);
-  return 'problems' in read ? read : { ...read.deed, verb };
+  return 'problems' in read ? read : { ...read.action, verb };
 }
 
 /** Returns the nodes that run from the beginning. A node that a step starts before any step kills it joins later. */

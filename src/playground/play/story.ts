@@ -20,7 +20,7 @@ export interface Story {
 export function plainStory({ stdout, env }: Terminal): Story {
   const paint = (name: Parameters<typeof colour>[0], text: string): string =>
     hasColours(stdout, env) ? colour(name, text) : text;
-  let wasSaid = false;
+  let wasNarration = false;
   return {
     begin({ title, nodeIds }) {
       const heading = wrapped(printable(title), widthOf(stdout)).trimEnd();
@@ -28,10 +28,10 @@ export function plainStory({ stdout, env }: Terminal): Story {
     },
     step(atMs, text, step) {
       // Print narration as a heading above the steps that follow it.
-      const isSaid = step?.verb === 'say';
-      const gap = isSaid && !wasSaid ? '\n' : '';
-      wasSaid = isSaid;
-      if (isSaid) {
+      const isNarration = step?.verb === 'say';
+      const gap = isNarration && !wasNarration ? '\n' : '';
+      wasNarration = isNarration;
+      if (isNarration) {
         stdout.write(`${gap}${paint('bold', wrapped(text, widthOf(stdout)).trimEnd())}\n`);
         return;
       }

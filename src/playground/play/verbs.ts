@@ -12,7 +12,7 @@ import type { Stage } from './stage.js';
 const MAX_BLOCKS = 1_000;
 
 /** The executable form of a step. */
-export interface Deed {
+export interface StepAction {
   /** Progress text that is shown while a slow step runs. */
   readonly doing: string;
   /** Whether the step is an expectation, which is counted in the final summary. */
@@ -25,18 +25,18 @@ export interface Deed {
 }
 
 type Raw = Readonly<Record<string, unknown>>;
-type ReadDeed = (raw: Raw, cast: Cast) => { readonly deed: Deed } | { readonly problems: readonly Problem[] };
+type ReadAction = (raw: Raw, cast: Cast) => { readonly action: StepAction } | { readonly problems: readonly Problem[] };
 
 function verb<S extends z.ZodRawShape>(
   shapeOf: (kinds: Kinds) => S,
-  play: (given: z.output<z.ZodObject<S>>, stage: Stage, who: Kinds['who']) => Promise<string>,
-): ReadDeed {
+  play: (values: z.output<z.ZodObject<S>>, stage: Stage, who: Kinds['who']) => Promise<string>,
+): ReadAction {
   return (raw, cast) => {
     const kinds = kindsOf(cast);
     const read = readKeys(raw, shapeOf(kinds));
     if ('problems' in read) return read;
     const doing = Object.keys(raw).join(', ');
-    return { deed: { doing, isExpectation: false, play: (stage) => play(read.given, stage, kinds.who) } };
+    return { action: { doing, isExpectation: false, play: (stage) => play(read.values, stage, kinds.who) } };
   };
 }
 
@@ -58,7 +58,7 @@ async function submit(posts: readonly (readonly [nodeId: string, text: string])[
 }
 
 /** The verbs, keyed by the first key of a step. Each verb declares the keys that its step accepts. */
-export const VERBS: Readonly<Record<string, ReadDeed>> = {
+export const VERBS: Readonly<Record<string, ReadAction>> = {
   say: verb(
     ({ text }) => ({ say: text }),
     async ({ say }) => printable(say),
@@ -151,20 +151,20 @@ export const VERBS: Readonly<Record<string, ReadDeed>> = {
     if ('problems' in limit || 'problems' in read) {
       return { problems: [limit, read].flatMap((part) => ('problems' in part ? part.problems : [])) };
     }
-    const seconds = limit.given.within;
+    const seconds = limit.values.within;
     const play = (stage: Stage): Promise<string> => waitFor(read.condition, seconds, stage);
-    return { deed: { doing: `waiting: ${read.condition.expected}`, isExpectation: true, play } };
+    return { action: { doing: `waiting: ${read.condition.expected}`, isExpectation: true, play } };
   },
   expect: (raw, cast) => {
     const read = readCondition('expect', raw, cast);
     if ('problems' in read) return read;
     const { expected, check } = read.condition;
     const play = async (stage: Stage): Promise<string> => {
-      const { holds, found } = await check(stage);
-      if (holds) return found;
+      const { isMet, found } = await check(stage);
+      if (isMet) return found;
       throw new CliError(`expected: ${expected}; but ${found} (wait_until would give it time)`, EXIT.failed);
     };
-    return { deed: { doing: `looking: ${expected}`, isExpectation: true, play } };
+    return { action: { doing: `looking: ${expected}`, isExpectation: true, play } };
   },
 };
 
@@ -178,12 +178,12 @@ function isTimeout(error: unknown): boolean {
  */
 export async function waitFor({ expected, check }: Condition, seconds: number, stage: Stage): Promise<string> {
   let last = 'the nodes do not answer';
-  const holds = await stage.until(seconds * 1_000, async () => {
+  const isMet = await stage.until(seconds * 1_000, async () => {
     const finding = await check(stage);
     last = finding.found;
-    return finding.holds;
+    return finding.isMet;
   });
-  if (holds) return last;
+  if (isMet) return last;
   throw new CliError(`expected within ${seconds} s: ${expected}; but ${last}`, EXIT.failed);
 }
 

@@ -38,14 +38,14 @@ export class BlockBoard {
    * Applies a tip change.
    * @returns the blocks that joined the active chain and the blocks that left it.
    */
-  follow({ connected, disconnected, forkPoint, arrived }: TipChange): { came: BoardBlock[]; left: BoardBlock[] } {
-    const came = connected.map((node) => {
+  follow({ connected, disconnected, forkPoint, arrived }: TipChange): { added: BoardBlock[]; removed: BoardBlock[] } {
+    const added = connected.map((node) => {
       const first = arrived.get(node)?.transactions[0];
       return first?.kind === 'coinbase' ? { height: node.height, miner: first.miner } : this.#blockOf(node);
     });
     const stay = this.latest.filter(({ height }) => height <= forkPoint.height);
-    this.latest = [...stay, ...came].slice(-SHOWN);
-    return { came, left: disconnected.map((node) => this.#blockOf(node)) };
+    this.latest = [...stay, ...added].slice(-SHOWN);
+    return { added, removed: disconnected.map((node) => this.#blockOf(node)) };
   }
 
   #blockOf(node: BlockNode): BoardBlock {

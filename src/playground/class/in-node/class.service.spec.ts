@@ -13,7 +13,7 @@ const SETTINGS = {
   LAB_ENABLED: 'true',
   BLOCKCHAIN_DIFFICULTY: '0',
 };
-const UNHEARD = { send: () => {}, end: () => {} };
+const NULL_STREAM = { send: () => {}, end: () => {} };
 
 let network: SimNetwork;
 let node: Node;
@@ -85,16 +85,16 @@ it('a guest loses its slot after a long absence but keeps it during a brief disc
   const small = await network.add('b', { settings: { ...SETTINGS, CLASS_MAX_GUESTS: '1' } });
   room = small.app.get(ClassService);
   const ada = room.join({ code: 'K7M2', name: 'Ada' });
-  room.connect(ada, UNHEARD);
+  room.connect(ada, NULL_STREAM);
   await network.pass(300_000);
   expect(() => room.join({ code: 'K7M2', name: 'Ben' })).toThrow('The room is full');
-  room.disconnected(ada, UNHEARD);
+  room.disconnected(ada, NULL_STREAM);
   await network.pass(50_000);
   expect(() => room.join({ code: 'K7M2', name: 'Ben' })).toThrow('The room is full');
   await network.pass(20_000);
   room.join({ code: 'K7M2', name: 'Ben' });
-  expect(() => room.connect(ada, UNHEARD)).toThrow('The room is full');
+  expect(() => room.connect(ada, NULL_STREAM)).toThrow('The room is full');
   // Ben never connects.
   await network.pass(16_000);
-  room.connect(ada, UNHEARD);
+  room.connect(ada, NULL_STREAM);
 });

@@ -15,9 +15,9 @@ import { LabService } from '../../lab/in-node/lab.service.js';
 import { MempoolService } from '../../../node/mempool/mempool.service.js';
 import { BlockBoard } from './block-board.js';
 import type { ChainEnd, ClassSettings, ClassView, GuestChange } from './class-schemas.js';
-import { Guests, type Guest, type Line } from './guests.js';
+import { Guests, type Guest, type GuestStream } from './guests.js';
 import { charactersOf, plainLine } from './plain-line.js';
-import { RoomNews } from './room-news.js';
+import { RoomNotifier } from './room-news.js';
 
 /** Alphabet of room codes. It omits letters and digits that look alike. */
 const CODE_LETTERS = '23456789ABCDEFGHJKMNPQRSTUVWXYZ';
@@ -25,14 +25,14 @@ const CODE_LENGTH = 4;
 const MAX_TEXT_CHARACTERS = 200;
 const MAX_MESSAGES = 50;
 /** The nodes resume their configured mining once no guest has mined for this long. */
-const LEFT_MS = 60_000;
+const GUESTS_IDLE_MS = 60_000;
 /** Range to which the hash rate claimed by a phone is clamped, in hashes per second. */
-const SPEEDS = { least: 10_000, most: 100_000_000 };
+const SPEEDS = { min: 10_000, max: 100_000_000 };
 
 type Message = Omit<ClassView['messages'][number], 'name'>;
 
 /** The unvalidated body of a join request. */
-export interface Newcomer {
+export interface JoinRequest {
   readonly code?: unknown;
   readonly name?: unknown;
   readonly rate?: unknown;
@@ -45,7 +45,7 @@ export class ClassService implements OnApplicationBootstrap, BeforeApplicationSh
   readonly #config: NodeConfig['class'];
   readonly #guests: Guests;
   readonly #board: BlockBoard;
-  readonly #news: RoomNews;
+  readonly #notifier: RoomNotifier;
   readonly #speeds = new WeakMap<Guest, number | undefined>();
   #port: number;
   #messages: Message[] = [];
@@ -71,21 +71,21 @@ export class ClassService implements OnApplicationBootstrap, BeforeApplicationSh
       if (miner !== undefined) desk.leave(miner);
     });
     this.#board = new BlockBoard(chain);
-    const told = (): void => this.#tell('guests');
-    this.#news = new RoomNews({ guests: this.#guests, board: this.#board, desk, clock, told });
+    const onRoomSent = (): void => this.#emit('guests');
+    this.#notifier = new RoomNotifier({ guests: this.#guests, board: this.#board, desk, clock, onRoomSent });
   }
 
   onApplicationBootstrap(): void {
     this.#guests.lastNumber = this.#board.read();
     this.chain.events.on('tip', (change) => this.#onTip(change));
     this.desk.events.on('work', (work) => {
-      for (const guest of this.#guests.all) this.#news.work(guest, work);
+      for (const guest of this.#guests.all) this.#notifier.work(guest, work);
     });
   }
 
   /** Closes the event streams first, because the servers would otherwise wait for them. */
   beforeApplicationShutdown(): void {
-    this.endLines();
+    this.endStreams();
   }
 
   /** The link with which phones join. */
@@ -100,16 +100,16 @@ export class ClassService implements OnApplicationBootstrap, BeforeApplicationSh
   // Guest actions.
 
   /** @throws HttpProblem */
-  join({ code, name, rate }: Newcomer): Guest {
+  join({ code, name, rate }: JoinRequest): Guest {
     if (typeof code !== 'string' || code.trim().toUpperCase() !== this.code) {
       throw new HttpProblem(403, 'wrong-code', 'This room code is wrong: please scan the QR code again.');
     }
     if (!this.#isOpen) throw new HttpProblem(403, 'room-closed', 'The teacher has closed the room to new guests.');
     const guest = this.#guests.add(name, this.#approvesNames ? 'waiting' : 'here');
-    const { least, most } = SPEEDS;
-    this.#speeds.set(guest, typeof rate === 'number' && rate > 0 ? Math.min(most, Math.max(least, rate)) : undefined);
-    this.#letMine(guest);
-    this.#news.roomSoon();
+    const { min, max } = SPEEDS;
+    this.#speeds.set(guest, typeof rate === 'number' && rate > 0 ? Math.min(max, Math.max(min, rate)) : undefined);
+    this.#updateMiner(guest);
+    this.#notifier.roomSoon();
     return guest;
   }
 
@@ -136,20 +136,20 @@ export class ClassService implements OnApplicationBootstrap, BeforeApplicationSh
    * Starts sending events to the guest. A second stream replaces the first.
    * @throws HttpProblem
    */
-  connect(guest: Guest, line: Line): void {
-    this.#guests.comesBack(guest);
-    guest.line?.send('elsewhere', {});
-    guest.line?.end();
-    guest.line = line;
-    this.#news.greet(guest);
-    this.#news.roomSoon();
+  connect(guest: Guest, stream: GuestStream): void {
+    this.#guests.markConnected(guest);
+    guest.stream?.send('elsewhere', {});
+    guest.stream?.end();
+    guest.stream = stream;
+    this.#notifier.greet(guest);
+    this.#notifier.roomSoon();
   }
 
-  disconnected(guest: Guest, line: Line): void {
-    if (guest.line !== line) return;
-    guest.line = undefined;
+  disconnected(guest: Guest, stream: GuestStream): void {
+    if (guest.stream !== stream) return;
+    guest.stream = undefined;
     guest.seenMs = this.clock.monotonicMs();
-    this.#news.roomSoon();
+    this.#notifier.roomSoon();
   }
 
   /** @throws HttpProblem */
@@ -158,22 +158,22 @@ export class ClassService implements OnApplicationBootstrap, BeforeApplicationSh
       throw new HttpProblem(400, 'bad-request', 'Expected the work and a nonce from 0 to 4294967295.');
     }
     if (guest.miner === undefined) return { kind: 'refused', detail: 'The teacher has to let you in first.' };
-    const verdict = await this.desk.submit(guest.miner, { work, nonce });
+    const result = await this.desk.submit(guest.miner, { work, nonce });
     guest.seenMs = this.clock.monotonicMs();
-    if (verdict.kind === 'share' || verdict.kind === 'block') {
+    if (result.kind === 'share' || result.kind === 'block') {
       guest.shares += 1;
       this.#leaveMiningToGuests();
     }
-    if (verdict.kind === 'block') this.#news.you(guest);
-    return verdict;
+    if (result.kind === 'block') this.#notifier.you(guest);
+    return result;
   }
 
   /**
    * Posts a text as an entry. The chain does not record the author.
    * @throws HttpProblem, or any error of MempoolService.submit.
    */
-  async post(guest: Guest, given: unknown): Promise<string> {
-    const text = typeof given === 'string' ? plainLine(given) : '';
+  async post(guest: Guest, input: unknown): Promise<string> {
+    const text = typeof input === 'string' ? plainLine(input) : '';
     if (text === '' || charactersOf(text).length > MAX_TEXT_CHARACTERS) {
       throw new HttpProblem(400, 'bad-text', `A message has 1 to ${MAX_TEXT_CHARACTERS} letters.`);
     }
@@ -186,7 +186,7 @@ export class ClassService implements OnApplicationBootstrap, BeforeApplicationSh
     const { id } = await this.mempool.submit(text);
     const message = { number: guest.number, text, atMs: this.clock.nowMs(), entryId: id };
     this.#messages = [message, ...this.#messages].slice(0, MAX_MESSAGES);
-    this.#tell('message', guest.number);
+    this.#emit('message', guest.number);
     return id;
   }
 
@@ -200,15 +200,16 @@ export class ClassService implements OnApplicationBootstrap, BeforeApplicationSh
       isOpen: this.#isOpen,
       mode: this.desk.mode,
       approvesNames: this.#approvesNames,
-      most: this.#guests.most,
-      guests: this.#guests.all.map(({ number, name, state, miner, shares, blocks, line, seenMs }) => ({
+      // `most` is the released name of this field.
+      most: this.#guests.max,
+      guests: this.#guests.all.map(({ number, name, state, miner, shares, blocks, stream, seenMs }) => ({
         number,
         name,
         state,
         hashesPerSecond: miner === undefined ? 0 : Math.round(this.desk.speedOf(miner)),
         shares,
         blocks,
-        lastSeenSeconds: line === undefined ? Math.round((nowMs - seenMs) / 1000) : 0,
+        lastSeenSeconds: stream === undefined ? Math.round((nowMs - seenMs) / 1000) : 0,
       })),
       messages: this.#messages.map((message) => ({
         ...message,
@@ -225,9 +226,9 @@ export class ClassService implements OnApplicationBootstrap, BeforeApplicationSh
     }
     if (mode !== undefined && mode !== this.desk.mode) {
       this.desk.mode = mode;
-      for (const guest of this.#guests.all) this.#news.you(guest);
+      for (const guest of this.#guests.all) this.#notifier.you(guest);
     }
-    this.#tell('settings');
+    this.#emit('settings');
   }
 
   /** @throws HttpProblem */
@@ -235,7 +236,7 @@ export class ClassService implements OnApplicationBootstrap, BeforeApplicationSh
     const guest = this.#guests.withNumber(number);
     if (guest === undefined) throw new HttpProblem(404, 'unknown-guest', `there is no guest ${number} in this class`);
     this.#setState(guest, state);
-    this.#news.roomSoon();
+    this.#notifier.roomSoon();
   }
 
   /** @throws HttpProblem if this node is not run by a cluster, because only a cluster can end the lesson. */
@@ -245,25 +246,25 @@ export class ClassService implements OnApplicationBootstrap, BeforeApplicationSh
 
   /** Ends the lesson and stops all nodes of the cluster. */
   async end(chain: ChainEnd): Promise<void> {
-    this.endLines();
+    this.endStreams();
     await this.lab.endCluster(chain);
   }
 
-  endLines(): void {
+  endStreams(): void {
     this.#isOpen = false;
-    this.#news.end();
+    this.#notifier.end();
   }
 
   #setState(guest: Guest, state: Guest['state']): void {
     guest.state = state;
-    this.#letMine(guest);
-    this.#news.you(guest);
-    if (state === 'removed') guest.line?.end();
-    else this.#news.work(guest);
+    this.#updateMiner(guest);
+    this.#notifier.you(guest);
+    if (state === 'removed') guest.stream?.end();
+    else this.#notifier.work(guest);
   }
 
   /** Registers or unregisters the guest as a miner, according to its state. */
-  #letMine(guest: Guest): void {
+  #updateMiner(guest: Guest): void {
     const mayMine = guest.state === 'here' || guest.state === 'hidden';
     if (mayMine && guest.miner === undefined) {
       guest.miner = this.desk.join(guestLabel(guest.number), this.#speeds.get(guest));
@@ -276,25 +277,25 @@ export class ClassService implements OnApplicationBootstrap, BeforeApplicationSh
   #leaveMiningToGuests(): void {
     if (this.#leaving === undefined) void this.lab.leaveMining(true);
     this.#leaving?.cancel();
-    this.#leaving = this.clock.after(LEFT_MS, () => {
+    this.#leaving = this.clock.after(GUESTS_IDLE_MS, () => {
       this.#leaving = undefined;
       void this.lab.leaveMining(false);
     });
   }
 
   #onTip(change: TipChange): void {
-    const { came, left } = this.#board.follow(change);
-    for (const [blocks, sign] of [[came, 1] as const, [left, -1] as const]) {
+    const { added, removed } = this.#board.follow(change);
+    for (const [blocks, sign] of [[added, 1] as const, [removed, -1] as const]) {
       for (const { miner } of blocks) {
         const guest = this.#guests.withNumber(guestNumber(miner) ?? 0);
         if (guest !== undefined) guest.blocks += sign;
       }
     }
-    for (const block of came) if (this.#board.latest.includes(block)) this.#news.block(block);
-    this.#news.roomSoon();
+    for (const block of added) if (this.#board.latest.includes(block)) this.#notifier.block(block);
+    this.#notifier.roomSoon();
   }
 
-  #tell(change: ClassEvent['change'], number: number | null = null): void {
+  #emit(change: ClassEvent['change'], number: number | null = null): void {
     this.feed.tell({ type: 'class', change, number });
   }
 }

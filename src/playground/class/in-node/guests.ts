@@ -26,7 +26,7 @@ export const GUEST_STATES = ['waiting', 'here', 'hidden', 'removed'] as const;
 export type GuestState = (typeof GUEST_STATES)[number];
 
 /** The stream on which a guest receives events. */
-export interface Line {
+export interface GuestStream {
   send(event: string, data: object): void;
   end(): void;
 }
@@ -40,11 +40,11 @@ export interface Guest {
   /** Set while the guest is allowed to mine. */
   miner: Miner | undefined;
   /** Set while the guest is connected. */
-  line: Line | undefined;
+  stream: GuestStream | undefined;
   /** When the guest was last seen, on the monotonic clock. */
   seenMs: number;
   /** How long the guest keeps its slot without a connection. */
-  keepsPlaceMs: number;
+  keepsSlotMs: number;
   shares: number;
   blocks: number;
   readonly requests: TokenBucket;
@@ -58,7 +58,7 @@ export class Guests {
   lastNumber = 0;
 
   constructor(
-    readonly most: number,
+    readonly max: number,
     private readonly clock: Clock,
     private readonly random: Random,
     private readonly forgotten: (guest: Guest) => void,
@@ -74,13 +74,13 @@ export class Guests {
   }
 
   /** @throws HttpProblem */
-  add(given: unknown, state: GuestState): Guest {
+  add(input: unknown, state: GuestState): Guest {
     const names = this.all.map(({ name }) => name);
-    const name = nameOf(given, names);
+    const name = nameOf(input, names);
     if (name === undefined) {
       throw new HttpProblem(400, 'bad-name', 'Please choose another name: use 1 to 20 visible letters.');
     }
-    this.#checkRoom();
+    this.#checkCapacity();
     this.#forgetOldest();
     const nowMs = this.clock.monotonicMs();
     const guest: Guest = {
@@ -89,9 +89,9 @@ export class Guests {
       name,
       state,
       miner: undefined,
-      line: undefined,
+      stream: undefined,
       seenMs: nowMs,
-      keepsPlaceMs: ARRIVAL_MS,
+      keepsSlotMs: ARRIVAL_MS,
       shares: 0,
       blocks: 0,
       requests: new TokenBucket(REQUESTS, nowMs),
@@ -121,24 +121,24 @@ export class Guests {
    * Records that the guest has connected or reconnected.
    * @throws HttpProblem if its slot has been taken.
    */
-  comesBack(guest: Guest): void {
-    if (!this.#isPresent(guest)) this.#checkRoom();
+  markConnected(guest: Guest): void {
+    if (!this.#isPresent(guest)) this.#checkCapacity();
     guest.seenMs = this.clock.monotonicMs();
-    guest.keepsPlaceMs = AWAY_MS;
+    guest.keepsSlotMs = AWAY_MS;
   }
 
-  #isPresent({ state, line, seenMs, keepsPlaceMs }: Guest): boolean {
-    return state !== 'removed' && (line !== undefined || this.clock.monotonicMs() - seenMs < keepsPlaceMs);
+  #isPresent({ state, stream, seenMs, keepsSlotMs }: Guest): boolean {
+    return state !== 'removed' && (stream !== undefined || this.clock.monotonicMs() - seenMs < keepsSlotMs);
   }
 
-  #checkRoom(): void {
-    if (this.present.length < this.most) return;
-    throw new HttpProblem(503, 'room-full', `The room is full: the limit is ${this.most} phones.`);
+  #checkCapacity(): void {
+    if (this.present.length < this.max) return;
+    throw new HttpProblem(503, 'room-full', `The room is full: the limit is ${this.max} phones.`);
   }
 
   /** Evicts the oldest absent guest if the registry is full. */
   #forgetOldest(): void {
-    if (this.#byId.size < this.most * REMEMBERED) return;
+    if (this.#byId.size < this.max * REMEMBERED) return;
     const oldest = this.all.find((guest) => !this.#isPresent(guest));
     if (oldest === undefined) return;
     this.#byId.delete(oldest.id);

@@ -5,8 +5,8 @@ const MAX_READ = 2_000;
  * Reduces untrusted text to one line. Removes invisible characters, direction overrides and stacks of combining marks.
  * Markup is kept, so callers must display the result as text.
  */
-export function plainLine(given: string): string {
-  return given
+export function plainLine(input: string): string {
+  return input
     .slice(0, MAX_READ)
     .toWellFormed()
     .replaceAll(/[\s\p{Z}]+/gu, ' ')

@@ -7,42 +7,42 @@ import type { BlockBoard, BoardBlock } from './block-board.js';
 import type { Guest, Guests } from './guests.js';
 
 /** Minimum interval between `room` events. */
-const NEWS_MS = 1_000;
+const ROOM_EVENT_MS = 1_000;
 
-interface RoomNewsInit {
+interface RoomNotifierDeps {
   readonly guests: Guests;
   readonly board: BlockBoard;
   readonly desk: WorkDesk;
   readonly clock: Clock;
   /** Called after a `room` event has been sent to all guests. */
-  readonly told: () => void;
+  readonly onRoomSent: () => void;
 }
 
 /** Sends events to the phones, in the format that their page expects. */
-export class RoomNews {
+export class RoomNotifier {
   #next: Timer | undefined;
 
-  constructor(private readonly given: RoomNewsInit) {}
+  constructor(private readonly deps: RoomNotifierDeps) {}
 
   /** Sends the initial events to a guest that has just connected. */
   greet(guest: Guest): void {
     this.you(guest);
-    guest.line?.send('room', this.#room());
+    guest.stream?.send('room', this.#room());
     this.work(guest);
   }
 
-  you({ line, name, state, blocks, shares }: Guest): void {
-    line?.send('you', { name, state, mode: this.given.desk.mode, blocks, shares });
+  you({ stream, name, state, blocks, shares }: Guest): void {
+    stream?.send('you', { name, state, mode: this.deps.desk.mode, blocks, shares });
   }
 
   /**
    * Sends the phone a header that already commits to its own coinbase, so that the phone only has to vary the nonce.
    */
-  work({ miner, line }: Guest, work: Work | undefined = this.given.desk.latest): void {
-    if (miner === undefined || line === undefined || work === undefined) return;
-    const { desk } = this.given;
+  work({ miner, stream }: Guest, work: Work | undefined = this.deps.desk.latest): void {
+    if (miner === undefined || stream === undefined || work === undefined) return;
+    const { desk } = this.deps;
     const { shareWork, blockWork } = desk.goalsOf(miner, work);
-    line.send('work', {
+    stream.send('work', {
       work: work.id,
       height: work.parent.height + 1,
       entries: work.entries.length,
@@ -54,39 +54,39 @@ export class RoomNews {
 
   block(block: BoardBlock): void {
     const shown = this.#shown(block);
-    for (const { line, number } of this.given.guests.all) {
-      line?.send('block', { ...shown, yours: number === shown.number });
+    for (const { stream, number } of this.deps.guests.all) {
+      stream?.send('block', { ...shown, yours: number === shown.number });
     }
   }
 
   /** Schedules a `room` event for all guests. Joins and departures in quick succession share one event. */
   roomSoon(): void {
-    this.#next ??= this.given.clock.after(NEWS_MS, () => {
+    this.#next ??= this.deps.clock.after(ROOM_EVENT_MS, () => {
       this.#next = undefined;
       const room = this.#room();
-      for (const { line } of this.given.guests.all) line?.send('room', room);
-      this.given.told();
+      for (const { stream } of this.deps.guests.all) stream?.send('room', room);
+      this.deps.onRoomSent();
     });
   }
 
   /** Notifies all guests that the lesson is over and closes their streams. */
   end(): void {
     this.#next?.cancel();
-    for (const { line } of this.given.guests.all) {
-      line?.send('end', {});
-      line?.end();
+    for (const { stream } of this.deps.guests.all) {
+      stream?.send('end', {});
+      stream?.end();
     }
   }
 
   #room(): object {
-    const { guests, board } = this.given;
+    const { guests, board } = this.deps;
     return { guests: guests.present.length, blocks: board.latest.map((block) => this.#shown(block)) };
   }
 
   /** Returns the block with the miner name that other guests may see. */
   #shown({ height, miner }: BoardBlock): { height: number; number: number | null; name: string } {
     const number = guestNumber(miner);
-    const guest = number === undefined ? undefined : this.given.guests.withNumber(number);
+    const guest = number === undefined ? undefined : this.deps.guests.withNumber(number);
     return { height, number: number ?? null, name: guest?.state === 'here' ? guest.name : miner };
   }
 }

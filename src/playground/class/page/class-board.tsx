@@ -10,9 +10,9 @@ import { NodeBadge, NodeName } from '../../../page/ui/node-badge.jsx';
 
 /** While guests are joining, the QR code replaces the block tree so that it can be scanned from the back row. */
 const isJoining = signal(true);
-const MOST_NAMES = 60;
-const MOST_SCORES = 10;
-const MOST_FINDERS = 5;
+const MAX_NAMES = 60;
+const MAX_SCORES = 10;
+const MAX_FINDERS = 5;
 
 /** The projector view of the class. */
 export function ClassBoard({ view }: { readonly view: ClassView }): JSX.Element {
@@ -32,7 +32,7 @@ interface PartProps {
   readonly guests: readonly Guest[];
 }
 
-function wayIn({ url, code }: ClassView): Record<'link' | 'code', JSX.Element> {
+function joinDetails({ url, code }: ClassView): Record<'link' | 'code', JSX.Element> {
   return { link: <b class="link">{new URL(url).origin}</b>, code: <b class="link">{code}</b> };
 }
 
@@ -42,12 +42,12 @@ function Joining({ view, guests }: PartProps): JSX.Element {
       <h2>{view.isOpen ? t('class.open') : t('class.closed')}</h2>
       <ol class="steps">
         <li>{t('class.step.wifi')}</li>
-        <li>{rich('class.step.scan', wayIn(view))}</li>
+        <li>{rich('class.step.scan', joinDetails(view))}</li>
         <li>{t('class.step.name')}</li>
       </ol>
       <p>{guests.length === 0 ? t('class.nobody') : t('class.here', { phones: guests.length })}</p>
       <p class="names">
-        {guests.slice(-MOST_NAMES).map(({ number }) => (
+        {guests.slice(-MAX_NAMES).map(({ number }) => (
           <NodeName key={number} id={guestLabel(number)} />
         ))}
       </p>
@@ -62,11 +62,11 @@ function Results({ view, guests }: PartProps): JSX.Element {
   const best = guests
     .filter(({ blocks }) => blocks > 0)
     .toSorted((a, b) => b.blocks - a.blocks || a.number - b.number)
-    .slice(0, MOST_SCORES);
+    .slice(0, MAX_SCORES);
   return (
     <>
       <div class="how">
-        <p>{rich('class.join', wayIn(view))}</p>
+        <p>{rich('class.join', joinDetails(view))}</p>
         <p class="faint">{t(`class.here.${view.mode}`, { phones: guests.length })}</p>
         <button type="button" onClick={() => (isJoining.value = true)}>
           {t('class.show.code')}
@@ -75,7 +75,7 @@ function Results({ view, guests }: PartProps): JSX.Element {
       <div class="finders">
         <h2>{t('class.last')}</h2>
         <ol>
-          {lastMiners(MOST_FINDERS).map(({ hash, height, miner }) => (
+          {lastMiners(MAX_FINDERS).map(({ hash, height, miner }) => (
             <li key={hash}>
               <span class="height">{height}</span>
               <NodeName id={miner} />

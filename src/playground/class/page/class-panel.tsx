@@ -11,7 +11,7 @@ import { NodeBadge } from '../../../page/ui/node-badge.jsx';
 import { Panel } from '../../../page/ui/panel.jsx';
 import { changeClass, classError } from './watch-class.js';
 
-const MOST_TEXT = 200;
+const MAX_TEXT = 200;
 
 /** The teacher's control panel. Phones cannot reach it. */
 export function ClassPanel({ view }: { readonly view: ClassView }): JSX.Element {
@@ -173,7 +173,7 @@ function Messages({ view: { messages, guests } }: { readonly view: ClassView }):
                 <bdi>{name}</bdi>
               </b>{' '}
               <a href={hrefOf({ name: 'entry', id: entryId })}>
-                <bdi>{excerpt(text, MOST_TEXT)}</bdi>
+                <bdi>{excerpt(text, MAX_TEXT)}</bdi>
               </a>
             </span>
             <time class="faint">{clockTime(atMs).slice(0, 5)}</time>

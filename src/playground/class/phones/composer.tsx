@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { JSX } from 'preact';
 import { t } from '../../../common/texts.js';
-import { tell, write } from './room.js';
+import { showNotice, write } from './room.js';
 
 /** Form for posting a text to the chain. */
 export function Composer(): JSX.Element {
@@ -12,9 +12,9 @@ export function Composer(): JSX.Element {
     try {
       await write(text);
       setText('');
-      tell(t('phone.sent'));
+      showNotice(t('phone.sent'));
     } catch (error) {
-      tell((error as Error).message);
+      showNotice((error as Error).message);
     }
     setBusy(false);
   };

@@ -3,20 +3,20 @@
  * the screen on while a video plays. Chrome and Firefox require the video to be visible, and Safari also requires an
  * audio track.
  */
-let film: HTMLVideoElement | undefined;
+let awakeVideo: HTMLVideoElement | undefined;
 
 /** Keeps the screen on. Call this from a user gesture, because browsers block playback until then. */
 export function keepAwake(): void {
-  film ??= createFilm();
+  awakeVideo ??= createVideo();
   // If the browser blocks playback, the screen may turn off. Mining resumes when the page is visible again.
-  void film.play().catch(() => undefined);
+  void awakeVideo.play().catch(() => undefined);
 }
 
 export function letSleep(): void {
-  film?.pause();
+  awakeVideo?.pause();
 }
 
-function createFilm(): HTMLVideoElement {
+function createVideo(): HTMLVideoElement {
   const canvas = document.createElement('canvas');
   canvas.width = canvas.height = 2;
   const picture = canvas.getContext('2d')!;

@@ -3,7 +3,7 @@ import { createScriptHasher, type Hasher } from './script-hasher.js';
 
 /** Target duration of one slice of hashing. It is short because a slice cannot be interrupted without shared memory. */
 const SLICE_MS = 40;
-const [FEWEST, MOST] = [50, 4_000_000];
+const [MIN_SLICE, MAX_SLICE] = [50, 4_000_000];
 const SPEED_MS = 1_000;
 const SHOW_MS = 250;
 const MEASURE_MS = 200;
@@ -44,7 +44,7 @@ async function createHasher(): Promise<Hasher> {
   return createScriptHasher();
 }
 
-const say = (message: FromMiner): void => (self as unknown as Worker).postMessage(message, []);
+const postToPage = (message: FromMiner): void => (self as unknown as Worker).postMessage(message, []);
 const shown = createScriptHasher();
 let hasher: Hasher | undefined;
 let job: ToMiner;
@@ -62,18 +62,18 @@ again.port1.addEventListener('message', () => {
   const tries = offset < 0 ? slice : offset + 1;
   if (offset >= 0) {
     const nonce = (next + offset) >>> 0;
-    say({ kind: 'found', job, nonce, hash: shown.hashOf(nonce) });
+    postToPage({ kind: 'found', job, nonce, hash: shown.hashOf(nonce) });
   }
   next = (next + tries) >>> 0;
   tried += tries;
   const nowMs = performance.now();
   if (offset < 0) resize(nowMs - startedMs);
   if (nowMs - shownMs > SHOW_MS) {
-    say({ kind: 'try', hash: shown.hashOf(next) });
+    postToPage({ kind: 'try', hash: shown.hashOf(next) });
     shownMs = nowMs;
   }
   if (nowMs - sinceMs > SPEED_MS) {
-    say({ kind: 'speed', triesPerSecond: (tried * 1_000) / (nowMs - sinceMs) });
+    postToPage({ kind: 'speed', triesPerSecond: (tried * 1_000) / (nowMs - sinceMs) });
     [tried, sinceMs] = [0, nowMs];
   }
   again.port2.postMessage(undefined);
@@ -81,7 +81,7 @@ again.port1.addEventListener('message', () => {
 again.port1.start();
 
 function resize(tookMs: number): void {
-  slice = Math.min(MOST, Math.max(FEWEST, Math.round((slice * SLICE_MS) / Math.max(1, tookMs))));
+  slice = Math.min(MAX_SLICE, Math.max(MIN_SLICE, Math.round((slice * SLICE_MS) / Math.max(1, tookMs))));
 }
 
 function begin(wanted: ToMiner): void {
@@ -121,6 +121,6 @@ addEventListener('message', ({ data }: MessageEvent<ToMiner>) => {
   else begin(data);
 });
 const best = await createHasher();
-say({ kind: 'speed', triesPerSecond: measure(best) });
+postToPage({ kind: 'speed', triesPerSecond: measure(best) });
 hasher = best;
 begin(early);

@@ -3,7 +3,7 @@ import { t } from '../../../common/texts.js';
 import { keepAwake, letSleep } from './keep-awake.js';
 import { keep, recall } from '../../../page/language/kept.js';
 import type { FromMiner, ToMiner } from './messages.js';
-import { handIn, LONG_NOTICE_MS, me, tell, textsLoaded, work } from './room.js';
+import { submitNonce, LONG_NOTICE_MS, me, showNotice, textsLoaded, work } from './room.js';
 
 const KEY = 'minichain mines';
 
@@ -18,10 +18,10 @@ const worker = new Worker(new URL('./mine.ts', import.meta.url), { type: 'module
 worker.addEventListener('message', ({ data }: MessageEvent<FromMiner>) => {
   if (data.kind === 'speed') triesPerSecond.value = data.triesPerSecond;
   else if (data.kind === 'try') lastTry.value = data.hash;
-  else void handIn(data);
+  else void submitNonce(data);
 });
 // Older browsers do not support module workers.
-worker.addEventListener('error', () => void textsLoaded.then(() => tell(t('phone.old'), LONG_NOTICE_MS)));
+worker.addEventListener('error', () => void textsLoaded.then(() => showNotice(t('phone.old'), LONG_NOTICE_MS)));
 
 /** Starts or stops mining. Call this from a user gesture. */
 export function mine(isOn: boolean): void {

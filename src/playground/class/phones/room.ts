@@ -1,7 +1,7 @@
 import { batch, signal } from '@preact/signals';
 import { t } from '../../../common/texts.js';
 import { loadTexts } from '../../../page/language/language.jsx';
-import { ask, Refusal, refusalOf } from './ask.js';
+import { post, Refusal, refusalOf } from './ask.js';
 import { keep, recall } from '../../../page/language/kept.js';
 import type { Found, Work } from './messages.js';
 import { limitOf } from './odds.js';
@@ -31,7 +31,7 @@ interface Room {
   readonly blocks: readonly Finder[];
 }
 
-type Verdict =
+type SubmitResult =
   | { readonly kind: 'block' | 'share' }
   | { readonly kind: 'late' | 'duplicate' | 'too-weak' | 'refused'; readonly detail: string };
 
@@ -86,7 +86,7 @@ let end: ReturnType<typeof setTimeout> | undefined;
  * Shows a notice.
  * @param ms how long the notice stays visible.
  */
-export function tell(text: string, ms = NOTICE_MS): void {
+export function showNotice(text: string, ms = NOTICE_MS): void {
   clearTimeout(end);
   notice.value = text;
   end = setTimeout(() => (notice.value = ''), ms);
@@ -95,7 +95,7 @@ export function tell(text: string, ms = NOTICE_MS): void {
 /** @throws Refusal */
 export async function join(code: string, name: string, triesPerSecond: number): Promise<void> {
   const rate = triesPerSecond > 0 ? { rate: Math.round(triesPerSecond) } : {};
-  const guest = await ask<Me>('join', { code, name, ...rate });
+  const guest = await post<Me>('join', { code, name, ...rate });
   notice.value = '';
   remember(guest);
   follow();
@@ -125,7 +125,7 @@ function close(): void {
 }
 
 /** Handlers for the room server's events, keyed by event name. */
-const HEARD = {
+const EVENT_HANDLERS = {
   work: (next: Work) => (work.value = next),
   room: (next: Room) => (room.value = next),
   you: (next: Omit<Me, 'id'>) => {
@@ -152,10 +152,10 @@ export function follow(): void {
   if (me.value === undefined || me.value.state === 'removed' || isOver.value || document.hidden) return;
   const source = new EventSource(`work/${me.value.id}`);
   stream = source;
-  for (const [name, apply] of Object.entries(HEARD) as [string, (data: unknown) => void][]) {
+  for (const [name, apply] of Object.entries(EVENT_HANDLERS) as [string, (data: unknown) => void][]) {
     source.addEventListener(name, ({ data }: MessageEvent<string>) => {
       link.value = 'live';
-      listenOn();
+      resetSilenceTimer();
       apply(JSON.parse(data));
     });
   }
@@ -163,26 +163,26 @@ export function follow(): void {
     work.value = undefined;
     link.value = 'lost';
     // Unless the stream is closed, the browser reconnects by itself.
-    if (source.readyState === EventSource.CLOSED) retry = setTimeout(() => void findOut(), RETRY_MS);
+    if (source.readyState === EventSource.CLOSED) retry = setTimeout(() => void diagnoseAndReconnect(), RETRY_MS);
   });
-  listenOn();
+  resetSilenceTimer();
 }
 
-function listenOn(): void {
+function resetSilenceTimer(): void {
   clearTimeout(silence);
   silence = setTimeout(follow, SILENCE_MS);
 }
 
 /** Repeats the request with fetch to learn why it was rejected, which EventSource does not reveal. */
-async function findOut(): Promise<void> {
+async function diagnoseAndReconnect(): Promise<void> {
   const end = new AbortController();
   try {
-    const answer = await fetch(`work/${me.value?.id}`, { signal: end.signal });
-    if (!answer.ok) {
-      const { message } = await refusalOf(answer);
+    const response = await fetch(`work/${me.value?.id}`, { signal: end.signal });
+    if (!response.ok) {
+      const { message } = await refusalOf(response);
       // The node may have restarted and forgotten all guests.
-      if (answer.status === 404 || answer.status === 403) leave();
-      tell(message, LONG_NOTICE_MS);
+      if (response.status === 404 || response.status === 403) leave();
+      showNotice(message, LONG_NOTICE_MS);
     }
   } catch {
     // The server is still unreachable.
@@ -193,23 +193,23 @@ async function findOut(): Promise<void> {
 }
 
 /** Submits a nonce to the teacher's node, which validates it. */
-export async function handIn({ job, nonce, hash }: Found): Promise<void> {
+export async function submitNonce({ job, nonce, hash }: Found): Promise<void> {
   const { id } = me.value ?? {};
   if (id === undefined) return;
   try {
-    const verdict = await ask<Verdict>('found', { id, work: job.work, nonce });
+    const result = await post<SubmitResult>('found', { id, work: job.work, nonce });
     // Most nonces are only shares. Report a late nonce only if it would have been a block and this phone did not find
     // that block itself.
     const isLoss = hash < limitOf(job.tries) && ownBlock.value !== job.height;
-    if ('detail' in verdict && (verdict.kind !== 'late' || isLoss)) {
-      tell(t(`phone.verdict.${verdict.kind}`, { height: String(job.height), detail: verdict.detail }));
+    if ('detail' in result && (result.kind !== 'late' || isLoss)) {
+      showNotice(t(`phone.verdict.${result.kind}`, { height: String(job.height), detail: result.detail }));
     }
   } catch (error) {
-    if (error instanceof Refusal && error.code !== 'unreachable') tell(error.message);
+    if (error instanceof Refusal && error.code !== 'unreachable') showNotice(error.message);
   }
 }
 
 /** @throws Refusal */
 export async function write(text: string): Promise<void> {
-  await ask('entries', { id: me.value!.id, text });
+  await post('entries', { id: me.value!.id, text });
 }

@@ -119,7 +119,7 @@ export interface Refusal {
 }
 
 export interface ClusterListener {
-  obey(order: ClusterOrder): void;
+  applyOrder(order: ClusterOrder): void;
   /** Called when the state of the cluster's processes has changed. */
   nodesChanged(nodes: readonly ClusterNode[], before: readonly ClusterNode[] | undefined): void;
 }
@@ -139,7 +139,7 @@ export class ClusterPort {
   /** The cluster's nodes, or undefined until the parent has reported that it runs a cluster. */
   nodes: readonly ClusterNode[] | undefined;
   chains: readonly ClusterChain[] | undefined;
-  readonly #asked = new Map<number, (refusal: Refusal | undefined) => void>();
+  readonly #pending = new Map<number, (refusal: Refusal | undefined) => void>();
   #lastId = 0;
 
   constructor(
@@ -164,14 +164,14 @@ export class ClusterPort {
   ask(request: ClusterRequest): Promise<Refusal | undefined> {
     const id = (this.#lastId += 1);
     return new Promise((resolve) => {
-      this.#asked.set(id, resolve);
+      this.#pending.set(id, resolve);
       this.#send({ lab: 'ask', id, request });
     });
   }
 
   /** Ignores unknown messages, because a parent that is not a cluster may send its own. */
-  #receive(given: Partial<ToNode> | undefined, listener: ClusterListener): void {
-    const message = given as ToNode | undefined;
+  #receive(raw: Partial<ToNode> | undefined, listener: ClusterListener): void {
+    const message = raw as ToNode | undefined;
     switch (message?.lab) {
       case 'nodes': {
         const before = this.nodes;
@@ -181,12 +181,12 @@ export class ClusterPort {
         return;
       }
       case 'order':
-        listener.obey(message.order);
+        listener.applyOrder(message.order);
         this.#send({ lab: 'done', id: message.id });
         return;
       case 'answer':
-        this.#asked.get(message.id)?.(message.refusal);
-        this.#asked.delete(message.id);
+        this.#pending.get(message.id)?.(message.refusal);
+        this.#pending.delete(message.id);
         return;
       case undefined:
     }

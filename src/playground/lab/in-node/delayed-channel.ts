@@ -10,7 +10,7 @@ interface Held {
 }
 
 /** Queue for one direction. It forwards each message when it is due, in order of arrival. */
-class Line {
+class DelayQueue {
   readonly #held: Held[] = [];
   #timer: Timer | undefined;
   #bytes = 0;
@@ -18,7 +18,7 @@ class Line {
 
   constructor(
     private readonly clock: Clock,
-    private readonly handOn: (bytes: Uint8Array) => void,
+    private readonly forward: (bytes: Uint8Array) => void,
   ) {}
 
   get isEmpty(): boolean {
@@ -64,7 +64,7 @@ class Line {
   #next(): void {
     const { bytes } = this.#held.shift()!;
     this.#bytes -= bytes.length;
-    this.handOn(bytes);
+    this.forward(bytes);
   }
 
   #wait(): void {
@@ -84,8 +84,8 @@ class Line {
  */
 export class DelayedChannel implements Channel {
   #nodeId: string | undefined;
-  readonly #sending: Line;
-  readonly #receiving: Line;
+  readonly #sending: DelayQueue;
+  readonly #receiving: DelayQueue;
   #events: ChannelEvents | undefined;
   /** Whether this channel's queue, rather than the inner channel, has told the sender to wait. */
   #isFull = false;
@@ -100,8 +100,8 @@ export class DelayedChannel implements Channel {
     clock: Clock,
     private readonly delayOf: (nodeId: string) => number,
   ) {
-    this.#sending = new Line(clock, (bytes) => this.#sendNow(bytes));
-    this.#receiving = new Line(clock, (bytes) => this.#deliver(bytes));
+    this.#sending = new DelayQueue(clock, (bytes) => this.#sendNow(bytes));
+    this.#receiving = new DelayQueue(clock, (bytes) => this.#deliver(bytes));
   }
 
   get remoteHost(): string {

@@ -37,7 +37,7 @@ export class LabMining {
   }
 
   /** Mines continuously at `percent` of `hashRate`, or not at all if `percent` is 0. */
-  take(percent: number, hashRate: number, lease?: string): void {
+  setShare(percent: number, hashRate: number, lease?: string): void {
     this.#share.set(percent, lease);
     this.#hashRate.set(percent === 0 ? undefined : (hashRate * percent) / 100, lease);
     this.#mode.set(percent === 0 ? 'off' : 'always', lease);

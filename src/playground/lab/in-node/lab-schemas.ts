@@ -16,14 +16,12 @@ const seconds = wholeNumber(1, MAX.seconds)
   .default(DEFAULT_SECONDS)
   .meta({ description: 'The fault ends by itself after this time.' });
 
-export const leaseId = z
-  .string({ error: expected('a text') })
-  .meta({
-    openapi: {
-      type: 'string',
-      description: 'An id of your choice. Changes made with it end unless it is renewed within 20 s.',
-    },
-  });
+export const leaseId = z.string({ error: expected('a text') }).meta({
+  openapi: {
+    type: 'string',
+    description: 'An id of your choice. Changes made with it end unless it is renewed within 20 s.',
+  },
+});
 const lease = leaseId.optional();
 
 function wholeNumber(min: number, max: number) {

@@ -1,14 +1,14 @@
 /** A value that the lab sets. A value set with a lease overrides the permanent value until the lease ends. */
 export class LabSetting<T> {
-  #lasting: T | undefined;
+  #permanent: T | undefined;
   #leased: { readonly value: T | undefined; readonly lease: string } | undefined;
 
   get value(): T | undefined {
-    return this.#leased === undefined ? this.#lasting : this.#leased.value;
+    return this.#leased === undefined ? this.#permanent : this.#leased.value;
   }
 
   set(value: T | undefined, lease?: string): void {
-    if (lease === undefined) this.#lasting = value;
+    if (lease === undefined) this.#permanent = value;
     this.#leased = lease === undefined ? undefined : { value, lease };
   }
 

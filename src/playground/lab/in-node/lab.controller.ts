@@ -68,12 +68,13 @@ export class LabController {
     return this.lab.view();
   }
 
+  // The method name is the released OpenAPI operation name, so it differs from the name in LabService.
   @Delete('links/:id')
   @Writes({ isGuarded: true })
   @ApiOperation({ summary: 'Remove the fault on this link; a partition is not affected' })
   @ApiOkResponse(LAB)
   mend(@Param('id', { schema: nodeIdSchema }) id: string): LabView {
-    this.lab.mend(id);
+    this.lab.restoreLink(id);
     return this.lab.view();
   }
 

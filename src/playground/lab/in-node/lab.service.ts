@@ -67,7 +67,7 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
   readonly #leaseSteps = new Map<string, number>();
   readonly #leaseTimer: Timer;
   /** Ids of disconnected peers, most recent last. A peer may have just cut the link, and requests can still name it. */
-  readonly #left = new Set<string>();
+  readonly #disconnected = new Set<string>();
 
   constructor(
     @Inject(NODE_CONFIG) config: NodeConfig,
@@ -83,7 +83,7 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
   ) {
     this.#config = config;
     this.#log = logger.child({ module: 'lab' });
-    const ended = (text: string): void => this.#tell('end', text);
+    const ended = (text: string): void => this.#report('end', text);
     this.#faults = new LinkFaults({ nodeId: config.node.nodeId, peers, slowLinks, clock, ended });
     this.#mining = new LabMining(miner, config.blockchain);
     this.#leaseTimer = every(clock, LEASE_STEP_MS, () => this.#countLeases());
@@ -130,28 +130,28 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
    */
   disturb(nodeId: string, { cut, delayMs = 0, jitterMs = 0, seconds, lease }: LinkRequest): void {
     this.#checkOther(nodeId);
-    this.#keep(lease);
+    this.#renewLease(lease);
     this.#faults.disturb(nodeId, { cut: cut === true, delayMs, jitterMs }, seconds, lease);
     const late = jitterMs === 0 ? `${delayMs} ms` : `${delayMs} to ${delayMs + jitterMs} ms`;
-    this.#tell('link', `Link with ${nodeId} ${cut ? 'cut' : `slower by ${late}`} for ${seconds} s`);
+    this.#report('link', `Link with ${nodeId} ${cut ? 'cut' : `slower by ${late}`} for ${seconds} s`);
   }
 
   /**
    * Removes the fault that `disturb` put on a link.
    * @throws HttpProblem
    */
-  mend(nodeId: string): void {
+  restoreLink(nodeId: string): void {
     this.#checkOther(nodeId);
-    if (this.#faults.mend(nodeId)) this.#tell('link', `Link with ${nodeId} as usual again`);
+    if (this.#faults.restore(nodeId)) this.#report('link', `Link with ${nodeId} as usual again`);
   }
 
   async setMining(request: MiningRequest): Promise<void> {
     const hadShare = this.#shared.value !== undefined;
-    this.#keep(request.lease);
+    this.#renewLease(request.lease);
     this.#shared.set(undefined, request.lease);
     this.#mining.set(request);
-    this.#tell('mining', `Mining: ${this.#mining.text}`);
-    if (hadShare && !this.#isAlone) await this.#ask({ kind: 'end-shares', lease: request.lease });
+    this.#report('mining', `Mining: ${this.#mining.text}`);
+    if (hadShare && !this.#isAlone) await this.#request({ kind: 'end-shares', lease: request.lease });
   }
 
   /**
@@ -185,7 +185,7 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
   async process(nodeId: string, verb: ProcessVerb, seconds: number, check = false): Promise<void> {
     this.checkCluster();
     checkKnown(nodeId, this.#known);
-    await this.#ask({ kind: 'process', nodeId, verb, seconds, ...(check ? { check } : {}) });
+    await this.#request({ kind: 'process', nodeId, verb, seconds, ...(check ? { check } : {}) });
   }
 
   /**
@@ -205,7 +205,7 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
       const detail = `retargetInterval times targetSpacingSeconds must be at least ${MIN_RETARGET_SECONDS} seconds, is ${retargetSeconds}`;
       throw new HttpProblem(400, 'invalid-request', detail);
     }
-    await this.#ask({ kind: 'new-chain', rules: { difficulty, retargetInterval, targetSpacingSeconds } });
+    await this.#request({ kind: 'new-chain', rules: { difficulty, retargetInterval, targetSpacingSeconds } });
   }
 
   /**
@@ -214,13 +214,13 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
    */
   async chooseChain(name: string): Promise<void> {
     this.checkCluster();
-    await this.#ask({ kind: 'chain', name });
+    await this.#request({ kind: 'chain', name });
   }
 
   /** Starts the prepared switch. Called once the response has been sent. */
   leaveChain(): void {
     // This process exits before it can receive the result.
-    void this.#ask({ kind: 'leave-chain' }).catch(() => undefined);
+    void this.#request({ kind: 'leave-chain' }).catch(() => undefined);
   }
 
   /** Returns the lab state as it will be after `verb` has been applied to this node's own process. */
@@ -252,34 +252,34 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
    */
   async endCluster(chain: 'keep' | 'delete'): Promise<void> {
     this.checkCluster();
-    await this.#ask({ kind: 'end-class', chain });
+    await this.#request({ kind: 'end-class', chain });
   }
 
-  obey(order: ClusterOrder): void {
-    if ('lease' in order) this.#keep(order.lease);
+  applyOrder(order: ClusterOrder): void {
+    if ('lease' in order) this.#renewLease(order.lease);
     switch (order.kind) {
       case 'partition': {
         this.#faults.divide(order);
         const groups = order.groups.map((group) => group.join(', ')).join(' / ');
         const what = this.#isAlone ? 'Only the links of this node, which no cluster runs, are cut' : 'Network cut';
-        return this.#tell('partition', `${what} for ${order.seconds} s: ${groups}`);
+        return this.#report('partition', `${what} for ${order.seconds} s: ${groups}`);
       }
       case 'heal':
-        this.#faults.mendAll();
-        return this.#tell('heal', this.#healed);
+        this.#faults.restoreAll();
+        return this.#report('heal', this.#healed);
       case 'reset':
         this.#leaseSteps.clear();
         this.#end();
-        return this.#tell('reset', `${this.#healed}, mining as configured`);
+        return this.#report('reset', `${this.#healed}, mining as configured`);
       case 'shares':
         this.#shared.set(order, order.lease);
-        this.#takeShare();
-        return this.#tell('mining', `Mining: ${this.#mining.text}`);
+        this.#applyShare();
+        return this.#report('mining', `Mining: ${this.#mining.text}`);
       case 'news':
-        return this.#tell('chain', order.text);
+        return this.#report('chain', order.text);
       case 'guests':
         this.#mining.leaveToGuests(order.areMining);
-        return this.#tell('mining', order.areMining ? 'Guests mine now' : `No guest mines: ${this.#mining.text}`);
+        return this.#report('mining', order.areMining ? 'Guests mine now' : `No guest mines: ${this.#mining.text}`);
       case 'dial':
         return this.peers.redial();
       case 'renew':
@@ -290,24 +290,24 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
     for (const { nodeId, state } of nodes) {
       const then = before?.find((node) => node.nodeId === nodeId)?.state;
       if (then !== undefined && then !== state)
-        this.#tell('process', `${nodeId} ${state === 'ended' ? 'has' : 'is'} ${state}`);
+        this.#report('process', `${nodeId} ${state === 'ended' ? 'has' : 'is'} ${state}`);
     }
-    this.#takeShare();
+    this.#applyShare();
   }
 
   /** Applies this node's share of the hash rate. Must be called again whenever the set of running nodes changes. */
-  #takeShare(): void {
+  #applyShare(): void {
     if (this.#shared.value === undefined) return;
     const { shares, hashRate, lease } = this.#shared.value;
     const { nodeId } = this.#config.node;
-    const ofCluster = this.cluster?.nodes?.flatMap((node) => (node.state === 'running' ? [node.nodeId] : []));
-    const ofPeers = this.peers.list().flatMap(({ id, connected }) => (connected && id !== null ? [id] : []));
-    const running = ofCluster ?? [nodeId, ...ofPeers];
+    const clusterIds = this.cluster?.nodes?.flatMap((node) => (node.state === 'running' ? [node.nodeId] : []));
+    const peerIds = this.peers.list().flatMap(({ id, connected }) => (connected && id !== null ? [id] : []));
+    const running = clusterIds ?? [nodeId, ...peerIds];
     // This node is missing from the list if it is stopping.
-    if (running.includes(nodeId)) this.#mining.take(shareOf(nodeId, shares, running), hashRate, lease);
+    if (running.includes(nodeId)) this.#mining.setShare(shareOf(nodeId, shares, running), hashRate, lease);
   }
 
-  #keep(lease: string | undefined): void {
+  #renewLease(lease: string | undefined): void {
     if (lease !== undefined) this.#leaseSteps.set(lease, LEASE_STEPS);
   }
 
@@ -317,27 +317,27 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
       if (steps > 1) continue;
       this.#leaseSteps.delete(lease);
       this.#end(lease);
-      if (!this.#isAlone) void this.#ask({ kind: 'end-lease', lease });
-      this.#tell('end', `A page's lease expired and its changes were undone; mining: ${this.#mining.text}`);
+      if (!this.#isAlone) void this.#request({ kind: 'end-lease', lease });
+      this.#report('end', `A page's lease expired and its changes were undone; mining: ${this.#mining.text}`);
     }
   }
 
   /** Undoes the changes made with this lease, or all changes if no lease is given. */
   #end(lease?: string): void {
-    this.#faults.mendAll(lease);
+    this.#faults.restoreAll(lease);
     this.#shared.end(lease);
     this.#mining.reset(lease);
-    this.#takeShare();
+    this.#applyShare();
   }
 
   async #everywhere(order: ClusterRequest & ClusterOrder): Promise<void> {
-    if (!this.#isAlone) return this.#ask(order);
-    this.obey(order);
-    if (order.kind === 'heal' || order.kind === 'reset') this.obey({ kind: 'dial' });
+    if (!this.#isAlone) return this.#request(order);
+    this.applyOrder(order);
+    if (order.kind === 'heal' || order.kind === 'reset') this.applyOrder({ kind: 'dial' });
   }
 
   /** @throws HttpProblem if the parent process rejects the request. */
-  async #ask(request: ClusterRequest): Promise<void> {
+  async #request(request: ClusterRequest): Promise<void> {
     const refusal = await this.cluster!.ask(request);
     if (refusal === undefined) return;
     throw new HttpProblem(refusal.code.startsWith('unknown-') ? 404 : 409, refusal.code, refusal.message);
@@ -364,25 +364,25 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
   }
 
   get #known(): ReadonlySet<string> {
-    const ofCluster = this.cluster?.nodes?.map(({ nodeId }) => nodeId);
-    const ofPeers = this.peers.list().flatMap(({ id }) => id ?? []);
-    return new Set([this.#config.node.nodeId, ...(ofCluster ?? [...ofPeers, ...this.#left])]);
+    const clusterIds = this.cluster?.nodes?.map(({ nodeId }) => nodeId);
+    const peerIds = this.peers.list().flatMap(({ id }) => id ?? []);
+    return new Set([this.#config.node.nodeId, ...(clusterIds ?? [...peerIds, ...this.#disconnected])]);
   }
 
   #remember(nodeId: string): void {
-    this.#left.delete(nodeId);
-    this.#left.add(nodeId);
-    if (this.#left.size > MAX_REMEMBERED) this.#left.delete(this.#left.values().next().value!);
+    this.#disconnected.delete(nodeId);
+    this.#disconnected.add(nodeId);
+    if (this.#disconnected.size > MAX_REMEMBERED) this.#disconnected.delete(this.#disconnected.values().next().value!);
   }
 
   #checkOther(nodeId: string): void {
-    const ofPeers = this.peers.list().flatMap(({ id }) => id ?? []);
-    checkKnown(nodeId, new Set([...this.#known, ...ofPeers]));
+    const peerIds = this.peers.list().flatMap(({ id }) => id ?? []);
+    checkKnown(nodeId, new Set([...this.#known, ...peerIds]));
     if (!this.isOwn(nodeId)) return;
     throw new HttpProblem(400, 'own-node', `${nodeId} is this node; name the node at the other end of the link`);
   }
 
-  #tell(change: LabEvent['change'], text: string): void {
+  #report(change: LabEvent['change'], text: string): void {
     this.#log.warn({ change }, `Lab: ${text}`);
     this.feed.tell({ type: 'lab', change, text });
   }

@@ -63,8 +63,8 @@ describe('LinkFaults', () => {
   it('keeps a link slow until it is restored', () => {
     faults.disturb('b', { cut: false, delayMs: 800, jitterMs: 0 }, 5);
     expect(faults.count).toEqual({ cut: 0, slow: 1 });
-    expect(faults.mend('b')).toBe(true);
-    expect(faults.mend('b')).toBe(false);
+    expect(faults.restore('b')).toBe(true);
+    expect(faults.restore('b')).toBe(false);
     expect(taken()).toEqual(['b 800', 'b as usual']);
   });
 
@@ -73,7 +73,7 @@ describe('LinkFaults', () => {
     faults.disturb('c', CUT, 5);
     faults.disturb('d', { cut: false, delayMs: 5, jitterMs: 0 }, 5);
     taken();
-    faults.mendAll();
+    faults.restoreAll();
     expect(taken().toSorted()).toEqual(['allow b', 'allow c', 'c as usual', 'd as usual']);
     expect([faults.links, faults.count]).toEqual([[], { cut: 0, slow: 0 }]);
     await clock.advance(10_000);
@@ -87,7 +87,7 @@ describe('LinkFaults', () => {
     faults.disturb('d', CUT, 9);
     faults.disturb('e', CUT, 9, 'y');
     taken();
-    faults.mendAll('x');
+    faults.restoreAll('x');
     expect(taken().toSorted()).toEqual(['allow b', 'allow c', 'c as usual']);
     expect(faults.links.map(({ nodeId }) => nodeId)).toEqual(['d', 'e']);
   });

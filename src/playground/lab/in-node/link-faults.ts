@@ -10,14 +10,14 @@ interface LinkFault {
   readonly jitterMs: number;
 }
 
-interface Lasting<T> {
+interface TimedFault<T> {
   readonly fault: T;
   readonly endsAtMs: number;
   readonly timer: Timer;
   readonly lease: string | undefined;
 }
 
-interface LinkFaultsInit {
+interface LinkFaultsDeps {
   readonly nodeId: string;
   readonly peers: Pick<PeersService, 'refuse' | 'allow'>;
   readonly slowLinks: Pick<SlowLinks, 'set'>;
@@ -28,14 +28,14 @@ interface LinkFaultsInit {
 
 /** Tracks which of this node's links are cut or slow, and when each fault expires. */
 export class LinkFaults {
-  readonly #given: LinkFaultsInit;
-  readonly #links = new Map<string, Lasting<LinkFault>>();
+  readonly #deps: LinkFaultsDeps;
+  readonly #links = new Map<string, TimedFault<LinkFault>>();
   /** Ids of the nodes whose connections this node currently refuses because of a fault. */
   readonly #refused = new Set<string>();
-  #partition: Lasting<Partition['groups']> | undefined;
+  #partition: TimedFault<Partition['groups']> | undefined;
 
-  constructor(given: LinkFaultsInit) {
-    this.#given = given;
+  constructor(deps: LinkFaultsDeps) {
+    this.#deps = deps;
   }
 
   /** The faults on individual links, each with the peer's node id and the seconds remaining. */
@@ -61,46 +61,46 @@ export class LinkFaults {
   /** Applies a partition, replacing any earlier partition. */
   divide({ groups, seconds, lease }: Partition): void {
     this.#partition?.timer.cancel();
-    this.#partition = this.#lasting(groups, seconds, lease, () => {
+    this.#partition = this.#timed(groups, seconds, lease, () => {
       this.#partition = undefined;
       return 'The network is whole again';
     });
-    this.#settle();
+    this.#applyCuts();
   }
 
   /** Applies a fault to a link, replacing any earlier fault on that link. */
   disturb(nodeId: string, fault: LinkFault, seconds: number, lease?: string): void {
     this.#links.get(nodeId)?.timer.cancel();
-    const lasting = this.#lasting(fault, seconds, lease, () => {
+    const timed = this.#timed(fault, seconds, lease, () => {
       this.#links.delete(nodeId);
-      this.#given.slowLinks.set(nodeId, undefined);
+      this.#deps.slowLinks.set(nodeId, undefined);
       return `The link with ${nodeId} is as usual again`;
     });
-    this.#links.set(nodeId, lasting);
-    this.#given.slowLinks.set(nodeId, fault.cut ? undefined : fault);
-    this.#settle();
+    this.#links.set(nodeId, timed);
+    this.#deps.slowLinks.set(nodeId, fault.cut ? undefined : fault);
+    this.#applyCuts();
   }
 
   /** Removes the fault on a link. Returns false if there was none. */
-  mend(nodeId: string): boolean {
+  restore(nodeId: string): boolean {
     const link = this.#links.get(nodeId);
     if (link === undefined) return false;
     link.timer.cancel();
     this.#links.delete(nodeId);
-    this.#given.slowLinks.set(nodeId, undefined);
-    this.#settle();
+    this.#deps.slowLinks.set(nodeId, undefined);
+    this.#applyCuts();
     return true;
   }
 
   /** Removes the faults that were set with this lease, or all faults if no lease is given. */
-  mendAll(lease?: string): void {
-    const isMeant = (fault?: Lasting<unknown>): boolean => lease === undefined || fault?.lease === lease;
-    if (isMeant(this.#partition)) {
+  restoreAll(lease?: string): void {
+    const matchesLease = (fault?: TimedFault<unknown>): boolean => lease === undefined || fault?.lease === lease;
+    if (matchesLease(this.#partition)) {
       this.#partition?.timer.cancel();
       this.#partition = undefined;
     }
-    for (const [nodeId, link] of this.#links) if (isMeant(link)) this.mend(nodeId);
-    this.#settle();
+    for (const [nodeId, link] of this.#links) if (matchesLease(link)) this.restore(nodeId);
+    this.#applyCuts();
   }
 
   stop(): void {
@@ -108,19 +108,19 @@ export class LinkFaults {
     for (const { timer } of this.#links.values()) timer.cancel();
   }
 
-  #lasting<T>(fault: T, seconds: number, lease: string | undefined, end: () => string): Lasting<T> {
-    const { clock, ended } = this.#given;
+  #timed<T>(fault: T, seconds: number, lease: string | undefined, end: () => string): TimedFault<T> {
+    const { clock, ended } = this.#deps;
     const timer = clock.after(seconds * 1000, () => {
       const what = end();
-      this.#settle();
+      this.#applyCuts();
       ended(what);
     });
     return { fault, endsAtMs: clock.monotonicMs() + seconds * 1000, timer, lease };
   }
 
   /** Refuses the links that should now be cut, and allows the links that no longer should be. */
-  #settle(): void {
-    const { peers } = this.#given;
+  #applyCuts(): void {
+    const { peers } = this.#deps;
     const wanted = this.#cutOff();
     for (const nodeId of wanted) {
       if (this.#refused.has(nodeId)) continue;
@@ -135,7 +135,7 @@ export class LinkFaults {
   }
 
   #cutOff(): ReadonlySet<string> {
-    const { nodeId } = this.#given;
+    const { nodeId } = this.#deps;
     const groups = this.#partition?.fault ?? [];
     const own = groups.find((group) => group.includes(nodeId));
     const beyond = own === undefined ? [] : groups.filter((group) => group !== own).flat();
@@ -144,6 +144,6 @@ export class LinkFaults {
   }
 
   #secondsTo(endsAtMs: number): number {
-    return Math.max(0, Math.ceil((endsAtMs - this.#given.clock.monotonicMs()) / 1000));
+    return Math.max(0, Math.ceil((endsAtMs - this.#deps.clock.monotonicMs()) / 1000));
   }
 }

@@ -3,8 +3,8 @@ export type Shares = readonly (readonly [nodeId: string, percent: number])[];
 
 /** Returns a running node's percentage: its assigned share, or else an equal part of the unassigned remainder. */
 export function shareOf(nodeId: string, shares: Shares, running: readonly string[]): number {
-  const given = new Map(shares.filter(([named]) => running.includes(named)));
-  const rest = 100 - [...given.values()].reduce((sum, percent) => sum + percent, 0);
-  const each = Math.max(0, rest) / (running.length - given.size);
-  return given.get(nodeId) ?? Math.round(each * 100) / 100;
+  const assigned = new Map(shares.filter(([named]) => running.includes(named)));
+  const rest = 100 - [...assigned.values()].reduce((sum, percent) => sum + percent, 0);
+  const each = Math.max(0, rest) / (running.length - assigned.size);
+  return assigned.get(nodeId) ?? Math.round(each * 100) / 100;
 }

@@ -153,8 +153,8 @@ function Faults(): JSX.Element | null {
           }),
         ]
       : [];
-  const links = [...labs.value].flatMap(([nodeId, { links: those, readAtMs: then }]) =>
-    those.map((link) => {
+  const links = [...labs.value].flatMap(([nodeId, { links: nodeLinks, readAtMs: then }]) =>
+    nodeLinks.map((link) => {
       const values = {
         nodeId,
         other: link.nodeId,

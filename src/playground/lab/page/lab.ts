@@ -27,7 +27,7 @@ export interface LabCall {
 /** Delay before a failed read of the lab is retried. */
 const RETRY_MS = 2_000;
 /** Request timeout. A paused process accepts requests but never responds. */
-const ANSWER_MS = 3_000;
+const TIMEOUT_MS = 3_000;
 
 /**
  * The lab state of the page's own node, or of another node while that one is unreachable. Undefined if the lab is off.
@@ -65,7 +65,7 @@ const running = (): LabNode[] => labNodes.peek().filter(({ state }) => state ===
 const withoutLab = new Set<string>();
 
 /** Returns the running nodes whose lab is not known to be off, including nodes that have not reported yet. */
-const able = (): LabNode[] => running().filter(({ nodeId }) => !withoutLab.has(nodeId));
+const nodesWithLab = (): LabNode[] => running().filter(({ nodeId }) => !withoutLab.has(nodeId));
 
 /** Returns the URLs to try, in order: the page's own node if it can respond, then the other nodes. */
 function candidates(): string[] {
@@ -98,10 +98,10 @@ function readLab(): Promise<void> {
 
 async function readOnce(): Promise<void> {
   try {
-    const answer = await askAny();
-    lab.value = answer;
-    isCut.value = (answer.groups?.length ?? 0) > 1;
-    follow((answer.cluster?.nodes.map(({ url }) => url) ?? answer.nodes).map(urlHere));
+    const state = await askAny();
+    lab.value = state;
+    isCut.value = (state.groups?.length ?? 0) > 1;
+    follow((state.cluster?.nodes.map(({ url }) => url) ?? state.nodes).map(urlHere));
     await Promise.all(running().map((node) => readNode(node)));
   } catch (error) {
     if (isRefusal(error) && error.status === 404) {
@@ -124,7 +124,7 @@ function isRefusal(error: unknown): error is MinichainError {
 }
 
 async function askLab(url: string): Promise<LabReading> {
-  return { ...(await ask(url, 'GET /lab', {}, { timeoutMs: ANSWER_MS })), readAtMs: Date.now() };
+  return { ...(await ask(url, 'GET /lab', {}, { timeoutMs: TIMEOUT_MS })), readAtMs: Date.now() };
 }
 
 /**
@@ -146,9 +146,9 @@ async function askAny(): Promise<LabReading> {
 
 async function readNode({ nodeId, url }: LabNode): Promise<void> {
   try {
-    const answer = await askLab(url);
+    const state = await askLab(url);
     withoutLab.delete(nodeId);
-    labs.value = new Map(labs.peek()).set(nodeId, answer);
+    labs.value = new Map(labs.peek()).set(nodeId, state);
   } catch (error) {
     // After a network failure, keep the node's last known state.
     if (!isRefusal(error)) return;
@@ -169,7 +169,7 @@ export function leased(calls: readonly LabCall[]): LabCall[] {
  * Starts renewing this page's lease. Renewals go to every node, because a hidden page does not learn which nodes are
  * down.
  */
-export function stay(): void {
+export function startLease(): void {
   if (ticks !== undefined) return;
   ticks = new Worker(new URL('./ticks.ts', import.meta.url), { type: 'module' });
   ticks.addEventListener('message', () => {
@@ -182,7 +182,7 @@ export function stay(): void {
  * Stops renewing this page's lease.
  * @returns whether it was being renewed.
  */
-export function leave(): boolean {
+export function stopLease(): boolean {
   const wasHere = ticks !== undefined;
   ticks?.terminate();
   ticks = undefined;
@@ -192,7 +192,7 @@ export function leave(): boolean {
 /** Sends the requests in sequence, then announces `done` or shows the lab's error. */
 export async function run(done: string, calls: readonly LabCall[]): Promise<void> {
   labError.value = '';
-  if (calls.some(({ lease }) => lease !== undefined)) stay();
+  if (calls.some(({ lease }) => lease !== undefined)) startLease();
   try {
     await performAll(calls);
     announce(done);
@@ -231,7 +231,7 @@ export function curlOf({ method, url, body }: LabCall): string {
 const callsOf = (node?: LabNode) =>
   labCalls((route, input): LabCall[] => {
     const { method, path, body } = requestOf(route, input);
-    const all = node === undefined && isForEachNode(route, lab.peek()) ? able() : [node ?? { url: labUrl() }];
+    const all = node === undefined && isForEachNode(route, lab.peek()) ? nodesWithLab() : [node ?? { url: labUrl() }];
     return all.map(({ url }) => ({ method, url: url + path, body }));
   });
 
@@ -271,5 +271,5 @@ export const isSteady = computed(() => {
 
 /** Undoes `steady`: the nodes then mine only posted entries, at full speed. */
 export function mineEntries(): LabCall[] {
-  return able().flatMap((node) => setMining(node, { mode: 'entries', hashRate: 0 }));
+  return nodesWithLab().flatMap((node) => setMining(node, { mode: 'entries', hashRate: 0 }));
 }

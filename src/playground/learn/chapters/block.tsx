@@ -4,7 +4,7 @@ import { duration, t } from '../../../page/model/format.js';
 import { blocks } from '../../../page/model/network.js';
 import type { Chapter, Play } from '../chapter.js';
 import { MessageField } from '../message-field.jsx';
-import { isSettled, members, postTo } from '../world.js';
+import { isMinedEverywhere, liveNodes, postTo } from '../world.js';
 
 export const block: Chapter = {
   title: t('learn.block.title'),
@@ -21,14 +21,14 @@ export const block: Chapter = {
  * Maximum polls to wait for every node's events. The page may have missed those of a node that was briefly
  * disconnected.
  */
-const MOST_LOOKS = 20;
+const MAX_POLLS = 20;
 
 function play(): Play {
   const text = signal(t('learn.block.example'));
   const id = signal('');
-  const [first] = members();
+  const [first] = liveNodes();
   const name = first?.nodeId ?? t('learn.block.thisNode');
-  let looks = 0;
+  let polls = 0;
   const isWaiting = (): boolean => id.value !== '' && journeyOf(id.value) !== undefined;
   return {
     steps: [
@@ -42,13 +42,13 @@ function play(): Play {
         view: () => <MessageField label={t('learn.block.field')} text={text} isOff={isWaiting()} />,
         button: t('learn.block.post', { name }),
         async act() {
-          id.value = await postTo(members()[0]!, text.value);
+          id.value = await postTo(liveNodes()[0]!, text.value);
           followEntry(id.value, text.value);
         },
         async hasHappened() {
-          if (!(await isSettled(id.value))) return false;
-          looks += 1;
-          return isTold(id.value) || looks > MOST_LOOKS;
+          if (!(await isMinedEverywhere(id.value))) return false;
+          polls += 1;
+          return isFullyReported(id.value) || polls > MAX_POLLS;
         },
         waiting: () => {
           const had = [...(journeyOf(id.value)?.byNode.keys() ?? [])];
@@ -61,9 +61,9 @@ function play(): Play {
 }
 
 /** Reports whether the page knows, for every node, when it received the entry and which block contains it. */
-function isTold(id: string): boolean {
+function isFullyReported(id: string): boolean {
   const { byNode } = journeyOf(id)!;
-  return byNode.size >= members().length && [...byNode.values()].every(({ block: of }) => of !== undefined);
+  return byNode.size >= liveNodes().length && [...byNode.values()].every(({ block: of }) => of !== undefined);
 }
 
 function explain(id: string): string[] {
@@ -78,9 +78,11 @@ function explain(id: string): string[] {
   if (first === undefined || found === undefined) return [t('learn.block.everywhere')];
   const foundMs = Math.min(...found.receivedMs.values());
   const later = [...blocks.delays(found.hash)].filter(([nodeId]) => nodeId !== found.miner);
-  const told = others.map(({ nodeId, ms }) => t('learn.block.after', { node: nodeId, time: duration(ms - first.ms) }));
+  const delays = others.map(({ nodeId, ms }) =>
+    t('learn.block.after', { node: nodeId, time: duration(ms - first.ms) }),
+  );
   return [
-    t(told.length > 0 ? 'learn.block.first' : 'learn.block.firstAlone', { node: first.nodeId, others: told }),
+    t(delays.length > 0 ? 'learn.block.first' : 'learn.block.firstAlone', { node: first.nodeId, others: delays }),
     t('learn.block.found', { time: duration(foundMs - first.ms), miner: found.miner, height: found.height }),
     ...(later.length > 0
       ? [

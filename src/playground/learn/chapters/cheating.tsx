@@ -8,7 +8,7 @@ import { arrange } from '../arrange.js';
 import type { Chapter, Play } from '../chapter.js';
 import { lengthsOf, Race } from '../race.jsx';
 import { mineLike } from '../set-up.js';
-import { blockOf, heightOf, isSettled, members, postTo } from '../world.js';
+import { blockOf, heightOf, isMinedEverywhere, liveNodes, postTo } from '../world.js';
 
 const SHARES = [10, 30, 50, 70];
 /** All nodes together find a block in about this time. */
@@ -34,13 +34,13 @@ interface Payment {
 }
 
 function play(): Play {
-  const shop = members()[0]!.nodeId;
-  const eve = members().at(-1)!.nodeId;
+  const shop = liveNodes()[0]!.nodeId;
+  const eve = liveNodes().at(-1)!.nodeId;
   const share = signal(70);
   const end = signal<'published' | 'given-up' | undefined>(undefined);
   const error = signal('');
   const isEnding = signal(false);
-  const nodeOf = (nodeId: string) => members().find((node) => node.nodeId === nodeId)!;
+  const nodeOf = (nodeId: string) => liveNodes().find((node) => node.nodeId === nodeId)!;
   let forkHeight = 0;
   let honestId = '';
   let secretId = '';
@@ -135,8 +135,8 @@ function play(): Play {
           );
         },
         async hasHappened() {
-          if (end.value === undefined || !(await isSettled(honestId, secretId))) return false;
-          payments = await judge(nodeOf(shop), honestId, secretId);
+          if (end.value === undefined || !(await isMinedEverywhere(honestId, secretId))) return false;
+          payments = await orderPayments(nodeOf(shop), honestId, secretId);
           await mineLike('off');
           return true;
         },
@@ -164,7 +164,11 @@ function play(): Play {
 }
 
 /** Returns both payments in chain order. They spend the same coin, so only the first counts. */
-async function judge(node: Parameters<typeof blockOf>[0], honestId: string, secretId: string): Promise<Payment[]> {
+async function orderPayments(
+  node: Parameters<typeof blockOf>[0],
+  honestId: string,
+  secretId: string,
+): Promise<Payment[]> {
   const found = [
     { text: TO_SHOP, ...(await blockOf(node, honestId))! },
     { text: TO_EVE, ...(await blockOf(node, secretId))! },

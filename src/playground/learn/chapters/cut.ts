@@ -4,7 +4,7 @@ import { cutOff, heal, steady } from '../../lab/page/lab.js';
 import { arrange } from '../arrange.js';
 import type { Chapter, Play } from '../chapter.js';
 import { mineLike } from '../set-up.js';
-import { blockOf, heightOf, isSettled, members, namesOf, postTo } from '../world.js';
+import { blockOf, heightOf, isMinedEverywhere, liveNodes, namesOf, postTo } from '../world.js';
 
 /** Number of blocks that each side mines before the link is repaired. */
 const BLOCKS = 2;
@@ -29,7 +29,7 @@ interface Side {
 }
 
 function play(): Play {
-  const everybody = members();
+  const everybody = liveNodes();
   const alone = everybody.at(-1)?.nodeId ?? '';
   const rest = everybody.filter(({ nodeId }) => nodeId !== alone);
   const sides = signal<readonly Omit<Side, 'after' | 'before'>[]>([]);
@@ -38,7 +38,7 @@ function play(): Play {
   let forkHeight = 0;
   let cutMs = 0;
   let healedMs = 0;
-  const nodeOf = (nodeId: string): (typeof everybody)[number] => members().find((node) => node.nodeId === nodeId)!;
+  const nodeOf = (nodeId: string): (typeof everybody)[number] => liveNodes().find((node) => node.nodeId === nodeId)!;
   const post = async (nodeId: string, text: string): Promise<{ nodeId: string; text: string; id: string }> => {
     return { nodeId, text, id: await postTo(nodeOf(nodeId), text) };
   };
@@ -49,7 +49,7 @@ function play(): Play {
         text: () => t('learn.cut.first', { node: alone }),
         button: t('learn.cut.cut'),
         async act() {
-          forkHeight = heightOf(members()[0]!);
+          forkHeight = heightOf(liveNodes()[0]!);
           await arrange(cutOff(alone));
           cutMs = performance.now();
           sides.value = [
@@ -83,8 +83,8 @@ function play(): Play {
         },
         async hasHappened() {
           const ids = sides.peek().map(({ id }) => id);
-          if (!(await isSettled(...ids))) return false;
-          const node = members()[0]!;
+          if (!(await isMinedEverywhere(...ids))) return false;
+          const node = liveNodes()[0]!;
           told = await Promise.all(
             sides.peek().map(async (side) => {
               const after = (await blockOf(node, side.id))!.height;

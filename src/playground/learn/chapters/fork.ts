@@ -5,7 +5,7 @@ import { labNodes, slowAll } from '../../lab/page/lab.js';
 import { arrange } from '../arrange.js';
 import type { Chapter, Play } from '../chapter.js';
 import { mineLike } from '../set-up.js';
-import { heightOf, members } from '../world.js';
+import { heightOf, liveNodes } from '../world.js';
 
 /** Link delay. It is about as long as the block interval, so two competing blocks soon appear. */
 const SLOW_MS = 2_500;
@@ -23,7 +23,7 @@ export const fork: Chapter = {
 };
 
 function play(): Play {
-  const far = members().at(-1)?.nodeId ?? '';
+  const far = liveNodes().at(-1)?.nodeId ?? '';
   let from = 0;
   let pair: readonly [KnownBlock, KnownBlock] | undefined;
   return {
@@ -37,7 +37,7 @@ function play(): Play {
         },
         button: t('learn.fork.mine'),
         async act() {
-          from = Math.max(...members().map(heightOf));
+          from = Math.max(...liveNodes().map(heightOf));
           await arrange(
             slowAll(
               labNodes.peek().find(({ nodeId }) => nodeId === far)!,

@@ -5,7 +5,7 @@ import { labNodes, slowAll } from '../../lab/page/lab.js';
 import { arrange } from '../arrange.js';
 import type { Chapter, Play } from '../chapter.js';
 import { LinksPicture } from '../links-picture.jsx';
-import { agree, heightOf, members, mineAt } from '../world.js';
+import { agree, heightOf, liveNodes, mineAt } from '../world.js';
 
 const SLOW_MS = 1_500;
 
@@ -21,7 +21,7 @@ export const news: Chapter = {
 };
 
 function play(): Play {
-  const [first, ...others] = members();
+  const [first, ...others] = liveNodes();
   const last = others.at(-1);
   const from = first?.nodeId ?? '';
   const far = last?.nodeId ?? '';
@@ -52,14 +52,14 @@ function play(): Play {
         },
         button: t('learn.news.find', { node: from }),
         async act() {
-          heightBefore = heightOf(members()[0]!);
-          await mineAt(members()[0]!);
+          heightBefore = heightOf(liveNodes()[0]!);
+          await mineAt(liveNodes()[0]!);
         },
         hasHappened: () => {
           const at = home.peek()?.tip;
           if (at === undefined || at.height <= heightBefore) return false;
           found.value = at.hash;
-          return agree() && blocks.delays(at.hash).size === members().length;
+          return agree() && blocks.delays(at.hash).size === liveNodes().length;
         },
         waiting: () => t('learn.news.waiting'),
         view: () => <LinksPicture slow={{ nodeId: far, ms: SLOW_MS }} />,

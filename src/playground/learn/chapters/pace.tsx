@@ -6,7 +6,7 @@ import { labNodes, labs, newChain, setMining, steady } from '../../lab/page/lab.
 import { PacePanel } from '../../../page/panels/pace-panel.jsx';
 import { arrange, forgetArrangement } from '../arrange.js';
 import type { Chapter, Play } from '../chapter.js';
-import { agree, heightOf, members } from '../world.js';
+import { agree, heightOf, liveNodes } from '../world.js';
 
 /** Retarget interval in blocks. It is small enough for a class to see two adjustments in a minute. */
 const INTERVAL = 8;
@@ -27,12 +27,12 @@ export const pace: Chapter = {
 };
 
 function play(): Play {
-  const nodeCount = members().length;
+  const nodeCount = liveNodes().length;
   const oldNetwork = home.peek()?.status?.network;
   let before: Pace | undefined;
   let after: Pace | undefined;
   const read = (blocks: number): Promise<Pace> => ask(HOME_URL, 'GET /chain/pace', { query: { blocks } });
-  const first = () => members()[0]!;
+  const first = () => liveNodes()[0]!;
   return {
     steps: [
       {
@@ -45,7 +45,7 @@ function play(): Play {
         },
         hasHappened: () =>
           home.peek()?.status?.network !== oldNetwork &&
-          members().length === nodeCount &&
+          liveNodes().length === nodeCount &&
           agree() &&
           heightOf(first()) === 0,
         waiting: () => t('learn.pace.starting'),

@@ -4,7 +4,7 @@ import { goTo } from '../../../page/model/route.js';
 import { pastProgress, type PastProgress } from '../../../page/past/progress.js';
 import type { Chapter, Play } from '../chapter.js';
 import { mineLike } from '../set-up.js';
-import { agree, blockOf, heightOf, members, mineAt, namesOf, postTo } from '../world.js';
+import { agree, blockOf, heightOf, liveNodes, mineAt, namesOf, postTo } from '../world.js';
 
 const TEXT = t('learn.past.example');
 /** Number of blocks to mine, including the block that contains the text. */
@@ -23,7 +23,7 @@ export const past: Chapter = {
 };
 
 function play(): Play {
-  const first = members()[0]!;
+  const first = liveNodes()[0]!;
   let id = '';
   let place: { readonly height: number } | undefined;
   let done: PastProgress | undefined;
@@ -69,7 +69,7 @@ function play(): Play {
       return [
         t('learn.past.broken', { text: text.slice(0, 60), height: firstHeight, broken }),
         t('learn.past.redone', { tries: hashes }),
-        t('learn.past.meanwhile', { n: tip - heightBefore, nodes: namesOf(members()) }),
+        t('learn.past.meanwhile', { n: tip - heightBefore, nodes: namesOf(liveNodes()) }),
       ];
     },
   };

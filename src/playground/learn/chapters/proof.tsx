@@ -6,7 +6,7 @@ import { followEntry } from '../../../page/model/follow.js';
 import { ask, send } from '../../../page/model/rest.js';
 import type { Chapter, Play } from '../chapter.js';
 import { MessageField } from '../message-field.jsx';
-import { blockOf, isSettled, members } from '../world.js';
+import { blockOf, isMinedEverywhere, liveNodes } from '../world.js';
 
 export const proof: Chapter = {
   title: t('learn.proof.title'),
@@ -45,7 +45,7 @@ function play(): Play {
           author.value = signed.author;
           followEntry(id.value, text.peek());
         },
-        hasHappened: () => isSettled(id.value),
+        hasHappened: () => isMinedEverywhere(id.value),
         waiting: () => t('learn.proof.waiting'),
       },
       {
@@ -53,7 +53,7 @@ function play(): Play {
         button: t('learn.proof.take'),
         async act() {
           taken.value = await ask(HOME_URL, 'GET /transactions/:id/proof', { params: { id: id.peek() } });
-          height = (await blockOf(members()[0]!, id.peek()))?.height ?? taken.value.block_height;
+          height = (await blockOf(liveNodes()[0]!, id.peek()))?.height ?? taken.value.block_height;
           forged.value = changed(text.peek());
         },
         hasHappened: () => taken.value !== undefined,

@@ -4,7 +4,7 @@ import { cutOff, heal } from '../../lab/page/lab.js';
 import { arrange } from '../arrange.js';
 import type { Chapter, Play } from '../chapter.js';
 import { mineLike } from '../set-up.js';
-import { blockOf, isSettled, members, mineAt, postTo } from '../world.js';
+import { blockOf, isMinedEverywhere, liveNodes, mineAt, postTo } from '../world.js';
 
 export const winner: Chapter = {
   title: t('learn.winner.title'),
@@ -26,13 +26,13 @@ interface Rival {
 }
 
 function play(): Play {
-  const [first, ...others] = members();
+  const [first, ...others] = liveNodes();
   const last = others.at(-1);
   const [one, other] = [first?.nodeId ?? '', last?.nodeId ?? ''];
   let rivals: readonly Rival[] = [];
   let now: readonly { readonly rival: Rival; readonly height: number; readonly hash: string }[] = [];
   const rivalAt = async (nodeId: string): Promise<Rival> => {
-    const node = members().find((member) => member.nodeId === nodeId)!;
+    const node = liveNodes().find((member) => member.nodeId === nodeId)!;
     const text = t('learn.winner.example', { node: nodeId });
     const id = await postTo(node, text);
     await mineAt(node);
@@ -64,8 +64,8 @@ function play(): Play {
         button: t('learn.winner.look'),
         act: () => mineLike({ mode: 'always', seconds: 3 }),
         async hasHappened() {
-          if (!(await isSettled(...rivals.map(({ id }) => id)))) return false;
-          const node = members()[0]!;
+          if (!(await isMinedEverywhere(...rivals.map(({ id }) => id)))) return false;
+          const node = liveNodes()[0]!;
           now = await Promise.all(rivals.map(async (rival) => ({ rival, ...(await blockOf(node, rival.id))! })));
           await mineLike('off');
           return true;

@@ -5,7 +5,7 @@ import { REGISTRY } from '../../../../node/common/tokens.js';
 import { LOSS_REASONS } from '../../../../node/miner/miner.metrics.js';
 
 /** Possible results of submitting a nonce. */
-export const VERDICTS = ['block', 'share', 'late', 'duplicate', 'too-weak', 'refused'] as const;
+export const SUBMIT_RESULTS = ['block', 'share', 'late', 'duplicate', 'too-weak', 'refused'] as const;
 
 interface DeskReadings {
   readonly miners: number;
@@ -38,7 +38,7 @@ export class DeskMetrics {
       labelNames: ['reason'],
       registers,
     });
-    for (const result of VERDICTS) this.finds.inc({ result }, 0);
+    for (const result of SUBMIT_RESULTS) this.finds.inc({ result }, 0);
     for (const reason of LOSS_REASONS) this.blocksLost.inc({ reason }, 0);
     const hashesHelp = 'Hashes that external miners computed for this node, estimated from their shares.';
     mirrorCounter(registry, 'minichain_desk_hashes_total', hashesHelp, () => this.#read().hashes);

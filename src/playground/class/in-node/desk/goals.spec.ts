@@ -4,13 +4,13 @@ import { GoalBook, type DeskMode } from './goals.js';
 
 const MINERS = 30;
 const SPACING_SECONDS = 5;
-const LEAST = 65_536;
+const MIN_WORK = 65_536;
 const STEP_MS = 500;
 
 interface Miner {
   readonly hashesPerSecond: number;
   /** The ways in which the miner cheats to get easier blocks. */
-  readonly tricks: readonly ('holds shares back' | 'comes back')[];
+  readonly tricks: readonly ('withholds shares' | 'rejoins')[];
   blocks: number;
 }
 
@@ -26,7 +26,7 @@ function play(tricks: Miner['tricks'], mode: DeskMode = 'all'): readonly Miner[]
     return { hashesPerSecond, tricks: i === MINERS - 1 ? tricks : [], blocks: 0 };
   });
   for (const miner of miners) book.join(miner, 0);
-  const goals = new Map(miners.map((miner) => [miner, book.set(miner, 0, LEAST)]));
+  const goals = new Map(miners.map((miner) => [miner, book.set(miner, 0, MIN_WORK)]));
   for (let nowMs = STEP_MS, setMs = 0; nowMs <= 3_600_000; nowMs += STEP_MS) {
     let isFound = false;
     const first = random.below(MINERS);
@@ -35,13 +35,13 @@ function play(tricks: Miner['tricks'], mode: DeskMode = 'all'): readonly Miner[]
       const tries = (miner.hashesPerSecond * STEP_MS) / 1000;
       const shares = tries / shareWork;
       // A miner that withholds shares submits just enough of them to count as active.
-      const shown = miner.tricks.includes('holds shares back') ? Number(nowMs % 20_000 === 0) : shares;
+      const shown = miner.tricks.includes('withholds shares') ? Number(nowMs % 20_000 === 0) : shares;
       for (let left = shown; left > random.next(); left -= 1) book.foundShare(miner, nowMs);
       if (isFound || random.next() > 1 - Math.exp(-tries / blockWork)) continue;
       isFound = true;
       miner.blocks += 1;
       book.foundBlock(miner, nowMs);
-      if (miner.tricks.includes('comes back')) {
+      if (miner.tricks.includes('rejoins')) {
         book.leave(miner);
         book.join(miner, nowMs, 10_000);
       }
@@ -49,7 +49,7 @@ function play(tricks: Miner['tricks'], mode: DeskMode = 'all'): readonly Miner[]
     if (!isFound && nowMs - setMs < 4_000) continue;
     setMs = nowMs;
     book.refresh();
-    for (const miner of miners) goals.set(miner, book.set(miner, nowMs, LEAST));
+    for (const miner of miners) goals.set(miner, book.set(miner, nowMs, MIN_WORK));
   }
   return miners;
 }
@@ -67,9 +67,9 @@ describe('a class of thirty miners whose speeds differ by 16:1', () => {
   });
 
   it.each([
-    { trick: 'rejoins under new names', tricks: ['comes back'] },
-    { trick: 'withholds shares to look slow', tricks: ['holds shares back'] },
-    { trick: 'does both', tricks: ['holds shares back', 'comes back'] },
+    { trick: 'rejoins under new names', tricks: ['rejoins'] },
+    { trick: 'withholds shares to look slow', tricks: ['withholds shares'] },
+    { trick: 'does both', tricks: ['withholds shares', 'rejoins'] },
   ] as const)('gives the fastest miner little advantage if it $trick', ({ tricks }) => {
     const miners = play(tricks);
     // A fair share is 24 blocks. The bound allows for chance, and for the fastest miner finding somewhat more even
@@ -108,5 +108,5 @@ it('a block is never easier than the network allows', () => {
   const book = new GoalBook<object>(SPACING_SECONDS);
   const slow = {};
   book.join(slow, 0, 10);
-  expect(book.set(slow, 600_000, LEAST)).toEqual({ blockWork: LEAST, shareWork: LEAST });
+  expect(book.set(slow, 600_000, MIN_WORK)).toEqual({ blockWork: MIN_WORK, shareWork: MIN_WORK });
 });

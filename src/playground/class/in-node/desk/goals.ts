@@ -11,7 +11,7 @@ const SILENT_MS = 45_000;
  * miner. A larger value makes slow miners find too few blocks. A smaller value rewards pretending to be slow, which
  * currently gains a third more blocks.
  */
-const DOUBT = 0.7;
+const PROBATION_FRACTION = 0.7;
 
 /**
  * `all`: every miner finds the same number of blocks regardless of its speed. `fastest`: each hash counts the same, as
@@ -26,7 +26,7 @@ export interface Goals {
 }
 
 /** Statistics of one miner. Times come from the monotonic clock. */
-interface Pace {
+interface MinerStats {
   /**
    * `shares` counts the shares found, and `expected` the shares that one hash per second would have found in the same
    * time. Their quotient is the miner's speed.
@@ -46,12 +46,12 @@ interface Pace {
 }
 
 /** Cached totals over the active miners. */
-interface Room {
+interface Totals {
   readonly speed: number;
   readonly fastest: number;
   /** Period in which each miner should find one block. */
   readonly roundMs: number;
-  readonly wishes: number;
+  readonly totalWeight: number;
 }
 
 /**
@@ -63,27 +63,27 @@ interface Room {
  */
 export class GoalBook<Miner extends object> {
   mode: DeskMode = 'all';
-  readonly #paces = new Map<Miner, Pace>();
+  readonly #stats = new Map<Miner, MinerStats>();
   /**
    * Cached totals, keyed by `hasWorked`. Miners that have found a share are compared only with each other. A new miner
    * is compared with all miners.
    */
-  readonly #rooms = new Map<boolean, Room>();
+  readonly #totals = new Map<boolean, Totals>();
 
   constructor(private readonly spacingSeconds: number) {}
 
   get miners(): Iterable<Miner> {
-    return this.#paces.keys();
+    return this.#stats.keys();
   }
 
   has(miner: Miner): boolean {
-    return this.#paces.has(miner);
+    return this.#stats.has(miner);
   }
 
   /** @param speed the hash rate that the miner claims, in hashes per second. It affects only the first shares. */
   join(miner: Miner, nowMs: number, speed = FIRST_SPEED): void {
-    this.#rooms.clear();
-    this.#paces.set(miner, {
+    this.#totals.clear();
+    this.#stats.set(miner, {
       shares: 1,
       expected: 1 / speed,
       shareWork: speed * SHARE_SECONDS,
@@ -95,14 +95,14 @@ export class GoalBook<Miner extends object> {
   }
 
   leave(miner: Miner): void {
-    this.#rooms.clear();
-    this.#paces.delete(miner);
+    this.#totals.clear();
+    this.#stats.delete(miner);
   }
 
   /** Returns the measured hashes per second, or 0 for an inactive miner. */
   speedOf(miner: Miner, nowMs: number): number {
-    const pace = this.#paces.get(miner);
-    return pace !== undefined && isAtWork(pace, nowMs) ? speedOf(pace) : 0;
+    const stats = this.#stats.get(miner);
+    return stats !== undefined && isActive(stats, nowMs) ? speedOf(stats) : 0;
   }
 
   /**
@@ -110,96 +110,96 @@ export class GoalBook<Miner extends object> {
    * values.
    */
   refresh(): void {
-    this.#rooms.clear();
+    this.#totals.clear();
   }
 
   /**
    * Computes the miner's goals.
    * @param minWork the work that the network's rules require for a block.
    */
-  set(miner: Miner, nowMs: number, least: number): Goals {
-    const pace = this.#paces.get(miner)!;
-    measure(pace, nowMs);
-    const room = this.#rooms.get(pace.hasWorked) ?? this.#look(nowMs, pace.hasWorked);
+  set(miner: Miner, nowMs: number, minWork: number): Goals {
+    const stats = this.#stats.get(miner)!;
+    measure(stats, nowMs);
+    const totals = this.#totals.get(stats.hasWorked) ?? this.#computeTotals(nowMs, stats.hasWorked);
     // The total is 0 if this is the only miner and it has been inactive until now.
-    const wishes = room.wishes || wish(pace, room, nowMs);
+    const totalWeight = totals.totalWeight || weightOf(stats, totals, nowMs);
     const wanted =
       this.mode === 'fastest'
-        ? room.speed * this.spacingSeconds
-        : (taken(pace, room, nowMs) * this.spacingSeconds * wishes) / wish(pace, room, nowMs);
-    const blockWork = Math.max(least, wanted);
-    pace.shareWork = Math.min(blockWork, Math.max(least, speedOf(pace) * SHARE_SECONDS));
-    return { blockWork, shareWork: pace.shareWork };
+        ? totals.speed * this.spacingSeconds
+        : (assumedSpeed(stats, totals, nowMs) * this.spacingSeconds * totalWeight) / weightOf(stats, totals, nowMs);
+    const blockWork = Math.max(minWork, wanted);
+    stats.shareWork = Math.min(blockWork, Math.max(minWork, speedOf(stats) * SHARE_SECONDS));
+    return { blockWork, shareWork: stats.shareWork };
   }
 
   foundShare(miner: Miner, nowMs: number): void {
-    const pace = this.#paces.get(miner);
-    if (pace === undefined) return;
-    pace.sinceMs = nowMs - ageOf(pace, nowMs);
-    pace.shares += 1;
-    pace.lastShareMs = nowMs;
-    pace.hasWorked = true;
+    const stats = this.#stats.get(miner);
+    if (stats === undefined) return;
+    stats.sinceMs = nowMs - ageOf(stats, nowMs);
+    stats.shares += 1;
+    stats.lastShareMs = nowMs;
+    stats.hasWorked = true;
   }
 
   foundBlock(miner: Miner, nowMs: number): void {
-    const pace = this.#paces.get(miner);
-    if (pace !== undefined) pace.sinceMs = nowMs;
+    const stats = this.#stats.get(miner);
+    if (stats !== undefined) stats.sinceMs = nowMs;
   }
 
-  #look(nowMs: number, hasWorked: boolean): Room {
-    const here = [...this.#paces.values()].filter((pace) => isAtWork(pace, nowMs));
-    const present = hasWorked ? here.filter((pace) => pace.hasWorked) : here;
-    for (const pace of present) measure(pace, nowMs);
+  #computeTotals(nowMs: number, hasWorked: boolean): Totals {
+    const here = [...this.#stats.values()].filter((stats) => isActive(stats, nowMs));
+    const present = hasWorked ? here.filter((stats) => stats.hasWorked) : here;
+    for (const stats of present) measure(stats, nowMs);
     const speeds = present.map(speedOf);
-    const room = {
+    const totals = {
       speed: speeds.reduce((sum, speed) => sum + speed, 0),
       fastest: Math.max(0, ...speeds),
       roundMs: Math.max(1, present.length) * this.spacingSeconds * 1000,
-      wishes: 0,
+      totalWeight: 0,
     };
     // A miner that is slower than assumed finds fewer blocks than its weight allots, so scale its weight down.
-    const wishes = present.reduce(
-      (sum, pace) => sum + (wish(pace, room, nowMs) * speedOf(pace)) / taken(pace, room, nowMs),
+    const totalWeight = present.reduce(
+      (sum, stats) => sum + (weightOf(stats, totals, nowMs) * speedOf(stats)) / assumedSpeed(stats, totals, nowMs),
       0,
     );
-    const whole = { ...room, wishes };
-    this.#rooms.set(hasWorked, whole);
+    const whole = { ...totals, totalWeight };
+    this.#totals.set(hasWorked, whole);
     return whole;
   }
 }
 
-function isAtWork({ lastShareMs }: Pace, nowMs: number): boolean {
+function isActive({ lastShareMs }: MinerStats, nowMs: number): boolean {
   return nowMs - lastShareMs < SILENT_MS;
 }
 
-function speedOf({ shares, expected }: Pace): number {
+function speedOf({ shares, expected }: MinerStats): number {
   return shares / expected;
 }
 
 /** Updates the statistics for the time elapsed since the last measurement. */
-function measure(pace: Pace, nowMs: number): void {
-  const seconds = (nowMs - pace.measuredMs) / 1000;
+function measure(stats: MinerStats, nowMs: number): void {
+  const seconds = (nowMs - stats.measuredMs) / 1000;
   const kept = Math.exp(-seconds / MEMORY_SECONDS);
-  pace.shares *= kept;
-  pace.expected = pace.expected * kept + seconds / pace.shareWork;
-  pace.measuredMs = nowMs;
+  stats.shares *= kept;
+  stats.expected = stats.expected * kept + seconds / stats.shareWork;
+  stats.measuredMs = nowMs;
 }
 
 /**
  * Returns the time since the miner joined or last found a block. Inactive time is excluded, so that it cannot improve
  * the miner's chances.
  */
-function ageOf({ sinceMs, lastShareMs }: Pace, nowMs: number): number {
+function ageOf({ sinceMs, lastShareMs }: MinerStats, nowMs: number): number {
   return Math.max(0, Math.min(nowMs, lastShareMs + SILENT_MS) - sinceMs);
 }
 
 /** Returns the rate at which a miner should find blocks, relative to the other miners. */
-function wish(pace: Pace, { roundMs }: Room, nowMs: number): number {
-  return (ageOf(pace, nowMs) / roundMs + 0.1) ** 2;
+function weightOf(stats: MinerStats, { roundMs }: Totals, nowMs: number): number {
+  return (ageOf(stats, nowMs) / roundMs + 0.1) ** 2;
 }
 
 /** Returns the speed that is assumed for a miner when its goals are set. */
-function taken(pace: Pace, { fastest, roundMs }: Room, nowMs: number): number {
-  const speed = speedOf(pace);
-  return ageOf(pace, nowMs) < DOUBT * roundMs ? Math.max(speed, fastest) : speed;
+function assumedSpeed(stats: MinerStats, { fastest, roundMs }: Totals, nowMs: number): number {
+  const speed = speedOf(stats);
+  return ageOf(stats, nowMs) < PROBATION_FRACTION * roundMs ? Math.max(speed, fastest) : speed;
 }

@@ -23,7 +23,7 @@ import { noteFailure } from '../../../../node/miner/note-failure.js';
 import { RetryBackoff } from '../../../../node/miner/retry-backoff.js';
 import { PeersService } from '../../../../node/peers/peers.service.js';
 import { rootOf } from '../../../../consensus/proofs/work/merkle-branch.js';
-import { DeskMetrics, type VERDICTS } from './desk.metrics.js';
+import { DeskMetrics, type SUBMIT_RESULTS } from './desk.metrics.js';
 import { GoalBook, type DeskMode, type Goals } from './goals.js';
 import { targetFor, type Work } from './work.js';
 import { WorkSource } from './work-source.js';
@@ -55,7 +55,7 @@ export interface Found {
 export type Verdict =
   | { readonly kind: 'block'; readonly height: number; readonly hash: Hash }
   | { readonly kind: 'share' }
-  | { readonly kind: Exclude<(typeof VERDICTS)[number], 'block' | 'share'>; readonly detail: string };
+  | { readonly kind: Exclude<(typeof SUBMIT_RESULTS)[number], 'block' | 'share'>; readonly detail: string };
 
 interface DeskEvents {
   /** New work is available for all miners. */
@@ -77,7 +77,7 @@ export class WorkDesk implements OnApplicationBootstrap, BeforeApplicationShutdo
   readonly #backoff: RetryBackoff;
   readonly #goals: GoalBook<Miner>;
   /** The goals issued to each miner. They do not change while the work is valid. */
-  readonly #given = new WeakMap<Work, Map<Miner, Goals>>();
+  readonly #issuedGoals = new WeakMap<Work, Map<Miner, Goals>>();
   /** Hashes submitted for the current tip and for the previous tip. */
   #seen = new Set<Hash>();
   #seenLate = new Set<Hash>();
@@ -85,7 +85,7 @@ export class WorkDesk implements OnApplicationBootstrap, BeforeApplicationShutdo
   readonly #pauses = new Set<string>();
   readonly #subscriptions: (() => void)[] = [];
   /** Resolves when the most recently submitted block has been validated and stored. */
-  #taking: Promise<unknown> = Promise.resolve();
+  #accepting: Promise<unknown> = Promise.resolve();
   #nextPrefix: number;
   #hashes = 0;
 
@@ -107,8 +107,8 @@ export class WorkDesk implements OnApplicationBootstrap, BeforeApplicationShutdo
       templates: new TemplateSource({ chain, mempool, clock, random, miner: config.node.nodeId }),
       clock,
       isWanted: () => this.#pauses.size === 0 && this.miners.length > 0,
-      outdated: () => ([this.#seenLate, this.#seen] = [this.#seen, new Set()]),
-      made: (work) => {
+      onStale: () => ([this.#seenLate, this.#seen] = [this.#seen, new Set()]),
+      onWork: (work) => {
         this.#goals.refresh();
         if (work === this.latest) this.#events.emit('work', work);
       },
@@ -149,7 +149,7 @@ export class WorkDesk implements OnApplicationBootstrap, BeforeApplicationShutdo
     this.setPaused('shutdown', true);
     this.#backoff.skip();
     this.#found.stop();
-    await this.#taking;
+    await this.#accepting;
   }
 
   /** The current work. It is undefined during a sync, and after a tip change until new work is ready. */
@@ -195,12 +195,12 @@ export class WorkDesk implements OnApplicationBootstrap, BeforeApplicationShutdo
 
   /** Returns the share and block difficulty that this miner must meet for this work. */
   goalsOf(miner: Miner, work: Work): Goals {
-    const given = this.#given.get(work) ?? new Map<Miner, Goals>();
-    this.#given.set(work, given);
-    const known = given.get(miner);
+    const issued = this.#issuedGoals.get(work) ?? new Map<Miner, Goals>();
+    this.#issuedGoals.set(work, issued);
+    const known = issued.get(miner);
     if (known !== undefined) return known;
     const goals = this.#goals.set(miner, this.clock.monotonicMs(), Number(workOf(work.header.bits)));
-    given.set(miner, goals);
+    issued.set(miner, goals);
     return goals;
   }
 
@@ -222,12 +222,12 @@ export class WorkDesk implements OnApplicationBootstrap, BeforeApplicationShutdo
   }
 
   async submit(miner: Miner, found: Found): Promise<Verdict> {
-    const verdict = await this.#judge(miner, found);
-    this.metrics.finds.inc({ result: verdict.kind });
-    return verdict;
+    const result = await this.#validate(miner, found);
+    this.metrics.finds.inc({ result: result.kind });
+    return result;
   }
 
-  async #judge(miner: Miner, found: Found): Promise<Verdict> {
+  async #validate(miner: Miner, found: Found): Promise<Verdict> {
     const work = this.#source.withId(found.work);
     if (work === undefined || !this.#goals.has(miner)) return this.#late();
     const isLate = work.parent !== this.chain.tip;
@@ -248,17 +248,17 @@ export class WorkDesk implements OnApplicationBootstrap, BeforeApplicationShutdo
     // which would make even more of their work late.
     if (isLate) return this.#late();
     if (hash > targetFor(blockWork) || !isHashBelowTarget(hash, work.header.bits)) return { kind: 'share' };
-    return this.#take(miner, work, createBlock(header, [this.coinbaseOf(miner, work, suffix), ...work.entries]));
+    return this.#accept(miner, work, createBlock(header, [this.coinbaseOf(miner, work, suffix), ...work.entries]));
   }
 
-  async #take(miner: Miner, work: Work, block: Block): Promise<Verdict> {
+  async #accept(miner: Miner, work: Work, block: Block): Promise<Verdict> {
     const search: SearchStarted = { parent: work.parent, entries: work.entries.length, reason: 'request' };
     this.#finders.set(search, miner);
     // Process blocks one at a time, so that peers see only the first of two blocks on the same tip.
-    const taking = this.#taking.then(() => (this.#found.isKeeping ? 'stale' : this.#found.take(block, search)));
-    this.#taking = taking.catch(() => undefined);
+    const accepting = this.#accepting.then(() => (this.#found.isKeeping ? 'stale' : this.#found.take(block, search)));
+    this.#accepting = accepting.catch(() => undefined);
     try {
-      const end = await taking;
+      const end = await accepting;
       return end === 'found' ? { kind: 'block', height: work.parent.height + 1, hash: block.hash } : this.#late();
     } catch (error) {
       if (error instanceof RuleError) return { kind: 'refused', detail: `The block breaks a rule: ${error.message}` };

@@ -8,14 +8,14 @@ const BUSY_MS = 5;
 /** Maximum number of works kept per tip. Older work stays valid because a miner may be a few seconds behind. */
 const MAX_WORKS = 16;
 
-interface WorkSourceInit {
+interface WorkSourceDeps {
   readonly templates: TemplateSource;
   readonly clock: Clock;
   /** Reports whether any miner needs work. */
   readonly isWanted: () => boolean;
   /** Called when all previously issued work becomes stale. */
-  readonly outdated: () => void;
-  readonly made: (work: Work) => void;
+  readonly onStale: () => void;
+  readonly onWork: (work: Work) => void;
   readonly onFault: (error: Error) => void;
 }
 
@@ -29,7 +29,7 @@ export class WorkSource {
   #isMaking = false;
   #count = 0;
 
-  constructor(private readonly given: WorkSourceInit) {}
+  constructor(private readonly deps: WorkSourceDeps) {}
 
   get latest(): Work | undefined {
     return this.#latest;
@@ -42,7 +42,7 @@ export class WorkSource {
 
   /** Schedules new work after `delayMs`, unless new work is already due sooner. */
   renewIn(delayMs: number): void {
-    const { clock, isWanted } = this.given;
+    const { clock, isWanted } = this.deps;
     if (!isWanted()) return;
     const dueMs = clock.monotonicMs() + delayMs;
     if (this.#next !== undefined && this.#next.dueMs <= dueMs) return;
@@ -62,26 +62,26 @@ export class WorkSource {
     if (this.#isMaking) return this.renewIn(BUSY_MS);
     this.#isMaking = true;
     try {
-      const template = await this.given.templates.next();
-      if (this.given.isWanted()) this.#give(workOfTemplate((++this.#count).toString(36), template));
+      const template = await this.deps.templates.next();
+      if (this.deps.isWanted()) this.#issue(workOfTemplate((++this.#count).toString(36), template));
     } catch (error) {
-      this.given.onFault(error as Error);
+      this.deps.onFault(error as Error);
     }
     this.#isMaking = false;
     this.renewIn(RENEW_MS);
   }
 
-  #give(work: Work): void {
+  #issue(work: Work): void {
     if (work.parent !== this.#latest?.parent) this.#forget();
     this.#works.set(work.id, work);
     if (this.#works.size > MAX_WORKS) this.#works.delete(this.#works.keys().next().value!);
     this.#latest = work;
-    this.given.made(work);
+    this.deps.onWork(work);
   }
 
   #forget(): void {
     this.#latest = undefined;
     [this.#late, this.#works] = [this.#works, new Map()];
-    this.given.outdated();
+    this.deps.onStale();
   }
 }
