@@ -1,10 +1,9 @@
-import { signal } from '@preact/signals';
 import { duration, t } from '../../../page/model/format.js';
 import { cutOff, heal, steady } from '../../lab/page/lab.js';
 import { arrange } from '../arrange.js';
 import type { Chapter, Play } from '../chapter.js';
 import { mineLike } from '../set-up.js';
-import { blockOf, heightOf, isMinedEverywhere, liveNodes, namesOf, postTo } from '../world.js';
+import { blockOf, heightOf, isMinedEverywhere, type LiveNode, liveNodes, namesOf, postTo } from '../world.js';
 
 /** Number of blocks that each side mines before the link is repaired. */
 const BLOCKS = 2;
@@ -20,50 +19,53 @@ export const cut: Chapter = {
   play,
 };
 
+/** One side of the cut and the entry that is posted there. The steps fill in the other fields as they run. */
 interface Side {
-  readonly nodeId: string;
+  readonly node: LiveNode;
   readonly text: string;
-  readonly id: string;
-  readonly before: number;
-  readonly after: number;
+  entryId: string;
+  /** Number of blocks that this side mined during the cut. */
+  length: number;
+  /** Height of the entry's block during the cut. */
+  before: number;
+  /** Height of the entry's block after the repair. */
+  after: number;
+}
+
+function sideOf(node: LiveNode, text: string): Side {
+  return { node, text, entryId: '', length: 0, before: 0, after: 0 };
 }
 
 function play(): Play {
-  const everybody = liveNodes();
-  const alone = everybody.at(-1)?.nodeId ?? '';
-  const rest = everybody.filter(({ nodeId }) => nodeId !== alone);
-  const sides = signal<readonly Omit<Side, 'after' | 'before'>[]>([]);
-  const lengths = new Map<string, number>();
-  let told: readonly Side[] = [];
+  const nodes = liveNodes();
+  const [near, far] = [nodes.at(0), nodes.at(-1)];
+  if (near === undefined || far === undefined) throw new Error(t('learn.disagree'));
+  const ours = sideOf(near, t('learn.cut.example1'));
+  const theirs = sideOf(far, t('learn.cut.example2'));
+  const sides = [ours, theirs];
   let forkHeight = 0;
   let cutMs = 0;
   let healedMs = 0;
-  const nodeOf = (nodeId: string): (typeof everybody)[number] => liveNodes().find((node) => node.nodeId === nodeId)!;
-  const post = async (nodeId: string, text: string): Promise<{ nodeId: string; text: string; id: string }> => {
-    return { nodeId, text, id: await postTo(nodeOf(nodeId), text) };
-  };
-  const before = new Map<string, number>();
   return {
     steps: [
       {
-        text: () => t('learn.cut.first', { node: alone }),
+        text: () => t('learn.cut.first', { node: far.nodeId }),
         button: t('learn.cut.cut'),
         async act() {
-          forkHeight = heightOf(liveNodes()[0]!);
-          await arrange(cutOff(alone));
+          forkHeight = heightOf(near);
+          await arrange(cutOff(far.nodeId));
           cutMs = performance.now();
-          sides.value = [
-            await post(rest[0]!.nodeId, t('learn.cut.example1')),
-            await post(alone, t('learn.cut.example2')),
-          ];
+          for (const side of sides) side.entryId = await postTo(side.node, side.text);
           // Split the hash rate almost evenly, so that both sides find blocks soon.
-          await arrange(steady(2, { [alone]: 45 }));
+          await arrange(steady(2, { [far.nodeId]: 45 }));
         },
         async hasHappened() {
-          const found = await Promise.all(sides.peek().map(({ nodeId, id }) => blockOf(nodeOf(nodeId), id)));
-          const isLong = sides.peek().every(({ nodeId }) => heightOf(nodeOf(nodeId)) >= forkHeight + BLOCKS);
-          for (const [i, { id }] of sides.peek().entries()) before.set(id, found[i]?.height ?? 0);
-          return isLong && found.every((block) => block !== undefined);
+          for (const side of sides) {
+            const block = await blockOf(side.node, side.entryId);
+            if (block === undefined || heightOf(side.node) < forkHeight + BLOCKS) return false;
+            side.before = block.height;
+          }
+          return true;
         },
         waiting: () => t('learn.cut.apart'),
       },
@@ -76,43 +78,40 @@ function play(): Play {
         },
         button: t('learn.cut.repair'),
         async act() {
-          for (const { nodeId } of sides.peek()) lengths.set(nodeId, heightOf(nodeOf(nodeId)) - forkHeight);
+          for (const side of sides) side.length = heightOf(side.node) - forkHeight;
           await arrange(heal());
           healedMs = performance.now();
           await mineLike({ mode: 'entries', seconds: 3 });
         },
         async hasHappened() {
-          const ids = sides.peek().map(({ id }) => id);
-          if (!(await isMinedEverywhere(...ids))) return false;
-          const node = liveNodes()[0]!;
-          told = await Promise.all(
-            sides.peek().map(async (side) => {
-              const after = (await blockOf(node, side.id))!.height;
-              return { ...side, before: before.get(side.id)!, after };
-            }),
-          );
+          if (!(await isMinedEverywhere(ours.entryId, theirs.entryId))) return false;
+          const [node] = liveNodes();
+          for (const side of sides) {
+            const block = node && (await blockOf(node, side.entryId));
+            if (block === undefined) return false;
+            side.after = block.height;
+          }
           return true;
         },
         waiting: () => t('learn.cut.comparing'),
       },
     ],
     explain: () => {
-      const moved = told.filter((side) => side.after !== side.before);
-      const [first, second] = told.toSorted((a, b) => a.after - b.after);
-      const [ours, theirs] = [rest[0]!.nodeId, alone].map((nodeId) => lengths.get(nodeId)!);
+      const moved = sides.find(({ before, after }) => after !== before);
+      const [first, second] = theirs.after < ours.after ? [theirs, ours] : [ours, theirs];
       return [
         t('learn.cut.found', {
           time: duration(healedMs - cutMs),
-          rest: namesOf(rest),
-          ours: ours!,
-          alone,
-          theirs: theirs!,
+          rest: namesOf(nodes.slice(0, -1)),
+          ours: ours.length,
+          alone: far.nodeId,
+          theirs: theirs.length,
         }),
         t('learn.cut.together'),
-        moved.length === 0
+        moved === undefined
           ? t('learn.cut.bothIn')
-          : t('learn.cut.moved', { text: moved[0]!.text, before: moved[0]!.before, after: moved[0]!.after }),
-        t('learn.cut.order', { first: first!.text, second: second!.text }),
+          : t('learn.cut.moved', { text: moved.text, before: moved.before, after: moved.after }),
+        t('learn.cut.order', { first: first.text, second: second.text }),
       ];
     },
   };
