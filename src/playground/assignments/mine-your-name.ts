@@ -16,16 +16,21 @@ const settings = {
   MINICHAIN_CLASS_PORT: '0',
   MINICHAIN_CLASS_SPACING_SECONDS: '1',
 };
-/** How long the nodes may take to answer or to pass on a block. Generous, for a busy machine. */
+/** Timeout for the nodes to respond or to relay a block. It is generous because the machine may be busy. */
 const NODE_WAIT_MS = 120_000;
-/** If the node takes longer to answer the marker, it probably keeps the program waiting too. */
+/** If the node takes longer than this to respond to the marker, it is probably keeping the program waiting too. */
 const SLOW_ANSWER_MS = 1_000;
-/** Another program can take a port between the search for free ones and the start of the nodes. */
+/**
+ * Maximum attempts to start the nodes. Another program can take a port between the search for free ports and the start.
+ */
 const NODE_STARTS = 3;
 
 type LiveAttempt = Attempt & { readonly live?: boolean };
 
-/** Lets the program mine for three nodes, until it has its blocks; with `live` the nodes then stay, to be looked at. */
+/**
+ * Runs the program as a miner for three nodes until it has found enough blocks. With `live`, the nodes then keep
+ * running so that the user can inspect them.
+ */
 export function mineYourName(attempt: LiveAttempt): Promise<Mark[]> {
   return withLog(attempt, async (record) => {
     for (let starts = 1; ; starts++) {
@@ -44,8 +49,8 @@ function nodesFailed(why: string): NotMarkedError {
   return new NotMarkedError(`the marker's nodes failed (${why}); mark it again on a less busy machine`);
 }
 
-/** Repeats a request while the node is too busy to answer. */
-async function patiently<T>(stage: Stage, ask: () => Promise<T>): Promise<T> {
+/** Retries a request while the node is too busy to respond. */
+async function retryWhileBusy<T>(stage: Stage, ask: () => Promise<T>): Promise<T> {
   let answer: T | undefined;
   await stage.until(NODE_WAIT_MS, async () => {
     answer = await ask();
@@ -56,7 +61,7 @@ async function patiently<T>(stage: Stage, ask: () => Promise<T>): Promise<T> {
 
 async function markOn(stage: Stage, attempt: LiveAttempt, record: RunRecord): Promise<Mark[]> {
   await begin({ nodeIds, first: nodeIds }, stage);
-  const { url } = await patiently(stage, () =>
+  const { url } = await retryWhileBusy(stage, () =>
     stage.ask('node-1', 'POST /class/settings', { body: { mode: 'fastest' } }),
   );
   if (attempt.live) attempt.terminal.stdout.write(`Watch it at ${stage.client('node-1').url} (Ctrl-C ends it)\n`);
@@ -65,10 +70,10 @@ async function markOn(stage: Stage, attempt: LiveAttempt, record: RunRecord): Pr
     let answeredMs = performance.now();
     solution.isHeldUp = (): boolean => performance.now() - answeredMs > SLOW_ANSWER_MS;
     await stage.until(Infinity, async () => {
-      // Read before the request, so that the answer includes all that the program did.
+      // Read this before the request, so that the response reflects everything that the program did.
       const hasEnded = solution.fault !== undefined;
-      const guest = await patiently(stage, best).catch((error: unknown): never => {
-        // `until` would repeat the request for ever.
+      const guest = await retryWhileBusy(stage, best).catch((error: unknown): never => {
+        // Convert the error, or `until` would retry the request forever.
         throw error instanceof NodeBusyError ? nodesFailed(error.reason) : error;
       });
       answeredMs = performance.now();
@@ -77,14 +82,14 @@ async function markOn(stage: Stage, attempt: LiveAttempt, record: RunRecord): Pr
     });
     return solution.fault;
   });
-  const { name, number = 0, shares = 0, blocks = 0 } = (await patiently(stage, best)) ?? {};
+  const { name, number = 0, shares = 0, blocks = 0 } = (await retryWhileBusy(stage, best)) ?? {};
   let taken = 0;
   const haveAll = await stage.until(NODE_WAIT_MS, async () => {
     const chains = await Promise.all(nodeIds.map((id) => stage.ask(id, 'GET /chain', { query: { limit: 1_000 } })));
     taken = Math.min(...chains.map((chain) => chain.blocks.filter(({ miner }) => miner === guestLabel(number)).length));
     return taken >= Math.min(blocks, BLOCKS);
   });
-  if (!haveAll) throw nodesFailed('they did not pass on its blocks');
+  if (!haveAll) throw nodesFailed('they did not relay its blocks');
   if (attempt.live && taken > 0) await stage.until(attempt.seconds * 1000, async () => false);
   const why = taken < BLOCKS ? `, and ${BLOCKS} are needed; ${fault}` : '';
   const hint = name && shares === 0 ? ': read what POST /found answers, and check the order of bytes' : '';

@@ -2,10 +2,10 @@ import { plural } from '../../common/words.js';
 import type { Usage } from './processes.js';
 
 export const CHECK_EVERY_MS = 250;
-const LEAST_IDLE_SECONDS = 20;
-/** A program that has used this much CPU time is not idle. One that only wakes up to poll uses less. */
+const MIN_IDLE_SECONDS = 20;
+/** Using this much CPU time resets the idle timer. A program that only wakes up to poll uses less. */
 const ACTIVE_CPU_SECONDS = 0.1;
-const BACKSTOP = { factor: 10, unmeasuredFactor: 3, leastSeconds: 120 };
+const BACKSTOP = { factor: 10, unmeasuredFactor: 3, minSeconds: 120 };
 
 export interface Overrun {
   readonly reason: string;
@@ -13,7 +13,7 @@ export interface Overrun {
   readonly isOwnFault: boolean;
 }
 
-/** Decides when a program has had enough time: by its CPU time, by how long it is idle, and by the wall clock. */
+/** Decides when to stop a program, based on its CPU time, its idle time and the wall clock. */
 export class TimeLimits {
   #idleMs = 0;
   #activeAtCpuSeconds = 0;
@@ -21,17 +21,17 @@ export class TimeLimits {
 
   constructor(private readonly seconds: number) {}
 
-  /** The program has answered, or is waiting for the marker. */
+  /** Called when the program has responded or is waiting for the marker. */
   resetIdleTime(): void {
     this.#idleMs = 0;
   }
 
-  /** To be called every CHECK_EVERY_MS. `usage` is undefined where it cannot be measured. */
+  /** Must be called every CHECK_EVERY_MS. `usage` is undefined if it cannot be measured. */
   check(wallSeconds: number, usage: Usage | undefined): Overrun | undefined {
     const reason = usage && this.#checkUsage(usage);
     if (reason !== undefined) return { reason, isOwnFault: true };
     const factor = this.#isMeasured ? BACKSTOP.factor : BACKSTOP.unmeasuredFactor;
-    const backstop = Math.max(BACKSTOP.leastSeconds, factor * this.seconds);
+    const backstop = Math.max(BACKSTOP.minSeconds, factor * this.seconds);
     if (wallSeconds <= backstop) return undefined;
     return {
       reason: `it had not finished after ${backstop} seconds on the clock; mark it again on a less busy machine, or with more --seconds`,
@@ -46,9 +46,9 @@ export class TimeLimits {
       this.#activeAtCpuSeconds = cpuSeconds;
       this.resetIdleTime();
     }
-    // Counts checks instead of reading the clock, so that a delay of the marker itself does not count.
+    // Count checks instead of reading the clock, so that a stall of the marker itself is not charged as idle time.
     if (isAsleep) this.#idleMs += CHECK_EVERY_MS;
-    const idleSeconds = Math.max(LEAST_IDLE_SECONDS, this.seconds);
+    const idleSeconds = Math.max(MIN_IDLE_SECONDS, this.seconds);
     return this.#idleMs > idleSeconds * 1000 ? `it did nothing for ${idleSeconds} seconds (--seconds)` : undefined;
   }
 }

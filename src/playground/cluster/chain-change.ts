@@ -6,9 +6,12 @@ import { ClusterRefusal, chainChanging } from './cluster-refusal.js';
 import { KeptChains, type Chain } from './kept-chains.js';
 import type { PlannedNode } from './plan-cluster.js';
 
-/** The node that was asked says when its caller has the answer. If it does not, the change begins all the same. */
-const ANSWER_MS = 2_000;
-/** A node that takes longer to start loads a long chain. */
+/**
+ * How long to wait for the requesting node to report that it has sent its response. After that the change begins
+ * anyway.
+ */
+const RESPONSE_TIMEOUT_MS = 2_000;
+/** How long to wait for a node to start. A node that takes longer is assumed to be loading a long chain. */
 const START_MS = 60_000;
 const POLL_MS = 50;
 const PROBE_MS = 1_000;
@@ -25,28 +28,30 @@ interface Change {
 }
 
 interface Hooks {
-  /** All nodes are about to end. */
-  readonly begins: () => void;
-  /** `chains` has changed. */
+  /** Called just before all nodes are stopped. */
+  readonly onBegin: () => void;
+  /** Called when `chains` has changed. */
   readonly changed: () => void;
-  /** To be told by all nodes. */
-  readonly tell: (text: string) => Promise<void>;
+  /** Makes every node announce this text. */
+  readonly announce: (text: string) => Promise<void>;
 }
 
-/** Takes all nodes of a cluster to another chain, and back to the one before if they cannot start there. */
+/**
+ * Switches all nodes of a cluster to another chain, and back to the previous chain if they cannot start on the new one.
+ */
 export class ChainChange {
   readonly #cluster: Cluster;
   readonly #hooks: Hooks;
   readonly #kept: KeptChains;
   #chains: readonly Chain[];
-  /** During a change the one that the nodes go to. */
+  /** The current chain. During a change, this is the destination. */
   #current: Chain;
   #change: Change | undefined;
 
   constructor(cluster: Cluster, hooks: Hooks) {
     this.#cluster = cluster;
     this.#hooks = hooks;
-    this.#kept = new KeptChains(cluster.plans, (text) => cluster.say(text));
+    this.#kept = new KeptChains(cluster.plans, (text) => cluster.print(text));
     this.#chains = this.#kept.read();
     this.#current = this.#kept.first;
   }
@@ -63,41 +68,44 @@ export class ChainChange {
     }));
   }
 
-  /** Makes sure that it can begin; `begin` does. @throws ClusterRefusal, CliError, ConfigError */
+  /**
+   * Validates the request and prepares the change, which `begin` then carries out.
+   * @throws ClusterRefusal, CliError, ConfigError
+   */
   prepare(request: ChainRequest): void {
     if (this.#change !== undefined) throw chainChanging();
     const isNew = request.kind === 'new-chain';
-    const to = isNew ? this.#kept.make(request.rules) : this.#find(request.name);
+    const to = isNew ? this.#kept.create(request.rules) : this.#find(request.name);
     if (to.name === this.#current.name) return;
     const plans = this.#kept.plan(to);
     this.#chains = this.#kept.read();
-    const timer = setTimeout(() => void this.begin(), ANSWER_MS).unref();
+    const timer = setTimeout(() => void this.begin(), RESPONSE_TIMEOUT_MS).unref();
     this.#change = { from: this.#current, to, plans, isNew, timer, hasBegun: false };
     this.#current = to;
     this.#hooks.changed();
   }
 
-  /** Does what was prepared, once. Never rejects. */
+  /** Carries out the prepared change, at most once. Never rejects. */
   async begin(): Promise<void> {
     const change = this.#change;
     if (change === undefined || change.hasBegun) return;
     change.hasBegun = true;
     clearTimeout(change.timer);
     const { from, to } = change;
-    await this.#hooks.tell(`All nodes stop, and start again on the chain ${to.name}`);
-    this.#hooks.begins();
+    await this.#hooks.announce(`All nodes stop, and start again on the chain ${to.name}`);
+    this.#hooks.onBegin();
     let nodeIds: readonly string[] = [];
     const problem = await this.#cluster.hold(async () => {
       nodeIds = await this.#cluster.endAll();
       const found = await this.#start(change.plans, nodeIds);
-      if (found !== undefined) await this.#goBack(change, nodeIds);
+      if (found !== undefined) await this.#rollBack(change, nodeIds);
       return found;
     });
     this.#change = undefined;
     this.#hooks.changed();
-    if (problem === undefined) return this.#hooks.tell(`All nodes are on the chain ${to.name}`);
+    if (problem === undefined) return this.#hooks.announce(`All nodes are on the chain ${to.name}`);
     await this.#whyNotUp(nodeIds);
-    await this.#hooks.tell(
+    await this.#hooks.announce(
       `The nodes are back on the chain ${from.name}, since ${to.name} could not start: ${problem}`,
     );
   }
@@ -110,7 +118,10 @@ export class ChainChange {
     throw new ClusterRefusal('unknown-chain', `there is no chain ${JSON.stringify(name)} here, only ${names}`);
   }
 
-  /** @returns why not all of them run. */
+  /**
+   * Starts the nodes.
+   * @returns undefined on success, or the reason why a node is not running.
+   */
   async #start(plans: readonly PlannedNode[], nodeIds: readonly string[]): Promise<string | undefined> {
     try {
       await this.#cluster.startAs(plans, nodeIds);
@@ -120,21 +131,21 @@ export class ChainChange {
     return this.#whyNotUp(nodeIds);
   }
 
-  async #goBack({ from, to, isNew }: Change, nodeIds: readonly string[]): Promise<void> {
+  async #rollBack({ from, to, isNew }: Change, nodeIds: readonly string[]): Promise<void> {
     await this.#cluster.endAll();
     this.#current = from;
     if (isNew) this.#kept.remove(to);
     this.#chains = this.#kept.read();
     const plans = this.#kept.plan(from);
     for (const nodeId of nodeIds) {
-      // What keeps one of them down must not keep the others.
+      // Start the nodes one at a time, so that one failure does not keep the other nodes down.
       await this.#cluster.startAs(plans, [nodeId]).catch((error: unknown) => {
-        this.#cluster.say(`${nodeId} stays down: ${(error as Error).message}`);
+        this.#cluster.print(`${nodeId} stays down: ${(error as Error).message}`);
       });
     }
   }
 
-  /** Resolves when all of them answer, or one has ended; then with the reason. */
+  /** Waits until all the nodes respond. If a node exits instead, resolves with the reason. */
   async #whyNotUp(nodeIds: readonly string[]): Promise<string | undefined> {
     const endMs = performance.now() + START_MS;
     let problem: string | undefined;

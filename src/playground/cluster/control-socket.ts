@@ -10,25 +10,30 @@ import type { Cluster, ClusterNodeView } from './cluster.js';
 import { refusalOf } from './cluster-refusal.js';
 
 const IS_WINDOWS = process.platform === 'win32';
-/** Far more than any request needs; a client that sends nothing is not waited for. */
+/**
+ * Limits for reading a request. The size is far above any valid request, and the timeout drops a client that sends
+ * nothing.
+ */
 const MAX_REQUEST_BYTES = 4_096;
 const REQUEST_TIMEOUT_MS = 5_000;
-/** Linux allows 107, macOS 103. */
+/** Longest socket path that is used directly. Linux allows 107 bytes, macOS 103. */
 const MAX_ADDRESS_BYTES = 100;
 
-/** What a client sends: one line of JSON. */
+/** A request, which is sent as one line of JSON. */
 const requestSchema = z.union([
   z.strictObject({ command: z.literal('list') }),
   z.strictObject({ command: z.enum(['start', 'stop', 'kill']), nodeId: z.string() }),
 ]);
 export type ControlRequest = z.infer<typeof requestSchema>;
 
-/** What it gets: one line of JSON with the nodes that the command is about, or why it was refused. */
-type ControlAnswer = { readonly nodes: ClusterNodeView[] } | { readonly code: string; readonly message: string };
+/** A response, which is sent as one line of JSON: the affected nodes, or the reason why the request was rejected. */
+type ControlResponse = { readonly nodes: ClusterNodeView[] } | { readonly code: string; readonly message: string };
 
 /**
- * Lets other processes of this user control the cluster: one line of JSON in, one out, for each connection.
- * @returns how to close it. @throws Error of the system when there can be no socket at this path.
+ * Opens a socket through which the same user's other processes control the cluster. Each connection carries one request
+ * and one response.
+ * @returns a function that closes the socket.
+ * @throws a system error if no socket can be created at this path.
  */
 export async function openControl(path: string, cluster: Cluster): Promise<() => void> {
   const server = createServer({ allowHalfOpen: true }, (socket) => void serve(socket, cluster));
@@ -36,14 +41,14 @@ export async function openControl(path: string, cluster: Cluster): Promise<() =>
   try {
     await listen(server, path);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE' || (await isAnswered(path))) throw error;
-    // Left behind by a cluster that was killed.
+    if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE' || (await isListening(path))) throw error;
+    // Remove the stale socket of a cluster that was killed.
     rmSync(path, { force: true });
     await listen(server, path);
   }
-  // Only its owner may write to a pipe of Windows as it is.
+  // On Windows, only the owner can write to a pipe by default.
   if (!IS_WINDOWS) chmodSync(path, 0o600);
-  // The nodes keep the process running, not this.
+  // The nodes keep this process alive; the socket must not.
   server.unref();
   return () => {
     server.close();
@@ -52,14 +57,14 @@ export async function openControl(path: string, cluster: Cluster): Promise<() =>
 }
 
 /**
- * Asks the cluster whose socket is at `path`.
- * @throws CliError when no cluster answers there, or it refuses.
+ * Sends a request to the cluster whose socket is at `path`.
+ * @throws CliError if no cluster responds there, or if the cluster rejects the request.
  */
 export async function askCluster(path: string, request: ControlRequest): Promise<ClusterNodeView[]> {
   let text = '';
   try {
     const socket = withAddress(path, (address) => connect(address));
-    // Not its end yet: a pipe of Windows has only one for both directions.
+    // Do not half-close the socket: closing a Windows pipe ends both directions.
     socket.write(`${JSON.stringify(request)}\n`);
     for await (const chunk of socket.setEncoding('utf8')) text += String(chunk);
   } catch (error) {
@@ -67,27 +72,27 @@ export async function askCluster(path: string, request: ControlRequest): Promise
     const hint = 'start one with `minichain cluster`, or give the --config-dir and --data-dir that it was started with';
     throw new CliError(`no cluster answers at ${path} (${code}): ${hint}`, EXIT.unreachable);
   }
-  const answer = jsonOf(text) as ControlAnswer | undefined;
-  if (answer === undefined) throw new CliError(`the cluster at ${path} ended before it answered`, EXIT.failed);
-  if ('message' in answer) throw new CliError(`${answer.message} (${answer.code})`, EXIT.failed);
-  return answer.nodes;
+  const response = jsonOf(text) as ControlResponse | undefined;
+  if (response === undefined) throw new CliError(`the cluster at ${path} ended before it answered`, EXIT.failed);
+  if ('message' in response) throw new CliError(`${response.message} (${response.code})`, EXIT.failed);
+  return response.nodes;
 }
 
 async function serve(socket: Socket, cluster: Cluster): Promise<void> {
-  // A client that has gone needs no answer.
+  // A client that has disconnected needs no response.
   socket.on('error', () => socket.destroy());
   socket.setTimeout(REQUEST_TIMEOUT_MS, () => socket.destroy());
   const line = await firstLine(socket);
   socket.setTimeout(0);
   const request = requestSchema.safeParse(jsonOf(line));
-  const answer: ControlAnswer = request.success
-    ? await obey(cluster, request.data)
+  const response: ControlResponse = request.success
+    ? await execute(cluster, request.data)
     : { code: 'bad-request', message: 'a request is {"command": "list"}, or start, stop or kill with a nodeId' };
-  socket.end(`${JSON.stringify(answer)}\n`);
+  socket.end(`${JSON.stringify(response)}\n`);
 }
 
-/** Does what a request says. Never rejects. */
-async function obey(cluster: Cluster, request: ControlRequest): Promise<ControlAnswer> {
+/** Executes a request. Never rejects. */
+async function execute(cluster: Cluster, request: ControlRequest): Promise<ControlResponse> {
   try {
     if (request.command === 'list') return { nodes: cluster.list() };
     return { nodes: [await cluster.act(request.command, request.nodeId)] };
@@ -96,7 +101,7 @@ async function obey(cluster: Cluster, request: ControlRequest): Promise<ControlA
   }
 }
 
-/** '' when there is none. */
+/** Reads the first line from the socket, or returns '' if there is none. */
 async function firstLine(socket: Socket): Promise<string> {
   const { promise, resolve } = Promise.withResolvers<string>();
   let bytes = 0;
@@ -117,7 +122,7 @@ function listen(server: Server, path: string): Promise<void> {
   });
 }
 
-function isAnswered(path: string): Promise<boolean> {
+function isListening(path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = withAddress(path, (address) => connect(address));
     socket.once('connect', () => {
@@ -128,9 +133,12 @@ function isAnswered(path: string): Promise<boolean> {
   });
 }
 
-/** Where the path of a socket is too long for an address, its name is used, from its own directory. */
+/**
+ * Calls `use` with the socket's address. If the path is too long for an address, the call runs in the socket's
+ * directory and gets only the file name.
+ */
 function withAddress<T>(path: string, use: (address: string) => T): T {
-  // Windows has pipes with names instead.
+  // Windows uses named pipes instead of socket files.
   if (IS_WINDOWS) return use(`\\\\.\\pipe\\minichain-${createHash('sha256').update(path.toLowerCase()).digest('hex')}`);
   if (Buffer.byteLength(path) <= MAX_ADDRESS_BYTES) return use(path);
   const before = process.cwd();

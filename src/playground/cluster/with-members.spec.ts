@@ -7,7 +7,7 @@ import { withMembers } from './with-members.js';
 
 const SHIPPED = join(import.meta.dirname, '../../../config');
 
-it('withMembers: makes a network, a list and keys once; a node that comes later watches; chains of the lab have no members', () => {
+it('withMembers creates the network, list and keys once, makes later nodes non-voting, and gives lab chains no members', () => {
   const dataDir = temporaryDirectory();
   const plan = (nodes: number) => withMembers(planCluster({ nodes, configDir: SHIPPED, dataDir, env: {} }));
   const first = plan(3).map(({ config }) => config);
@@ -25,6 +25,6 @@ it('withMembers: makes a network, a list and keys once; a node that comes later 
   expect(configs[3]!.members.list).toEqual(first[0]!.members.list);
 
   const chains = new KeptChains(later, (text) => expect.fail(text));
-  const [other] = chains.plan(chains.make({ difficulty: 4, retargetInterval: 0, targetSpacingSeconds: 10 }));
+  const [other] = chains.plan(chains.create({ difficulty: 4, retargetInterval: 0, targetSpacingSeconds: 10 }));
   expect(other!.config.members).toEqual({ list: undefined, key: undefined, votesPath: undefined });
 });

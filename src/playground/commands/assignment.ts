@@ -22,7 +22,7 @@ const ASSIGNMENTS = {
   'mine-your-name': { about: 'an hour: find a block, see your name on it', file: 'mine.py', run: mineYourName },
   'selfish-miner': { about: 'a day: get more blocks than your share', file: 'selfish.py', run: selfishMiner },
 };
-const OF_MARKING = ['mark', 'markAll', 'live', 'seconds', 'alpha', 'gamma', 'seed'];
+const MARKING_OPTIONS = ['mark', 'markAll', 'live', 'seconds', 'alpha', 'gamma', 'seed'];
 const HINT = '\n`minichain assignment NAME` writes a folder with the text and a starter.\n';
 type Name = keyof typeof ASSIGNMENTS;
 type Options = Omit<Odds, 'seed'> &
@@ -40,20 +40,29 @@ type Options = Omit<Odds, 'seed'> &
 export function assignmentCommand(terminal: Terminal): Command {
   return new Command('assignment')
     .description('hand out a programming assignment, and mark solutions')
-    .addArgument(new Argument('[name]', 'writes its folder (default: list them)').choices(Object.keys(ASSIGNMENTS)))
-    .option('--mark <command>', 'run the solution in this folder, with your rights; exit code 0 means passed')
+    .addArgument(
+      new Argument('[name]', 'the assignment to hand out or mark (default: list them)').choices(
+        Object.keys(ASSIGNMENTS),
+      ),
+    )
+    .option('--mark <command>', 'run the solution in this folder, with your permissions; exit code 0 means passed')
     .option('--mark-all <path>', 'mark each submission in a folder or zip file; exit code 0 means all were marked')
     .option('--semicolons', 'with --mark-all: separate the columns with semicolons')
-    .option('--out <path>', 'the folder to write (default: its name), or the marks of all (default: marks.csv)')
-    .addOption(new Option('--live', 'watch it on the page of three nodes').conflicts(['markAll', 'gamma', 'json']))
+    .option(
+      '--out <path>',
+      "the folder to write (default: the assignment's name), or the file for all marks (default: marks.csv)",
+    )
+    .addOption(
+      new Option('--live', 'run it on three nodes and watch it on their page').conflicts(['markAll', 'gamma', 'json']),
+    )
     .option('--seconds <n>', 'CPU time for a solution (default: 45, with --live 300)', wholeNumberArgument(1, 600))
-    .option('--alpha <share>', "selfish-miner: the miner's share of all hashes", shareUpTo(0.45), 0.4)
-    .option('--gamma <share>', 'selfish-miner: the share of the others that follows it in a tie', shareUpTo(1), 0)
-    .option('--seed <n>', 'selfish-miner: repeat the luck of a race', wholeNumberArgument(0, 1e9))
+    .option('--alpha <share>', "selfish-miner: the miner's share of the hash rate", shareUpTo(0.45), 0.4)
+    .option('--gamma <share>', 'selfish-miner: the share of other miners that follow it in a tie', shareUpTo(1), 0)
+    .option('--seed <n>', 'selfish-miner: the random seed, to repeat a race', wholeNumberArgument(0, 1e9))
     .option('--json', 'print the list or the marks as JSON')
     .addHelpText('after', '\nExample:\n  minichain assignment mine-your-name --mark "python3 mine.py"')
     .action(async (name: Name | undefined, options: Options, command: Command) => {
-      const isRun = OF_MARKING.some((option) => command.getOptionValueSource(option) === 'cli');
+      const isRun = MARKING_OPTIONS.some((option) => command.getOptionValueSource(option) === 'cli');
       const list = Object.entries(ASSIGNMENTS).map(([key, { about }]) => [key, about] as const);
       if (options.semicolons && options.markAll === undefined)
         throw new CliError('--semicolons needs --mark-all', EXIT.usage);
@@ -66,14 +75,14 @@ export function assignmentCommand(terminal: Terminal): Command {
 }
 
 const shareUpTo =
-  (most: number) =>
+  (max: number) =>
   (text: string): number => {
-    if (/^\d*\.?\d+$/.test(text) && Number(text) <= most) return Number(text);
-    throw new InvalidArgumentError(`It must be a number from 0 to ${most}, such as 0.3.`);
+    if (/^\d*\.?\d+$/.test(text) && Number(text) <= max) return Number(text);
+    throw new InvalidArgumentError(`It must be a number from 0 to ${max}, such as 0.3.`);
   };
 
 function handOut(name: Name, folder: string, { stdout }: Terminal): void {
-  if (isThere(folder)) throw new CliError(`${printable(folder)} is there already: name another --out`, EXIT.failed);
+  if (isThere(folder)) throw new CliError(`${printable(folder)} already exists: choose another --out`, EXIT.failed);
   makeOutDirectory(folder);
   for (const file of ['README.md', ASSIGNMENTS[name].file]) writeOut(join(folder, file), handoutOf(name, file));
   stdout.write(`Begin with ${printable(join(folder, 'README.md'))}\n`);

@@ -2,8 +2,8 @@ import type { JSX } from 'preact';
 import { t } from '../../page/model/format.js';
 import { nodeTips } from '../../page/model/network.js';
 
-/** More blocks than this are said as a number. */
-const MOST_BOXES = 14;
+/** Maximum number of boxes drawn for a branch. Further blocks appear only in the count. */
+const MAX_BOXES = 14;
 
 interface RaceProps {
   readonly forkHeight: number;
@@ -11,7 +11,7 @@ interface RaceProps {
   readonly cheat: string;
 }
 
-/** Blocks of both branches since they parted. */
+/** Returns the length of both branches since the fork. */
 export function lengthsOf({ forkHeight, honest, cheat }: RaceProps): { honest: number; cheat: number } {
   const lengthOf = (nodeId: string): number =>
     Math.max(0, (nodeTips.value.find((node) => node.nodeId === nodeId)?.tip?.height ?? forkHeight) - forkHeight);
@@ -33,7 +33,7 @@ function Bar({ blocks, kind }: { blocks: number; kind: 'honest' | 'cheat' }): JS
     <p>
       <span>{t(`learn.cheating.${kind}Bar`, { blocks })}</span>
       <span class={`boxes ${kind}`} aria-hidden="true">
-        {Array.from({ length: Math.min(blocks, MOST_BOXES) }, (_, i) => (
+        {Array.from({ length: Math.min(blocks, MAX_BOXES) }, (_, i) => (
           <i key={i} />
         ))}
       </span>

@@ -5,57 +5,60 @@ import { TokenBucket } from '../../../node/common/token-bucket.js';
 import type { Miner } from './desk/work-desk.js';
 import { nameOf } from './names.js';
 
-/** A guest that lost its connection keeps its place for so long. */
+/** How long a guest keeps its slot after losing its connection. */
 const AWAY_MS = 60_000;
-/** One that never connects is no phone: it must not keep others out for long. */
+/**
+ * How long a new guest keeps its slot before it connects. A client that never connects is not a phone and must not lock
+ * others out for long.
+ */
 const ARRIVAL_MS = 5_000;
-/** Guests that are remembered for each place: their blocks still need names when they have left. */
+/** Number of guests remembered per slot. The blocks of guests who have left still need names. */
 const REMEMBERED = 10;
-/** A phone finds a share every 3 s, or a few in a second until its speed is known. */
+/** Request limit per guest. A phone finds a share every 3 s, or several per second until its speed is known. */
 const REQUESTS = { perSecond: 10, burst: 40 };
 const TEXTS = { perSecond: 0.25, burst: 5 };
 
 /**
- * `waiting`: the teacher has to let it in. `hidden`: others do not see its name. `removed`: it gets no work, and cannot come
- * back as the same guest.
+ * `waiting`: the teacher has yet to admit the guest. `hidden`: other guests do not see its name. `removed`: the guest
+ * gets no work and cannot return under the same id.
  */
 export const GUEST_STATES = ['waiting', 'here', 'hidden', 'removed'] as const;
 export type GuestState = (typeof GUEST_STATES)[number];
 
-/** Where the events of a guest go. */
-export interface Line {
+/** The stream on which a guest receives events. */
+export interface GuestStream {
   send(event: string, data: object): void;
   end(): void;
 }
 
 export interface Guest {
-  /** Its secret. */
+  /** The secret that authenticates the guest. */
   readonly id: string;
   readonly number: number;
   readonly name: string;
   state: GuestState;
-  /** While it may mine. */
+  /** Set while the guest is allowed to mine. */
   miner: Miner | undefined;
-  /** While it is connected. */
-  line: Line | undefined;
-  /** Monotonic. */
+  /** Set while the guest is connected. */
+  stream: GuestStream | undefined;
+  /** When the guest was last seen, on the monotonic clock. */
   seenMs: number;
-  /** How long it keeps its place without a connection. */
-  keepsPlaceMs: number;
+  /** How long the guest keeps its slot without a connection. */
+  keepsSlotMs: number;
   shares: number;
   blocks: number;
   readonly requests: TokenBucket;
   readonly texts: TokenBucket;
 }
 
-/** Everybody who has joined, in memory alone. */
+/** Registry of the guests who have joined. It is kept only in memory. */
 export class Guests {
   readonly #byId = new Map<string, Guest>();
-  /** The number that the last one got. */
+  /** The most recently assigned guest number. */
   lastNumber = 0;
 
   constructor(
-    readonly most: number,
+    readonly max: number,
     private readonly clock: Clock,
     private readonly random: Random,
     private readonly forgotten: (guest: Guest) => void,
@@ -65,19 +68,19 @@ export class Guests {
     return [...this.#byId.values()];
   }
 
-  /** Those who take a place. */
+  /** The guests who currently occupy a slot. */
   get present(): readonly Guest[] {
     return this.all.filter((guest) => this.#isPresent(guest));
   }
 
   /** @throws HttpProblem */
-  add(given: unknown, state: GuestState): Guest {
+  add(input: unknown, state: GuestState): Guest {
     const names = this.all.map(({ name }) => name);
-    const name = nameOf(given, names);
+    const name = nameOf(input, names);
     if (name === undefined) {
-      throw new HttpProblem(400, 'bad-name', 'Please choose another name: 1 to 20 letters that can be seen.');
+      throw new HttpProblem(400, 'bad-name', 'Please choose another name: use 1 to 20 visible letters.');
     }
-    this.#checkRoom();
+    this.#checkCapacity();
     this.#forgetOldest();
     const nowMs = this.clock.monotonicMs();
     const guest: Guest = {
@@ -86,9 +89,9 @@ export class Guests {
       name,
       state,
       miner: undefined,
-      line: undefined,
+      stream: undefined,
       seenMs: nowMs,
-      keepsPlaceMs: ARRIVAL_MS,
+      keepsSlotMs: ARRIVAL_MS,
       shares: 0,
       blocks: 0,
       requests: new TokenBucket(REQUESTS, nowMs),
@@ -98,12 +101,15 @@ export class Guests {
     return guest;
   }
 
-  /** The guest whose secret this is. @throws HttpProblem */
+  /**
+   * Returns the guest with this secret id.
+   * @throws HttpProblem
+   */
   withId(id: unknown): Guest {
     const guest = typeof id === 'string' ? this.#byId.get(id) : undefined;
     if (guest === undefined)
       throw new HttpProblem(404, 'unknown-guest', 'The room does not know you: please join again.');
-    if (guest.state === 'removed') throw new HttpProblem(403, 'removed', 'The teacher has taken you out of the room.');
+    if (guest.state === 'removed') throw new HttpProblem(403, 'removed', 'The teacher has removed you from the room.');
     return guest;
   }
 
@@ -111,25 +117,28 @@ export class Guests {
     return this.all.find((guest) => guest.number === number);
   }
 
-  /** It comes back. @throws HttpProblem when somebody else has its place. */
-  comesBack(guest: Guest): void {
-    if (!this.#isPresent(guest)) this.#checkRoom();
+  /**
+   * Records that the guest has connected or reconnected.
+   * @throws HttpProblem if its slot has been taken.
+   */
+  markConnected(guest: Guest): void {
+    if (!this.#isPresent(guest)) this.#checkCapacity();
     guest.seenMs = this.clock.monotonicMs();
-    guest.keepsPlaceMs = AWAY_MS;
+    guest.keepsSlotMs = AWAY_MS;
   }
 
-  #isPresent({ state, line, seenMs, keepsPlaceMs }: Guest): boolean {
-    return state !== 'removed' && (line !== undefined || this.clock.monotonicMs() - seenMs < keepsPlaceMs);
+  #isPresent({ state, stream, seenMs, keepsSlotMs }: Guest): boolean {
+    return state !== 'removed' && (stream !== undefined || this.clock.monotonicMs() - seenMs < keepsSlotMs);
   }
 
-  #checkRoom(): void {
-    if (this.present.length < this.most) return;
-    throw new HttpProblem(503, 'room-full', `The room is full: ${this.most} phones fit in.`);
+  #checkCapacity(): void {
+    if (this.present.length < this.max) return;
+    throw new HttpProblem(503, 'room-full', `The room is full: the limit is ${this.max} phones.`);
   }
 
-  /** A guest that has long left, to make room in memory. */
+  /** Evicts the oldest absent guest if the registry is full. */
   #forgetOldest(): void {
-    if (this.#byId.size < this.most * REMEMBERED) return;
+    if (this.#byId.size < this.max * REMEMBERED) return;
     const oldest = this.all.find((guest) => !this.#isPresent(guest));
     if (oldest === undefined) return;
     this.#byId.delete(oldest.id);

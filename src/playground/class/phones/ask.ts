@@ -1,9 +1,9 @@
 import { t } from '../../../common/texts.js';
 
-/** Much longer than a request takes in a room. */
-const LONGEST_MS = 10_000;
+/** Request timeout. It is much longer than a request takes on a classroom network. */
+const TIMEOUT_MS = 10_000;
 
-/** Says in a sentence what is wrong and what to do. */
+/** A failed request. The message is a sentence that says what is wrong and what to do. */
 export class Refusal extends Error {
   constructor(
     readonly code: string,
@@ -13,7 +13,7 @@ export class Refusal extends Error {
   }
 }
 
-/** The refusals that a pupil can meet. Others are shown as the server words them. */
+/** Error codes that a pupil can encounter, which have translations. For other codes, the server's message is shown. */
 const CODES = [
   'bad-name',
   'bad-text',
@@ -28,22 +28,25 @@ const CODES = [
   'wrong-code',
 ] as const;
 
-export async function refusalOf(answer: Response): Promise<Refusal> {
-  const { code, detail } = (await answer.json()) as { readonly code: string; readonly detail: string };
+export async function refusalOf(response: Response): Promise<Refusal> {
+  const { code, detail } = (await response.json()) as { readonly code: string; readonly detail: string };
   const known = CODES.find((each) => each === code);
-  const seconds = Number(answer.headers.get('retry-after'));
+  const seconds = Number(response.headers.get('retry-after'));
   return new Refusal(code, known === undefined ? detail : t(`phone.refusal.${known}`, { seconds }));
 }
 
-/** Posts to the server for the room. @throws Refusal */
-export async function ask<T>(path: string, body: object): Promise<T> {
+/**
+ * Sends a POST request to the room server.
+ * @throws Refusal
+ */
+export async function post<T>(path: string, body: object): Promise<T> {
   const late = new AbortController();
-  const timer = setTimeout(() => late.abort(), LONGEST_MS);
+  const timer = setTimeout(() => late.abort(), TIMEOUT_MS);
   const init = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
   try {
-    const answer = await fetch(path, { ...init, signal: late.signal });
-    if (answer.ok) return (await answer.json()) as T;
-    throw await refusalOf(answer);
+    const response = await fetch(path, { ...init, signal: late.signal });
+    if (response.ok) return (await response.json()) as T;
+    throw await refusalOf(response);
   } catch (error) {
     if (error instanceof Refusal) throw error;
     throw new Refusal('unreachable', t('phone.unreachable'));

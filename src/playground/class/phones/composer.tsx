@@ -1,9 +1,9 @@
 import { useState } from 'preact/hooks';
 import type { JSX } from 'preact';
 import { t } from '../../../common/texts.js';
-import { tell, write } from './room.js';
+import { showNotice, write } from './room.js';
 
-/** Writes a text into the chain. */
+/** Form for posting a text to the chain. */
 export function Composer(): JSX.Element {
   const [text, setText] = useState('');
   const [isBusy, setBusy] = useState(false);
@@ -12,9 +12,9 @@ export function Composer(): JSX.Element {
     try {
       await write(text);
       setText('');
-      tell(t('phone.sent'));
+      showNotice(t('phone.sent'));
     } catch (error) {
-      tell((error as Error).message);
+      showNotice((error as Error).message);
     }
     setBusy(false);
   };

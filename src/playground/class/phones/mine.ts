@@ -1,14 +1,14 @@
 import type { FromMiner, ToMiner } from './messages.js';
 import { createScriptHasher, type Hasher } from './script-hasher.js';
 
-/** Without shared memory nothing can stop a slice before its end. */
+/** Target duration of one slice of hashing. It is short because a slice cannot be interrupted without shared memory. */
 const SLICE_MS = 40;
-const [FEWEST, MOST] = [50, 4_000_000];
+const [MIN_SLICE, MAX_SLICE] = [50, 4_000_000];
 const SPEED_MS = 1_000;
 const SHOW_MS = 250;
 const MEASURE_MS = 200;
 
-/** What src/node/miner/kernel/assembly/scan.ts exports. */
+/** The exports of src/node/miner/kernel/assembly/scan.ts. */
 interface Kernel {
   readonly memory: WebAssembly.Memory;
   readonly HEADER: WebAssembly.Global<'i32'>;
@@ -22,7 +22,7 @@ const KERNELS = [
   new URL('../../../node/miner/kernel/generated/scan-scalar.wasm', import.meta.url),
 ];
 
-/** The fastest that this browser has. */
+/** Creates the fastest hasher that this browser supports. */
 async function createHasher(): Promise<Hasher> {
   for (const url of 'WebAssembly' in globalThis ? KERNELS : []) {
     try {
@@ -38,13 +38,13 @@ async function createHasher(): Promise<Hasher> {
         scan: (start, count) => kernel.scan(start, count),
       };
     } catch {
-      // Without SIMD the other one works, and without either the script does.
+      // Fall back from the SIMD kernel to the scalar kernel, and from there to plain JavaScript.
     }
   }
   return createScriptHasher();
 }
 
-const say = (message: FromMiner): void => (self as unknown as Worker).postMessage(message, []);
+const postToPage = (message: FromMiner): void => (self as unknown as Worker).postMessage(message, []);
 const shown = createScriptHasher();
 let hasher: Hasher | undefined;
 let job: ToMiner;
@@ -62,18 +62,18 @@ again.port1.addEventListener('message', () => {
   const tries = offset < 0 ? slice : offset + 1;
   if (offset >= 0) {
     const nonce = (next + offset) >>> 0;
-    say({ kind: 'found', job, nonce, hash: shown.hashOf(nonce) });
+    postToPage({ kind: 'found', job, nonce, hash: shown.hashOf(nonce) });
   }
   next = (next + tries) >>> 0;
   tried += tries;
   const nowMs = performance.now();
   if (offset < 0) resize(nowMs - startedMs);
   if (nowMs - shownMs > SHOW_MS) {
-    say({ kind: 'try', hash: shown.hashOf(next) });
+    postToPage({ kind: 'try', hash: shown.hashOf(next) });
     shownMs = nowMs;
   }
   if (nowMs - sinceMs > SPEED_MS) {
-    say({ kind: 'speed', triesPerSecond: (tried * 1_000) / (nowMs - sinceMs) });
+    postToPage({ kind: 'speed', triesPerSecond: (tried * 1_000) / (nowMs - sinceMs) });
     [tried, sinceMs] = [0, nowMs];
   }
   again.port2.postMessage(undefined);
@@ -81,7 +81,7 @@ again.port1.addEventListener('message', () => {
 again.port1.start();
 
 function resize(tookMs: number): void {
-  slice = Math.min(MOST, Math.max(FEWEST, Math.round((slice * SLICE_MS) / Math.max(1, tookMs))));
+  slice = Math.min(MAX_SLICE, Math.max(MIN_SLICE, Math.round((slice * SLICE_MS) / Math.max(1, tookMs))));
 }
 
 function begin(wanted: ToMiner): void {
@@ -89,7 +89,7 @@ function begin(wanted: ToMiner): void {
   job = wanted;
   if (job === undefined || hasher === undefined) return;
   for (const each of [hasher, shown]) each.setJob(bytesOf(job.header), bytesOf(job.shareTarget));
-  // Whoever loads the page again should not find the same nonces again.
+  // Start at a random nonce, so that reloading the page does not find the same nonces again.
   next = Math.floor(Math.random() * 2 ** 32);
   if (!isIdle) return;
   [tried, sinceMs] = [0, performance.now()];
@@ -100,7 +100,7 @@ function bytesOf(hex: string): Uint8Array {
   return Uint8Array.from(hex.match(/../g)!, (pair) => Number.parseInt(pair, 16));
 }
 
-/** How fast this phone is, by tries that nobody wants: the room's server then knows what to ask of it. */
+/** Measures the hash rate on a dummy header. The room server uses the result to set this phone's first targets. */
 function measure(by: Hasher): number {
   by.setJob(new Uint8Array(80), new Uint8Array(32));
   const startedMs = performance.now();
@@ -114,13 +114,13 @@ function measure(by: Hasher): number {
   return (tries * 1_000) / (performance.now() - startedMs);
 }
 
-// Before anything is awaited: a message without a listener is lost.
+// Register the listener before the first await, because a message that arrives without a listener is lost.
 let early: ToMiner;
 addEventListener('message', ({ data }: MessageEvent<ToMiner>) => {
   if (hasher === undefined) early = data;
   else begin(data);
 });
 const best = await createHasher();
-say({ kind: 'speed', triesPerSecond: measure(best) });
+postToPage({ kind: 'speed', triesPerSecond: measure(best) });
 hasher = best;
 begin(early);

@@ -3,42 +3,42 @@ import type { PeersService } from '../../../node/peers/peers.service.js';
 import type { Partition } from './cluster-port.js';
 import type { SlowLinks } from './slow-links.js';
 
-/** What is done to one link. */
+/** The fault that is applied to one link. */
 interface LinkFault {
   readonly cut: boolean;
   readonly delayMs: number;
   readonly jitterMs: number;
 }
 
-interface Lasting<T> {
+interface TimedFault<T> {
   readonly fault: T;
   readonly endsAtMs: number;
   readonly timer: Timer;
   readonly lease: string | undefined;
 }
 
-interface LinkFaultsInit {
+interface LinkFaultsDeps {
   readonly nodeId: string;
   readonly peers: Pick<PeersService, 'refuse' | 'allow'>;
   readonly slowLinks: Pick<SlowLinks, 'set'>;
   readonly clock: Clock;
-  /** A fault has ended by itself. */
+  /** Called with a description when a fault expires. */
   readonly ended: (what: string) => void;
 }
 
-/** The faults of this node's links: which are cut or slow, and when they end by themselves. */
+/** Tracks which of this node's links are cut or slow, and when each fault expires. */
 export class LinkFaults {
-  readonly #given: LinkFaultsInit;
-  readonly #links = new Map<string, Lasting<LinkFault>>();
-  /** Nodes with which this node refuses links, because a fault says so. */
+  readonly #deps: LinkFaultsDeps;
+  readonly #links = new Map<string, TimedFault<LinkFault>>();
+  /** Ids of the nodes whose connections this node currently refuses because of a fault. */
   readonly #refused = new Set<string>();
-  #partition: Lasting<Partition['groups']> | undefined;
+  #partition: TimedFault<Partition['groups']> | undefined;
 
-  constructor(given: LinkFaultsInit) {
-    this.#given = given;
+  constructor(deps: LinkFaultsDeps) {
+    this.#deps = deps;
   }
 
-  /** What was done to single links, by node id, and the seconds until it ends. */
+  /** The faults on individual links, each with the peer's node id and the seconds remaining. */
   get links(): { readonly nodeId: string; readonly fault: LinkFault; readonly endsInSeconds: number }[] {
     return [...this.#links].map(([nodeId, { fault, endsAtMs }]) => ({
       nodeId,
@@ -52,55 +52,55 @@ export class LinkFaults {
     return { groups: this.#partition.fault, seconds: this.#secondsTo(this.#partition.endsAtMs) };
   }
 
-  /** Links that are cut, and links that are slow. */
+  /** The number of cut links and the number of slow links. */
   get count(): { readonly cut: number; readonly slow: number } {
     const slow = [...this.#links.values()].filter(({ fault }) => !fault.cut).length;
     return { cut: this.#refused.size, slow };
   }
 
-  /** In place of an earlier partition. */
+  /** Applies a partition, replacing any earlier partition. */
   divide({ groups, seconds, lease }: Partition): void {
     this.#partition?.timer.cancel();
-    this.#partition = this.#lasting(groups, seconds, lease, () => {
+    this.#partition = this.#timed(groups, seconds, lease, () => {
       this.#partition = undefined;
       return 'The network is whole again';
     });
-    this.#settle();
+    this.#applyCuts();
   }
 
-  /** In place of an earlier fault of this link. */
+  /** Applies a fault to a link, replacing any earlier fault on that link. */
   disturb(nodeId: string, fault: LinkFault, seconds: number, lease?: string): void {
     this.#links.get(nodeId)?.timer.cancel();
-    const lasting = this.#lasting(fault, seconds, lease, () => {
+    const timed = this.#timed(fault, seconds, lease, () => {
       this.#links.delete(nodeId);
-      this.#given.slowLinks.set(nodeId, undefined);
+      this.#deps.slowLinks.set(nodeId, undefined);
       return `The link with ${nodeId} is as usual again`;
     });
-    this.#links.set(nodeId, lasting);
-    this.#given.slowLinks.set(nodeId, fault.cut ? undefined : fault);
-    this.#settle();
+    this.#links.set(nodeId, timed);
+    this.#deps.slowLinks.set(nodeId, fault.cut ? undefined : fault);
+    this.#applyCuts();
   }
 
-  /** Ends what `disturb` began; false: there was nothing. */
-  mend(nodeId: string): boolean {
+  /** Removes the fault on a link. Returns false if there was none. */
+  restore(nodeId: string): boolean {
     const link = this.#links.get(nodeId);
     if (link === undefined) return false;
     link.timer.cancel();
     this.#links.delete(nodeId);
-    this.#given.slowLinks.set(nodeId, undefined);
-    this.#settle();
+    this.#deps.slowLinks.set(nodeId, undefined);
+    this.#applyCuts();
     return true;
   }
 
-  /** Ends what was done with this lease; without one, all. */
-  mendAll(lease?: string): void {
-    const isMeant = (fault?: Lasting<unknown>): boolean => lease === undefined || fault?.lease === lease;
-    if (isMeant(this.#partition)) {
+  /** Removes the faults that were set with this lease, or all faults if no lease is given. */
+  restoreAll(lease?: string): void {
+    const matchesLease = (fault?: TimedFault<unknown>): boolean => lease === undefined || fault?.lease === lease;
+    if (matchesLease(this.#partition)) {
       this.#partition?.timer.cancel();
       this.#partition = undefined;
     }
-    for (const [nodeId, link] of this.#links) if (isMeant(link)) this.mend(nodeId);
-    this.#settle();
+    for (const [nodeId, link] of this.#links) if (matchesLease(link)) this.restore(nodeId);
+    this.#applyCuts();
   }
 
   stop(): void {
@@ -108,19 +108,19 @@ export class LinkFaults {
     for (const { timer } of this.#links.values()) timer.cancel();
   }
 
-  #lasting<T>(fault: T, seconds: number, lease: string | undefined, end: () => string): Lasting<T> {
-    const { clock, ended } = this.#given;
+  #timed<T>(fault: T, seconds: number, lease: string | undefined, end: () => string): TimedFault<T> {
+    const { clock, ended } = this.#deps;
     const timer = clock.after(seconds * 1000, () => {
       const what = end();
-      this.#settle();
+      this.#applyCuts();
       ended(what);
     });
     return { fault, endsAtMs: clock.monotonicMs() + seconds * 1000, timer, lease };
   }
 
-  /** Refuses the links that are to be cut now, and allows those that are no longer. */
-  #settle(): void {
-    const { peers } = this.#given;
+  /** Refuses the links that should now be cut, and allows the links that no longer should be. */
+  #applyCuts(): void {
+    const { peers } = this.#deps;
     const wanted = this.#cutOff();
     for (const nodeId of wanted) {
       if (this.#refused.has(nodeId)) continue;
@@ -135,7 +135,7 @@ export class LinkFaults {
   }
 
   #cutOff(): ReadonlySet<string> {
-    const { nodeId } = this.#given;
+    const { nodeId } = this.#deps;
     const groups = this.#partition?.fault ?? [];
     const own = groups.find((group) => group.includes(nodeId));
     const beyond = own === undefined ? [] : groups.filter((group) => group !== own).flat();
@@ -144,6 +144,6 @@ export class LinkFaults {
   }
 
   #secondsTo(endsAtMs: number): number {
-    return Math.max(0, Math.ceil((endsAtMs - this.#given.clock.monotonicMs()) / 1000));
+    return Math.max(0, Math.ceil((endsAtMs - this.#deps.clock.monotonicMs()) / 1000));
   }
 }

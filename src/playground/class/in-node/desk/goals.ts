@@ -1,75 +1,89 @@
-/** A share every so many seconds shows how fast a miner is. */
+/** Target interval between a miner's shares, from which its speed is measured. */
 const SHARE_SECONDS = 3;
-/** Older shares count less and less. */
+/** Time constant of the exponential decay that discounts older shares. */
 const MEMORY_SECONDS = 60;
-/** Hashes per second of a newcomer that says nothing of itself: a share or two correct it. */
+/** Hashes per second assumed for a new miner that reports no speed. One or two shares correct the estimate. */
 const FIRST_SPEED = 1_000_000;
-/** A miner that has shown nothing for so long has left, or is asleep. */
+/** A miner that has submitted no share for this long is considered inactive. */
 const SILENT_MS = 45_000;
 /**
- * For this part of a round after its arrival, and after each of its blocks, a miner counts as being as fast as the fastest.
- * Longer, and slow ones find too little; shorter, and it pays to look slow (now it brings a third more).
+ * Fraction of a round, after a miner joins or finds a block, during which it is assumed to be as fast as the fastest
+ * miner. A larger value makes slow miners find too few blocks. A smaller value rewards pretending to be slow, which
+ * currently gains a third more blocks.
  */
-const DOUBT = 0.7;
+const PROBATION_FRACTION = 0.7;
 
-/** `all`: each finds as many blocks, however fast it is. `fastest`: each hash counts the same, as in Bitcoin. */
+/**
+ * `all`: every miner finds the same number of blocks regardless of its speed. `fastest`: each hash counts the same, as
+ * in Bitcoin.
+ */
 export type DeskMode = 'all' | 'fastest';
 
-/** Expected numbers of hashes: of a share, which shows that a miner works, and of a block. */
+/** Expected number of hashes needed for a share, which proves that a miner is working, and for a block. */
 export interface Goals {
   readonly shareWork: number;
   readonly blockWork: number;
 }
 
-/** What is known of one miner. Times are monotonic. */
-interface Pace {
-  /** Shares, and the number that a speed of 1 hash a second would have found meanwhile: their quotient is the speed. */
+/** Statistics of one miner. Times come from the monotonic clock. */
+interface MinerStats {
+  /**
+   * `shares` counts the shares found, and `expected` the shares that one hash per second would have found in the same
+   * time. Their quotient is the miner's speed.
+   */
   shares: number;
   expected: number;
   shareWork: number;
   measuredMs: number;
-  /** Its last block, or its arrival. */
+  /** Time at which the miner last found a block, or at which it joined. */
   sinceMs: number;
   lastShareMs: number;
-  /** Has it found a share? Until then it is taken at its word, and others do not count it. */
+  /**
+   * Whether the miner has found a share. Until then its claimed speed is used, and it does not affect the goals of
+   * proven miners.
+   */
   hasWorked: boolean;
 }
 
-/** All miners together, as they were when they were last looked at. */
-interface Room {
+/** Cached totals over the active miners. */
+interface Totals {
   readonly speed: number;
   readonly fastest: number;
-  /** In which each should find one block. */
+  /** Period in which each miner should find one block. */
   readonly roundMs: number;
-  readonly wishes: number;
+  readonly totalWeight: number;
 }
 
 /**
- * Decides how hard the blocks of each miner are, so that one comes every `spacingSeconds`.
+ * Sets the block difficulty for each miner so that a block is found every `spacingSeconds` on average.
  *
- * In mode `all`, a miner's chance to find the next block grows with the time since its last one, and not with its speed. Speed is
- * measured by shares. A miner can hold shares back and look slow, or come back under another name: see DOUBT.
+ * In mode `all`, a miner's chance of finding the next block grows with the time since its last block, not with its
+ * speed. Speed is measured from shares. A miner can withhold shares to look slow, or rejoin under another name.
+ * PROBATION_FRACTION limits the gain.
  */
 export class GoalBook<Miner extends object> {
   mode: DeskMode = 'all';
-  readonly #paces = new Map<Miner, Pace>();
-  /** Of those who have worked, as these see it; and of all who have joined, as a newcomer sees it. */
-  readonly #rooms = new Map<boolean, Room>();
+  readonly #stats = new Map<Miner, MinerStats>();
+  /**
+   * Cached totals, keyed by `hasWorked`. Miners that have found a share are compared only with each other. A new miner
+   * is compared with all miners.
+   */
+  readonly #totals = new Map<boolean, Totals>();
 
   constructor(private readonly spacingSeconds: number) {}
 
   get miners(): Iterable<Miner> {
-    return this.#paces.keys();
+    return this.#stats.keys();
   }
 
   has(miner: Miner): boolean {
-    return this.#paces.has(miner);
+    return this.#stats.has(miner);
   }
 
-  /** @param speed hashes per second, as it says: only its first shares go by it. */
+  /** @param speed the hash rate that the miner claims, in hashes per second. It affects only the first shares. */
   join(miner: Miner, nowMs: number, speed = FIRST_SPEED): void {
-    this.#rooms.clear();
-    this.#paces.set(miner, {
+    this.#totals.clear();
+    this.#stats.set(miner, {
       shares: 1,
       expected: 1 / speed,
       shareWork: speed * SHARE_SECONDS,
@@ -81,102 +95,111 @@ export class GoalBook<Miner extends object> {
   }
 
   leave(miner: Miner): void {
-    this.#rooms.clear();
-    this.#paces.delete(miner);
+    this.#totals.clear();
+    this.#stats.delete(miner);
   }
 
-  /** Measured hashes per second; 0 for a miner that shows nothing. */
+  /** Returns the measured hashes per second, or 0 for an inactive miner. */
   speedOf(miner: Miner, nowMs: number): number {
-    const pace = this.#paces.get(miner);
-    return pace !== undefined && isAtWork(pace, nowMs) ? speedOf(pace) : 0;
+    const stats = this.#stats.get(miner);
+    return stats !== undefined && isActive(stats, nowMs) ? speedOf(stats) : 0;
   }
 
-  /** Time has passed, or there is other work: goals that are set from now on go by it. */
+  /**
+   * Discards the cached totals. Call this when time has passed or the work has changed, so that later goals use current
+   * values.
+   */
   refresh(): void {
-    this.#rooms.clear();
+    this.#totals.clear();
   }
 
-  /** @param least work of a block by the rules of the network. */
-  set(miner: Miner, nowMs: number, least: number): Goals {
-    const pace = this.#paces.get(miner)!;
-    measure(pace, nowMs);
-    const room = this.#rooms.get(pace.hasWorked) ?? this.#look(nowMs, pace.hasWorked);
-    // Alone, and silent until now.
-    const wishes = room.wishes || wish(pace, room, nowMs);
+  /**
+   * Computes the miner's goals.
+   * @param minWork the work that the network's rules require for a block.
+   */
+  set(miner: Miner, nowMs: number, minWork: number): Goals {
+    const stats = this.#stats.get(miner)!;
+    measure(stats, nowMs);
+    const totals = this.#totals.get(stats.hasWorked) ?? this.#computeTotals(nowMs, stats.hasWorked);
+    // The total is 0 if this is the only miner and it has been inactive until now.
+    const totalWeight = totals.totalWeight || weightOf(stats, totals, nowMs);
     const wanted =
       this.mode === 'fastest'
-        ? room.speed * this.spacingSeconds
-        : (taken(pace, room, nowMs) * this.spacingSeconds * wishes) / wish(pace, room, nowMs);
-    const blockWork = Math.max(least, wanted);
-    pace.shareWork = Math.min(blockWork, Math.max(least, speedOf(pace) * SHARE_SECONDS));
-    return { blockWork, shareWork: pace.shareWork };
+        ? totals.speed * this.spacingSeconds
+        : (assumedSpeed(stats, totals, nowMs) * this.spacingSeconds * totalWeight) / weightOf(stats, totals, nowMs);
+    const blockWork = Math.max(minWork, wanted);
+    stats.shareWork = Math.min(blockWork, Math.max(minWork, speedOf(stats) * SHARE_SECONDS));
+    return { blockWork, shareWork: stats.shareWork };
   }
 
   foundShare(miner: Miner, nowMs: number): void {
-    const pace = this.#paces.get(miner);
-    if (pace === undefined) return;
-    pace.sinceMs = nowMs - ageOf(pace, nowMs);
-    pace.shares += 1;
-    pace.lastShareMs = nowMs;
-    pace.hasWorked = true;
+    const stats = this.#stats.get(miner);
+    if (stats === undefined) return;
+    stats.sinceMs = nowMs - ageOf(stats, nowMs);
+    stats.shares += 1;
+    stats.lastShareMs = nowMs;
+    stats.hasWorked = true;
   }
 
   foundBlock(miner: Miner, nowMs: number): void {
-    const pace = this.#paces.get(miner);
-    if (pace !== undefined) pace.sinceMs = nowMs;
+    const stats = this.#stats.get(miner);
+    if (stats !== undefined) stats.sinceMs = nowMs;
   }
 
-  #look(nowMs: number, hasWorked: boolean): Room {
-    const here = [...this.#paces.values()].filter((pace) => isAtWork(pace, nowMs));
-    const present = hasWorked ? here.filter((pace) => pace.hasWorked) : here;
-    for (const pace of present) measure(pace, nowMs);
+  #computeTotals(nowMs: number, hasWorked: boolean): Totals {
+    const here = [...this.#stats.values()].filter((stats) => isActive(stats, nowMs));
+    const present = hasWorked ? here.filter((stats) => stats.hasWorked) : here;
+    for (const stats of present) measure(stats, nowMs);
     const speeds = present.map(speedOf);
-    const room = {
+    const totals = {
       speed: speeds.reduce((sum, speed) => sum + speed, 0),
       fastest: Math.max(0, ...speeds),
       roundMs: Math.max(1, present.length) * this.spacingSeconds * 1000,
-      wishes: 0,
+      totalWeight: 0,
     };
-    // Who is slower than it is taken for finds less than it is given.
-    const wishes = present.reduce(
-      (sum, pace) => sum + (wish(pace, room, nowMs) * speedOf(pace)) / taken(pace, room, nowMs),
+    // A miner that is slower than assumed finds fewer blocks than its weight allots, so scale its weight down.
+    const totalWeight = present.reduce(
+      (sum, stats) => sum + (weightOf(stats, totals, nowMs) * speedOf(stats)) / assumedSpeed(stats, totals, nowMs),
       0,
     );
-    const whole = { ...room, wishes };
-    this.#rooms.set(hasWorked, whole);
+    const whole = { ...totals, totalWeight };
+    this.#totals.set(hasWorked, whole);
     return whole;
   }
 }
 
-function isAtWork({ lastShareMs }: Pace, nowMs: number): boolean {
+function isActive({ lastShareMs }: MinerStats, nowMs: number): boolean {
   return nowMs - lastShareMs < SILENT_MS;
 }
 
-function speedOf({ shares, expected }: Pace): number {
+function speedOf({ shares, expected }: MinerStats): number {
   return shares / expected;
 }
 
-/** Takes the time since the last look into account. */
-function measure(pace: Pace, nowMs: number): void {
-  const seconds = (nowMs - pace.measuredMs) / 1000;
+/** Updates the statistics for the time elapsed since the last measurement. */
+function measure(stats: MinerStats, nowMs: number): void {
+  const seconds = (nowMs - stats.measuredMs) / 1000;
   const kept = Math.exp(-seconds / MEMORY_SECONDS);
-  pace.shares *= kept;
-  pace.expected = pace.expected * kept + seconds / pace.shareWork;
-  pace.measuredMs = nowMs;
+  stats.shares *= kept;
+  stats.expected = stats.expected * kept + seconds / stats.shareWork;
+  stats.measuredMs = nowMs;
 }
 
-/** Time since its last block or its arrival. Nobody earns a better chance by sleeping. */
-function ageOf({ sinceMs, lastShareMs }: Pace, nowMs: number): number {
+/**
+ * Returns the time since the miner joined or last found a block. Inactive time is excluded, so that it cannot improve
+ * the miner's chances.
+ */
+function ageOf({ sinceMs, lastShareMs }: MinerStats, nowMs: number): number {
   return Math.max(0, Math.min(nowMs, lastShareMs + SILENT_MS) - sinceMs);
 }
 
-/** How much a miner should find compared with the others. */
-function wish(pace: Pace, { roundMs }: Room, nowMs: number): number {
-  return (ageOf(pace, nowMs) / roundMs + 0.1) ** 2;
+/** Returns the rate at which a miner should find blocks, relative to the other miners. */
+function weightOf(stats: MinerStats, { roundMs }: Totals, nowMs: number): number {
+  return (ageOf(stats, nowMs) / roundMs + 0.1) ** 2;
 }
 
-/** How fast a miner is taken to be. */
-function taken(pace: Pace, { fastest, roundMs }: Room, nowMs: number): number {
-  const speed = speedOf(pace);
-  return ageOf(pace, nowMs) < DOUBT * roundMs ? Math.max(speed, fastest) : speed;
+/** Returns the speed that is assumed for a miner when its goals are set. */
+function assumedSpeed(stats: MinerStats, { fastest, roundMs }: Totals, nowMs: number): number {
+  const speed = speedOf(stats);
+  return ageOf(stats, nowMs) < PROBATION_FRACTION * roundMs ? Math.max(speed, fastest) : speed;
 }
