@@ -28,7 +28,7 @@ function isUpToDate() {
   return builds.every(({ file }) => modifiedMs(join(output, file)) > newestInputMs);
 }
 
-/** 0 if the file does not exist. */
+/** Returns the file's modification time, or 0 if the file does not exist. */
 function modifiedMs(path) {
   return statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 }
@@ -50,7 +50,7 @@ async function build() {
   }
 }
 
-/** Renames the finished file, so that a second build or a starting node never sees half a file. */
+/** Writes a temporary file and renames it, so that a concurrent build or a starting node never reads a partial file. */
 function write(path, contents) {
   mkdirSync(join(path, '..'), { recursive: true });
   const temporary = `${path}.${process.pid}.tmp`;

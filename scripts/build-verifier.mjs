@@ -1,4 +1,5 @@
-// Writes dist/auditor/verify.html: one file that works from a disk. Its script is not minified, so that an auditor can read it.
+// Writes dist/auditor/verify.html, a single file that works without a server. Its script is not minified, so that an
+// auditor can read it.
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';

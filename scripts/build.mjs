@@ -22,7 +22,10 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 const root = fileURLToPath(new URL('..', import.meta.url));
 const stamps = join(root, 'node_modules/.cache/minichain-build.json');
 
-/** In the order in which they need each other. `from`: files and folders; a change of any of them makes the rest anew. */
+/**
+ * The build targets, in dependency order. `inputs` lists files and folders; the target is rebuilt when any of them
+ * changes.
+ */
 const TARGETS = {
   protocol: {
     from: ['proto', 'buf.yaml', 'buf.gen.yaml', 'package-lock.json'],
@@ -42,7 +45,7 @@ const TARGETS = {
     from: ['src', 'proto', 'scripts/bundle.mjs', 'nest-cli.json', '.swcrc', 'package-lock.json'],
     except: /^src\/(page|playground\/(learn|\w+\/page|class\/phones)|consensus\/browser)\//,
     makes: ['dist/bundle', 'dist/client/node.js', 'dist/swagger-ui'],
-    // `nest build` adds to what is there.
+    // `nest build` does not remove stale output.
     removes: (name) => !['page', 'phones', 'auditor'].includes(name),
     commands: ['nest build', 'node scripts/bundle.mjs'],
   },
@@ -85,7 +88,7 @@ const TARGETS = {
   },
 };
 
-/** Builds these targets and those that they need, as far as they are not up to date. Ends the process if one fails. */
+/** Builds the named targets and their dependencies, skipping any that are up to date. Exits the process on failure. */
 export function build(...names) {
   checkSetup();
   const built = existsSync(stamps) ? JSON.parse(readFileSync(stamps, 'utf8')) : {};
@@ -107,7 +110,7 @@ function needsOf(name) {
   return [...(TARGETS[name].needs ?? []).flatMap(needsOf), name];
 }
 
-/** Changes when a file of the target does. */
+/** Returns a hash that changes whenever one of the target's input files changes. */
 function stampOf({ from, except }) {
   const hash = createHash('sha256');
   const note = (path) => {
@@ -134,7 +137,7 @@ function clean(removes) {
 }
 
 function run(command) {
-  // buf would otherwise look into the home directory, which may be that of another user.
+  // By default buf uses the home directory, which may belong to another user.
   const cache = join(root, 'node_modules/.cache/buf');
   const env = { ...process.env, BUF_CACHE_DIR: cache, BUF_CONFIG_DIR: cache };
   const path = Object.keys(env).find((name) => name.toUpperCase() === 'PATH') ?? 'PATH';
@@ -144,7 +147,9 @@ function run(command) {
   if (status !== 0) stop(`the build failed: ${command}${error === undefined ? '' : ` (${error.message})`}`);
 }
 
-/** So that `npx minichain` finds it, as where it is installed. */
+/**
+ * Links the command into node_modules/.bin, so that `npx minichain` works in a checkout as it does in an installation.
+ */
 function linkCommand() {
   const link = join(root, 'node_modules/.bin/minichain');
   if (process.platform === 'win32' || existsSync(link)) return;
@@ -153,7 +158,7 @@ function linkCommand() {
 }
 
 function checkSetup() {
-  // Vite takes them for parts of an address. What is built runs anywhere.
+  // Vite treats # and ? in a path as URL syntax. The built files are not affected.
   if (/[#?]/.test(root)) stop(`the pages cannot be built in a folder with # or ? in its path: rename ${root}`);
   if (!existsSync(join(root, 'node_modules'))) stop(`the packages are not installed: run \`npm ci\` in ${root}`);
   if (['buf', 'nest', 'asc'].every((tool) => existsSync(join(root, 'node_modules/.bin', tool)))) return;

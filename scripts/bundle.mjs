@@ -1,6 +1,7 @@
 /**
- * Writes the command line and the node, with the packages that they use, into a few files in dist/bundle. They start in less
- * than half the time of the 2,300 modules. Also writes the client library into one file, and copies the files of Swagger UI.
+ * Bundles the CLI, the node and their dependencies into a few files in dist/bundle. The bundle starts in less than half
+ * the time that the 2,300 separate modules need. Also bundles the client library into one file and copies the Swagger
+ * UI files.
  */
 import { copyFileSync, cpSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
@@ -10,15 +11,23 @@ import { rolldown } from 'rolldown';
 const root = fileURLToPath(new URL('..', import.meta.url));
 const output = `${root}dist/bundle`;
 
-/** Packages that are not bundled: a native one, and those that Nest and grpc-js load only if somebody asks for them. */
+/**
+ * Packages that are not bundled: the native SQLite module, and the optional packages that Nest and grpc-js load on
+ * demand.
+ */
 const EXTERNAL =
   /^(better-sqlite3|@nestjs\/(websockets|platform-express)|class-(transformer|validator)|@fastify\/(view|multipart)|@grpc\/proto-loader|amqp.*|ioredis|kafkajs|mqtt|@nats-io\/.*)(\/|$)/;
 
-/** Server reflection reads .proto files of its own with proto-loader. The bundle gets both. */
+/**
+ * Server reflection reads its own .proto files with proto-loader, so the bundle includes both the files and the loader.
+ */
 const REFLECTION = `${root}node_modules/@grpc/reflection/build`;
 const isOfReflection = (id = '') => !relative(REFLECTION, id).startsWith('..');
 
-/** A module finds workers, WebAssembly and other files by its own address. In the bundle it keeps the one that it had. */
+/**
+ * Modules locate workers, WebAssembly and other files relative to their own URL. This plugin preserves each module's
+ * original URL in the bundle.
+ */
 const addresses = {
   name: 'addresses',
   load(id) {
@@ -34,7 +43,7 @@ const addresses = {
   },
 };
 
-/** An `import` of node:http evaluates all that it exports, and so loads the whole of fetch and WebSocket. */
+/** Avoids `import` of node:http, which evaluates every export and thereby loads all of fetch and WebSocket. */
 const http = {
   name: 'http',
   resolveId: (id) => (/^(node:)?http$/.test(id) ? '\0http' : null),
@@ -42,8 +51,8 @@ const http = {
 };
 
 /**
- * Nest makes two formatters of dates as it loads, for a logger that no node uses. That alone reads the data of languages: 8 MiB
- * of memory. So each is made when it is used.
+ * Nest creates two date formatters at load time, for a logger that the node never uses. Creating them loads 8 MiB of
+ * locale data, so this plugin defers each formatter until it is used.
  */
 const dates = {
   name: 'dates',
@@ -64,7 +73,7 @@ const { output: files } = await bundle.generate({
   dir: output,
   format: 'esm',
   sourcemap: true,
-  // Less to read at each start. Names stay, for stack traces and profiles.
+  // Removing whitespace speeds up start-up. Names are kept for stack traces and profiles.
   minify: { compress: false, mangle: false, codegen: { removeWhitespace: true } },
 });
 rmSync(output, { recursive: true, force: true });
@@ -74,7 +83,8 @@ for (const file of files) {
 }
 cpSync(`${REFLECTION}/proto/grpc`, `${output}/reflection/proto/grpc`, { recursive: true });
 
-// Its package has more than twice as much, and needs another one that reports each installation to its maker.
+// Only these files are shipped. The swagger-ui-dist package is more than twice as large, and depends on a package that
+// reports each installation to its vendor.
 const SWAGGER_UI = [
   ...['LICENSE', 'NOTICE', 'favicon-16x16.png', 'favicon-32x32.png', 'swagger-ui.css', 'swagger-ui-bundle.js'],
   ...['swagger-ui-bundle.js.LICENSE.txt', 'swagger-ui-standalone-preset.js'],
@@ -89,7 +99,7 @@ await client.write({ file: `${root}dist/client/node.js`, format: 'esm' });
 
 writeFileSync(`${output}/LICENSES.txt`, licences(files.flatMap((file) => file.moduleIds ?? [])));
 
-/** Most licences want to be told wherever the code goes. */
+/** Collects the licence texts of the bundled packages. Most licences must be distributed with the code. */
 function licences(modules) {
   const packages = new Set(modules.flatMap((id) => /^.*\/node_modules\/(@[^/]+\/)?[^/]+/.exec(id)?.[0] ?? []));
   const texts = Array.from(packages, (path) => {
@@ -100,7 +110,7 @@ function licences(modules) {
   return `${texts.toSorted((one, other) => one.localeCompare(other)).join(`\n\n${'-'.repeat(80)}\n`)}\n`;
 }
 
-/** V8 takes twice as long for a file with other characters. */
+/** Escapes non-ASCII characters, because V8 takes twice as long to load a file that contains any. */
 function toAscii(code) {
   return code.replaceAll(/[^\0-\x7f]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }

@@ -1,5 +1,5 @@
-// Stops with one line under a Node.js that is too old. Imported first, so any Node.js with modules must be able to read this
-// file: no syntax newer than 2020.
+// Exits with a one-line message if Node.js is too old. This file is imported first, so every Node.js that supports
+// modules must be able to parse it: use no syntax newer than ES2020.
 import { existsSync, readFileSync } from 'fs';
 
 const needed = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8')).engines.node.replace(
@@ -17,7 +17,7 @@ function isOlder(version, least) {
 if (isOlder(process.versions.node, needed)) {
   const isCheckout = existsSync(new URL('../src', import.meta.url));
   const wayOut = isCheckout
-    ? 'start it with `npm start` or `npx minichain`, which use the Node.js that `npm ci` brings along on Linux'
+    ? 'start it with `npm start` or `npx minichain`, which use the Node.js that `npm ci` installs on Linux'
     : 'install a newer one from https://nodejs.org';
   process.stderr.write(
     'minichain needs Node.js ' +

@@ -1,6 +1,6 @@
 /**
- * Makes the types of the client library, as the compiler writes them, fit for every project that installs the package: also
- * without the types of Node.js, and from CommonJS.
+ * Adjusts the compiler's declaration files for the client library so that they work in every project, including
+ * CommonJS projects and projects without the Node.js types.
  */
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 
 const types = fileURLToPath(new URL('../dist/client/types', import.meta.url));
 
-// `Buffer` is a global name that only projects with the types of Node.js have. In all others it is what it extends.
+// The global `Buffer` exists only in projects with the Node.js types. Other projects get its base class, Uint8Array.
 const BUFFER = `type Global = typeof globalThis;
 export type Buffer = Global extends { Buffer: { prototype: infer B } } ? B : Uint8Array;
 `;
@@ -23,5 +23,6 @@ for (const name of globSync('**/*.d.ts', { cwd: types })) {
 }
 writeFileSync(join(types, 'buffer.d.ts'), BUFFER);
 
-// Types of an ES module cannot be imported from CommonJS with `module: node16`. Those of a CommonJS module can from both.
+// With `module: node16`, CommonJS code cannot import the types of an ES module. CommonJS types can be imported from
+// both.
 writeFileSync(join(types, 'package.json'), '{ "type": "commonjs" }\n');

@@ -5,10 +5,13 @@ import { existsSync } from 'node:fs';
 import module from 'node:module';
 
 const entry = new URL('../dist/bundle/main.js', import.meta.url);
-/** A node under load makes little that lasts: more room for new objects takes 100 MiB and makes it hardly faster. */
+/**
+ * Limits V8's young generation. A node under load creates mostly short-lived objects, and a larger young generation
+ * costs 100 MiB for hardly any speed.
+ */
 const LESS_MEMORY = '--max-semi-space-size=4';
 
-/** An install from git is built by a script, which npm skips with `ignore-scripts`. */
+/** An installation from git is built by an install script, which npm skips with `ignore-scripts`. */
 const NOT_BUILT =
   "is not built, probably because npm ran no install scripts (ignore-scripts): install a release's .tgz file, which needs none, or install again with --ignore-scripts=false";
 
@@ -17,7 +20,10 @@ function stop(message) {
   process.exitCode = 1;
 }
 
-/** Node.js takes this flag only as it starts, so the process begins anew with it. Windows cannot do that. */
+/**
+ * Re-executes the process with the memory flag, which Node.js accepts only at start-up. Windows does not support
+ * execve.
+ */
 function saveMemory() {
   const flags = [...process.execArgv, process.env.NODE_OPTIONS ?? ''].join(' ');
   if (process.platform === 'win32' || process.connected || flags.includes('--max-semi-space-size')) return;
@@ -32,6 +38,8 @@ if (!existsSync(entry)) {
   module.enableCompileCache();
   import(entry.href).catch((error) => {
     const isPackageMissing = error.code === 'ERR_MODULE_NOT_FOUND' && /Cannot find package/.test(error.message);
-    stop(isPackageMissing ? 'lacks packages: run `npm ci`, or install it again' : `failed: ${error.stack || error}`);
+    stop(
+      isPackageMissing ? 'is missing packages: run `npm ci`, or install it again' : `failed: ${error.stack || error}`,
+    );
   });
 }

@@ -1,15 +1,15 @@
 #!/usr/bin/env bash
 # The steps of a release. .github/workflows/release.yml calls them when a tag is pushed; each runs on any machine.
-#   scripts/release.sh check v0.3.0        the tag is the version of package.json, and the changelog begins with it
+#   scripts/release.sh check v0.3.0        checks that the tag matches package.json and the top of the changelog
 #   scripts/release.sh package             release/minichain-0.3.0.tgz, verify.html for auditors, and their SHA-256
 #   scripts/release.sh windows             release/minichain-0.3.0-windows.zip: the package with Node.js, to double-click
-#   scripts/release.sh notes               what the changelog says of this version
+#   scripts/release.sh notes               the changelog section of this version
 #   scripts/release.sh image NAME [...]    the image, with further options for `docker build`
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 version=$(node -p 'require("./package.json").version')
 
-# The newest that also runs under Wine, where tests run it.
+# The newest Node.js that also runs under Wine, which the tests use.
 NODE_FOR_WINDOWS=22.24.0
 
 fail() {
@@ -55,11 +55,11 @@ windows)
   ;;
 notes) sed -n "/^## $version\$/,/^## /{/^## /d;p;}" CHANGELOG.md ;;
 image)
-  [ -n "${2:-}" ] || fail 'which name shall the image have?'
-  # The name of a GitHub repository may have capital letters, that of an image may not.
+  [ -n "${2:-}" ] || fail 'give the name of the image'
+  # GitHub repository names may contain capital letters, but image names may not.
   name=$(printf %s "$2" | tr '[:upper:]' '[:lower:]')
   shift 2
   docker build --tag "$name:$version" --build-arg "VERSION=$version" --build-arg "REVISION=$(git rev-parse HEAD)" "$@" .
   ;;
-*) fail "${1:-nothing} is no step: check, package, windows, notes or image" ;;
+*) fail "${1:-nothing} is not a step: check, package, windows, notes or image" ;;
 esac

@@ -8,7 +8,7 @@ DEADLINE_SECONDS=60
 JSON='Content-Type: application/json'
 
 scripts=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-pids='' # of the nodes that run
+pids='' # process ids of the running nodes
 passed=0
 failed=0
 phase=0
@@ -33,7 +33,7 @@ work=$(mktemp -d "${TMPDIR:-/tmp}/minichain.XXXXXX")
 trap 'stop_nodes; rm -rf "$work"' EXIT
 trap 'exit 130' INT TERM
 
-# start_node N: in the background, with this phase's data directory.
+# start_node N: starts node N in the background, with this phase's data directory.
 start_node() {
   MINICHAIN_NODE_DATA_DIR="$work/$phase/node$1" "$scripts/start-node$1.sh" >"$work/node$1.log" 2>&1 &
   pids="$pids $!"
@@ -63,7 +63,7 @@ wait_until() {
   done
 }
 
-# fetch N PATH: prints the answer of node N's REST API.
+# fetch N PATH: prints the response of node N's REST API.
 fetch() {
   curl --silent --fail --max-time 10 "localhost:809$1$2"
 }
@@ -82,7 +82,7 @@ has_length() {
   [[ $(fetch "$1" /chain | jq '.length') == "$2" ]]
 }
 
-# agree DATA...: all three have one tip and nothing pending, and each entry is exactly once in that chain.
+# agree DATA...: checks that all three nodes have the same tip and nothing pending, and each entry is exactly once in that chain.
 agree() {
   local data tip
   tip=$(fetch 1 /status | jq -r '.tip')
@@ -117,7 +117,7 @@ start_scenario() {
 
 propagation_scenario() {
   curl --silent --fail -X POST http://localhost:8091/blocks -H "$JSON" -d '{"data":"Test from Node 1"}' >/dev/null ||
-    fail 'node-1 did not take the entry' || return
+    fail 'node-1 did not accept the entry' || return
   wait_until $DEADLINE_SECONDS same_block 'Test from Node 1' || fail 'the three do not have it in the same block'
 }
 
@@ -130,7 +130,7 @@ late_joiner_scenario() {
   wait_until $DEADLINE_SECONDS has_peers 1 'node-2' || fail 'node-1 is not connected to node-2' || return
   for i in {1..5}; do
     curl --silent --fail -X POST http://localhost:8091/blocks -d "{\"data\":\"Block $i\"}" >/dev/null ||
-      fail "node-1 did not take \"Block $i\"" || return
+      fail "node-1 did not accept \"Block $i\"" || return
     # Otherwise a busy machine mines two entries in one block.
     wait_until $DEADLINE_SECONDS has_length 1 $((i + 1)) || fail "node-1 has not mined \"Block $i\"" || return
   done
@@ -151,7 +151,7 @@ competition_scenario() {
   n=0
   for post in $posts; do
     n=$((n + 1))
-    wait "$post" || fail "node-$n did not take Tx$n" || return
+    wait "$post" || fail "node-$n did not accept Tx$n" || return
   done
   wait_until $DEADLINE_SECONDS agree Tx1 Tx2 Tx3 || fail 'no single chain with each of Tx1, Tx2 and Tx3 exactly once'
 }

@@ -9,8 +9,8 @@ import { sourceStack } from './cli/source-stack.js';
 import { StandardError } from './cli/output/standard-error.js';
 
 /**
- * Nothing that the command has begun takes longer than this once it is over, except what hangs: a log that nobody reads,
- * a lookup that no DNS server answers.
+ * Time to wait for pending work after the command has finished. Anything slower is hung, such as a log that nobody
+ * reads or a DNS lookup that gets no response.
  */
 const LINGER_MS = 500;
 
@@ -18,23 +18,23 @@ const stderr = new StandardError(process.stderr);
 
 let isOutputLost = false;
 const stdout = standardOutput((error) => {
-  // The reader of a pipe may leave when it has seen enough (`minichain chain | head`), and says nothing about it.
+  // A reader may close the pipe early (`minichain chain | head`). Exit without a message.
   if (error.code === 'EPIPE') process.exit(EXIT.readerGone);
   isOutputLost = true;
   void stderr.end(`minichain: cannot write to standard output: ${error.message}\n`, EXIT.failed);
 });
-// Node.js itself would wait until somebody reads its report.
+// Node.js's own crash report would block until stderr is read.
 process.on('uncaughtException', (error: unknown) => {
   const report = error instanceof Error ? sourceStack(error) : String(error);
   void stderr.end(`minichain: crashed: ${report}\n`, EXIT.failed);
 });
 
-// A node has more to load first.
+// A node limits its heap later, after it has loaded.
 if (process.argv[2] !== 'start') limitHeapGrowth();
 
 const { env, stdin } = process;
 const outcome = await runCli(process.argv.slice(2), { env, stdin, stdout, stderr });
-// A slow reader, such as a pager, gets the whole result. A command that was told to stop waits for nobody.
+// Wait for a slow reader such as a pager, unless the command was stopped by a signal or key.
 if (!wasStopped()) await flushStandardOutput();
 const code = isOutputLost ? EXIT.failed : outcome;
 process.exitCode = code;

@@ -20,23 +20,23 @@ function pathOf(command: Command): string[] {
 const commands = below(program).filter(({ parent }) => parent !== null);
 const paths = commands.map((command) => pathOf(command).join(' '));
 
-/** They run until they are stopped and print logs, print what a shell reads, or have only commands below them. */
+/** Commands without --json: they print logs until stopped, print a shell script, or only group subcommands. */
 const NO_JSON = ['start', 'cluster', 'completion', 'member'];
 
 describe('every command', () => {
-  it.each(paths)('%s --help: exit code 0, what it does, and an example of it', async (path) => {
+  it.each(paths)('%s --help exits with code 0 and prints usage and an example', async (path) => {
     const { code, out, err } = await run([...path.split(' '), '--help']);
     expect([code, err]).toEqual([0, '']);
     expect(out).toMatch(/^Usage: minichain/);
     expect(out.split(/\nExamples?:\n/)[1]).toContain(`minichain ${path}`);
   });
 
-  it('prints JSON where it prints data', () => {
+  it('has --json if it prints data', () => {
     const without = commands.filter((command) => !command.options.some(({ long }) => long === '--json'));
     expect(without.map((command) => pathOf(command).join(' ')).sort()).toEqual([...NO_JSON].sort());
   });
 
-  it('says what its options and arguments are', () => {
+  it('describes all its options and arguments', () => {
     for (const command of commands) {
       const described = [...command.options, ...command.registeredArguments].map(({ description }) => description);
       expect(
@@ -46,7 +46,7 @@ describe('every command', () => {
     }
   });
 
-  it.each(paths)('%s refuses a mistake with code 2 and one line', async (path) => {
+  it.each(paths)('%s rejects an unknown option with code 2 and one line', async (path) => {
     const { code, out, err } = await run([...path.split(' '), '--no-such-option']);
     expect([code, out]).toEqual([EXIT.usage, '']);
     expect(err).toMatch(new RegExp(`^minichain: .*; see \`minichain ${path} --help\`\n$`));
@@ -60,8 +60,8 @@ describe('docs/cli.md', () => {
     expect(paths.filter((path) => !page.includes(`minichain ${path}`))).toEqual([]);
   });
 
-  it('names no command or option that there is not', () => {
-    // What a screen looks like is no command.
+  it('mentions only commands and options that exist', () => {
+    // Skip sample output, which contains no commands.
     const text = page.replace(/^```\n[^]*?^```$/gm, '');
     const lines = text.match(/minichain [a-z][^`\n|]*/g)!.map((line) => line.split(/ {2,}|#|\| /)[0]!.trim());
     expect(lines.length).toBeGreaterThan(30);
@@ -80,7 +80,7 @@ describe('docs/cli.md', () => {
     }
   });
 
-  it('has the exit codes that the help has', async () => {
+  it('lists the same exit codes as the help', async () => {
     const { out } = await run(['--help']);
     const inHelp = [...out.split('Exit codes:')[1]!.matchAll(/^ {2}(\d+) {2}/gm)].map(([, code]) => Number(code));
     const inPage = [...page.matchAll(/^\| (\d+) /gm)].map(([, code]) => Number(code));

@@ -3,28 +3,28 @@ import { createServer, type AddressInfo } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { STATUS, accept, run, serve, stopServing } from '../test/support/cli-rig.js';
 
-/** Of those that `fetch` refuses (https://fetch.spec.whatwg.org/#port-blocking), some that seldom are in use. */
+/** Some rarely used ports that `fetch` blocks (https://fetch.spec.whatwg.org/#port-blocking). */
 const RESERVED_PORTS = [10_080, 6697, 6566, 6665, 4190];
 
-describe('the node that a command asks', () => {
-  it('--json prints the body as it is', async () => {
+describe('requests to a node', () => {
+  it('--json prints the body unchanged', async () => {
     const body = '{"nodeId":  "node-1"}';
     const url = await serve({ 'GET /status': () => ({ body }) });
     expect((await run(['status', '--url', url, '--json'])).out).toBe(`${body}\n`);
   });
 
-  it('takes the address from MINICHAIN_URL, also without http://', async () => {
+  it('takes the address from MINICHAIN_URL, even without http://', async () => {
     const url = await serve({ 'GET /status': () => ({ body: STATUS }) });
     expect((await run(['status'], { env: { MINICHAIN_URL: url.replace('http://', '') } })).code).toBe(0);
   });
 
-  it('reaches a node at a port that the web reserves', async () => {
+  it('reaches a node on a port that fetch blocks', async () => {
     const url = await serve({ 'GET /status': () => ({ body: STATUS }) }, RESERVED_PORTS);
     expect((await run(['status', '--url', url])).code).toBe(0);
     await expect(fetch(`${url}/status`)).rejects.toThrow('fetch failed');
   });
 
-  it('in the container of a node asks that one, wherever its port is set to be', async () => {
+  it("uses the port and token of the container's own node", async () => {
     const tokens: unknown[] = [];
     const url = await serve({
       'POST /blocks': (body, request) => {
@@ -38,8 +38,8 @@ describe('the node that a command asks', () => {
   });
 });
 
-describe('what goes wrong', () => {
-  it('exit code 1: the node refused, in its own words', async () => {
+describe('errors', () => {
+  it("exits with code 1 and the node's message if the node refuses", async () => {
     const problem = { title: 'Bad Request', detail: 'data is empty\u001b[2J', code: 'bad-txn-data-empty' };
     const url = await serve({ 'POST /blocks': () => ({ status: 400, body: problem }) });
     expect(await run(['submit', 'x', '--url', url])).toEqual({
@@ -49,7 +49,7 @@ describe('what goes wrong', () => {
     });
   });
 
-  it('says what to do about a missing token and a full mempool', async () => {
+  it('explains what to do about a missing token and a full mempool', async () => {
     const url = await serve({
       'POST /blocks': () => ({ status: 401, body: { detail: 'no token', code: 'unauthorized' } }),
       'POST /mine': () => ({ status: 503, headers: { 'retry-after': '2' }, body: { detail: 'full', code: 'full' } }),
@@ -58,13 +58,13 @@ describe('what goes wrong', () => {
     expect((await run(['mine', '--url', url])).err).toContain('; try again in 2 s');
   });
 
-  it('exit code 1: what answers is not a minichain node', async () => {
+  it('exits with code 1 if the server is not a minichain node', async () => {
     const url = await serve({ 'GET /status': () => ({ body: '<html>' }) });
     const { code, err } = await run(['status', '--url', url]);
     expect([code, err]).toEqual([1, `minichain: what answers at ${url} is not a minichain node: check --url\n`]);
   });
 
-  it('exit code 2: an argument or a token that is not UTF-8', async () => {
+  it('exits with code 2 for an argument or a token that is not UTF-8', async () => {
     const url = await serve({});
     const { code, err } = await run(['submit', 'caf\uFFFD', '--url', url]);
     expect([code, err]).toEqual([
@@ -79,13 +79,13 @@ describe('what goes wrong', () => {
     });
   });
 
-  it('a redirect: says where it leads', async () => {
+  it('reports the target of a redirect', async () => {
     const url = await serve({ 'GET /status': () => ({ status: 301, headers: { location: 'https://x/' }, body: {} }) });
     const { code, err } = await run(['status', '--url', url]);
     expect([code, err]).toEqual([1, expect.stringContaining('; it points to https://x/ (HTTP 301): check --url')]);
   });
 
-  it('exit code 3: who listens there speaks no HTTP, as on the port for other nodes', async () => {
+  it('exits with code 3 if the server does not speak HTTP, as on the peer port', async () => {
     const server = createServer((socket) => void socket.end(Buffer.alloc(9)).on('error', () => {}));
     await once(server.listen(0, '127.0.0.1'), 'listening');
     onTestFinished(() => void server.close());
@@ -94,7 +94,7 @@ describe('what goes wrong', () => {
     expect([code, err]).toEqual([3, expect.stringContaining('(no HTTP there: is it the port for other nodes?)')]);
   });
 
-  it('exit code 3: nobody listens there', async () => {
+  it('exits with code 3 if the connection is refused', async () => {
     const url = await serve({});
     await stopServing();
     const { code, err } = await run(['status', '--url', url]);
@@ -109,7 +109,7 @@ describe('what goes wrong', () => {
     [['status', '--jsn'], "minichain: unknown option '--jsn' (Did you mean --json?); see `minichain status --help`\n"],
     [
       ['--url', 'x', 'status'],
-      "minichain: unknown option '--url': it stands after the name of the command; see `minichain --help`\n",
+      "minichain: unknown option '--url': put it after the name of the command; see `minichain --help`\n",
     ],
     [
       ['watch', 'a', 'b'],
@@ -132,7 +132,7 @@ describe('what goes wrong', () => {
     [['status', '--url', 'ftp://x'], 'minichain: the address of a node is like http://127.0.0.1:8091, got "ftp://x"\n'],
     [['cluster', '--config-dir', '/nowhere'], '/nowhere/node1.toml does not exist: name the directory'],
     [['start', '--config', '/nowhere.toml'], 'minichain: /nowhere.toml: does not exist\n'],
-  ])('exit code 2: %j', async (argv, message) => {
+  ])('exits with code 2 for %j', async (argv, message) => {
     const { code, out, err } = await run(argv);
     expect([code, out]).toEqual([2, '']);
     expect(err).toContain(message);
@@ -145,13 +145,13 @@ describe('what goes wrong', () => {
     ['mine', '1001'],
     ['chain', '--limit', 'x'],
     ['cluster', '--nodes', '0'],
-  ])('exit code 2: %s %s %s is no such number', async (...argv) => {
+  ])('exits with code 2 for the invalid number in %s %s %s', async (...argv) => {
     const { code, err } = await run(argv.filter((part) => typeof part === 'string'));
     expect(code).toBe(2);
     expect(err).toContain(': it must be a whole number from');
   });
 
-  it('exit code 2: all mistakes of a configuration, one a line', async () => {
+  it('exits with code 2 and lists all configuration errors, one per line', async () => {
     const env = { MINICHAIN_NODE_NODE_ID: 'a b', MINICHAIN_NODE_HTTP_PORT: 'x', MINICHAIN_NODE_P2P_PORT: '-1' };
     const { code, err } = await run(['start'], { env });
     expect(code).toBe(2);
@@ -174,19 +174,19 @@ describe('help', () => {
     'mine',
     'backup',
     'restore',
-  ])('%s --help: exit code 0, with an example', async (name) => {
+  ])('%s --help exits with code 0 and includes an example', async (name) => {
     const { code, out, err } = await run(name === '' ? ['--help'] : [name, '--help']);
     expect([code, err]).toEqual([0, '']);
     expect(out).toMatch(/^Usage: minichain/);
     expect(out).toMatch(/\nExamples?:\n {2}/);
   });
 
-  it('tells the exit codes and every setting', async () => {
+  it('lists the exit codes and every setting', async () => {
     expect((await run(['--help'])).out).toMatch(/Exit codes:\n {2}0 .*\n {2}1 .*\n {2}2 .*\n {2}3 .*\n/);
     expect((await run(['start', '--help'])).out).toMatch(/\[blockchain\]\n {4}difficulty +4 /);
   });
 
-  it('without a command shows the help and fails', async () => {
+  it('is shown, with a failure code, if no command is given', async () => {
     const { code, err } = await run([]);
     expect(code).toBe(2);
     expect(err).toContain('Usage: minichain');

@@ -1,5 +1,5 @@
 @echo off
-rem Double-click this file: a class can join by phone. Its blocks stay in the folder "data" if you want.
+rem Double-click this file: a class can join by phone. You can keep its blocks in the folder "data".
 title minichain: Class
 pushd "%~dp0"
 if exist program\node.exe (

@@ -1,5 +1,5 @@
 @echo off
-rem Double-click this file: your browser opens with "Learn". Nothing is installed, and nothing stays.
+rem Double-click this file: your browser opens with "Learn". Nothing is installed or saved.
 title minichain: Learn
 pushd "%~dp0"
 if exist program\node.exe (

@@ -1,4 +1,4 @@
-// What Learn.cmd and Class.cmd run: nodes in this window, and their page in the browser.
+// Entry point of Learn.cmd and Class.cmd: runs the nodes in this window and opens their page in the browser.
 import { spawn } from 'node:child_process';
 import { get } from 'node:http';
 import { json } from 'node:stream/consumers';
@@ -33,7 +33,7 @@ async function openWhenConnected() {
 
 const running = await readStatus();
 if (running !== undefined && (running.class === true) === isClass) {
-  // Somebody has closed the page, and wants it back.
+  // The user closed the page and wants to reopen it.
   openPage();
 } else if (running !== undefined) {
   const [wanted, other] = isClass ? ['Class', 'Learn'] : ['Learn', 'Class'];
@@ -43,11 +43,11 @@ if (running !== undefined && (running.class === true) === isClass) {
   );
   process.exitCode = 1;
 } else {
-  console.log(`Your browser opens ${page} once three nodes are connected.\nTo end, close this window.\n`);
+  console.log(`Your browser opens ${page} once three nodes are connected.\nTo stop, close this window.\n`);
   if (isClass) {
     console.log(
-      'Phones get here only if the firewall lets them. If Windows asks about Node.js, allow it in the kind of network\n' +
-        'that you are in. If it does not ask, and no phone gets here, an administrator has to allow this program:\n' +
+      'Phones can connect only if the firewall allows it. If Windows asks about Node.js, allow it for the type of network\n' +
+        'that you are on. If Windows does not ask and no phone can connect, an administrator has to allow this program:\n' +
         `${process.execPath}\n`,
     );
   }

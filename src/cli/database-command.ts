@@ -12,16 +12,17 @@ export interface DatabaseOptions {
   readonly dataDir?: string;
 }
 
-/** A subcommand that works on the database of a node itself, with the options that say which node. */
+/** Creates a subcommand that works directly on a node's database, with the options that select the node. */
 export function databaseCommand(name: string, summary: string): Command {
   return new Command(name)
     .summary(summary)
-    .option('--config <file>', 'TOML file of the node; without it, all settings come from the environment')
-    .option('--data-dir <directory>', 'data directory, in place of the configured one');
+    .option('--config <file>', "the node's TOML file; without it, all settings come from the environment")
+    .option('--data-dir <directory>', 'data directory, instead of the configured one');
 }
 
 /**
- * The node's configuration, and the directory to work on as an absolute path, so that what a command says of it is clear.
+ * Loads the node's configuration and resolves its data directory. The path is absolute, so that messages are
+ * unambiguous.
  * @throws ConfigError, CliError
  */
 export function locateDatabase(
@@ -45,21 +46,22 @@ export function locateDatabase(
 }
 
 /**
- * A relative data_dir counts from where the node is started. A file outside the working directory is most likely that of a
- * service, which is started elsewhere: a directory that is not there yet would be made in the wrong place.
+ * A relative data_dir is resolved against the directory in which the node starts. A configuration file outside the
+ * working directory most likely belongs to a service that starts elsewhere, so a missing data directory would be
+ * created in the wrong place.
  */
 function checkIsMeant(given: string, dataDir: string, configPath: string | undefined): void {
   if (configPath === undefined || isAbsolute(given) || existsSync(dataDir)) return;
   const way = relative(process.cwd(), resolve(configPath));
   if (!way.startsWith('..') && !isAbsolute(way)) return;
   throw new CliError(
-    `data_dir in ${configPath} is ${given}, relative to where the node is started, and there is no ${dataDir}: ` +
-      'name the directory with --data-dir, or change to where the node is started',
+    `data_dir in ${configPath} is ${given}, relative to the directory in which the node starts, and ${dataDir} does not exist: ` +
+      'name the directory with --data-dir, or change to the directory in which the node starts',
     EXIT.failed,
   );
 }
 
-/** "1 waiting entry", "2 waiting entries". */
+/** Formats "1 waiting entry" or "2 waiting entries". */
 export function waitingEntries(count: number): string {
   return plural(count, 'waiting entry', 'waiting entries');
 }

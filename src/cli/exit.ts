@@ -1,14 +1,14 @@
-/** What the command's exit codes mean; its help says so too. */
+/** The CLI's exit codes. `minichain --help` lists them too. */
 export const EXIT = {
   ok: 0,
   failed: 1,
   usage: 2,
   unreachable: 3,
-  /** A witness: the chain no longer has a block that it signed. */
+  /** The chain no longer contains a block that the witness signed. */
   alarm: 4,
   /** `submit --lines` posted all lines except those that it reported as skipped. */
   skipped: 5,
-  /** As the shell reports a writer that SIGPIPE ended; Node.js ignores that signal. */
+  /** The code that shells report for a process killed by SIGPIPE. Node.js ignores that signal. */
   readerGone: 141,
 } as const;
 

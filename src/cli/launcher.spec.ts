@@ -30,7 +30,7 @@ describe('scripts', () => {
   });
   afterEach(() => rmSync(copy, { recursive: true }));
 
-  it('minichain.mjs says in one line that there is no build', async () => {
+  it('minichain.mjs reports a missing build in one line', async () => {
     expect(await run(process.execPath, [join(copy, 'scripts/minichain.mjs'), 'status'])).toEqual({
       code: 1,
       out: '',
@@ -42,7 +42,7 @@ describe('scripts', () => {
   });
 
   it.each(['14.21.3', '20.20.2', '22.21.9'])(
-    'minichain.mjs stops under Node.js %s before anything of ours is loaded',
+    'minichain.mjs exits under Node.js %s before it loads the bundle',
     async (version) => {
       writeBuild(copy, 'throw new Error("loaded")');
       const preload = `Object.defineProperty(process, 'versions', { value: { ...process.versions, node: '${version}' } })`;
@@ -59,16 +59,16 @@ describe('scripts', () => {
     },
   );
 
-  it('minichain.mjs hands over to the build', async () => {
+  it('minichain.mjs passes its arguments to the bundle', async () => {
     writeBuild(copy, 'console.log(process.argv.slice(2).join())');
     const { code, out } = await run(process.execPath, [join(copy, 'scripts/minichain.mjs'), 'block', '7']);
     expect([code, out]).toEqual([0, 'block,7\n']);
   });
 
-  it('minichain.mjs says when the packages are missing', async () => {
+  it('minichain.mjs reports missing packages', async () => {
     writeBuild(copy, 'import "no-such-package"');
     const { code, err } = await run(process.execPath, [join(copy, 'scripts/minichain.mjs')]);
-    expect([code, err]).toEqual([1, 'minichain lacks packages: run `npm ci`, or install it again\n']);
+    expect([code, err]).toEqual([1, 'minichain is missing packages: run `npm ci`, or install it again\n']);
   });
 
   it.each([
@@ -78,14 +78,14 @@ describe('scripts', () => {
       ['node_modules/.bin'],
       /^minichain: the packages that build[^\n]*NODE_ENV=production[^\n]*npm ci --include=dev[^\n]*\n$/,
     ],
-  ])('npm start says in one line that %s are missing', async (_, folders, message) => {
+  ])('npm start reports in one line that %s are missing', async (_, folders, message) => {
     for (const folder of folders) mkdirSync(join(copy, folder), { recursive: true });
     const { code, out, err } = await run(process.execPath, [join(copy, 'scripts/start.mjs')]);
     expect([code, out]).toEqual([1, '']);
     expect(err).toMatch(message);
   });
 
-  it('npm start says in one line that pages cannot be built in a folder with #', async () => {
+  it('npm start reports in one line that pages cannot be built in a folder with #', async () => {
     const folder = join(copy, 'Übung #1');
     cpSync(join(copy, 'scripts'), join(folder, 'scripts'), { recursive: true });
     cpSync(join(copy, 'package.json'), join(folder, 'package.json'));
@@ -102,7 +102,7 @@ describe('scripts', () => {
     expect((await run(script, ['--x'], env)).out).toBe(`start,--config,config/node${n}.toml,--x\n`);
   });
 
-  it('minichain.mjs runs through links, and gives a node that it starts less memory for new objects', async () => {
+  it('minichain.mjs works through a symbolic link, and limits the young generation only for `start`', async () => {
     writeBuild(copy, 'console.log([...process.execArgv, ...process.argv.slice(2)].join("|"))');
     symlinkSync(join(copy, 'scripts/minichain.mjs'), join(copy, 'link'));
     const env = { ...process.env, NODE_OPTIONS: '', PATH: `${join(process.execPath, '..')}:${process.env['PATH']}` };

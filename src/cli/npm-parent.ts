@@ -4,29 +4,29 @@ import { stopSelf } from '../common/leave.js';
 import type { Terminal } from './output/terminal.js';
 
 const CHECK_EVERY_MS = 500;
-/** npm starts a shell, which may start a script. */
+/** Number of ancestor processes to search. npm starts a shell, which may start a script. */
 const MAX_GENERATIONS = 4;
-/** How npm names its processes ("npm exec minichain"), or the script that they run. */
+/** Matches npm's process title ("npm exec minichain") or the path of its script. */
 const NPM = /^(npm|npx)\b|\bnp[mx](-cli\.js)?(\s|$)/;
 
-/** The name by which the user started this program, for the commands that it proposes. */
+/** Returns the command with which the user started this program, for use in suggested commands. */
 export function commandName(env: Terminal['env']): string {
   return env['npm_execpath'] === undefined ? 'minichain' : 'npx minichain';
 }
 
 /**
- * Ends this process cleanly when npm or npx started it and is gone: neither hands on a SIGKILL or a closed terminal.
- * Started in any other way, as by systemd, nohup or setsid, it does not look at its parents.
+ * Stops this process cleanly when the npm or npx process that started it exits, because neither forwards SIGKILL or a
+ * terminal hang-up. Does nothing if the process was started in another way, such as by systemd, nohup or setsid.
  */
 export function endWithNpm({ env, stderr }: Pick<Terminal, 'env' | 'stderr'>): void {
   if (env['npm_execpath'] === undefined && env['npm_lifecycle_event'] === undefined) return;
   const npm = findNpm(process.ppid);
-  // A shell that npm once started gives its variables to all that run in it.
+  // The npm variables may just be inherited from a shell that npm started earlier.
   if (npm === undefined) return;
   const timer = setInterval(() => {
     if (isAlive(npm)) return;
     clearInterval(timer);
-    stderr.write('minichain: npm, which started this, has ended: stopping\n');
+    stderr.write('minichain: the npm process that started this command has exited: stopping\n');
     stopSelf();
   }, CHECK_EVERY_MS);
   timer.unref();
@@ -48,7 +48,7 @@ function readProcess(pid: number): { readonly parent: number; readonly command: 
     const command = readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ');
     return { parent: Number(/^PPid:\s*(\d+)$/m.exec(status)?.[1] ?? 0), command };
   } catch {
-    // No Linux.
+    // Systems other than Linux have no /proc.
     const { stdout } = spawnSync('ps', ['-o', 'ppid=', '-o', 'args=', '-p', String(pid)], { encoding: 'utf8' });
     const parts = /^\s*(\d+)\s+(.*)$/m.exec(stdout ?? '');
     return parts === null ? undefined : { parent: Number(parts[1]), command: parts[2]! };
@@ -64,7 +64,7 @@ function isAlive(pid: number): boolean {
   return !isZombie(pid);
 }
 
-/** It has ended, and its parent has not asked for its exit code yet. */
+/** Reports whether the process has exited but has not been reaped by its parent yet. */
 function isZombie(pid: number): boolean {
   try {
     return /^State:\s*Z/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'));

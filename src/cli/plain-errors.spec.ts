@@ -12,30 +12,27 @@ import * as storageErrors from '../node/storage/storage-errors.js';
 import { CliError } from './exit.js';
 import { toCliError } from './plain-errors.js';
 
-/** Whatever these modules export as an error says by itself what to do. */
+/** Every error class that these modules export has a message that says what to do. */
 const names = [backupFile, dataDir, loadChain, nodeKey, reindex, storageErrors]
   .flatMap((module) => Object.values<unknown>(module))
   .flatMap((value) => (typeof value === 'function' && value.prototype instanceof Error ? value.name : []));
 
-describe('a command ends with one line', () => {
-  it.each(names)('after a %s', (name) => {
+describe('toCliError', () => {
+  it.each(names)('reports a %s in one line', (name) => {
     expect(toCliError(Object.assign(new Error('what to do'), { name }))).toBeInstanceOf(CliError);
   });
 });
 
-it.each(['of another system', 'that is missing'])(
-  'a command ends with one line after a native module %s',
-  async (kind) => {
-    const file = join(temporaryDirectory(), 'a.node');
-    if (kind === 'of another system') writeFileSync(file, 'no program');
-    const load = async (): Promise<unknown> => createRequire(import.meta.url)(file);
-    expect(((await load().catch(toCliError)) as Error).message).toMatch(
-      /^this system cannot load a part of minichain \(.*a\.node.*\): use the container image, or [^\n]*$/,
-    );
-  },
-);
+it.each(['of another system', 'that is missing'])('reports a native module %s in one line', async (kind) => {
+  const file = join(temporaryDirectory(), 'a.node');
+  if (kind === 'of another system') writeFileSync(file, 'no program');
+  const load = async (): Promise<unknown> => createRequire(import.meta.url)(file);
+  expect(((await load().catch(toCliError)) as Error).message).toMatch(
+    /^this system cannot load a part of minichain \(.*a\.node.*\): use the container image, or [^\n]*$/,
+  );
+});
 
-it('a mistake of ours keeps its stack trace', () => {
+it('keeps the stack trace of a programming error', () => {
   const mistake = new TypeError('x is not a function');
   expect(toCliError(mistake)).toBe(mistake);
 });

@@ -1,6 +1,9 @@
 import { CliError, EXIT } from './exit.js';
 
-/** Errors that tell the user about their machine or settings, not about a mistake of ours: one line is enough. */
+/**
+ * Errors caused by the user's machine or settings rather than by a bug. They are reported in one line, without a stack
+ * trace.
+ */
 const PLAIN_ERRORS: ReadonlySet<string> = new Set([
   'BackupError',
   'CheckpointConflictError',
@@ -18,7 +21,7 @@ const PLAIN_ERRORS: ReadonlySet<string> = new Set([
   'WrongNetworkError',
 ]);
 
-/** What to throw from a command in place of `error`, so that it ends with one line wherever one says it all. */
+/** Converts `error` to a CliError if a one-line message is enough. Returns other errors unchanged. */
 export function toCliError(error: unknown): unknown {
   if (!(error instanceof Error)) return error;
   if ('syscall' in error && error.syscall === 'uv_cwd') {

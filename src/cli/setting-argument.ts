@@ -2,7 +2,7 @@ import { InvalidArgumentError } from 'commander';
 import { readPastedNumber } from '../common/pasted.js';
 import type { Field } from '../node/config/field.js';
 
-/** Parses the argument of a flag that stands for a numeric setting, with that setting's range. */
+/** Returns a parser for a flag that corresponds to a numeric setting. The parser enforces that setting's range. */
 export function settingArgument({ schema }: Field<number>): (text: string) => number {
   return (text) => {
     const result = schema.safeParse(readPastedNumber(text));

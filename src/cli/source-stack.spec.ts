@@ -5,10 +5,10 @@ import { pathToFileURL } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
 import { sourceStack } from './source-stack.js';
 
-it('sourceStack shows the lines of the sources where there is a map', () => {
+it('sourceStack maps frames to source lines if a source map exists', () => {
   const directory = mkdtempSync(join(tmpdir(), 'minichain-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
-  // One segment: column 4 of line 1 is column 2 of line 3 of the source.
+  // One segment, which maps line 1, column 4 to line 3, column 2 of the source.
   const map = { version: 3, sources: ['../src/a.ts'], names: [], mappings: 'IAEE' };
   writeFileSync(join(directory, 'a.js.map'), JSON.stringify(map));
   const [mapped, plain] = ['a.js', 'b.js'].map((name) => pathToFileURL(join(directory, name)).href);

@@ -5,8 +5,8 @@ import { fileURLToPath } from 'node:url';
 const PLACE = /(file:\/\/[^\s()]+\.js):(\d+):(\d+)/g;
 
 /**
- * The stack of an error with the lines of the sources, as far as source maps lie beside the files that ran. Node.js could do
- * this by itself, but then it reads all maps at each start, which takes longer than the rest of it.
+ * Returns an error's stack with source positions, for files that have a source map next to them. Node.js can do this
+ * itself, but then it reads all maps at every start, which takes longer than the rest of start-up.
  */
 export function sourceStack(error: Error): string {
   const maps = new Map<string, SourceMap | undefined>();

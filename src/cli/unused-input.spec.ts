@@ -10,11 +10,11 @@ describe('a second input is never dropped', () => {
     'verify p --data a --data b',
     'verify p --members a --members b',
     'verify p --members a --signers b',
-  ])('%s is refused', async (line) => {
+  ])('rejects %s', async (line) => {
     expect(await run(line.split(' '))).toMatchObject({ code: 2, err: expect.stringMatching(/one (file|list)/) });
   });
 
-  it('certs takes --nodes several times', async () => {
+  it('certs accepts --nodes several times', async () => {
     const { out } = await run(['certs', '--out', temporaryDirectory(), '--nodes', 'a', '--nodes', 'b', '--json']);
     expect(JSON.parse(out).nodes).toMatchObject([{ nodeId: 'a' }, { nodeId: 'b' }]);
   });
@@ -29,7 +29,7 @@ describe('an option without effect gets a warning', () => {
     ['peers --watch connect node-2 --url URL', '--watch', 1],
     ['watch --url URL --node URL/nowhere', '--url', 1],
     ['cluster --class-port 1234 --difficulty 1', '--class-port', 2],
-  ])('%s', async (line, flag, code) => {
+  ])('warns about %s', async (line, flag, code) => {
     const url = await serve({ 'POST /blocks': accept, 'GET /status': () => ({ body: STATUS }) });
     expect(await run(line.replaceAll('URL', url).split(' '))).toMatchObject({
       code,

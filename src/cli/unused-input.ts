@@ -2,15 +2,18 @@
 import { InvalidArgumentError, type Command } from 'commander';
 import type { Terminal } from './output/terminal.js';
 
-/** For commander, which would keep only the last value: an option that names one input. */
+/**
+ * Commander parser for an option that names one input. By default, commander would silently keep only the last value.
+ */
 export function singleInput(value: string, previous: string | undefined): string {
   if (previous === undefined || previous === value) return value;
   throw new InvalidArgumentError('the option takes one file: run the command once for each.');
 }
 
 /**
- * Warns about each of these options that is on the command line. It is no error, because earlier releases accepted them.
- * @param flags such as `--timeout`.
+ * Warns about each of these options that is on the command line. This is not an error, because earlier releases
+ * accepted them.
+ * @param flags long option names, such as `--timeout`.
  * @param when completes the sentence, such as "without --wait".
  */
 export function warnOfUnused(command: Command, flags: readonly string[], when: string, { stderr }: Terminal): void {
@@ -22,7 +25,10 @@ export function warnOfUnused(command: Command, flags: readonly string[], when: s
   }
 }
 
-/** A command also accepts its own options together with a subcommand, which reads only those that it declares too. */
+/**
+ * Warns about options of the parent command that the subcommand ignores. Commander accepts them, but a subcommand reads
+ * only the options that it also declares.
+ */
 export function warnOfParentOptions(command: Command, terminal: Terminal): void {
   const { parent } = command;
   if (parent === null) return;

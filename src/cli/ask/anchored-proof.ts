@@ -4,17 +4,17 @@ import { ProofError } from '../../consensus/proofs/proof-error.js';
 import { CliError, EXIT } from '../exit.js';
 import type { NodeClient } from './node-client.js';
 
-/** To be called before anything is posted. @throws CliError where the node makes no anchors. */
+/** Call this before posting anything. @throws CliError if the node has no calendars. */
 export async function checkCalendars(client: NodeClient): Promise<void> {
   const { calendars } = await client.call((api) => api.anchors());
   if (calendars.length > 0) return;
   throw new CliError(
-    'the node has no calendars that would put a hash into Bitcoin: set anchor.calendars in its configuration; nothing was posted',
+    'the node has no calendars to anchor a hash in Bitcoin: set anchor.calendars in its configuration; nothing was posted',
     EXIT.failed,
   );
 }
 
-/** The .ots file of a stamped file that leads to Bitcoin. The node makes an anchor if none reaches the entry. */
+/** Returns the .ots proof that links a stamped file to Bitcoin. Requests a new anchor if none covers the entry yet. */
 export function anchoredProof(client: NodeClient, id: string): Promise<Buffer> {
   return client.call(async (api) => {
     const ask = async (): Promise<Buffer> =>
@@ -29,7 +29,7 @@ export function anchoredProof(client: NodeClient, id: string): Promise<Buffer> {
   });
 }
 
-/** What such a file says of Bitcoin; undefined for any other. */
+/** Returns the Bitcoin time in an anchored .ots proof, or undefined for any other file. */
 export function bitcoinTimeIn(ots: Uint8Array): BitcoinTime | undefined {
   try {
     const { block } = readOtsProof(ots);

@@ -11,27 +11,27 @@ export interface ClientOptions {
 }
 
 /**
- * A subcommand that asks a running node, with the options that all of these share.
- * @param json what --json prints.
+ * Creates a subcommand that calls a running node, with the options that all such commands share.
+ * @param json help text of --json.
  */
 export function clientCommand(
   nameAndArguments: string,
   summary: string,
-  json = 'print the body of the REST answer as it is',
+  json = 'print the REST response body unchanged',
 ): Command {
   return nodeCommand(nameAndArguments, summary)
     .option('--token <token>', 'write token of the node (default: $MINICHAIN_TOKEN)')
     .option('--json', json);
 }
 
-/** A subcommand that only reads from a node, and prints something else than what it answers. */
+/** Creates a subcommand that only reads from a node and does not print the node's response. */
 export function nodeCommand(nameAndArguments: string, summary: string): Command {
   return new Command(nameAndArguments)
     .summary(summary)
     .description(`${summary[0]!.toUpperCase()}${summary.slice(1)}.`)
     .option(
       '--url <url>',
-      `REST address of the node (default: $MINICHAIN_URL or ${DEFAULT_URL}, in a container its own node's port)`,
+      `REST address of the node (default: $MINICHAIN_URL or ${DEFAULT_URL}; in a container, the port of its node)`,
     );
 }
 
@@ -40,16 +40,16 @@ export function clientOf(options: ClientOptions, { env, stderr }: Terminal): Nod
   const small = Object.keys(env).find((name) => /^minichain_(url|token)$/i.test(name) && !(name.toUpperCase() in env));
   if (small !== undefined) throw new CliError(`${small} has no effect: write ${small.toUpperCase()}`, EXIT.usage);
   const url = options.url ?? (env['MINICHAIN_URL'] || undefined);
-  // Inside a node's container its own settings are at hand. No other node shall see its token.
+  // Inside a node's container, use that node's token. It must not be sent to any other node.
   const ownToken = url === undefined ? env['MINICHAIN_HTTP_WRITE_TOKEN'] : undefined;
-  // A token has no blanks, but the file it comes from may end with one.
+  // Tokens contain no white space, but a token read from a file may end with some.
   const token = (options.token ?? (env['MINICHAIN_TOKEN'] || ownToken || undefined))?.trim();
   const ownPort = env['MINICHAIN_NODE_HTTP_PORT'];
   const warn = (warning: string): void => void stderr.write(`minichain: warning: ${warning}\n`);
   return new NodeClient(url ?? (ownPort ? `http://127.0.0.1:${ownPort}` : DEFAULT_URL), token, warn);
 }
 
-/** Writes the body as it came, or what `show` makes of it. */
+/** Prints the raw response body with --json, and otherwise the result of `show`. */
 export function print<T>(
   terminal: Terminal,
   options: ClientOptions,
@@ -59,7 +59,9 @@ export function print<T>(
   terminal.stdout.write(options.json ? `${answer.text.trimEnd()}\n` : show(answer.body));
 }
 
-/** For commander: a whole number from `low` to `high`, also as our tables print it. */
+/**
+ * Returns a commander parser for a whole number from `low` to `high`. It also accepts numbers as our tables print them.
+ */
 export function wholeNumberArgument(low: number, high: number): (text: string) => number {
   return (text) => {
     const value = readPastedNumber(text);
@@ -68,7 +70,7 @@ export function wholeNumberArgument(low: number, high: number): (text: string) =
   };
 }
 
-/** For commander: a directory. */
+/** Commander parser for a directory. Rejects "-". */
 export function directoryArgument(path: string): string {
   if (path !== '-') return path;
   throw new InvalidArgumentError('several files are written: name a directory.');

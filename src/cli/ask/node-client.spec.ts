@@ -5,7 +5,7 @@ import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { run } from '../../../test/support/cli-rig.js';
 import { TestAuthority, validFor } from '../../../test/support/certs.js';
 
-describe('A node that is not reached: the command line says what to do', () => {
+describe('advice when a node cannot be reached', () => {
   let authority: TestAuthority;
   let server: Server | undefined;
   beforeAll(async () => {
@@ -33,14 +33,14 @@ describe('A node that is not reached: the command line says what to do', () => {
     ['http to an HTTPS port', async () => `http://${await https()}`, /connection lost\): try again, or use https:\/\//],
     ['https to an HTTP port', async () => `https://${await http()}`, /\(no HTTPS there\): use http:\/\/ with --url/],
     ['an unknown name', async () => 'http://node.invalid', /\(no such host name\): correct the name in --url/],
-  ])('%s', async (_what, urlOf, expected) => {
+  ])('explains %s', async (_what, urlOf, expected) => {
     const { code, err } = await run(['status', '--url', await urlOf()]);
     expect(err).toMatch(expected);
     expect(err).not.toContain('minichain cluster');
     expect(code).toBe(3);
   });
 
-  it('a proxy without a node behind it', async () => {
+  it('explains a proxy without a node behind it', async () => {
     const address = await listen(
       createServer((_request, response) =>
         response.writeHead(502, { 'content-type': 'text/html' }).end('<h1>Bad Gateway'),
@@ -48,7 +48,7 @@ describe('A node that is not reached: the command line says what to do', () => {
     );
     const { code, err } = await run(['status', '--url', `http://${address}`]);
     expect(err).toBe(
-      'minichain: a proxy answered, and no node: Bad Gateway (HTTP 502): start the node behind it, or correct where the proxy looks for it\n',
+      "minichain: a proxy responded instead of a node: Bad Gateway (HTTP 502): start the node behind it, or correct the proxy's upstream address\n",
     );
     expect(code).toBe(1);
   });

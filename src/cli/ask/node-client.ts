@@ -12,13 +12,13 @@ const MAX_SHOWN_DETAIL = 500;
 
 export const DEFAULT_URL = 'http://127.0.0.1:8091';
 
-/** With these a proxy says that the server behind it does not answer. */
+/** HTTP statuses with which a proxy reports that its upstream server does not respond. */
 const PROXY_STATUSES: ReadonlySet<number> = new Set([502, 504]);
-const START_HINT = 'start some with `minichain cluster`, or say where one is with --url';
+const START_HINT = "start nodes with `minichain cluster`, or give a node's address with --url";
 const CUT_HINT = "try again; if it happens again, look for a corrupt block in the node's log";
 const HINTS: readonly (readonly [reason: RegExp, hint: string])[] = [
   [/from an authority/, 'set NODE_EXTRA_CA_CERTS to the file with the certificate of that authority (PEM)'],
-  [/has expired/, 'it has to be renewed there'],
+  [/has expired/, 'renew the certificate on that server'],
   [/not valid yet/, 'compare the clocks of both machines'],
   [/for another name/, 'use the name in the certificate with --url'],
   [/^no HTTPS/, 'use http:// with --url'],
@@ -28,7 +28,7 @@ const HINTS: readonly (readonly [reason: RegExp, hint: string])[] = [
 
 export type { Answer };
 
-/** The node did not answer, or says that it cannot at this moment: the same request may succeed later. */
+/** The node did not respond or is temporarily unavailable. The same request may succeed later. */
 export class NodeBusyError extends CliError {
   /** @param reason the message without its hint. */
   constructor(
@@ -40,7 +40,7 @@ export class NodeBusyError extends CliError {
   }
 }
 
-/** A node's REST API, for commands: what goes wrong becomes a CliError that says what to do. */
+/** A node's REST API for use by commands. Every failure becomes a CliError that says what to do. */
 export class NodeClient {
   readonly #api: MinichainClient;
 
@@ -61,7 +61,7 @@ export class NodeClient {
     return this.#api.url;
   }
 
-  /** Lets `use` call the client library. @throws CliError */
+  /** Calls `use` with the client library and converts its errors. @throws CliError */
   async call<T>(use: (api: MinichainClient) => Promise<T>): Promise<T> {
     try {
       return await use(this.#api);
@@ -70,23 +70,23 @@ export class NodeClient {
     }
   }
 
-  /** Any route that answers JSON. @throws CliError */
+  /** Calls any route that returns JSON, like `MinichainClient.ask`. @throws CliError */
   ask<R extends Route>(route: R, input: InputOf<R>, options?: RequestOptions): Promise<Answer<AnswerOf<R>>> {
     return this.call((api) => api.ask(route, input, options));
   }
 
-  /** As in the client library. */
+  /** See `MinichainClient.events`. */
   events(options: EventsOptions): AsyncGenerator<ReceivedEvent, void, void> {
     return this.#api.events(options);
   }
 }
 
-/** What a method of the client library gave, for commands that print answers. */
+/** Wraps the result of a client library method, for commands that print responses. */
 export function asAnswer<T>(body: T): Answer<T> {
   return { body, text: JSON.stringify(body), eventId: undefined };
 }
 
-/** The error of the client library as a command reports it; its `cause` is that error. */
+/** Converts a client library error to a CliError, with the original error as its `cause`. */
 export function toCliError(error: MinichainError): CliError {
   return Object.assign(reportOf(error), { cause: error });
 }
@@ -101,7 +101,7 @@ function reportOf(error: MinichainError): CliError {
   return new NodeBusyError(detail, `: ${reachHint(connectionReason(error.cause))}`, EXIT.unreachable);
 }
 
-/** What went wrong, without what to do about it. */
+/** Returns the error message without the advice. */
 export function reasonOf(error: MinichainError): string {
   const reported = toCliError(error);
   return reported instanceof NodeBusyError ? reported.reason : reported.message;
@@ -109,11 +109,11 @@ export function reasonOf(error: MinichainError): string {
 
 function refusal({ status, code, retryAfterMs = 0, isTransient }: MinichainError, detail: string): CliError {
   const facts = [code === `http-${status}` ? '' : printable(code, 64), `HTTP ${status}`].filter(Boolean);
-  // A node gives its own code with each refusal.
+  // A node includes its own error code in every error response.
   const isOfProxy = code === `http-${status}` && PROXY_STATUSES.has(status!);
   if (isOfProxy) {
-    const hint = ': start the node behind it, or correct where the proxy looks for it';
-    return new NodeBusyError(`a proxy answered, and no node: ${detail} (HTTP ${status})`, hint, EXIT.failed);
+    const hint = ": start the node behind it, or correct the proxy's upstream address";
+    return new NodeBusyError(`a proxy responded instead of a node: ${detail} (HTTP ${status})`, hint, EXIT.failed);
   }
   const message = `the node refused: ${detail} (${facts.join(', ')})`;
   if (isTransient) {
@@ -125,7 +125,7 @@ function refusal({ status, code, retryAfterMs = 0, isTransient }: MinichainError
   return new CliError(isRedirect ? `${message}: check --url` : message, EXIT.failed);
 }
 
-/** What to do about a node that cannot be reached. @param reason as `connectionReason` gives it. */
+/** Returns advice for an unreachable node. @param reason the result of `connectionReason`. */
 function reachHint(reason: string): string {
   return HINTS.find(([pattern]) => pattern.test(reason))?.[1] ?? START_HINT;
 }

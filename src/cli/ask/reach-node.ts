@@ -3,12 +3,12 @@ import { CliError, EXIT } from '../exit.js';
 import type { NodeClient } from './node-client.js';
 import type { Terminal } from '../output/terminal.js';
 
-/** Where `minichain cluster` runs its first nodes: any of them will do, and the first may be the one that was killed. */
+/** Addresses of the first nodes of `minichain cluster`. Any of them will do, and the first may have been killed. */
 const CLUSTER_URLS = [8091, 8092, 8093].map((port) => `http://127.0.0.1:${port}`);
 
 /**
- * The answer of the node that is to be asked; without a choice of the user, of the first that answers at 8091 to 8093.
- * @throws CliError, of the first node if none answers.
+ * Sends a request to the node that the user chose, or else to the first node that responds on ports 8091 to 8093.
+ * @throws the first node's CliError if no node responds.
  */
 export async function reachNode<T>(
   options: ClientOptions,
@@ -30,7 +30,7 @@ export async function reachNode<T>(
   }
 }
 
-/** Do two addresses lead to one node? This machine has several names. */
+/** Reports whether two URLs refer to the same node, treating the names of the loopback address as equal. */
 export function isSameAddress(one: string, other: string): boolean {
   const place = (url: string): string => new URL(url).host.replace(/^(localhost|\[::1\])(?=:|$)/, '127.0.0.1');
   return place(one) === place(other);

@@ -4,18 +4,18 @@ import { count, plural, printable } from '../output/format.js';
 import type { NodeClient } from './node-client.js';
 import { newestEntries } from './search-texts.js';
 
-/** So far back the beginning of a hash is looked for. */
+/** Number of recent blocks that are searched for a hash prefix. */
 const LOOKED_THROUGH = 2_000;
 
 const KINDS = {
-  entry: 'an entry is named by its id (64 hex digits), or by the beginning of it',
-  block: 'a block is named by a height, a block hash (64 hex digits), or the beginning of one',
+  entry: "give an entry's id (64 hex digits) or its first digits",
+  block: 'give a height, a block hash (64 hex digits) or its first digits',
 } as const;
 
 /**
- * The whole hash, from itself, from its beginning, or as tables shorten it ("00008e01…0548"). A shortened one is looked for
- * in the mempool and the newest 2,000 blocks of the active chain.
- * @throws CliError when it is none, or no hash or more than one begins like this.
+ * Resolves a full hash, a prefix, or a hash as tables shorten it ("00008e01…0548") to the full hash. Partial hashes are
+ * searched for in the mempool and the newest 2,000 blocks of the active chain.
+ * @throws CliError if the text is not a hash, or does not match exactly one hash.
  */
 export async function resolveHash(client: NodeClient, given: string, kind: keyof typeof KINDS): Promise<string> {
   const part = readPastedHash(given);
@@ -39,14 +39,16 @@ export async function resolveHash(client: NodeClient, given: string, kind: keyof
   if (other !== undefined) {
     const hint = `${only.slice(0, 20)}… and ${other.slice(0, 20)}…`;
     throw new CliError(
-      `${printable(given, 80)} fits ${count(found.size)} hashes (${hint}): give more digits`,
+      `${printable(given, 80)} matches ${count(found.size)} hashes (${hint}): give more digits`,
       EXIT.failed,
     );
   }
   return only;
 }
 
-/** The hash that an option gives, which nothing can complete. @throws CliError (usage) */
+/**
+ * Parses an option that needs a full hash, because no node is available to complete a prefix. @throws CliError (usage)
+ */
 export function wholeHashOf(given: string, option: string): string {
   const part = readPastedHash(given);
   if (part?.isWhole) return part.start;
@@ -57,15 +59,15 @@ export function wholeHashOf(given: string, option: string): string {
 }
 
 /**
- * The whole of a name that a narrow table has cut ("node-with-a-lo…").
- * @param list asks for all names; only called for one that is cut.
- * @throws CliError where none or more than one begins like this.
+ * Resolves a name that a narrow table truncated ("node-with-a-lo…") to the full name.
+ * @param list fetches all names; called only if the name is truncated.
+ * @throws CliError unless exactly one name has this prefix.
  */
 export async function resolveName(given: string, list: () => Promise<readonly string[]>): Promise<string> {
   const [, start] = /^(.+?)(?:…|\.\.\.)$/.exec(given) ?? [];
   if (start === undefined) return given;
   const [only, other] = new Set((await list()).filter((name) => name.startsWith(start)));
   if (only !== undefined && other === undefined) return only;
-  const why = only === undefined ? 'nothing here begins like' : 'more than one begins like';
-  throw new CliError(`${why} ${printable(given, 80)}: give the whole of it`, EXIT.failed);
+  const why = only === undefined ? 'no name matches' : 'more than one name matches';
+  throw new CliError(`${why} ${printable(given, 80)}: give the full name`, EXIT.failed);
 }

@@ -4,13 +4,13 @@ import type { NodeClient } from './node-client.js';
 
 const PAGE_BLOCKS = 500;
 
-/** An entry, and the block that holds it; null for the mempool. */
+/** An entry and the block that contains it. `block` is null for an entry in the mempool. */
 interface FoundEntry {
   readonly entry: TransactionView;
   readonly block: BlockView | null;
 }
 
-/** What is read, page by page: the mempool, then blocks of the active chain from the newest on. */
+/** One page of results, from either the mempool or the active chain. */
 interface Page {
   readonly entries: readonly FoundEntry[];
   readonly blocks: readonly BlockView[];
@@ -19,9 +19,9 @@ interface Page {
 }
 
 /**
- * Reads the mempool and the newest blocks of a node, the newest first. REST has no search in texts, so this is one; the page
- * of a node does the same.
- * @param most blocks that are read at the most.
+ * Reads a node's mempool and then its newest blocks, newest first. REST has no text search, so the CLI searches on the
+ * client side, as the web page does.
+ * @param maxBlocks maximum number of blocks to read.
  */
 export async function* newestEntries(client: NodeClient, most: number): AsyncGenerator<Page> {
   for await (const entries of mempoolPages(async (query) => (await client.ask('GET /mempool', { query })).body)) {

@@ -5,8 +5,8 @@ import { asAnswer, reasonOf, toCliError, type Answer, type NodeClient } from './
 import type { Terminal } from '../output/terminal.js';
 
 /**
- * Posts an entry, and again while the node is busy or its answer is lost: it is one entry, whatever happens. Where nobody
- * listens the first time, the address is more likely wrong than the node busy, so that fails at once.
+ * Posts an entry, and retries while the node is busy or its response is lost. Retries never create a second entry. If
+ * the first attempt cannot connect, the address is probably wrong, so the call fails immediately.
  * @param entry a text, or an entry whose id is known.
  * @throws CliError
  */
@@ -26,7 +26,7 @@ export async function submitEntry(
   return client.call(async (api) => asAnswer(await api.submit(entry, { signature, onRetry })));
 }
 
-/** A connection that broke off may have brought the request. */
+/** Reports whether the request certainly did not reach the node. A connection that was cut may have delivered it. */
 export function neverArrived(cause: unknown): boolean {
   const { code } = (cause instanceof AggregateError ? cause.errors[0] : cause) as NodeJS.ErrnoException;
   return code !== 'ECONNRESET' && code !== 'EPIPE';

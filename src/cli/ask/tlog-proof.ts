@@ -7,15 +7,16 @@ import { printable } from '../output/format.js';
 import type { Terminal } from '../output/terminal.js';
 import type { NodeClient } from './node-client.js';
 
-/** The name for the members' proof beside another one that was written; undefined beside a pipe or a device. */
+/** Returns the path for the members' proof next to the proof at `out`, or undefined if `out` is a pipe or a device. */
 export function tlogPathBeside(out: string): string | undefined {
   if (!isFile(out) || /^\/(dev\/(std|fd)|proc\/)/.test(out)) return undefined;
   return `${out.replace(/(\.proof)?\.(json|ots)$/, '')}.tlog-proof`;
 }
 
 /**
- * Writes the proof that members have signed, if the network has any. The command has done its other work by now, so it only
- * says on standard error why there is none. @returns whether it was written.
+ * Writes the member-signed proof if the network has members. The command's main work is already done, so a failure is
+ * only reported on standard error.
+ * @returns whether the proof was written.
  */
 export function saveTlogProof(client: NodeClient, id: string, path: string, terminal: Terminal): Promise<boolean> {
   return client.call(async (api) => {

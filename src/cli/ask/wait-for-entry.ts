@@ -10,18 +10,18 @@ import type { ProgressLine } from '../output/progress-line.js';
 interface EntryWait {
   readonly timeoutMs: number;
   readonly line: ProgressLine;
-  /** By default 1: its own block. */
+  /** Confirmations to wait for. The default is 1, the entry's own block. */
   readonly confirmations?: number;
-  /** Waits until the members have made it final. */
+  /** Whether to wait until the entry is final. */
   readonly final?: boolean;
-  /** Lets the node mine the missing blocks. */
+  /** Whether to request that the node mine the missing blocks. */
   readonly mine?: boolean | undefined;
   readonly onProgress?: (status: TransactionStatus) => void;
 }
 
 /**
- * Waits until an entry that a node accepted has its confirmations. Says on stderr when the node does not answer, and why no new
- * block comes.
+ * Waits until an accepted entry has the required confirmations. Reports on stderr if the node does not respond or no
+ * blocks are being mined.
  * @throws CliError after `timeoutMs`.
  */
 export async function waitForEntry(
@@ -41,9 +41,9 @@ export async function waitForEntry(
   const onNoBlocks = (told: NoBlocks): void => {
     noBlocks = told;
     if (told.missing === 0) return line.note(`minichain: ${printable(told.reason)}. Still waiting`);
-    const now = `\`minichain mine ${told.missing}\` mines what is missing`;
+    const now = `\`minichain mine ${told.missing}\` mines the missing blocks`;
     line.note(
-      `minichain: ${printable(id)} ${stateOf(seen, confirmations)}, and no new block comes: ${told.reason}. ` +
+      `minichain: ${printable(id)} ${stateOf(seen, confirmations)}, and no blocks are being mined: ${told.reason}. ` +
         `Still waiting; ${now}, and so does --mine next time`,
     );
   };
@@ -80,7 +80,7 @@ export async function waitForEntry(
       const hint =
         noBlocks === undefined
           ? 'is any node mining? see `minichain status`, or mine it with `minichain mine`'
-          : `${noBlocks.reason}; mine what is missing with \`minichain mine ${confirmations - seen}\``;
+          : `${noBlocks.reason}; mine the missing blocks with \`minichain mine ${confirmations - seen}\``;
       throw new CliError(`${printable(id)} ${stateOf(seen, confirmations)} ${after}: ${hint}`, EXIT.failed);
     } finally {
       stop.abort();

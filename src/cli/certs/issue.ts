@@ -1,14 +1,14 @@
-import 'reflect-metadata'; // @peculiar/x509 needs it to be there first.
+import 'reflect-metadata'; // Must be loaded before @peculiar/x509.
 import type { webcrypto } from 'node:crypto';
 import { isIP } from 'node:net';
 import * as x509 from '@peculiar/x509';
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;
 const { digitalSignature, keyCertSign, cRLSign } = x509.KeyUsageFlags;
-/** A DNS name as a certificate may carry it; node ids may have an underscore, which it may not. */
+/** A DNS name that is valid in a certificate. Node ids may contain underscores, but DNS names may not. */
 const DNS_NAME = /^(?!\d+$)[A-Za-z0-9-]{1,63}(\.[A-Za-z0-9-]{1,63})*$/;
 
-/** From when to when a certificate holds. */
+/** The validity period of a certificate. */
 export interface Validity {
   readonly notBefore: Date;
   readonly notAfter: Date;
@@ -20,7 +20,7 @@ export interface Issued {
   readonly key: string;
 }
 
-/** A new authority: a key of its own, and a certificate that it has signed itself. */
+/** Creates a certificate authority with a new key and a self-signed certificate. */
 export async function createAuthority(name: string, validity: Validity): Promise<Issued> {
   const keys = await createKeys();
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
@@ -38,8 +38,8 @@ export async function createAuthority(name: string, validity: Validity): Promise
 }
 
 /**
- * A certificate for one node, for both ends of a connection: the common name is the node id, which is what other nodes
- * go by; `hosts` (DNS names, IP addresses) are for other clients, which check the name that they dialled.
+ * Issues a node certificate for both client and server use. The common name is the node id, which other nodes check.
+ * `hosts` (DNS names and IP addresses) are for other clients, which check the name that they dialled.
  */
 export async function issueNodeCertificate(
   authority: Issued,

@@ -7,11 +7,11 @@ import { count, printable } from '../output/format.js';
 import type { Terminal } from '../output/terminal.js';
 
 export function anchorCommand(terminal: Terminal): Command {
-  return clientCommand('anchor', 'put the hash of all blocks into Bitcoin now, by the calendars of the node')
+  return clientCommand('anchor', "anchor the chain in Bitcoin now, through the node's calendars")
     .addHelpText(
       'after',
-      '\nA node with `anchor.calendars` in its settings does this by itself once an hour, if entries came. Bitcoin has the hash\n' +
-        'some hours later: run it again to see.\n\nExample:\n  minichain anchor',
+      '\nA node with `anchor.calendars` in its settings does this automatically once an hour if there are new entries. The hash reaches Bitcoin\n' +
+        'a few hours later: run this command again to check.\n\nExample:\n  minichain anchor',
     )
     .action(async (options: ClientOptions) => {
       const answer = await clientOf(options, terminal).call((api) => api.anchor());

@@ -17,20 +17,20 @@ interface Options extends DatabaseOptions {
   readonly members?: string;
 }
 
-/** What --json prints: the data directory, and the backup that was made of it. */
+/** The --json output: the data directory and a summary of the backup. */
 type Outcome = BackupSummary & { readonly dataDir: string; readonly file?: string };
 
 export function backupCommand(terminal: Terminal): Command {
-  return databaseCommand('backup', "copy a node's database, also while the node runs")
+  return databaseCommand('backup', "back up a node's database, even while the node runs")
     .description(
-      'Copies the database of a node into one file, whether the node runs or not. The copy is one consistent state, and\n' +
-        'a running node keeps working. It contains all blocks, the entries in the mempool, known peers and bans: so\n' +
-        'it has every entry that the node acknowledged before. It does not contain the configuration, the certificates, or\n' +
-        'the key and the id of the node: if you restore it elsewhere, you get another node with the same chain.',
+      "Copies a node's database into one file, whether or not the node is running. The copy is a consistent snapshot, and\n" +
+        'a running node keeps working. The backup contains all blocks, the mempool, known peers and bans, so\n' +
+        'it includes every entry that the node has acknowledged. It does not contain the configuration, the certificates, or\n' +
+        "the node's key and id: if you restore it elsewhere, you get another node with the same chain.",
     )
-    .option('--json', 'print the outcome as JSON')
-    .argument('<file>', 'where the backup goes')
-    .option('--force', 'replace the file if it is there')
+    .option('--json', 'print the result as JSON')
+    .argument('<file>', 'the backup file to write')
+    .option('--force', 'overwrite the file if it exists')
     .addHelpText(
       'after',
       '\nExamples:\n  minichain backup node-1.backup --config config/node1.toml\n  docker compose exec node1 minichain backup /data/node-1.backup',
@@ -57,22 +57,22 @@ export function backupCommand(terminal: Terminal): Command {
 }
 
 export function restoreCommand(terminal: Terminal): Command {
-  return databaseCommand('restore', 'put a backup into an empty data directory')
+  return databaseCommand('restore', 'restore a backup into an empty data directory')
     .description(
-      'Puts a file made by `minichain backup` into a data directory that has no database yet. It first\n' +
-        'checks that the file is not damaged and belongs to the configured network. Then start the node: it fetches newer\n' +
-        'blocks from its peers. If root runs this, the files get the owner of the directory.',
+      'Restores a file made by `minichain backup` into a data directory that has no database yet. It first\n' +
+        'checks that the file is not corrupt and belongs to the configured network. Then start the node: it fetches newer\n' +
+        'blocks from its peers. When run as root, it gives the files to the owner of the directory.',
     )
-    .option('--json', 'print the outcome as JSON')
+    .option('--json', 'print the result as JSON')
     .argument('<file>', "a backup, or a folder with a mirror of the members' log")
-    .option('--members <file>', 'for a mirror: the list of members, who must have signed it')
+    .option('--members <file>', 'for a mirror: the list of members that must have signed it')
     .addHelpText(
       'after',
       '\nExamples:\n  minichain restore node-1.backup --config config/node1.toml\n  docker compose run --rm node1 restore /data/node-1.backup',
     )
     .action(async (given: string, options: Options) => {
       const { config, dataDir } = locateDatabase(options, terminal);
-      // It can be a file, too.
+      // Standard input may be redirected from a file.
       const file = given === '-' ? '/dev/stdin' : given;
       const { restore } = await import('../../node/storage/restore.js');
       const line = new ProgressLine(terminal, QUIET_MS);
@@ -86,7 +86,7 @@ export function restoreCommand(terminal: Terminal): Command {
       };
       const build = existsSync(join(file, 'checkpoint')) ? fromMirror : undefined;
       if (build === undefined && options.members !== undefined) {
-        throw new CliError('--members goes with a mirror of the log: a folder with a file "checkpoint"', EXIT.usage);
+        throw new CliError('--members requires a mirror of the log: a folder with a file "checkpoint"', EXIT.usage);
       }
       const summary = await line.during(restore({ file, dataDir, params, onProgress, build }));
       print(terminal, options, { dataDir, ...summary }, `Restored ${dataDir} from ${file}`);
@@ -95,11 +95,11 @@ export function restoreCommand(terminal: Terminal): Command {
 
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 
-/** How much is copied; the copy is then searched for damage, which takes about as long. */
+/** Shows the progress of the copy. The integrity check that follows takes about as long. */
 function showBytes(command: string, line: ProgressLine): (done: number, total: number) => void {
   return (done, total) => {
     const copied = `${percent(done / total)}, ${bytes(done)} of ${bytes(total)}`;
-    line.show(`${command}: ${done < total ? copied : 'looking for damage'}`);
+    line.show(`${command}: ${done < total ? copied : 'checking integrity'}`);
   };
 }
 

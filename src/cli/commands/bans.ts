@@ -5,7 +5,7 @@ import { moment, plural, printable, table } from '../output/format.js';
 import { resolveName } from '../ask/resolve-hash.js';
 import { widthOf, type Terminal } from '../output/terminal.js';
 
-/** A key with its kind has 69. */
+/** Wide enough for a key with its type prefix, which takes 69 characters. */
 const SUBJECT_WIDTH = 80;
 
 export function bansCommand(terminal: Terminal): Command {
@@ -20,11 +20,11 @@ export function bansCommand(terminal: Terminal): Command {
 }
 
 function removeCommand(terminal: Terminal): Command {
-  return clientCommand('remove', 'lift a ban, and forget the misbehaviour score')
+  return clientCommand('remove', 'lift a ban and reset the misbehaviour score')
     .addHelpText('after', '\nExample:\n  minichain bans remove node-7')
     .argument('<subject>', 'node id, host, or a subject as `minichain bans` lists it')
     .action(async (given: string, _options: ClientOptions, command: Command) => {
-      // The parent has the same options, and takes those that come before the name of its subcommand.
+      // The parent command has the same options, and consumes any that precede the subcommand's name.
       const options = command.optsWithGlobals<ClientOptions>();
       const client = clientOf(options, terminal);
       const subject = await resolveName(given, async () =>

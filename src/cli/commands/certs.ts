@@ -6,7 +6,7 @@ import { plural } from '../output/format.js';
 import type { Terminal } from '../output/terminal.js';
 
 const MAX_DAYS = 36_500;
-/** Names of the authority's own files. */
+/** Base name of the authority's own files. */
 const RESERVED = 'ca';
 
 interface Options {
@@ -19,14 +19,14 @@ interface Options {
 
 export function certsCommand(terminal: Terminal): Command {
   return new Command('certs')
-    .summary('make certificates for mTLS between nodes')
+    .summary('create certificates for mTLS between nodes')
     .description(
-      'Makes an authority for a network and a certificate for each node, and prints what to put into their\n' +
-        'configurations. If the directory has an authority already, the new nodes join it. Nothing is overwritten.',
+      'Creates a certificate authority for a network and a certificate for each node, and prints the settings for their\n' +
+        'configurations. If the directory already has an authority, that authority signs the new certificates. Nothing is overwritten.',
     )
-    .requiredOption('--out <dir>', 'where the files go; keys are readable by you alone', directoryArgument)
+    .requiredOption('--out <dir>', 'output directory; only you can read the keys', directoryArgument)
     .requiredOption('--nodes <ids>', 'node ids, separated by commas', nodeIds)
-    .option('--days <n>', 'how many days the certificates of nodes are valid', wholeNumberArgument(1, MAX_DAYS), 365)
+    .option('--days <n>', 'validity of the node certificates, in days', wholeNumberArgument(1, MAX_DAYS), 365)
     .option('--host <name>', 'DNS name or IP address for all certificates; may be repeated', addHost, [])
     .option('--json', 'print the names of the files as JSON')
     .addHelpText('after', '\nExample:\n  minichain certs --out certs --nodes node-1,node-2,node-3')
@@ -39,8 +39,8 @@ export function certsCommand(terminal: Terminal): Command {
         return;
       }
       stderr.write(
-        `${plural(written.length, 'certificate')} in ${out}, good for ${days} days. Each node gets ca.crt and its own two files;\n` +
-          'keep ca.key to yourself: whoever has it can make nodes. Put into the configurations:\n\n',
+        `${plural(written.length, 'certificate')} in ${out}, valid for ${days} days. Give each node ca.crt and its own two files.\n` +
+          'Keep ca.key secret: anyone who has it can add nodes. Add this to the configurations:\n\n',
       );
       for (const { nodeId, ca, cert, key } of written) {
         const lines = [`# ${nodeId}`, '[network.tls]', ...Object.entries({ ca, cert, key }).map(tomlLine)];
@@ -56,10 +56,11 @@ function tomlLine([key, value]: readonly [string, string]): string {
 function nodeIds(value: string, earlier: readonly string[] = []): string[] {
   const ids = [...earlier, ...value.split(',').map((id) => id.trim())];
   const bad = ids.find((id) => !isName(id));
-  if (bad !== undefined) throw new InvalidArgumentError(`"${bad}" is no node id (A-Z a-z 0-9 . _ -, up to 64).`);
+  if (bad !== undefined)
+    throw new InvalidArgumentError(`"${bad}" is not a valid node id (A-Z a-z 0-9 . _ -, up to 64).`);
   if (ids.some((id) => id.toLowerCase() === RESERVED))
     throw new InvalidArgumentError(`"${RESERVED}" is the name of the authority's files.`);
-  if (new Set(ids).size < ids.length) throw new InvalidArgumentError('a node id stands there twice.');
+  if (new Set(ids).size < ids.length) throw new InvalidArgumentError('a node id appears twice.');
   return ids;
 }
 

@@ -12,13 +12,13 @@ import type { Answer, NodeClient } from '../ask/node-client.js';
 import { resolveHash } from '../ask/resolve-hash.js';
 import { widthOf, type Terminal } from '../output/terminal.js';
 
-/** --json has all of it. */
+/** Longer texts are truncated, except with --json. */
 const MAX_DATA = 200;
 const MAX_MINER = 20;
 const MAX_NAME = 64;
 const DEFAULT_LIMIT = 20;
 const FOLLOW_PAUSE_MS = 100;
-/** Of the columns of lines that come one by one: as wide as what usually stands in them. */
+/** Column widths for --follow, chosen to fit typical values. */
 const FOLLOWED = { height: 9, miner: 10, entries: 7 };
 
 interface ChainOptions extends ClientOptions {
@@ -30,8 +30,8 @@ interface ChainOptions extends ClientOptions {
 export function chainCommand(terminal: Terminal): Command {
   return clientCommand('chain', 'list the blocks of the active chain, by default the newest')
     .option('--from <height>', 'first height to list', wholeNumberArgument(0, Number.MAX_SAFE_INTEGER))
-    .option('--limit <n>', 'how many blocks at most, up to 1000', wholeNumberArgument(1, 1000), DEFAULT_LIMIT)
-    .option('--follow', 'then print each new block, until Ctrl-C; with --json one line for each block')
+    .option('--limit <n>', 'maximum number of blocks, up to 1000', wholeNumberArgument(1, 1000), DEFAULT_LIMIT)
+    .option('--follow', 'keep printing new blocks until Ctrl-C; with --json, one line per block')
     .addHelpText(
       'after',
       '\nExamples:\n  minichain chain --limit 5\n  minichain chain --from 0 --json | jq .length\n  minichain chain --follow\n' +
@@ -64,8 +64,8 @@ export function blockCommand(terminal: Terminal): Command {
 }
 
 /**
- * The block at a height, or with a hash. Digits can be both: an existing height comes first.
- * @throws CliError as resolveHash.
+ * Finds a block by height or hash. If the digits could be either, an existing height takes precedence.
+ * @throws CliError as `resolveHash` does.
  */
 async function findBlock(client: NodeClient, given: string, { stderr }: Terminal): Promise<Answer<StoredBlock>> {
   const byId = (id: number | string): Promise<Answer<StoredBlock>> => client.ask('GET /blocks/:id', { params: { id } });
@@ -74,7 +74,7 @@ async function findBlock(client: NodeClient, given: string, { stderr }: Terminal
   const part = readPastedHash(given);
   if (part === undefined) return byId(height);
   const { height: tip, difficulty } = (await client.ask('GET /status', {})).body;
-  // Hashes of blocks begin with zeros, heights seldom do.
+  // Block hashes begin with zeros, and heights rarely do.
   if (!part.start.startsWith('0'.repeat(Math.floor(difficulty)))) return byId(height);
   const hash = await resolveHash(client, given, 'block').catch((error: unknown) => {
     if (error instanceof CliError && error.exitCode === EXIT.failed) return undefined;
@@ -115,7 +115,7 @@ async function followChain(
   );
 }
 
-/** One line for one block, in columns of a fixed width, because nobody knows what will come. */
+/** Formats one block as a line. The columns have fixed widths because later blocks are not known yet. */
 function lineOf(block: BlockView, width: number): string {
   const cells = [
     padStart(count(block.index), FOLLOWED.height),
@@ -144,7 +144,7 @@ function showChain({ length, blocks }: ChainPage, width: number): string {
     drops: ['first entry', 'time', 'miner'],
   } as const;
   const listed = blocks.length > 0 ? table([heading, ...rows], fit) : 'no blocks from that height on\n';
-  return `${listed}${plural(length, 'block')} in all\n`;
+  return `${listed}${plural(length, 'block')} in total\n`;
 }
 
 function showBlock(block: StoredBlock, width: number): string {
@@ -164,7 +164,7 @@ function showBlock(block: StoredBlock, width: number): string {
     ],
     width,
   );
-  // A column of its own only where there is something to show: the lines are long as it is.
+  // The lines are already long, so the author column appears only if an entry is signed.
   const hasAuthors = block.transactions.some(({ author }) => author !== undefined);
   const rows = block.transactions.map(({ id, kind, author = '', data }) => [
     printable(id),

@@ -20,14 +20,14 @@ interface Options {
 
 /** The key in `members.folder`, according to members.txt. The list in force is in the log, which is not read here. */
 interface OwnMember {
-  /** Its fingerprint. */
+  /** The key's fingerprint. */
   readonly key: string;
-  /** null = the file does not list the key. */
+  /** The member's name, or null if the file does not list the key. */
   readonly name: string | null;
   readonly hasVote: boolean;
 }
 
-/** What a configuration means, for people and programs. */
+/** The effective configuration, as printed in text or JSON form. */
 interface Meaning {
   readonly nodeId: string;
   readonly network: string;
@@ -35,17 +35,17 @@ interface Meaning {
   /** Absent unless set. */
   readonly fastBlocks?: true;
   readonly genesis: string;
-  /** Where other nodes connect, and whether they need a certificate. */
+  /** The address that other nodes connect to. `tls` is whether they need a certificate. */
   readonly peers: string;
   readonly tls: boolean;
   readonly rest: string;
-  /** null = off. */
+  /** The JSON-RPC address, or null if JSON-RPC is disabled. */
   readonly rpc: string | null;
   /** Whether a post needs a token. */
   readonly writeToken: boolean;
-  /** Fingerprint of the key that signs settled blocks; null = none. */
+  /** Fingerprint of the key that signs settled blocks, or null if there is none. */
   readonly witness: string | null;
-  /** null = the node has no member key. */
+  /** Null if the node has no member key. */
   readonly member: OwnMember | null;
   readonly dataDir: string;
   readonly hasData: boolean;
@@ -54,13 +54,13 @@ interface Meaning {
 
 export function checkConfigCommand(terminal: Terminal): Command {
   return new Command('check-config')
-    .summary('check the configuration of a node, and say what it means')
+    .summary("check a node's configuration and summarise it")
     .description(
       'Checks what `minichain start` would read: the file, the environment, and the certificates that they name.\n' +
-        'All mistakes are shown at once, with exit code 2. It starts nothing and writes nothing.',
+        'Reports all errors together and exits with code 2 if there are any. It starts nothing and writes nothing.',
     )
     .option('--config <file>', 'TOML file; without it, all settings come from the environment')
-    .option('--json', 'print what it means as JSON')
+    .option('--json', 'print the summary as JSON')
     .addHelpText('after', '\nExample:\n  minichain check-config --config minichain.toml')
     .action(({ config: path, json }: Options) => {
       const config = loadConfig({ path, env: terminal.env });
@@ -72,7 +72,7 @@ export function checkConfigCommand(terminal: Terminal): Command {
       }
       const what =
         path === undefined ? 'The settings without a file are' : `${path === '-' ? 'The configuration' : path} is`;
-      stdout.write(`${what} good.\n\n${pairs(describe(meaning, config))}`);
+      stdout.write(`${what} valid.\n\n${pairs(describe(meaning, config))}`);
       terminal.stderr.write(fileNotes(path, config, terminal.env));
     });
 }
@@ -112,7 +112,7 @@ function ownMemberOf(config: NodeConfig): OwnMember | null {
 
 function describeMember({ name, hasVote }: OwnMember): string {
   if (name === null) return 'has no vote: members.list does not contain its key';
-  return hasVote ? `votes as ${printable(name)}` : `${printable(name)} has no vote: members.list has ended its key`;
+  return hasVote ? `votes as ${printable(name)}` : `${printable(name)} has no vote: its key has ended in members.list`;
 }
 
 function describe(meaning: Meaning, { node, rpc }: NodeConfig): [string, string][] {
@@ -130,12 +130,14 @@ function describe(meaning: Meaning, { node, rpc }: NodeConfig): [string, string]
   ];
   if (meaning.member !== null) rows.push(['member', describeMember(meaning.member)], ['key', meaning.member.key]);
   if (meaning.witness !== null) rows.push(['witness', `signs settled blocks with ${meaning.witness}`]);
-  if (rpc.port !== undefined) rows.push(['JSON-RPC', `${reachOf(rpc.host, rpc.port)} can ask, with its password`]);
+  if (rpc.port !== undefined) rows.push(['JSON-RPC', `${reachOf(rpc.host, rpc.port)} can call it, with its password`]);
   return rows;
 }
 
-/** Who can reach a server that listens there. */
+/** Describes who can reach a server that listens on this address. */
 function reachOf(host: string, port: number): string {
   if (isLoopback(host)) return `only this machine (port ${port})`;
-  return isWildcardHost(host) ? `whoever reaches port ${port}` : `whoever reaches ${formatAddress({ host, port })}`;
+  return isWildcardHost(host)
+    ? `anyone who reaches port ${port}`
+    : `anyone who reaches ${formatAddress({ host, port })}`;
 }

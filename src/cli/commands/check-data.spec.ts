@@ -6,13 +6,13 @@ import { forgedBody } from '../../../test/support/damage.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
 import { DATABASE_FILE } from '../../node/storage/data-files.js';
 
-it('`minichain check-data` names each block that does not fit, and fails', async () => {
+it('`minichain check-data` lists each corrupt block and fails', async () => {
   const dataDir = temporaryDirectory();
   const check = (...more: string[]) => run(['check-data', '--data-dir', dataDir, ...more]);
   expect(await check()).toMatchObject({ code: 1, err: expect.stringMatching(/^minichain: .*node\.db/) });
   const node = openChain({ dataDir });
   acceptBatch(node.chain, mineChain(node.chain.genesis, 9, (index) => [`invoice ${index}: 500 EUR`]).blocks);
-  expect(await check()).toEqual({ code: 0, out: `All 10 blocks in ${dataDir} are right.\n`, err: '' });
+  expect(await check()).toEqual({ code: 0, out: `All 10 blocks in ${dataDir} are valid.\n`, err: '' });
   node.close();
   for (const index of [2, 6]) {
     forgedBody(`invoice ${index}: 500`, `invoice ${index}: 900`)(join(dataDir, DATABASE_FILE));
@@ -20,6 +20,6 @@ it('`minichain check-data` names each block that does not fit, and fails', async
   const { code, out, err } = await check();
   expect(code).toBe(1);
   expect(out).toMatch(/^block 3 .*Merkle root.*\nblock 7 .*Merkle root.*\n$/);
-  expect(err).toMatch(/^minichain: 2 blocks of 10 damaged\. Restart the node.*`minichain reindex`.*\n$/);
+  expect(err).toMatch(/^minichain: 2 blocks of 10 corrupt\. Restart the node.*`minichain reindex`.*\n$/);
   expect(JSON.parse((await check('--json')).out)).toMatchObject({ blocks: 10, damaged: [{ index: 3 }, { index: 7 }] });
 });

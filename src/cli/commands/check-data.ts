@@ -7,12 +7,12 @@ import type { Terminal } from '../output/terminal.js';
 import { toCliError } from '../plain-errors.js';
 
 export function checkDataCommand(terminal: Terminal): Command {
-  return databaseCommand('check-data', "check all of a node's database, also while the node runs")
+  return databaseCommand('check-data', "check a node's whole database, even while the node runs")
     .description(
-      'Reads each block in the database of a node, and checks that its entries fit its header and its header fits the\n' +
-        'chain. It names each block that is wrong, and changes nothing. Exit code 0 means that all is right.',
+      "Reads every block in a node's database, and checks that its entries match its header and that its header matches the\n" +
+        'chain. Lists each corrupt block and changes nothing. Exit code 0 means that all blocks are valid.',
     )
-    .option('--json', 'print the outcome as JSON')
+    .option('--json', 'print the result as JSON')
     .addHelpText('after', '\nExamples:\n  minichain check-data --config config/node1.toml')
     .action(async (options: DatabaseOptions & { json?: boolean }) => {
       const { dataDir } = locateDatabase(options, terminal);
@@ -25,15 +25,15 @@ export function checkDataCommand(terminal: Terminal): Command {
         const found = damaged.map(({ node, message }) => ({ index: node.height, hash: node.hash, problem: message }));
         const text =
           found.length === 0
-            ? [`All ${count(blocks)} blocks in ${dataDir} are right.`]
+            ? [`All ${count(blocks)} blocks in ${dataDir} are valid.`]
             : found.map(({ problem }) => problem);
         terminal.stdout.write(
           `${options.json ? JSON.stringify({ dataDir, blocks, damaged: found }) : text.join('\n')}\n`,
         );
         if (found.length === 0) return;
         throw new CliError(
-          `${plural(found.length, 'block')} of ${count(blocks)} damaged. Restart the node: it fetches a damaged block from its ` +
-            'peers once somebody asks for it. Or stop it and run `minichain reindex`, which keeps only what is right',
+          `${plural(found.length, 'block')} of ${count(blocks)} corrupt. Restart the node: it fetches a corrupt block from its ` +
+            'peers when the block is next requested. Or stop it and run `minichain reindex`, which keeps only valid data',
           EXIT.failed,
         );
       } catch (error) {

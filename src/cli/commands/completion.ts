@@ -9,8 +9,8 @@ const SHELLS = { bash: bashCompletion, zsh: zshCompletion, fish: fishCompletion 
 
 export function completionCommand(terminal: Terminal): Command {
   const command = new Command('completion')
-    .summary('print a script with which a shell completes commands, options and file names')
-    .description('Prints a script with which a shell completes commands, options and file names.')
+    .summary('print a shell completion script')
+    .description('Prints a shell script that completes commands, options and file names.')
     .addArgument(new Argument('<shell>', 'the shell').choices(Object.keys(SHELLS)))
     .addHelpText(
       'after',

@@ -26,12 +26,12 @@ interface ExportOptions extends ClientOptions {
 export function exportCommand(terminal: Terminal): Command {
   return nodeCommand('export', 'write a signed entry, its signature and its key to files that ssh-keygen can verify')
     .argument('<id>', 'id of the entry')
-    .option('--out <directory>', 'where the files go', directoryArgument, '.')
-    .option('--as <name>', 'name of the author in the file of allowed signers (default: fingerprint of the key)')
+    .option('--out <directory>', 'output directory', directoryArgument, '.')
+    .option('--as <name>', "the author's name in the allowed signers file (default: the key's fingerprint)")
     .option('--json', 'print the names of the files and the command as JSON')
     .addHelpText(
       'after',
-      '\nIt writes <id>.txt, <id>.sig and <id>.allowed_signers, after the same checks as a node makes,\n' +
+      '\nChecks the signature as a node does, writes <id>.txt, <id>.sig and <id>.allowed_signers,\n' +
         'and prints the ssh-keygen command that verifies them.\n\nExample:\n  minichain export 5f1c... --out proofs --as alice',
     )
     .action(async (given: string, options: ExportOptions, command: Command) => {
@@ -48,7 +48,7 @@ export function exportCommand(terminal: Terminal): Command {
       const armour = encodeArmour(signed, namespace);
       checkSigned(data, armour, genesis);
       if (encodeSignedTransaction(data, signed).id !== id) {
-        throw new CliError('the node shows another entry under this id: do not trust it', EXIT.failed);
+        throw new CliError('the node returned a different entry for this id: do not trust it', EXIT.failed);
       }
       const principal = options.as ?? fingerprintOf(signed.publicKey);
       const path = join(options.out, id);
@@ -77,5 +77,5 @@ function signedOf({ kind, publicKey = '', signatureHex = '' }: TransactionStatus
   const blob = Buffer.from(publicKey.split(' ')[1] ?? '', 'base64');
   const signed = { publicKey: blob.subarray(-32), signature: Buffer.from(signatureHex, 'hex') };
   if (signed.publicKey.length === 32 && signed.signature.length === 64) return signed;
-  throw new CliError('the node shows a key or a signature of a wrong length', EXIT.failed);
+  throw new CliError('the node returned a key or a signature of the wrong length', EXIT.failed);
 }

@@ -21,7 +21,7 @@ export function forksCommand(terminal: Terminal): Command {
     .option('--to <height>', 'highest height (default: that of the highest block)', height)
     .addHelpText(
       'after',
-      '\n● is a block of the active chain, ○ a side block, ? an orphan. A long row of blocks without a fork is one line.\n\n' +
+      '\n● is a block of the active chain, ○ a side block, ? an orphan. A long run of blocks without a fork is collapsed into one line.\n\n' +
         'Examples:\n  minichain forks\n  minichain forks --from 0 --to 5000\n  minichain forks --json | jq \'.blocks[] | select(.status == "side")\'',
     )
     .action(async ({ from, to, ...options }: ForksOptions) => {

@@ -42,13 +42,13 @@ async function proof(...more: string[]): Promise<string> {
   return path;
 }
 
-describe('an id as people paste it', () => {
+describe('pasted ids', () => {
   it.each<[string, (hash: string) => string]>([
     ['in capitals, in quotes', (hash) => `"${hash.toUpperCase()}"`],
-    ['broken by a chat', (hash) => `${hash.slice(0, 40)}\n${hash.slice(40)} `],
+    ['wrapped by a chat program', (hash) => `${hash.slice(0, 40)}\n${hash.slice(40)} `],
     ['as tables shorten it', (hash) => `${hash.slice(0, 8)}…${hash.slice(-4)}`],
-    ['from the address of its page', (hash) => `http://localhost:8091/#/entry/${hash}`],
-  ])('%s: is found by tx, proof, export, block and search', async (_, pasted) => {
+    ['inside the URL of its page', (hash) => `http://localhost:8091/#/entry/${hash}`],
+  ])('finds an id %s with tx, proof, export, block and search', async (_, pasted) => {
     for (const [command, hash] of [
       ['tx', id],
       ['proof', id],
@@ -65,21 +65,24 @@ describe('an id as people paste it', () => {
     expect(readdirSync(directory)).toHaveLength(3);
   });
 
-  it.each(['#1', 'block 1', '0001', 'http://localhost:8091/#/block/1'])('a height is found by %s', async (height) => {
-    const { out } = await run(['block', height, '--url', url, '--json']);
-    expect(JSON.parse(out)).toMatchObject({ hash: block });
-  });
+  it.each(['#1', 'block 1', '0001', 'http://localhost:8091/#/block/1'])(
+    'finds a height written as %s',
+    async (height) => {
+      const { out } = await run(['block', height, '--url', url, '--json']);
+      expect(JSON.parse(out)).toMatchObject({ hash: block });
+    },
+  );
 
-  it.each(["it's", 'mu\u0308ller', ' IT\u2019S\u00a0M\u00fcller '])('a text is found by %j', async (text) => {
+  it.each(["it's", 'mu\u0308ller', ' IT\u2019S\u00a0M\u00fcller '])('finds a text written as %j', async (text) => {
     expect((await run(['search', text, '--url', url])).out).toContain(id);
   });
 
-  it('numbers of options may look as in our tables', async () => {
+  it('accepts numeric options in the format of our tables', async () => {
     expect(await run(['chain', '--limit', '1,000', '--url', url])).toMatchObject({ code: 0 });
     expect(await run(['chain', '--limit', '1.000', '--url', url])).toMatchObject({ code: 2 });
   });
 
-  it('an option that needs a whole hash says so', async () => {
+  it('rejects a partial hash for an option that needs a full one', async () => {
     const { genesis } = (await rest.get('/network')).json;
     const key = file('key', keyFileOf(testKey('alice')));
     const signed = await run(['sign', 'x', '--key', key, '--genesis', `0x${genesis.toUpperCase()}`]);
@@ -91,7 +94,7 @@ describe('an id as people paste it', () => {
   });
 });
 
-describe('the address of a node as people paste it', () => {
+describe('pasted node addresses', () => {
   it.each<(address: string) => string>([
     (address) => `${address}/#/block/5`,
     (address) => `${address}/?present#/`,
@@ -99,7 +102,7 @@ describe('the address of a node as people paste it', () => {
     (address) => `"${address}"`,
     (address) => `<${address}>`,
     (address) => address.slice('http://'.length),
-  ])('%s', async (pasted) => {
+  ])('accepts %s', async (pasted) => {
     const env = { MINICHAIN_URL: pasted(url) };
     expect(await run(['status'], { env })).toMatchObject({ code: 0, err: '' });
   });
@@ -109,13 +112,13 @@ describe('the address of a node as people paste it', () => {
     ['http://:8091', '8091 is a port without a host: write localhost:8091'],
     ['http://localhost:8091\u200b', 'got "http://localhost:8091\\u200b"'],
     ['http://localhost:8091?token=x', 'the address of a node is like http://127.0.0.1:8091, got '],
-  ])('%j is refused', async (address, reason) => {
+  ])('rejects %j', async (address, reason) => {
     const { code, err } = await run(['status'], { env: { MINICHAIN_URL: address } });
     expect([code, err]).toEqual([2, expect.stringMatching(/^minichain: [^\n]+\n$/)]);
     expect(err).toContain(reason);
   });
 
-  it('a variable in small letters is not passed over: another node would be asked', async () => {
+  it('rejects a lower-case variable, because ignoring it would select another node', async () => {
     expect(await run(['status'], { env: { minichain_url: url } })).toEqual({
       code: 2,
       out: '',
@@ -125,7 +128,7 @@ describe('the address of a node as people paste it', () => {
 });
 
 describe('standard input', () => {
-  it('is the proof, the headers or the data', async () => {
+  it('can supply the proof, the headers or the data', async () => {
     const path = await proof('--format', 'merkleblock');
     const headers = (await rest.get('/headers?from=0')).text;
     const { text: bytes } = await rest.get(`/transactions/${id}?format=hex`);
@@ -139,7 +142,7 @@ describe('standard input', () => {
     }
   });
 
-  it('is read for one thing only', async () => {
+  it('can supply only one input', async () => {
     const path = await proof('--format', 'merkleblock');
     const twice = await run(['verify', '-', '--headers', '-'], { stdin: readFileSync(path) });
     expect(twice).toMatchObject({ code: 2, err: expect.stringContaining('put the headers into a file') });
@@ -152,34 +155,34 @@ describe('standard input', () => {
   it.each([
     ['certs', '--nodes', 'a'],
     ['export', 'ab'],
-  ])('and output are no directory for %s', async (...args) => {
+  ])('is not accepted as the output directory of %s', async (...args) => {
     const { code, err } = await run([...args, '--out', '-']);
     expect([code, err]).toEqual([2, expect.stringContaining("is '-': several files are written: name a directory")]);
   });
 
-  it('is no key', async () => {
+  it('is not accepted as the key', async () => {
     expect(await run(['submit', 'x', '--key', '-', '--url', url])).toMatchObject({
       code: 2,
-      err: 'minichain: the key is not read from -: name its file, which can be /dev/stdin\n',
+      err: 'minichain: the key cannot be read from -: name its file, which can be /dev/stdin\n',
     });
   });
 });
 
-describe('a key as people save it', () => {
+describe('key files saved by editors', () => {
   const [text, pub] = [keyFileOf(testKey('alice')), `${publicKeyLine(testKey('alice').publicKey)} alice\n`];
 
   it.each<[string, string | Buffer]>([
     ['with a byte order mark', `\ufeff${text}`],
     ['in UTF-16', Buffer.from(`\ufeff${text}`, 'utf16le')],
-    ['with line breaks of Windows', text.replaceAll('\n', '\r\n')],
+    ['with Windows line breaks', text.replaceAll('\n', '\r\n')],
     ['indented, after an empty line', `\n${text.replace(/^/gm, '  ')}`],
-  ])('signs %s', async (_, content) => {
+  ])('signs with a key %s', async (_, content) => {
     const { genesis } = (await rest.get('/network')).json;
     const signed = await run(['sign', 'x', '--key', file('key', content), '--genesis', genesis]);
     expect(signed).toEqual({ code: 0, out: armourOf('x', genesis), err: '' });
   });
 
-  it('signs no text that could vouch for a block', async () => {
+  it('refuses to sign a text that could pass as a witness statement', async () => {
     const text = `minichain witness: block 1 is ${'ab'.repeat(32)}. I checked it and all blocks before it. I sign no other block 1.`;
     const key = file('key', keyFileOf(testKey('alice')));
     for (const command of ['sign', 'submit']) {
@@ -191,15 +194,15 @@ describe('a key as people save it', () => {
 
   it.each<[string, string | Buffer, string]>([
     ['a public key in UTF-16', Buffer.from(`\ufeff${pub}`, 'utf16le'), 'save it as plain text'],
-    ['a key of PuTTY', 'PuTTY-User-Key-File-3: ssh-ed25519\r\n', 'export it from PuTTYgen'],
-  ])('is refused where it is %s', async (_, content, hint) => {
+    ['a PuTTY key', 'PuTTY-User-Key-File-3: ssh-ed25519\r\n', 'export it from PuTTYgen'],
+  ])('rejects %s', async (_, content, hint) => {
     const { code, err } = await run(['sign', 'x', '--key', file('key', content), '--genesis', 'ab'.repeat(32)]);
     expect([code, err]).toEqual([1, expect.stringContaining(hint)]);
   });
 });
 
 describe('verify', () => {
-  it('takes the text of the entry as its data', async () => {
+  it("accepts the entry's text as its data", async () => {
     const path = await proof();
     expect(await run(['verify', path, '--data', file('text', TEXT)])).toMatchObject({ code: 0, err: '' });
     const other = await run(['verify', path, '--data', file('text', `${TEXT}.`)]);
@@ -208,25 +211,32 @@ describe('verify', () => {
     expect(saved).toMatchObject({ code: 1, err: expect.stringContaining('in line breaks or a byte order mark alone') });
   });
 
-  it.each(['json', 'merkleblock', 'ots'])('%s: says that the headers end too early', async (format) => {
-    const path = await proof('--format', format);
-    const headers = file('headers.json', (await rest.get('/headers?from=0&limit=1')).text);
-    const { code, err } = await run(['verify', path, '--headers', headers]);
-    expect([code, err]).toEqual([1, expect.stringMatching(/check "block" failed: [^\n]*newer headers[^\n]*\n$/)]);
-  });
+  it.each(['json', 'merkleblock', 'ots'])(
+    'reports that the headers end too early for the format %s',
+    async (format) => {
+      const path = await proof('--format', format);
+      const headers = file('headers.json', (await rest.get('/headers?from=0&limit=1')).text);
+      const { code, err } = await run(['verify', path, '--headers', headers]);
+      expect([code, err]).toEqual([1, expect.stringMatching(/check "block" failed: [^\n]*newer headers[^\n]*\n$/)]);
+    },
+  );
 });
 
-describe('what people save in the place of a proof', () => {
+describe('files saved by mistake instead of a proof', () => {
   it.each([
-    ['a refusal', `/transactions/${'ab'.repeat(32)}/proof`, 'what a node answered when it refused: no entry abab'],
+    [
+      'an error response',
+      `/transactions/${'ab'.repeat(32)}/proof`,
+      'what a node answered when it refused: no entry abab',
+    ],
     ['headers', '/headers?from=0', 'this JSON is not a proof: `minichain proof`'],
-  ])('%s is named as such', async (_, path, reason) => {
+  ])('recognises %s', async (_, path, reason) => {
     const saved = file('saved.json', (await rest.get(path)).text);
     const { code, err } = await run(['verify', saved]);
     expect([code, err]).toEqual([1, expect.stringContaining(reason)]);
   });
 
-  it('a refusal in the place of headers, too', async () => {
+  it('recognises an error response saved instead of headers', async () => {
     const saved = file('saved.json', (await rest.get('/headers?from=x')).text);
     const { err } = await run(['verify', await proof('--format', 'merkleblock'), '--headers', saved]);
     expect(err).toContain('what a node answered when it refused: from: expected a whole number');
@@ -235,13 +245,9 @@ describe('what people save in the place of a proof', () => {
 
 describe('stamp', () => {
   it.each([
-    ['beside a file where nobody can write', () => ['/proc/version'], '/proc/version.minichain.ots'],
-    [
-      'into a directory that is not there',
-      () => [file('a', 'a'), '--out', join(directory, 'none/a.ots')],
-      'none/a.ots',
-    ],
-  ])('%s: publishes nothing', async (_, args, name) => {
+    ['next to a file in a read-only directory', () => ['/proc/version'], '/proc/version.minichain.ots'],
+    ['into a missing directory', () => [file('a', 'a'), '--out', join(directory, 'none/a.ots')], 'none/a.ots'],
+  ])('publishes nothing if the proof would go %s', async (_, args, name) => {
     const before = rest.node.mempool.size;
     const { code, err } = await run(['stamp', ...args(), '--url', url, '--timeout', '1']);
     expect([code, err]).toEqual([1, expect.stringMatching(/^minichain: cannot write [^\n]+\n$/)]);
@@ -250,7 +256,7 @@ describe('stamp', () => {
   });
 });
 
-describe('what is already there', () => {
+describe('existing files', () => {
   it('export keeps a different file, unless --out is given', async () => {
     const before = process.cwd();
     process.chdir(directory);

@@ -18,7 +18,7 @@ beforeEach(() => {
 const read = (path = file) => loadConfig({ path, env: {} });
 
 describe('minichain init', () => {
-  it('writes a file that loads as it is, and names the command that starts it', async () => {
+  it('writes a file that loads unchanged, and prints the start command', async () => {
     const { code, out, err } = await run(['init', file, '--name', 'our-log']);
     expect([code, err]).toEqual([0, '']);
     expect(out).toContain(`\n  minichain start --config ${file} --open\n`);
@@ -33,7 +33,7 @@ describe('minichain init', () => {
     expect(node).toMatchObject({ p2pHost: '0.0.0.0', httpHost: '127.0.0.1', dataDir: 'data/our-log' });
   });
 
-  it('has only settings that there are also behind its comment signs', async () => {
+  it('mentions only valid settings in commented-out lines', async () => {
     await run(['init', file]);
     const text = readFileSync(file, 'utf8');
     const keys = [...text.matchAll(/^# ([a-z0-9_]+) = |^# \[(network\.tls|witness)\]$/gm)].map(
@@ -75,14 +75,14 @@ describe('minichain init', () => {
     expect(existsSync(file)).toBe(false);
   });
 
-  it('gives each network another genesis', async () => {
+  it('gives each network a different genesis block', async () => {
     const other = join(directory, 'other.toml');
     await run(['init', file]);
     await run(['init', other]);
     expect(paramsOf(read()).genesis.hash).not.toBe(paramsOf(read(other)).genesis.hash);
   });
 
-  it('writes the file of one more node with --join', async () => {
+  it('writes the configuration of an additional node with --join', async () => {
     const env = {
       MINICHAIN_NODE_NODE_ID: 'a',
       MINICHAIN_NETWORK_NAME: 'our-log',
@@ -97,7 +97,7 @@ describe('minichain init', () => {
     expect(read().blockchain.mineEmptyBlocks).toBe('until_settled');
   });
 
-  it('writes the settings of a network with members, and nothing without a right list', async () => {
+  it('writes the settings of a network with members, and rejects an invalid list', async () => {
     const list = join(directory, 'members.txt');
     const line = `acme ${publicKeyLine(testKey('acme').publicKey)}\n`;
     writeFileSync(list, `${line}${line.replace('acme', 'bolt')}`);
@@ -122,7 +122,7 @@ describe('minichain init', () => {
     writeFileSync(file, 'mine');
     const { code, out, err } = await run(['init', file]);
     expect([code, out]).toEqual([1, '']);
-    expect(err).toContain('exists already, and is not overwritten: move it away, or name another file');
+    expect(err).toContain('already exists and will not be overwritten: move it away, or name another file');
     expect(readFileSync(file, 'utf8')).toBe('mine');
   });
 
@@ -131,26 +131,26 @@ describe('minichain init', () => {
     [['--name', 'minichain'], 2, 'choose another'],
     [['--name', 'a', '--join', 'b'], 2, 'cannot be used with'],
     [['--join', 'a/b'], 2, 'copy the whole line again'],
-  ])('writes nothing after a mistake: %j', async (argv, expected, message) => {
+  ])('writes nothing after the usage error %j', async (argv, expected, message) => {
     const { code, err } = await run(['init', file, ...argv]);
     expect([code, err.split('\n')]).toEqual([expected, [expect.stringContaining(message), '']]);
     expect(readdirSync(directory)).toEqual([]);
   });
 
-  it('prints the file alone for -', async () => {
+  it('prints only the configuration for -', async () => {
     const { out } = await run(['init', '-', '--name', 'our-log']);
     expect(parseConfig({ toml: out }).network.name).toBe('our-log');
   });
 });
 
 describe('minichain check-config', () => {
-  it('says what a good file means, and leaves everything as it is', async () => {
+  it('summarises a valid file and changes nothing', async () => {
     await run(['init', file, '--name', 'our-log']);
     const { code, out, err } = await run(['check-config', '--config', file]);
     expect([code, err]).toEqual([0, '']);
-    expect(out).toContain(`${file} is good.`);
+    expect(out).toContain(`${file} is valid.`);
     expect(out).toMatch(/^network +our-log, difficulty 5$/m);
-    expect(out).toMatch(/^nodes +whoever reaches port 9091 can connect$/m);
+    expect(out).toMatch(/^nodes +anyone who reaches port 9091 can connect$/m);
     expect(out).toMatch(/^REST +only this machine \(port 8091\) can read and post$/m);
     expect(out).toMatch(/^data +\/.*data\/our-log \(no chain yet\)$/m);
     expect(readdirSync(directory)).toEqual(['minichain.toml']);
@@ -164,19 +164,19 @@ describe('minichain check-config', () => {
     ['a token', '[http]\nwrite_token = "secret"\n', 'minichain.toml'],
     ['a password', '[rpc]\nuser = "a"\npassword = "secret"\n', 'minichain.toml'],
     ['a key', '[network.tls]\nca = "certs/ca.crt"\ncert = "certs/a.crt"\nkey = "certs/a.key"\n', 'certs/a.key'],
-  ])('names a file with %s that others can read', async (_, toml, name) => {
+  ])('warns if a file with %s is readable by other users', async (_, toml, name) => {
     await run(['certs', '--out', join(directory, 'certs'), '--nodes', 'a']);
     writeFileSync(file, `[node]\nnode_id = "a"\n${toml.replaceAll('certs/', `${directory}/certs/`)}`, { mode: 0o600 });
     const open = join(directory, name);
     chmodSync(open, 0o644);
     const check = ['check-config', '--config', file];
-    const advice = `${open} holds a secret, but others can read it (permissions 0644): \`chmod 600 ${open}\`\n`;
+    const advice = `${open} contains a secret, but others can read it (permissions 0644): \`chmod 600 ${open}\`\n`;
     expect(await run(check)).toMatchObject({ code: 0, err: advice });
     chmodSync(open, 0o600);
     expect(await run(check)).toMatchObject({ code: 0, err: '' });
   });
 
-  it('shows all mistakes at once, also of the files that it names: code 2', async () => {
+  it('reports all errors together, including those in referenced files, and exits with code 2', async () => {
     writeFileSync(file, '[network.tls]\nca = "/nowhere/ca.crt"\n[node]\nhttp_port = -1\n[blockchain]\ndificulty = 5\n');
     const { code, out, err } = await run(['check-config', '--config', file]);
     expect([code, out]).toEqual([2, '']);

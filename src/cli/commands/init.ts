@@ -13,7 +13,7 @@ import { widthOf, type Terminal } from '../output/terminal.js';
 import { settingArgument } from '../setting-argument.js';
 import { warnOfUnused } from '../unused-input.js';
 
-/** One core needs 0.2 s for a block: see docs/shared-log.md. */
+/** At this difficulty one core mines a block in 0.2 s. See docs/shared-log.md. */
 const DIFFICULTY = 5;
 const { fallback } = SECTIONS.network.name;
 
@@ -28,19 +28,23 @@ interface Options {
 
 export function initCommand(terminal: Terminal): Command {
   return new Command('init')
-    .summary('write the configuration of a network for real use')
+    .summary('write the configuration for a production network')
     .description(
-      'Writes a configuration for a network in real use, with a comment for each choice, and prints the next command.\n' +
-        'It starts nothing and overwrites nothing. Each further machine gets its file by --join.',
+      'Writes a commented configuration for a production network, and prints the command to run next.\n' +
+        'It starts nothing and overwrites nothing. Use --join on each additional machine.',
     )
-    .argument('[file]', `its name; - for standard output (default: ${INIT_FILE})`)
-    .option('--name <name>', 'of the network; no other network may have it (default: a random one)', networkName)
+    .argument('[file]', `the file to write, or - for standard output (default: ${INIT_FILE})`)
+    .option('--name <name>', 'a unique name for the network (default: a random name)', networkName)
     .addOption(
-      new Option('--join <address>', 'for one more node: what `minichain start --open` prints on another').conflicts(
-        'name',
-      ),
+      new Option(
+        '--join <address>',
+        'configure an additional node with the address that `minichain start --open` prints on an existing one',
+      ).conflicts('name'),
     )
-    .option('--members <file>', 'members.txt: their votes make blocks final (see `minichain member key`)')
+    .option(
+      '--members <file>',
+      'members.txt, the list of members whose votes make blocks final (see `minichain member key`)',
+    )
     .addOption(
       new Option('--difficulty <n>', `leading zero hex digits of a block hash; with members, use ${MEMBER_DIFFICULTY}`)
         .default(DIFFICULTY)
@@ -63,7 +67,7 @@ export function initCommand(terminal: Terminal): Command {
         MINICHAIN_BLOCKCHAIN_DIFFICULTY: String(difficulty),
         MINICHAIN_BLOCKCHAIN_FAST_BLOCKS: String(fastBlocks),
       };
-      // The node id counts here alone: the file leaves it to each machine.
+      // This node id is only needed for validation. The file omits it, so that each machine gets its own.
       const list = members === undefined ? {} : { MINICHAIN_MEMBERS_LIST: members };
       const env = { MINICHAIN_NODE_NODE_ID: 'node', ...list, ...(join === undefined ? own : {}) };
       const config = parseConfig({ env, flags: { join } });
@@ -81,7 +85,7 @@ export function initCommand(terminal: Terminal): Command {
         return;
       }
       const flag = join === undefined ? ' --open' : '';
-      const written = `Wrote ${path}, for the network ${network}. Look through it, then start the node:`;
+      const written = `Wrote ${path} for the network ${network}. Review it, then start the node:`;
       stdout.write(wrapped(written, widthOf(stdout)));
       stdout.write(`\n  ${commandName(terminal.env)} start --config ${shellWord(path)}${flag}\n\n`);
     });
@@ -95,7 +99,7 @@ function networkName(name: string): string {
   return name;
 }
 
-/** @throws CliError when the file is there already, or cannot be written; then there is none. */
+/** @throws CliError if the file already exists or cannot be written. No partial file is left behind. */
 function writeNew(path: string, text: string): void {
   try {
     writeFileSync(path, text, { flag: 'wx' });
@@ -103,7 +107,7 @@ function writeNew(path: string, text: string): void {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'EEXIST') {
       const advice = 'move it away, or name another file: `minichain init other.toml`';
-      throw new CliError(`${path} exists already, and is not overwritten: ${advice}`, EXIT.failed);
+      throw new CliError(`${path} already exists and will not be overwritten: ${advice}`, EXIT.failed);
     }
     if (code === 'ENOSPC') rmSync(path, { force: true });
     throw unwritable(path, error);

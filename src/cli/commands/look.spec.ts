@@ -31,7 +31,7 @@ const routes = (more: Record<string, Route> = {}): Record<string, Route> => ({
 });
 
 describe('tx', () => {
-  it('shows state, block, depth and text, which cannot steer the terminal', async () => {
+  it('shows the state, block, depth and text, with control characters escaped', async () => {
     const url = await serve(routes());
     const { code, out } = await run(['tx', ID, '--url', url]);
     expect(code).toBe(0);
@@ -40,7 +40,7 @@ describe('tx', () => {
     expect(out).toContain('\n\n  Two\n  lines\\u{1b}[2J \\u{202e}<b>\n');
   });
 
-  it('says whether the entry is final, in a network with members', async () => {
+  it('shows whether the entry is final in a network with members', async () => {
     for (const final of [true, false]) {
       const members = 'block 14 is not final: bolt cannot be reached since 14:02 UTC';
       const url = await serve(
@@ -55,7 +55,7 @@ describe('tx', () => {
     }
   });
 
-  it('says how safe the entry is, where the node can', async () => {
+  it('shows how safe the entry is if the node reports it', async () => {
     const sentence = `3 blocks protect this entry. ${'Somebody could undo it. '.repeat(5).trimEnd()}`;
     const url = await serve(routes({ [`GET /transactions/${ID}/safety`]: () => ({ body: { sentence } }) }));
     const { out } = await run(['tx', ID, '--url', url]);
@@ -64,11 +64,11 @@ describe('tx', () => {
     expect(JSON.parse((await run(['tx', ID, '--url', url, '--json'])).out)).toEqual(ENTRY);
   });
 
-  it('says that an entry waits, and who signed it', async () => {
+  it('shows that an entry is pending, and who signed it', async () => {
     const pending = { ...ENTRY, ...MEMPOOL.entries[0], status: 'pending', block: null, confirmations: 0 };
     const url = await serve(routes({ [`GET /transactions/${OTHER}`]: () => ({ body: pending }) }));
     const { out } = await run(['tx', OTHER, '--url', url]);
-    expect(out).toMatch(/^state +pending: no block holds it yet$/m);
+    expect(out).toMatch(/^state +pending: not in a block yet$/m);
     expect(out).toMatch(/^author +SHA256:abc$/m);
   });
 
@@ -77,7 +77,7 @@ describe('tx', () => {
     [`${ID.slice(0, 4)}…${ID.slice(-4)}`],
     [`${ID.slice(0, 4)}...${ID.slice(-4)}`],
     [ID.toUpperCase()],
-  ])('takes %s for the id', async (given) => {
+  ])('accepts %s as the id', async (given) => {
     const url = await serve(routes());
     const { code, out } = await run(['tx', given, '--url', url, '--json']);
     expect([code, JSON.parse(out)]).toEqual([0, ENTRY]);
@@ -85,7 +85,7 @@ describe('tx', () => {
 
   it.each([
     ['cd00', 1, 'no entry in the mempool and the newest 1 block has the hash cd00'],
-    ['cd', 2, 'an entry is named by its id (64 hex digits), or by the beginning of it, got "cd"'],
+    ['cd', 2, 'give an entry\'s id (64 hex digits) or its first digits, got "cd"'],
     ['\u001b]0;x', 2, 'got "\\u{1b}]0;x"'],
   ])('refuses %j with one sentence', async (given, code, message) => {
     const url = await serve(routes({ 'GET /mempool?limit=1000': () => ({ body: { ...MEMPOOL, entries: [] } }) }));
@@ -95,11 +95,11 @@ describe('tx', () => {
     expect(result.err.indexOf('\n')).toBe(result.err.length - 1);
   });
 
-  it('asks for more digits where two ids begin like this', async () => {
+  it('asks for more digits if two ids share the prefix', async () => {
     const twin = { ...MEMPOOL.entries[0]!, id: `${ID.slice(0, 20)}${'1'.repeat(44)}` };
     const url = await serve(routes({ 'GET /mempool?limit=1000': () => ({ body: { ...MEMPOOL, entries: [twin] } }) }));
     const { code, err } = await run(['tx', ID.slice(0, 10), '--url', url]);
-    expect([code, err]).toEqual([1, expect.stringMatching(/fits 2 hashes \(.*\): give more digits\n$/)]);
+    expect([code, err]).toEqual([1, expect.stringMatching(/matches 2 hashes \(.*\): give more digits\n$/)]);
   });
 });
 
@@ -113,7 +113,7 @@ describe('search', () => {
     ['hi', [ID]],
     ['WAIT', [OTHER]],
     ['SHA256:abc', [OTHER]],
-    // As `ssh-keygen -l` prints it.
+    // The format that `ssh-keygen -l` prints.
     ['256 SHA256:abc me@home (ED25519)', [OTHER]],
     [HASH, [HASH]],
     [ID, [ID]],
@@ -123,12 +123,12 @@ describe('search', () => {
     const { code, out } = await find(what, '--json');
     expect(code).toBe(0);
     const found = JSON.parse(out) as { hits: { id: string }[]; blocks: number };
-    // A coinbase of the rig has the hash of its block.
+    // In this fixture, a coinbase's id equals the hash of its block.
     expect(found.hits.map(({ id }) => id)).toEqual([...new Set(ids)]);
     expect(found.blocks).toBe(1);
   });
 
-  it('shows hits as a table, and ends with code 1 where there is none', async () => {
+  it('shows hits as a table, and exits with code 1 if there are none', async () => {
     const { out } = await find('i');
     expect(out).toContain('pending');
     expect(out).toContain('Hi\\u{1b}[2J');
@@ -141,11 +141,11 @@ describe('search', () => {
     expect(JSON.parse((await find('nowhere', '--json')).out)).toEqual({ hits: [], blocks: 1, stoppedBy: null });
   });
 
-  it('wants something to look for', async () => {
+  it('rejects an empty search', async () => {
     expect(await run(['search', ' '])).toEqual({
       code: 2,
       out: '',
-      err: 'minichain: every text holds that: say what to look for\n',
+      err: 'minichain: the search text is empty: give something to search for\n',
     });
   });
 });
@@ -191,7 +191,7 @@ describe('forks', () => {
     ],
   };
 
-  it('draws the tree, with what is known of each block', async () => {
+  it('draws the tree with the known details of each block', async () => {
     const url = await serve({ 'GET /forks?from=0&to=12': () => ({ body: tree }) });
     const { code, out } = await run(['forks', '--from', '0', '--to', '12', '--url', url]);
     expect(code).toBe(0);
@@ -241,13 +241,16 @@ describe('tables', () => {
     ],
   };
 
-  it.each(Object.entries(shown))('of %s fit the terminal, and are whole elsewhere', async (route, [argv, body]) => {
-    const url = await serve({ [route]: () => ({ body }) });
-    for (const width of [100, 80, 60, 40]) {
-      const { out } = await run([...argv, '--url', url], { width });
-      for (const line of out.split('\n')) expect(cellsOf(line), line).toBeLessThanOrEqual(width);
-    }
-    const { out } = await run([...argv, '--url', url]);
-    expect(out).not.toMatch(/[\da-f]…[\da-f]/);
-  });
+  it.each(Object.entries(shown))(
+    'fit the terminal for %s, and are not truncated in a pipe',
+    async (route, [argv, body]) => {
+      const url = await serve({ [route]: () => ({ body }) });
+      for (const width of [100, 80, 60, 40]) {
+        const { out } = await run([...argv, '--url', url], { width });
+        for (const line of out.split('\n')) expect(cellsOf(line), line).toBeLessThanOrEqual(width);
+      }
+      const { out } = await run([...argv, '--url', url]);
+      expect(out).not.toMatch(/[\da-f]…[\da-f]/);
+    },
+  );
 });

@@ -10,10 +10,10 @@ import { CliError, EXIT } from '../exit.js';
 import type { NodeClient } from '../ask/node-client.js';
 import { widthOf, type Terminal } from '../output/terminal.js';
 
-/** --json has all of it. */
+/** Longer texts are truncated, except with --json. */
 const MAX_DATA = 200;
 const MAX_AUTHOR = 64;
-/** Of the entries that change together, so many have a line each. */
+/** Maximum number of entries of one event that get their own line. */
 const MAX_NAMED = 20;
 
 interface MempoolOptions extends WatchOptions {
@@ -24,14 +24,14 @@ export function mempoolCommand(terminal: Terminal): Command {
   return withWatch(
     clientCommand(
       'mempool',
-      'list the entries that wait to be mined, in the order in which blocks take them',
-      'print the body of the REST answer as it is, with --follow the events',
+      'list the pending entries in the order in which they will be mined',
+      'print the REST response body unchanged, or the events with --follow',
     ),
   )
-    .option('--follow', 'then print a line for each entry that is added, confirmed or returned, until Ctrl-C')
+    .option('--follow', 'keep printing a line for each entry that is added, confirmed or returned, until Ctrl-C')
     .addHelpText(
       'after',
-      '\nEntries that a reorganisation took out of the chain come first, then all others as they arrived.',
+      '\nEntries that a reorganisation removed from the chain come first, followed by all others in order of arrival.',
     )
     .addHelpText(
       'after',
@@ -45,7 +45,7 @@ export function mempoolCommand(terminal: Terminal): Command {
     });
 }
 
-/** First what is there, then entries as events tell of them, with their texts where they can still be had. */
+/** Prints the current mempool and then each entry event, with the entry's text if it is still available. */
 async function followMempool(
   client: NodeClient,
   options: ClientOptions,
@@ -69,7 +69,7 @@ async function followMempool(
     if (more > 0) write(plural(more, 'more entry', 'more entries'));
   };
   await untilStopped(async (signal, stop) => {
-    // The stream first: what comes while the list is fetched is told after it.
+    // Open the stream first, so that events that arrive while the list is fetched are printed after it.
     const { promise: isTried, resolve: tried } = Promise.withResolvers<void>();
     let isListed = false;
     const list = async (): Promise<void> => {
@@ -85,11 +85,11 @@ async function followMempool(
       {
         opened: tried,
         event: (event) => {
-          // One after the other, as they happened.
+          // Print events one at a time, in order.
           if (event.type === 'entry') last = last.then(() => tell(event)).catch(stop);
         },
         lost: (reason) => {
-          if (isListed) stderr.write(`minichain: ${client.url} does not answer: ${reason}; still waiting\n`);
+          if (isListed) stderr.write(`minichain: ${client.url} is not responding: ${reason}; still waiting\n`);
           tried();
         },
       },

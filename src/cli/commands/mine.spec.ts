@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { HASH, run, serve } from '../../../test/support/cli-rig.js';
 
 describe('mine', () => {
-  it('one request a block, so that each is seen; one in all with --json', async () => {
+  it('sends one request per block to show progress, and a single request with --json', async () => {
     const asked: number[] = [];
     const url = await serve({
       'POST /mine': (body) => {

@@ -6,8 +6,8 @@ import { asAnswer } from '../ask/node-client.js';
 import type { Terminal } from '../output/terminal.js';
 
 export function mineCommand(terminal: Terminal): Command {
-  return clientCommand('mine', 'make the node mine now, even if no entry waits, and wait for the blocks')
-    .argument('[blocks]', 'how many blocks, up to 1000', wholeNumberArgument(1, 1000), 1)
+  return clientCommand('mine', 'mine blocks now, even if no entries are pending, and wait for them')
+    .argument('[blocks]', 'number of blocks, up to 1000', wholeNumberArgument(1, 1000), 1)
     .addHelpText('after', '\nExamples:\n  minichain mine\n  minichain mine 3 --url http://localhost:8092')
     .action(async (blocks: number, options: ClientOptions) => {
       const client = clientOf(options, terminal);
@@ -15,7 +15,7 @@ export function mineCommand(terminal: Terminal): Command {
         print(terminal, options, asAnswer(await client.call((api) => api.mine(number))), showMined);
       };
       if (options.json) return mine(blocks);
-      // One by one, so that each is seen when it is found.
+      // Mine one block per request, so that each is printed as soon as it is found.
       for (let mined = 0; mined < blocks; mined++) await mine(1);
     });
 }

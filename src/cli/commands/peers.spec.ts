@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { run, serve, type Route } from '../../../test/support/cli-rig.js';
 
-describe('commands about peers', () => {
-  it('peers: an address nobody has been met at yet has no node id', async () => {
+describe('peer commands', () => {
+  it('peers shows no node id for an address that has never been reached', async () => {
     const unmet = { id: null, lastSeen: null, direction: null, latencyMs: null, height: null, score: 0 };
     const body = { connected: 0, peers: [{ ...unmet, address: '10.0.0.1:9091', connected: false }] };
     const url = await serve({ 'GET /peers': () => ({ body }) });
@@ -11,7 +11,7 @@ describe('commands about peers', () => {
     expect(out).toMatch(/^\? +10\.0\.0\.1:9091 +no +never$/m);
   });
 
-  it('peers disconnect and connect: the node id in the path, the token; a refused link in the table', async () => {
+  it('peers disconnect and connect send the node id and the token, and peers shows a refused link', async () => {
     const seen: string[] = [];
     const link = { id: 'node-2', connected: false };
     const route = (name: string, refused: boolean): Record<string, Route> => ({
@@ -39,7 +39,7 @@ describe('commands about peers', () => {
     expect(wrong.err).toContain('minichain peers disconnect --help');
   });
 
-  it('bans: a table; bans remove: the subject in the path, the token, options before or after', async () => {
+  it('bans prints a table, and bans remove sends the subject and the token with options in either position', async () => {
     const ban = { subject: 'host:2001:db8::7', until: '2026-11-23T13:14:15.000Z', code: 'high-hash' };
     const tokens: unknown[] = [];
     const url = await serve({
@@ -64,7 +64,7 @@ describe('commands about peers', () => {
   it.each([
     ['a pipe', undefined],
     ['a terminal', 80],
-  ])('what %s shows of long names is enough to name them', async (_, width) => {
+  ])('accepts long names in the form shown in %s', async (_, width) => {
     const id = `node-with-a-long-name-${'x'.repeat(42)}`;
     const subject = `node:${'ab'.repeat(32)}`;
     const peer = {
@@ -91,7 +91,7 @@ describe('commands about peers', () => {
     expect(await run(['bans', 'remove', await shown('bans'), '--url', url])).toMatchObject({ code: 0, err: '' });
     expect(await run(['bans', 'remove', 'host:…', '--url', url])).toMatchObject({
       code: 1,
-      err: 'minichain: nothing here begins like host:…: give the whole of it\n',
+      err: 'minichain: no name matches host:…: give the full name\n',
     });
   });
 });

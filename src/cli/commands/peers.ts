@@ -8,11 +8,11 @@ import type { Terminal } from '../output/terminal.js';
 
 const ADDRESS_WIDTH = 48;
 const PROBLEM_WIDTH = 300;
-/** Addresses below the table with the reason why there is no session. */
+/** Maximum number of connection problems to list below the table. */
 const MAX_PROBLEMS = 5;
 
 export function peersCommand(terminal: Terminal): Command {
-  return withWatch(clientCommand('peers', 'list the nodes that this one is connected to or knows of'))
+  return withWatch(clientCommand('peers', "list a node's connected and known peers"))
     .addHelpText(
       'after',
       '\nExamples:\n  minichain peers --url http://localhost:8092\n  minichain peers --watch\n  minichain peers disconnect node-2',
@@ -29,8 +29,8 @@ export function peersCommand(terminal: Terminal): Command {
       ),
     )
     .addCommand(
-      linkCommand(terminal, 'connect', 'allow links with a node again, and dial it at once', ({ id, connected }) =>
-        connected ? `Connected to ${nodeName(id)} already\n` : `Links with ${nodeName(id)} are allowed; dialling it\n`,
+      linkCommand(terminal, 'connect', 'allow links with a node again, and dial it immediately', ({ id, connected }) =>
+        connected ? `Already connected to ${nodeName(id)}\n` : `Links with ${nodeName(id)} are allowed; dialling it\n`,
       ),
     );
 }
@@ -45,7 +45,7 @@ function linkCommand(
     .addHelpText('after', `\nExample:\n  minichain peers ${name} node-2`)
     .argument('<node-id>', 'node id as `minichain peers` lists it')
     .action(async (given: string, _options: ClientOptions, command: Command) => {
-      // The parent has the same options, and takes those that stand before its subcommand.
+      // The parent command has the same options, and consumes any that precede the subcommand's name.
       const options = command.optsWithGlobals<ClientOptions>();
       const client = clientOf(options, terminal);
       const id = await resolveName(given, async () =>

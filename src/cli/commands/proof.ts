@@ -20,10 +20,10 @@ interface ProofOptions extends ClientOptions {
   readonly out?: string;
 }
 
-/** As many as a node takes in one request. */
+/** The most keys that a node accepts in one request. */
 const MAX_KEYS = 100;
 
-/** Options that one form of a proof has, and the others do not. */
+/** Options that apply to only one proof format. */
 const FORM_OF_OPTION = [
   ['from', 'json'],
   ['json', 'json'],
@@ -35,13 +35,13 @@ export function proofCommand(terminal: Terminal): Command {
   return clientCommand(
     'proof',
     'get a proof that an entry is in the chain; `minichain verify` checks it',
-    'print the proof as JSON, as it is without this option',
+    'print the proof as JSON (the default)',
   )
     .argument('<id>', 'the id of the entry')
     .addOption(
       new Option(
         '--format <format>',
-        'the form of the proof; without it, a network with members also gives a .tlog-proof beside --out',
+        'proof format; without this option, a network with members also writes a .tlog-proof next to --out',
       )
         .choices(PROOF_FORMS)
         .default('json'),
@@ -49,22 +49,19 @@ export function proofCommand(terminal: Terminal): Command {
     .addOption(
       new Option(
         '--from <where>',
-        'with json: where the headers begin; signed: with the block, and with the signatures of witnesses',
+        'with json: where the headers begin; signed begins at the block and adds the signatures of witnesses',
       )
         .choices(['all', 'checkpoint', 'block', 'signed'])
         .default('all'),
     )
-    .option('--signers <file>', 'with --from signed: take the signatures of the members in this list')
+    .option('--signers <file>', 'with --from signed: include the signatures of the keys in this list')
     .addOption(
-      new Option('--stamped <what>', 'with ots: a proof of the entry, or of the file whose SHA-256 is its salt')
+      new Option('--stamped <what>', "with ots: prove the entry, or the file whose SHA-256 is the entry's salt")
         .choices(['entry', 'file'])
         .default('entry'),
     )
-    .option('--anchor', 'with ots: lead on to Bitcoin, for `ots verify`')
-    .option(
-      '--out <file>',
-      'write the proof to this file, completely or not at all (default, and with -: standard output)',
-    )
+    .option('--anchor', 'with ots: extend the proof to Bitcoin, for `ots verify`')
+    .option('--out <file>', 'write the proof to this file atomically (default, or with -: standard output)')
     .addHelpText(
       'after',
       '\nExamples:\n  minichain proof 4a5e... --format tlog --out entry.tlog-proof   # with members\n  minichain proof 4a5e... --out entry.proof.json',
@@ -78,13 +75,12 @@ export function proofCommand(terminal: Terminal): Command {
         const out = options.out === '-' ? undefined : options.out;
         for (const [name, form] of FORM_OF_OPTION) {
           if (format === form || command.getOptionValueSource(name) !== 'cli') continue;
-          throw new CliError(`--${name} goes with --format ${form}, not with ${format}`, EXIT.usage);
+          throw new CliError(`--${name} works with --format ${form}, not with ${format}`, EXIT.usage);
         }
         if (format === 'ots' && out === undefined && terminal.stdout.isTTY === true) {
-          throw new CliError('an OpenTimestamps proof is no text: give --out', EXIT.usage);
+          throw new CliError('an OpenTimestamps proof is binary: give --out', EXIT.usage);
         }
-        if (list !== undefined && from !== 'signed')
-          throw new CliError('--signers goes with --from signed', EXIT.usage);
+        if (list !== undefined && from !== 'signed') throw new CliError('--signers requires --from signed', EXIT.usage);
         const signers = list === undefined ? undefined : keysOf(list, await readSignersFile(list, terminal.stdin));
         const client = clientOf(options, terminal);
         const id = await resolveHash(client, given, 'entry');
@@ -103,23 +99,22 @@ export function proofCommand(terminal: Terminal): Command {
     );
 }
 
-/** Fingerprints as the node takes them. @throws CliError (usage) where it would not. */
+/**
+ * Formats the fingerprints for the node's `signers` parameter. @throws CliError (usage) if there are none or too many.
+ */
 function keysOf(path: string, lines: readonly SignerLine[]): string {
   const keys = [...new Set(lines.flatMap(({ fingerprint }) => fingerprint ?? []))];
   if (keys.length > 0 && keys.length <= MAX_KEYS) return keys.join(',');
-  throw new CliError(
-    `${printable(path)} has ${keys.length} Ed25519 keys: 1 to ${MAX_KEYS} can be asked for`,
-    EXIT.usage,
-  );
+  throw new CliError(`${printable(path)} has ${keys.length} Ed25519 keys: it must have 1 to ${MAX_KEYS}`, EXIT.usage);
 }
 
-/** The proof as it came. */
+/** Fetches the proof and returns it unchanged. */
 async function read(
   client: NodeClient,
   id: string,
   { format, from, stamped, anchor, signers }: Pick<ProofOptions, 'format' | 'from' | 'stamped' | 'anchor' | 'signers'>,
 ): Promise<Buffer> {
-  // All headers of a long chain take a while.
+  // Fetching all headers of a long chain can take a long time.
   const timeoutMs = Infinity;
   const readers: Record<ProofForm, () => Promise<string | Uint8Array>> = {
     json: async () => {

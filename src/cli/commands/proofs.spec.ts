@@ -25,7 +25,7 @@ function file(name: string, content?: string | Buffer): string {
   return path;
 }
 
-/** An entry in block 1 of 3. */
+/** Posts an entry and mines three blocks, so that the entry is in block 1. */
 async function confirmed(data = 'Hello'): Promise<string> {
   const { id } = (await rest.post('/blocks', { data })).json as { id: string };
   await rest.post('/mine', { blocks: 3 });
@@ -40,7 +40,7 @@ async function proofOf(id: string, ...more: string[]): Promise<string> {
 }
 
 describe('proof and verify', () => {
-  it('JSON: says what holds and what does not, without any node', async () => {
+  it('reports what a JSON proof does and does not prove, without a node', async () => {
     const path = await proofOf(await confirmed('Hi \u001b[2J'));
     await rest.close();
     const { code, out, err } = await run(['verify', path]);
@@ -54,7 +54,7 @@ describe('proof and verify', () => {
     expect(JSON.parse(json)).toMatchObject({ holds: true, form: 'json', confirmations: 3, work: '768', basis: 'work' });
   });
 
-  it('takes an id as tables shorten it', async () => {
+  it('accepts an id as tables shorten it', async () => {
     const id = await confirmed();
     const path = file('short.json');
     const shortened = `${id.slice(0, 8)}…${id.slice(-4)}`;
@@ -64,7 +64,7 @@ describe('proof and verify', () => {
     expect([code, err]).toEqual([1, 'minichain: this entry is not signed: there is nothing to export\n']);
   });
 
-  it('all three forms, with the headers of a node, of files and of another proof', async () => {
+  it('verifies all three formats against headers from a node, from files and from another proof', async () => {
     const id = await confirmed();
     const raw = file(
       'entry.bin',
@@ -100,7 +100,7 @@ describe('proof and verify', () => {
     }
   });
 
-  it('a tip that is named decides', async () => {
+  it('counts confirmations only up to --tip, and rejects an unknown or partial tip', async () => {
     const path = await proofOf(await confirmed());
     const { hash } = rest.node.chain.nodeAt(2)!;
     expect((await run(['verify', path, '--tip', hash])).out).toContain('with 1 block of work on it');
@@ -117,10 +117,10 @@ describe('proof and verify', () => {
   it.each<[string, string, (text: string) => string | Buffer]>([
     ['cut off', 'format', (text) => text.slice(0, -100)],
     ['changed', 'merkle', (text) => text.replace('"pos":1', '"pos":0')],
-    ['with a gap', 'link', (text) => text.replace(/"headers":\["[0-9a-f]+",/, '"headers":[')],
+    ['missing a header', 'link', (text) => text.replace(/"headers":\["[0-9a-f]+",/, '"headers":[')],
     ['empty', 'format', () => ''],
-    ['something else', 'format', () => Buffer.from([1, 2, 3])],
-  ])('a proof that is %s: exit code 1 or 2, and the check', async (_, check, change) => {
+    ['not a proof at all', 'format', () => Buffer.from([1, 2, 3])],
+  ])('exits with code 1 and names the failed check for a proof that is %s', async (_, check, change) => {
     const path = await proofOf(await confirmed());
     writeFileSync(path, change(readFileSync(path, 'utf8')));
     const { code, err } = await run(['verify', path, '--headers', url]);
@@ -132,7 +132,7 @@ describe('proof and verify', () => {
     expect(JSON.parse(out)).toMatchObject({ holds: false, check });
   });
 
-  it('a proof of another network: exit code 1', async () => {
+  it('exits with code 1 for a proof from another network', async () => {
     const other = await startRestApp({ MINICHAIN_NETWORK_NAME: 'others' });
     try {
       const path = await proofOf(await confirmed());
@@ -146,10 +146,10 @@ describe('proof and verify', () => {
     }
   });
 
-  it('what is missing or cannot be read: exit code 2, an unreachable node: 3', async () => {
+  it('exits with code 2 for missing or unreadable input, and 3 for an unreachable node', async () => {
     const id = await confirmed();
     const path = await proofOf(id, '--format', 'merkleblock');
-    expect(await run(['verify', path])).toMatchObject({ code: 2, err: expect.stringContaining('say with --headers') });
+    expect(await run(['verify', path])).toMatchObject({ code: 2, err: expect.stringContaining('use --headers') });
     expect(await run(['verify', path, '--headers', 'nothing-here'])).toMatchObject({ code: 2 });
     expect(await run(['verify', path, '--headers', 'http://127.0.0.1:1'])).toMatchObject({ code: 3 });
     expect(await run(['verify', file('none')])).toMatchObject({ code: 2, err: expect.stringContaining('cannot read') });
@@ -169,7 +169,7 @@ describe('proof and verify', () => {
     }
   });
 
-  it('what is no file is not read: a device, a directory, a broken link; nor what is far too large', async () => {
+  it('does not read a device, a directory, a broken link or an oversized file', async () => {
     const path = await proofOf(await confirmed());
     const link = file('link');
     symlinkSync(path, link);
@@ -183,7 +183,7 @@ describe('proof and verify', () => {
       [directory.path, 'is not a file'],
       [file('broken'), 'ENOENT'],
       [file('loop'), 'ELOOP'],
-      [huge, 'has 600 MiB, at most 500 MiB make sense'],
+      [huge, 'has 600 MiB, and the limit is 500 MiB'],
       [file('x'.repeat(300)), 'ENAMETOOLONG'],
       [file('a\u001b[31m'), 'a\\u{1b}[31m: ENOENT'],
     ] as const) {
@@ -201,7 +201,7 @@ describe('proof and verify', () => {
     }
   });
 
-  it('proof says what the node says: unknown, or not in a block yet', async () => {
+  it("proof reports the node's error for an unknown or pending entry", async () => {
     const unknown = await run(['proof', 'ab'.repeat(32), '--url', url]);
     expect(unknown).toMatchObject({ code: 1, err: expect.stringContaining('transaction-not-found, HTTP 404') });
     const { id } = (await rest.post('/blocks', { data: 'waits' })).json as { id: string };
@@ -223,7 +223,7 @@ describe('proof and verify', () => {
 describe('stamp', () => {
   const NAME = 'contract.pdf';
 
-  it('waits for its confirmations with progress, and writes a proof that verify finds the file to', async () => {
+  it('shows progress while it waits for confirmations, and writes a proof whose file verify finds', async () => {
     const path = file(NAME, 'the contract');
     const running = begin(['stamp', path, '--url', url, '--wait', '3'], { columns: 80 });
     await vi.waitFor(() => expect(running.err).toContain('waiting for a block: 0 of 3 confirmations'), {
@@ -244,16 +244,16 @@ describe('stamp', () => {
     expect(changed).toMatchObject({ code: 1, err: expect.stringContaining('check "data" failed') });
   });
 
-  it('says why no confirmations come and how to get them, and has them mined with --mine', async () => {
+  it('explains why there are no confirmations and how to get them, and mines them with --mine', async () => {
     const path = file(NAME, 'the contract');
     const running = begin(['stamp', path, '--url', url, '--wait', '2', '--timeout', '5'], { columns: 80 });
     await vi.waitFor(() => expect(running.err).toContain('--mine next time\n'), { timeout: 120_000 });
     expect(running.err).toMatch(
-      /minichain: \w{64} is still pending, and no new block comes: this node mines only on request\. Still waiting; `minichain mine 2` mines/,
+      /minichain: \w{64} is still pending, and no blocks are being mined: this node mines only on request\. Still waiting; `minichain mine 2` mines/,
     );
     expect(running.err).toContain('\r\x1b[Kminichain: ');
     expect(await running.code).toBe(1);
-    expect(running.err).toMatch(/is still pending after .*: this node mines only on request; mine what is missing/);
+    expect(running.err).toMatch(/is still pending after .*: this node mines only on request; mine the missing blocks/);
     const { code, out } = await run(['stamp', path, '--url', url, '--wait', '4', '--mine']);
     expect([code, out]).toEqual([0, expect.stringContaining('with 4 confirmations')]);
     expect(await run(['submit', 'now', '--mine', '--url', url])).toMatchObject({
@@ -262,7 +262,7 @@ describe('stamp', () => {
     });
   });
 
-  it('run again, also after an interruption, posts nothing a second time', async () => {
+  it('does not post again when rerun, even after an interruption', async () => {
     const path = file(NAME, 'the contract');
     const args = ['stamp', path, '--url', url, '--json'];
     const first = await run([...args, '--timeout', '1']);
@@ -287,7 +287,10 @@ describe('stamp', () => {
     const old = readFileSync(`${path}.cli-proofs.ots`);
     writeFileSync(path, 'two');
     const refused = await run(['stamp', path, '--url', url]);
-    expect(refused).toMatchObject({ code: 1, err: expect.stringContaining('is no proof of this file as it is now') });
+    expect(refused).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('is not a proof of the current version of this file'),
+    });
     expect([readFileSync(`${path}.cli-proofs.ots`).equals(old), rest.node.mempool.size]).toEqual([true, 0]);
   });
 
@@ -303,7 +306,7 @@ describe('stamp', () => {
     expect([(await run([...args, '--force'])).code, readFileSync(`${ots}.old1`)]).toEqual([0, old]);
   });
 
-  it('takes several files, skips their proofs, and continues after a failure', async () => {
+  it('accepts several files, skips their proofs, and continues after a failure', async () => {
     const [a, b] = [file('a.txt', 'a'), file('b.txt', 'b')];
     const paths = [a, `${a}.cli-proofs.ots`, `${a}.missing`, b];
     const { code, out, err } = await run(['stamp', ...paths, '--url', url, '--mine', '--json']);
@@ -315,7 +318,7 @@ describe('stamp', () => {
     expect(err).toMatch(/skipped .*\.ots.*1 of 3 files failed/s);
   });
 
-  it('takes a file of any time and size, and with any name that there can be', async () => {
+  it('accepts files with extreme modification times and unusual names', async () => {
     for (const [name, time] of [
       ['a', new Date(-1_000)],
       ['x'.repeat(200), new Date(0)],

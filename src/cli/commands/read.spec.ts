@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { BLOCK, HASH, STATUS, run, serve } from '../../../test/support/cli-rig.js';
 
-describe('commands that show what a node has', () => {
-  it('status: a short table', async () => {
+describe('read-only commands', () => {
+  it('status prints a short table', async () => {
     const url = await serve({ 'GET /status': () => ({ body: STATUS }) });
     const { code, out, err } = await run(['status', '--url', url]);
     expect([code, err]).toEqual([0, '']);
@@ -14,7 +14,7 @@ describe('commands that show what a node has', () => {
         'difficulty  4',
         'peers       2 connected, 2 known',
         'mempool     1 entry, 2.0 KiB',
-        'mining      by itself, idle',
+        'mining      automatic, idle',
         'sync        in sync\n',
       ].join('\n'),
     );
@@ -22,17 +22,17 @@ describe('commands that show what a node has', () => {
     expect((await run(['status', '--url', alone])).out).toContain('sync        no peers\n');
   });
 
-  it('chain: newest blocks, with data that cannot steer the terminal', async () => {
+  it('chain lists the newest blocks with control characters escaped', async () => {
     const body = { length: 13, tip: HASH, from: 12, blocks: [BLOCK] };
     const url = await serve({ 'GET /chain?from=12&limit=1': () => ({ body }) });
     const { code, out } = await run(['chain', '--limit', '1', '--from', '12', '--url', url]);
     expect(code).toBe(0);
     expect(out).toContain('Hi\\u{1b}[2J');
     expect(out).toMatch(/12 {2}ababababababab.*2026-11-22 13:14:15Z {2}node-2/);
-    expect(out).toContain('13 blocks in all\n');
+    expect(out).toContain('13 blocks in total\n');
   });
 
-  it('block: by height or hash', async () => {
+  it('block finds a block by height or hash', async () => {
     const url = await serve({
       'GET /blocks/12': () => ({ body: BLOCK }),
       [`GET /blocks/${HASH}`]: () => ({ body: { ...BLOCK, confirmations: 0 } }),
@@ -42,7 +42,7 @@ describe('commands that show what a node has', () => {
     expect(await run(['block', 'abc', '--url', url])).toMatchObject({ code: 2, out: '' });
   });
 
-  it('peers and mempool: tables, and a sentence where there is nothing', async () => {
+  it('peers and mempool print a table, or only a summary if empty', async () => {
     const peer = { id: 'node-2', address: '127.0.0.1:9092', connected: true, lastSeen: '2026-11-22T13:14:15.000Z' };
     const url = await serve({
       'GET /peers': () => ({

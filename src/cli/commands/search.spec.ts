@@ -45,7 +45,7 @@ describe('search', () => {
     expect((await search(HEX)).out).toMatch(/pending .* a stamp/);
   });
 
-  it('says when it searched only a part, with or without hits', async () => {
+  it('reports a partial search, with or without hits', async () => {
     await rest.post('/mine', { blocks: 3 });
     await rest.post('/blocks', { data: ['pay 1', 'pay 2'] });
     await rest.post('/mine', { blocks: 1 });

@@ -19,14 +19,13 @@ interface SearchOptions extends ClientOptions {
   readonly limit: number;
 }
 
-/** One thing that was found. */
 interface Hit {
   readonly kind: 'block' | 'entry';
-  /** Hash of a block, id of an entry. */
+  /** A block's hash or an entry's id. */
   readonly id: string;
-  /** Of the block, or the block that holds the entry; null while it is pending. */
+  /** Height of the block, or of the block that contains the entry. Null for a pending entry. */
   readonly height: number | null;
-  /** The text of an entry; null for a block and a coinbase. */
+  /** The entry's text. Null for a block or a coinbase. */
   readonly data: string | null;
   readonly author?: string;
   readonly miner?: string;
@@ -34,7 +33,7 @@ interface Hit {
 
 interface Found {
   readonly hits: readonly Hit[];
-  /** Blocks whose texts were read. */
+  /** Number of blocks that were searched. */
   readonly blocks: number;
   /** The option that ended the search early; null if everything was searched. */
   readonly stoppedBy: 'blocks' | 'limit' | null;
@@ -52,7 +51,7 @@ export function searchCommand(terminal: Terminal): Command {
       wholeNumberArgument(0, MAX_NUMBER),
       DEFAULT_BLOCKS,
     )
-    .option('--limit <n>', 'how many hits at most', wholeNumberArgument(1, MAX_NUMBER), DEFAULT_HITS)
+    .option('--limit <n>', 'maximum number of hits', wholeNumberArgument(1, MAX_NUMBER), DEFAULT_HITS)
     .addHelpText(
       'after',
       '\nTexts and stamped files are searched in the mempool and the newest blocks.\nExit code 1: nothing was found.\n\n' +
@@ -60,7 +59,7 @@ export function searchCommand(terminal: Terminal): Command {
         "  minichain search hello --json | jq -r '.hits[].id'",
     )
     .action(async (what: string, options: SearchOptions) => {
-      if (what.trim() === '') throw new CliError('every text holds that: say what to look for', EXIT.usage);
+      if (what.trim() === '') throw new CliError('the search text is empty: give something to search for', EXIT.usage);
       const found = await search(clientOf(options, terminal), what, options);
       const { stdout } = terminal;
       stdout.write(options.json ? `${JSON.stringify(found)}\n` : show(found, widthOf(stdout)));
@@ -105,7 +104,7 @@ async function search(client: NodeClient, what: string, { blocks: most, limit }:
   return { hits: [...hits.values()], blocks: read, stoppedBy };
 }
 
-/** What a partial search left out, and how to search the rest. */
+/** Describes what a partial search left out, and how to search the rest. */
 function omissionOf({ hits, blocks, stoppedBy }: Found): string | undefined {
   if (stoppedBy === null) return undefined;
   if (stoppedBy === 'limit') return `the search stopped at ${plural(hits.length, 'hit')}: raise --limit to see more`;
@@ -126,7 +125,7 @@ function hitOf({ id, data, author }: TransactionView, height: number | null): Hi
   return { kind: 'entry', id, height, data, ...(author === undefined ? {} : { author }) };
 }
 
-/** The answer, or undefined where the node has no such thing. */
+/** Returns the response body, or undefined if the node does not have the item. */
 async function known<T>(answer: Promise<{ readonly body: T }>): Promise<T | undefined> {
   try {
     return (await answer).body;

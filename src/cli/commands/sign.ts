@@ -15,11 +15,11 @@ interface SignOptions extends ClientOptions {
 }
 
 export function signCommand(terminal: Terminal): Command {
-  return nodeCommand('sign', 'sign an entry with an SSH key, and post nothing')
+  return nodeCommand('sign', 'sign an entry with an SSH key without posting it')
     .argument('[data]', DATA_HELP)
-    .requiredOption('--key <file>', 'an Ed25519 key of OpenSSH, or the .pub file of a key in the agent')
+    .requiredOption('--key <file>', 'an OpenSSH Ed25519 key, or the .pub file of a key in the SSH agent')
     .option('--file <file>', FILE_HELP, singleInput)
-    .option('--genesis <hash>', 'hash of block 0 of the network; without it, a node is asked')
+    .option('--genesis <hash>', "hash of the network's block 0 (default: ask the node)")
     .option('--out <file>', 'write the signature to this file instead of stdout')
     .option('--json', 'print the signature, or the name of its file, as JSON')
     .addHelpText(

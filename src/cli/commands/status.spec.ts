@@ -35,14 +35,14 @@ describe('status --wait', () => {
 it.each([
   [['acme', 'bolt', 'corp'], /members +acme, bolt and corp; a final block needs 2\n/, true],
   [['acme', 'bolt', 'corp', 'dora'], /members +acme, bolt, corp and dora; a final block needs 3\n/, false],
-])('status names the members %j, and recommends a fourth to three', async (voters, row, isAdvised) => {
+])('status lists the members %j, and recommends a fourth if there are three', async (voters, row, isAdvised) => {
   const url = await serve({ 'GET /status': () => ({ body: { ...STATUS, voters } }) });
   const { out } = await run(['status', '--url', url]);
   expect(out).toMatch(row);
   expect(out.includes('Four members are better than three')).toBe(isAdvised);
 });
 
-it('status says what is final in a network with members, and nothing of it elsewhere', async () => {
+it('status shows finality only in a network with members', async () => {
   const members = 'block 12 is not final: bolt cannot be reached since 14:02 UTC';
   const final = { height: 9, hash: HASH };
   const url = await serve({ 'GET /status': () => ({ body: { ...STATUS, final, members } }) });
@@ -60,10 +60,10 @@ it('status shows the version of the member list, pending changes and notes as pl
   expect(out).toContain('Note: a stale file\n');
 });
 
-describe('a start of the node', () => {
+describe('status --wait while the node starts', () => {
   const WAITING: Status = { ...STATUS, peers: { connected: 0, known: 1, problem: null } };
 
-  it('is waited for, and said once', async () => {
+  it('waits through each restart and reports it once', async () => {
     let answers = 0;
     let status = WAITING;
     const url = await serve({
@@ -85,7 +85,7 @@ describe('a start of the node', () => {
     expect(running.err).toMatch(/^minichain: no node reachable at .* \(connection refused\); still waiting\n$/m);
   });
 
-  it('is waited for where the node has not answered before', async () => {
+  it('waits for a node that has not responded yet', async () => {
     const url = await serve({ 'GET /status': () => ({ body: STATUS }) });
     await stopServing();
     const running = begin(['status', '--wait', '--url', url]);
@@ -94,7 +94,7 @@ describe('a start of the node', () => {
     expect([await running.code, running.out]).toEqual([0, expect.stringContaining('sync        in sync\n')]);
   });
 
-  it('is not waited for where the node refuses for good', async () => {
+  it('does not wait after a permanent error', async () => {
     const url = await serve({ 'GET /status': () => ({ status: 404, body: { code: 'not-found', message: 'no' } }) });
     expect(await run(['status', '--wait', '--url', url])).toMatchObject({ code: 1, out: '' });
   });

@@ -11,18 +11,18 @@ import { CliError, EXIT } from '../exit.js';
 import { NodeBusyError, type NodeClient } from '../ask/node-client.js';
 import { ProgressLine } from '../output/progress-line.js';
 
-/** A path and a few sentences. */
+/** Long enough for a path and a few sentences. */
 const MAX_PROBLEM = 1_000;
 
 const POLL_MS = 250;
 /** A node that has just started needs a moment to reach its peers. */
 const PEERS_DEADLINE_MS = 15_000;
-/** How long a node may take to start, and be gone for a restart. */
+/** How long a node may be unreachable while it starts or restarts. */
 const START_DEADLINE_MS = 30_000;
 
 export function statusCommand(terminal: Terminal): Command {
   return withWatch(clientCommand('status', 'show a node at a glance: chain, peers, mempool, mining, sync'))
-    .option('--wait', 'first wait, with progress, until the node has the best chain of its peers')
+    .option('--wait', "first wait until the node has its peers' best chain, showing progress")
     .addHelpText(
       'after',
       '\nExamples:\n  minichain status\n  minichain status --watch\n  minichain status --url http://localhost:8093 --wait --json',
@@ -64,7 +64,7 @@ function showStatus(status: Status, width: number): string {
   return [table, ...problems.map((problem) => wrapped(problem, width))].join('\n');
 }
 
-/** What the members say of the tip, and how far the final blocks reach. */
+/** Formats the finality of the tip and, if it is lower, the height of the last final block. */
 function finalText({ final, height, members = '' }: Status): string {
   const isBehind = final !== null && final.height < height;
   return `${printable(members, MAX_PROBLEM)}${isBehind ? `; the last final block is ${count(final.height)}` : ''}`;
@@ -79,13 +79,13 @@ function showMining({ auto, active, hashRate: rate, maxHashRate, emptyBlocks, se
   const state = (active ? `hashing at ${hashRate(rate)}` : 'idle') + limit;
   const isCutOff = emptyBlocks === 'until_settled' && !settles;
   const settling = isCutOff ? '; settles no entries: connected to too few of its bootstrap nodes' : '';
-  return auto ? `by itself, ${state}${settling}` : `on demand (\`minichain mine\`), ${state}`;
+  return auto ? `automatic, ${state}${settling}` : `on demand (\`minichain mine\`), ${state}`;
 }
 
 /**
- * Shows on stderr how far the node's sync is until it has the best chain of its peers. A node that knows no peers has
- * nothing to wait for.
- * @throws CliError when it knows peers but cannot reach any of them, or does not start.
+ * Shows sync progress on stderr until the node has its peers' best chain. Returns immediately if the node knows no
+ * peers.
+ * @throws CliError if the node does not start, or knows peers but cannot reach any.
  */
 async function followSync(client: NodeClient, terminal: Terminal): Promise<void> {
   const progress = new ProgressLine(terminal);

@@ -12,7 +12,7 @@ import {
   stopServing,
 } from '../../../test/support/cli-rig.js';
 
-/** The entries that a node was sent, as JSON, without what is random. */
+/** The JSON body of an entry that was posted to the node. */
 interface Sent {
   readonly data: string;
   readonly timestamp: number;
@@ -22,7 +22,7 @@ interface Sent {
 const CONFIRMED = { status: 'confirmed', block: { index: 7, hash: HASH }, confirmations: 1 };
 
 describe('submit', () => {
-  it('posts the string with the token; - reads stdin without its last line break', async () => {
+  it('posts the text with the token, and reads - from stdin without the final line break', async () => {
     const seen: string[] = [];
     const url = await serve({
       'POST /blocks': (body, request) => {
@@ -33,11 +33,11 @@ describe('submit', () => {
     });
     const first = await run(['submit', 'a "b"', '--url', url, '--token', 't1']);
     const second = await run(['submit', '-', '--url', url], {
-      // As PowerShell pipes it.
+      // The form in which PowerShell pipes text.
       stdin: '\ufeffline 1\nline 2\r\n',
       env: { MINICHAIN_TOKEN: 't2\r' },
     });
-    // That of the container it runs in is for the node there.
+    // A container's token is only for that container's node.
     await run(['submit', 'c', '--url', url], { env: { MINICHAIN_HTTP_WRITE_TOKEN: 't3' } });
     expect([first.out, second.code]).toEqual([expect.stringMatching(/^[0-9a-f]{64} is pending\n$/), 0]);
     expect(seen).toEqual([
@@ -47,7 +47,7 @@ describe('submit', () => {
     ]);
   });
 
-  it('reads what a program of Windows pipes in UTF-16', async () => {
+  it('reads UTF-16 piped by a Windows program', async () => {
     const seen: string[] = [];
     const url = await serve({
       'POST /blocks': (body, request) => {
@@ -61,7 +61,7 @@ describe('submit', () => {
     expect(seen).toEqual(['Hello, chain', 'Hello, chain']);
   });
 
-  it('sends the same entry again, with a word, when the node is busy or the answer is lost', async () => {
+  it('resends the same entry and reports the retry when the node is busy or the response is lost', async () => {
     const sent: string[] = [];
     const url = await serve({
       'POST /blocks': (body, request) => {
@@ -79,7 +79,7 @@ describe('submit', () => {
     expect(JSON.parse(out)).toEqual({ id, status: 'pending' });
   });
 
-  it('gives up at once where the node says that it takes longer than anybody waits', async () => {
+  it('gives up immediately if Retry-After is too long', async () => {
     const url = await serve({
       'POST /blocks': () => ({ status: 503, headers: { 'retry-after': '900' }, body: { detail: 'full', code: 'c' } }),
     });
@@ -87,7 +87,7 @@ describe('submit', () => {
     expect([code, err]).toEqual([1, 'minichain: the node refused: full (c, HTTP 503); try again in 900 s\n']);
   });
 
-  it('exit code 3 at once where nobody listens', async () => {
+  it('exits with code 3 immediately if the connection is refused', async () => {
     const url = await serve({});
     await stopServing();
     const { code, err } = await run(['submit', 'x', '--url', url]);
@@ -97,7 +97,7 @@ describe('submit', () => {
     ]);
   });
 
-  it('refuses an entry that breaks a rule before it is sent', async () => {
+  it('rejects an invalid entry before sending it', async () => {
     const { code, err } = await run(['submit', '', '--url', 'http://127.0.0.1:1']);
     expect([code, err]).toEqual([
       1,
@@ -105,7 +105,7 @@ describe('submit', () => {
     ]);
   });
 
-  it('takes an entry from a file, and not from a device without an end', async () => {
+  it('rejects a device or a directory as --file', async () => {
     for (const [path, reason] of [
       ['/dev/zero', /^minichain: \/dev\/zero is not a file\n$/],
       ['.', /^minichain: \. is not a file\n$/],
@@ -114,15 +114,15 @@ describe('submit', () => {
     }
   });
 
-  it('refuses bytes that are not UTF-8 before they are sent', async () => {
+  it('rejects input that is not UTF-8 before sending it', async () => {
     const { code, err } = await run(['submit', '-'], { stdin: Buffer.from([0xff, 0xff]) });
     expect([code, err]).toEqual([
       2,
-      'minichain: stdin is not UTF-8 text: save it as UTF-8, or encode what is no text, for example with `base64 -w0`\n',
+      'minichain: stdin is not UTF-8 text: save it as UTF-8, or encode binary data, for example with `base64 -w0`\n',
     ]);
   });
 
-  it('--wait: until it is confirmed', async () => {
+  it('--wait waits until the entry is confirmed', async () => {
     let polls = 0;
     const url = await serve({
       'POST /blocks': accept,
@@ -137,7 +137,7 @@ describe('submit', () => {
     expect(out).toMatch(new RegExp(`^[0-9a-f]{64} is in block 7 \\(${HASH}\\) after \\d+ ms\n$`));
   });
 
-  it('--wait: keeps asking while the node restarts, and says so once', async () => {
+  it('--wait keeps polling while the node restarts, and reports that once', async () => {
     let polls = 0;
     const url = await serve({
       'POST /blocks': accept,
@@ -158,7 +158,7 @@ describe('submit', () => {
     expect(running.err.match(/no node reachable at .* \(connection refused\); still waiting\n/g)).toHaveLength(1);
   });
 
-  it('--wait: exit code 3 when the node is not back in time', async () => {
+  it('--wait exits with code 3 if the node is not back in time', async () => {
     const url = await serve({
       'POST /blocks': (body, request) => {
         stopListening();
@@ -171,7 +171,7 @@ describe('submit', () => {
     expect(err).toMatch(new RegExp(`\n.*[0-9a-f]{64} was accepted; after 1.0 s, no node reachable`));
   });
 
-  it('--wait --timeout: gives up with exit code 1 and says what to look at', async () => {
+  it('--wait --timeout exits with code 1 and suggests what to check', async () => {
     const url = await serve({
       'POST /blocks': accept,
       'GET /transactions/:id': () => ({ body: { status: 'pending', block: null, confirmations: 0 } }),
@@ -181,7 +181,7 @@ describe('submit', () => {
     expect(err).toMatch(/is still pending after 1\.0 s: is any node mining\?.*\n$/);
   });
 
-  it('--wait final: until the members have made it final; a word where no entry stands elsewhere is the entry', async () => {
+  it('--wait final waits for finality, and the word after --wait is the entry if no other is given', async () => {
     let polls = 0;
     const sent: string[] = [];
     const url = await serve({
@@ -202,10 +202,10 @@ describe('submit', () => {
     }
     expect(sent).toEqual(['x', 'y', 'final']);
     const wrong = await run(['submit', 'x', '--wait', 'finally', '--url', url]);
-    expect([wrong.code, wrong.err]).toEqual([2, 'minichain: --wait takes no other word than `final`\n']);
+    expect([wrong.code, wrong.err]).toEqual([2, 'minichain: the only value that --wait accepts is `final`\n']);
   });
 
-  it('--wait final: says why the members do not vote', async () => {
+  it('--wait final explains why the block is not final', async () => {
     const members = 'block 12 is not final: bolt cannot be reached since 14:02 UTC';
     const url = await serve({
       'GET /status': () => ({ body: { ...STATUS, final: { height: 6, hash: HASH }, members } }),
@@ -219,7 +219,7 @@ describe('submit', () => {
     expect(end).toMatch(new RegExp(`^minichain: [0-9a-f]{64} was accepted; after 6\\.0 s, ${members}$`));
   });
 
-  it('--wait final: posts nothing in a network without members, and says so in one sentence', async () => {
+  it('--wait final posts nothing in a network without members, and explains why', async () => {
     const url = await serve({ 'GET /status': () => ({ body: STATUS }) });
     expect(await run(['submit', 'x', '--wait', 'final', '--url', url])).toEqual({
       code: 1,

@@ -17,7 +17,7 @@ import { waitForEntry } from '../ask/wait-for-entry.js';
 import { singleInput, warnOfUnused } from '../unused-input.js';
 
 const DEFAULT_TIMEOUT_SECONDS = 60;
-/** The largest RSA signatures, which are refused by name, have 3,000. */
+/** Large enough to read any RSA signature (up to 3,000 bytes), so that the error can name its type. */
 const MAX_SIGNATURE_BYTES = 65_536;
 
 interface SubmitOptions extends ClientOptions {
@@ -32,28 +32,25 @@ interface SubmitOptions extends ClientOptions {
 }
 
 export function submitCommand(terminal: Terminal): Command {
-  return clientCommand('submit', 'post an entry; it waits until a node mines it into a block')
+  return clientCommand('submit', 'post an entry, which stays pending until a node mines it')
     .argument('[data]', DATA_HELP)
     .option('--file <file>', FILE_HELP, singleInput)
     .addOption(
       new Option(
         '--lines',
-        'post each line of stdin as an entry, and retry for as long as it takes; --json prints the counts',
+        'post each line of stdin as an entry, retrying indefinitely; --json prints the counts',
       ).conflicts(['file', 'signature', 'mine', 'timeout']),
     )
     .option('--under <key>', 'with --lines: store the entries under this history key; may be repeated', addKey)
-    .option('--key <file>', 'sign it with this Ed25519 key of OpenSSH, or the .pub file of a key in the agent')
+    .option('--key <file>', 'sign the entry with this OpenSSH Ed25519 key, or the .pub file of a key in the SSH agent')
     .option(
       '--signature <file>',
-      'post it with this SSH signature, as `minichain sign` or `ssh-keygen -Y sign` made it',
+      'attach this SSH signature, made by `minichain sign` or `ssh-keygen -Y sign`',
       singleInput,
     )
-    .option(
-      '--wait [final]',
-      'wait until it is in a block of the active chain, or with `final` until members made it final',
-    )
-    .addOption(new Option('--mine', 'as --wait, and let the node mine the block now').implies({ wait: true }))
-    .option('--timeout <seconds>', 'how long --wait waits', wholeNumberArgument(1, 86_400), DEFAULT_TIMEOUT_SECONDS)
+    .option('--wait [final]', 'wait until the entry is in the active chain, or with `final` until it is final')
+    .addOption(new Option('--mine', 'like --wait, but have the node mine the block now').implies({ wait: true }))
+    .option('--timeout <seconds>', 'timeout for --wait', wholeNumberArgument(1, 86_400), DEFAULT_TIMEOUT_SECONDS)
     .addHelpText(
       'after',
       '\nExamples:\n  minichain submit "Hello, chain" --wait\n  minichain submit "Hello, members" --wait final\n' +
@@ -111,7 +108,10 @@ function linesOptionsOf(argument: string | undefined, options: SubmitOptions): L
   return { keys: under, signingKey: key, goal, json };
 }
 
-/** Before `--wait` took a word, the entry could follow it: a word is `final` only where the entry stands elsewhere. */
+/**
+ * Earlier releases had no value for `--wait`, so the entry could follow it. For compatibility, the word after `--wait`
+ * is the entry unless the entry is given in another way.
+ */
 function readWait(
   argument: string | undefined,
   { file, wait }: SubmitOptions,
@@ -120,10 +120,10 @@ function readWait(
   if (typeof wait !== 'string') return { given: argument, final: false };
   if (!isElsewhere) return { given: wait, final: false };
   if (wait === 'final') return { given: argument, final: true };
-  throw new CliError('--wait takes no other word than `final`', EXIT.usage);
+  throw new CliError('the only value that --wait accepts is `final`', EXIT.usage);
 }
 
-/** The signature to post, checked before it is sent; undefined for an entry that is not to be signed. */
+/** Returns the verified signature to post, or undefined for an unsigned entry. */
 async function signatureOf(
   data: string,
   { key, signature }: SubmitOptions,
@@ -132,12 +132,12 @@ async function signatureOf(
 ): Promise<string | undefined> {
   if (key === undefined && signature === undefined) return undefined;
   if (key !== undefined && signature !== undefined) {
-    throw new CliError('--key makes a signature and --signature brings one: give one of them', EXIT.usage);
+    throw new CliError('--key creates a signature and --signature supplies one: give only one of them', EXIT.usage);
   }
   const { genesis } = (await client.ask('GET /network', {})).body;
   if (key !== undefined) return signEntry(data, key, genesis, env);
   const bytes = await readInput({ path: signature!, stdin, what: 'the signature', most: MAX_SIGNATURE_BYTES });
-  // Editors and mail leave white space at the ends of lines.
+  // Editors and mail programs may leave trailing white space.
   const armour = plainText(bytes)
     .toString('latin1')
     .replace(/[^\S\n]+$/gm, '');

@@ -6,8 +6,8 @@ import { resolveHash } from '../ask/resolve-hash.js';
 import { widthOf, type Terminal } from '../output/terminal.js';
 
 export function txCommand(terminal: Terminal): Command {
-  return clientCommand('tx', 'show one entry: its text, its author, where it is, and how safe')
-    .argument('<id>', 'its id; the beginning is enough for entries of the newest 2,000 blocks')
+  return clientCommand('tx', 'show an entry: its text, author, block and how safe it is')
+    .argument('<id>', "the entry's id; the first digits are enough within the newest 2,000 blocks")
     .addHelpText(
       'after',
       '\nExamples:\n  minichain tx 4a5e1e4b\n  minichain tx 4a5e1e4b…a33b                                  as tables shorten it\n' +
@@ -18,7 +18,7 @@ export function txCommand(terminal: Terminal): Command {
       const id = await resolveHash(client, given, 'entry');
       const answer = await client.ask('GET /transactions/:id', { params: { id } });
       const width = widthOf(terminal.stdout);
-      // Nodes of older versions do not say it.
+      // Older nodes do not have this route.
       const safety = options.json
         ? undefined
         : await client.ask('GET /transactions/:id/safety', { params: { id } }).catch(() => undefined);
@@ -29,10 +29,10 @@ export function txCommand(terminal: Terminal): Command {
     });
 }
 
-/** @param members what keeps its block from being final. */
+/** @param members the node's explanation of why the entry's block is not final. */
 function showEntry(entry: TransactionStatus, width: number, members: string | undefined): string {
   const { id, kind, status, block, confirmations, final, timestamp, salt, author, publicKey, miner, data } = entry;
-  const state = block === null ? `${status}: no block holds it yet` : `${status}, ${depth(confirmations, final)}`;
+  const state = block === null ? `${status}: not in a block yet` : `${status}, ${depth(confirmations, final)}`;
   const facts = pairs(
     [
       ['id', printable(id)],
@@ -57,7 +57,10 @@ function showEntry(entry: TransactionStatus, width: number, members: string | un
   return data === null ? facts : `${facts}\n${printableLines(data)}\n`;
 }
 
-/** Line breaks of the text stay, but its lines stand apart from ours; nothing else in it can steer the terminal. */
+/**
+ * Keeps the text's line breaks, indents its lines to set them apart from our output, and escapes all other control
+ * characters.
+ */
 function printableLines(text: string): string {
   return text
     .split('\n')

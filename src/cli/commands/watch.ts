@@ -25,15 +25,15 @@ interface WatchOptions extends ClientOptions {
 }
 
 export function watchCommand(terminal: Terminal): Command {
-  return nodeCommand('watch', 'show live what one or more nodes do, until q or Ctrl-C')
+  return nodeCommand('watch', 'show the live activity of one or more nodes, until q or Ctrl-C')
     .description(
-      'Shows live what nodes do: who agrees, tips, peers, mempools, the last blocks and forks. It watches the node at\n' +
+      'Shows the live activity of nodes: agreement, tips, peers, mempools, recent blocks and forks. It watches the node at\n' +
         '--url and all nodes of its cluster, or exactly the nodes named with --node. If the output is not a terminal,\n' +
-        'it prints one line for each event. It goes on until q or Ctrl-C, also while nodes are down.',
+        'it prints one line per event. It runs until q or Ctrl-C, even while nodes are down.',
     )
     .option('--node <url...>', 'watch these nodes only')
-    .option('--plain', 'print one line for each event, also on a terminal')
-    .option('--json', 'print one line of JSON for each event')
+    .option('--plain', 'print one line per event, even on a terminal')
+    .option('--json', 'print one line of JSON per event')
     .addHelpText(
       'after',
       '\nExamples:\n  minichain watch\n  minichain watch --node localhost:8091 --node node7.example:8091\n' +
@@ -110,7 +110,7 @@ async function watchLines(
       const link = (state: 'up' | 'down', reason: string | null): void => {
         const atMs = Date.now();
         if (json) stdout.write(`${JSON.stringify({ node, url, type: 'link', atMs, state, reason })}\n`);
-        else say(atMs, state === 'up' ? 'answers' : `does not answer: ${reason}`);
+        else say(atMs, state === 'up' ? 'responding' : `not responding: ${reason}`);
       };
       await learn();
       await followEvents(

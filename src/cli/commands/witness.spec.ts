@@ -43,7 +43,7 @@ async function mine(blocks: number): Promise<void> {
   expect(await rest.post('/mine', { blocks })).toMatchObject({ status: 200 });
 }
 
-/** Makes a longer chain from the genesis on. */
+/** Replaces the chain with a longer one that forks at the genesis block. */
 function reorganise(blocks: number): void {
   const { params, genesis } = rest.node.chain;
   for (const block of mineChain({ ...genesisNode(params), id: genesis.id }, blocks).blocks) {
@@ -52,7 +52,7 @@ function reorganise(blocks: number): void {
 }
 
 describe('witness', () => {
-  it('signs the newest settled block, and nothing more until entries come', async () => {
+  it('signs the newest settled block, and then nothing until there are new entries', async () => {
     const key = keyOf('alice');
     await mine(7);
     expect(await sign(key)).toEqual({ code: 0, out: 'nothing new to sign\n', err: '' });
@@ -63,7 +63,7 @@ describe('witness', () => {
     expect(signed).toMatchObject({ code: 0, err: '', out: expect.stringContaining(`block 8 (${hash}) signed`) });
     const entry = /entry ([0-9a-f]{64})/.exec(signed.out)![1]!;
     await mine(10);
-    // Statements are no news: else the members would answer one another for ever.
+    // Witness statements do not count as new entries. Otherwise witnesses would respond to each other forever.
     expect((await sign(key)).out).toBe('nothing new to sign\n');
     const { json } = await rest.get('/witnesses');
     const author = fingerprintOf(alice.publicKey);
@@ -81,7 +81,7 @@ describe('witness', () => {
     expect(await sign(key)).toMatchObject({ code: 0, out: expect.stringContaining('block 1 ') });
   });
 
-  it('goes on where the chain says, when its state is lost', async () => {
+  it('resumes from its statements in the chain when its state file is lost', async () => {
     const key = keyOf('alice');
     await post('Hello');
     await mine(6);
@@ -93,7 +93,7 @@ describe('witness', () => {
     expect(other.out).toBe('nothing new to sign\n');
   });
 
-  it('raises an alarm when a block that it signed is undone, with its state and without', async () => {
+  it('raises an alarm when a block that it signed is undone, with or without its state file', async () => {
     const key = keyOf('alice');
     await post('Hello');
     await mine(6);
@@ -106,7 +106,7 @@ describe('witness', () => {
       err: expect.stringContaining(`ALARM: the chain no longer has block 1 (${hash})`),
     };
     expect(await sign(key)).toEqual(alarm);
-    // Its statement is mined again, as every entry, and tells it to whoever asks.
+    // The statement is mined again like any other entry, so the alarm can be derived from the chain alone.
     await mine(1);
     const others = ['--state', join(directory, 'new')];
     expect(await run(['witness', '--once', '--key', key, '--url', url, ...others])).toEqual(alarm);
@@ -119,7 +119,7 @@ describe('witness', () => {
     expect(witness.missing[0].other.hash).toBe(rest.node.chain.nodeAt(1)!.hash);
   });
 
-  it('refuses keys that cannot sign alone, and the default network, before it keeps or posts anything', async () => {
+  it('rejects unusable keys and the default network before it saves or posts anything', async () => {
     const open = keyOf('open');
     chmodSync(open, 0o644);
     expect(await sign(open)).toMatchObject({ code: 1, err: expect.stringContaining('chmod 600') });
@@ -136,8 +136,8 @@ describe('witness', () => {
   });
 });
 
-describe('a proof with the signatures of witnesses', () => {
-  it('is given once somebody has signed, and is checked by a list of members', async () => {
+describe('a proof with witness signatures', () => {
+  it('is available once a witness has signed, and is checked against a list of signers', async () => {
     const id = await post('Hello');
     await mine(6);
     const out = join(directory, 'proof.json');

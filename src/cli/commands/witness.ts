@@ -44,15 +44,15 @@ interface WitnessOptions extends ClientOptions {
 export function witnessCommand(terminal: Terminal): Command {
   return clientCommand(
     'witness',
-    'sign settled blocks as a member of the network, once an hour',
-    'print what it does as JSON, one object a line',
+    'sign settled blocks as a witness, once an hour',
+    'print each result as one line of JSON',
   )
-    .requiredOption('--key <file>', 'an Ed25519 key of OpenSSH without a passphrase, for nothing but this')
-    .option('--state <file>', 'keeps the last block that it signed (default: <key>.state); do not lose it')
-    .option('--once', 'sign now, and end: for cron')
+    .requiredOption('--key <file>', 'a dedicated OpenSSH Ed25519 key without a passphrase')
+    .option('--state <file>', 'file that records the last signed block (default: <key>.state); do not lose it')
+    .option('--once', 'sign once and exit, for use with cron')
     .addHelpText(
       'after',
-      '\nIt signs only if entries have come. A node with `witness.key` in its settings does the same by itself.\n' +
+      '\nIt signs only if there are new entries. A node with `witness.key` in its settings does the same automatically.\n' +
         'Exit code 4: the chain no longer has a block that the key has signed.\n\n' +
         'Example:\n  ssh-keygen -t ed25519 -N "" -f witness_key\n  minichain witness --key witness_key',
     )
@@ -62,7 +62,7 @@ export function witnessCommand(terminal: Terminal): Command {
       const { network, genesis } = (await client.ask('GET /network', {})).body;
       if (network === DEFAULT_NETWORK) {
         throw new CliError(
-          `the network has the default name "${network}", as every test network: signatures for it are worth nothing. Start one with a name of its own (\`minichain init\`)`,
+          `the network has the default name "${network}", like every test network, so signatures for it are worthless. Create a network with its own name (\`minichain init\`)`,
           EXIT.failed,
         );
       }
@@ -87,7 +87,7 @@ export function witnessCommand(terminal: Terminal): Command {
           try {
             await sign();
           } catch (error) {
-            // The node may be starting again.
+            // The node may be restarting.
             if (!(error instanceof NodeBusyError)) throw error;
             terminal.stderr.write(`minichain: ${error.reason}; trying again in a minute\n`);
             waitMs = RETRY_MS;
@@ -113,7 +113,7 @@ function inWords(outcome: Exclude<Witnessed, { kind: 'alarm' }>): string {
   return `block ${count(block.height)} (${block.hash}) signed, by entry ${printable(entry)}\n`;
 }
 
-/** What a witness sees of the node beside it. */
+/** The chain of the witness's node, accessed over REST. */
 class NodeChain implements WitnessedChain {
   constructor(
     private readonly client: NodeClient,
@@ -122,7 +122,7 @@ class NodeChain implements WitnessedChain {
 
   async height(): Promise<number> {
     const { height, sync } = (await this.client.ask('GET /status', {})).body;
-    // What is settled here may be about to be undone.
+    // During a sync, blocks that are settled on this node may be about to be undone.
     if (sync.state === 'idle') return height;
     throw new NodeBusyError('the node is still fetching blocks', ': try again when it is in sync', EXIT.failed);
   }
@@ -133,7 +133,7 @@ class NodeChain implements WitnessedChain {
   }
 
   async recordOf(author: string): ReturnType<WitnessedChain['recordOf']> {
-    // The first time, the node reads its whole chain.
+    // No timeout, because the node scans its whole chain on the first request.
     const { body } = await this.client.ask('GET /witnesses', { query: { author } }, { timeoutMs: Infinity });
     const [witness] = body.witnesses;
     return { signed: witness?.signed ?? null, missing: witness?.missing[0] ?? null };
@@ -155,7 +155,7 @@ class NodeChain implements WitnessedChain {
   }
 }
 
-/** Whose state it is. */
+/** The network and key that a state file belongs to. */
 interface StateOwner {
   readonly genesis: string;
   /** Fingerprint of the key. */
@@ -167,7 +167,10 @@ interface State extends StateOwner {
   readonly hash: string;
 }
 
-/** Keeps the last signed block in a file. @throws CliError for a file that is damaged, of another key, or cannot be written. */
+/**
+ * Stores the last signed block in a file. @throws CliError if the file is corrupt, belongs to another key, or cannot be
+ * written.
+ */
 function stateFile(path: string, { genesis, author }: StateOwner): WitnessMemory {
   checkOut(path);
   const memory: WitnessMemory = {
@@ -196,7 +199,7 @@ function readState(path: string): State {
     }
   }
   throw new CliError(
-    `${printable(path)} is not the state of a witness: name another file with --state; what the key has signed is in the chain too`,
+    `${printable(path)} is not the state of a witness: name another file with --state; the chain also records what the key has signed`,
     EXIT.usage,
   );
 }

@@ -1,12 +1,12 @@
 import { shellQuote as quote } from '../../common/shell-quote.js';
 import { allCommands, type CommandNode, type Value } from './command-tree.js';
 
-/** A script for bash (3.2, as on macOS, or newer), to be sourced. */
+/** Generates a completion script to source in bash 3.2 (as on macOS) or newer. */
 export function bashCompletion(root: CommandNode): string {
   const commands = allCommands(root);
   return `# bash completion for minichain. Load it in this shell: eval "$(minichain completion bash)"
 
-# The path of the command after this word.
+# Sets REPLY to the path of the subcommand that this word selects.
 _minichain_descend() {
   case "$1/$2" in
 ${commands
@@ -20,7 +20,7 @@ ${commands
   esac
 }
 
-# What an option of a command takes: nothing, "any", "file", "directory", or the words to choose from.
+# Sets REPLY to the kind of an option's value: "any", "file", "directory" or a list of choices. Fails if it takes none.
 _minichain_value() {
   case "$1/$2" in
 ${commands.flatMap(valueLines).join('\n')}
@@ -28,7 +28,7 @@ ${commands.flatMap(valueLines).join('\n')}
   esac
 }
 
-# What the argument in this place of a command takes; the first place is 0.
+# Sets REPLY to the kind of a command's argument at this index, counted from 0.
 _minichain_argument() {
   case "$1/$2" in
 ${commands.flatMap(argumentLines).join('\n')}
@@ -53,7 +53,7 @@ _minichain_fill() {
 }
 
 _minichain() {
-  local cur=\${COMP_WORDS[COMP_CWORD]} path='' pending='' place=0 only_arguments='' i word REPLY
+  local cur=\${COMP_WORDS[COMP_CWORD]} path='' pending='' position=0 only_arguments='' i word REPLY
   COMPREPLY=()
   for ((i = 1; i < COMP_CWORD; i++)); do
     word=\${COMP_WORDS[i]}
@@ -62,12 +62,12 @@ _minichain() {
     if [[ -z $only_arguments && $word == '--' ]]; then only_arguments=yes
     elif [[ -z $only_arguments && $word == -* ]]; then
       if _minichain_value "$path" "$word"; then pending=$REPLY; fi
-    elif [[ $place -eq 0 ]] && _minichain_descend "$path" "$word"; then path=$REPLY
-    else place=$((place + 1))
+    elif [[ $position -eq 0 ]] && _minichain_descend "$path" "$word"; then path=$REPLY
+    else position=$((position + 1))
     fi
   done
   if [[ $cur == '=' ]]; then cur=''; fi
-  # Bash 3.2 does not part words at =.
+  # Bash 3.2 does not split words at =.
   if [[ -z $only_arguments && $cur == --*=* ]] && _minichain_value "$path" "\${cur%%=*}"; then
     pending=$REPLY cur=\${cur#*=}
   fi
@@ -76,17 +76,17 @@ _minichain() {
     _minichain_words "$path"
     COMPREPLY=($(compgen -W "$REPLY" -- "$cur"))
   else
-    if [[ $place -eq 0 ]]; then
+    if [[ $position -eq 0 ]]; then
       _minichain_words "$path"
       COMPREPLY=($(compgen -W "\${REPLY%% -*}" -- "$cur"))
       if [[ \${#COMPREPLY[@]} -gt 0 ]]; then return; fi
     fi
-    _minichain_argument "$path" "$place"
+    _minichain_argument "$path" "$position"
     _minichain_fill "$REPLY" "$cur"
   fi
 }
 
-# Bash 3.2 has no compopt, and takes this for all words.
+# Bash 3.2 has no compopt, so -o filenames has to apply to all words.
 if type compopt >/dev/null 2>&1; then complete -F _minichain minichain
 else complete -o filenames -F _minichain minichain
 fi
@@ -103,12 +103,12 @@ function valueLines({ path, options }: CommandNode): string[] {
 
 function argumentLines({ path, arguments: places }: CommandNode): string[] {
   return places.map(({ value, isVariadic }, at) => {
-    const place = isVariadic ? `${quote(`${path.join(' ')}/`)}*` : quote(`${path.join(' ')}/${at}`);
-    return `    ${place}) REPLY=${quote(describe(value))} ;;`;
+    const position = isVariadic ? `${quote(`${path.join(' ')}/`)}*` : quote(`${path.join(' ')}/${at}`);
+    return `    ${position}) REPLY=${quote(describe(value))} ;;`;
   });
 }
 
-/** The subcommands first, then the options: what is before " -" are commands alone. */
+/** Lists the subcommands before the options, so that the script can cut the list at " -" to get only the commands. */
 function wordLine({ path, commands, options }: CommandNode): string {
   const names = commands.map((child) => child.path.at(-1)!);
   const words = `${names.join(' ')} ${options.flatMap(({ flags }) => flags).join(' ')}`;

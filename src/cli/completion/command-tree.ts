@@ -1,15 +1,15 @@
 import type { Argument, Command, Option } from 'commander';
 
-/** What may stand in a place of the command line. */
+/** The kind of value that an option or argument accepts. */
 export type Value =
   | { readonly kind: 'file' | 'directory' | 'any' }
   | { readonly kind: 'choices'; readonly choices: readonly string[] };
 
 export interface OptionNode {
-  /** "-h" and "--help" */
+  /** For example "-h" and "--help". */
   readonly flags: readonly string[];
   readonly summary: string;
-  /** undefined: it takes no value. */
+  /** Undefined if the option takes no value. */
   readonly value: Value | undefined;
 }
 
@@ -19,9 +19,9 @@ interface ArgumentNode {
   readonly isVariadic: boolean;
 }
 
-/** A command as a shell completes it. */
+/** The completion data of a command. */
 export interface CommandNode {
-  /** Names from below the program on; empty for the program itself. */
+  /** Command names after the program name. Empty for the program itself. */
   readonly path: readonly string[];
   readonly summary: string;
   readonly commands: readonly CommandNode[];
@@ -29,7 +29,7 @@ export interface CommandNode {
   readonly arguments: readonly ArgumentNode[];
 }
 
-/** Everything that can be completed, read from the commands themselves. */
+/** Builds the completion tree from the command definitions. */
 export function commandTree(command: Command, path: readonly string[] = []): CommandNode {
   const commands = command.commands.map((child) => commandTree(child, [...path, child.name()]));
   const names = commands.map((child) => child.path.at(-1)!);
@@ -49,7 +49,7 @@ export function commandTree(command: Command, path: readonly string[] = []): Com
   };
 }
 
-/** The program, and below it every command, parents first. */
+/** Flattens the tree, with parents before their subcommands. */
 export function allCommands(root: CommandNode): CommandNode[] {
   return [root, ...root.commands.flatMap(allCommands)];
 }
@@ -66,9 +66,9 @@ function argumentNode(argument: Argument): ArgumentNode {
   return { name, value: valueOf(name, argument.argChoices), isVariadic: argument.variadic };
 }
 
-/** The names of values say what they are, for readers of the help and for us. */
+/** Infers the kind of a value from its placeholder name in the help. */
 function valueOf(name: string, choices: readonly string[] | undefined): Value {
   if (choices !== undefined) return { kind: 'choices', choices };
-  if (name === 'file' || name === 'place') return { kind: 'file' };
+  if (name === 'file' || name === 'source') return { kind: 'file' };
   return { kind: name === 'dir' || name === 'directory' ? 'directory' : 'any' };
 }

@@ -1,12 +1,12 @@
 import { allCommands, type CommandNode, type OptionNode, type Value } from './command-tree.js';
 
-/** A script for fish, to be sourced or put into ~/.config/fish/completions/minichain.fish. */
+/** Generates a completion script to source in fish, or to save as ~/.config/fish/completions/minichain.fish. */
 export function fishCompletion(root: CommandNode): string {
   const commands = allCommands(root);
   const paths = commands.filter(({ path }) => path.length > 0).map(({ path }) => quote(path.join(' ')));
   return `# fish completion for minichain. Load it in this shell: minichain completion fish | source
 
-# Whether the command line has got to this command, and to no subcommand of it.
+# Succeeds if the command line has reached this command but none of its subcommands.
 function __minichain_at
   set -l known ${paths.join(' ')}
   set -l path ''

@@ -1,7 +1,7 @@
 import { shellQuote as quote } from '../../common/shell-quote.js';
 import { allCommands, type CommandNode, type OptionNode, type Value } from './command-tree.js';
 
-/** A script for zsh: to be sourced, or a file _minichain of a directory in $fpath. */
+/** Generates a completion script to source in zsh, or to save as _minichain in a directory on $fpath. */
 export function zshCompletion(root: CommandNode): string {
   const functions = allCommands(root).toReversed().map(functionOf).join('\n');
   return `#compdef minichain
@@ -67,7 +67,7 @@ function nameOf(path: readonly string[]): string {
   return ['_minichain', ...path].join('__').replace(/^_minichain__/, '_minichain_');
 }
 
-/** Brackets and colons part the pieces of a specification. */
+/** Escapes brackets and colons, which delimit the parts of an `_arguments` specification. */
 function escape(text: string): string {
   return text.replace(/[[\]:\\]/g, (sign) => `\\${sign}`);
 }

@@ -4,30 +4,30 @@ import type { Readable } from 'node:stream';
 import { CliError, EXIT } from '../exit.js';
 import { bytes, printable } from '../output/format.js';
 
-/** Larger than any entry: of a larger file only the SHA-256 is of interest. */
+/** Larger than any entry. For a larger file, only the SHA-256 is needed. */
 const MAX_ENTRY_FILE_BYTES = 32_768;
 
-/** Devices that have an end, and what this process has open. */
+/** Devices that reach end of file, and this process's open file descriptors. */
 const ENDING = /^\/(dev\/(null|stdin|tty|fd\/\d+)|proc\/(self|\d+)\/fd\/\d+)$/;
 
-/** A file as proofs know it. */
+/** The properties of a file that proofs use. */
 export interface DataFile {
   readonly sha256: Buffer;
-  /** undefined for a large file. */
+  /** The file's content, or undefined for a large file. */
   readonly bytes: Buffer | undefined;
-  /** When it was last changed, in milliseconds since the epoch. */
+  /** Modification time in milliseconds since the epoch. */
   readonly modifiedMs: number;
 }
 
-/** What a command reads, and what it is. */
+/** An input that a command reads. */
 interface Input {
   /** A file, a pipe, a device, or - for `stdin`. */
   readonly path: string;
-  /** Left out where the bytes have to come from a place with a name. */
+  /** Omit this if the input must be a named file. */
   readonly stdin?: Readable;
-  /** "the proof" */
+  /** Name of the input in error messages, such as "the proof". */
   readonly what: string;
-  /** More bytes than this make no sense: a device may have no end. */
+  /** Size limit in bytes. A device may never reach end of file. */
   readonly most: number;
 }
 
@@ -35,11 +35,11 @@ interface Input {
 export async function readInput({ most, what, ...place }: Input): Promise<Buffer> {
   const { path } = place;
   if (path === '-' && place.stdin === undefined) {
-    throw new CliError(`${what} is not read from -: name its file, which can be /dev/stdin`, EXIT.usage);
+    throw new CliError(`${what} cannot be read from -: name its file, which can be /dev/stdin`, EXIT.usage);
   }
-  const atMost = `at most ${bytes(most)} make sense`;
+  const atMost = `the limit is ${bytes(most)}`;
   const size = path === '-' ? 0 : statOf(path, what).size;
-  if (size > most) throw new CliError(`${nameOf(path)} has ${bytes(size)}, ${atMost}`, EXIT.usage);
+  if (size > most) throw new CliError(`${nameOf(path)} has ${bytes(size)}, and ${atMost}`, EXIT.usage);
   const chunks: Buffer[] = [];
   let length = 0;
   await readAll(place, what, (chunk) => {
@@ -50,7 +50,11 @@ export async function readInput({ most, what, ...place }: Input): Promise<Buffer
   return Buffer.concat(chunks);
 }
 
-/** Reads a file of any size, of which a proof speaks. @param keep its bytes up to this size. @throws CliError (usage) */
+/**
+ * Hashes a file of any size for a proof.
+ * @param keep the content is also returned if the file has at most this many bytes.
+ * @throws CliError (usage)
+ */
 export async function readDataFile(
   path: string,
   stdin: Readable,
@@ -70,7 +74,7 @@ export async function readDataFile(
   return { sha256: hash.digest(), bytes: content, modifiedMs };
 }
 
-/** Is there something, of whatever kind? */
+/** Reports whether anything exists at this path. "-" always exists. */
 export function isThere(path: string): boolean {
   return path === '-' || lookAt(path) !== undefined;
 }
@@ -87,7 +91,7 @@ function lookAt(path: string): Stats | undefined {
   try {
     return statSync(path);
   } catch {
-    // A loop of links or a name that is too long is no file either.
+    // A symbolic link loop or an overlong name also counts as missing.
     return undefined;
   }
 }
@@ -98,7 +102,7 @@ async function readAll(
   take: (chunk: Buffer) => void,
 ): Promise<void> {
   if (path === '-' && stdin?.readableDidRead) {
-    throw new CliError(`standard input was read already, for something else: put ${what} into a file`, EXIT.usage);
+    throw new CliError(`standard input was already used for something else: put ${what} into a file`, EXIT.usage);
   }
   const source = path === '-' && stdin !== undefined ? stdin : createReadStream(path);
   try {
@@ -112,7 +116,7 @@ async function readAll(
 function statOf(path: string, what: string): Stats {
   try {
     const stat = statSync(path);
-    // Devices such as /dev/zero have no end.
+    // Devices such as /dev/zero never reach end of file.
     const isDevice = stat.isCharacterDevice() && !ENDING.test(path);
     if (!stat.isDirectory() && !isDevice) return stat;
   } catch (error) {
@@ -132,7 +136,7 @@ function unreadable(path: string, what: string, error: unknown): CliError {
   );
 }
 
-/** The first of `<path>.old1`, `<path>.old2`, ... that does not exist. */
+/** Returns the first of `<path>.old1`, `<path>.old2`, ... that does not exist. */
 export function unusedOldPath(path: string): string {
   let number = 1;
   while (isThere(`${path}.old${number}`)) number++;

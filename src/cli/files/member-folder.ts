@@ -14,8 +14,8 @@ import { unusedOldPath } from './files.js';
 import { unwritable } from './out-file.js';
 
 /**
- * The line of a member for members.txt. Without a key in the folder it makes one, and the empty record of its votes. A folder
- * that has a key is left as it is: no record means that the member may have voted.
+ * Returns a member's line for members.txt. If the folder has no key, creates a key and an empty vote record. A folder
+ * that has a key is never changed, because a missing vote record means that the member may have voted.
  * @throws CliError
  */
 export function memberLine(name: string, folder: string): string {
@@ -43,7 +43,7 @@ function makeKey(folder: string): void {
   handOver();
 }
 
-/** The missing key may be found again, and then needs the record of its votes. */
+/** Preserves the vote record of a missing key, because the key needs it if it is found again. */
 function keepOldRecord(path: string): void {
   if (!existsSync(path) || [EMPTY_VOTES, ''].includes(readFileSync(path, 'utf8'))) return;
   renameSync(path, unusedOldPath(path));

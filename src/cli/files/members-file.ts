@@ -1,4 +1,4 @@
-// Edits members.txt line by line, so that comments, order and other people's options survive.
+// Edits members.txt line by line, so that comments, order and unrelated options are preserved.
 import type { Readable } from 'node:stream';
 import {
   MAX_SIGNERS_BYTES,
@@ -13,7 +13,10 @@ import { readInput } from './files.js';
 import { writeOut } from './out-file.js';
 
 const STOLEN_MARK = '# stolen ';
-/** An export keeps the versions of the list in such comments. They would be wrong in an edited file. */
+/**
+ * Prefix of the comments in which an export stores the versions of the list. They are dropped, because they would be
+ * wrong in an edited file.
+ */
 const EXPORT_MARK = '#|';
 /** White space and commas between quotes do not separate fields or options. */
 const QUOTED = String.raw`"(?:\\"|[^"])*"`;
@@ -24,7 +27,7 @@ const OPTION = new RegExp(`(?:${QUOTED}|[^,"])+`, 'g');
 
 export interface KeyLine {
   readonly kind: 'key';
-  /** Without the `# stolen` mark. */
+  /** The line without the `# stolen` mark. */
   readonly text: string;
   readonly signer: SignerLine;
   readonly isStolen: boolean;
@@ -57,8 +60,9 @@ export function parseMembersFile(path: string, bytes: Uint8Array): FileLine[] {
 }
 
 /**
- * Replaces the file atomically with UTF-8 and LF line ends. It keeps its mode and, if root runs this, its owner.
- * @throws CliError, and then the file is unchanged.
+ * Replaces the file atomically, using UTF-8 and LF line endings. Keeps the file's mode and, when run as root, its
+ * owner.
+ * @throws CliError, in which case the file is unchanged.
  */
 export function writeMembersFile(path: string, lines: readonly FileLine[]): void {
   const text = lines.map((line) => `${lineText(line)}\n`).join('');

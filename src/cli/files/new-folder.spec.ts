@@ -14,7 +14,7 @@ it.each(['.DS_Store', 'desktop.ini', 'Desktop.ini', 'Thumbs.db', '._notes', 'los
   },
 );
 
-it.each(['.env', 'my desktop.ini'])('a folder that contains %s does not', (name) => {
+it.each(['.env', 'my desktop.ini'])('a folder that contains %s does not count as empty', (name) => {
   const folder = temporaryDirectory();
   writeFileSync(join(folder, name), '');
   expect(() => checkNewFolder(folder)).toThrow('is not an empty folder');

@@ -7,7 +7,7 @@ import { printable } from '../output/format.js';
 import { isFolder } from './files.js';
 import { userFilesIn } from './system-files.js';
 
-/** Leaves nothing behind. @throws CliError (usage) unless writeNewFolder can be expected to succeed. */
+/** Checks that `writeNewFolder` is likely to succeed, without leaving anything behind. @throws CliError (usage) */
 export function checkNewFolder(folder: string): void {
   withStaging(folder, EXIT.usage, () => undefined);
 }
@@ -39,7 +39,7 @@ function withStaging(folder: string, exitCode: ExitCode, use: (staging: string) 
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === undefined) throw error;
-    const hint = code === 'ENOENT' ? 'create its parent folder first' : 'choose another place';
+    const hint = code === 'ENOENT' ? 'create its parent folder first' : 'choose another location';
     throw new CliError(`cannot write the folder ${printable(folder)} (${code}): ${hint}`, exitCode);
   }
 }

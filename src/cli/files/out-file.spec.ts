@@ -29,7 +29,7 @@ beforeEach(() => {
 
 const NOBODY = 65_534;
 
-/** Runs this without the powers of root, for whom nothing is protected. */
+/** Runs `run` without root privileges, because root bypasses file permissions. */
 function asAnyUser(run: () => void): void {
   if (process.getuid!() !== 0) return run();
   for (const name of ['.', ...readdirSync(directory)]) chownSync(at(name), NOBODY, NOBODY);
@@ -52,7 +52,7 @@ describe('writeOut', () => {
     expect(readdirSync(directory)).toEqual(['proof']);
   });
 
-  it('writes the file that links lead to, also where it is not there yet', () => {
+  it('follows symbolic links, even if the target does not exist yet', () => {
     mkdirSync(at('folder'));
     symlinkSync('folder/target', at('link'));
     symlinkSync('link', at('second'));
@@ -65,19 +65,19 @@ describe('writeOut', () => {
 
   it('writes into a pipe', async () => {
     execFileSync('mkfifo', [at('pipe')]);
-    // Opened for both, so that nobody has to wait for the other end.
+    // Open for both reading and writing, so that neither end blocks.
     const reader = openSync(at('pipe'), 'r+');
     writeOut(at('pipe'), 'through');
     closeSync(reader);
     expect(lstatSync(at('pipe')).isFIFO()).toBe(true);
   });
 
-  it('leaves a device as it is', () => {
+  it('does not replace a device', () => {
     writeOut('/dev/null', 'gone');
     expect(statSync('/dev/null').isCharacterDevice()).toBe(true);
   });
 
-  it('appends to what this process has open', async () => {
+  it('appends to an open file descriptor', async () => {
     writeFileSync(at('log'), 'before ');
     const file = openSync(at('log'), 'a');
     writeOut(`/dev/fd/${file}`, 'after');
@@ -85,7 +85,7 @@ describe('writeOut', () => {
     expect(await readFile(at('log'), 'utf8')).toBe('before after');
   });
 
-  it('takes a name that is as long as names can be', () => {
+  it('accepts a name of the maximum length', () => {
     writeOut(at('x'.repeat(255)), 'content');
     expect(readdirSync(directory)).toEqual(['x'.repeat(255)]);
   });
@@ -94,7 +94,7 @@ describe('writeOut', () => {
 describe.each([
   ['writeOut', (path: string) => writeOut(path, 'new')],
   ['checkOut', checkOut],
-])('%s refuses, and changes nothing', (_, write) => {
+])('%s with an unwritable path', (_, write) => {
   const refusal = (path: string): string => {
     const before = readdirSync(directory);
     try {
@@ -110,24 +110,24 @@ describe.each([
   it.each([
     ['a name that is too long', () => at('x'.repeat(256)), 'its name is too long: choose a shorter one'],
     ['a directory', () => directory, 'it is a directory: give the name of a file in it'],
-    ['a directory that is not there', () => at('none/proof'), 'there is no such directory'],
+    ['a missing directory', () => at('none/proof'), 'there is no such directory'],
     ['a path through a file', () => join(process.execPath, 'proof'), 'a part of its path is not a directory'],
-  ])('%s', (_case, path, reason) => {
+  ])('rejects %s and changes nothing', (_case, path, reason) => {
     expect(refusal(path())).toBe(`cannot write ${path()}: ${reason}`);
   });
 
-  it('links that lead in a circle', () => {
+  it('rejects a symbolic link loop', () => {
     symlinkSync('b', at('a'));
     symlinkSync('a', at('b'));
-    expect(refusal(at('a'))).toContain('its links lead in a circle');
+    expect(refusal(at('a'))).toContain('its symbolic links form a loop');
   });
 
-  it('a directory in which this user may not write, and a file that is protected', () => {
+  it('rejects a read-only directory and a read-only file', () => {
     mkdirSync(at('closed'), { mode: 0o500 });
     writeFileSync(at('kept'), 'old', { mode: 0o400 });
     asAnyUser(() => {
       expect(refusal(at('closed/proof'))).toContain('this user may not write there');
-      // access(2) asks for the real user, who may be root here.
+      // access(2) checks the real user, who may be root here.
       if (process.getuid!() !== 0) expect(refusal(at('kept'))).toContain('this user may not write there');
     });
     expect(readFileSync(at('kept'), 'utf8')).toBe('old');
@@ -141,7 +141,7 @@ it('checkOut leaves nothing behind', () => {
   expect(existsSync(at('new'))).toBe(false);
 });
 
-it('regularTarget follows links, and refuses what is no file', () => {
+it('regularTarget follows links, and rejects pipes and devices', () => {
   symlinkSync('target', at('link'));
   expect(regularTarget(at('link'))).toBe(join(directory, 'target'));
   for (const path of ['/dev/null', '-']) {

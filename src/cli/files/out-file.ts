@@ -23,21 +23,21 @@ import { printable } from '../output/format.js';
 const MAX_LINKS = 40;
 const REASONS: Readonly<Record<string, string>> = {
   EACCES: 'this user may not write there',
-  EEXIST: 'a file has that name already',
+  EEXIST: 'a file with that name already exists',
   EISDIR: 'it is a directory: give the name of a file in it',
-  ELOOP: 'its links lead in a circle',
+  ELOOP: 'its symbolic links form a loop',
   ENAMETOOLONG: 'its name is too long: choose a shorter one',
   ENOENT: 'there is no such directory',
   ENOSPC: 'no space is left there',
   ENOTDIR: 'a part of its path is not a directory',
   EROFS: 'that is a read-only file system',
 };
-/** What this process has open already. Others may have written to it, so it is appended to. */
+/** Paths of file descriptors that are already open. They are appended to, because they may already contain output. */
 const OPEN_ALREADY = /^\/(dev\/(stdout|stderr|fd\/\d+)|proc\/(self|\d+)\/fd\/\d+)$/;
 
 /**
- * Writes a file that is there whole or not at all, also after a power cut, and where the path is a link to it. Pipes and devices are written into.
- * @throws CliError, and then what was there is as it was.
+ * Writes a file atomically and durably, following symbolic links. Pipes and devices are written to directly.
+ * @throws CliError, in which case an existing file is unchanged.
  */
 export function writeOut(path: string, content: string | Uint8Array): void {
   try {
@@ -63,7 +63,10 @@ export function writeOut(path: string, content: string | Uint8Array): void {
   }
 }
 
-/** To be called before anything is published that the file is about. @throws CliError where writeOut would. */
+/**
+ * Checks that `writeOut` can write to this path. Call it before publishing anything that the file will refer to.
+ * @throws CliError
+ */
 export function checkOut(path: string): void {
   try {
     const target = targetOf(path);
@@ -76,7 +79,7 @@ export function checkOut(path: string): void {
   }
 }
 
-/** The file that a path leads to, for what can be written only into a file of its own. @throws CliError for a pipe or a device. */
+/** Resolves symbolic links for output that must be a regular file. @throws CliError for a pipe or a device. */
 export function regularTarget(path: string): string {
   try {
     const target = targetOf(path);
@@ -87,12 +90,12 @@ export function regularTarget(path: string): string {
   throw new CliError(`${printable(path)} is a pipe or a device: name a file`, EXIT.usage);
 }
 
-/** A new file that is to take the place of `target`, with its owner and permissions. */
+/** Opens a temporary file that will replace `target`, with the same owner and permissions. */
 function openBeside(target: string): { partial: string; file: number } {
-  // A name of its own, since the target's may already be as long as names can be.
+  // The name is not derived from the target's, which may already have the maximum length.
   const partial = join(dirname(target), `.minichain-${process.pid}-${randomBytes(4).toString('hex')}`);
   const before = lstatSync(target, { throwIfNoEntry: false });
-  // Somebody protects it, though the directory would let us replace it.
+  // Respect a read-only file, even though the directory's permissions would allow replacing it.
   if (before !== undefined) accessSync(target, constants.W_OK);
   const file = openSync(partial, 'wx');
   if (before !== undefined) {
@@ -109,7 +112,7 @@ function isReplaced(target: string): boolean {
   return before === undefined || before.isFile();
 }
 
-/** Where the links of a path end, also where nothing is there yet; - is standard output. */
+/** Follows symbolic links to the final path, which need not exist. "-" means standard output. */
 function targetOf(path: string): string {
   if (path === '-') return '/dev/stdout';
   let at = resolve(path);
@@ -120,7 +123,7 @@ function targetOf(path: string): string {
   throw Object.assign(new Error('too many links'), { code: 'ELOOP' });
 }
 
-/** Makes a directory for files, and those above it. @throws CliError */
+/** Creates an output directory and its parents. @throws CliError */
 export function makeOutDirectory(path: string): void {
   try {
     makeDirectory(path);
@@ -129,7 +132,7 @@ export function makeOutDirectory(path: string): void {
   }
 }
 
-/** Makes a directory for what is deleted at the end. @throws CliError */
+/** Creates a temporary directory, which the caller must delete. @throws CliError */
 export function makeTemporaryDirectory(): string {
   try {
     return mkdtempSync(join(tmpdir(), 'minichain-'));
@@ -141,7 +144,7 @@ export function makeTemporaryDirectory(): string {
   }
 }
 
-/** What keeps somebody from writing there, in words. */
+/** Converts a failed write to a CliError that explains the reason. */
 export function unwritable(path: string, error: unknown): CliError {
   const { code = (error as Error).message } = error as NodeJS.ErrnoException;
   return new CliError(`cannot write ${printable(path)}: ${REASONS[code] ?? code}`, EXIT.failed);

@@ -6,7 +6,7 @@ import { writeOut } from './out-file.js';
 
 /**
  * Writes a proof. A different file at that path is first copied to `<path>.oldN`, so a failed write loses nothing.
- * @param fault why that file does not verify, if it was checked.
+ * @param fault why the existing file does not verify, if it was checked.
  */
 export function replaceProof(path: string, content: Buffer, fault: string | undefined, { stderr }: Terminal): void {
   if (isFile(path) && path !== '-' && !/^\/(dev\/(std|fd)|proc\/)/.test(path)) {

@@ -10,7 +10,9 @@ export async function readSignersFile(path: string, stdin: Readable): Promise<Si
   return (await readListFile(path, stdin)).lines;
 }
 
-/** Also returns the bytes, because an export is checked as a whole. @throws CliError (usage) as readSignersFile. */
+/**
+ * Like `readSignersFile`, but also returns the bytes, because an export is checked as a whole. @throws CliError (usage)
+ */
 export async function readListFile(path: string, stdin: Readable): Promise<{ bytes: Buffer; lines: SignerLine[] }> {
   const bytes = await readInput({ path, stdin, what: 'the list of signers', most: MAX_SIGNERS_BYTES });
   try {

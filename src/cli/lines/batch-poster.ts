@@ -8,12 +8,12 @@ import { keepTrying } from './keep-trying.js';
 import type { LineEntry } from './line-entries.js';
 import type { LineReport } from './line-report.js';
 
-/** The longest list that a node accepts. */
+/** The most entries that a node accepts in one request. */
 export const MAX_BATCH_ENTRIES = 1_000;
 const REQUEST_MS = 30_000;
-/** A batch that exceeds the whole mempool or quota would never be accepted, so these refusals split it. */
+/** A batch that exceeds the whole mempool or quota would never be accepted, so these errors split the batch. */
 const CAPACITY_CODES: ReadonlySet<string> = new Set(['mempool-full', 'quota-exceeded']);
-/** A fault of the node or of a proxy leaves open whether the request was stored. */
+/** After these node or proxy errors, it is unknown whether the request was stored. */
 const UNCERTAIN_STATUSES: ReadonlySet<number> = new Set([500, 502, 504]);
 
 export type Goal = 'stored' | 'confirmed' | 'final';
@@ -51,7 +51,10 @@ export class BatchPoster {
       const input = { body: { data: batch.map(({ body }) => body) } };
       const { body } = await this.api.ask('POST /blocks', input, { signal: this.signal, timeoutMs: REQUEST_MS });
       if (!('ids' in body) || batch.some(({ id }, index) => body.ids[index] !== id)) {
-        throw new MinichainError({ code: 'other-id', detail: 'the node acknowledged other entries than were sent' });
+        throw new MinichainError({
+          code: 'other-id',
+          detail: 'the node acknowledged different entries from those that were sent',
+        });
       }
       this.report.markPosted(batch.length, lastLine);
       return 'stored';

@@ -7,7 +7,7 @@ import type { LineReport } from './line-report.js';
 /** Retry-After can be a day, but an operator may raise a quota sooner. */
 const MAX_PAUSE_MS = 60_000;
 const REMINDER_MS = 600_000;
-/** Besides the transient errors: a request timeout, a fault of the node, and a full disk. */
+/** Statuses that are retried in addition to transient errors: request timeout, internal error and full disk. */
 const RETRIED_STATUSES: ReadonlySet<number | undefined> = new Set([408, 500, 507]);
 
 /** Repeats a request until it succeeds or is refused permanently. Reports each new reason, and the recovery. */

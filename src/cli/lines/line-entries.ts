@@ -12,7 +12,10 @@ export interface LineEntry extends Pick<PreparedEntry, 'id' | 'body'> {
   readonly line: number;
 }
 
-/** Turns lines into entries. Identical lines get different ids: by a random salt, or by the wrapper's `run` and `seq`. */
+/**
+ * Converts lines to entries. Identical lines get different ids, through either a random salt or the wrapper's `run` and
+ * `seq`.
+ */
 export class LineEntries {
   readonly #run = randomBytes(RUN_ID_BYTES).toString('hex');
   readonly #warnings = new Set<string>();
@@ -27,7 +30,7 @@ export class LineEntries {
   /** Returns undefined for an empty line, and for a line that it reports as skipped. */
   async prepare(line: Line): Promise<LineEntry | undefined> {
     if (line.kind === 'empty') return undefined;
-    // A skipped line leaves a gap that readers of the log can see.
+    // Count skipped lines too, so that readers of the log can see the gap.
     this.#sequence++;
     if (line.kind !== 'text') {
       const reason = line.kind === 'too-long' ? `it has more than ${MAX_DATA_BYTES} bytes` : 'it is not valid UTF-8';

@@ -29,7 +29,7 @@ export class LineReport {
     this.#lastInDoubt = Math.max(this.#lastInDoubt, lastLine);
   }
 
-  /** @param firstLine of the batch that `--wait` waits for; undefined once the wait is over. */
+  /** @param firstLine first line of the batch that `--wait` is waiting for, or undefined once the wait is over. */
   markAwaited(firstLine: number | undefined): void {
     this.#firstAwaited = firstLine;
   }

@@ -17,7 +17,7 @@ async function pending(app: RestApp): Promise<string[]> {
   return entries.map(({ data }) => data);
 }
 
-it('posts the good lines, names the bad ones, and warns once about keys', async () => {
+it('posts valid lines, reports invalid ones, and warns once about keys', async () => {
   const { app, argv } = await start();
   const stdin = Buffer.from(`a\r\na\n\n${'x'.repeat(16_385)}\n\xff\n{"key":1}\n{"key":1}\nb\0`, 'latin1');
   const { code, out, err } = await run(argv, { stdin });
@@ -54,7 +54,7 @@ it('waits for a mempool that is smaller than the batch', async () => {
   expect(await pending(app)).toEqual(['4', '5']);
 });
 
-it('reports a used-up quota, and sends the same entry again', async () => {
+it('reports an exhausted quota, and resends the same entry', async () => {
   const bodies: string[] = [];
   const post = (body: string): Reply => {
     if (bodies.push(body) === 1) {
@@ -73,7 +73,7 @@ it('reports a used-up quota, and sends the same entry again', async () => {
   expect(bodies).toEqual([bodies[0], bodies[0]]);
 });
 
-it('ends on a wrong token, and on --wait final without members', async () => {
+it('fails on a wrong token, and on --wait final without members', async () => {
   const { app, argv } = await start({ MINICHAIN_HTTP_WRITE_TOKEN: 'a-long-enough-write-token' });
   const refused = await run([...argv, '--token', 'wrong'], { stdin: 'a\n' });
   expect([refused.code, refused.err]).toEqual([1, expect.stringMatching(/401.*nothing from line 1 on was posted/)]);

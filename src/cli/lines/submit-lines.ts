@@ -15,7 +15,7 @@ import { readLines } from './read-lines.js';
 
 /** Time to post the remaining lines after a signal. Docker kills a process after 10 s. */
 const GRACE_MS = 8_000;
-/** Bounds a batch of long lines. A node or proxy with a lower limit makes the poster split the batch. */
+/** Limits the size of a batch of long lines. If a node or proxy has a lower limit, the poster splits the batch. */
 const MAX_BATCH_CHARS = 250_000;
 
 export interface LinesOptions {

@@ -1,12 +1,12 @@
 import type { Forks, TreeBlock } from '../../client/answers.js';
 
-/** More blocks than this are not kept; they are forgotten from below. */
+/** When the tree has more blocks than this, the lowest are pruned. */
 const MAX_BLOCKS = 6_000;
 const KEPT_HEIGHTS = 2_000;
 
-/** A branch beside the chain of somebody. */
+/** A branch that forks off a node's chain. */
 interface SideBranch {
-  /** The last block that both have in common. */
+  /** Height of the last block that the branch and the chain share. */
   readonly forkHeight: number;
   readonly length: number;
   readonly end: TreeBlock;
@@ -27,7 +27,8 @@ export class BlockTree {
 
   add(block: TreeBlock): void {
     const known = this.#blocks.get(block.hash);
-    // What is an orphan for one node may have its place for another. The first node that had it says when.
+    // A block may be an orphan on one node and connected on another. Prefer the connected report, and keep the earliest
+    // arrival time.
     const isBetter = known === undefined || known.status === 'orphan';
     const receivedMs = Math.min(block.receivedMs, known?.receivedMs ?? Infinity);
     this.#blocks.set(block.hash, { ...(isBetter ? block : known), receivedMs });
@@ -38,12 +39,12 @@ export class BlockTree {
     for (const block of blocks) this.add(block);
   }
 
-  /** By descending height. */
+  /** Returns all blocks, highest first. */
   newest(): TreeBlock[] {
     return [...this.#blocks.values()].sort((a, b) => b.height - a.height || b.receivedMs - a.receivedMs);
   }
 
-  /** Hashes of the chain that ends at `tip`, down to a height, as far as its blocks are known. */
+  /** Returns the hashes of the known blocks of the chain that ends at `tip`, down to `minHeight`. */
   chainOf(tip: string, least: number): Set<string> {
     const hashes = new Set<string>();
     for (let at = this.get(tip); at !== undefined && at.height >= least; at = this.get(at.previousHash)) {
@@ -52,7 +53,7 @@ export class BlockTree {
     return hashes;
   }
 
-  /** The branches beside the chain that ends at `tip`, those with the highest end first. */
+  /** Returns the branches that fork off the chain that ends at `tip`, highest branch first. */
   sideBranches(tip: string): SideBranch[] {
     const main = this.chainOf(tip, 0);
     const parents = new Set([...this.#blocks.values()].map(({ previousHash }) => previousHash));
@@ -66,7 +67,7 @@ export class BlockTree {
     const hashes = new Set<string>();
     let at: TreeBlock | undefined = end;
     for (; at !== undefined && !main.has(at.hash); at = this.get(at.previousHash)) hashes.add(at.hash);
-    // What leads to no block of the chain is an orphan, or older than what is known.
+    // A branch that does not connect to the chain is an orphan, or forks below the known blocks.
     return at === undefined ? [] : [{ forkHeight: at.height, length: hashes.size, end, hashes }];
   }
 

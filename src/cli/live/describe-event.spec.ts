@@ -70,18 +70,18 @@ const CASES: readonly [string, FeedEvent][] = [
 ];
 
 describe('describeEvent', () => {
-  it.each(CASES)('%s', (text, event) => expect(describeEvent(event, () => 'HASH')).toBe(text));
+  it.each(CASES)('describes the event "%s"', (text, event) => expect(describeEvent(event, () => 'HASH')).toBe(text));
 
-  it('writes hashes in full where nothing else is asked for', () => {
+  it('prints full hashes by default', () => {
     expect(describeEvent(moved)).toBe(`new tip 12 ${H}`);
   });
 
-  it('names what a newer node tells', () => {
+  it('prints the type of an unknown event from a newer node', () => {
     const unknown = { type: 'weather', atMs: 1 } as unknown as FeedEvent;
     expect([describeEvent(unknown), isNews(unknown)]).toEqual(['weather', false]);
   });
 
-  it('tells what is news from what happens all the time', () => {
+  it('distinguishes notable events from routine ones', () => {
     const news = CASES.filter(([, event]) => isNews(event)).map(([text]) => text.split(' ')[0]);
     expect(news).toEqual(['ALARM:', 'synced', 'reorganisation', 'entry', 'connected', 'disconnected', 'Network']);
   });

@@ -9,12 +9,12 @@ type EventOf<T extends FeedEvent['type']> = Extract<FeedEvent, { type: T }>;
 /** Why a search for a nonce ended without a block. */
 const ENDS: Readonly<Record<string, string>> = {
   stale: 'the tip changed',
-  refreshed: 'it takes in new entries',
+  refreshed: 'restarting with new entries',
 };
 
 /**
- * Describes an event of a node in words that are safe to print, without the node's name.
- * @param hashText how hashes and ids are written.
+ * Describes a node's event in text that is safe to print. The text does not include the node's name.
+ * @param hashText formats hashes and ids.
  */
 export function describeEvent(event: FeedEvent, hashText: (hash: string) => string = printable): string {
   switch (event.type) {
@@ -45,12 +45,12 @@ export function describeEvent(event: FeedEvent, hashText: (hash: string) => stri
     case 'reset':
       return 'events were missed';
     default:
-      // Of a newer node (docs/events.md).
+      // An event type from a newer node (see docs/events.md).
       return nodeName((event as { type: string }).type);
   }
 }
 
-/** Whether somebody who was not looking wants to know: not what happens all the time. */
+/** Reports whether an event is worth keeping on screen, as opposed to routine. */
 export function isNews(event: FeedEvent): boolean {
   if (event.type === 'tip') return event.reorg !== null || event.afterSync;
   if (event.type === 'entry') return event.state === 'returned';

@@ -5,7 +5,7 @@ import { printable } from '../output/format.js';
 
 const MAX_REASON = 200;
 
-/** Why a node does not answer, in a few words beside its name, fit to be printed. */
+/** Returns a short, printable reason why a node is not responding, to show next to its name. */
 export function downReason(error: unknown): string {
   return printable(reasonOf(error instanceof CliError ? (error.cause ?? error) : error), MAX_REASON);
 }

@@ -37,10 +37,10 @@ afterEach(async () => {
 });
 
 const tells = (...what: readonly string[]): Promise<unknown> =>
-  waitFor(`it tells ${what.join('; ')}`, () => told.join('\n').includes(what.join('\n')));
+  waitFor(`the listener receives ${what.join('; ')}`, () => told.join('\n').includes(what.join('\n')));
 
 describe('followEvents', () => {
-  it('tells each event with its id, in whatever pieces it comes', async () => {
+  it('emits each event with its id, however the stream is chunked', async () => {
     follow(server.url);
     await server.isRead();
     server.send(lab('one'));
@@ -50,7 +50,7 @@ describe('followEvents', () => {
     await tells('boot-1 one', 'boot-2 two \u00fc');
   });
 
-  it('goes on after a break where it ended, and says once that it broke off', async () => {
+  it('resumes from the last event after a disconnect, and reports the disconnect once', async () => {
     follow(server.url);
     await server.isRead();
     server.send(lab('one'));
@@ -64,18 +64,18 @@ describe('followEvents', () => {
     expect(server.resumedFrom).toEqual([undefined, 'boot-1']);
   });
 
-  it('says that the node has ended the stream, is not there, or refuses', async () => {
+  it('reports an ended stream once, even if reconnecting is refused at first', async () => {
     follow(server.url);
     await server.isRead();
     server.status = 503;
     server.endStreams();
     await tells('opened', 'lost: it ended the stream');
-    await waitFor('it asks again', () => server.resumedFrom.length > 1);
+    await waitFor('the client retries', () => server.resumedFrom.length > 1);
     server.status = 200;
     await tells('lost: it ended the stream', 'opened');
   });
 
-  it('goes on asking a node that refuses for good', async () => {
+  it('keeps retrying after a permanent error', async () => {
     server.status = 404;
     follow(server.url);
     await tells('lost: it refuses (HTTP 404): Not Found');
@@ -83,7 +83,7 @@ describe('followEvents', () => {
     await tells('Not Found', 'opened');
   });
 
-  it('waits for a node that is not there yet', async () => {
+  it('waits for a node that has not started yet', async () => {
     await server.stop();
     follow(server.url);
     await tells('lost: connection refused');
@@ -91,15 +91,15 @@ describe('followEvents', () => {
     await tells('lost: connection refused', 'opened');
   });
 
-  it('takes what is no event for the end of the stream', async () => {
+  it('treats a malformed event as the end of the stream', async () => {
     follow(server.url);
     await server.isRead();
     server.write('data: {\u001b[2J\n\n');
-    await waitFor('it is lost', () => told.some((line) => line.startsWith('lost: ')));
+    await waitFor('the stream is lost', () => told.some((line) => line.startsWith('lost: ')));
     expect(told.join('')).not.toContain('\u001b');
   });
 
-  it('ends at once when it is stopped, also while it waits', async () => {
+  it('returns immediately when aborted, even while waiting to retry', async () => {
     await server.stop();
     follow(server.url);
     await tells('lost: connection refused');

@@ -3,14 +3,16 @@ import type { NodeClient } from '../ask/node-client.js';
 import { downReason } from './down-reason.js';
 
 interface StreamListener {
-  /** The stream is open. After a break it goes on with what was missed, or with a `reset` event. */
+  /** Called when the stream opens. After a disconnect, the missed events or a `reset` event follow. */
   opened(): void;
   event(event: FeedEvent, id: string): void;
-  /** The stream broke off, or could not be opened; it is tried again and again. Told once for each break. */
+  /** Called once per outage when the stream is cut or cannot be opened. Reconnecting continues. */
   lost(reason: string): void;
 }
 
-/** The events of a node, also while it is away or not there yet, until `signal` is aborted. */
+/**
+ * Delivers a node's events until `signal` is aborted. Keeps reconnecting while the node is down or has not started yet.
+ */
 export async function followEvents(client: NodeClient, listener: StreamListener, signal: AbortSignal): Promise<void> {
   let isLost = false;
   const events = client.events({

@@ -11,13 +11,13 @@ const block = (name: string, parent: string): BlockView => ({
   previousHash: parent,
 });
 
-/** A chain of blocks of branch a up to `fork`, and of another branch above it. */
+/** Builds a chain with blocks of branch a up to `fork`, and of branch `letter` above it. */
 function chain(fork: number, letter: string, to: number): BlockView[] {
   const name = (height: number): string => `${height <= fork ? 'a' : letter}${height}`;
   return Array.from({ length: to + 1 }, (_, height) => block(name(height), name(height - 1)));
 }
 
-/** A client that answers GET /chain from `active`, and what a follower tells. */
+/** Creates a follower whose client serves GET /chain from `active`, and records what the follower emits. */
 function follow(active: () => readonly BlockView[], shown: readonly BlockView[], start: number) {
   const told: string[] = [];
   const client = new NodeClient('http://127.0.0.1:1', undefined);
@@ -34,7 +34,7 @@ function follow(active: () => readonly BlockView[], shown: readonly BlockView[],
 }
 
 describe('ChainFollower', () => {
-  it('tells each new block once, however many came', async () => {
+  it('emits each new block once, however many were added', async () => {
     let active = chain(99, 'a', 3);
     const { follower, told } = follow(() => active, active, 4);
     await follower.advance();
@@ -48,15 +48,18 @@ describe('ChainFollower', () => {
     [5, 9, ['left 6-8', 'b6', 'b7', 'b8', 'b9']],
     [5, 6, ['left 6-8', 'b6']],
     [7, 8, ['left 8-8', 'b8']],
-  ])('says which blocks left the chain in a reorganisation after block %d, to %d', async (fork, to, expected) => {
-    let active = chain(99, 'a', 8);
-    const { follower, told } = follow(() => active, active, 9);
-    active = chain(fork, 'b', to);
-    await follower.advance();
-    expect(told).toEqual(expected);
-  });
+  ])(
+    'reports the blocks that left the chain in a reorganisation from block %d to height %d',
+    async (fork, to, expected) => {
+      let active = chain(99, 'a', 8);
+      const { follower, told } = follow(() => active, active, 9);
+      active = chain(fork, 'b', to);
+      await follower.advance();
+      expect(told).toEqual(expected);
+    },
+  );
 
-  it('begins anew at the lowest block that it remembers where a reorganisation goes deeper', async () => {
+  it('restarts at the lowest remembered block if a reorganisation is deeper', async () => {
     let active = chain(99, 'a', 8);
     const { follower, told } = follow(() => active, active.slice(5), 9);
     active = chain(2, 'b', 9);
@@ -64,7 +67,7 @@ describe('ChainFollower', () => {
     expect(told).toEqual(['left 5-8', 'b5', 'b6', 'b7', 'b8', 'b9']);
   });
 
-  it('waits for a height that there is not yet', async () => {
+  it('waits for a start height that does not exist yet', async () => {
     let active = chain(99, 'a', 2);
     const { follower, told } = follow(() => active, [], 5);
     await follower.advance();

@@ -2,24 +2,26 @@ import type { BlockView } from '../../client/answers.js';
 import type { NodeClient } from '../ask/node-client.js';
 
 const PAGE_BLOCKS = 500;
-/** So deep a reorganisation is said to be; a deeper one begins again at the lowest block that is remembered. */
+/**
+ * Number of emitted blocks to remember. After a deeper reorganisation, output restarts at the lowest remembered block.
+ */
 const REMEMBERED = 2_000;
 
 interface ChainListener {
   block(block: BlockView): void;
-  /** Blocks that were shown have left the chain; those that took their place follow. */
+  /** Called when emitted blocks have left the chain. Their replacements follow. */
   left(from: number, to: number): void;
 }
 
-/** Tells each block of the active chain once, by comparing hashes: whatever was missed, nothing is left out. */
+/** Emits each block of the active chain once. It compares hashes, so missed events cannot cause gaps. */
 export class ChainFollower {
-  /** The newest that were told, by ascending height. */
+  /** The most recently emitted blocks, by ascending height. */
   readonly #told: { readonly height: number; readonly hash: string }[] = [];
 
-  /** The height to go on at where none is remembered. */
+  /** Height at which to continue if no block is remembered. */
   #start: number;
 
-  /** @param shown blocks that were shown already. @param start the height after them. */
+  /** @param shown blocks that were already shown. @param start the next height to show. */
   constructor(
     private readonly client: NodeClient,
     private readonly listener: ChainListener,
@@ -29,14 +31,14 @@ export class ChainFollower {
     for (const block of shown) this.#push(block);
   }
 
-  /** Tells what is new. @throws CliError */
+  /** Emits all changes since the last call. @throws CliError */
   async advance(): Promise<void> {
     await this.#goBack();
     for (;;) {
       const last = this.#told.at(-1);
       const from = last === undefined ? this.#start : last.height + 1;
       const { body } = await this.client.ask('GET /chain', { query: { from, limit: PAGE_BLOCKS } });
-      // A reorganisation between two pages.
+      // A reorganisation happened between two pages.
       if (last !== undefined && body.blocks[0] !== undefined && body.blocks[0].previousHash !== last.hash) {
         await this.#goBack();
         continue;

@@ -2,7 +2,7 @@ import { nodeName } from '../output/format.js';
 import type { NetworkView } from './network-view.js';
 import { NODE_STYLES, type Style } from './paint.js';
 
-/** A letter for each node, the same as on the page. */
+/** The letter and colour of each node. The letters match those on the web page. */
 export type Letters = ReadonlyMap<string, { readonly letter: string; readonly style: Style }>;
 
 const STRANGER = '?';

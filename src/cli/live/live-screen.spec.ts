@@ -11,7 +11,7 @@ afterEach(() => {
   for (const screen of screens.splice(0)) screen.close();
 });
 
-/** A screen, what it writes, and the modes and events it caused. */
+/** Opens a screen, and records its output, its terminal mode changes and its callbacks. */
 function open(): { screen: LiveScreen; stdin: PassThrough; written: () => string; happened: string[] } {
   let text = '';
   const happened: string[] = [];
@@ -33,7 +33,7 @@ function open(): { screen: LiveScreen; stdin: PassThrough; written: () => string
 }
 
 describe('LiveScreen', () => {
-  it('has a screen of its own, and leaves the terminal as it was', () => {
+  it('uses the alternate screen, and restores the terminal on close', () => {
     const { screen, written, happened } = open();
     expect(written()).toContain(ENTER);
     screen.close();
@@ -62,14 +62,14 @@ describe('LiveScreen', () => {
     ['\u000c', ['redraw']],
     ['x', []],
     ['a paste with q', []],
-  ])('takes the key %j', async (key, effect) => {
+  ])('handles the key %j', async (key, effect) => {
     const { stdin, happened } = open();
     stdin.write(key);
     await new Promise((resolve) => setImmediate(resolve));
     expect(happened.slice(1)).toEqual(effect);
   });
 
-  it('draws all lines again when the terminal has another size', () => {
+  it('redraws all lines when the terminal is resized', () => {
     const { screen, written, happened } = open();
     screen.draw(['one']);
     written();

@@ -3,35 +3,35 @@ import type { Readable } from 'node:stream';
 import type { Output, Terminal } from '../output/terminal.js';
 
 const ESCAPE = '\x1b[';
-/** The alternate screen, no cursor, no wrapping of lines that are too long for the terminal after all. */
+/** Switches to the alternate screen, hides the cursor and disables line wrapping. */
 const ENTER = `${ESCAPE}?1049h${ESCAPE}?25l${ESCAPE}?7l`;
 const LEAVE = `${ESCAPE}?7h${ESCAPE}?25h${ESCAPE}?1049l`;
-/** Terminals that know it show what is between the two at once. Others ignore it. */
+/** Synchronized output: terminals that support it show a whole frame atomically, and others ignore it. */
 const BEGIN_FRAME = `${ESCAPE}?2026h`;
 const END_FRAME = `${ESCAPE}?2026l`;
 const CLEAR = `${ESCAPE}2J`;
-/** Before its text: at the end of a full line it would take the last character. */
+/** Sent before a line's text. Clearing after a full-width line would erase its last character. */
 const CLEAR_LINE = `${ESCAPE}2K`;
 const DEFAULT_ROWS = 24;
 const DEFAULT_COLUMNS = 80;
 
 const KEYS = { interrupt: '\x03', redraw: '\x0c', suspend: '\x1a' } as const;
 
-/** Part of a terminal's standard input that tests need not have. */
+/** Standard input, with the terminal-only members optional so that tests can omit them. */
 type KeyInput = Readable & { readonly isTTY?: boolean; setRawMode?(isRaw: boolean): void };
 
-/** Lines that are drawn again and again in one place, on a screen of their own, until it is closed. */
+/** A full-screen view on the terminal's alternate screen, redrawn in place until it is closed. */
 export class LiveScreen {
   readonly #output: Output;
   readonly #input: KeyInput;
   readonly #listeners: { readonly stop: () => void; readonly redraw: () => void };
-  /** As they stand on the screen. */
+  /** The lines that are currently on the screen. */
   #lines: readonly string[] = [];
   #isOpen = false;
 
   /**
-   * @param stop is called when q or Ctrl-C is pressed.
-   * @param redraw is called when the terminal has another size.
+   * @param stop called when q or Ctrl-C is pressed.
+   * @param redraw called when the terminal is resized.
    */
   constructor({ stdout, stdin }: Terminal, listeners: { readonly stop: () => void; readonly redraw: () => void }) {
     this.#output = stdout;
@@ -48,7 +48,7 @@ export class LiveScreen {
     this.#enter();
     this.#input.on('data', this.#onKeys);
     process.on('SIGWINCH', this.#onResize).on('SIGCONT', this.#onContinue);
-    // However this process ends, the terminal must be what it was. A report of a crash would be lost on this screen.
+    // Restore the terminal however the process ends. A crash report written to the alternate screen would be lost.
     process.once('exit', this.#restore).prependListener('uncaughtException', this.#restore);
   }
 
@@ -93,7 +93,7 @@ export class LiveScreen {
     this.#listeners.redraw();
   }
 
-  /** As the shell's job control has it: `fg` brings it back. Windows has none. */
+  /** Suspends the process for the shell's job control; `fg` resumes it. Windows has no job control. */
   #suspend(): void {
     if (process.platform === 'win32') return;
     this.#leave((text) => this.#output.write(text));
@@ -103,7 +103,7 @@ export class LiveScreen {
   #enter(): void {
     this.#isOpen = true;
     this.#lines = [];
-    // Otherwise keys would be written over the picture.
+    // Raw mode stops typed keys from being echoed over the display.
     if (this.#input.isTTY === true) this.#input.setRawMode?.(true);
     this.#output.write(ENTER + CLEAR);
   }
@@ -115,7 +115,7 @@ export class LiveScreen {
       if (this.#input.isTTY === true) this.#input.setRawMode?.(false);
       write(LEAVE);
     } catch {
-      // The terminal is gone, and its settings with it.
+      // The terminal is gone, so there is nothing to restore.
     }
   }
 }

@@ -8,18 +8,18 @@ import { describeEvent, isNews } from './describe-event.js';
 import type { Figures } from './node-feed.js';
 
 const MAX_NEWS = 100;
-/** What all nodes of a cluster say of a fault is one piece of news. */
+/** Lab changes that every node of a cluster reports. They are shown only once. */
 const SHARED: ReadonlySet<string> = new Set(['partition', 'process', 'chain', 'heal', 'reset', 'end']);
 const SAME_NEWS_MS = 3_000;
-/** Stands where a node stands otherwise. */
+/** Shown instead of a node id for cluster-wide lab events. */
 const LAB = 'lab';
 const LAB_EFFECT_MS = 5_000;
 
 export interface NodeState {
-  /** Fit to be printed. */
+  /** Escaped for printing. */
   nodeId: string;
   link: 'connecting' | 'live' | 'down';
-  /** While it is down: why. */
+  /** Why the node is down. Empty otherwise. */
   reason: string;
   tip: { readonly hash: string; readonly height: number } | undefined;
   status: Status | undefined;
@@ -27,24 +27,24 @@ export interface NodeState {
   isMining: boolean;
 }
 
-/** Something that a reader wants to know of who was not looking. */
+/** A notable event, kept on screen so that the user does not miss it. */
 interface News {
   readonly atMs: number;
   readonly nodeId: string;
   readonly text: string;
-  /** A session began or ended. */
+  /** Whether the event is a peer connecting or disconnecting. */
   readonly isLink?: boolean;
 }
 
-/** What is known of some nodes and their blocks. The first node is the one that was asked. */
+/** The known state of the watched nodes and their blocks. The first node is the one that the user selected. */
 export class NetworkView {
   readonly blocks = new BlockTree();
   readonly letters = new NodeLetters();
   readonly #nodes = new Map<string, NodeState>();
-  /** Newest first. */
+  /** Notable events, newest first. */
   news: readonly News[] = [];
 
-  /** @param nodes their addresses, and what to call them until they answer. */
+  /** @param nodes each node's address, and the name to show until it responds. */
   constructor(nodes: readonly { readonly url: string; readonly name: string }[]) {
     for (const { url, name } of nodes) {
       this.#nodes.set(url, {
@@ -93,7 +93,7 @@ export class NetworkView {
     const isShared = event.type === 'lab' && SHARED.has(event.change);
     const nodeId = isShared ? LAB : node.nodeId;
     const isLink = event.type === 'peer';
-    // Sessions that end and begin because the lab made them do so are no news of their own.
+    // Hide connects and disconnects that a lab action caused.
     if (isShared) this.news = this.news.filter((item) => !item.isLink || event.atMs - item.atMs > LAB_EFFECT_MS);
     const cause = this.news.find((item) => item.nodeId === LAB);
     if (isLink && cause !== undefined && event.atMs - cause.atMs < LAB_EFFECT_MS) return;
@@ -104,7 +104,7 @@ export class NetworkView {
     const node = this.#nodes.get(url)!;
     const isNew = node.link !== 'down';
     Object.assign(node, { link: 'down', reason, isMining: false });
-    if (isNew) this.#add({ atMs: nowMs, nodeId: node.nodeId, text: `does not answer: ${reason}` });
+    if (isNew) this.#add({ atMs: nowMs, nodeId: node.nodeId, text: `not responding: ${reason}` });
   }
 
   found(url: string, nowMs: number): void {
@@ -114,7 +114,7 @@ export class NetworkView {
     if (wasDown) this.#add({ atMs: nowMs, nodeId: node.nodeId, text: 'is back' });
   }
 
-  /** The state of all of them in one sentence. */
+  /** Summarises the state of all nodes in one sentence. */
   sentence(): Sentence {
     const own = this.nodes.map(({ nodeId, link, tip }): NodeTip => ({ nodeId, isDown: link === 'down', tip }));
     const sync = this.nodes[0]?.status?.sync;
@@ -126,7 +126,7 @@ export class NetworkView {
     });
   }
 
-  /** Nodes that are not followed, as the first node sees them. */
+  /** Returns the tips of the first node's peers that are not watched directly. */
   #tipsOfPeers(): NodeTip[] {
     const [home] = this.nodes;
     if (home === undefined || home.link === 'down') return [];

@@ -4,13 +4,13 @@ import type { Answer, NodeClient } from '../ask/node-client.js';
 import { downReason } from './down-reason.js';
 import { followEvents } from './event-stream.js';
 
-/** Heights below the tip that are asked for: GET /forks sums up those where nothing happened. */
+/** Number of heights below the tip to request. GET /forks collapses ranges without forks. */
 const TREE_HEIGHTS = 1_000;
-/** Latencies and hash rates change without an event. */
+/** Poll interval, because latencies and hash rates change without an event. */
 const FIGURES_EVERY_MS = 5_000;
-/** Between two questions, however many events come. */
+/** Minimum pause between two polls, however many events arrive. */
 const FIGURES_PAUSE_MS = 1_000;
-/** A node that takes longer stands still. */
+/** A node that takes longer to respond is considered hung. */
 const FIGURES_TIMEOUT_MS = 4_000;
 
 export interface Figures {
@@ -19,24 +19,24 @@ export interface Figures {
 }
 
 interface FeedListener {
-  /** All that is known of the node at one moment; what was known before is void. */
+  /** Delivers the node's complete state, which replaces any earlier state. */
   snapshot(figures: Figures, forks: Forks): void;
   event(event: FeedEvent, id: string): void;
   figures(figures: Figures): void;
-  /** Blocks came without events, in a sync. */
+  /** Delivers blocks that were added by a sync, which emits no block events. */
   forks(forks: Forks): void;
-  /** It does not answer. It is asked again and again. */
+  /** Called when the node does not respond. Retrying continues. */
   lost(reason: string): void;
-  /** It answers again, and nothing was missed. */
+  /** Called when the node responds again and no events were missed. */
   found(): void;
 }
 
 /**
- * Follows one node: opens its event stream first, then fetches what there is, and applies the events that came meanwhile.
- * An event may say what the snapshot holds already.
+ * Follows one node: opens its event stream, fetches a snapshot, and then applies the events that arrived in the
+ * meantime. An event may repeat something that the snapshot already contains.
  */
 export class NodeFeed {
-  /** Events that came before the snapshot did; undefined once it is there. */
+  /** Events that arrived before the snapshot. Undefined once the snapshot has arrived. */
   #early: { readonly event: FeedEvent; readonly id: string }[] | undefined = [];
   #round = 0;
   #figures: 'idle' | 'asked' | 'again' = 'idle';
@@ -111,7 +111,7 @@ export class NodeFeed {
     }
   }
 
-  /** One question at a time, and once more if something happened meanwhile. */
+  /** Polls the figures, with one poll in flight at a time. Polls again if an event arrived in the meantime. */
   async #ask(signal: AbortSignal): Promise<void> {
     if (this.#figures !== 'idle') {
       this.#figures = 'again';

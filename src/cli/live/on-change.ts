@@ -13,17 +13,20 @@ interface ChangeWatch {
   readonly signal: AbortSignal;
   /** Whether an event may have changed what is shown. */
   readonly isRelevant: (event: FeedEvent) => boolean;
-  /** Asks the node, and shows it. It runs once at first; at most once at a time, and again after what came meanwhile. */
+  /**
+   * Queries the node and shows the result. Runs once at the start, never concurrently, and again if something changed
+   * while it ran.
+   */
   readonly refresh: () => Promise<void>;
-  /** Between two runs, however many events come. */
+  /** Minimum pause between two runs, however many events arrive. */
   readonly pauseMs: number;
-  /** Runs without an event so often; undefined: never. */
+  /** Interval at which to refresh even without an event. By default only events trigger a refresh. */
   readonly everyMs?: number;
 }
 
 /**
- * Runs `refresh` when something has changed, until `signal` is aborted. While the node is gone it waits for it.
- * @throws CliError for what waiting does not mend, such as a refused question.
+ * Runs `refresh` after each change until `signal` is aborted. Waits while the node is down.
+ * @throws CliError for errors that waiting cannot fix, such as a rejected request.
  */
 export async function onChange(watch: ChangeWatch): Promise<void> {
   const { client, terminal, signal, isRelevant, refresh, pauseMs, everyMs } = watch;
@@ -44,7 +47,7 @@ export async function onChange(watch: ChangeWatch): Promise<void> {
       event: (event) => {
         if (event.type === 'reset' || isRelevant(event)) changed();
       },
-      lost: (reason) => terminal.stderr.write(`minichain: ${client.url} does not answer: ${reason}; still waiting\n`),
+      lost: (reason) => terminal.stderr.write(`minichain: ${client.url} is not responding: ${reason}; still waiting\n`),
     },
     until,
   );
@@ -60,7 +63,7 @@ export async function onChange(watch: ChangeWatch): Promise<void> {
         failed.abort();
         break;
       }
-      // The event stream reports a node that is unreachable, but not one that refuses, as it does for a corrupt block.
+      // The event stream reports an unreachable node, but not an error response such as the one for a corrupt block.
       if (error.exitCode !== EXIT.unreachable && error.reason !== reportedReason) {
         terminal.stderr.write(`minichain: ${error.reason}; still waiting\n`);
         reportedReason = error.reason;

@@ -1,6 +1,6 @@
 import { colour } from '../output/terminal.js';
 
-/** Colours say nothing that words or letters do not say too. */
+/** Colour never carries information that the text does not also give. */
 const STYLES = {
   plain: undefined,
   strong: 'bold',

@@ -1,14 +1,14 @@
-/** Not more often, so that a terminal far away keeps up, and a reader too. */
+/** Minimum pause between redraws, so that a remote terminal and the reader can keep up. */
 const LEAST_PAUSE_MS = 200;
-/** Ages grow without an event. */
+/** Redraw interval without events, because the displayed ages keep growing. */
 const TICK_MS = 1_000;
 
-/** Draws at once when something has changed, five times a second at the most, and once a second in any case. */
+/** Schedules redraws: as soon as something changes, but at most five times and at least once per second. */
 export class Redraw {
   #timer: NodeJS.Timeout | undefined;
   #drawnMs = -Infinity;
   #isEnded = false;
-  /** The next drawing is one for a change, not the tick. */
+  /** Whether the pending timer is for a change rather than the periodic tick. */
   #isSoon = false;
 
   constructor(private readonly draw: () => void) {}

@@ -12,10 +12,10 @@ import { renderNetwork } from './render-network.js';
 const NOW = new Date(2026, 10, 22, 13, 14, 15).getTime();
 const URLS = [1, 2, 3].map((n) => `http://127.0.0.1:809${n}`);
 
-/** A hash of 64 digits that begins with the name and ends with it. */
+/** Builds a 64-digit hash that contains the name at both ends. */
 const hashOf = (name: string): string => `0000${name}${'5'.repeat(60 - 2 * name.length)}${name}`;
 
-/** Block "b12" of branch b; branch b leaves branch a after height 10. */
+/** Builds a block from a name such as "b12" (branch b, height 12). Branch b forks off branch a after height 10. */
 const block = (name: string, changes: Partial<TreeBlock> = {}): TreeBlock => {
   const height = Number(name.slice(1));
   const parent = height - 1 <= 10 ? `a${height - 1}` : `${name[0]}${height - 1}`;
@@ -62,7 +62,7 @@ function figures(nodeId: string, tip: string, peers: Peers['peers']): Figures {
   return { status: { ...STATUS, nodeId, height, tip: hashOf(tip) }, peers: { connected: peers.length, peers } };
 }
 
-/** Three nodes that are connected, on these tips. */
+/** Builds a view of three connected nodes with these tips. */
 function threeNodes(tips: readonly string[], blocks: readonly TreeBlock[]): NetworkView {
   const view = new NetworkView(URLS.map((url, i) => ({ url, name: `node-${i + 1}` })));
   tips.forEach((tip, i) => {
@@ -97,7 +97,7 @@ describe('the live view', () => {
     ]);
   });
 
-  it('shows up to where the chain is final, where the network has members', () => {
+  it('shows the final height in a network with members', () => {
     const view = threeNodes(['a12', 'a12', 'a12'], branch('a', 8, 12));
     view.event(URLS[1]!, { type: 'final', atMs: NOW, block: { height: 11, hash: hashOf('a11') } });
     const lines = draw(view).map((line) => line.trimEnd());
@@ -108,7 +108,7 @@ describe('the live view', () => {
     ]);
   });
 
-  it('says all of it in a narrow terminal: the sentence in two lines, how to quit, and no time of day', () => {
+  it('wraps the summary and drops the clock in a narrow terminal', () => {
     const blocks = [...branch('a', 8, 12), ...branch('b', 11, 14)];
     const lines = draw(threeNodes(['a12', 'b14', 'b14'], blocks), 60).map((line) => line.trimEnd());
     expect(lines.slice(0, 4)).toEqual([
@@ -119,7 +119,7 @@ describe('the live view', () => {
     ]);
   });
 
-  it('shows a fork: who is on which branch, block by block', () => {
+  it('shows which nodes are on which branch of a fork', () => {
     const blocks = [...branch('a', 8, 12), ...branch('b', 11, 14)];
     const lines = draw(threeNodes(['a12', 'b14', 'b14'], blocks)).map((line) => line.trimEnd());
     expect(lines[1]).toBe('Split: node-1 against node-2 and node-3; 2 and 4 blocks since block 10.');
@@ -130,7 +130,7 @@ describe('the live view', () => {
     expect(lines).toContain('after 10: 4 blocks to 14 0000b145…5b14, on it: B C');
   });
 
-  it('says which branch was given up after a reorganisation, and what happened', () => {
+  it('shows the abandoned branch and the event after a reorganisation', () => {
     const view = threeNodes(['a12', 'b14', 'b14'], [...branch('a', 8, 12), ...branch('b', 11, 14)]);
     const tip = { height: 14, hash: hashOf('b14'), chainWork: '' };
     const fork = { height: 10, hash: hashOf('a10') };
@@ -142,14 +142,14 @@ describe('the live view', () => {
     expect(lines.at(-1)).toBe('13:14:15  node-1  reorganisation after block 10: 2 blocks disconnected, 4 conne…');
   });
 
-  it('goes on with what was known of a node that is down, and says when it is back', () => {
+  it('keeps the last known state of a node that is down, and reports when it is back', () => {
     const view = threeNodes(['a12', 'a12', 'a12'], branch('a', 8, 12));
     view.lost(URLS[2]!, 'connection refused', NOW);
     view.lost(URLS[2]!, 'connection refused', NOW);
     const lines = draw(view);
     expect(lines[1]).toBe('Both nodes agree on block 12. node-3 is down.');
     expect(lines[6]).toBe('C  node-3     12  0000a125…5a12                      1  down: connection refused');
-    expect(lines.filter((line) => line.includes('does not answer: connection refused'))).toHaveLength(1);
+    expect(lines.filter((line) => line.includes('not responding: connection refused'))).toHaveLength(1);
     view.found(URLS[2]!, NOW);
     expect(draw(view)[1]).toBe('All 3 nodes agree on block 12.');
     expect(draw(view).join('\n')).toContain('node-3  is back');
@@ -169,7 +169,7 @@ describe('the live view', () => {
     expect(lines).toContain('   12  0000a125…5a12  8 s        1  node-1  active');
   });
 
-  it('keeps what the lab did apart from the sessions that ended through it', () => {
+  it('shows a lab action once, and hides the disconnects that it caused', () => {
     const view = threeNodes(['a12', 'a12', 'a12'], branch('a', 8, 12));
     const gone: FeedEvent = {
       type: 'peer',
@@ -195,14 +195,14 @@ describe('the live view', () => {
     ]);
   });
 
-  it('shows a hundred nodes in as many lines as there are', () => {
+  it('truncates a list of 100 nodes to the available rows', () => {
     const nodes = Array.from({ length: 100 }, (_, i) => ({ url: `http://127.0.0.1:${9_000 + i}`, name: `node-${i}` }));
     const lines = draw(new NetworkView(nodes));
     expect(lines.length).toBeLessThanOrEqual(24);
     expect(lines.at(-1)).toMatch(/^and \d+ more nodes$/);
   });
 
-  it('fits into every size, with names and texts that are made to break it', () => {
+  it('fits every terminal size, even with hostile names and texts', () => {
     const hostile = '\u001b[2J\u202e世界🎉'.repeat(20);
     const view = threeNodes(['a12', 'b14', 'b13'], [...branch('a', 8, 12), ...branch('b', 11, 14)]);
     view.snapshot(URLS[0]!, figures(hostile, 'a12', [peer(hostile)]), forksOf([block('a12', { miner: hostile })]), NOW);
@@ -219,7 +219,7 @@ describe('the live view', () => {
     );
   });
 
-  it('says the same without colours', () => {
+  it('prints the same text with and without colours', () => {
     const view = threeNodes(['a12', 'b14', 'b14'], [...branch('a', 8, 12), ...branch('b', 11, 14)]);
     const frame = { columns: 80, rows: 24, nowMs: NOW };
     const coloured = renderNetwork(view, lettersOf(view), { ...frame, paint: paintWithColours });

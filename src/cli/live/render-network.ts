@@ -17,25 +17,25 @@ import { letterOf, type Letters } from './letters.js';
 import type { NetworkView, NodeState } from './network-view.js';
 import type { Paint, Style } from './paint.js';
 
-/** Branches and news beside each other's room: blocks get what is left. */
+/** Row limits for the branch and event sections. The block list gets the remaining rows. */
 const MAX_BRANCHES = 3;
 const MAX_NEWS = 5;
 const MIN_BLOCKS = 3;
-/** The newest heights; a branch further down is history. */
+/** Branches that end further below the tip than this are not shown. */
 const RECENT_HEIGHTS = 100;
 const MAX_NAME = 16;
 
 const MOODS: Readonly<Record<Mood, Style>> = { agree: 'good', wait: 'warning', split: 'bad', down: 'bad' };
 
 interface Frame {
-  /** In cells. */
+  /** Width in terminal cells. */
   readonly columns: number;
   readonly rows: number;
   readonly nowMs: number;
   readonly paint: Paint;
 }
 
-/** What a terminal shows: at most `rows` lines of at most `columns` cells each. */
+/** Renders the view as at most `rows` lines of at most `columns` cells each. */
 export function renderNetwork(view: NetworkView, letters: Letters, frame: Frame): string[] {
   const { columns, rows, paint } = frame;
   const { text, mood } = view.sentence();
@@ -47,7 +47,7 @@ export function renderNetwork(view: NetworkView, letters: Letters, frame: Frame)
   const news = newsLines(view, letters, frame);
   const sections = [nodes];
   let left = room - cost(nodes);
-  // The blocks come before the rest, but leave room for it.
+  // Reserve rows for the optional sections, as long as the block list keeps its minimum.
   const wanted = [branches, news, peers].filter((section) => section.length > 0);
   const reserved: string[][] = [];
   for (const section of wanted) {
@@ -75,7 +75,7 @@ function titleLine(view: NetworkView, { columns, nowMs, paint }: Frame): string 
     : `${paint('strong', left)}${' '.repeat(gapBefore(right))}${paint('faint', right)}`;
 }
 
-/** The sentence is what a reader looks for first: where it does not fit, it goes on in a second line. */
+/** Wraps the summary onto a second line if it does not fit, because it is the first thing that a reader looks for. */
 function twoLines(text: string, columns: number): string[] {
   if (cellsOf(text) <= columns) return [text];
   const words = text.split(' ');
@@ -115,7 +115,7 @@ function nodeLines(view: NetworkView, letters: Letters, room: number, { columns,
   return more === 0 ? lines : [...lines, paint('faint', cutEnd(`and ${plural(more, 'more node')}`, columns))];
 }
 
-/** "B 1.2, C 0.8" where letters are known, otherwise how many and how far. */
+/** Formats peer latencies as "B 1.2, C 0.8" for a few peers with letters, and otherwise as a count and a range. */
 function latencies({ peers, link }: NodeState, letters: Letters): string {
   if (link !== 'live') return '';
   const connected = peers.filter((peer) => peer.connected);
@@ -144,7 +144,7 @@ function stateOf({ link, reason, status, isMining }: NodeState): string {
   return status.mining.auto ? 'idle' : 'mines on demand';
 }
 
-/** Peers that are not nodes of the table above. */
+/** Renders the peers that are not in the node table. */
 function peerLines(view: NetworkView, letters: Letters, { columns, paint }: Frame): string[] {
   const [home] = view.nodes;
   const followed = new Set(view.nodes.map(({ nodeId }) => nodeId));
@@ -190,14 +190,17 @@ function blockLines(view: NetworkView, letters: Letters, room: number, { columns
     block.miner === null ? '?' : printable(block.miner, MAX_NAME),
     placeOf(block, chains),
   ]);
-  const heading = ['BLOCK', 'HASH', 'AGE', 'ENTRIES', 'MINER', view.nodes.length > 1 ? 'ON THE CHAIN OF' : 'PLACE'];
+  const heading = ['BLOCK', 'HASH', 'AGE', 'ENTRIES', 'MINER', view.nodes.length > 1 ? 'ON THE CHAIN OF' : 'STATUS'];
   const fit: Fit = { width: columns, cuts: { MINER: 'end' }, drops: ['ENTRIES', 'AGE', 'HASH'] };
   return paintTable([heading, ...rows], [true, false, true, true, false, false], fit, paint, (cell, _column, row) =>
     chains.some(({ hashes }) => hashes.has(blocks[row]!.hash)) ? cell : paint('faint', cell),
   );
 }
 
-/** The letters of the nodes on whose chain it is, each in its place; a word where it is on none. */
+/**
+ * Formats the letters of the nodes whose chain contains the block, in fixed positions. Returns a word if no chain
+ * contains it.
+ */
 function placeOf(
   block: TreeBlock,
   chains: readonly { readonly letter: string; readonly hashes: ReadonlySet<string> }[],
@@ -237,10 +240,10 @@ function newsLines({ news }: NetworkView, letters: Letters, { columns, paint }: 
     const painted = rest.startsWith(who) ? `${paint(style, who)}${rest.slice(who.length)}` : rest;
     return `${paint('faint', cutEnd(start, columns))}${painted}`;
   });
-  return [paint('faint', cutEnd('HAPPENED', columns)), ...lines];
+  return [paint('faint', cutEnd('EVENTS', columns)), ...lines];
 }
 
-/** "now", "4 s", "3 min", "2 h", "5 d" */
+/** Formats an age, such as "now", "4 s", "3 min", "2 h" or "5 d". */
 function age(ms: number): string {
   if (ms < 1_000) return 'now';
   const whole = duration(Math.floor(ms / 1_000) * 1_000);
@@ -255,7 +258,7 @@ function paintTable(
   paintCell: (cell: string, column: number, row: number) => string,
 ): string[] {
   const [heading, ...others] = fitColumns(rows, isRight, fit);
-  // Columns are only dropped from the middle, so the first keeps its number.
+  // The first column is never dropped, so its index stays 0.
   return [
     paint('faint', joinCells(heading!).trimEnd()),
     ...others.map((cells, row) => joinCells(cells.map((cell, column) => paintCell(cell, column, row))).trimEnd()),

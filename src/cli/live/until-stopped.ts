@@ -8,8 +8,8 @@ export function wasStopped(): boolean {
 }
 
 /**
- * Runs something that goes on until somebody stops it: Ctrl-C, SIGTERM, or a terminal that closes. That is how it is meant
- * to end, so it ends without an error. `stop` does the same.
+ * Runs a task until Ctrl-C, SIGTERM, a closed terminal or a call to `stop`. Being stopped is the normal way for the
+ * task to end, so it is not an error.
  */
 export async function untilStopped(run: (signal: AbortSignal, stop: () => void) => Promise<void>): Promise<void> {
   const stopped = new AbortController();
@@ -17,7 +17,7 @@ export async function untilStopped(run: (signal: AbortSignal, stop: () => void) 
     hasStopped = true;
     stopped.abort();
   };
-  // Without a terminal it goes on, as nohup asks (see hang-up.ts).
+  // Ignore SIGHUP without a terminal, as nohup expects (see hang-up.ts).
   const hangUp = (): void => {
     if (process.stdout.isTTY || process.stderr.isTTY) stop();
   };

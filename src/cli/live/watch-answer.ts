@@ -9,10 +9,10 @@ import { onChange } from './on-change.js';
 import { untilStopped } from './until-stopped.js';
 
 const PAUSE_MS = 500;
-/** Latencies and hash rates change without an event. */
+/** Poll interval, because latencies and hash rates change without an event. */
 const EVERY_MS = 5_000;
 
-/** An answer of a node that a command shows once, or again and again. */
+/** A request, and how to format its response. A command shows it once, or repeatedly with --watch. */
 export interface Shown<T> {
   readonly ask: (client: NodeClient) => Promise<Answer<T>>;
   readonly show: (body: T, width: number) => string;
@@ -23,10 +23,13 @@ export interface WatchOptions extends ClientOptions {
 }
 
 export function withWatch(command: Command): Command {
-  return command.option('--watch', 'show it again whenever it changes, until q or Ctrl-C');
+  return command.option('--watch', 'update the output on every change, until q or Ctrl-C');
 }
 
-/** Shows an answer once; with --watch in place on a terminal, elsewhere anew after each change. */
+/**
+ * Shows a response once. With --watch, redraws it in place on a terminal, and otherwise prints it again after each
+ * change.
+ */
 export async function showAnswer<T>(options: WatchOptions, terminal: Terminal, shown: Shown<T>): Promise<void> {
   const client = clientOf(options, terminal);
   const { stdout } = terminal;
@@ -67,7 +70,7 @@ async function watchInPlace<T>(
     problem = '';
     draw();
   };
-  // A line on standard error would be written across the picture.
+  // Show errors inside the view, because writing to standard error would garble the display.
   const stderr = {
     write: (line: string | Uint8Array): void => {
       problem = String(line).trim();

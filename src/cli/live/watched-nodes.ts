@@ -5,16 +5,15 @@ import type { NodeClient } from '../ask/node-client.js';
 import { isSameAddress, reachNode } from '../ask/reach-node.js';
 import type { Terminal } from '../output/terminal.js';
 
-/** A node to watch. */
 export interface WatchedNode {
   readonly client: NodeClient;
-  /** Its node id where the cluster says so, otherwise its address, until it has answered itself. */
+  /** Name to show until the node responds: its node id if the cluster reports it, otherwise its address. */
   readonly name: string;
 }
 
 /**
- * The nodes to watch: those that were named, or the one that is asked with all nodes of its cluster.
- * @throws CliError when none of them answers.
+ * Returns the nodes named with --node, or else the selected node and all other nodes of its cluster.
+ * @throws CliError if none of them responds.
  */
 export async function watchedNodes(
   named: readonly string[],
@@ -45,7 +44,7 @@ async function someAnswer(clients: readonly NodeClient[]): Promise<readonly Node
   return unique;
 }
 
-/** undefined where the node has no lab. */
+/** Returns undefined if the node has no lab. */
 async function labOf(client: NodeClient): Promise<LabView | undefined> {
   try {
     return (await client.ask('GET /lab', {})).body;

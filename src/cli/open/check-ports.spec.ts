@@ -8,7 +8,7 @@ import { checkPorts } from './check-ports.js';
 const checked = (env: Record<string, string>): Promise<void> =>
   checkPorts([loadConfig({ env: { MINICHAIN_NODE_P2P_PORT: '0', MINICHAIN_NODE_NODE_ID: 'n1', ...env } })], 'node');
 
-it('a port that a connection of another program has: says so, and what to do', async () => {
+it("explains a port that another program's outgoing connection is using", async () => {
   const server = createServer();
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -26,18 +26,18 @@ it('a port that a connection of another program has: says so, and what to do', a
   );
 });
 
-it('a port that a server has: says how to find it, whoever runs it', async () => {
+it('explains how to find the server that is using a port', async () => {
   const server = createServer((socket) => socket.destroy());
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
   onTestFinished(() => void server.close());
   const { port } = server.address() as AddressInfo;
   await expect(checked({ MINICHAIN_NODE_HTTP_PORT: String(port) })).rejects.toThrow(
-    `stop what holds them (\`lsof -i :${port}\` or \`ss -ltnp\` tell, of other users with sudo)`,
+    `stop the process that listens there (find it with \`lsof -i :${port}\` or \`ss -ltnp\`; use sudo for other users)`,
   );
 });
 
-it('a cluster on the ports of another minichain: says which window to close, and names no settings', async () => {
+it("names the window to close, and no settings, if a cluster's ports belong to another minichain", async () => {
   const { port } = new URL(await serve({ 'GET /status': () => ({ body: STATUS }) }));
   const env = { MINICHAIN_NODE_P2P_PORT: '0', MINICHAIN_NODE_NODE_ID: 'n1', MINICHAIN_NODE_HTTP_PORT: port };
   await expect(checkPorts([loadConfig({ env })], 'cluster')).rejects.toThrow(

@@ -23,12 +23,12 @@ const INTERFACES = {
 describe('ownHosts', () => {
   const hosts = (listenHost: string, route?: string) => ownHosts(listenHost, INTERFACES, route).map(({ host }) => host);
 
-  it('begins with the address that leads to the rest of the world, and ends with those of containers and tunnels', () => {
+  it("lists the default route's address first, and container and tunnel addresses last", () => {
     expect(hosts('0.0.0.0', 'wlan0')).toEqual(['192.168.1.7', '10.0.0.7', '172.17.0.1', '100.64.0.7', '169.254.7.7']);
     expect(hosts('0.0.0.0', 'none')[0]).toBe('10.0.0.7');
   });
 
-  it('has addresses of IPv6 only where the node listens on them', () => {
+  it('lists IPv6 addresses only if the node listens on IPv6', () => {
     expect(hosts('::', 'wlan0')).toContain('2001:db8::7');
     expect(hosts('10.0.0.7', 'wlan0')).toEqual(['10.0.0.7']);
   });
@@ -38,7 +38,7 @@ describe('invitation', () => {
   const configOf = (env: Record<string, string> = {}) =>
     parseConfig({ env: { MINICHAIN_NODE_NODE_ID: 'a', ...env }, flags: { open: true } });
 
-  it('has the command on a line of its own, whatever the width, and names the other addresses', () => {
+  it('prints the command on its own line at any width, and lists the other addresses', () => {
     const text = invitation(configOf({ MINICHAIN_NETWORK_NAME: 'a-name-that-is-rather-long' }), 40, [
       { host: '192.168.1.7', name: 'wlan0' },
       { host: '172.17.0.1', name: 'docker0' },
@@ -47,14 +47,14 @@ describe('invitation', () => {
     expect(text).toContain('172.17.0.1 (docker0)');
   });
 
-  it('has the address that the settings advertise', () => {
+  it('uses the advertised address', () => {
     const env = { MINICHAIN_NODE_ADVERTISED_ADDRESS: 'node.example.org:443' };
     expect(invitation(configOf(env))).toContain('--join node.example.org:443\n');
   });
 
-  it('leaves a place for the address that this machine does not have yet', () => {
+  it('prints a placeholder if this machine has no address yet', () => {
     const text = invitation(configOf(), Infinity, []);
     expect(text).toContain('--join ADDRESS:9091\n');
-    expect(text).toContain('This machine is in no network now');
+    expect(text).toContain('This machine is not connected to a network');
   });
 });

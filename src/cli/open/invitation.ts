@@ -4,21 +4,24 @@ import type { NodeConfig } from '../../node/config/node-config.js';
 import { wrapped } from '../output/format.js';
 import { ownHosts } from './own-hosts.js';
 
-/** Stands for the address that this machine does not have yet. */
+/** Placeholder for the address of a machine that is not connected to a network yet. */
 const UNKNOWN = 'ADDRESS';
 
-/** What `minichain start --open` says once the node listens: how others join. @param config with the port that it has. */
+/**
+ * Returns the instructions for joining, which `minichain start --open` prints once the node listens.
+ * @param config the configuration, with the port that the node actually bound.
+ */
 export function invitation(config: NodeConfig, width = Infinity, hosts = ownHosts(config.node.p2pHost)): string {
   const { p2pPort: port, advertisedAddress } = config.node;
   const [first = { host: UNKNOWN }, ...others] = hosts;
   const address = advertisedAddress ?? formatAddress({ host: first.host, port });
   const notes = [
-    `Whoever reaches TCP port ${parseAddress(address)!.port} there can join: a firewall has to let them through.`,
+    `Anyone who can reach TCP port ${parseAddress(address)!.port} at that address can join. Allow the port in your firewall.`,
   ];
   if (address.startsWith(UNKNOWN))
-    notes.unshift(`This machine is in no network now: ${UNKNOWN} is what it gets there.`);
+    notes.unshift(`This machine is not connected to a network: replace ${UNKNOWN} with its address once it is.`);
   if (config.network.tls !== undefined) {
-    notes.push('They also need a certificate of your authority: see `minichain certs --help`.');
+    notes.push('They also need a certificate from your authority: see `minichain certs --help`.');
   }
   if (config.blockchain.fastBlocks && config.members.list !== undefined) {
     notes.push('They also need your member list as members.list: without it, a node does not know what is final.');

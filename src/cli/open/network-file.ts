@@ -4,10 +4,13 @@ import type { NodeConfig } from '../../node/config/node-config.js';
 import type { Environment } from '../../node/config/read-settings.js';
 import { SECTIONS } from '../../node/config/schema.js';
 
-/** What `minichain init` calls it. */
+/** Default name of the file that `minichain init` writes. */
 export const INIT_FILE = 'minichain.toml';
 
-/** What to do about the files of a configuration that others can read, or that is not read; empty if there is nothing. */
+/**
+ * Returns warnings about secret files that other users can read, and about a minichain.toml that is being ignored.
+ * Empty if there are none.
+ */
 export function fileNotes(path: string | undefined, { http, network, rpc }: NodeConfig, env: Environment): string {
   const isUnread = path === undefined && existsSync(INIT_FILE);
   const hasToken = http.writeToken !== undefined && env['MINICHAIN_HTTP_WRITE_TOKEN'] === undefined;
@@ -19,20 +22,20 @@ export function fileNotes(path: string | undefined, { http, network, rpc }: Node
   ];
   const notes = secrets.map((file) => {
     const reason = file === undefined ? undefined : whyOpenToOthers(file);
-    return reason === undefined ? '' : `${file} holds a secret, but ${reason}\n`;
+    return reason === undefined ? '' : `${file} contains a secret, but ${reason}\n`;
   });
   return (isUnread ? `${INIT_FILE} is not read: name it with --config ${INIT_FILE}\n` : '') + notes.join('');
 }
 
-/** Seldom changed, and in the file only where they are. */
+/** Settings that are rarely changed. They are written only if they differ from the default. */
 const SELDOM = [
   ['retargetInterval', 'retarget_interval'],
   ['targetSpacingSeconds', 'target_spacing_seconds'],
   ['maxBlockBytes', 'max_block_bytes'],
 ] as const;
 
-const WORK_DIFFICULTY = `# The same on all nodes, and for ever. At 5 one core needs 0.2 s for a block,
-# which suits members who know one another; at 6 it needs 3 s, at 7 45 s.`;
+const WORK_DIFFICULTY = `# The same on all nodes, and permanent. At 5, one core needs 0.2 s per block,
+# which suits operators who know one another. At 6 it needs 3 s, and at 7 45 s.`;
 
 const FAST_DIFFICULTY = `# The same on all nodes, and permanent. A low difficulty is safe only on a node
 # that has members.list: votes then protect the blocks, and work does not.`;
@@ -43,39 +46,39 @@ fast_blocks = true
 `;
 
 const SETTLING = `
-# An entry is settled when it has 6 confirmations, and each takes a block. So
-# nodes mine empty blocks until the newest entry is settled, then rest. A node
-# does so only while it is connected to most of its bootstrap_nodes, so that at
-# most one side of a cut network settles entries. "on_tie" omits these blocks.
+# An entry is settled after 6 confirmations, and each needs a block, so nodes
+# mine empty blocks until the newest entry is settled. A node does this only
+# while it is connected to most of its bootstrap_nodes, so that at most one side
+# of a network partition settles entries. "on_tie" omits these blocks.
 mine_empty_blocks = "until_settled"
 
-# The most blocks that this node gives up for a branch with more work.
+# Maximum number of blocks that this node undoes for a branch with more work.
 # max_reorg_depth = 100
 `;
 
 const WITNESS = `
-# With a key this node signs settled blocks for its member, once an hour. Proofs
-# can carry these signatures. ssh-keygen -t ed25519 -N "" -f witness_key
+# With a key, this node signs settled blocks once an hour. Proofs can include
+# these signatures. Create a key: ssh-keygen -t ed25519 -N "" -f witness_key
 # [witness]
 # key = "witness_key"
 `;
 
 const membersSection = (list: string): string => `
 [members]
-# Who has a say, the same on all nodes: the votes of most members make blocks
-# final, and final blocks are never undone.
+# The member list, the same on all nodes. The votes of a quorum of members make
+# blocks final, and final blocks are never undone.
 list = ${JSON.stringify(list)}
 
-# The key of this node's member and the record of its votes, which only this
-# node may write. Without this line the node watches, and does not vote. For a
-# service a full path: "/var/lib/minichain/member"
+# The folder with this node's member key and vote record. Only this node may
+# write to it. Without this line, the node follows the chain but does not vote.
+# For a service, use an absolute path: "/var/lib/minichain/member"
 folder = "member"
 `;
 
 /**
- * The TOML file of a node in a network for real use.
- * @param config of which it has the network and the bootstrap nodes.
- * @param members the file that names them, in a network that has some.
+ * Generates the TOML file of a node in a production network.
+ * @param config supplies the network parameters and the bootstrap nodes.
+ * @param members path of the member list, if the network has members.
  */
 export function networkFile({ network, blockchain }: NodeConfig, members?: string): string {
   const seldom = SELDOM.filter(([property]) => {
@@ -85,7 +88,7 @@ export function networkFile({ network, blockchain }: NodeConfig, members?: strin
   return `# A node of the network ${network.name}. All settings: minichain start --help
 
 [network]
-# The same on all nodes, and for ever. No other network may have this name.
+# The same on all nodes, and permanent. No other network may have this name.
 name = "${network.name}"
 
 # Other nodes, such as "10.0.0.2:9091". One is enough to find the rest.${members === undefined ? ' Name all\n# of them on each node: see mine_empty_blocks.' : ''}
@@ -99,25 +102,26 @@ ${seldom.join('')}${blockchain.fastBlocks ? FAST_BLOCKS : ''}
 auto_mine = true
 ${members === undefined ? SETTLING : membersSection(members)}
 [node]
-# How others see this node. Without it, the name of this machine.
+# The name that other nodes see. The default is this machine's host name.
 # node_id = "node-1"
 
-# Where the chain is. For a service a full path: "/var/lib/minichain/data"
+# The data directory. For a service, use an absolute path, such as
+# "/var/lib/minichain/data"
 data_dir = "data/${network.name}"
 
 # Other machines can connect, if the firewall lets TCP port 9091 through.
 p2p_host = "0.0.0.0"
 
-# Only this machine can read and post by REST. If others shall, write "0.0.0.0"
-# and set write_token below.
+# Only this machine can read and post over REST. To allow other machines, use
+# "0.0.0.0" and set write_token below.
 http_host = "127.0.0.1"
 
 [http]
-# Whoever posts has to know this text. Make one: openssl rand -hex 32
+# The token that clients need to post. Create one: openssl rand -hex 32
 # write_token = ""
 ${members === undefined ? WITNESS : ''}
-# Without certificates everyone who reaches port 9091 can join and read all.
-# Make them with \`minichain certs\`, for all nodes or for none.
+# Without certificates, anyone who reaches port 9091 can join and read all data.
+# Create them with \`minichain certs\`, for all nodes or for none.
 # [network.tls]
 # ca = "ca.crt"
 # cert = "node-1.crt"

@@ -5,18 +5,24 @@ import { isWildcardHost } from '../../node/config/address.js';
 /** An address of this machine that others may reach. */
 export interface OwnHost {
   readonly host: string;
-  /** Of the interface that has it: "eth0", "Wi-Fi". */
+  /** Name of the network interface, such as "eth0" or "Wi-Fi". */
   readonly name: string;
 }
 
-/** Of containers, virtual machines and tunnels: real ones, but seldom those that people mean. */
+/**
+ * Interfaces of containers, virtual machines and tunnels. Their addresses work, but are rarely the ones that users
+ * want.
+ */
 const VIRTUAL =
   /^(br-|bridge|cali|cni|docker|flannel|lxc|lxd|podman|tailscale|tap|tun|utun|vboxnet|veth|virbr|vmnet|wg|zt)|VirtualBox|VMware|Hyper-V|WSL|Tailscale/i;
-/** Link-local addresses: nobody has given one to this interface. Those of IPv6 are of no use to others as they are. */
+/**
+ * Link-local addresses. An IPv4 one means that the interface was not assigned an address. Other machines cannot use an
+ * IPv6 one as it is.
+ */
 const UNMANAGED = /^169\.254\./;
 const UNUSABLE = /^fe80:/i;
 
-/** Where others reach a server that listens on `listenHost`; first what most people mean. */
+/** Returns the addresses at which other machines can reach a server that listens on `listenHost`, most likely first. */
 export function ownHosts(
   listenHost: string,
   interfaces: ReturnType<typeof networkInterfaces> = networkInterfaces(),
@@ -39,7 +45,7 @@ export function ownHosts(
   return found.toSorted((one, other) => rank(one).localeCompare(rank(other)));
 }
 
-/** The interface that leads to the rest of the world; undefined where only the system knows (not Linux). */
+/** Returns the interface of the default route, or undefined if there is none or the system is not Linux. */
 function defaultInterface(): string | undefined {
   try {
     const routes = readFileSync('/proc/net/route', 'utf8')

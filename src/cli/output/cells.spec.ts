@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { cellsOf, cutEnd, cutMiddle, padEnd, padStart } from './cells.js';
 
-describe('cells of a terminal', () => {
+describe('terminal cells', () => {
   it.each([
     ['abc', 3],
     ['Grüße', 5],
@@ -10,7 +10,7 @@ describe('cells of a terminal', () => {
     ['🎉', 2],
     ['e\u0301', 1],
     ['', 0],
-  ])('%j takes %d', (text, cells) => expect(cellsOf(text)).toBe(cells));
+  ])('measures %j as %d cells', (text, cells) => expect(cellsOf(text)).toBe(cells));
 
   it('cuts at the end or in the middle, never through a character', () => {
     expect([cutEnd('abcdef', 4), cutEnd('abc', 3), cutEnd('世界世界', 4), cutEnd('abc', 0)]).toEqual([
@@ -28,7 +28,7 @@ describe('cells of a terminal', () => {
     expect([padEnd('世', 4), padStart('世', 4), padEnd('abc', 2)]).toEqual(['世  ', '  世', 'abc']);
   });
 
-  it('never gives more cells than asked for', () => {
+  it('never exceeds the requested width', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'grapheme' }), fc.nat(40), (text, width) => {
         expect(cellsOf(cutEnd(text, width))).toBeLessThanOrEqual(width);
@@ -37,7 +37,7 @@ describe('cells of a terminal', () => {
     );
   });
 
-  it('keeps few of a heap of marks on one character', () => {
+  it('limits the number of combining marks on one character', () => {
     expect(cutEnd(`a${'\u0301'.repeat(1_000)}bcd`, 3).length).toBeLessThan(20);
   });
 });

@@ -1,23 +1,29 @@
 const WIDE =
   /[\p{Emoji_Presentation}\p{Script=Han}\p{Script=Hangul}\p{Script=Hiragana}\p{Script=Katakana}\u3000-\u303f\uff01-\uff60\uffe0-\uffe6]/u;
-/** Marks that are drawn over the character before them. A selector that may widen it (U+FE0F) counts as one cell. */
+/**
+ * Combining marks, which take no cell. The variation selector U+FE0F counts as one cell, because it may widen its
+ * character.
+ */
 const DRAWN_OVER = /[\p{Mn}\p{Me}]/u;
 const SELECTOR = '\uFE0F';
 
-/** How many cells of a terminal a text takes that has no control characters. */
+/** Returns the width of a text in terminal cells. The text must not contain control characters. */
 export function cellsOf(text: string): number {
   let cells = 0;
   for (const character of text) cells += cellsOfCharacter(character);
   return cells;
 }
 
-/** The beginning of a text in at most `width` cells, with "…" where something is missing. */
+/** Truncates a text to at most `width` cells, ending it with "…" if anything was removed. */
 export function cutEnd(text: string, width: number): string {
   if (cellsOf(text) <= width) return text;
   return width < 1 ? '' : `${takeCells(Array.from(text), width - 1)}…`;
 }
 
-/** Beginning and end of a text in at most `width` cells, with "…" between them: for hashes, whose ends differ most. */
+/**
+ * Shortens a text to at most `width` cells by replacing its middle with "…". Used for hashes, whose ends help to tell
+ * them apart.
+ */
 export function cutMiddle(text: string, width: number): string {
   if (cellsOf(text) <= width) return text;
   if (width < 3) return cutEnd(text, width);
@@ -42,7 +48,7 @@ function takeCells(characters: readonly string[], width: number): string {
   let left = width;
   for (const character of characters) {
     left -= cellsOfCharacter(character);
-    // A heap of marks on one character would be drawn over the lines above and below.
+    // A long run of combining marks would be drawn over the lines above and below.
     if (left < 0 || taken.length > 4 * width) break;
     taken += character;
   }

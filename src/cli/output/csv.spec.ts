@@ -10,6 +10,6 @@ it.each([
   ['＝1', `"'＝1"`],
   ['a;=1\n"=2', `"a;'=1\n'""=2"`],
   ['Müller, "東京"\r\na-b=c', '"Müller, ""東京""\r\na-b=c"'],
-])('writes %j as a cell that is no formula', (text, cell) => {
+])('escapes %j so that it is not run as a formula', (text, cell) => {
   expect(csvCell(text)).toBe(cell);
 });

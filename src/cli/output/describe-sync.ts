@@ -1,13 +1,13 @@
 import type { Status } from '../../client/answers.js';
 import { count, duration, percent } from './format.js';
 
-/** "in sync", "no peers" (then nobody can say), or the progress of a sync. */
+/** Returns "in sync", the progress of a sync, or "no peers" if there is no peer to compare with. */
 export function describeSync({ sync, peers }: Pick<Status, 'sync' | 'peers'>): string {
   if (sync.state === 'idle') return peers.connected > 0 ? 'in sync' : 'no peers';
   return describeSyncState(sync);
 }
 
-/** "blocks 45 %, 4,500 of 10,000, 820 blocks/s, 7 s left" */
+/** Formats sync progress, such as "blocks 45 %, 4,500 of 10,000, 820 blocks/s, 7 s left". */
 export function describeSyncState(sync: Status['sync']): string {
   const parts = [`${sync.state} ${percent(sync.progress)}`];
   parts.push(`${count(sync.height)} of ${count(sync.targetHeight)}`);

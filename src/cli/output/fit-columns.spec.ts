@@ -13,7 +13,7 @@ const fit = (width: number): string =>
   table(ROWS, { width, cuts: { hash: 'middle', data: 'end' }, drops: ['data', 'time'] });
 
 describe('fitColumns', () => {
-  it('cuts hashes in the middle first, then texts at the end, then leaves columns out', () => {
+  it('shortens hashes first, then truncates texts, then drops columns', () => {
     expect(fit(Infinity)).toContain(`12,345  ${HASH}  2026-11-22 13:14:15Z  A text that is too long for a terminal\n`);
     expect(fit(100)).toContain(
       '12,345  00008e01e0b92fd20d0c…53f400548  2026-11-22 13:14:15Z  A text that is too long for a terminal\n',
@@ -26,7 +26,7 @@ describe('fitColumns', () => {
     expect(fit(21)).toBe('height  hash\n12,345  00008e01…0548\n');
   });
 
-  it('never gives a line that is too long, whatever the width and the texts', () => {
+  it('never exceeds the width, for any width and content', () => {
     const cell = fc.string({ unit: 'grapheme', maxLength: 30 });
     const rows = fc.array(fc.tuple(cell, cell, cell), { minLength: 1, maxLength: 4 });
     fc.assert(

@@ -1,25 +1,24 @@
 import { cellsOf, cutEnd, cutMiddle, padEnd, padStart } from './cells.js';
 
 const GAP = '  ';
-/** What a column keeps at least when it is cut: of a hash enough to tell it from others. */
+/** Minimum width of a shortened column. A hash keeps enough digits to distinguish it from others. */
 const LEAST = { middle: 13, end: 8 } as const;
 
 /** How a table may shrink to the width of a terminal; columns are named by their headings. */
 export interface Fit {
-  /** In cells. */
+  /** Available width in terminal cells. */
   readonly width: number;
-  /** Columns that may be cut, and where; those named first are cut first. */
+  /** Columns that may be shortened, and where. They are shortened in this order. */
   readonly cuts?: Readonly<Record<string, keyof typeof LEAST>>;
-  /** Columns that are left out, one after the other, where cutting is not enough. */
+  /** Columns to drop, in this order, if shortening is not enough. */
   readonly drops?: readonly string[];
 }
 
-/** A row is text; in the column of a number it stands to the right. */
 type Row = readonly string[];
 
 /**
- * Cells cut and padded so that each row, its cells joined by two spaces, fits into the width. The first row is the heading.
- * @param isRight whether a column stands to the right.
+ * Shortens and pads the cells so that each row fits the width when joined by two spaces. The first row is the heading.
+ * @param isRight whether each column is right-aligned.
  */
 export function fitColumns(rows: readonly Row[], isRight: readonly boolean[], fit: Fit): string[][] {
   const headings = rows[0]!;
@@ -32,7 +31,7 @@ export function fitColumns(rows: readonly Row[], isRight: readonly boolean[], fi
     shown.delete(headings.indexOf(drop));
     widths = shrink(natural, headings, shown, fit);
   }
-  // Whatever the width, no line wraps.
+  // As a last resort, cut or drop columns from the right, so that no line wraps.
   for (const column of [...shown].reverse()) {
     const over = total(widths, shown) - width;
     if (over <= 0) break;

@@ -1,14 +1,14 @@
 import type { Forks, TreeBlock } from '../../client/answers.js';
 
-/** One line of the drawing: the branches on the left, and what is shown beside them. */
+/** One line of the graph: the lanes on the left, and the block or run to show next to them. */
 interface GraphLine {
   readonly lines: string;
   readonly block?: TreeBlock;
-  /** Blocks that are summed up. */
+  /** A collapsed run of blocks. */
   readonly run?: Forks['runs'][number];
 }
 
-/** A block, or blocks that are summed up. */
+/** A block, or a collapsed run of blocks. */
 interface Row {
   readonly height: number;
   readonly block?: TreeBlock;
@@ -18,8 +18,8 @@ interface Row {
 const SIGNS = { active: '●', side: '○', orphan: '?' } as const;
 
 /**
- * The tree of blocks as lines, the highest first: the active chain to the left, a lane for each other branch, down to the
- * block where it leaves another one.
+ * Draws the block tree, highest block first. The active chain is the leftmost lane. Each other branch has its own lane
+ * down to its fork point.
  */
 export function forkGraph({ blocks, runs, tip }: Forks): GraphLine[] {
   const rows: Row[] = [
@@ -28,7 +28,7 @@ export function forkGraph({ blocks, runs, tip }: Forks): GraphLine[] {
   ];
   rows.sort((a, b) => b.height - a.height || orderOf(a) - orderOf(b));
   const parents = new Set(blocks.map(({ hash }) => hash));
-  /** The hash that each lane waits for; null is a free lane. The first is that of the active chain. */
+  /** The hash of the next block in each lane, or null for a free lane. Lane 0 is the active chain. */
   const lanes: (string | null)[] = [tip.hash];
   let hasBegun = false;
   const lines: GraphLine[] = [];
@@ -45,7 +45,7 @@ export function forkGraph({ blocks, runs, tip }: Forks): GraphLine[] {
     }
     const isActive = block.status === 'active';
     const waiting = [...lanes.keys()].filter((lane) => lanes[lane] === block.hash);
-    // A run hides which block is waited for.
+    // Active blocks always use lane 0, because its expected hash is stale after a collapsed run.
     const at = isActive ? 0 : (waiting[0] ?? freeLane(lanes));
     if (isActive) hasBegun = true;
     const merging = waiting.filter((lane) => lane !== at);
@@ -55,14 +55,14 @@ export function forkGraph({ blocks, runs, tip }: Forks): GraphLine[] {
     }
     lanes[at] = block.hash;
     lines.push({ lines: draw(at, SIGNS[block.status]), block });
-    // A lane ends where nothing is known of what is below it.
+    // A lane ends if the block's parent is unknown.
     lanes[at] = isActive || parents.has(block.previousHash) ? block.previousHash : null;
     while (lanes.length > 1 && lanes.at(-1) === null) lanes.pop();
   }
   return lines;
 }
 
-/** At one height the active block comes last: then the branches that leave below it are drawn beside it. */
+/** Sorts the active block last at each height, so that branches that fork below it are drawn next to it. */
 function orderOf({ block }: Row): number {
   return block?.status === 'active' ? 1 : 0;
 }
@@ -72,7 +72,7 @@ function freeLane(lanes: (string | null)[]): number {
   return free > 0 ? free : lanes.push(null) - 1;
 }
 
-/** "├─┴─┘" from the lanes that end to the one that goes on; lanes between them are crossed. */
+/** Draws a line such as "├─┴─┘" that joins the merging lanes to lane `at`, crossing any lanes between them. */
 function mergeLine(lanes: readonly (string | null)[], at: number, merging: readonly number[]): string {
   const last = Math.max(...merging);
   return lanes

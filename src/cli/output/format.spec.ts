@@ -2,11 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { bytes, duration, hashRate, moment, pairs, plural, printable, table } from './format.js';
 
 describe('printable', () => {
-  it('keeps text of all scripts and pictures', () => {
+  it('keeps text in any script, and emoji', () => {
     expect(printable('Grüße, 世界 🎉')).toBe('Grüße, 世界 🎉');
   });
 
-  it('shows what could steer a terminal or turn the direction instead of sending it', () => {
+  it('escapes control and bidirectional characters', () => {
     expect(printable('a\u001b[2Jb\u009b31mc\r\nd\u202ee\u2028f\ud800')).toBe(
       'a\\u{1b}[2Jb\\u{9b}31mc\\u{d}\\nd\\u{202e}e\\u{2028}f\\u{d800}',
     );
@@ -65,7 +65,7 @@ describe('quantities', () => {
     expect([0, 999, 1_300_000].map(hashRate)).toEqual(['0 H/s', '999 H/s', '1.3 MH/s']);
   });
 
-  it('counts in words and shortens moments', () => {
+  it('formats plurals and timestamps', () => {
     expect([plural(1, 'block'), plural(1_200, 'block')]).toEqual(['1 block', '1,200 blocks']);
     expect([plural(1, 'entry', 'entries'), plural(0, 'entry', 'entries')]).toEqual(['1 entry', '0 entries']);
     expect(moment('2026-11-22T13:14:15.123Z')).toBe('2026-11-22 13:14:15Z');

@@ -9,8 +9,8 @@ const SHORT_HASH_CELLS = 13;
 const MAX_NODE_NAME_CHARS = 64;
 
 /**
- * Text of others, made fit for a terminal: control and direction characters are escaped (an entry of the chain must not be
- * able to move the cursor or retitle the window), and what is longer than `width` is cut.
+ * Makes untrusted text safe for a terminal. Control and bidirectional characters are escaped, so that an entry cannot
+ * move the cursor or retitle the window. Text longer than `width` characters is truncated.
  */
 export function printable(text: string, width = Infinity): string {
   const shown = text.replace(UNSHOWN, (character) =>
@@ -20,14 +20,14 @@ export function printable(text: string, width = Infinity): string {
   return characters.length > width ? `${characters.slice(0, width - 1).join('')}…` : shown;
 }
 
-/** The id of a node, and other short names that others choose, made fit for a terminal. */
+/** Makes a node id or another short untrusted name safe for a terminal. */
 export function nodeName(name: string): string {
   return printable(name, MAX_NODE_NAME_CHARS);
 }
 
 /**
- * Columns side by side, two spaces between; numbers to the right. The first row is the heading. Without `fit` it is as
- * wide as its content.
+ * Formats a table with two spaces between columns and numbers right-aligned. The first row is the heading. Without
+ * `fit`, the table is as wide as its content.
  */
 export function table(rows: readonly (readonly (string | number)[])[], fit: Fit = { width: Infinity }): string {
   const shown = rows.map((row) => row.map((cell) => (typeof cell === 'number' ? count(cell) : cell)));
@@ -37,7 +37,10 @@ export function table(rows: readonly (readonly (string | number)[])[], fit: Fit 
     .join('');
 }
 
-/** Names and values, one pair a line, values aligned; what is wider than `width` cells is cut, a hash in its middle. */
+/**
+ * Formats one name and value per line, with the values aligned. Lines wider than `width` cells are shortened, hashes in
+ * the middle.
+ */
 export function pairs(entries: readonly (readonly [string, string])[], width = Infinity): string {
   const names = Math.max(...entries.map(([name]) => name.length));
   const room = Math.max(1, width - names - 2);
@@ -49,7 +52,7 @@ export function pairs(entries: readonly (readonly [string, string])[], width = I
     .join('');
 }
 
-/** Sentences in lines of at most `width` cells, broken between words. */
+/** Wraps a text between words into lines of at most `width` cells. */
 export function wrapped(text: string, width = Infinity): string {
   const lines = [''];
   for (const word of text.split(' ')) {
@@ -65,12 +68,12 @@ export function bytes(value: number): string {
   return scaled(value, 1024, ['B', 'KiB', 'MiB', 'GiB', 'TiB']);
 }
 
-/** Hashes per second. */
+/** @param value hashes per second. */
 export function hashRate(value: number): string {
   return scaled(value, 1000, ['H/s', 'kH/s', 'MH/s', 'GH/s', 'TH/s']);
 }
 
-/** "850 ms", "4.2 s", "3 min 5 s", "10 min", "2 h 10 min", "5 d 3 h". */
+/** Formats a duration, such as "850 ms", "4.2 s", "3 min 5 s", "10 min", "2 h 10 min" or "5 d 3 h". */
 export function duration(ms: number): string {
   if (ms < 1000) return `${Math.round(ms)} ms`;
   if (ms < 10_000) return `${(ms / 1000).toFixed(1)} s`;
@@ -84,18 +87,18 @@ export function duration(ms: number): string {
     : withRest(Math.floor(hours / 24), 'd', hours % 24, 'h');
 }
 
-/** The moment as people read it, in UTC, to the second. */
+/** Formats an ISO timestamp for display, in UTC and to the second. */
 export function moment(iso: string): string {
   return iso.replace('T', ' ').replace(/(\.\d+)?Z$/, 'Z');
 }
 
-/** "12:04:07": local time of day. */
+/** Formats the local time of day, such as "12:04:07". */
 export function clockTime(ms: number): string {
   const at = new Date(ms);
   return [at.getHours(), at.getMinutes(), at.getSeconds()].map((part) => String(part).padStart(2, '0')).join(':');
 }
 
-/** Beginning and end of a hash: enough to tell it from others, and accepted wherever a command takes an id. */
+/** Shortens a hash to its first and last digits. Every command that takes an id accepts this form. */
 export function shortHash(hash: string): string {
   return cutMiddle(printable(hash), SHORT_HASH_CELLS);
 }
@@ -114,9 +117,9 @@ function isHex(text: string): boolean {
   return /^[\da-f]{20,}$/.test(text);
 }
 
-/** Where a block is: "3 blocks deep", and in a network with members whether it is final. */
+/** Formats a block's depth, such as "3 blocks deep". In a network with members, adds whether the block is final. */
 export function depth(confirmations: number, final: boolean | null): string {
-  // Nodes of older versions do not say it.
+  // Older nodes do not report finality.
   const agreed = typeof final === 'boolean' ? `, ${final ? 'final' : 'not final'}` : '';
   return `${plural(confirmations, 'block')} deep${agreed}`;
 }

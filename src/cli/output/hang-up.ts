@@ -1,8 +1,8 @@
 import { stopSelf } from '../../common/leave.js';
 
 /**
- * A terminal that closes ends what writes to it, cleanly. Otherwise SIGHUP is ignored, as nohup asks: Node.js forgets that
- * the signal was ignored, but nohup also leads the output away from the terminal.
+ * Stops the process cleanly on SIGHUP if its output is a terminal, and otherwise ignores the signal, as nohup expects.
+ * Node.js resets the ignored signal that it inherits from nohup, so nohup is detected by its redirection of the output.
  */
 export function handleHangUp(): void {
   const isAtTerminal = process.stdout.isTTY || process.stderr.isTTY;

@@ -10,7 +10,7 @@ function paceOf(seconds: readonly (number | null)[], more: Partial<BlockTimes> =
   return { averageSeconds: 5, targetSpacingSeconds: 5, nextRetarget: 20, blocks, ...more };
 }
 
-describe('the chart of the pace', () => {
+describe('block interval chart', () => {
   it('has a dot for each block, a line for the goal, and bars that grow with the difficulty', () => {
     expect(paceChart(paceOf([null, 5, 0, 10, 5, -3, 60, 2]), 80)).toBe(
       [
@@ -39,12 +39,12 @@ describe('the chart of the pace', () => {
     expect(paceChart(pace, 80)).toMatch(/block 9,933 +10,000\n$/);
   });
 
-  it('is empty without blocks, and has no dot for one', () => {
+  it('is empty without blocks, and has no dot for the first block', () => {
     expect(paceChart(paceOf([]), 80)).toBe('');
     expect(paceChart(paceOf([null]), 80)).not.toContain('●');
   });
 
-  it('is said in words', () => {
+  it('has a summary in words', () => {
     const say = (pace: BlockTimes): string => describePace(pace, duration);
     expect(say(paceOf([]))).toBe('Nothing mined yet.');
     expect(say(paceOf([null], { averageSeconds: null, targetSpacingSeconds: null, nextRetarget: null }))).toBe(

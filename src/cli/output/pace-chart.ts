@@ -6,7 +6,10 @@ const ROWS = 9;
 const LABEL_CELLS = 11;
 const BARS = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
 
-/** One dot for each block, as high as it took long, a line for the goal, and below how hard each block was to find. */
+/**
+ * Draws one dot per block, whose height shows the block interval, and a line for the target interval. Bars below show
+ * each block's difficulty.
+ */
 export function paceChart(pace: BlockTimes, width: number): string {
   const blocks = pace.blocks.slice(-Math.max(1, width - LABEL_CELLS - 1));
   if (blocks.length === 0) return '';

@@ -11,7 +11,7 @@ beforeEach(() => {
 });
 afterEach(() => void vi.restoreAllMocks());
 
-/** Shows a text each half second, and clears the line. */
+/** Shows a new text every half second, and then clears the line. */
 async function work(forMs: number, terminal: { isTTY?: boolean; columns?: number }): Promise<string[]> {
   const stderr = { ...terminal, write: (text: string | Uint8Array) => (written += String(text)) };
   const line = new ProgressLine({ stderr }, 1_000);
@@ -20,7 +20,7 @@ async function work(forMs: number, terminal: { isTTY?: boolean; columns?: number
   return written.split(terminal.isTTY === true ? '\r\x1b[K' : '\n');
 }
 
-it('writes one line over and over on a terminal, and leaves nothing of it', async () => {
+it('rewrites one line on a terminal, and clears it at the end', async () => {
   expect(await work(2_000, { isTTY: true, columns: 80 })).toEqual([
     '',
     'after 1000 ms',
@@ -30,14 +30,14 @@ it('writes one line over and over on a terminal, and leaves nothing of it', asyn
   ]);
 });
 
-it('keeps to the width of the terminal, so that the line does not wrap', async () => {
+it("truncates the line to the terminal's width, so that it does not wrap", async () => {
   expect(await work(1_000, { isTTY: true, columns: 9 })).toEqual(['', 'after 10', '']);
 });
 
-it('writes a line now and then elsewhere', async () => {
+it('writes a line every few seconds if the output is not a terminal', async () => {
   expect(await work(12_000, {})).toEqual(['after 1000 ms', 'after 6000 ms', 'after 11000 ms', '']);
 });
 
-it.each([true, false])('writes nothing about work that is soon done (terminal: %s)', async (isTTY) => {
+it.each([true, false])('writes nothing for work that finishes quickly (terminal: %s)', async (isTTY) => {
   expect(await work(900, { isTTY })).toEqual(['']);
 });

@@ -2,15 +2,18 @@ import type { Terminal } from './terminal.js';
 
 /** Work that takes less time than this shows no progress. */
 export const QUIET_MS = 1_000;
-/** Between lines where progress cannot be shown in place. */
+/** Interval between progress lines if stderr is not a terminal. */
 const LINE_EVERY_MS = 5_000;
 
-/** One line on stderr that is rewritten in place on a terminal, and now and then a new line elsewhere. */
+/**
+ * Shows progress on stderr: as one line rewritten in place on a terminal, and otherwise as a new line every few
+ * seconds.
+ */
 export class ProgressLine {
   #nextMs: number;
   #isShown = false;
 
-  /** @param firstAfterMs how soon the first text may be shown; earlier ones are dropped. */
+  /** @param firstAfterMs delay before progress is first shown. Earlier updates are dropped. */
   constructor(
     private readonly terminal: Pick<Terminal, 'stderr'>,
     firstAfterMs = 0,
@@ -22,7 +25,7 @@ export class ProgressLine {
     if (performance.now() < this.#nextMs) return;
     const { stderr } = this.terminal;
     if (stderr.isTTY) {
-      // A terminal without a known width says 0.
+      // A terminal of unknown width reports 0 columns.
       stderr.write(`\r\x1b[K${text.slice(0, (stderr.columns || 80) - 1)}`);
       this.#isShown = true;
     } else {
@@ -31,20 +34,20 @@ export class ProgressLine {
     }
   }
 
-  /** Writes a line that stays. */
+  /** Writes a permanent line. */
   note(text: string): void {
     this.terminal.stderr.write(`${this.#isShown ? '\r\x1b[K' : ''}${text}\n`);
     this.#isShown = false;
   }
 
-  /** Wait for it: what is written to standard output before would be cleared too. */
+  /** Clears the line. Await this before writing to standard output, or that output may be cleared too. */
   async clear(): Promise<void> {
     if (!this.#isShown) return;
     this.#isShown = false;
     await this.terminal.stderr.write('\r\x1b[K');
   }
 
-  /** Waits for the work that is shown, and leaves nothing of the line. */
+  /** Waits for `work`, and then clears the line. */
   async during<T>(work: Promise<T>): Promise<T> {
     try {
       return await work;

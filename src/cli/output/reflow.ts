@@ -1,14 +1,14 @@
 import { cellsOf } from './cells.js';
 import { wrapped } from './format.js';
 
-/** A row of a table: its last column begins after two blanks or more. */
+/** Matches a table row, whose last column begins after two or more spaces. */
 const ROW = /^( +\S.* {2,})(\S.*)$/;
-/** A shorter last column could not be read. */
+/** A narrower last column would be unreadable. */
 const LEAST_COLUMN = 24;
 
 /**
- * Lays a help text out for a terminal of this width. Paragraphs are filled, and the last column of a table is wrapped below itself.
- * Indented lines that are no rows are commands to be copied, and stay as they are.
+ * Reflows a help text to this width. Paragraphs are refilled, and the last column of a table wraps within that column.
+ * Other indented lines are commands to copy, and are left unchanged.
  */
 export function reflow(text: string, width: number): string {
   const lines: string[] = [];

@@ -6,16 +6,16 @@ import type { ExitCode } from '../exit.js';
 import type { Output } from './terminal.js';
 
 const STDERR = 2;
-/** After a write for which a pipe or terminal had no room. */
+/** Delay before retrying a write to a full pipe or terminal. */
 const NO_ROOM_RETRY_MS = 50;
-/** A report that takes longer to write goes to somebody who does not read it. */
+/** If the final report takes longer to write, nobody is reading it. */
 const REPORT_LIMIT_MS = 1_000;
 
 const writeSome = promisify(write);
 
 /**
- * Standard error of this process. `process.stderr` writes to a pipe at once and waits for its reader, if need be for ever.
- * Here a thread writes, one text after the other, and the end of the process waits for it only for a moment.
+ * Non-blocking standard error. `process.stderr` writes to a pipe synchronously and can block forever. This class writes
+ * texts in order on the thread pool, and delays the process's exit only briefly.
  */
 export class StandardError implements Output {
   #written: Promise<void> = Promise.resolve();
@@ -33,9 +33,9 @@ export class StandardError implements Output {
     return this.terminal.columns ?? 0;
   }
 
-  /** Resolves when the text is written, or cannot be. */
+  /** Resolves when the text has been written or the write has failed. */
   write(text: string): Promise<void> {
-    // There is nowhere to report a failure, and the command itself should go on: it may be a node.
+    // Ignore failures: there is nowhere to report them, and the command may be a node that must keep running.
     return (this.#written = this.#written.then(() => writeAll(Buffer.from(text))).catch(() => {}));
   }
 
@@ -44,7 +44,7 @@ export class StandardError implements Output {
     if (this.#isEnding) return;
     this.#isEnding = true;
     await Promise.race([this.write(text), sleep(REPORT_LIMIT_MS)]);
-    // What else there is to write is written by these.
+    // Exit listeners flush any remaining output.
     process.emit('exit', code);
     leave(code);
   }

@@ -3,11 +3,11 @@ import type { Output } from './terminal.js';
 
 const STDOUT = 1;
 
-/** Standard output of this process. Every write that fails, also in part, is reported to `onError`. */
+/** Returns this process's standard output. Every failed or partial write is reported to `onError`. */
 export function standardOutput(onError: (error: NodeJS.ErrnoException) => void): Output {
   process.stdout.on('error', onError);
   if (!isRedirectedToFile()) return process.stdout;
-  // process.stdout ignores a short write to a file, which is how a disk that fills up first shows.
+  // process.stdout ignores a short write to a file, which is the first sign of a full disk.
   const write = (text: string | Uint8Array): void => {
     try {
       writeFileSync(STDOUT, text);
@@ -18,7 +18,7 @@ export function standardOutput(onError: (error: NodeJS.ErrnoException) => void):
   return { fd: STDOUT, write };
 }
 
-/** Resolves when the reader of a pipe has taken what is still buffered in this process, or has gone. */
+/** Resolves when the reader of a pipe has consumed all buffered output or has closed the pipe. */
 export async function flushStandardOutput(): Promise<void> {
   if (process.stdout.writableLength > 0) await new Promise((resolve) => process.stdout.write('', resolve));
 }

@@ -1,18 +1,18 @@
 import type { Readable } from 'node:stream';
 import { styleText } from 'node:util';
 
-/** Where text goes; process.stdout fits. */
+/** A destination for text. process.stdout satisfies this interface. */
 export interface Output {
-  /** Returns a promise where the text is written later. */
+  /** Returns a promise if the write is asynchronous. */
   write(text: string | Uint8Array): unknown;
   readonly isTTY?: boolean;
   readonly columns?: number;
   readonly rows?: number;
-  /** Of a file that this process has open; none in tests. */
+  /** The file descriptor. Absent in tests. */
   readonly fd?: number;
 }
 
-/** All that the command has to do with the world besides the network; the process, but in tests. */
+/** A command's environment and standard streams. Tests substitute their own. */
 export interface Terminal {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly stdin: Readable;
@@ -20,7 +20,10 @@ export interface Terminal {
   readonly stderr: Output;
 }
 
-/** https://no-color.org and https://force-color.org; the latter wins, as it does in Node.js itself. */
+/**
+ * Reports whether to use colours. Follows https://no-color.org and https://force-color.org; the latter wins, as it does
+ * in Node.js.
+ */
 export function hasColours(output: Output, env: Terminal['env']): boolean {
   if (env['FORCE_COLOR'] !== undefined) return env['FORCE_COLOR'] !== '0' && env['FORCE_COLOR'] !== 'false';
   return !env['NO_COLOR'] && output.isTTY === true && env['TERM'] !== 'dumb';
@@ -30,8 +33,8 @@ export function colour(name: Parameters<typeof styleText>[0], text: string): str
   return styleText(name, text, { validateStream: false });
 }
 
-/** Cells of one line: as many as the terminal has, any number where the output goes elsewhere. */
+/** Returns the terminal's width in cells, or Infinity if the output is not a terminal. */
 export function widthOf({ isTTY, columns }: Output): number {
-  // A terminal without a known width says 0.
+  // A terminal of unknown width reports 0 columns.
   return isTTY === true ? columns || 80 : Infinity;
 }

@@ -16,14 +16,15 @@ import { printable } from '../output/format.js';
 import type { Terminal } from '../output/terminal.js';
 
 const MAX_SHOWN = 300;
-/** Those of the largest RSA keys, which are refused by name, have 13,000. */
+/** Large enough to read any RSA key (up to 13,000 bytes), so that the error can name its type. */
 const MAX_KEY_BYTES = 65_536;
 
 /**
- * Signs an entry with a key of OpenSSH. A key without a passphrase is read here; for all others ssh-keygen asks for the
- * passphrase, or the agent.
- * @param genesis hash of the network's genesis.
- * @returns the SSH signature. @throws CliError where the key cannot sign, or nobody but a witness signs such a text.
+ * Signs an entry with an OpenSSH key. A key without a passphrase is used directly. For any other key, ssh-keygen
+ * prompts for the passphrase or uses the agent.
+ * @param genesis hash of the network's genesis block.
+ * @returns the SSH signature.
+ * @throws CliError if the key cannot sign, or if only a witness may sign this text.
  */
 export async function signEntry(data: string, keyPath: string, genesis: string, env: Terminal['env']): Promise<string> {
   const refusal = whyNotToSign(data);
@@ -36,7 +37,7 @@ export async function signEntry(data: string, keyPath: string, genesis: string, 
       throw refusedKey(keyPath, 'ssh-keygen has to read it too, which a pipe does not allow: name its file');
     }
     if (plain.length < bytes.length) {
-      throw refusedKey(keyPath, 'ssh-keygen reads no UTF-16 and no byte order mark: save it as plain text');
+      throw refusedKey(keyPath, 'ssh-keygen cannot read UTF-16 or a byte order mark: save it as plain text');
     }
   }
   const armour =
@@ -52,12 +53,12 @@ export async function signEntry(data: string, keyPath: string, genesis: string, 
 
 interface LoadedKey {
   readonly bytes: Buffer;
-  /** The same as UTF-8 without a byte order mark. */
+  /** The content as UTF-8 without a byte order mark. */
   readonly plain: Buffer;
   readonly file: Exclude<ReturnType<typeof readKeyFile>, { kind: 'refused' }>;
 }
 
-/** @throws CliError if the file is no usable key, or a private key that others can read. */
+/** @throws CliError if the file is not a usable key, or is a private key that other users can read. */
 export async function loadKey(keyPath: string): Promise<LoadedKey> {
   const bytes = await readInput({ path: keyPath, what: 'the key', most: MAX_KEY_BYTES });
   const plain = plainText(bytes);
@@ -78,7 +79,7 @@ export function checkSigned(data: string, armour: string, genesis: string): void
   if (decoded.namespace !== namespace) {
     const found = printable(decoded.namespace, 100);
     throw new CliError(
-      `the signature is for namespace "${found}"; that of this network is ${namespace}: was it made for another one?`,
+      `the signature is for namespace "${found}", but this network uses ${namespace}: was it made for another network?`,
       EXIT.failed,
     );
   }
@@ -98,14 +99,15 @@ function checkPermissions(path: string): void {
 }
 
 /**
- * Has ssh-keygen ask for a passphrase in the terminal, where there is one. By itself it takes the data on stdin for a sign that there
- * is none: it then starts a window (SSH_ASKPASS) where DISPLAY is set, whether or not that program is installed, and else may read
- * the passphrase from the data. What the user has chosen with SSH_ASKPASS_REQUIRE stays.
+ * Returns an environment in which ssh-keygen prompts for a passphrase on the terminal, if there is one. By default,
+ * data on stdin makes ssh-keygen assume that there is no terminal. It then starts SSH_ASKPASS if DISPLAY is set, even
+ * if that program is not installed, and otherwise may read the passphrase from the data. The user's own
+ * SSH_ASKPASS_REQUIRE is respected.
  */
 function askingEnv(env: Terminal['env'], hasTerminal: boolean): Terminal['env'] {
   if (process.platform === 'win32' || env['SSH_ASKPASS_REQUIRE']) return env;
   if (!hasTerminal) return { ...env, SSH_ASKPASS_REQUIRE: 'force' };
-  // OpenSSH before 8.4 does not know SSH_ASKPASS_REQUIRE.
+  // OpenSSH before 8.4 ignores SSH_ASKPASS_REQUIRE.
   const { DISPLAY: _x11, WAYLAND_DISPLAY: _wayland, ...rest } = env;
   return { ...rest, SSH_ASKPASS_REQUIRE: 'never' };
 }
@@ -122,7 +124,7 @@ function isInTerminal(): boolean {
 
 interface SshKey {
   readonly path: string;
-  /** It has a passphrase. */
+  /** Whether the key has a passphrase. */
   readonly isLocked: boolean;
 }
 
@@ -135,7 +137,7 @@ async function askSshKeygen(
   const hasTerminal = isInTerminal();
   const env = askingEnv(given, hasTerminal);
   const child = spawn('ssh-keygen', ['-Y', 'sign', '-n', namespace, '-f', path], { env, stdio: 'pipe' });
-  // It may end without reading what it should sign.
+  // ssh-keygen may exit without reading its input.
   child.stdin.on('error', () => undefined);
   child.stdin.end(payload);
   const ended = new Promise<number | null>((resolve, reject) => {
@@ -155,7 +157,7 @@ async function askSshKeygen(
     throw new CliError(`ssh-keygen could not sign with ${path}: ${printable(reason, MAX_SHOWN)}${hint}`, EXIT.failed);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-    const what = 'a key with a passphrase, or one in the agent, is asked by ssh-keygen, which is not installed here';
+    const what = 'a key with a passphrase or in the agent needs ssh-keygen, which is not installed';
     throw new CliError(`${what}: install the OpenSSH client`, EXIT.failed);
   }
 }

@@ -7,7 +7,9 @@ const SIGN_REQUEST = 13;
 const SIGN_RESPONSE = 14;
 const LENGTH_BYTES = 4;
 const SIGNATURE_BYTES = 64;
-/** The type, then a string that contains the strings "ssh-ed25519" and the signature. */
+/**
+ * Size of a sign response: the message type, then a string that contains the strings "ssh-ed25519" and the signature.
+ */
 const RESPONSE_BYTES = 1 + 3 * LENGTH_BYTES + 'ssh-ed25519'.length + SIGNATURE_BYTES;
 
 /**

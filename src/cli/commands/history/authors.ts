@@ -10,7 +10,7 @@ const PUBLIC_KEY = /^ssh-ed25519 (AAAA[A-Za-z0-9+/]+=*)(?:\s|$)/;
 
 export interface NamedKey {
   readonly name: string;
-  /** A fingerprint. */
+  /** The key's fingerprint. */
   readonly key: string;
   readonly isStolen: boolean;
 }
@@ -31,7 +31,10 @@ export async function memberKeys(client: NodeClient): Promise<NamedKey[]> {
   }
 }
 
-/** The fingerprints for one --author: a fingerprint, a member's name or a public key file. @throws CliError (usage) */
+/**
+ * Resolves one --author value (a fingerprint, a member's name or a public key file) to fingerprints. @throws CliError
+ * (usage)
+ */
 export async function fingerprintsOf(author: string, members: readonly NamedKey[], stdin: Readable): Promise<string[]> {
   if (author.startsWith('SHA256:')) return [author];
   const keys = members.filter(({ name }) => name === author).map(({ key }) => key);

@@ -17,12 +17,12 @@ export interface Format {
 }
 
 const CELLS = { time: 19, block: 9, state: 7, author: 18, id: 13 } as const;
-/** With less room beside the other columns, the text gets a line of its own. */
+/** If fewer cells remain beside the other columns, the text is printed on its own line. */
 const MIN_TEXT_CELLS = 50;
 const INDENT = '  ';
 /** Characters that JSON.stringify leaves in place and a terminal may interpret. */
 const UNSAFE_IN_JSON = /[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu;
-/** A cell keeps its tabs and line breaks. */
+/** Control characters to escape in a CSV cell. Tabs and line breaks are kept. */
 const UNSAFE_IN_CSV = /(?![\t\n]|\r\n)[\p{Cc}\p{Bidi_Control}]/gu;
 
 export function tableFormat(output: Output, members: readonly NamedKey[]): Format {

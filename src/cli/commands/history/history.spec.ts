@@ -21,7 +21,7 @@ function undone(forkHeight: number): Reply {
   return { status: 409, body: { code: 'cursor-undone', detail: 'undone', forkHeight, resume: 'fork' } };
 }
 
-/** Responds with one reply after the other, and then repeats the last. */
+/** Returns the replies in order, and then repeats the last one. */
 function inTurn(...replies: Reply[]): Route {
   return () => (replies.length > 1 ? replies.shift()! : replies[0]!);
 }
@@ -119,7 +119,7 @@ it.each([
   ['an old node', {}, [], 1, 'too old to read histories'],
   ['--final without members', { 'GET /status': () => ({ body: STATUS }) }, ['--final'], 1, 'has no members'],
   ['an unknown author', {}, ['--author', 'nobody'], 2, 'is not a fingerprint'],
-  ['a file that is no key', {}, ['--author', 'LICENSE'], 2, 'not an Ed25519 public key'],
+  ['a file that is not a key', {}, ['--author', 'LICENSE'], 2, 'not an Ed25519 public key'],
   ['a reversed range', {}, ['--since', 'today', '--until', 'yesterday'], 2, 'since must be earlier'],
 ])('explains %s', async (_, routes, flags, code, message) => {
   expect(await history(routes, ...flags)).toEqual({ code, out: '', err: expect.stringContaining(message) as string });

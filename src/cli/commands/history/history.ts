@@ -84,13 +84,13 @@ export function historyCommand(terminal: Terminal): Command {
       }
       if (options.prove === '') throw new CliError('--prove takes the name of a new folder', EXIT.usage);
       if (options.timeout !== undefined && options.prove === undefined)
-        throw new CliError('--timeout goes with --prove', EXIT.usage);
+        throw new CliError('--timeout requires --prove', EXIT.usage);
       const client = clientOf(options, terminal);
       const members = await memberKeys(client);
       const query = await queryOf(key, options, members, terminal);
       if (options.prove !== undefined) return proveHistory(client, query, options.prove, terminal, options);
       const listing = { client, query, format: formatOf(options, members, terminal), options, terminal };
-      // Only a follower ends successfully on Ctrl-C: an interrupted export is incomplete.
+      // Ctrl-C counts as success only with --follow, because an interrupted export is incomplete.
       await (options.follow ? untilStopped((signal) => list(listing, signal)) : list(listing));
     });
 }

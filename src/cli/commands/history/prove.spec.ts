@@ -15,7 +15,7 @@ const replyOf = (proof: SignedHistory): Reply => ({
   body: { id: ID, ...proof, dissenters: ['corp'], missing: ['dora'] },
 });
 
-/** The node is not ready at first, and then gives this reply. */
+/** Runs the command against a node that first responds with 202 and then with `reply`. */
 async function prove(
   folder: string,
   reply: Reply,

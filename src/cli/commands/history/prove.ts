@@ -16,11 +16,11 @@ import { widthOf, type Terminal } from '../../output/terminal.js';
 
 export interface ProveOptions {
   readonly json?: boolean | undefined;
-  /** In seconds. */
+  /** Timeout in seconds. */
   readonly timeout?: number | undefined;
 }
 
-/** @throws CliError, and then the folder is unchanged. */
+/** @throws CliError, in which case the folder is unchanged. */
 export async function proveHistory(
   client: NodeClient,
   query: HistoryQuery,
@@ -53,7 +53,10 @@ export async function proveHistory(
   stdout.write(json ? `${JSON.stringify(view)}\n` : show(proven, missing, folder, widthOf(stdout)));
 }
 
-/** The node's own list only catches a faulty response. The auditor checks with a list that the members have confirmed. */
+/**
+ * Verifies the proof against the node's own member list, which only catches a faulty response. The auditor verifies it
+ * against a list that the members have confirmed.
+ */
 function checkResponse(proof: HistoryProof, members: string): HistoryProven {
   try {
     return verifyHistoryProof(proof, members);

@@ -7,7 +7,7 @@ const DATE = /^(\d{4}-\d\d-\d\d)(?:[t ](\d\d?:\d\d)(:\d\d)?(\.\d+)?)? ?(?:z|utc|
 /** Shorter numbers are more likely a year or a date without hyphens. */
 const EPOCH_SECONDS = /^\d{9,10}$/;
 
-/** For commander: a time in seconds since the epoch. A time without a zone is in UTC. */
+/** Commander parser for a time. Returns seconds since the epoch. A time without a zone is in UTC. */
 export function timeArgument(text: string, nowMs = Date.now()): number {
   const seconds = readTime(text.trim().toLowerCase(), Math.floor(nowMs / 1_000));
   if (seconds !== undefined) return seconds;
@@ -16,7 +16,7 @@ export function timeArgument(text: string, nowMs = Date.now()): number {
   );
 }
 
-/** "2026-03-01 14:30:00", in UTC. */
+/** Formats a time in UTC, as in "2026-03-01 14:30:00". */
 export function utcTime(seconds: number): string {
   return new Date(seconds * 1_000).toISOString().slice(0, 19).replace('T', ' ');
 }

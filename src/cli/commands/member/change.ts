@@ -19,17 +19,17 @@ interface ChangeOptions extends ClientOptions {
   readonly stolen?: boolean;
 }
 
-/** What the node contributes to a change. The commands work without it. */
+/** The information that the node provides for a change. The commands also work without it. */
 interface NodeReport {
   readonly inForce?: ListInForce;
   readonly genesis?: string;
-  /** Why the node gave no answer. */
+  /** Why the node could not be queried. */
   readonly failure?: string;
 }
 
 export function addCommand(terminal: Terminal): Command {
   return changeCommand('add', 'add a member, or its new key, to members.txt')
-    .argument('<line...>', 'what `minichain member key` has printed')
+    .argument('<line...>', 'the line that `minichain member key` printed')
     .option('--stolen', 'the key that this one replaces was stolen: its signatures no longer count')
     .addHelpText(
       'after',
@@ -44,7 +44,7 @@ export function addCommand(terminal: Terminal): Command {
 
 export function removeCommand(terminal: Terminal): Command {
   return changeCommand('remove', "end a member's vote in members.txt")
-    .argument('<name>', 'of the member')
+    .argument('<name>', "the member's name")
     .option('--stolen', 'its key was stolen: its signatures no longer count, even in old proofs')
     .addHelpText(
       'after',
@@ -57,7 +57,11 @@ export function removeCommand(terminal: Terminal): Command {
 }
 
 function changeCommand(name: string, summary: string): Command {
-  return clientCommand(name, summary, 'print the list as JSON').option('--members <file>', 'the list', 'members.txt');
+  return clientCommand(name, summary, 'print the list as JSON').option(
+    '--members <file>',
+    'the member list',
+    'members.txt',
+  );
 }
 
 async function change(terminal: Terminal, options: ChangeOptions, edit: (context: EditContext) => Edit): Promise<void> {
@@ -68,7 +72,7 @@ async function change(terminal: Terminal, options: ChangeOptions, edit: (context
     // Standard error may be asynchronous, and warnings must precede the result.
     if (sentences.length > 0) await stderr.write(paragraphs(sentences, widthOf(stderr)));
   };
-  // The node may take seconds to answer. Reading afterwards keeps an edit that was saved meanwhile.
+  // The node may take seconds to respond. Reading the file afterwards preserves any edit saved in the meantime.
   const { inForce, genesis, failure } = await askNode(clientOf(options, terminal));
   const lines = await readMembersFile(path);
   const keys = keysOfNetwork(lines, genesis);

@@ -1,4 +1,4 @@
-// The commands against a scripted node. member.spec.ts runs them against a real one.
+// Tests the commands against a scripted node. member.spec.ts runs them against a real node.
 import { chmodSync, chownSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
@@ -71,11 +71,11 @@ async function setUp(lines: readonly string[], view: Members, routes: Record<str
   });
 }
 
-/** Version 1 is in force, and the file matches it. */
+/** Sets up a node where version 1 is in force and the file matches it. */
 const inForce = (ids: readonly string[], missing?: readonly string[]): Promise<void> =>
   setUp(ids.map(line), viewOf([ids, ids], missing));
 const change = (...argv: string[]) => run(['member', ...argv, '--members', path, '--url', url]);
-/** The lines of the file, with DATE for each date. */
+/** Returns the lines of the file, with each date replaced by DATE. */
 const saved = (): string[] =>
   readFileSync(path, 'utf8')
     .replaceAll(/"\d{14}Z"/g, 'DATE')
@@ -148,7 +148,7 @@ describe('member add and member remove', () => {
     [['acme', 'bolt'], [], ['add', line('bolt2')], /depends on the old key of bolt.*member recover/],
     [['acme'], [], ['add', line('acme2')], /depends on the old key of acme/],
     [THREE, ['corp'], ['remove', 'corp'], /^$/],
-  ])('with %j and %j missing, %j warns %s', async (ids, missing, argv, warning) => {
+  ])('with members %j of which %j are missing, %j warns %s', async (ids, missing, argv, warning) => {
     await inForce(ids, missing);
     expect(await change(...argv)).toMatchObject({ code: 0, err: expect.stringMatching(warning) });
   });
@@ -161,7 +161,7 @@ describe('member add and member remove', () => {
     expect(await change('add', line('dora'))).toMatchObject({ code: 0, err: '' });
   });
 
-  it('work without a node, and never drop a line then', async () => {
+  it('work without a node, and then never drop a line', async () => {
     await inForce(FOUR);
     await stopServing();
     expect(await change('add', line('erin'))).toMatchObject({
@@ -180,7 +180,7 @@ describe('member add and member remove', () => {
     expect((await change('add', line('bolt2'))).err).toMatch(/bolt already has the key[^]*it cannot return/);
   });
 
-  it('ask for a restart of an older node, and can withdraw a change there', async () => {
+  it('ask for a restart on an older node, and can withdraw a change there', async () => {
     await setUp(THREE.map(line), asOlderNode(viewOf([THREE])));
     expect((await change('add', line('dora'))).out).toContain('restart the nodes');
     await change('remove', 'dora');
@@ -229,7 +229,7 @@ describe('the written file', () => {
     expect(saved().slice(2)).toEqual([`corp valid-before=DATE ${key('corp')}`, line('dora'), other]);
   });
 
-  it('replaces the old one, with its mode and owner', async () => {
+  it('replaces the old file, keeping its mode and owner', async () => {
     await inForce(THREE);
     chmodSync(path, 0o640);
     if (process.geteuid?.() === 0) chownSync(path, 1234, 2345);
@@ -269,7 +269,7 @@ describe('member list', () => {
 });
 
 describe('member migrate and member export', () => {
-  it('in version 0, migrate posts and says that it cannot be undone, and there is no export', async () => {
+  it('in version 0, migrate posts and warns that it cannot be undone, and export fails', async () => {
     const view = viewOf([THREE]);
     await setUp([], view, { 'POST /members/migrate': () => ({ body: { ...view, notes: ['was posted'] } }) });
     expect((await run(['member', 'migrate', '--url', url])).out).toMatch(/cannot be undone[^]*was posted/);

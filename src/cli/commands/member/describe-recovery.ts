@@ -19,7 +19,7 @@ const AMENDMENTS: Readonly<Record<Amendment, string>> = {
 
 const MINED_AGAIN = 'The entries are mined again in other blocks. Monitors will report that the log was rewritten.';
 
-/** A sentence, and the lines that are listed below it. */
+/** A sentence, followed by the lines to list below it. */
 type Section = readonly [text: string, ...items: string[]];
 
 export function describeReview(review: Review, original: RecoveryPlan, width: number): string {
@@ -62,7 +62,7 @@ export function describeLosses(losses: Losses): string {
   }
 }
 
-/** What to do with a plan that was just written. */
+/** Tells the operator what to do with a plan that was just written. */
 export function describeNextStep(plan: RecoveryPlan): string {
   const missing = missingSigners(plan);
   return missing.length === 0
@@ -153,7 +153,7 @@ function describeProofs(plan: RecoveryPlan): string {
     `older proofs, also those of dropped blocks, verify with the new export${stolen.length > 0 ? ', unless they need a stolen key' : ''}.`,
     ...(hasLeavers ? ['those that fewer than two remaining members signed are graded weak.'] : []),
     'proofs by a version of the list that no signer knows will fail.',
-    'entries that are mined again need new proofs to show their place in the log.',
+    'entries that are mined again need new proofs to show their position in the log.',
   ];
   return sentences.map(capital).join(' ');
 }

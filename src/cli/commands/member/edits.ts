@@ -1,4 +1,4 @@
-// What `member add` and `member remove` do to the lines of members.txt.
+// The edits that `member add` and `member remove` make to the lines of members.txt.
 import { CliError, EXIT } from '../../exit.js';
 import { asEnded, asRestored, asStarted, asStolen, hasVote, nameOf } from '../../files/members-file.js';
 import type { FileLine, KeyLine } from '../../files/members-file.js';
@@ -12,22 +12,22 @@ export interface EditContext {
   readonly lines: readonly FileLine[];
   /** The lines that apply to this network. */
   readonly keys: readonly KeyLine[];
-  /** undefined if the node did not report it. No key counts as pending then. */
+  /** The list in force, or undefined if the node did not report it. In that case no key counts as pending. */
   readonly inForce: ListInForce | undefined;
-  /** Was `--stolen` given? */
+  /** Whether `--stolen` was given. */
   readonly isStolen: boolean;
-  /** In seconds since the epoch. */
+  /** Current time in seconds since the epoch. */
   readonly now: number;
 }
 
 export interface Edit {
   readonly lines: readonly FileLine[];
-  /** What was done, as a sentence. */
+  /** A sentence that describes the edit. */
   readonly summary: string;
   readonly warnings: readonly string[];
 }
 
-/** New lines by old line; `dropped` deletes the old one. */
+/** Maps each old line to its replacement, or to `dropped` to delete it. */
 type Replacements = Map<FileLine, KeyLine | 'dropped'>;
 
 /** Adds a member or its new key, or withdraws the removal of a key. @throws CliError (usage) */
@@ -97,7 +97,7 @@ function checkNotRetired(context: EditContext, added: KeyLine, listed: KeyLine |
   throw refusal(`this key is ${listed?.isStolen ? 'declared stolen' : 'retired'} and cannot return. ${NEW_KEY}`);
 }
 
-/** The new key is in the file already, so only `--stolen` can change anything. */
+/** Handles a key that is already in the file, where only `--stolen` can change anything. */
 function declarePredecessorStolen(context: EditContext, name: string, others: readonly KeyLine[]): Edit {
   const { path, isStolen, now } = context;
   const previous = others.toSorted((one, other) => one.signer.validBefore - other.signer.validBefore).at(-1);
@@ -132,7 +132,7 @@ function isInForce({ inForce }: EditContext, { signer }: KeyLine): boolean {
   return includesKey(inForce?.voters ?? [], signer.fingerprint);
 }
 
-/** Does the file give a vote to a key that has never been in force? */
+/** Reports whether the file gives a vote to a key that has never been in force. */
 function isPending({ inForce }: EditContext, line: KeyLine): boolean {
   if (inForce === undefined || !hasVote(line)) return false;
   return !includesKey([...inForce.voters, ...inForce.retired], line.signer.fingerprint);

@@ -17,7 +17,7 @@ export function exportCommand(terminal: Terminal): Command {
       'Writes an allowed_signers file that contains every version of the member list. It is identical on all nodes.\n' +
         'Auditors verify proofs with it, and it can replace a stale members.txt.',
     )
-    .option('--out <file>', 'where to write it (default: standard output)')
+    .option('--out <file>', 'the file to write (default: standard output)')
     .option('--json', 'print the version, the fingerprint and the text as JSON')
     .addHelpText('after', '\nExample:\n  minichain member export --out members-for-audit.txt')
     .action(async (options: ExportOptions) => {

@@ -12,16 +12,16 @@ interface KeyOptions {
 
 export function keyCommand({ stdout, stderr }: Terminal): Command {
   return new Command('key')
-    .summary("make the key of this node's member, and print its line for members.txt")
+    .summary("create this node's member key and print its line for members.txt")
     .description(
-      "Makes a key and an empty vote record, and prints the member's line for members.txt. If the key exists, the command\n" +
-        'only prints the line. If root runs it, the files get the owner of the parent directory.',
+      "Creates a key and an empty vote record, and prints the member's line for members.txt. If the key exists, the command\n" +
+        'only prints the line. When run as root, it gives the files to the owner of the parent directory.',
     )
-    .argument('[name]', 'of the member (default: the name of this machine)', (name) => {
+    .argument('[name]', "the member's name (default: this machine's host name)", (name) => {
       if (isName(name)) return name;
       throw new InvalidArgumentError('It must be 1 to 64 characters of A-Z a-z 0-9 . _ -.');
     })
-    .option('--folder <directory>', '`members.folder` of the node, which has to be able to write there', 'member')
+    .option('--folder <directory>', "the node's `members.folder`; the node needs write access to it", 'member')
     .option('--json', 'print the line as JSON')
     .addHelpText('after', '\nExample:\n  minichain member key acme --folder /var/lib/minichain/member > acme.txt')
     .action((name: string | undefined, { folder, json }: KeyOptions) => {

@@ -9,7 +9,7 @@ export interface Voter {
 
 /** What a node reports about the member list. */
 export interface ListInForce {
-  /** undefined: the node is of a release that reads members.txt only at start-up. */
+  /** Undefined if the node runs an older release that reads members.txt only at start-up. */
   readonly version: number | undefined;
   readonly voters: readonly Voter[];
   /** The voters whose nodes cannot be reached. */

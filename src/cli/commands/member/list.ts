@@ -25,11 +25,11 @@ export function listCommand(terminal: Terminal): Command {
   return clientCommand(
     'list',
     'show the members, the versions of their list and pending changes',
-    'print what the node knows as JSON',
+    "print the node's view as JSON",
   )
     .option(
       '--members <file>',
-      `say whether this file matches a version, and show its keys (default: the keys of ${DEFAULT_FILE}, if it exists)`,
+      `report whether this file matches a version, and show its keys (default: the keys of ${DEFAULT_FILE}, if it exists)`,
     )
     .addHelpText(
       'after',
@@ -105,7 +105,7 @@ function showNode(view: Members, keys: readonly KeyLine[], width: number): strin
   return parts.filter(Boolean).join('\n');
 }
 
-/** The keys in force, then those that wait to join, then the rest of the file. */
+/** Returns rows for the keys in force, then the keys waiting to join, then the remaining keys in the file. */
 function rowsOf(view: Members, keys: readonly KeyLine[]): Row[] {
   const inForce = listInForce(view);
   if (inForce === undefined) return keys.map((line) => rowOfLine(line, stateOf(view, nameOf(line))));
@@ -165,7 +165,7 @@ function showVersions(versions: NonNullable<Members['versions']>, width: number)
   );
 }
 
-/** The fingerprints that `verify` shows for a members.txt that is not an export. */
+/** Formats the fingerprints that `verify` shows for a members.txt that is not an export. */
 function showPlainLists({ versions = [], file }: Members, width: number): string {
   const rows = [
     ...versions.map(({ number, fileFingerprint }) => [`version ${number}, no dates`, fileFingerprint]),

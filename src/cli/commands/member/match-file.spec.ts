@@ -32,7 +32,7 @@ describe.each([
   ['export', writeExport(FIRST)],
   ['plain', PLAIN],
 ])('a file of the kind %s', (kind, text) => {
-  it('matches its version with any line ends and encoding', () => {
+  it('matches its version regardless of line endings and encoding', () => {
     const utf16 = Buffer.from(`\ufeff${text.replaceAll('\n', '\r\n')}`, 'utf16le');
     expect(matchFile(utf16, viewOf([FIRST]), GENESIS)).toMatchObject({ kind, version: 1, isCurrent: true });
   });

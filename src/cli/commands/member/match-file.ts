@@ -1,4 +1,4 @@
-// Compares a member list that somebody asks a member to confirm with the lists that the member's node knows.
+// Compares a member list, which a member has been asked to confirm, with the lists that the member's node knows.
 import type { Members } from '../../../client/answers.js';
 import { list } from '../../../common/words.js';
 import type { Hash } from '../../../consensus/codec.js';
@@ -12,10 +12,10 @@ type Versions = NonNullable<Members['versions']>;
 export interface FileMatch {
   /** `export` and `plain` match a version. `own` matches only the node's members.txt. */
   readonly kind: 'export' | 'plain' | 'own' | 'none';
-  /** As `verify` shows it; null if `verify` would refuse the file for this network. */
+  /** The fingerprint as `verify` shows it, or null if `verify` would reject the file for this network. */
   readonly fingerprint: string | null;
   readonly version: number | null;
-  /** Whether that version is in force. */
+  /** Whether the matched version is in force. */
   readonly isCurrent: boolean;
   /** Fingerprints of the keys that later versions declare stolen. */
   readonly stolenSince: readonly string[];
@@ -48,7 +48,7 @@ export function noMatch(reason: string, fingerprint: string | null = null): File
 function matchExport(fingerprint: string, versions: Versions): FileMatch {
   const version = versions.find((one) => one.fingerprint === fingerprint);
   if (version !== undefined) return versionMatch('export', fingerprint, version.number, versions);
-  return noMatch('The file is an export, but of no version that this node knows', fingerprint);
+  return noMatch('The file is an export, but not of a version that this node knows', fingerprint);
 }
 
 function matchPlainList(fingerprint: string, { versions = [], file }: Members): FileMatch {

@@ -31,7 +31,7 @@ const settings = (): Record<string, string> => ({
 
 describe('minichain member key', () => {
   it.skipIf(need.isMissing)(
-    `makes a key that ssh-keygen reads, only for its owner, and prints its line${need.note}`,
+    `creates an owner-only key that ssh-keygen can read, and prints its line${need.note}`,
     async () => {
       const line = await lineOf('acme');
       const key = join(directory, 'acme/key');
@@ -41,14 +41,14 @@ describe('minichain member key', () => {
     },
   );
 
-  it('prints the line again, and makes no second record for an old key', async () => {
+  it('prints the line again for an existing key, without recreating the vote record', async () => {
     const line = await lineOf('acme');
     rmSync(join(directory, 'acme/votes.json'));
     expect(await lineOf('acme')).toBe(line);
     expect(() => statSync(join(directory, 'acme/votes.json'))).toThrow('ENOENT');
   });
 
-  it('refuses a name that cannot stand in the list', async () => {
+  it('rejects a name that is not valid in the list', async () => {
     expect(await run(['member', 'key', 'a b', '--folder', directory])).toMatchObject({ code: 2, out: '' });
   });
 });
@@ -90,7 +90,7 @@ describe('with a running node', () => {
     expect((await member('migrate')).out).toContain('already in the log');
   });
 
-  it('list shows the fingerprints that verify shows, and says whether a file matches one', async () => {
+  it('list shows the same fingerprints as verify, and whether a file matches one', async () => {
     const line = await lineOf('acme');
     writeFileSync(list, line);
     await start();
@@ -120,7 +120,7 @@ describe('with a running node', () => {
     });
   });
 
-  it('a member alone makes blocks final, and never again without its record', async () => {
+  it('a single member finalises blocks, and stops voting once its vote record is lost', async () => {
     writeFileSync(list, await lineOf('acme'));
     await start();
     await hasVersion(1);
@@ -144,7 +144,7 @@ describe('minichain check-config', () => {
     ['listed', (own: string) => own, 'votes as acme', { name: 'acme', hasVote: true }],
     ['not listed', () => '', 'has no vote', { name: null, hasVote: false }],
     ['ended', ended, 'acme has no vote', { name: 'acme', hasVote: false }],
-  ])('reports an own key that is %s', async (_, edit, text, member) => {
+  ])("reports the node's key when it is %s", async (_, edit, text, member) => {
     writeFileSync(list, (await lineOf('bolt')) + edit(await lineOf('acme')));
     expect((await run(['check-config'], { env: settings() })).out).toContain(text);
     expect(JSON.parse((await run(['check-config', '--json'], { env: settings() })).out)).toMatchObject({ member });

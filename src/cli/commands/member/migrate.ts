@@ -24,7 +24,7 @@ export function migrateCommand(terminal: Terminal): Command {
     });
 }
 
-/** @param version the one in force before the command. */
+/** @param version the version that was in force before the command ran. */
 function outcomeOf(version: number, { pending = [], notes = [] }: Members): string[] {
   if (version > 0) return [`The member list is already in the log: version ${version} is in force.`];
   return [

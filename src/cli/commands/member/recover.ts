@@ -59,11 +59,11 @@ export function recoverCommand(terminal: Terminal): Command {
     .option('--add <line>', 'plan: add or replace a key, given as the line from `minichain member key`', addLine)
     .option('--at <block>', 'plan: resume at this height or hash (default: the highest final block)')
     .addOption(new Option('--before <block>', 'plan: drop this block and all after it').conflicts('at'))
-    .option('--out <file>', `plan: where to write it (default: ${DEFAULT_FILE})`)
-    .addOption(new Option('--sign <file>', 'review a plan, and add the signature to it').conflicts(PLAN_OPTIONS))
+    .option('--out <file>', `plan: the file to write (default: ${DEFAULT_FILE})`)
+    .addOption(new Option('--sign <file>', 'review a plan and sign it').conflicts(PLAN_OPTIONS))
     .addOption(new Option('--install <file>', 'install a fully signed plan').conflicts([...PLAN_OPTIONS, 'sign']))
     .option('--yes', 'sign without asking')
-    .option('--json', 'print the outcome as JSON, and the explanation to standard error')
+    .option('--json', 'print the result as JSON, and the explanation to standard error')
     .addHelpText('after', EXAMPLES)
     .action(async (options: RecoverOptions) => {
       try {

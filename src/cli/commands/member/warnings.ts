@@ -1,4 +1,4 @@
-// Why a change of members.txt may not take effect.
+// Warnings about changes to members.txt that may not take effect.
 import { list } from '../../../common/words.js';
 import { quorumOf } from '../../../consensus/finality.js';
 import { hasVote, nameOf, type KeyLine } from '../../files/members-file.js';

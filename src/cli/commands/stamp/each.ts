@@ -5,7 +5,10 @@ import type { Terminal } from '../../output/terminal.js';
 /** Posts the entry of a file. @returns the step that waits for the entry and writes its proofs. */
 type Post = (path: string) => Promise<() => Promise<void>>;
 
-/** Posts all files first, then waits for each. A failure does not stop the others. @throws CliError at the end. */
+/**
+ * Posts all files first, then waits for each. A failure does not stop the others. @throws CliError at the end if any
+ * file failed.
+ */
 export async function stampEach(paths: readonly string[], { stderr }: Terminal, post: Post): Promise<void> {
   const given = new Set(paths);
   const documents = [...given].filter((path) => {
@@ -27,7 +30,7 @@ export async function stampEach(paths: readonly string[], { stderr }: Terminal, 
     throw new CliError(`${failures.length} of ${documents.length} files failed`, failures[0]);
 }
 
-/** The files for which `stamp` could have written this path. The name of a network may contain dots. */
+/** Returns the files for which `stamp` could have written a proof at this path. Network names may contain dots. */
 function documentsOf(path: string): string[] {
   const [, stem, suffix] = /^(.+)\.(ots|tlog-proof)(?:\.old\d+)?$/s.exec(path) ?? [];
   if (stem === undefined) return [];

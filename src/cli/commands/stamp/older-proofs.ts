@@ -1,4 +1,5 @@
-// What earlier runs of `stamp` have left beside a file. Their entries are reused, because a new entry would prove a later time.
+// Reads the proofs that earlier runs of `stamp` left next to a file. Their entries are reused, because a new entry
+// would prove a later time.
 import { prepareEntry, type PreparedEntry } from '../../../client/prepare-entry.js';
 import { decodeOts, MAX_OTS_BYTES } from '../../../consensus/proofs/bitcoin/ots-file.js';
 import { readOtsProof } from '../../../consensus/proofs/bitcoin/ots-proof.js';
@@ -11,7 +12,7 @@ import { CliError, EXIT } from '../../exit.js';
 import { isFile, readInput, type DataFile } from '../../files/files.js';
 import { printable } from '../../output/format.js';
 
-/** @returns the .ots file at this path if it is about this document. @throws CliError for another file, unless forced. */
+/** @returns the .ots file at this path if it proves this document. @throws CliError if it does not, unless forced. */
 export async function readOlderOts(path: string, file: DataFile, isForced: boolean): Promise<Buffer | undefined> {
   if (!isFile(path) || path === '-') return undefined;
   const bytes = await readInput({ path, what: 'the older proof', most: MAX_OTS_BYTES }).catch((error: unknown) => {
@@ -28,7 +29,7 @@ export function entryOfOts(ots: Buffer | undefined): PreparedEntry | undefined {
 }
 
 /**
- * @returns the entry of the .tlog-proof at this path, unless that is missing or damaged.
+ * @returns the entry of the .tlog-proof at this path, or undefined if the file is missing or corrupt.
  * @throws CliError for a proof of another document or network, unless forced.
  */
 export async function entryOfTlog(
@@ -52,6 +53,6 @@ function prepared(entry: Entry | undefined): PreparedEntry | undefined {
   return prepareEntry(entry.data, { timestampMs: entry.timestampMs, salt: entry.salt });
 }
 
-function inTheWay(path: string, what = 'no proof of this file as it is now'): CliError {
+function inTheWay(path: string, what = 'not a proof of the current version of this file'): CliError {
   return new CliError(`${printable(path)} is ${what}: move it away, or give --force`, EXIT.failed);
 }

@@ -18,7 +18,7 @@ import { count, plural, printable } from '../../output/format.js';
 import { ProgressLine } from '../../output/progress-line.js';
 import type { Terminal } from '../../output/terminal.js';
 
-/** How often a proof is asked for that reorganisations undo. */
+/** Maximum number of proof requests. A request can fail if a reorganisation undoes the entry's block. */
 const MAX_ATTEMPTS = 20;
 const RETRY_MS = 250;
 
@@ -35,18 +35,21 @@ export interface OtsJob {
   readonly entry: PreparedEntry;
   /** The path of the proof. */
   readonly ots: string;
-  /** The proof of the same document that is already there. */
+  /** The existing proof of the same document, if there is one. */
   readonly older: Buffer | undefined;
 }
 
-/** What was written. */
+/** A summary of the proof that was written. */
 export interface Stamped {
   readonly proven: Proven;
-  /** undefined without --anchor. */
+  /** Undefined without --anchor. */
   readonly bitcoin: BitcoinTime | undefined;
 }
 
-/** Waits, and writes the proof. A block that a reorganisation undoes between the last two questions is waited for again. */
+/**
+ * Waits for the confirmations and writes the proof. Waits again if a reorganisation undoes the block before the proof
+ * is fetched.
+ */
 export async function ensureOtsProof(
   job: OtsJob,
   { wait, timeout, mine, anchor }: OtsOptions,
@@ -105,20 +108,20 @@ async function write(job: OtsJob, json: string, anchor: boolean, terminal: Termi
   const content = await anchoredProof(client, entry.id);
   const { bitcoin } = checked(() => verify(content));
   const before = older && bitcoinTimeIn(older);
-  // `ots upgrade` may have completed the file already. A later block of Bitcoin would prove less.
+  // `ots upgrade` may already have completed the file. Keep it if so, because a later Bitcoin block proves less.
   if (before !== undefined && Math.min(...before.blocks) < Math.min(...(bitcoin?.blocks ?? []))) return before;
   save(content);
   return bitcoin;
 }
 
-/** The node's word is not enough: what it answers has to hold. */
+/** Verifies a proof from the node rather than trusting it. */
 function checked(verify: () => Proven): Proven {
   try {
     return verify();
   } catch (error) {
     if (!(error instanceof ProofError)) throw error;
     throw new CliError(
-      `the proof of the node does not hold; check "${error.check}" failed: ${printable(error.message)}`,
+      `the node's proof is invalid; check "${error.check}" failed: ${printable(error.message)}`,
       EXIT.failed,
     );
   }

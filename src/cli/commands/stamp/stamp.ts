@@ -33,31 +33,28 @@ interface Job extends OtsJob {
   readonly path: string;
   readonly network: string;
   readonly genesis: string;
-  /** The entry of the .tlog-proof that is already there. */
+  /** The entry of the existing .tlog-proof, if there is one. */
   readonly signedEntry: PreparedEntry | undefined;
 }
 
 export function stampCommand(terminal: Terminal): Command {
-  return clientCommand('stamp', 'put the SHA-256 of a file into the chain, and write a proof beside the file')
-    .argument('<file...>', 'any files; their content stays here, their names and SHA-256 become public')
+  return clientCommand('stamp', "record a file's SHA-256 in the chain, and write a proof next to the file")
+    .argument('<file...>', 'the files to stamp; their content is not sent, but their names and SHA-256 become public')
     .option('--wait <n>', 'confirmations to wait for', wholeNumberArgument(1, MAX_CONFIRMATIONS), 1)
-    .option('--mine', 'let the node mine the missing blocks now')
-    .option('--anchor', 'let the proof lead on to Bitcoin, to convince strangers; it is complete some hours later')
+    .option('--mine', 'have the node mine the missing blocks now')
+    .option('--anchor', 'extend the proof to Bitcoin, to convince third parties; it is complete a few hours later')
     .option('--timeout <seconds>', 'how long to wait', wholeNumberArgument(1, 31_536_000), DEFAULT_TIMEOUT_SECONDS)
-    .option(
-      '--out <file>',
-      'where the proof goes (default: beside the file, as <file>.<network>.ots, with --anchor <file>.ots)',
-    )
+    .option('--out <file>', 'the proof file to write (default: <file>.<network>.ots, or <file>.ots with --anchor)')
     .option('--force', 'replace the proof of another version of the file, and keep it as <proof>.old1')
     .addHelpText(
       'after',
-      '\nYou can interrupt it and run it again: an unchanged file is the same entry, and is not posted twice.' +
+      '\nYou can interrupt the command and run it again: an unchanged file gives the same entry, which is not posted twice.' +
         '\nIn a network with members, keep <file>.tlog-proof: checking it needs only the member list.' +
         '\n\nExamples:\n  minichain stamp contract.pdf --wait 6\n  minichain verify contract.pdf --members members.txt\n  minichain verify contract.pdf.minichain.ots --headers http://localhost:8091',
     )
     .action(async (paths: string[], options: StampOptions) => {
       if (paths.length > 1 && options.out !== undefined)
-        throw new CliError('--out takes the proof of one file only', EXIT.usage);
+        throw new CliError('--out works with only one file', EXIT.usage);
       const tlogProofs = new TlogProofs(terminal);
       await stampEach(paths, terminal, async (path) => {
         const job = await post(path, options, terminal);
@@ -68,7 +65,7 @@ export function stampCommand(terminal: Terminal): Command {
 
 async function post(path: string, options: StampOptions, terminal: Terminal): Promise<Job> {
   if (path === '-') {
-    throw new CliError('a proof needs the name of the file: save what comes from the pipe first', EXIT.usage);
+    throw new CliError('a proof needs a file name: save the piped data to a file first', EXIT.usage);
   }
   if (isFolder(path)) throw new CliError(`${printable(path)} is not a file: name the files in it`, EXIT.usage);
   const { anchor, out, force = false } = options;
@@ -79,10 +76,10 @@ async function post(path: string, options: StampOptions, terminal: Terminal): Pr
   if (anchor) await checkCalendars(client);
   const ots = out ?? (anchor ? `${path}.ots` : `${path}.${network}.ots`);
   const older = await readOlderOts(ots, file, force);
-  // With --out, the proof beside the file is not written, so it is never in the way.
+  // With --out, the proof next to the file is not written, so an existing one is not a conflict.
   const signedEntry = await entryOfTlog(`${path}${TLOG_SUFFIX}`, file, genesis, force || out !== undefined);
   const entry = entryOfOts(older) ?? signedEntry ?? entryOf(path, file);
-  // Nobody can take back the name and the hash, once they are posted.
+  // Check the output path first, because the name and hash cannot be withdrawn once they are posted.
   checkOut(ots);
   await submitEntry(client, entry, terminal);
   return { client, path, network, genesis, file, entry, signedEntry, ots, older };
@@ -97,7 +94,7 @@ async function finish(job: Job, options: StampOptions, tlogProofs: TlogProofs, t
   try {
     if (tlog) isSigned = await client.call((api) => tlogProofs.ensure(api, { path: tlog, file, genesis, ids }));
   } finally {
-    // The .ots file is there even if the members have not signed.
+    // Report the .ots file, which exists even if the members have not signed.
     const isToStdout = ots === '-' || ots === '/dev/stdout';
     terminal[isToStdout ? 'stderr' : 'stdout'].write(show(job, stamped, isSigned ? tlog : undefined, options));
   }
@@ -121,7 +118,10 @@ function show(job: Job, { proven, bitcoin }: Stamped, tlog: string | undefined, 
   );
 }
 
-/** The same for a file that is unchanged: the time is that of its last change. Never of 64 bytes, which no entry may have. */
+/**
+ * Builds the entry for a file. The timestamp is the file's modification time, so an unchanged file gives the same
+ * entry. The entry is never 64 bytes long, which is a forbidden size.
+ */
 function entryOf(path: string, { sha256, modifiedMs }: DataFile): PreparedEntry {
   const timestampMs = Math.min(Math.max(modifiedMs, 0), MAX_TIMESTAMP_MS);
   return prepareEntry(`The salt is the SHA-256 of ${basename(path)}`, { timestampMs, salt: sha256 });
@@ -131,12 +131,12 @@ function nextStep(ots: string, bitcoin: BitcoinTime): string {
   const command = (verb: string): string => `\`ots ${verb} ${printable(shellWord(ots))}\``;
   const words = printable(bitcoinInWords(bitcoin));
   return bitcoin.blocks.length === 0
-    ? `It ${words}: in some hours ${command('upgrade')} completes it\n`
+    ? `It ${words}: run ${command('upgrade')} in a few hours to complete it\n`
     : `It is ${words}: check it with ${command('verify')}\n`;
 }
 
-/** It becomes part of the name of a file. */
+/** Validates the network's name, which becomes part of a file name. */
 function nameOf({ network }: NetworkView): string {
   if (/^[\w.-]{1,64}$/.test(network)) return network;
-  throw new CliError(`the network has the name "${printable(network, 64)}", which no file can bear`, EXIT.failed);
+  throw new CliError(`the network name "${printable(network, 64)}" cannot be used in a file name`, EXIT.failed);
 }

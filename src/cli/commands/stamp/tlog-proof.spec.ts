@@ -31,7 +31,7 @@ it('fails if the members cannot sign, and still reports the .ots file', async ()
 it('waits for the signature of a connected member that signs after the quorum', async () => {
   const all = proofSignedAt({ acme: 1, bolt: 2, corp: 3 }, 'a');
   const answers = [proofSignedAt({ acme: 1, bolt: 2 }, 'a'), all];
-  // Real nodes do not sign in an order that a test can choose.
+  // A stub is needed because a test cannot control the order in which real nodes sign.
   const api = {
     status: () => Promise.resolve({ final: {} }),
     members: () => Promise.resolve({ members: ['acme', 'bolt', 'corp'].map((name) => ({ name, missingSince: null })) }),

@@ -14,7 +14,10 @@ import { replaceProof } from '../../files/replace-proof.js';
 import { printable } from '../../output/format.js';
 import type { Terminal } from '../../output/terminal.js';
 
-/** For all files of one call together, because a member that missed a checkpoint never signs it. */
+/**
+ * Total time to wait for extra signatures. All files of one run share it, because a member that missed a checkpoint
+ * never signs it.
+ */
 const WAIT_FOR_ALL_MS = 3_000;
 const POLL_MS = 100;
 
@@ -22,7 +25,7 @@ export interface TlogJob {
   readonly path: string;
   readonly file: ProofData;
   readonly genesis: string;
-  /** Entries that stamp this file, the oldest first. The node has at least the last. */
+  /** Ids of the entries that stamp this file, oldest first. The node has at least the last one. */
   readonly ids: readonly string[];
 }
 
@@ -31,7 +34,11 @@ export class TlogProofs {
 
   constructor(private readonly terminal: Terminal) {}
 
-  /** Keeps a valid proof, or writes a new one. @returns false without members. @throws CliError if there is none afterwards. */
+  /**
+   * Keeps a valid proof, or writes a new one.
+   * @returns false if the network has no members.
+   * @throws CliError if no valid proof could be obtained.
+   */
   async ensure(api: MinichainClient, job: TlogJob): Promise<boolean> {
     if (!(await api.status()).final) return false;
     const { path, file, genesis } = job;
@@ -102,7 +109,10 @@ function faultOf(check: () => void): string | undefined {
   }
 }
 
-/** Today's keys as a plain list, for nodes that have no export. A verifier key is `name+id+base64(type, key)`. */
+/**
+ * Formats the keys in force as a plain list, for nodes that have no export. A verifier key is `name+id+base64(type,
+ * key)`.
+ */
 function listInForce({ members }: Members): string {
   const lines = members.flatMap(({ name, verifierKey }) => {
     const typedKey = verifierKey?.split('+').slice(2).join('+');

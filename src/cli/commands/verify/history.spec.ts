@@ -26,7 +26,7 @@ it.each([[['']], [['statement.json']], [['history.jsonl']], [['0.sig', 'history.
   },
 );
 
-it('has the options and exit codes of other proofs', async () => {
+it('has the same options and exit codes as other proofs', async () => {
   const { folder, members } = prepare(['acme']);
   const json = async (...options: string[]): Promise<unknown> => {
     const { code, out } = await run(['verify', folder, ...members, '--json', ...options]);

@@ -26,19 +26,22 @@ import { widthOf, type Terminal } from '../../output/terminal.js';
 import type { VerifyOptions } from './options.js';
 import { framedByList } from './tlog-proof.js';
 
-/** @returns the folder, if the paths name a history's folder or its files. @throws CliError (usage) for more than that. */
+/**
+ * @returns the history's folder if the paths name that folder or its files, otherwise undefined.
+ * @throws CliError (usage) if they also name something else.
+ */
 export function historyFolderOf(paths: readonly string[]): string | undefined {
   const folders = new Set(paths.map(folderAt));
   const [folder] = folders;
   if (folders.size === 1) return folder;
-  throw new CliError('a history is checked by itself: name only its folder', EXIT.usage);
+  throw new CliError('a history must be checked separately: name only its folder', EXIT.usage);
 }
 
 function folderAt(path: string): string | undefined {
   if (isFolder(path)) return isHistoryFolder(namesIn(path)) ? resolve(path) : undefined;
   if (!isFile(path) || !isPartOfHistory(basename(path)) || isFile(`${path}${TLOG_SUFFIX}`)) return undefined;
   const parts = namesIn(dirname(path)).filter(isPartOfHistory);
-  // By itself, a file of that name may be a proof of another kind.
+  // A single file with such a name may be a proof of another kind.
   return parts.length > 1 && isHistoryFolder(parts) ? resolve(dirname(path)) : undefined;
 }
 
@@ -87,7 +90,7 @@ function show(proof: HistoryProven, ignored: readonly string[], width: number): 
   const [headline, ...details] = findings;
   const others =
     ignored.length === 0 ? [] : [say`Not part of the proof: ${listOf(ignored.map((name) => [{ name }]))}.`];
-  // Continued lines are indented, so that a key cannot pose as a paragraph of the verdict.
+  // Indent continuation lines, so that a history key cannot imitate a paragraph of the result.
   const item = (sentence: Sentence): string => wrapped(textOf(sentence), width - 2).replaceAll(/\n(?!$)/g, '\n  ');
   const parts = [warnings, [headline], details, limits, others].map((part) => part.map(item).join(''));
   return framedByList(proof, parts, 'Keys that signed', width);

@@ -1,4 +1,4 @@
-// Checks several documents, or all in a folder.
+// Checks several documents, or all documents in a folder.
 import { readdirSync } from 'node:fs';
 import { join, normalize, resolve } from 'node:path';
 import type { Readable } from 'node:stream';
@@ -14,9 +14,9 @@ import { widthOf, type Terminal } from '../../output/terminal.js';
 import type { VerifyOptions } from './options.js';
 import { tlogOptionsOf, viewOf } from './tlog-proof.js';
 
-/** @throws CliError (failed) unless every document and proof is proven; (usage) */
+/** @throws CliError (failed) unless every document and proof is proven, or CliError (usage) for invalid options. */
 export async function verifyMany(paths: readonly string[], options: VerifyOptions, terminal: Terminal): Promise<void> {
-  if (options.data !== undefined) throw new CliError('--data goes with a single proof', EXIT.usage);
+  if (options.data !== undefined) throw new CliError('--data works only with a single proof', EXIT.usage);
   if (options.list === undefined) {
     const start = paths.length === 1 ? `${printable(paths[0]!)} is not a file; ` : '';
     throw new CliError(`${start}to check a folder or several files by their .tlog-proof, give --members`, EXIT.usage);
@@ -45,7 +45,7 @@ export async function verifyMany(paths: readonly string[], options: VerifyOption
   if (!holds) throw new CliError('not everything is proven', EXIT.failed);
 }
 
-/** The files below a folder; for a file, also its proof or its document. @throws CliError (usage) */
+/** Returns all files below a folder, or a file together with its proof or document. @throws CliError (usage) */
 function filesAt(path: string): string[] {
   if (path === '-') throw new CliError('standard input can only be a single proof: name files', EXIT.usage);
   if (!isThere(path)) throw new CliError(`there is no file or folder ${printable(path)}`, EXIT.usage);
@@ -54,7 +54,10 @@ function filesAt(path: string): string[] {
   return (isFile(partner) ? [path, partner] : [path]).map((one) => normalize(one));
 }
 
-/** Links to folders are not followed. They get a row, like folders that cannot be listed. */
+/**
+ * Lists files recursively. Symbolic links to folders and unreadable folders are returned as they are, so that they
+ * appear in the report.
+ */
 function filesBelow(folder: string): string[] {
   try {
     return readdirSync(folder, { withFileTypes: true }).flatMap((entry) =>
@@ -67,7 +70,7 @@ function filesBelow(folder: string): string[] {
 
 async function read(path: string, stdin: Readable): Promise<GivenFile> {
   const unread = { path, sha256: Buffer.alloc(0), bytes: undefined };
-  // Node.js decodes such a name with replacement characters, and then cannot open the file.
+  // Node.js decodes a name that is not UTF-8 with replacement characters, and then cannot open the file.
   if (path.includes('\uFFFD') && !isThere(path)) return { ...unread, problem: 'its name is not UTF-8: rename it' };
   if (!isFile(path)) return { ...unread, problem: 'it is neither a regular file nor a folder that can be listed' };
   try {
@@ -84,7 +87,7 @@ function rowView(row: AuditRow): object {
   return { ...head, holds: false, ...(row.result === 'failed' && { check: row.check, reason: row.reason }) };
 }
 
-/** Only our own words begin a line, because continued lines are indented. */
+/** Formats the report. Continuation lines are indented, so that untrusted text never starts a line. */
 function show(audit: Audit, width: number): string {
   const lines = reportOf(audit).map(({ text, isDetail }) => {
     const [first, ...rest] = wrapped(text, width - 4)

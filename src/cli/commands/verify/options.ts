@@ -1,7 +1,7 @@
 import type { Hash } from '../../../consensus/codec.js';
 import type { SignerLine } from '../../../consensus/proofs/allowed-signers.js';
 
-/** Of a proof or a file with headers: three million headers as hex digits in JSON. */
+/** Maximum size of a proof or a header file: enough for three million hex-encoded headers in JSON. */
 export const MAX_PROOF_BYTES = 500 * 1024 * 1024;
 
 /** The options of `verify`, with the list of members already read. */

@@ -13,13 +13,13 @@ import type { VerifyOptions } from './options.js';
 
 const NO_DOCUMENT = 'No file was compared with it: give --data.';
 
-/** @throws CliError (usage) unless the options fit a .tlog-proof. */
+/** @throws CliError (usage) unless the options are valid for a .tlog-proof. */
 export function tlogOptionsOf({ list, need, network, fingerprint, tip, headers }: VerifyOptions): CosignatureOptions {
   if (list !== undefined && (tip ?? headers) === undefined) return { members: list.bytes, need, network, fingerprint };
   throw new CliError('a .tlog-proof needs --members members.txt, and neither --tip nor --headers', EXIT.usage);
 }
 
-/** @param dataPath of the document, if there is one. @throws ProofError, CliError (usage) */
+/** @param dataPath path of the document, if there is one. @throws ProofError, CliError (usage) */
 export async function verifyTlogProof(
   file: Buffer,
   dataPath: string | undefined,
@@ -33,7 +33,7 @@ export async function verifyTlogProof(
   stdout.write(options.json ? `${JSON.stringify(viewOf(proof, dataPath))}\n` : show(proof, dataPath, widthOf(stdout)));
 }
 
-/** For --json. */
+/** Builds the --json output. */
 export function viewOf(proof: TlogProven, dataPath: string | undefined): object {
   const now = Date.now() / 1000;
   return {
@@ -58,7 +58,7 @@ interface SignedByList extends Pick<TlogProven, 'fingerprint' | 'isPinned'> {
   readonly signed: readonly { readonly name: string; readonly key: string }[];
 }
 
-/** The paragraphs of a verdict, with the list's fingerprint and the signers' keys around them. */
+/** Joins the paragraphs of a result, and adds the list's fingerprint and the signers' keys. */
 export function framedByList(
   { fingerprint, isPinned, signed }: SignedByList,
   paragraphs: readonly string[],

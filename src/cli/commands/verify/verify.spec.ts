@@ -17,7 +17,7 @@ function verify(times: Readonly<Record<string, number>>, ...options: string[]): 
   return run(['verify', proof, '--members', list, ...options]);
 }
 
-it('passes a weak proof, and gives the condition and the reason first', async () => {
+it('accepts a weak proof, and prints the condition and the reason first', async () => {
   const { code, out } = await verify({ acme: 1_000 });
   expect(code).toBe(0);
   expect(out).toMatch(/^This holds only if the members confirm[^]*\nWeak proof: [^]*existed by/);
@@ -38,7 +38,7 @@ type Row = { document: string | null; proof: string; result: string };
 
 const SIGNED = { acme: 3_000, bolt: 3_000 };
 
-/** A folder with these files and the export. @returns it and the options that name the export. */
+/** Creates a folder with these files and the member export. @returns the folder, followed by the --members option. */
 function folderOf(files: Readonly<Record<string, string>>): [string, string, string] {
   const directory = temporaryDirectory();
   for (const [name, content] of Object.entries({ ...files, 'auditor.txt': writeExport(HISTORY) })) {
@@ -106,7 +106,7 @@ it('gives each document of a folder its own result', async () => {
   ]);
 });
 
-it('finds the proofs of several files, and succeeds only if all hold', async () => {
+it('finds the proofs of several files, and succeeds only if all are valid', async () => {
   const [folder, ...options] = folderOf({ ...stamped('a.pdf'), ...stamped('b.pdf'), 'c.pdf': 'c' });
   const [a, b, c] = [join(folder, 'a.pdf'), join(folder, 'b.pdf.tlog-proof'), join(folder, 'c.pdf')];
   const good = await run(['verify', a, b, a, ...options]);
@@ -115,12 +115,12 @@ it('finds the proofs of several files, and succeeds only if all hold', async () 
   expect((await run(['verify', a, `${c}x`, ...options])).code).toBe(2);
 });
 
-it('does not call an empty folder proven', async () => {
+it('does not report an empty folder as proven', async () => {
   const { code, out } = await run(['verify', ...folderOf({})]);
   expect([code, out]).toEqual([1, expect.stringContaining('no document or proof')]);
 });
 
-it.runIf(process.platform === 'linux')('reports a file whose name is not UTF-8, and says so', async () => {
+it.runIf(process.platform === 'linux')('reports a file whose name is not UTF-8', async () => {
   const [folder, ...options] = folderOf({});
   writeFileSync(Buffer.concat([Buffer.from(`${folder}/`), Buffer.from('Müller.pdf', 'latin1')]), 'text');
   const { code, out } = await run(['verify', folder, ...options]);

@@ -27,20 +27,20 @@ interface GivenOptions extends Omit<VerifyOptions, 'list'> {
 
 export function verifyCommand(terminal: Terminal): Command {
   return new Command('verify')
-    .summary('check a proof, without a node')
+    .summary('check a proof without a node')
     .description(
       'Checks a proof of an entry: a .tlog-proof, JSON, an OpenTimestamps file (.ots) or a merkleblock. It also checks\n' +
-        'the folder that `history --prove` wrote. It asks no node, unless you name one with --headers.\n\n' +
-        'Exit codes: 0 every proof holds; 1 one fails or is missing, and the message names the check that failed; 2 an option is\n' +
+        'the folder that `history --prove` wrote. It contacts no node unless you name one with --headers.\n\n' +
+        'Exit codes: 0 every proof is valid; 1 a proof is invalid or missing, and the message names the failed check; 2 an option is\n' +
         'missing or wrong; 3 a node that you named with --headers cannot be reached.',
     )
     .argument(
       '<file...>',
-      'files with their .tlog-proof beside them, or a folder of such; the folder of a history; or one proof, which - reads from standard input',
+      "files that have a .tlog-proof next to them, a folder of such files, a history's folder, or one proof (- for standard input)",
     )
     .option(
       '--members <file>',
-      'the list of members, from `member export` or members.txt: enough of them must have signed',
+      'the member list, from `member export` or members.txt; enough of its members must have signed',
       singleInput,
     )
     .option(
@@ -49,29 +49,29 @@ export function verifyCommand(terminal: Terminal): Command {
     )
     .option(
       '--network <name>',
-      'with a .tlog-proof: name or genesis of the network that it has to be of; with a history: the genesis',
+      'the required network: its name or genesis hash for a .tlog-proof, its genesis hash for a history',
     )
     .option(
       '--data <file>',
-      'the stamped file, or a file with the entry: its text or its bytes (default for x.ots and x.<network>.ots: x)',
+      "the stamped file, or a file with the entry's text or bytes (default for x.ots and x.<network>.ots: x)",
       singleInput,
     )
     .option('--tip <hash>', 'hash of a block that you trust: the chain in the proof must contain it')
     .option(
-      '--headers <place...>',
-      'where to get headers that you trust: nodes (http://host:port), or files with pages of GET /headers; .ots and merkleblock need them',
+      '--headers <source...>',
+      'sources of headers that you trust: nodes (http://host:port) or files with pages of GET /headers; required for .ots and merkleblock',
     )
     .option('--signers <file>', 'the same as --members', singleInput)
     .option(
       '--need <n>',
-      'so many members (default: a quorum; for JSON more than half of the list)',
+      'number of members that must have signed (default: a quorum; for JSON, more than half of the list)',
       wholeNumberArgument(1, 100_000),
     )
     .option(
       '--strict',
       'with a .tlog-proof or a history: reject a weak proof, such as one that only former members signed',
     )
-    .option('--json', 'print the outcome as JSON')
+    .option('--json', 'print the result as JSON')
     .addHelpText(
       'after',
       '\nExamples:\n  minichain verify contract.pdf --members members.txt\n  minichain verify invoices/ --members members.txt --fingerprint "3f9a 07c2 ..."\n  minichain verify shipment-4711/ --members members.txt\n  minichain verify entry.proof.json\n  minichain verify contract.pdf.minichain.ots --headers http://localhost:8091\n  curl -s localhost:8091/headers?from=0 >headers.json && minichain verify entry.merkleblock --headers headers.json\n' +
@@ -105,7 +105,7 @@ async function readOptions(given: GivenOptions, stdin: Readable): Promise<Verify
     throw new CliError('--signers is the same as --members: give one list', EXIT.usage);
   }
   if (need !== undefined && listPath === undefined) {
-    throw new CliError('--need goes with --members, the list of members', EXIT.usage);
+    throw new CliError('--need requires --members, the list of members', EXIT.usage);
   }
   if (fingerprint !== undefined && readFingerprint(fingerprint) === undefined) {
     throw new CliError(
@@ -116,7 +116,7 @@ async function readOptions(given: GivenOptions, stdin: Readable): Promise<Verify
   return { ...given, tip, list: listPath === undefined ? undefined : await readListFile(listPath, stdin) };
 }
 
-/** @param path of a proof, or of a document with its .tlog-proof beside it. @throws ProofError, CliError (usage) */
+/** @param path a proof, or a document with a .tlog-proof next to it. @throws ProofError, CliError (usage) */
 async function verifyOne(path: string, options: VerifyOptions, terminal: Terminal): Promise<void> {
   const read = (proofPath: string): Promise<Buffer> =>
     readInput({ path: proofPath, stdin: terminal.stdin, what: 'the proof', most: MAX_PROOF_BYTES });
@@ -129,7 +129,7 @@ async function verifyOne(path: string, options: VerifyOptions, terminal: Termina
   return verifyTlogProof(proof.bytes, options.data ?? document, options, terminal);
 }
 
-/** Somebody may have named the stamped file, and its proof stands beside it. */
+/** Returns a hint for a user who named the stamped file instead of the proof next to it. */
 function proofHint(path: string, { list }: VerifyOptions): string {
   if (isFile(`${path}${TLOG_SUFFIX}`)) return list ? '' : '; its .tlog-proof is beside it: give --members members.txt';
   const start = `${basename(path)}.`;

@@ -1,4 +1,4 @@
-// Checks a proof that rests on proof of work: JSON, OpenTimestamps or a merkleblock.
+// Checks a proof that is based on proof of work: JSON, OpenTimestamps or a merkleblock.
 import { join, parse } from 'node:path';
 import type { Readable } from 'node:stream';
 import { PROOF_FORMATS, type ProofFile, type ProofForm } from '../../../consensus/proofs/formats.js';
@@ -31,12 +31,12 @@ export async function verifyWorkProof(
   const { form } = proof;
   const { list, need, tip } = options;
   for (const name of ['network', 'fingerprint', 'strict'] as const) {
-    if (options[name] !== undefined) throw new CliError(`--${name} goes with a .tlog-proof`, EXIT.usage);
+    if (options[name] !== undefined) throw new CliError(`--${name} works only with a .tlog-proof`, EXIT.usage);
   }
   const { name, needs } = PROOF_FORMATS[form];
   if (needs === 'headers' && options.headers === undefined) {
     throw new CliError(
-      `${name} holds no headers: say with --headers which node or file has them${withoutNode(proof)}`,
+      `${name} contains no headers: use --headers to name a node or file that has them${withoutNode(proof)}`,
       EXIT.usage,
     );
   }
@@ -47,7 +47,7 @@ export async function verifyWorkProof(
   stdout.write(options.json ? `${JSON.stringify(viewOf(proven, form))}\n` : show(proven, form, dataPath));
 }
 
-/** What somebody can do who has no node of the network. */
+/** Returns advice for a user who has no access to a node of the network. */
 function withoutNode({ form, bytes }: ProofFile): string {
   const leadsToBitcoin = form === 'ots' && bitcoinTimeIn(bytes) !== undefined;
   return leadsToBitcoin ? '; `ots verify` checks it against Bitcoin alone' : '';
@@ -59,7 +59,7 @@ function verify({ form, bytes }: ProofFile, options: Checks): Proven {
   return verifyMerkleBlock(bytes, options.headers!, options);
 }
 
-/** The file that the name of the proof speaks of, if it is there: contract.pdf of contract.pdf.minichain.ots. */
+/** Returns the file that the proof is named after, if it exists: contract.pdf for contract.pdf.minichain.ots. */
 function besides(path: string): string | undefined {
   const { dir, name, ext } = parse(path);
   return ext === '' ? undefined : [name, parse(name).name].map((candidate) => join(dir, candidate)).find(isFile);
@@ -92,8 +92,8 @@ function viewOf({ entry, work, ...proven }: Proven, form: ProofForm): object {
 }
 
 /**
- * Reads headers from nodes and from files, as parseHeaderFile.
- * @throws CliError (usage) for what is neither; ProofError as trustHeaders.
+ * Reads headers from nodes and from files. See `parseHeaderFile` for the file formats.
+ * @throws CliError (usage) if a source is neither a node nor a file; ProofError as `trustHeaders` does.
  */
 async function readHeaders(places: readonly string[], stdin: Readable): Promise<TrustedHeaders> {
   const sources: HeaderSource[] = [];
