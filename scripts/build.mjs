@@ -28,31 +28,31 @@ const stamps = join(root, 'node_modules/.cache/minichain-build.json');
  */
 const TARGETS = {
   protocol: {
-    from: ['proto', 'buf.yaml', 'buf.gen.yaml', 'package-lock.json'],
-    makes: ['src/node/peers/generated/descriptors.binpb'],
+    inputs: ['proto', 'buf.yaml', 'buf.gen.yaml', 'package-lock.json'],
+    outputs: ['src/node/peers/generated/descriptors.binpb'],
     commands: [
       'buf generate',
       'buf build --as-file-descriptor-set --exclude-source-info -o src/node/peers/generated/descriptors.binpb',
     ],
   },
   kernel: {
-    from: ['src/node/miner/kernel/assembly', 'scripts/build-kernel.mjs', 'package-lock.json'],
-    makes: ['src/node/miner/kernel/generated'],
+    inputs: ['src/node/miner/kernel/assembly', 'scripts/build-kernel.mjs', 'package-lock.json'],
+    outputs: ['src/node/miner/kernel/generated'],
     commands: ['node scripts/build-kernel.mjs'],
   },
   program: {
     needs: ['protocol', 'kernel'],
-    from: ['src', 'proto', 'scripts/bundle.mjs', 'nest-cli.json', '.swcrc', 'package-lock.json'],
+    inputs: ['src', 'proto', 'scripts/bundle.mjs', 'nest-cli.json', '.swcrc', 'package-lock.json'],
     except: /^src\/(page|playground\/(learn|\w+\/page|class\/phones)|consensus\/browser)\//,
-    makes: ['dist/bundle', 'dist/client/node.js', 'dist/swagger-ui'],
+    outputs: ['dist/bundle', 'dist/client/node.js', 'dist/swagger-ui'],
     // `nest build` does not remove stale output.
     removes: (name) => !['page', 'phones', 'auditor'].includes(name),
     commands: ['nest build', 'node scripts/bundle.mjs'],
   },
   page: {
     needs: ['protocol'],
-    from: ['src/page', 'src/client', 'src/common', 'src/consensus', 'src/playground', 'package-lock.json'],
-    makes: ['dist/page', 'dist/auditor'],
+    inputs: ['src/page', 'src/client', 'src/common', 'src/consensus', 'src/playground', 'package-lock.json'],
+    outputs: ['dist/page', 'dist/auditor'],
     commands: [
       'vite build --config src/page/vite.config.ts --logLevel warn',
       'node scripts/compress-page.mjs page',
@@ -61,7 +61,7 @@ const TARGETS = {
   },
   phone: {
     needs: ['kernel'],
-    from: [
+    inputs: [
       'src/playground/class/phones',
       'src/page/styles',
       'src/page/language',
@@ -69,7 +69,7 @@ const TARGETS = {
       'src/node/miner/kernel/assembly',
       'package-lock.json',
     ],
-    makes: ['dist/phones'],
+    outputs: ['dist/phones'],
     commands: [
       'vite build --config src/playground/class/phones/vite.config.ts --logLevel warn',
       'node scripts/compress-page.mjs phones',
@@ -77,9 +77,9 @@ const TARGETS = {
   },
   client: {
     needs: ['program'],
-    from: ['src', 'scripts/client-types.mjs', 'package-lock.json'],
+    inputs: ['src', 'scripts/client-types.mjs', 'package-lock.json'],
     except: /^src\/(page|playground\/(learn|\w+\/page|class\/phones))\//,
-    makes: ['dist/client/browser.js', 'dist/client/types'],
+    outputs: ['dist/client/browser.js', 'dist/client/types'],
     commands: [
       'vite build --config src/client/browser.vite.config.ts --logLevel warn',
       'tsc -p src/client',
@@ -96,7 +96,7 @@ export function build(...names) {
   for (const [name, target] of Object.entries(TARGETS)) {
     if (!wanted.has(name)) continue;
     const stamp = stampOf(target);
-    if (built[name] === stamp && target.makes.every((path) => existsSync(join(root, path)))) continue;
+    if (built[name] === stamp && target.outputs.every((path) => existsSync(join(root, path)))) continue;
     if (target.removes !== undefined) clean(target.removes);
     for (const command of target.commands) run(command);
     built[name] = stamp;
@@ -111,13 +111,13 @@ function needsOf(name) {
 }
 
 /** Returns a hash that changes whenever one of the target's input files changes. */
-function stampOf({ from, except }) {
+function stampOf({ inputs, except }) {
   const hash = createHash('sha256');
   const note = (path) => {
     const { mtimeMs, size } = statSync(join(root, path));
     hash.update(`${path} ${mtimeMs} ${size}\n`);
   };
-  for (const path of from) {
+  for (const path of inputs) {
     if (!statSync(join(root, path)).isDirectory()) {
       note(path);
       continue;

@@ -22,7 +22,7 @@ const EXTERNAL =
  * Server reflection reads its own .proto files with proto-loader, so the bundle includes both the files and the loader.
  */
 const REFLECTION = `${root}node_modules/@grpc/reflection/build`;
-const isOfReflection = (id = '') => !relative(REFLECTION, id).startsWith('..');
+const isReflectionModule = (id = '') => !relative(REFLECTION, id).startsWith('..');
 
 /**
  * Modules locate workers, WebAssembly and other files relative to their own URL. This plugin preserves each module's
@@ -32,7 +32,7 @@ const addresses = {
   name: 'addresses',
   load(id) {
     if (!id.startsWith(root)) return null;
-    const from = isOfReflection(id) ? `reflection/${relative(REFLECTION, id)}` : relative(output, id);
+    const from = isReflectionModule(id) ? `reflection/${relative(REFLECTION, id)}` : relative(output, id);
     const urlOf = (path) => `new URL(${JSON.stringify(path)}, import.meta.url)`;
     const pathOf = (path) => `process.getBuiltinModule('node:url').fileURLToPath(${urlOf(path)})`;
     const code = readFileSync(id, 'utf8')
@@ -65,7 +65,7 @@ const dates = {
 const bundle = await rolldown({
   input: `${root}dist/main.js`,
   platform: 'node',
-  external: (id, importer) => EXTERNAL.test(id) && !isOfReflection(importer),
+  external: (id, importer) => EXTERNAL.test(id) && !isReflectionModule(importer),
   plugins: [http, addresses, dates],
   logLevel: 'silent',
 });

@@ -7,16 +7,16 @@ const needed = JSON.parse(readFileSync(new URL('../package.json', import.meta.ur
   '',
 );
 
-function isOlder(version, least) {
+function isOlder(version, minimum) {
   const has = version.split('.').map(Number);
-  const wants = least.split('.').map(Number);
+  const wants = minimum.split('.').map(Number);
   const differs = wants.findIndex((part, i) => has[i] !== part);
   return differs >= 0 && has[differs] < wants[differs];
 }
 
 if (isOlder(process.versions.node, needed)) {
   const isCheckout = existsSync(new URL('../src', import.meta.url));
-  const wayOut = isCheckout
+  const advice = isCheckout
     ? 'start it with `npm start` or `npx minichain`, which use the Node.js that `npm ci` installs on Linux'
     : 'install a newer one from https://nodejs.org';
   process.stderr.write(
@@ -27,7 +27,7 @@ if (isOlder(process.versions.node, needed)) {
       ' (' +
       process.execPath +
       '): ' +
-      wayOut +
+      advice +
       '\n',
   );
   process.exit(1);

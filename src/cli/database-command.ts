@@ -40,7 +40,7 @@ export function locateDatabase(
   }
   const dataDir = resolve(given);
   if (options.dataDir === undefined && env['MINICHAIN_NODE_DATA_DIR'] === undefined) {
-    checkIsMeant(given, dataDir, options.config);
+    checkRelativeDataDir(given, dataDir, options.config);
   }
   return { config, dataDir };
 }
@@ -50,10 +50,10 @@ export function locateDatabase(
  * working directory most likely belongs to a service that starts elsewhere, so a missing data directory would be
  * created in the wrong place.
  */
-function checkIsMeant(given: string, dataDir: string, configPath: string | undefined): void {
+function checkRelativeDataDir(given: string, dataDir: string, configPath: string | undefined): void {
   if (configPath === undefined || isAbsolute(given) || existsSync(dataDir)) return;
-  const way = relative(process.cwd(), resolve(configPath));
-  if (!way.startsWith('..') && !isAbsolute(way)) return;
+  const relativePath = relative(process.cwd(), resolve(configPath));
+  if (!relativePath.startsWith('..') && !isAbsolute(relativePath)) return;
   throw new CliError(
     `data_dir in ${configPath} is ${given}, relative to the directory in which the node starts, and ${dataDir} does not exist: ` +
       'name the directory with --data-dir, or change to the directory in which the node starts',

@@ -30,8 +30,8 @@ export function toCliError(error: unknown): unknown {
   const { code } = error as NodeJS.ErrnoException;
   if (code === 'ERR_DLOPEN_FAILED' || (code === 'MODULE_NOT_FOUND' && /\.node'/.test(error.message))) {
     const [reason] = error.message.split('\n');
-    const wayOut = 'use the container image, or a newer system, such as Debian 12, Ubuntu 22.04 or RHEL 9';
-    return new CliError(`this system cannot load a part of minichain (${reason}): ${wayOut}`, EXIT.failed);
+    const advice = 'use the container image, or a newer system, such as Debian 12, Ubuntu 22.04 or RHEL 9';
+    return new CliError(`this system cannot load a part of minichain (${reason}): ${advice}`, EXIT.failed);
   }
   const isPlain = PLAIN_ERRORS.has(error.name) || 'syscall' in error;
   return isPlain ? new CliError(error.message, EXIT.failed) : error;

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { SourceMap, type SourceMapPayload } from 'node:module';
 import { fileURLToPath } from 'node:url';
 
-const PLACE = /(file:\/\/[^\s()]+\.js):(\d+):(\d+)/g;
+const LOCATION = /(file:\/\/[^\s()]+\.js):(\d+):(\d+)/g;
 
 /**
  * Returns an error's stack with source positions, for files that have a source map next to them. Node.js can do this
@@ -10,10 +10,10 @@ const PLACE = /(file:\/\/[^\s()]+\.js):(\d+):(\d+)/g;
  */
 export function sourceStack(error: Error): string {
   const maps = new Map<string, SourceMap | undefined>();
-  return (error.stack ?? error.message).replaceAll(PLACE, (place, url: string, line: string, column: string) => {
+  return (error.stack ?? error.message).replaceAll(LOCATION, (location, url: string, line: string, column: string) => {
     if (!maps.has(url)) maps.set(url, readMap(fileURLToPath(url)));
     const entry = maps.get(url)?.findEntry(Number(line) - 1, Number(column) - 1);
-    if (entry === undefined || !('originalSource' in entry)) return place;
+    if (entry === undefined || !('originalSource' in entry)) return location;
     const source = new URL(entry.originalSource, url);
     return `${source.href}:${entry.originalLine + 1}:${entry.originalColumn + 1}`;
   });

@@ -17,14 +17,14 @@ export async function checkCalendars(client: NodeClient): Promise<void> {
 /** Returns the .ots proof that links a stamped file to Bitcoin. Requests a new anchor if none covers the entry yet. */
 export function anchoredProof(client: NodeClient, id: string): Promise<Buffer> {
   return client.call(async (api) => {
-    const ask = async (): Promise<Buffer> =>
+    const fetchProof = async (): Promise<Buffer> =>
       Buffer.from(await api.otsProof(id, { stamped: 'file', anchor: 'bitcoin' }));
     try {
-      return await ask();
+      return await fetchProof();
     } catch (error) {
       if (!(error instanceof MinichainError) || error.code !== 'block-unanchored') throw error;
       await api.anchor();
-      return ask();
+      return fetchProof();
     }
   });
 }

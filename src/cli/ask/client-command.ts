@@ -37,8 +37,11 @@ export function nodeCommand(nameAndArguments: string, summary: string): Command 
 
 /** @throws CliError (usage) */
 export function clientOf(options: ClientOptions, { env, stderr }: Terminal): NodeClient {
-  const small = Object.keys(env).find((name) => /^minichain_(url|token)$/i.test(name) && !(name.toUpperCase() in env));
-  if (small !== undefined) throw new CliError(`${small} has no effect: write ${small.toUpperCase()}`, EXIT.usage);
+  const lowerCase = Object.keys(env).find(
+    (name) => /^minichain_(url|token)$/i.test(name) && !(name.toUpperCase() in env),
+  );
+  if (lowerCase !== undefined)
+    throw new CliError(`${lowerCase} has no effect: write ${lowerCase.toUpperCase()}`, EXIT.usage);
   const url = options.url ?? (env['MINICHAIN_URL'] || undefined);
   // Inside a node's container, use that node's token. It must not be sent to any other node.
   const ownToken = url === undefined ? env['MINICHAIN_HTTP_WRITE_TOKEN'] : undefined;

@@ -110,8 +110,8 @@ export function reasonOf(error: MinichainError): string {
 function refusal({ status, code, retryAfterMs = 0, isTransient }: MinichainError, detail: string): CliError {
   const facts = [code === `http-${status}` ? '' : printable(code, 64), `HTTP ${status}`].filter(Boolean);
   // A node includes its own error code in every error response.
-  const isOfProxy = code === `http-${status}` && PROXY_STATUSES.has(status!);
-  if (isOfProxy) {
+  const isFromProxy = code === `http-${status}` && PROXY_STATUSES.has(status!);
+  if (isFromProxy) {
     const hint = ": start the node behind it, or correct the proxy's upstream address";
     return new NodeBusyError(`a proxy responded instead of a node: ${detail} (HTTP ${status})`, hint, EXIT.failed);
   }

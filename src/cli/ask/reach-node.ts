@@ -13,17 +13,17 @@ const CLUSTER_URLS = [8091, 8092, 8093].map((port) => `http://127.0.0.1:${port}`
 export async function reachNode<T>(
   options: ClientOptions,
   terminal: Terminal,
-  ask: (client: NodeClient) => Promise<T>,
+  request: (client: NodeClient) => Promise<T>,
 ): Promise<T> {
   try {
-    return await ask(clientOf(options, terminal));
+    return await request(clientOf(options, terminal));
   } catch (error) {
     if (!(error instanceof CliError) || error.exitCode !== EXIT.unreachable) throw error;
     const { env } = terminal;
     const isChosen = (options.url ?? env['MINICHAIN_URL'] ?? env['MINICHAIN_NODE_HTTP_PORT']) !== undefined;
     if (isChosen) throw error;
     for (const url of CLUSTER_URLS.slice(1)) {
-      const reached = await ask(clientOf({ ...options, url }, terminal)).catch(() => undefined);
+      const reached = await request(clientOf({ ...options, url }, terminal)).catch(() => undefined);
       if (reached !== undefined) return reached;
     }
     throw error;
@@ -32,6 +32,6 @@ export async function reachNode<T>(
 
 /** Reports whether two URLs refer to the same node, treating the names of the loopback address as equal. */
 export function isSameAddress(one: string, other: string): boolean {
-  const place = (url: string): string => new URL(url).host.replace(/^(localhost|\[::1\])(?=:|$)/, '127.0.0.1');
-  return place(one) === place(other);
+  const hostOf = (url: string): string => new URL(url).host.replace(/^(localhost|\[::1\])(?=:|$)/, '127.0.0.1');
+  return hostOf(one) === hostOf(other);
 }

@@ -5,7 +5,7 @@ import type { NodeClient } from './node-client.js';
 import { newestEntries } from './search-texts.js';
 
 /** Number of recent blocks that are searched for a hash prefix. */
-const LOOKED_THROUGH = 2_000;
+const MAX_SEARCHED_BLOCKS = 2_000;
 
 const KINDS = {
   entry: "give an entry's id (64 hex digits) or its first digits",
@@ -22,13 +22,13 @@ export async function resolveHash(client: NodeClient, given: string, kind: keyof
   if (part?.isWhole) return part.start;
   if (part === undefined) throw new CliError(`${KINDS[kind]}, got "${printable(given, 80)}"`, EXIT.usage);
   const found = new Set<string>();
-  const look = (hash: string): void => {
+  const collect = (hash: string): void => {
     if (fitsHash(part, hash)) found.add(hash);
   };
   let blocksRead = 0;
-  for await (const { entries, blocks } of newestEntries(client, LOOKED_THROUGH)) {
-    if (kind === 'entry') for (const { entry } of entries) look(entry.id);
-    else for (const { hash } of blocks) look(hash);
+  for await (const { entries, blocks } of newestEntries(client, MAX_SEARCHED_BLOCKS)) {
+    if (kind === 'entry') for (const { entry } of entries) collect(entry.id);
+    else for (const { hash } of blocks) collect(hash);
     blocksRead += blocks.length;
   }
   const [only, other] = [...found];
@@ -49,7 +49,7 @@ export async function resolveHash(client: NodeClient, given: string, kind: keyof
 /**
  * Parses an option that needs a full hash, because no node is available to complete a prefix. @throws CliError (usage)
  */
-export function wholeHashOf(given: string, option: string): string {
+export function fullHashOf(given: string, option: string): string {
   const part = readPastedHash(given);
   if (part?.isWhole) return part.start;
   throw new CliError(

@@ -23,12 +23,12 @@ interface Page {
  * client side, as the web page does.
  * @param maxBlocks maximum number of blocks to read.
  */
-export async function* newestEntries(client: NodeClient, most: number): AsyncGenerator<Page> {
+export async function* newestEntries(client: NodeClient, maxBlocks: number): AsyncGenerator<Page> {
   for await (const entries of mempoolPages(async (query) => (await client.ask('GET /mempool', { query })).body)) {
     yield { entries: entries.map((entry) => ({ entry, block: null })), blocks: [], isLast: false };
   }
   let end: number | undefined;
-  for (let left = most; left > 0;) {
+  for (let left = maxBlocks; left > 0;) {
     const limit = Math.min(PAGE_BLOCKS, left);
     const from = end === undefined ? undefined : Math.max(0, end - limit + 1);
     const query = from === undefined ? { limit } : { from, limit: end! - from + 1 };

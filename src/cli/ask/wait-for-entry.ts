@@ -30,26 +30,26 @@ export async function waitForEntry(
   { timeoutMs, line, confirmations = 1, final = false, mine = false, onProgress }: EntryWait,
 ): Promise<Answer<Confirmed>> {
   let seen = 0;
-  let isAway = false;
-  let isToMine = mine;
+  let isUnreachable = false;
+  let shouldMine = mine;
   let noBlocks: NoBlocks | undefined;
   const stop = new AbortController();
-  const tell = (error: MinichainError): void => {
-    if (!isAway) line.note(`minichain: ${reasonOf(error)}; still waiting`);
-    isAway = true;
+  const reportOutage = (error: MinichainError): void => {
+    if (!isUnreachable) line.note(`minichain: ${reasonOf(error)}; still waiting`);
+    isUnreachable = true;
   };
-  const onNoBlocks = (told: NoBlocks): void => {
-    noBlocks = told;
-    if (told.missing === 0) return line.note(`minichain: ${printable(told.reason)}. Still waiting`);
-    const now = `\`minichain mine ${told.missing}\` mines the missing blocks`;
+  const onNoBlocks = (report: NoBlocks): void => {
+    noBlocks = report;
+    if (report.missing === 0) return line.note(`minichain: ${printable(report.reason)}. Still waiting`);
+    const now = `\`minichain mine ${report.missing}\` mines the missing blocks`;
     line.note(
-      `minichain: ${printable(id)} ${stateOf(seen, confirmations)}, and no blocks are being mined: ${told.reason}. ` +
+      `minichain: ${printable(id)} ${stateOf(seen, confirmations)}, and no blocks are being mined: ${report.reason}. ` +
         `Still waiting; ${now}, and so does --mine next time`,
     );
   };
   return client.call(async (api) => {
     const mineMissing = async (): Promise<void> => {
-      isToMine = false;
+      shouldMine = false;
       try {
         await api.mine(confirmations - seen, { signal: stop.signal });
       } catch (error) {
@@ -58,13 +58,13 @@ export async function waitForEntry(
       }
     };
     const follow = (status: TransactionStatus): void => {
-      isAway = false;
+      isUnreachable = false;
       seen = status.confirmations;
       onProgress?.(status);
-      if (isToMine) void mineMissing();
+      if (shouldMine) void mineMissing();
     };
     try {
-      const options = { confirmations, final, timeoutMs, onProgress: follow, onRetry: tell, onNoBlocks };
+      const options = { confirmations, final, timeoutMs, onProgress: follow, onRetry: reportOutage, onNoBlocks };
       return asAnswer(await api.waitFor(id, options));
     } catch (error) {
       if (!(error instanceof MinichainError) || error.code !== 'not-confirmed') throw error;

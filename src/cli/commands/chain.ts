@@ -19,7 +19,7 @@ const MAX_NAME = 64;
 const DEFAULT_LIMIT = 20;
 const FOLLOW_PAUSE_MS = 100;
 /** Column widths for --follow, chosen to fit typical values. */
-const FOLLOWED = { height: 9, miner: 10, entries: 7 };
+const FOLLOW_WIDTHS = { height: 9, miner: 10, entries: 7 };
 
 interface ChainOptions extends ClientOptions {
   readonly from?: number;
@@ -118,11 +118,11 @@ async function followChain(
 /** Formats one block as a line. The columns have fixed widths because later blocks are not known yet. */
 function lineOf(block: BlockView, width: number): string {
   const cells = [
-    padStart(count(block.index), FOLLOWED.height),
+    padStart(count(block.index), FOLLOW_WIDTHS.height),
     width === Infinity ? printable(block.hash) : shortHash(block.hash),
     moment(block.timestamp),
-    padEnd(printable(block.miner, MAX_MINER), FOLLOWED.miner),
-    padStart(count(block.transactions.length - 1), FOLLOWED.entries),
+    padEnd(printable(block.miner, MAX_MINER), FOLLOW_WIDTHS.miner),
+    padStart(count(block.transactions.length - 1), FOLLOW_WIDTHS.entries),
     previewOf(block),
   ];
   return cutEnd(cells.join('  ').trimEnd(), width);

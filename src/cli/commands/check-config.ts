@@ -28,7 +28,7 @@ interface OwnMember {
 }
 
 /** The effective configuration, as printed in text or JSON form. */
-interface Meaning {
+interface ConfigSummary {
   readonly nodeId: string;
   readonly network: string;
   readonly difficulty: number;
@@ -64,20 +64,20 @@ export function checkConfigCommand(terminal: Terminal): Command {
     .addHelpText('after', '\nExample:\n  minichain check-config --config minichain.toml')
     .action(({ config: path, json }: Options) => {
       const config = loadConfig({ path, env: terminal.env });
-      const meaning = meaningOf(config);
+      const summary = summaryOf(config);
       const { stdout } = terminal;
       if (json) {
-        stdout.write(`${JSON.stringify(meaning)}\n`);
+        stdout.write(`${JSON.stringify(summary)}\n`);
         return;
       }
       const what =
         path === undefined ? 'The settings without a file are' : `${path === '-' ? 'The configuration' : path} is`;
-      stdout.write(`${what} valid.\n\n${pairs(describe(meaning, config))}`);
+      stdout.write(`${what} valid.\n\n${pairs(describe(summary, config))}`);
       terminal.stderr.write(fileNotes(path, config, terminal.env));
     });
 }
 
-function meaningOf(config: NodeConfig): Meaning {
+function summaryOf(config: NodeConfig): ConfigSummary {
   const { blockchain, http, network, node, rpc, witness } = config;
   return {
     nodeId: node.nodeId,
@@ -115,21 +115,21 @@ function describeMember({ name, hasVote }: OwnMember): string {
   return hasVote ? `votes as ${printable(name)}` : `${printable(name)} has no vote: its key has ended in members.list`;
 }
 
-function describe(meaning: Meaning, { node, rpc }: NodeConfig): [string, string][] {
-  const { bootstrapNodes, dataDir, difficulty, genesis, hasData, network, nodeId, tls, writeToken } = meaning;
+function describe(summary: ConfigSummary, { node, rpc }: NodeConfig): [string, string][] {
+  const { bootstrapNodes, dataDir, difficulty, genesis, hasData, network, nodeId, tls, writeToken } = summary;
   const certificate = tls ? ', with a certificate' : '';
   const token = writeToken ? '; posts need the token' : '';
   const rows: [string, string][] = [
     ['node', nodeId],
-    ['network', `${network}, difficulty ${difficulty}${meaning.fastBlocks ? ', fast blocks' : ''}`],
+    ['network', `${network}, difficulty ${difficulty}${summary.fastBlocks ? ', fast blocks' : ''}`],
     ['genesis', genesis],
     ['nodes', `${reachOf(node.p2pHost, node.p2pPort)} can connect${certificate}`],
     ['REST', `${reachOf(node.httpHost, node.httpPort)} can read and post${token}`],
     ['data', `${dataDir} (${hasData ? 'there is a chain' : 'no chain yet'})`],
     ['bootstrap', bootstrapNodes.length === 0 ? 'none' : bootstrapNodes.join(', ')],
   ];
-  if (meaning.member !== null) rows.push(['member', describeMember(meaning.member)], ['key', meaning.member.key]);
-  if (meaning.witness !== null) rows.push(['witness', `signs settled blocks with ${meaning.witness}`]);
+  if (summary.member !== null) rows.push(['member', describeMember(summary.member)], ['key', summary.member.key]);
+  if (summary.witness !== null) rows.push(['witness', `signs settled blocks with ${summary.witness}`]);
   if (rpc.port !== undefined) rows.push(['JSON-RPC', `${reachOf(rpc.host, rpc.port)} can call it, with its password`]);
   return rows;
 }

@@ -54,10 +54,10 @@ function showForks(forks: Forks, width: number): string {
     isBlock: block !== undefined,
   }));
   const heading = ['height', 'hash', 'received', 'miner', 'entries', ''];
-  const room = width - lanes - 2;
+  const available = width - lanes - 2;
   const blocks = drawn.filter(({ isBlock }) => isBlock).map(({ cells }) => cells);
   const fitted = fitColumns([heading, ...blocks], [true, false, false, false, true, false], {
-    width: room,
+    width: available,
     cuts: { hash: 'middle', miner: 'end' },
     drops: ['received', 'entries', 'miner'],
   }).map((cells) => joinCells(cells));

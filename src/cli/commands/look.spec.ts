@@ -151,9 +151,9 @@ describe('search', () => {
 });
 
 describe('forks', () => {
-  const place = { height: 12, hash: HASH };
+  const tip = { height: 12, hash: HASH };
   const tree = {
-    tip: place,
+    tip,
     from: 0,
     to: 12,
     runs: [{ from: 1, to: 10, count: 10 }],

@@ -55,7 +55,7 @@ async function followMempool(
   const { json } = options;
   const { stdout, stderr } = terminal;
   const width = widthOf(stdout);
-  const tell = async (event: EntryEvent): Promise<void> => {
+  const printEvent = async (event: EntryEvent): Promise<void> => {
     if (json) {
       stdout.write(`${JSON.stringify(event)}\n`);
       return;
@@ -86,7 +86,7 @@ async function followMempool(
         opened: tried,
         event: (event) => {
           // Print events one at a time, in order.
-          if (event.type === 'entry') last = last.then(() => tell(event)).catch(stop);
+          if (event.type === 'entry') last = last.then(() => printEvent(event)).catch(stop);
         },
         lost: (reason) => {
           if (isListed) stderr.write(`minichain: ${client.url} is not responding: ${reason}; still waiting\n`);

@@ -3,18 +3,18 @@ import { HASH, run, serve } from '../../../test/support/cli-rig.js';
 
 describe('mine', () => {
   it('sends one request per block to show progress, and a single request with --json', async () => {
-    const asked: number[] = [];
+    const requested: number[] = [];
     const url = await serve({
       'POST /mine': (body) => {
         const { blocks } = JSON.parse(body) as { blocks: number };
-        const mined = Array.from({ length: blocks }, (_, at) => ({ index: asked.length + 1 + at, hash: HASH }));
-        asked.push(blocks);
+        const mined = Array.from({ length: blocks }, (_, at) => ({ index: requested.length + 1 + at, hash: HASH }));
+        requested.push(blocks);
         return { body: { blocks: mined } };
       },
     });
     expect((await run(['mine', '2', '--url', url])).out).toBe(`mined block 1 ${HASH}\nmined block 2 ${HASH}\n`);
     const { out } = await run(['mine', '3', '--json', '--url', url]);
     expect(JSON.parse(out)).toEqual({ blocks: [3, 4, 5].map((index) => ({ index, hash: HASH })) });
-    expect(asked).toEqual([1, 1, 3]);
+    expect(requested).toEqual([1, 1, 3]);
   });
 });

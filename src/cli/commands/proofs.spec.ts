@@ -82,7 +82,7 @@ describe('proof and verify', () => {
     const proof = file('json.proof', readFileSync(json));
     for (const [form, ...more] of [['json'], ['merkleblock'], ['ots']] as const) {
       const path = await proofOf(id, '--format', form, ...more);
-      for (const places of [
+      for (const sources of [
         [url],
         [`${new URL(url).host}/`],
         [page],
@@ -93,8 +93,8 @@ describe('proof and verify', () => {
         [proof],
         [proof, url],
       ]) {
-        const { code, out, err } = await run(['verify', path, '--data', raw, '--headers', ...places]);
-        expect([form, places.length, code, err]).toEqual([form, places.length, 0, '']);
+        const { code, out, err } = await run(['verify', path, '--data', raw, '--headers', ...sources]);
+        expect([form, sources.length, code, err]).toEqual([form, sources.length, 0, '']);
         expect(out).toContain('The text "Hello" stands in block 1');
       }
     }

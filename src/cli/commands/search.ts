@@ -72,7 +72,7 @@ export function searchCommand(terminal: Terminal): Command {
     });
 }
 
-async function search(client: NodeClient, what: string, { blocks: most, limit }: SearchOptions): Promise<Found> {
+async function search(client: NodeClient, what: string, { blocks: maxBlocks, limit }: SearchOptions): Promise<Found> {
   const hits = new Map<string, Hit>();
   let hasDroppedHits = false;
   const add = (hit: Hit | undefined): void => {
@@ -90,7 +90,7 @@ async function search(client: NodeClient, what: string, { blocks: most, limit }:
   const { matchesHash, matchesEntry } = matcherOf(what);
   let read = 0;
   let hasReadAll = false;
-  for await (const { entries, blocks, isLast } of newestEntries(client, most)) {
+  for await (const { entries, blocks, isLast } of newestEntries(client, maxBlocks)) {
     for (const { hash, index, miner } of blocks) {
       if (matchesHash(hash)) add({ kind: 'block', id: hash, height: index, data: null, miner });
     }
@@ -112,12 +112,12 @@ function omissionOf({ hits, blocks, stoppedBy }: Found): string | undefined {
 }
 
 async function findBlock(client: NodeClient, id: string): Promise<Hit | undefined> {
-  const block = await known(client.ask('GET /blocks/:id', { params: { id } }));
+  const block = await unlessMissing(client.ask('GET /blocks/:id', { params: { id } }));
   return block && { kind: 'block', id: block.hash, height: block.index, data: null, miner: block.miner };
 }
 
 async function findEntry(client: NodeClient, id: string): Promise<Hit | undefined> {
-  const entry = await known(client.ask('GET /transactions/:id', { params: { id } }));
+  const entry = await unlessMissing(client.ask('GET /transactions/:id', { params: { id } }));
   return entry && hitOf(entry, entry.block?.index ?? null);
 }
 
@@ -126,7 +126,7 @@ function hitOf({ id, data, author }: TransactionView, height: number | null): Hi
 }
 
 /** Returns the response body, or undefined if the node does not have the item. */
-async function known<T>(answer: Promise<{ readonly body: T }>): Promise<T | undefined> {
+async function unlessMissing<T>(answer: Promise<{ readonly body: T }>): Promise<T | undefined> {
   try {
     return (await answer).body;
   } catch (error) {

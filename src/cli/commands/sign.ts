@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { clientOf, nodeCommand, type ClientOptions } from '../ask/client-command.js';
 import { DATA_HELP, FILE_HELP, entryText } from '../files/entry-text.js';
 import { writeOut } from '../files/out-file.js';
-import { wholeHashOf } from '../ask/resolve-hash.js';
+import { fullHashOf } from '../ask/resolve-hash.js';
 import { signEntry } from '../sign/sign-entry.js';
 import type { Terminal } from '../output/terminal.js';
 import { singleInput } from '../unused-input.js';
@@ -40,5 +40,5 @@ export function signCommand(terminal: Terminal): Command {
 
 async function genesisOf({ genesis, ...options }: SignOptions, terminal: Terminal): Promise<string> {
   if (genesis === undefined) return (await clientOf(options, terminal).ask('GET /network', {})).body.genesis;
-  return wholeHashOf(genesis, '--genesis');
+  return fullHashOf(genesis, '--genesis');
 }

@@ -90,23 +90,23 @@ function showMining({ auto, active, hashRate: rate, maxHashRate, emptyBlocks, se
 async function followSync(client: NodeClient, terminal: Terminal): Promise<void> {
   const progress = new ProgressLine(terminal);
   const startedMs = performance.now();
-  let answeredMs = startedMs;
-  let isAway = false;
+  let respondedMs = startedMs;
+  let isUnreachable = false;
   try {
     for (;;) {
       const answer = await client.ask('GET /status', {}).catch((error: unknown) => {
-        const isStarting = error instanceof NodeBusyError && performance.now() - answeredMs < START_DEADLINE_MS;
+        const isStarting = error instanceof NodeBusyError && performance.now() - respondedMs < START_DEADLINE_MS;
         if (!isStarting) throw error;
         void progress.clear();
-        if (!isAway) terminal.stderr.write(`minichain: ${error.reason}; still waiting\n`);
-        isAway = true;
+        if (!isUnreachable) terminal.stderr.write(`minichain: ${error.reason}; still waiting\n`);
+        isUnreachable = true;
       });
       if (answer === undefined) {
         await sleep(POLL_MS);
         continue;
       }
-      isAway = false;
-      answeredMs = performance.now();
+      isUnreachable = false;
+      respondedMs = performance.now();
       const { sync, peers } = answer.body;
       const isSyncing = sync.state !== 'idle';
       if (!isSyncing && (peers.connected > 0 || peers.known === 0)) return;

@@ -213,9 +213,9 @@ describe('submit', () => {
       'GET /transactions/:id': () => ({ body: { ...CONFIRMED, final: false } }),
     });
     const { code, err } = await run(['submit', 'x', '--wait', 'final', '--timeout', '6', '--url', url]);
-    const [told, end, ...more] = err.trimEnd().split('\n');
+    const [warning, end, ...more] = err.trimEnd().split('\n');
     expect([code, more]).toEqual([1, []]);
-    expect(told).toBe(`minichain: ${members}. Still waiting`);
+    expect(warning).toBe(`minichain: ${members}. Still waiting`);
     expect(end).toMatch(new RegExp(`^minichain: [0-9a-f]{64} was accepted; after 6\\.0 s, ${members}$`));
   });
 

@@ -103,14 +103,14 @@ async function watchLines(
           () => null,
         );
       };
-      const say = (atMs: number, text: string): void => {
+      const printLine = (atMs: number, text: string): void => {
         const who = padEnd(nodeName(node ?? name), NAME_CELLS);
         stdout.write(`${moment(new Date(atMs).toISOString())}  ${who}  ${text}\n`);
       };
       const link = (state: 'up' | 'down', reason: string | null): void => {
         const atMs = Date.now();
         if (json) stdout.write(`${JSON.stringify({ node, url, type: 'link', atMs, state, reason })}\n`);
-        else say(atMs, state === 'up' ? 'responding' : `not responding: ${reason}`);
+        else printLine(atMs, state === 'up' ? 'responding' : `not responding: ${reason}`);
       };
       await learn();
       await followEvents(
@@ -119,7 +119,7 @@ async function watchLines(
           opened: () => (node === null ? void learn().then(() => link('up', null)) : link('up', null)),
           event: (event: FeedEvent, id) => {
             if (json) stdout.write(`${JSON.stringify({ node, url, id, ...event })}\n`);
-            else say(event.atMs, describeEvent(event));
+            else printLine(event.atMs, describeEvent(event));
           },
           lost: (reason) => link('down', reason),
         },

@@ -160,8 +160,8 @@ describe('a proof with witness signatures', () => {
     await mine(1);
     expect(await take('--signers', list)).toMatchObject({ code: 0 });
     expect((await check()).out).toContain('2 of 2 members (alice, bob) signed block 1 or a later one');
-    const strangers = file('strangers', lineOf('carol', testKey('carol')));
-    expect(await take('--signers', strangers)).toMatchObject({
+    const unknownSigners = file('strangers', lineOf('carol', testKey('carol')));
+    expect(await take('--signers', unknownSigners)).toMatchObject({
       err: expect.stringContaining('none of these keys has'),
     });
     expect(await run(['verify', out, '--need', '1'])).toMatchObject({ code: 2 });

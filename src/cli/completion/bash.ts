@@ -101,8 +101,8 @@ function valueLines({ path, options }: CommandNode): string[] {
   );
 }
 
-function argumentLines({ path, arguments: places }: CommandNode): string[] {
-  return places.map(({ value, isVariadic }, at) => {
+function argumentLines({ path, arguments: positionals }: CommandNode): string[] {
+  return positionals.map(({ value, isVariadic }, at) => {
     const position = isVariadic ? `${quote(`${path.join(' ')}/`)}*` : quote(`${path.join(' ')}/${at}`);
     return `    ${position}) REPLY=${quote(describe(value))} ;;`;
   });

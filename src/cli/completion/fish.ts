@@ -24,10 +24,10 @@ ${commands.flatMap(linesOf).join('\n')}
 `;
 }
 
-function linesOf({ path, commands, options, arguments: places }: CommandNode): string[] {
+function linesOf({ path, commands, options, arguments: positionals }: CommandNode): string[] {
   const start = `complete -c minichain -n ${quote(`__minichain_at ${quote(path.join(' '))}`)}`;
   const subcommands = commands.map((child) => `${start} -a ${child.path.at(-1)!} -d ${quote(child.summary)}`);
-  const values = places.flatMap(({ value }) => {
+  const values = positionals.flatMap(({ value }) => {
     const taken = valueText(value);
     return taken === '' ? [] : [`${start} ${taken}`];
   });

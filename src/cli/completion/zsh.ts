@@ -17,11 +17,11 @@ fi
 }
 
 function functionOf(command: CommandNode): string {
-  const { path, commands, options, arguments: places } = command;
+  const { path, commands, options, arguments: positionals } = command;
   const specs = options.flatMap(optionSpecs);
   if (commands.length === 0) {
     specs.push(
-      ...places.map(({ name, value, isVariadic }, at) =>
+      ...positionals.map(({ name, value, isVariadic }, at) =>
         quote(`${isVariadic ? '*' : `${at + 1}`}:${escape(name)}:${actionOf(value)}`),
       ),
     );

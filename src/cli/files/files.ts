@@ -8,7 +8,7 @@ import { bytes, printable } from '../output/format.js';
 const MAX_ENTRY_FILE_BYTES = 32_768;
 
 /** Devices that reach end of file, and this process's open file descriptors. */
-const ENDING = /^\/(dev\/(null|stdin|tty|fd\/\d+)|proc\/(self|\d+)\/fd\/\d+)$/;
+const FINITE_DEVICES = /^\/(dev\/(null|stdin|tty|fd\/\d+)|proc\/(self|\d+)\/fd\/\d+)$/;
 
 /** The properties of a file that proofs use. */
 export interface DataFile {
@@ -32,20 +32,20 @@ interface Input {
 }
 
 /** @throws CliError (usage) */
-export async function readInput({ most, what, ...place }: Input): Promise<Buffer> {
-  const { path } = place;
-  if (path === '-' && place.stdin === undefined) {
+export async function readInput({ most, what, ...source }: Input): Promise<Buffer> {
+  const { path } = source;
+  if (path === '-' && source.stdin === undefined) {
     throw new CliError(`${what} cannot be read from -: name its file, which can be /dev/stdin`, EXIT.usage);
   }
-  const atMost = `the limit is ${bytes(most)}`;
+  const limitText = `the limit is ${bytes(most)}`;
   const size = path === '-' ? 0 : statOf(path, what).size;
-  if (size > most) throw new CliError(`${nameOf(path)} has ${bytes(size)}, and ${atMost}`, EXIT.usage);
+  if (size > most) throw new CliError(`${nameOf(path)} has ${bytes(size)}, and ${limitText}`, EXIT.usage);
   const chunks: Buffer[] = [];
   let length = 0;
-  await readAll(place, what, (chunk) => {
+  await readAll(source, what, (chunk) => {
     chunks.push(chunk);
     length += chunk.length;
-    if (length > most) throw new CliError(`${nameOf(path)} is too long for ${what}: ${atMost}`, EXIT.usage);
+    if (length > most) throw new CliError(`${nameOf(path)} is too long for ${what}: ${limitText}`, EXIT.usage);
   });
   return Buffer.concat(chunks);
 }
@@ -76,18 +76,18 @@ export async function readDataFile(
 
 /** Reports whether anything exists at this path. "-" always exists. */
 export function isThere(path: string): boolean {
-  return path === '-' || lookAt(path) !== undefined;
+  return path === '-' || tryStat(path) !== undefined;
 }
 
 export function isFile(path: string): boolean {
-  return lookAt(path)?.isFile() === true;
+  return tryStat(path)?.isFile() === true;
 }
 
 export function isFolder(path: string): boolean {
-  return lookAt(path)?.isDirectory() === true;
+  return tryStat(path)?.isDirectory() === true;
 }
 
-function lookAt(path: string): Stats | undefined {
+function tryStat(path: string): Stats | undefined {
   try {
     return statSync(path);
   } catch {
@@ -117,7 +117,7 @@ function statOf(path: string, what: string): Stats {
   try {
     const stat = statSync(path);
     // Devices such as /dev/zero never reach end of file.
-    const isDevice = stat.isCharacterDevice() && !ENDING.test(path);
+    const isDevice = stat.isCharacterDevice() && !FINITE_DEVICES.test(path);
     if (!stat.isDirectory() && !isDevice) return stat;
   } catch (error) {
     throw unreadable(path, what, error);

@@ -30,7 +30,7 @@ beforeEach(() => {
 const NOBODY = 65_534;
 
 /** Runs `run` without root privileges, because root bypasses file permissions. */
-function asAnyUser(run: () => void): void {
+function asUnprivilegedUser(run: () => void): void {
   if (process.getuid!() !== 0) return run();
   for (const name of ['.', ...readdirSync(directory)]) chownSync(at(name), NOBODY, NOBODY);
   process.seteuid!(NOBODY);
@@ -125,7 +125,7 @@ describe.each([
   it('rejects a read-only directory and a read-only file', () => {
     mkdirSync(at('closed'), { mode: 0o500 });
     writeFileSync(at('kept'), 'old', { mode: 0o400 });
-    asAnyUser(() => {
+    asUnprivilegedUser(() => {
       expect(refusal(at('closed/proof'))).toContain('this user may not write there');
       // access(2) checks the real user, who may be root here.
       if (process.getuid!() !== 0) expect(refusal(at('kept'))).toContain('this user may not write there');

@@ -33,7 +33,7 @@ const REASONS: Readonly<Record<string, string>> = {
   EROFS: 'that is a read-only file system',
 };
 /** Paths of file descriptors that are already open. They are appended to, because they may already contain output. */
-const OPEN_ALREADY = /^\/(dev\/(stdout|stderr|fd\/\d+)|proc\/(self|\d+)\/fd\/\d+)$/;
+const OPEN_DESCRIPTOR = /^\/(dev\/(stdout|stderr|fd\/\d+)|proc\/(self|\d+)\/fd\/\d+)$/;
 
 /**
  * Writes a file atomically and durably, following symbolic links. Pipes and devices are written to directly.
@@ -44,7 +44,7 @@ export function writeOut(path: string, content: string | Uint8Array): void {
     const target = targetOf(path);
     if (!isReplaced(target)) {
       writeFileSync(path === '-' && process.platform === 'win32' ? 1 : target, content, {
-        flag: OPEN_ALREADY.test(target) ? 'a' : 'w',
+        flag: OPEN_DESCRIPTOR.test(target) ? 'a' : 'w',
       });
       return;
     }
@@ -106,7 +106,7 @@ function openBeside(target: string): { partial: string; file: number } {
 }
 
 function isReplaced(target: string): boolean {
-  if (OPEN_ALREADY.test(target)) return false;
+  if (OPEN_DESCRIPTOR.test(target)) return false;
   const before = lstatSync(target, { throwIfNoEntry: false });
   if (before?.isDirectory()) throw Object.assign(new Error('it is a directory'), { code: 'EISDIR' });
   return before === undefined || before.isFile();
@@ -117,7 +117,7 @@ function targetOf(path: string): string {
   if (path === '-') return '/dev/stdout';
   let at = resolve(path);
   for (let links = 0; links < MAX_LINKS; links++) {
-    if (OPEN_ALREADY.test(at) || lstatSync(at, { throwIfNoEntry: false })?.isSymbolicLink() !== true) return at;
+    if (OPEN_DESCRIPTOR.test(at) || lstatSync(at, { throwIfNoEntry: false })?.isSymbolicLink() !== true) return at;
     at = resolve(realpathSync(dirname(at)), readlinkSync(at));
   }
   throw Object.assign(new Error('too many links'), { code: 'ELOOP' });

@@ -32,7 +32,7 @@ export class BlockTree {
     const isBetter = known === undefined || known.status === 'orphan';
     const receivedMs = Math.min(block.receivedMs, known?.receivedMs ?? Infinity);
     this.#blocks.set(block.hash, { ...(isBetter ? block : known), receivedMs });
-    if (this.#blocks.size > MAX_BLOCKS) this.#forget();
+    if (this.#blocks.size > MAX_BLOCKS) this.#prune();
   }
 
   addForks({ blocks }: Forks): void {
@@ -45,9 +45,9 @@ export class BlockTree {
   }
 
   /** Returns the hashes of the known blocks of the chain that ends at `tip`, down to `minHeight`. */
-  chainOf(tip: string, least: number): Set<string> {
+  chainOf(tip: string, minHeight: number): Set<string> {
     const hashes = new Set<string>();
-    for (let at = this.get(tip); at !== undefined && at.height >= least; at = this.get(at.previousHash)) {
+    for (let at = this.get(tip); at !== undefined && at.height >= minHeight; at = this.get(at.previousHash)) {
       hashes.add(at.hash);
     }
     return hashes;
@@ -71,8 +71,8 @@ export class BlockTree {
     return at === undefined ? [] : [{ forkHeight: at.height, length: hashes.size, end, hashes }];
   }
 
-  #forget(): void {
-    const least = Math.max(...[...this.#blocks.values()].map(({ height }) => height)) - KEPT_HEIGHTS;
-    for (const [hash, { height }] of this.#blocks) if (height < least) this.#blocks.delete(hash);
+  #prune(): void {
+    const minHeight = Math.max(...[...this.#blocks.values()].map(({ height }) => height)) - KEPT_HEIGHTS;
+    for (const [hash, { height }] of this.#blocks) if (height < minHeight) this.#blocks.delete(hash);
   }
 }

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import type { FeedEvent } from '../../client/answers.js';
-import { describeEvent, isNews } from './describe-event.js';
+import { describeEvent, isNotable } from './describe-event.js';
 
 const H = 'ab'.repeat(32);
-const place = { height: 12, hash: H };
-const tip = { ...place, chainWork: H };
+const blockRef = { height: 12, hash: H };
+const tip = { ...blockRef, chainWork: H };
 const block = {
-  ...place,
+  ...blockRef,
   previousHash: H,
   status: 'active',
   miner: 'node-2',
@@ -19,13 +19,13 @@ const peer = { type: 'peer', atMs: 1, id: 'node-2', tip: null, direction: null, 
 const mining = {
   type: 'mining',
   atMs: 1,
-  parent: place,
+  parent: blockRef,
   entries: 0,
   reason: 'request',
   block: null,
   end: null,
 } as const;
-const moved = { type: 'tip', atMs: 1, tip, previous: place, connected: 3, reorg: null, afterSync: false } as const;
+const moved = { type: 'tip', atMs: 1, tip, previous: blockRef, connected: 3, reorg: null, afterSync: false } as const;
 const sync = {
   type: 'sync',
   atMs: 1,
@@ -46,22 +46,22 @@ const CASES: readonly [string, FeedEvent][] = [
     { type: 'block', atMs: 1, block: { ...block, status: 'orphan', miner: null, entries: null } },
   ],
   ['new tip 12 HASH', moved],
-  ['block 12 is final', { type: 'final', atMs: 1, block: place }],
+  ['block 12 is final', { type: 'final', atMs: 1, block: blockRef }],
   ['ALARM: bolt lies\\u{1b}', { type: 'alarm', atMs: 1, text: 'bolt lies\u001b' }],
   ['synced 3 blocks; new tip 12', { ...moved, afterSync: true }],
   [
     'reorganisation after block 12: 2 blocks disconnected, 3 connected; new tip 12; 1 entry back in the mempool',
-    { ...moved, reorg: { depth: 2, fork: place, returned: 1 } },
+    { ...moved, reorg: { depth: 2, fork: blockRef, returned: 1 } },
   ],
   ['entry HASH pending, posted here', { ...entry, state: 'pending' }],
   ['1,200 entries pending, from node-3', { ...entry, state: 'pending', count: 1_200, from: 'node-3' }],
-  ['entry HASH confirmed in block 12', { ...entry, state: 'confirmed', block: place }],
+  ['entry HASH confirmed in block 12', { ...entry, state: 'confirmed', block: blockRef }],
   ['entry HASH back in the mempool after a reorganisation', { ...entry, state: 'returned' }],
   ['connected to node-2 (inbound, [::1]:9)', { ...peer, state: 'connected', direction: 'inbound', address: '[::1]:9' }],
   ['disconnected from node-2: it said bye\\u{7}', { ...peer, state: 'disconnected', reason: 'it said bye\u0007' }],
   ['node-2 is on block 12', { ...peer, state: 'tip', tip }],
   ['searching for block 13, 0 entries', { ...mining, state: 'started' }],
-  ['found block 13 HASH', { ...mining, state: 'found', block: place }],
+  ['found block 13 HASH', { ...mining, state: 'found', block: blockRef }],
   ['search for block 13 ended: the tip changed', { ...mining, state: 'cancelled', end: 'stale' }],
   ['sync: blocks 45 %, 4,510 of 10,000', sync],
   ['sync ended', { ...sync, state: 'idle' }],
@@ -78,11 +78,11 @@ describe('describeEvent', () => {
 
   it('prints the type of an unknown event from a newer node', () => {
     const unknown = { type: 'weather', atMs: 1 } as unknown as FeedEvent;
-    expect([describeEvent(unknown), isNews(unknown)]).toEqual(['weather', false]);
+    expect([describeEvent(unknown), isNotable(unknown)]).toEqual(['weather', false]);
   });
 
   it('distinguishes notable events from routine ones', () => {
-    const news = CASES.filter(([, event]) => isNews(event)).map(([text]) => text.split(' ')[0]);
-    expect(news).toEqual(['ALARM:', 'synced', 'reorganisation', 'entry', 'connected', 'disconnected', 'Network']);
+    const notable = CASES.filter(([, event]) => isNotable(event)).map(([text]) => text.split(' ')[0]);
+    expect(notable).toEqual(['ALARM:', 'synced', 'reorganisation', 'entry', 'connected', 'disconnected', 'Network']);
   });
 });

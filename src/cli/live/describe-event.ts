@@ -51,7 +51,7 @@ export function describeEvent(event: FeedEvent, hashText: (hash: string) => stri
 }
 
 /** Reports whether an event is worth keeping on screen, as opposed to routine. */
-export function isNews(event: FeedEvent): boolean {
+export function isNotable(event: FeedEvent): boolean {
   if (event.type === 'tip') return event.reorg !== null || event.afterSync;
   if (event.type === 'entry') return event.state === 'returned';
   if (event.type === 'witness') return event.state === 'alarm';
@@ -61,9 +61,9 @@ export function isNews(event: FeedEvent): boolean {
 function describeBlock({ block }: EventOf<'block'>, hashText: (hash: string) => string): string {
   const { height, hash, miner, entries, status } = block;
   const by = miner === null ? '' : ` by ${nodeName(miner)}`;
-  const holds = entries === null ? '' : `, ${plural(entries, 'entry', 'entries')}`;
-  const place = { active: '', side: ', a side block', orphan: ', an orphan' }[status] ?? '';
-  return `block ${count(height)} ${hashText(hash)}${by}${holds}${place}`;
+  const contents = entries === null ? '' : `, ${plural(entries, 'entry', 'entries')}`;
+  const statusText = { active: '', side: ', a side block', orphan: ', an orphan' }[status] ?? '';
+  return `block ${count(height)} ${hashText(hash)}${by}${contents}${statusText}`;
 }
 
 function describeTip({ tip, reorg, connected, afterSync }: EventOf<'tip'>, hashText: (hash: string) => string): string {

@@ -8,7 +8,7 @@ import { followEvents } from './event-stream.js';
 let server: EventServer;
 let stop: AbortController;
 let following: Promise<void>;
-let told: string[];
+let received: string[];
 
 const lab = (text: string): FeedEvent => ({ type: 'lab', atMs: 1, change: 'heal', text });
 
@@ -16,9 +16,9 @@ function follow(url: string): void {
   following = followEvents(
     new NodeClient(url, undefined),
     {
-      opened: () => told.push('opened'),
-      event: (event, id) => told.push(`${id} ${event.type === 'lab' ? event.text : event.type}`),
-      lost: (reason) => told.push(`lost: ${reason}`),
+      opened: () => received.push('opened'),
+      event: (event, id) => received.push(`${id} ${event.type === 'lab' ? event.text : event.type}`),
+      lost: (reason) => received.push(`lost: ${reason}`),
     },
     stop.signal,
   );
@@ -27,7 +27,7 @@ function follow(url: string): void {
 beforeEach(async () => {
   server = await EventServer.start();
   stop = new AbortController();
-  told = [];
+  received = [];
 });
 
 afterEach(async () => {
@@ -36,31 +36,31 @@ afterEach(async () => {
   await server.stop();
 });
 
-const tells = (...what: readonly string[]): Promise<unknown> =>
-  waitFor(`the listener receives ${what.join('; ')}`, () => told.join('\n').includes(what.join('\n')));
+const receives = (...what: readonly string[]): Promise<unknown> =>
+  waitFor(`the listener receives ${what.join('; ')}`, () => received.join('\n').includes(what.join('\n')));
 
 describe('followEvents', () => {
   it('emits each event with its id, however the stream is chunked', async () => {
     follow(server.url);
     await server.isRead();
     server.send(lab('one'));
-    await tells('opened', 'boot-1 one');
+    await receives('opened', 'boot-1 one');
     const text = `id: boot-2\nevent: lab\ndata: ${JSON.stringify(lab('two \u00fc'))}\n\n`;
     for (const piece of text.match(/.{1,7}/gsu)!) server.write(piece);
-    await tells('boot-1 one', 'boot-2 two \u00fc');
+    await receives('boot-1 one', 'boot-2 two \u00fc');
   });
 
   it('resumes from the last event after a disconnect, and reports the disconnect once', async () => {
     follow(server.url);
     await server.isRead();
     server.send(lab('one'));
-    await tells('boot-1 one');
+    await receives('boot-1 one');
     await server.stop();
-    await tells('lost: connection lost');
+    await receives('lost: connection lost');
     await server.startAgain();
     await server.isRead();
     server.send(lab('two'));
-    await tells('lost: connection lost', 'opened', 'boot-2 two');
+    await receives('lost: connection lost', 'opened', 'boot-2 two');
     expect(server.resumedFrom).toEqual([undefined, 'boot-1']);
   });
 
@@ -69,40 +69,40 @@ describe('followEvents', () => {
     await server.isRead();
     server.status = 503;
     server.endStreams();
-    await tells('opened', 'lost: it ended the stream');
+    await receives('opened', 'lost: it ended the stream');
     await waitFor('the client retries', () => server.resumedFrom.length > 1);
     server.status = 200;
-    await tells('lost: it ended the stream', 'opened');
+    await receives('lost: it ended the stream', 'opened');
   });
 
   it('keeps retrying after a permanent error', async () => {
     server.status = 404;
     follow(server.url);
-    await tells('lost: it refuses (HTTP 404): Not Found');
+    await receives('lost: it refuses (HTTP 404): Not Found');
     server.status = 200;
-    await tells('Not Found', 'opened');
+    await receives('Not Found', 'opened');
   });
 
   it('waits for a node that has not started yet', async () => {
     await server.stop();
     follow(server.url);
-    await tells('lost: connection refused');
+    await receives('lost: connection refused');
     await server.startAgain();
-    await tells('lost: connection refused', 'opened');
+    await receives('lost: connection refused', 'opened');
   });
 
   it('treats a malformed event as the end of the stream', async () => {
     follow(server.url);
     await server.isRead();
     server.write('data: {\u001b[2J\n\n');
-    await waitFor('the stream is lost', () => told.some((line) => line.startsWith('lost: ')));
-    expect(told.join('')).not.toContain('\u001b');
+    await waitFor('the stream is lost', () => received.some((line) => line.startsWith('lost: ')));
+    expect(received.join('')).not.toContain('\u001b');
   });
 
   it('returns immediately when aborted, even while waiting to retry', async () => {
     await server.stop();
     follow(server.url);
-    await tells('lost: connection refused');
+    await receives('lost: connection refused');
     stop.abort();
     await following;
     await server.startAgain();

@@ -5,7 +5,7 @@ const PAGE_BLOCKS = 500;
 /**
  * Number of emitted blocks to remember. After a deeper reorganisation, output restarts at the lowest remembered block.
  */
-const REMEMBERED = 2_000;
+const MAX_REMEMBERED_BLOCKS = 2_000;
 
 interface ChainListener {
   block(block: BlockView): void;
@@ -16,7 +16,7 @@ interface ChainListener {
 /** Emits each block of the active chain once. It compares hashes, so missed events cannot cause gaps. */
 export class ChainFollower {
   /** The most recently emitted blocks, by ascending height. */
-  readonly #told: { readonly height: number; readonly hash: string }[] = [];
+  readonly #emitted: { readonly height: number; readonly hash: string }[] = [];
 
   /** Height at which to continue if no block is remembered. */
   #start: number;
@@ -33,14 +33,14 @@ export class ChainFollower {
 
   /** Emits all changes since the last call. @throws CliError */
   async advance(): Promise<void> {
-    await this.#goBack();
+    await this.#rewind();
     for (;;) {
-      const last = this.#told.at(-1);
+      const last = this.#emitted.at(-1);
       const from = last === undefined ? this.#start : last.height + 1;
       const { body } = await this.client.ask('GET /chain', { query: { from, limit: PAGE_BLOCKS } });
       // A reorganisation happened between two pages.
       if (last !== undefined && body.blocks[0] !== undefined && body.blocks[0].previousHash !== last.hash) {
-        await this.#goBack();
+        await this.#rewind();
         continue;
       }
       for (const block of body.blocks) {
@@ -52,30 +52,30 @@ export class ChainFollower {
   }
 
   /** Forgets blocks that have left the active chain. */
-  async #goBack(): Promise<void> {
-    const top = this.#told.at(-1)?.height;
+  async #rewind(): Promise<void> {
+    const top = this.#emitted.at(-1)?.height;
     if (top === undefined) return;
-    this.#start = this.#told[0]!.height;
-    for (let reach = 1; this.#told.length > 0; reach = Math.min(PAGE_BLOCKS, reach * 8)) {
-      const low = Math.max(this.#told[0]!.height, this.#told.at(-1)!.height - reach + 1);
+    this.#start = this.#emitted[0]!.height;
+    for (let reach = 1; this.#emitted.length > 0; reach = Math.min(PAGE_BLOCKS, reach * 8)) {
+      const low = Math.max(this.#emitted[0]!.height, this.#emitted.at(-1)!.height - reach + 1);
       const { body } = await this.client.ask('GET /chain', { query: { from: low, limit: reach } });
       const active = new Set(body.blocks.map(({ hash }) => hash));
-      while (this.#told.length > 0 && this.#told.at(-1)!.height >= low) {
-        if (active.has(this.#told.at(-1)!.hash)) return this.#tellLeft(top);
-        this.#told.pop();
+      while (this.#emitted.length > 0 && this.#emitted.at(-1)!.height >= low) {
+        if (active.has(this.#emitted.at(-1)!.hash)) return this.#emitLeft(top);
+        this.#emitted.pop();
       }
     }
-    this.#tellLeft(top);
+    this.#emitLeft(top);
   }
 
-  #tellLeft(top: number): void {
-    const last = this.#told.at(-1);
+  #emitLeft(top: number): void {
+    const last = this.#emitted.at(-1);
     const from = last === undefined ? this.#start : last.height + 1;
     if (from <= top) this.listener.left(from, top);
   }
 
   #push({ index, hash }: BlockView): void {
-    this.#told.push({ height: index, hash });
-    if (this.#told.length > REMEMBERED) this.#told.shift();
+    this.#emitted.push({ height: index, hash });
+    if (this.#emitted.length > MAX_REMEMBERED_BLOCKS) this.#emitted.shift();
   }
 }

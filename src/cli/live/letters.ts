@@ -5,7 +5,7 @@ import { NODE_STYLES, type Style } from './paint.js';
 /** The letter and colour of each node. The letters match those on the web page. */
 export type Letters = ReadonlyMap<string, { readonly letter: string; readonly style: Style }>;
 
-const STRANGER = '?';
+const UNKNOWN_LETTER = '?';
 
 export function lettersOf({ nodes, letters }: Pick<NetworkView, 'nodes' | 'letters'>): Letters {
   const ids = nodes.map(({ nodeId }) => nodeId);
@@ -17,5 +17,5 @@ export function lettersOf({ nodes, letters }: Pick<NetworkView, 'nodes' | 'lette
 }
 
 export function letterOf(letters: Letters, nodeId: string): string {
-  return letters.get(nodeId)?.letter ?? STRANGER;
+  return letters.get(nodeId)?.letter ?? UNKNOWN_LETTER;
 }

@@ -4,13 +4,13 @@ import { NodeLetters } from '../../common/words.js';
 import { sentence, type Sentence, type NodeTip } from '../../common/network-sentence.js';
 import { nodeName, shortHash } from '../output/format.js';
 import { BlockTree } from './block-tree.js';
-import { describeEvent, isNews } from './describe-event.js';
+import { describeEvent, isNotable } from './describe-event.js';
 import type { Figures } from './node-feed.js';
 
-const MAX_NEWS = 100;
+const MAX_NOTICES = 100;
 /** Lab changes that every node of a cluster reports. They are shown only once. */
 const SHARED: ReadonlySet<string> = new Set(['partition', 'process', 'chain', 'heal', 'reset', 'end']);
-const SAME_NEWS_MS = 3_000;
+const DUPLICATE_WINDOW_MS = 3_000;
 /** Shown instead of a node id for cluster-wide lab events. */
 const LAB = 'lab';
 const LAB_EFFECT_MS = 5_000;
@@ -28,7 +28,7 @@ export interface NodeState {
 }
 
 /** A notable event, kept on screen so that the user does not miss it. */
-interface News {
+interface Notice {
   readonly atMs: number;
   readonly nodeId: string;
   readonly text: string;
@@ -42,7 +42,7 @@ export class NetworkView {
   readonly letters = new NodeLetters();
   readonly #nodes = new Map<string, NodeState>();
   /** Notable events, newest first. */
-  news: readonly News[] = [];
+  notices: readonly Notice[] = [];
 
   /** @param nodes each node's address, and the name to show until it responds. */
   constructor(nodes: readonly { readonly url: string; readonly name: string }[]) {
@@ -89,13 +89,13 @@ export class NetworkView {
     if (event.type === 'final' && node.status !== undefined) node.status = { ...node.status, final: event.block };
     if (event.type === 'mining') node.isMining = event.state === 'started';
     if (event.type === 'sync' && node.status !== undefined) node.status = { ...node.status, sync: event };
-    if (!isNews(event)) return;
+    if (!isNotable(event)) return;
     const isShared = event.type === 'lab' && SHARED.has(event.change);
     const nodeId = isShared ? LAB : node.nodeId;
     const isLink = event.type === 'peer';
     // Hide connects and disconnects that a lab action caused.
-    if (isShared) this.news = this.news.filter((item) => !item.isLink || event.atMs - item.atMs > LAB_EFFECT_MS);
-    const cause = this.news.find((item) => item.nodeId === LAB);
+    if (isShared) this.notices = this.notices.filter((item) => !item.isLink || event.atMs - item.atMs > LAB_EFFECT_MS);
+    const cause = this.notices.find((item) => item.nodeId === LAB);
     if (isLink && cause !== undefined && event.atMs - cause.atMs < LAB_EFFECT_MS) return;
     this.#add({ atMs: event.atMs, nodeId, text: describeEvent(event, shortHash), isLink });
   }
@@ -149,11 +149,11 @@ export class NetworkView {
     node.isMining = status.mining.active;
   }
 
-  #add(item: News): void {
-    const isTold = this.news.some(
+  #add(item: Notice): void {
+    const isDuplicate = this.notices.some(
       ({ atMs, nodeId, text }) =>
-        text === item.text && nodeId === item.nodeId && Math.abs(atMs - item.atMs) < SAME_NEWS_MS,
+        text === item.text && nodeId === item.nodeId && Math.abs(atMs - item.atMs) < DUPLICATE_WINDOW_MS,
     );
-    if (!isTold) this.news = [item, ...this.news].slice(0, MAX_NEWS);
+    if (!isDuplicate) this.notices = [item, ...this.notices].slice(0, MAX_NOTICES);
   }
 }

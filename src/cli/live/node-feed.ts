@@ -39,7 +39,7 @@ export class NodeFeed {
   /** Events that arrived before the snapshot. Undefined once the snapshot has arrived. */
   #early: { readonly event: FeedEvent; readonly id: string }[] | undefined = [];
   #round = 0;
-  #figures: 'idle' | 'asked' | 'again' = 'idle';
+  #figures: 'idle' | 'polling' | 'again' = 'idle';
 
   constructor(
     private readonly client: NodeClient,
@@ -54,15 +54,15 @@ export class NodeFeed {
           if (this.#early === undefined) this.listener.found();
           else void this.#fetch(signal);
         },
-        event: (event, id) => this.#take(event, id, signal),
+        event: (event, id) => this.#receive(event, id, signal),
         lost: (reason) => this.listener.lost(reason),
       },
       signal,
     );
-    await Promise.all([stream, this.#askNowAndThen(signal)]);
+    await Promise.all([stream, this.#pollPeriodically(signal)]);
   }
 
-  #take(event: FeedEvent, id: string, signal: AbortSignal): void {
+  #receive(event: FeedEvent, id: string, signal: AbortSignal): void {
     if (event.type === 'reset') {
       this.#early = [];
       void this.#fetch(signal);
@@ -78,7 +78,7 @@ export class NodeFeed {
   #apply(event: FeedEvent, id: string, signal: AbortSignal): void {
     this.listener.event(event, id);
     if (event.type === 'tip' && event.afterSync) void this.#fetchForks(event.tip.height);
-    if (event.type !== 'sync') void this.#ask(signal);
+    if (event.type !== 'sync') void this.#poll(signal);
   }
 
   async #fetch(signal: AbortSignal): Promise<void> {
@@ -104,21 +104,21 @@ export class NodeFeed {
     if (answer !== undefined) this.listener.forks(answer.body);
   }
 
-  async #askNowAndThen(signal: AbortSignal): Promise<void> {
+  async #pollPeriodically(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       await sleep(FIGURES_EVERY_MS, undefined, { signal }).catch(() => undefined);
-      if (this.#early === undefined) await this.#ask(signal);
+      if (this.#early === undefined) await this.#poll(signal);
     }
   }
 
   /** Polls the figures, with one poll in flight at a time. Polls again if an event arrived in the meantime. */
-  async #ask(signal: AbortSignal): Promise<void> {
+  async #poll(signal: AbortSignal): Promise<void> {
     if (this.#figures !== 'idle') {
       this.#figures = 'again';
       return;
     }
     do {
-      this.#figures = 'asked';
+      this.#figures = 'polling';
       try {
         this.listener.figures(await this.#getFigures());
       } catch (error) {

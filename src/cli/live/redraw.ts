@@ -1,5 +1,5 @@
 /** Minimum pause between redraws, so that a remote terminal and the reader can keep up. */
-const LEAST_PAUSE_MS = 200;
+const MIN_PAUSE_MS = 200;
 /** Redraw interval without events, because the displayed ages keep growing. */
 const TICK_MS = 1_000;
 
@@ -17,7 +17,7 @@ export class Redraw {
     if (this.#isSoon || this.#isEnded) return;
     this.#isSoon = true;
     clearTimeout(this.#timer);
-    const pauseMs = Math.max(0, this.#drawnMs + LEAST_PAUSE_MS - performance.now());
+    const pauseMs = Math.max(0, this.#drawnMs + MIN_PAUSE_MS - performance.now());
     this.#timer = setTimeout(() => this.now(), pauseMs);
   }
 

@@ -157,11 +157,11 @@ describe('the live view', () => {
 
   it('shows one node with its peers, their addresses and tips', () => {
     const view = new NetworkView([{ url: URLS[0]!, name: 'node-1' }]);
-    const strangers = [
+    const unwatched = [
       peer('node-2'),
       peer(null, { address: '10.0.0.7:9091', latencyMs: null, height: null, tip: null }),
     ];
-    view.snapshot(URLS[0]!, figures('node-1', 'a12', strangers), forksOf(branch('a', 11, 12)), NOW);
+    view.snapshot(URLS[0]!, figures('node-1', 'a12', unwatched), forksOf(branch('a', 11, 12)), NOW);
     const lines = draw(view).map((line) => line.trimEnd());
     expect(lines[1]).toBe('Both nodes agree on block 12.');
     expect(lines).toContain('B  node-2  127.0.0.1:9092  outbound   1.2 ms     12  0000a125…5a12');
@@ -190,7 +190,7 @@ describe('the live view', () => {
     view.event(URLS[1]!, gone);
     for (const url of URLS) view.event(url, cut);
     view.event(URLS[2]!, gone);
-    expect(view.news.map(({ nodeId, text }) => `${nodeId}: ${text}`)).toEqual([
+    expect(view.notices.map(({ nodeId, text }) => `${nodeId}: ${text}`)).toEqual([
       'lab: Network cut for 120 s: node-1 / node-2',
     ]);
   });

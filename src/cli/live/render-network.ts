@@ -19,7 +19,7 @@ import type { Paint, Style } from './paint.js';
 
 /** Row limits for the branch and event sections. The block list gets the remaining rows. */
 const MAX_BRANCHES = 3;
-const MAX_NEWS = 5;
+const MAX_SECTION_ROWS = 5;
 const MIN_BLOCKS = 3;
 /** Branches that end further below the tip than this are not shown. */
 const RECENT_HEIGHTS = 100;
@@ -40,13 +40,13 @@ export function renderNetwork(view: NetworkView, letters: Letters, frame: Frame)
   const { columns, rows, paint } = frame;
   const { text, mood } = view.sentence();
   const top = [titleLine(view, frame), ...twoLines(text, columns).map((line) => paint(MOODS[mood], line))];
-  const room = rows - top.length;
-  const nodes = nodeLines(view, letters, room - 1, frame);
+  const maxRows = rows - top.length;
+  const nodes = nodeLines(view, letters, maxRows - 1, frame);
   const peers = peerLines(view, letters, frame);
   const branches = branchLines(view, letters, frame);
-  const news = newsLines(view, letters, frame);
+  const news = noticeLines(view, letters, frame);
   const sections = [nodes];
-  let left = room - cost(nodes);
+  let left = maxRows - cost(nodes);
   // Reserve rows for the optional sections, as long as the block list keeps its minimum.
   const wanted = [branches, news, peers].filter((section) => section.length > 0);
   const reserved: string[][] = [];
@@ -85,8 +85,8 @@ function twoLines(text: string, columns: number): string[] {
   return [words.slice(0, first).join(' '), cutEnd(words.slice(first).join(' '), columns)];
 }
 
-function nodeLines(view: NetworkView, letters: Letters, room: number, { columns, paint }: Frame): string[] {
-  const shown = view.nodes.slice(0, Math.max(1, view.nodes.length <= room - 1 ? room - 1 : room - 2));
+function nodeLines(view: NetworkView, letters: Letters, maxRows: number, { columns, paint }: Frame): string[] {
+  const shown = view.nodes.slice(0, Math.max(1, view.nodes.length <= maxRows - 1 ? maxRows - 1 : maxRows - 2));
   const hasMembers = shown.some(({ status }) => status?.final);
   const final = (cell: string): string[] => (hasMembers ? [cell] : []);
   const rows = shown.map((node) => [
@@ -151,7 +151,7 @@ function peerLines(view: NetworkView, letters: Letters, { columns, paint }: Fram
   const others = (home?.peers ?? []).filter(({ id, connected }) => connected && !followed.has(nodeName(id ?? '')));
   if (home?.link !== 'live' || others.length === 0) return [];
   const rows = others
-    .slice(0, MAX_NEWS)
+    .slice(0, MAX_SECTION_ROWS)
     .map(({ id, address, direction, latencyMs, height, tip }) => [
       letterOf(letters, nodeName(id ?? '')),
       printable(id ?? '?', MAX_NAME),
@@ -174,13 +174,13 @@ function peerLines(view: NetworkView, letters: Letters, { columns, paint }: Fram
   return more === 0 ? lines : [...lines, paint('faint', cutEnd(`and ${plural(more, 'more peer')}`, columns))];
 }
 
-function blockLines(view: NetworkView, letters: Letters, room: number, { columns, nowMs, paint }: Frame): string[] {
-  const blocks = view.blocks.newest().slice(0, room);
+function blockLines(view: NetworkView, letters: Letters, maxRows: number, { columns, nowMs, paint }: Frame): string[] {
+  const blocks = view.blocks.newest().slice(0, maxRows);
   if (blocks.length === 0) return [];
-  const least = blocks.at(-1)!.height;
+  const minHeight = blocks.at(-1)!.height;
   const chains = view.nodes.map(({ nodeId, tip }) => ({
     letter: letterOf(letters, nodeId),
-    hashes: tip === undefined ? new Set<string>() : view.blocks.chainOf(tip.hash, least),
+    hashes: tip === undefined ? new Set<string>() : view.blocks.chainOf(tip.hash, minHeight),
   }));
   const rows = blocks.map((block) => [
     count(block.height),
@@ -188,7 +188,7 @@ function blockLines(view: NetworkView, letters: Letters, room: number, { columns
     age(nowMs - block.receivedMs),
     block.entries === null ? '?' : count(block.entries),
     block.miner === null ? '?' : printable(block.miner, MAX_NAME),
-    placeOf(block, chains),
+    membershipOf(block, chains),
   ]);
   const heading = ['BLOCK', 'HASH', 'AGE', 'ENTRIES', 'MINER', view.nodes.length > 1 ? 'ON THE CHAIN OF' : 'STATUS'];
   const fit: Fit = { width: columns, cuts: { MINER: 'end' }, drops: ['ENTRIES', 'AGE', 'HASH'] };
@@ -201,7 +201,7 @@ function blockLines(view: NetworkView, letters: Letters, room: number, { columns
  * Formats the letters of the nodes whose chain contains the block, in fixed positions. Returns a word if no chain
  * contains it.
  */
-function placeOf(
+function membershipOf(
   block: TreeBlock,
   chains: readonly { readonly letter: string; readonly hashes: ReadonlySet<string> }[],
 ): string {
@@ -213,8 +213,8 @@ function placeOf(
 function branchLines(view: NetworkView, letters: Letters, { columns, paint }: Frame): string[] {
   const home = view.nodes.find(({ link, tip }) => link === 'live' && tip !== undefined) ?? view.nodes[0];
   if (home?.tip === undefined) return [];
-  const least = home.tip.height - RECENT_HEIGHTS;
-  const recent = view.blocks.sideBranches(home.tip.hash).filter(({ end }) => end.height > least);
+  const minHeight = home.tip.height - RECENT_HEIGHTS;
+  const recent = view.blocks.sideBranches(home.tip.hash).filter(({ end }) => end.height > minHeight);
   if (recent.length === 0) return [];
   const lines = recent.slice(0, MAX_BRANCHES).map(({ forkHeight, length, end, hashes }) => {
     const on = view.nodes
@@ -228,9 +228,9 @@ function branchLines(view: NetworkView, letters: Letters, { columns, paint }: Fr
   return [paint('faint', cutEnd(title, columns)), ...lines.map((line) => cutEnd(line, columns))];
 }
 
-function newsLines({ news }: NetworkView, letters: Letters, { columns, paint }: Frame): string[] {
+function noticeLines({ notices: news }: NetworkView, letters: Letters, { columns, paint }: Frame): string[] {
   if (news.length === 0) return [];
-  const shown = news.slice(0, MAX_NEWS);
+  const shown = news.slice(0, MAX_SECTION_ROWS);
   const width = Math.max(...shown.map(({ nodeId }) => Math.min(MAX_NAME, cellsOf(nodeId))));
   const lines = shown.map(({ atMs, nodeId, text }) => {
     const who = padEnd(cutEnd(nodeId, width), width);

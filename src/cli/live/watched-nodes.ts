@@ -21,7 +21,8 @@ export async function watchedNodes(
   terminal: Terminal,
 ): Promise<readonly WatchedNode[]> {
   const at = (url: string): NodeClient => clientOf({ ...options, url }, terminal);
-  if (named.length > 0) return (await someAnswer(named.map(at))).map((client) => ({ client, name: hostOf(client) }));
+  if (named.length > 0)
+    return (await requireAnyReachable(named.map(at))).map((client) => ({ client, name: hostOf(client) }));
   return reachNode(options, terminal, async (client) => {
     const { nodeId } = (await client.ask('GET /status', {})).body;
     const others = othersOf(await labOf(client), client.url).map(({ url, name }) => {
@@ -36,7 +37,7 @@ function hostOf({ url }: NodeClient): string {
   return new URL(url).host;
 }
 
-async function someAnswer(clients: readonly NodeClient[]): Promise<readonly NodeClient[]> {
+async function requireAnyReachable(clients: readonly NodeClient[]): Promise<readonly NodeClient[]> {
   const unique = [...new Map(clients.map((client) => [client.url, client])).values()];
   const answers = await Promise.allSettled(unique.map((client) => client.ask('GET /status', {})));
   const failures = answers.flatMap((answer) => (answer.status === 'rejected' ? [answer.reason as unknown] : []));
@@ -54,9 +55,9 @@ async function labOf(client: NodeClient): Promise<LabView | undefined> {
   }
 }
 
-function othersOf(lab: LabView | undefined, asked: string): { readonly url: string; readonly name?: string }[] {
+function othersOf(lab: LabView | undefined, selectedUrl: string): { readonly url: string; readonly name?: string }[] {
   if (lab === undefined) return [];
   const nodes =
     lab.cluster?.nodes.map(({ url, nodeId }) => ({ url, name: nodeId })) ?? lab.nodes.map((url) => ({ url }));
-  return nodes.filter(({ url }) => !isSameAddress(url, asked));
+  return nodes.filter(({ url }) => !isSameAddress(url, selectedUrl));
 }

@@ -28,7 +28,7 @@ export function fileNotes(path: string | undefined, { http, network, rpc }: Node
 }
 
 /** Settings that are rarely changed. They are written only if they differ from the default. */
-const SELDOM = [
+const RARE_SETTINGS = [
   ['retargetInterval', 'retarget_interval'],
   ['targetSpacingSeconds', 'target_spacing_seconds'],
   ['maxBlockBytes', 'max_block_bytes'],
@@ -81,7 +81,7 @@ folder = "member"
  * @param members path of the member list, if the network has members.
  */
 export function networkFile({ network, blockchain }: NodeConfig, members?: string): string {
-  const seldom = SELDOM.filter(([property]) => {
+  const rareSettings = RARE_SETTINGS.filter(([property]) => {
     const { fallback } = SECTIONS.blockchain[property];
     return fallback.kind === 'required' || fallback.value !== blockchain[property];
   }).map(([property, key]) => `${key} = ${blockchain[property]}\n`);
@@ -97,7 +97,7 @@ bootstrap_nodes = [${network.bootstrapNodes.map((address) => JSON.stringify(addr
 [blockchain]
 ${blockchain.fastBlocks ? FAST_DIFFICULTY : WORK_DIFFICULTY}
 difficulty = ${blockchain.difficulty}
-${seldom.join('')}${blockchain.fastBlocks ? FAST_BLOCKS : ''}
+${rareSettings.join('')}${blockchain.fastBlocks ? FAST_BLOCKS : ''}
 # With false, this node leaves mining to the others. At least one has to mine.
 auto_mine = true
 ${members === undefined ? SETTLING : membersSection(members)}

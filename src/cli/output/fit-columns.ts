@@ -2,14 +2,14 @@ import { cellsOf, cutEnd, cutMiddle, padEnd, padStart } from './cells.js';
 
 const GAP = '  ';
 /** Minimum width of a shortened column. A hash keeps enough digits to distinguish it from others. */
-const LEAST = { middle: 13, end: 8 } as const;
+const MIN_WIDTHS = { middle: 13, end: 8 } as const;
 
 /** How a table may shrink to the width of a terminal; columns are named by their headings. */
 export interface Fit {
   /** Available width in terminal cells. */
   readonly width: number;
   /** Columns that may be shortened, and where. They are shortened in this order. */
-  readonly cuts?: Readonly<Record<string, keyof typeof LEAST>>;
+  readonly cuts?: Readonly<Record<string, keyof typeof MIN_WIDTHS>>;
   /** Columns to drop, in this order, if shortening is not enough. */
   readonly drops?: readonly string[];
 }
@@ -60,8 +60,8 @@ function shrink(natural: readonly number[], headings: Row, shown: ReadonlySet<nu
     if (!shown.has(column)) continue;
     const over = total(widths, shown) - fit.width;
     if (over <= 0) break;
-    const least = Math.max(LEAST[kind], cellsOf(heading));
-    widths[column] = Math.min(widths[column]!, Math.max(least, widths[column]! - over));
+    const minWidth = Math.max(MIN_WIDTHS[kind], cellsOf(heading));
+    widths[column] = Math.min(widths[column]!, Math.max(minWidth, widths[column]! - over));
   }
   return widths;
 }

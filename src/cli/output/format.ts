@@ -43,10 +43,10 @@ export function table(rows: readonly (readonly (string | number)[])[], fit: Fit 
  */
 export function pairs(entries: readonly (readonly [string, string])[], width = Infinity): string {
   const names = Math.max(...entries.map(([name]) => name.length));
-  const room = Math.max(1, width - names - 2);
+  const available = Math.max(1, width - names - 2);
   return entries
     .map(([name, value]) => {
-      const cut = isHex(value) ? cutMiddle(value, room) : cutEnd(value, room);
+      const cut = isHex(value) ? cutMiddle(value, available) : cutEnd(value, available);
       return `${name.padEnd(names)}  ${cut}\n`;
     })
     .join('');

@@ -34,7 +34,7 @@ export function paceChart(pace: BlockTimes, width: number): string {
   const bars = blocks.map(({ hashes }) => BARS[Math.ceil((hashes / hardest) * BARS.length) - 1]);
   lines.push(`${padStart('tries', LABEL_CELLS)}│${bars.join('')}`);
   const [from, to] = [count(blocks[0]!.index), count(blocks.at(-1)!.index)];
-  const room = blocks.length - from.length;
-  lines.push(`${padStart('block', LABEL_CELLS)} ${room > to.length ? from + padStart(to, room) : to}`);
+  const available = blocks.length - from.length;
+  lines.push(`${padStart('block', LABEL_CELLS)} ${available > to.length ? from + padStart(to, available) : to}`);
   return `${lines.map((line) => line.trimEnd()).join('\n')}\n`;
 }

@@ -4,7 +4,7 @@ import { wrapped } from './format.js';
 /** Matches a table row, whose last column begins after two or more spaces. */
 const ROW = /^( +\S.* {2,})(\S.*)$/;
 /** A narrower last column would be unreadable. */
-const LEAST_COLUMN = 24;
+const MIN_COLUMN_WIDTH = 24;
 
 /**
  * Reflows a help text to this width. Paragraphs are refilled, and the last column of a table wraps within that column.
@@ -29,9 +29,9 @@ export function reflow(text: string, width: number): string {
 
 function wrapRow(line: string, width: number): string[] {
   const [, start = '', last = ''] = ROW.exec(line) ?? [];
-  const room = width - cellsOf(start);
-  if (start === '' || cellsOf(line) <= width || room < LEAST_COLUMN) return [line];
-  return fill(last, room).map((part, at) => (at === 0 ? start : ' '.repeat(cellsOf(start))) + part);
+  const available = width - cellsOf(start);
+  if (start === '' || cellsOf(line) <= width || available < MIN_COLUMN_WIDTH) return [line];
+  return fill(last, available).map((part, at) => (at === 0 ? start : ' '.repeat(cellsOf(start))) + part);
 }
 
 function fill(text: string, width: number): string[] {

@@ -7,7 +7,7 @@ import type { Output } from './terminal.js';
 
 const STDERR = 2;
 /** Delay before retrying a write to a full pipe or terminal. */
-const NO_ROOM_RETRY_MS = 50;
+const EAGAIN_RETRY_MS = 50;
 /** If the final report takes longer to write, nobody is reading it. */
 const REPORT_LIMIT_MS = 1_000;
 
@@ -56,7 +56,7 @@ async function writeAll(bytes: Buffer): Promise<void> {
       at += (await writeSome(STDERR, bytes, at, bytes.length - at, null)).bytesWritten;
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') throw error;
-      await sleep(NO_ROOM_RETRY_MS);
+      await sleep(EAGAIN_RETRY_MS);
     }
   }
 }

@@ -46,7 +46,7 @@ export async function signEntry(data: string, keyPath: string, genesis: string, 
           { publicKey: file.key.publicKey, signature: signWith(file.key.seed, bytesToSign(payload, namespace)) },
           namespace,
         )
-      : await askSshKeygen({ path: keyPath, isLocked: file.kind === 'encrypted' }, payload, namespace, env);
+      : await signWithSshKeygen({ path: keyPath, isLocked: file.kind === 'encrypted' }, payload, namespace, env);
   checkSigned(data, armour, genesis);
   return armour;
 }
@@ -104,7 +104,7 @@ function checkPermissions(path: string): void {
  * if that program is not installed, and otherwise may read the passphrase from the data. The user's own
  * SSH_ASKPASS_REQUIRE is respected.
  */
-function askingEnv(env: Terminal['env'], hasTerminal: boolean): Terminal['env'] {
+function promptEnv(env: Terminal['env'], hasTerminal: boolean): Terminal['env'] {
   if (process.platform === 'win32' || env['SSH_ASKPASS_REQUIRE']) return env;
   if (!hasTerminal) return { ...env, SSH_ASKPASS_REQUIRE: 'force' };
   // OpenSSH before 8.4 ignores SSH_ASKPASS_REQUIRE.
@@ -128,14 +128,14 @@ interface SshKey {
   readonly isLocked: boolean;
 }
 
-async function askSshKeygen(
+async function signWithSshKeygen(
   { path, isLocked }: SshKey,
   payload: Buffer,
   namespace: string,
   given: Terminal['env'],
 ): Promise<string> {
   const hasTerminal = isInTerminal();
-  const env = askingEnv(given, hasTerminal);
+  const env = promptEnv(given, hasTerminal);
   const child = spawn('ssh-keygen', ['-Y', 'sign', '-n', namespace, '-f', path], { env, stdio: 'pipe' });
   // ssh-keygen may exit without reading its input.
   child.stdin.on('error', () => undefined);
@@ -144,9 +144,9 @@ async function askSshKeygen(
     child.once('error', reject).once('close', resolve);
   });
   try {
-    const [code, armour, said] = await Promise.all([ended, text(child.stdout), text(child.stderr)]);
+    const [code, armour, errorOutput] = await Promise.all([ended, text(child.stdout), text(child.stderr)]);
     if (code === 0) return armour;
-    const reason = said
+    const reason = errorOutput
       .split(/\r?\n/)
       .filter((line) => line !== '' && !line.startsWith('Signing data'))
       .join('; ');

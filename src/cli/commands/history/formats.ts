@@ -36,8 +36,8 @@ export function tableFormat(output: Output, members: readonly NamedKey[]): Forma
       padEnd(cutEnd(cells.author, CELLS.author), CELLS.author),
       padEnd(cells.id, CELLS.id),
     ]);
-    const room = width - cellsOf(columns) - INDENT.length;
-    if (room >= MIN_TEXT_CELLS) return `${joinCells([columns, cutEnd(text, room)])}\n`;
+    const available = width - cellsOf(columns) - INDENT.length;
+    if (available >= MIN_TEXT_CELLS) return `${joinCells([columns, cutEnd(text, available)])}\n`;
     return `${cutEnd(columns.trimEnd(), width)}\n${cutEnd(INDENT + text, width)}\n`;
   };
   return {

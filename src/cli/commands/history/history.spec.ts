@@ -22,7 +22,7 @@ function undone(forkHeight: number): Reply {
 }
 
 /** Returns the replies in order, and then repeats the last one. */
-function inTurn(...replies: Reply[]): Route {
+function inSequence(...replies: Reply[]): Route {
   return () => (replies.length > 1 ? replies.shift()! : replies[0]!);
 }
 
@@ -62,7 +62,7 @@ describe('output', () => {
 describe('reading', () => {
   it('waits for the index and continues past an empty page', async () => {
     const indexing = { status: 503, body: { code: 'history-indexing', detail: 'at 40 %' } };
-    const routes = { [FIRST]: inTurn(indexing, indexing, page([], 'c0')), [after('c0')]: () => page([row(1)]) };
+    const routes = { [FIRST]: inSequence(indexing, indexing, page([], 'c0')), [after('c0')]: () => page([row(1)]) };
     const { code, out, err } = await history(routes, '--json');
     expect([code, lines(out).length, err]).toEqual([0, 1, 'Waiting for the node: at 40 %\n']);
   });
@@ -70,7 +70,7 @@ describe('reading', () => {
   it('follows through an outage and reports undone rows', async () => {
     const routes = {
       'GET /history?key=k&limit=2': () => page([row(5)], null, 'tip'),
-      [after('tip', 2)]: inTurn({ status: 502, body: '' }, undone(4)),
+      [after('tip', 2)]: inSequence({ status: 502, body: '' }, undone(4)),
       [after('fork', 2)]: () => page([row(6)]),
     };
     const { out } = await history(routes, '--follow', '--limit', '2', '--json');
@@ -94,7 +94,7 @@ describe('reading', () => {
     const routes = {
       'GET /status': () => ({ body: { ...STATUS, final: { height: 1, hash: HASH } } }),
       'GET /history?key=k&limit=2': () => page([row(1), pending], null, 'tip'),
-      [after('c1', 2)]: inTurn(page([pending], null, 'tip'), page([row(2)])),
+      [after('c1', 2)]: inSequence(page([pending], null, 'tip'), page([row(2)])),
     };
     const { out } = await history(routes, '--final', '--follow', '--limit', '2', '--json');
     expect(lines(out)).toMatchObject([{ height: 1 }, { height: 2, data: 'text 2' }]);

@@ -73,7 +73,7 @@ async function change(terminal: Terminal, options: ChangeOptions, edit: (context
     if (sentences.length > 0) await stderr.write(paragraphs(sentences, widthOf(stderr)));
   };
   // The node may take seconds to respond. Reading the file afterwards preserves any edit saved in the meantime.
-  const { inForce, genesis, failure } = await askNode(clientOf(options, terminal));
+  const { inForce, genesis, failure } = await queryNode(clientOf(options, terminal));
   const lines = await readMembersFile(path);
   const keys = keysOfNetwork(lines, genesis);
   let result: Edit;
@@ -101,7 +101,7 @@ async function change(terminal: Terminal, options: ChangeOptions, edit: (context
   else stdout.write(paragraphs([result.summary, ...(stale ? [] : nextSteps(newKeys, inForce))], widthOf(stdout)));
 }
 
-async function askNode(client: NodeClient): Promise<NodeReport> {
+async function queryNode(client: NodeClient): Promise<NodeReport> {
   try {
     const inForce = listInForce((await client.ask('GET /members', {})).body);
     if (inForce === undefined) return {};

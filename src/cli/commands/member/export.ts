@@ -5,7 +5,7 @@ import { CliError, EXIT } from '../../exit.js';
 import { writeOut } from '../../files/out-file.js';
 import { paragraphs } from '../../output/describe-members.js';
 import { widthOf, type Terminal } from '../../output/terminal.js';
-import { askVersions } from './ask-versions.js';
+import { fetchVersions } from './ask-versions.js';
 
 interface ExportOptions extends ClientOptions {
   readonly out?: string;
@@ -24,13 +24,13 @@ export function exportCommand(terminal: Terminal): Command {
       const { out = '-', json } = options;
       const { stdout, stderr } = terminal;
       const client = clientOf(options, terminal);
-      if ((await askVersions(client)).at(-1)?.number === 0) {
+      if ((await fetchVersions(client)).at(-1)?.number === 0) {
         throw new CliError('the member list is not in the log yet: `minichain member list` shows why', EXIT.failed);
       }
       const text = await client.call((api) => api.memberExport());
       // The list may have changed between the requests, so the text decides which version this is.
       const version = text.split('\n').filter((line) => line.startsWith(`#| ${PROPOSAL_PREFIX}`)).length;
-      const fingerprint = (await askVersions(client)).find(({ number }) => number === version)?.fingerprint;
+      const fingerprint = (await fetchVersions(client)).find(({ number }) => number === version)?.fingerprint;
       if (version === 0 || fingerprint === undefined) {
         throw new CliError('the response is not an export of the member list: check --url', EXIT.failed);
       }

@@ -3,7 +3,7 @@ import type { Members } from '../../../client/answers.js';
 import { clientCommand, clientOf, print, type ClientOptions } from '../../ask/client-command.js';
 import { describeChanges, paragraphs } from '../../output/describe-members.js';
 import { widthOf, type Terminal } from '../../output/terminal.js';
-import { askVersions } from './ask-versions.js';
+import { fetchVersions } from './ask-versions.js';
 
 const CONSEQUENCES =
   'Migration cannot be undone. Afterwards, nodes of older releases receive blocks but no finality until they upgrade.';
@@ -18,7 +18,7 @@ export function migrateCommand(terminal: Terminal): Command {
     .addHelpText('after', '\nExample:\n  minichain member migrate')
     .action(async (options: ClientOptions) => {
       const client = clientOf(options, terminal);
-      const version = (await askVersions(client)).at(-1)?.number ?? 0;
+      const version = (await fetchVersions(client)).at(-1)?.number ?? 0;
       const answer = await client.ask(version === 0 ? 'POST /members/migrate' : 'GET /members', {});
       print(terminal, options, answer, (view) => paragraphs(outcomeOf(version, view), widthOf(terminal.stdout)));
     });

@@ -20,7 +20,7 @@ export async function readOlderOts(path: string, file: DataFile, isForced: boole
   });
   if (bytes && unlessRefused(() => decodeOts(bytes))?.digest.equals(file.sha256)) return bytes;
   if (isForced) return undefined;
-  throw inTheWay(path);
+  throw conflict(path);
 }
 
 export function entryOfOts(ots: Buffer | undefined): PreparedEntry | undefined {
@@ -45,7 +45,7 @@ export async function entryOfTlog(
   const { network } = proof.checkpoint;
   if (network.genesis === genesis && stampedDigest(proof.entry)?.equals(file.sha256)) return prepared(proof.entry);
   if (isForced) return undefined;
-  throw inTheWay(path, network.genesis === genesis ? undefined : `a proof of network ${network.name}`);
+  throw conflict(path, network.genesis === genesis ? undefined : `a proof of network ${network.name}`);
 }
 
 function prepared(entry: Entry | undefined): PreparedEntry | undefined {
@@ -53,6 +53,6 @@ function prepared(entry: Entry | undefined): PreparedEntry | undefined {
   return prepareEntry(entry.data, { timestampMs: entry.timestampMs, salt: entry.salt });
 }
 
-function inTheWay(path: string, what = 'not a proof of the current version of this file'): CliError {
+function conflict(path: string, what = 'not a proof of the current version of this file'): CliError {
   return new CliError(`${printable(path)} is ${what}: move it away, or give --force`, EXIT.failed);
 }

@@ -30,7 +30,7 @@ export interface TlogJob {
 }
 
 export class TlogProofs {
-  #patienceMs = WAIT_FOR_ALL_MS;
+  #remainingWaitMs = WAIT_FOR_ALL_MS;
 
   constructor(private readonly terminal: Terminal) {}
 
@@ -83,8 +83,8 @@ export class TlogProofs {
     let proof = await (later.length === 0 ? api.tlogProof(id) : api.tlogProof(id).catch(unlessStatus(404)));
     if (proof === undefined) return this.#fetch(api, later, await api.members());
     const connected = members.filter(({ missingSince }) => missingSince === null).length;
-    while (readTlogProof(proof).checkpoint.signatures.length < connected && this.#patienceMs > 0) {
-      this.#patienceMs -= POLL_MS;
+    while (readTlogProof(proof).checkpoint.signatures.length < connected && this.#remainingWaitMs > 0) {
+      this.#remainingWaitMs -= POLL_MS;
       await sleep(POLL_MS);
       proof = await api.tlogProof(id);
     }

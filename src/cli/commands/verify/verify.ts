@@ -7,7 +7,7 @@ import { PROOF_FORMATS, readProofFile } from '../../../consensus/proofs/formats.
 import { TLOG_SUFFIX } from '../../../consensus/proofs/log/tlog-proof.js';
 import { ProofError } from '../../../consensus/proofs/proof-error.js';
 import { wholeNumberArgument } from '../../ask/client-command.js';
-import { wholeHashOf } from '../../ask/resolve-hash.js';
+import { fullHashOf } from '../../ask/resolve-hash.js';
 import { CliError, EXIT } from '../../exit.js';
 import { isFile, isFolder, readInput } from '../../files/files.js';
 import { readListFile } from '../../files/signers-file.js';
@@ -99,7 +99,7 @@ export function verifyCommand(terminal: Terminal): Command {
 /** @throws CliError (usage) */
 async function readOptions(given: GivenOptions, stdin: Readable): Promise<VerifyOptions> {
   const { members, signers, need, fingerprint } = given;
-  const tip = given.tip === undefined ? undefined : wholeHashOf(given.tip, '--tip');
+  const tip = given.tip === undefined ? undefined : fullHashOf(given.tip, '--tip');
   const listPath = members ?? signers;
   if (signers !== undefined && signers !== listPath) {
     throw new CliError('--signers is the same as --members: give one list', EXIT.usage);

@@ -40,7 +40,7 @@ export async function verifyWorkProof(
       EXIT.usage,
     );
   }
-  const dataPath = options.data ?? (form === 'ots' ? besides(path) : undefined);
+  const dataPath = options.data ?? (form === 'ots' ? stampedFileOf(path) : undefined);
   const data = dataPath === undefined ? undefined : await readDataFile(dataPath, stdin);
   const headers = options.headers && (await readHeaders(options.headers, stdin));
   const proven = verify(proof, { data, tip, headers, signers: list && { lines: list.lines, need } });
@@ -60,7 +60,7 @@ function verify({ form, bytes }: ProofFile, options: Checks): Proven {
 }
 
 /** Returns the file that the proof is named after, if it exists: contract.pdf for contract.pdf.minichain.ots. */
-function besides(path: string): string | undefined {
+function stampedFileOf(path: string): string | undefined {
   const { dir, name, ext } = parse(path);
   return ext === '' ? undefined : [name, parse(name).name].map((candidate) => join(dir, candidate)).find(isFile);
 }
@@ -95,11 +95,11 @@ function viewOf({ entry, work, ...proven }: Proven, form: ProofForm): object {
  * Reads headers from nodes and from files. See `parseHeaderFile` for the file formats.
  * @throws CliError (usage) if a source is neither a node nor a file; ProofError as `trustHeaders` does.
  */
-async function readHeaders(places: readonly string[], stdin: Readable): Promise<TrustedHeaders> {
+async function readHeaders(locations: readonly string[], stdin: Readable): Promise<TrustedHeaders> {
   const sources: HeaderSource[] = [];
-  for (const place of places) {
-    const isUrl = /^https?:\/\//.test(place) || !isThere(place);
-    sources.push(isUrl ? await fromNode(place) : await fromFile(place, stdin));
+  for (const location of locations) {
+    const isUrl = /^https?:\/\//.test(location) || !isThere(location);
+    sources.push(isUrl ? await fromNode(location) : await fromFile(location, stdin));
   }
   return trustHeaders(sources);
 }
