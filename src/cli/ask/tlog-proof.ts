@@ -1,7 +1,7 @@
 import { MinichainError } from '../../client/minichain-error.js';
 import { ProofError } from '../../consensus/proofs/proof-error.js';
 import { readTlogProof } from '../../consensus/proofs/log/tlog-proof.js';
-import { isFile } from '../files/files.js';
+import { isNamedFile } from '../files/files.js';
 import { replaceProof } from '../files/replace-proof.js';
 import { printable } from '../output/format.js';
 import type { Terminal } from '../output/terminal.js';
@@ -9,7 +9,7 @@ import type { NodeClient } from './node-client.js';
 
 /** Returns the path for the members' proof next to the proof at `out`, or undefined if `out` is a pipe or a device. */
 export function tlogPathBeside(out: string): string | undefined {
-  if (!isFile(out) || /^\/(dev\/(std|fd)|proc\/)/.test(out)) return undefined;
+  if (!isNamedFile(out)) return undefined;
   return `${out.replace(/(\.proof)?\.(json|ots)$/, '')}.tlog-proof`;
 }
 

@@ -10,6 +10,9 @@ const MAX_ENTRY_FILE_BYTES = 32_768;
 /** Devices that reach end of file, and this process's open file descriptors. */
 const FINITE_DEVICES = /^\/(dev\/(null|stdin|tty|fd\/\d+)|proc\/(self|\d+)\/fd\/\d+)$/;
 
+/** Paths such as /dev/stdout and /proc/self/fd/1, which look like regular files if the stream is redirected to one. */
+const DEVICE_PATH = /^\/(dev\/(std|fd)|proc\/)/;
+
 /** The properties of a file that proofs use. */
 export interface DataFile {
   readonly sha256: Buffer;
@@ -81,6 +84,11 @@ export function isThere(path: string): boolean {
 
 export function isFile(path: string): boolean {
   return tryStat(path)?.isFile() === true;
+}
+
+/** Reports whether `path` names a regular file rather than a stream, so that other files can be written next to it. */
+export function isNamedFile(path: string): boolean {
+  return path !== '-' && !DEVICE_PATH.test(path) && isFile(path);
 }
 
 export function isFolder(path: string): boolean {

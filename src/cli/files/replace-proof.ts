@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { printable } from '../output/format.js';
 import type { Terminal } from '../output/terminal.js';
-import { isFile, unusedOldPath } from './files.js';
+import { isNamedFile, unusedOldPath } from './files.js';
 import { writeOut } from './out-file.js';
 
 /**
@@ -9,7 +9,7 @@ import { writeOut } from './out-file.js';
  * @param fault why the existing file does not verify, if it was checked.
  */
 export function replaceProof(path: string, content: Buffer, fault: string | undefined, { stderr }: Terminal): void {
-  if (isFile(path) && path !== '-' && !/^\/(dev\/(std|fd)|proc\/)/.test(path)) {
+  if (isNamedFile(path)) {
     const old = readFileSync(path);
     if (old.equals(content)) return;
     const oldPath = unusedOldPath(path);
