@@ -62,11 +62,27 @@ const dates = {
   },
 };
 
+/**
+ * string-width creates a text segmenter and its emoji patterns at load time, which costs 40 ms and 6 MiB. Most commands
+ * print only ASCII, so this plugin wraps the module's body in a function that runs on the first call.
+ */
+const widths = {
+  name: 'widths',
+  transform(code, id) {
+    if (!/node_modules[\\/]string-width[\\/]index\.js$/.test(id)) return null;
+    const [, imports, body] = /^((?:import .*\n)+)([^]*\nexport default function [^]*)$/.exec(code) ?? [];
+    if (body === undefined)
+      throw new Error('string-width has changed: update the plugin "widths" in scripts/bundle.mjs');
+    const load = `function load() {${body.replace('export default', 'return')}}`;
+    return `${imports}${load}\nlet loaded;\nexport default (text, options) => (loaded ??= load())(text, options);`;
+  },
+};
+
 const bundle = await rolldown({
   input: `${root}dist/main.js`,
   platform: 'node',
   external: (id, importer) => EXTERNAL.test(id) && !isReflectionModule(importer),
-  plugins: [http, addresses, dates],
+  plugins: [http, addresses, dates, widths],
   logLevel: 'silent',
 });
 const { output: files } = await bundle.generate({

@@ -9,6 +9,12 @@ describe('terminal cells', () => {
     ['世界', 4],
     ['🎉', 2],
     ['e\u0301', 1],
+    ['👍🏽', 2],
+    ['🇩🇪', 2],
+    ['\u2764\ufe0f', 2],
+    ['ｱｲ', 2],
+    ['ㄅー', 4],
+    ['\u1112\u1161\u11ab', 2],
     ['', 0],
   ])('measures %j as %d cells', (text, cells) => expect(cellsOf(text)).toBe(cells));
 
@@ -22,6 +28,11 @@ describe('terminal cells', () => {
     expect(cutMiddle('0123456789abcdef', 9)).toBe('012345…ef');
     expect(cutMiddle('0123456789abcdef', 13)).toBe('01234567…cdef');
     expect(cutMiddle('0123', 2)).toBe('0…');
+  });
+
+  it('keeps a flag or an accented letter in one piece', () => {
+    expect(cutEnd('🇩🇪🇫🇷🇮🇹', 4)).toBe('🇩🇪…');
+    expect(cutMiddle('abcdefghie\u0301', 4)).toBe('ab…e\u0301');
   });
 
   it('pads by cells', () => {

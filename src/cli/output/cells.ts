@@ -1,36 +1,34 @@
-const WIDE =
-  /[\p{Emoji_Presentation}\p{Script=Han}\p{Script=Hangul}\p{Script=Hiragana}\p{Script=Katakana}\u3000-\u303f\uff01-\uff60\uffe0-\uffe6]/u;
-/**
- * Combining marks, which take no cell. The variation selector U+FE0F counts as one cell, because it may widen its
- * character.
- */
-const DRAWN_OVER = /[\p{Mn}\p{Me}]/u;
-const SELECTOR = '\uFE0F';
+import stringWidth from 'string-width';
+
+/** Printable ASCII and "…", which take one cell each. Most output needs no more, and so never loads the Unicode data. */
+const SINGLE_CELL_TEXT = /^[ -~…]*$/;
+
+/** Limit for truncated text, because a long run of combining marks would be drawn over the lines above and below. */
+const MAX_CODE_UNITS_PER_CELL = 4;
+
+/** Created on first use, because it loads locale data. */
+let segmenter: Intl.Segmenter | undefined;
 
 /** Returns the width of a text in terminal cells. The text must not contain control characters. */
 export function cellsOf(text: string): number {
-  let cells = 0;
-  for (const character of text) cells += cellsOfCharacter(character);
-  return cells;
+  return SINGLE_CELL_TEXT.test(text) ? text.length : stringWidth(text);
 }
 
 /** Truncates a text to at most `width` cells, ending it with "…" if anything was removed. */
 export function cutEnd(text: string, width: number): string {
-  if (cellsOf(text) <= width) return text;
-  return width < 1 ? '' : `${takeCells(Array.from(text), width - 1)}…`;
+  if (fits(text, width)) return text;
+  return width < 1 ? '' : `${takeCells(graphemesOf(text), width - 1).join('')}…`;
 }
 
-/**
- * Shortens a text to at most `width` cells by replacing its middle with "…". Used for hashes, whose ends help to tell
- * them apart.
- */
+/** Shortens a text to at most `width` cells by replacing its middle with "…". Used for hashes, whose ends differ most. */
 export function cutMiddle(text: string, width: number): string {
-  if (cellsOf(text) <= width) return text;
+  if (fits(text, width)) return text;
   if (width < 3) return cutEnd(text, width);
-  const characters = Array.from(text);
+  const graphemes = [...graphemesOf(text)];
   const tail = Math.floor((width - 1) / 3);
-  const end = takeCells(characters.toReversed(), tail);
-  return `${takeCells(characters, width - 1 - tail)}…${Array.from(end).reverse().join('')}`;
+  const start = takeCells(graphemes, width - 1 - tail);
+  const end = takeCells(graphemes.toReversed(), tail).toReversed();
+  return `${start.join('')}…${end.join('')}`;
 }
 
 /** @param width in cells. */
@@ -43,20 +41,36 @@ export function padStart(text: string, width: number): string {
   return ' '.repeat(Math.max(0, width - cellsOf(text))) + text;
 }
 
-function takeCells(characters: readonly string[], width: number): string {
-  let taken = '';
-  let left = width;
-  for (const character of characters) {
-    left -= cellsOfCharacter(character);
-    // A long run of combining marks would be drawn over the lines above and below.
-    if (left < 0 || taken.length > 4 * width) break;
-    taken += character;
+/** Reports whether a text takes at most `width` cells. Measuring is slow for long texts, so it stops at the limit. */
+export function fits(text: string, width: number): boolean {
+  if (width === Infinity) return true;
+  let cells = 0;
+  for (const grapheme of graphemesOf(text)) {
+    cells += cellsOf(grapheme);
+    if (cells > width) break;
   }
-  return taken;
+  return cells <= width;
 }
 
-function cellsOfCharacter(character: string): number {
-  if (character < '\u0300') return 1;
-  if (DRAWN_OVER.test(character) && character !== SELECTOR) return 0;
-  return WIDE.test(character) ? 2 : 1;
+/** Splits a text into the units that a terminal draws as one character, such as a flag or a letter with its accents. */
+function* graphemesOf(text: string): Generator<string> {
+  if (SINGLE_CELL_TEXT.test(text)) {
+    yield* text;
+    return;
+  }
+  segmenter ??= new Intl.Segmenter();
+  for (const { segment } of segmenter.segment(text)) yield segment;
+}
+
+function takeCells(graphemes: Iterable<string>, width: number): string[] {
+  const taken: string[] = [];
+  let cells = 0;
+  let codeUnits = 0;
+  for (const grapheme of graphemes) {
+    cells += cellsOf(grapheme);
+    codeUnits += grapheme.length;
+    if (cells > width || codeUnits > MAX_CODE_UNITS_PER_CELL * width) break;
+    taken.push(grapheme);
+  }
+  return taken;
 }

@@ -1,5 +1,5 @@
 import { count, plural } from '../../common/words.js';
-import { cellsOf, cutEnd, cutMiddle } from './cells.js';
+import { cutEnd, cutMiddle, fits } from './cells.js';
 import { fitColumns, joinCells, type Fit } from './fit-columns.js';
 
 export { count, percent, plural } from '../../common/words.js';
@@ -58,7 +58,7 @@ export function wrapped(text: string, width = Infinity): string {
   for (const word of text.split(' ')) {
     const line = lines.at(-1)!;
     if (line === '') lines[lines.length - 1] = word;
-    else if (cellsOf(line) + 1 + cellsOf(word) <= width) lines[lines.length - 1] = `${line} ${word}`;
+    else if (fits(`${line} ${word}`, width)) lines[lines.length - 1] = `${line} ${word}`;
     else lines.push(word);
   }
   return `${lines.join('\n')}\n`;
