@@ -10,7 +10,7 @@ export function txCommand(terminal: Terminal): Command {
     .argument('<id>', "the entry's id; the first digits are enough within the newest 2,000 blocks")
     .addHelpText(
       'after',
-      '\nExamples:\n  minichain tx 4a5e1e4b\n  minichain tx 4a5e1e4b…a33b                                  as tables shorten it\n' +
+      '\nExamples:\n  minichain tx 4a5e1e4b\n  minichain tx 4a5e1e4b…a33b   # as tables shorten it\n' +
         '  minichain tx 4a5e1e4b --json | jq -r .data',
     )
     .action(async (given: string, options: ClientOptions) => {

@@ -44,11 +44,11 @@ export function renderNetwork(view: NetworkView, letters: Letters, frame: Frame)
   const nodes = nodeLines(view, letters, maxRows - 1, frame);
   const peers = peerLines(view, letters, frame);
   const branches = branchLines(view, letters, frame);
-  const news = noticeLines(view, letters, frame);
+  const notices = noticeLines(view, letters, frame);
   const sections = [nodes];
   let left = maxRows - cost(nodes);
   // Reserve rows for the optional sections, as long as the block list keeps its minimum.
-  const wanted = [branches, news, peers].filter((section) => section.length > 0);
+  const wanted = [branches, notices, peers].filter((section) => section.length > 0);
   const reserved: string[][] = [];
   for (const section of wanted) {
     if (left - cost(section) - (MIN_BLOCKS + 2) < 0) continue;
@@ -56,7 +56,7 @@ export function renderNetwork(view: NetworkView, letters: Letters, frame: Frame)
     reserved.push(section);
   }
   if (left > 2) sections.push(blockLines(view, letters, left - 2, frame));
-  const ordered = [...sections, ...[peers, branches, news].filter((section) => reserved.includes(section))];
+  const ordered = [...sections, ...[peers, branches, notices].filter((section) => reserved.includes(section))];
   const lines = [...top, ...ordered.flatMap((section) => (section.length > 0 ? ['', ...section] : []))];
   return lines.slice(0, rows);
 }
@@ -228,9 +228,9 @@ function branchLines(view: NetworkView, letters: Letters, { columns, paint }: Fr
   return [paint('faint', cutEnd(title, columns)), ...lines.map((line) => cutEnd(line, columns))];
 }
 
-function noticeLines({ notices: news }: NetworkView, letters: Letters, { columns, paint }: Frame): string[] {
-  if (news.length === 0) return [];
-  const shown = news.slice(0, MAX_SECTION_ROWS);
+function noticeLines({ notices }: NetworkView, letters: Letters, { columns, paint }: Frame): string[] {
+  if (notices.length === 0) return [];
+  const shown = notices.slice(0, MAX_SECTION_ROWS);
   const width = Math.max(...shown.map(({ nodeId }) => Math.min(MAX_NAME, cellsOf(nodeId))));
   const lines = shown.map(({ atMs, nodeId, text }) => {
     const who = padEnd(cutEnd(nodeId, width), width);

@@ -38,12 +38,21 @@ interface Job extends OtsJob {
 }
 
 export function stampCommand(terminal: Terminal): Command {
-  return clientCommand('stamp', "record a file's SHA-256 in the chain, and write a proof next to the file")
+  return clientCommand(
+    'stamp',
+    "record a file's SHA-256 in the chain, and write a proof next to the file",
+    'print the result as JSON, one line per file',
+  )
     .argument('<file...>', 'the files to stamp; their content is not sent, but their names and SHA-256 become public')
     .option('--wait <n>', 'confirmations to wait for', wholeNumberArgument(1, MAX_CONFIRMATIONS), 1)
     .option('--mine', 'have the node mine the missing blocks now')
     .option('--anchor', 'extend the proof to Bitcoin, to convince third parties; it is complete a few hours later')
-    .option('--timeout <seconds>', 'how long to wait', wholeNumberArgument(1, 31_536_000), DEFAULT_TIMEOUT_SECONDS)
+    .option(
+      '--timeout <seconds>',
+      'how long to wait for the confirmations',
+      wholeNumberArgument(1, 31_536_000),
+      DEFAULT_TIMEOUT_SECONDS,
+    )
     .option('--out <file>', 'the proof file to write (default: <file>.<network>.ots, or <file>.ots with --anchor)')
     .option('--force', 'replace the proof of another version of the file, and keep it as <proof>.old1')
     .addHelpText(
