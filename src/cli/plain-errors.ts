@@ -1,6 +1,9 @@
 import { CliError, EXIT } from './exit.js';
 
-/** Errors that tell the user about their machine or settings, not about a mistake of ours: one line is enough. */
+/**
+ * Errors caused by the user's machine or settings rather than by a bug. They are reported in one line, without a stack
+ * trace.
+ */
 const PLAIN_ERRORS: ReadonlySet<string> = new Set([
   'BackupError',
   'CheckpointConflictError',
@@ -18,7 +21,7 @@ const PLAIN_ERRORS: ReadonlySet<string> = new Set([
   'WrongNetworkError',
 ]);
 
-/** What to throw from a command in place of `error`, so that it ends with one line wherever one says it all. */
+/** Converts `error` to a CliError if a one-line message is enough. Returns other errors unchanged. */
 export function toCliError(error: unknown): unknown {
   if (!(error instanceof Error)) return error;
   if ('syscall' in error && error.syscall === 'uv_cwd') {
@@ -27,8 +30,8 @@ export function toCliError(error: unknown): unknown {
   const { code } = error as NodeJS.ErrnoException;
   if (code === 'ERR_DLOPEN_FAILED' || (code === 'MODULE_NOT_FOUND' && /\.node'/.test(error.message))) {
     const [reason] = error.message.split('\n');
-    const wayOut = 'use the container image, or a newer system, such as Debian 12, Ubuntu 22.04 or RHEL 9';
-    return new CliError(`this system cannot load a part of minichain (${reason}): ${wayOut}`, EXIT.failed);
+    const advice = 'use the container image, or a newer system, such as Debian 12, Ubuntu 22.04 or RHEL 9';
+    return new CliError(`this system cannot load a part of minichain (${reason}): ${advice}`, EXIT.failed);
   }
   const isPlain = PLAIN_ERRORS.has(error.name) || 'syscall' in error;
   return isPlain ? new CliError(error.message, EXIT.failed) : error;

@@ -2,24 +2,26 @@ import type { BlockView } from '../../client/answers.js';
 import type { NodeClient } from '../ask/node-client.js';
 
 const PAGE_BLOCKS = 500;
-/** So deep a reorganisation is said to be; a deeper one begins again at the lowest block that is remembered. */
-const REMEMBERED = 2_000;
+/**
+ * Number of emitted blocks to remember. After a deeper reorganisation, output restarts at the lowest remembered block.
+ */
+const MAX_REMEMBERED_BLOCKS = 2_000;
 
 interface ChainListener {
   block(block: BlockView): void;
-  /** Blocks that were shown have left the chain; those that took their place follow. */
+  /** Called when emitted blocks have left the chain. Their replacements follow. */
   left(from: number, to: number): void;
 }
 
-/** Tells each block of the active chain once, by comparing hashes: whatever was missed, nothing is left out. */
+/** Emits each block of the active chain once. It compares hashes, so missed events cannot cause gaps. */
 export class ChainFollower {
-  /** The newest that were told, by ascending height. */
-  readonly #told: { readonly height: number; readonly hash: string }[] = [];
+  /** The most recently emitted blocks, by ascending height. */
+  readonly #emitted: { readonly height: number; readonly hash: string }[] = [];
 
-  /** The height to go on at where none is remembered. */
+  /** Height at which to continue if no block is remembered. */
   #start: number;
 
-  /** @param shown blocks that were shown already. @param start the height after them. */
+  /** @param shown blocks that were already shown. @param start the next height to show. */
   constructor(
     private readonly client: NodeClient,
     private readonly listener: ChainListener,
@@ -29,16 +31,16 @@ export class ChainFollower {
     for (const block of shown) this.#push(block);
   }
 
-  /** Tells what is new. @throws CliError */
+  /** Emits all changes since the last call. @throws CliError */
   async advance(): Promise<void> {
-    await this.#goBack();
+    await this.#rewind();
     for (;;) {
-      const last = this.#told.at(-1);
+      const last = this.#emitted.at(-1);
       const from = last === undefined ? this.#start : last.height + 1;
       const { body } = await this.client.ask('GET /chain', { query: { from, limit: PAGE_BLOCKS } });
-      // A reorganisation between two pages.
+      // A reorganisation happened between two pages.
       if (last !== undefined && body.blocks[0] !== undefined && body.blocks[0].previousHash !== last.hash) {
-        await this.#goBack();
+        await this.#rewind();
         continue;
       }
       for (const block of body.blocks) {
@@ -50,30 +52,30 @@ export class ChainFollower {
   }
 
   /** Forgets blocks that have left the active chain. */
-  async #goBack(): Promise<void> {
-    const top = this.#told.at(-1)?.height;
+  async #rewind(): Promise<void> {
+    const top = this.#emitted.at(-1)?.height;
     if (top === undefined) return;
-    this.#start = this.#told[0]!.height;
-    for (let reach = 1; this.#told.length > 0; reach = Math.min(PAGE_BLOCKS, reach * 8)) {
-      const low = Math.max(this.#told[0]!.height, this.#told.at(-1)!.height - reach + 1);
+    this.#start = this.#emitted[0]!.height;
+    for (let reach = 1; this.#emitted.length > 0; reach = Math.min(PAGE_BLOCKS, reach * 8)) {
+      const low = Math.max(this.#emitted[0]!.height, this.#emitted.at(-1)!.height - reach + 1);
       const { body } = await this.client.ask('GET /chain', { query: { from: low, limit: reach } });
       const active = new Set(body.blocks.map(({ hash }) => hash));
-      while (this.#told.length > 0 && this.#told.at(-1)!.height >= low) {
-        if (active.has(this.#told.at(-1)!.hash)) return this.#tellLeft(top);
-        this.#told.pop();
+      while (this.#emitted.length > 0 && this.#emitted.at(-1)!.height >= low) {
+        if (active.has(this.#emitted.at(-1)!.hash)) return this.#emitLeft(top);
+        this.#emitted.pop();
       }
     }
-    this.#tellLeft(top);
+    this.#emitLeft(top);
   }
 
-  #tellLeft(top: number): void {
-    const last = this.#told.at(-1);
+  #emitLeft(top: number): void {
+    const last = this.#emitted.at(-1);
     const from = last === undefined ? this.#start : last.height + 1;
     if (from <= top) this.listener.left(from, top);
   }
 
   #push({ index, hash }: BlockView): void {
-    this.#told.push({ height: index, hash });
-    if (this.#told.length > REMEMBERED) this.#told.shift();
+    this.#emitted.push({ height: index, hash });
+    if (this.#emitted.length > MAX_REMEMBERED_BLOCKS) this.#emitted.shift();
   }
 }

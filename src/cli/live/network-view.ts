@@ -4,22 +4,22 @@ import { NodeLetters } from '../../common/words.js';
 import { sentence, type Sentence, type NodeTip } from '../../common/network-sentence.js';
 import { nodeName, shortHash } from '../output/format.js';
 import { BlockTree } from './block-tree.js';
-import { describeEvent, isNews } from './describe-event.js';
+import { describeEvent, isNotable } from './describe-event.js';
 import type { Figures } from './node-feed.js';
 
-const MAX_NEWS = 100;
-/** What all nodes of a cluster say of a fault is one piece of news. */
+const MAX_NOTICES = 100;
+/** Lab changes that every node of a cluster reports. They are shown only once. */
 const SHARED: ReadonlySet<string> = new Set(['partition', 'process', 'chain', 'heal', 'reset', 'end']);
-const SAME_NEWS_MS = 3_000;
-/** Stands where a node stands otherwise. */
+const DUPLICATE_WINDOW_MS = 3_000;
+/** Shown instead of a node id for cluster-wide lab events. */
 const LAB = 'lab';
 const LAB_EFFECT_MS = 5_000;
 
 export interface NodeState {
-  /** Fit to be printed. */
+  /** Escaped for printing. */
   nodeId: string;
   link: 'connecting' | 'live' | 'down';
-  /** While it is down: why. */
+  /** Why the node is down. Empty otherwise. */
   reason: string;
   tip: { readonly hash: string; readonly height: number } | undefined;
   status: Status | undefined;
@@ -27,24 +27,24 @@ export interface NodeState {
   isMining: boolean;
 }
 
-/** Something that a reader wants to know of who was not looking. */
-interface News {
+/** A notable event, kept on screen so that the user does not miss it. */
+interface Notice {
   readonly atMs: number;
   readonly nodeId: string;
   readonly text: string;
-  /** A session began or ended. */
+  /** Whether the event is a peer connecting or disconnecting. */
   readonly isLink?: boolean;
 }
 
-/** What is known of some nodes and their blocks. The first node is the one that was asked. */
+/** The known state of the watched nodes and their blocks. The first node is the one that the user selected. */
 export class NetworkView {
   readonly blocks = new BlockTree();
   readonly letters = new NodeLetters();
   readonly #nodes = new Map<string, NodeState>();
-  /** Newest first. */
-  news: readonly News[] = [];
+  /** Notable events, newest first. */
+  notices: readonly Notice[] = [];
 
-  /** @param nodes their addresses, and what to call them until they answer. */
+  /** @param nodes each node's address, and the name to show until it responds. */
   constructor(nodes: readonly { readonly url: string; readonly name: string }[]) {
     for (const { url, name } of nodes) {
       this.#nodes.set(url, {
@@ -89,13 +89,13 @@ export class NetworkView {
     if (event.type === 'final' && node.status !== undefined) node.status = { ...node.status, final: event.block };
     if (event.type === 'mining') node.isMining = event.state === 'started';
     if (event.type === 'sync' && node.status !== undefined) node.status = { ...node.status, sync: event };
-    if (!isNews(event)) return;
+    if (!isNotable(event)) return;
     const isShared = event.type === 'lab' && SHARED.has(event.change);
     const nodeId = isShared ? LAB : node.nodeId;
     const isLink = event.type === 'peer';
-    // Sessions that end and begin because the lab made them do so are no news of their own.
-    if (isShared) this.news = this.news.filter((item) => !item.isLink || event.atMs - item.atMs > LAB_EFFECT_MS);
-    const cause = this.news.find((item) => item.nodeId === LAB);
+    // Hide connects and disconnects that a lab action caused.
+    if (isShared) this.notices = this.notices.filter((item) => !item.isLink || event.atMs - item.atMs > LAB_EFFECT_MS);
+    const cause = this.notices.find((item) => item.nodeId === LAB);
     if (isLink && cause !== undefined && event.atMs - cause.atMs < LAB_EFFECT_MS) return;
     this.#add({ atMs: event.atMs, nodeId, text: describeEvent(event, shortHash), isLink });
   }
@@ -104,7 +104,7 @@ export class NetworkView {
     const node = this.#nodes.get(url)!;
     const isNew = node.link !== 'down';
     Object.assign(node, { link: 'down', reason, isMining: false });
-    if (isNew) this.#add({ atMs: nowMs, nodeId: node.nodeId, text: `does not answer: ${reason}` });
+    if (isNew) this.#add({ atMs: nowMs, nodeId: node.nodeId, text: `not responding: ${reason}` });
   }
 
   found(url: string, nowMs: number): void {
@@ -114,7 +114,7 @@ export class NetworkView {
     if (wasDown) this.#add({ atMs: nowMs, nodeId: node.nodeId, text: 'is back' });
   }
 
-  /** The state of all of them in one sentence. */
+  /** Summarises the state of all nodes in one sentence. */
   sentence(): Sentence {
     const own = this.nodes.map(({ nodeId, link, tip }): NodeTip => ({ nodeId, isDown: link === 'down', tip }));
     const sync = this.nodes[0]?.status?.sync;
@@ -126,7 +126,7 @@ export class NetworkView {
     });
   }
 
-  /** Nodes that are not followed, as the first node sees them. */
+  /** Returns the tips of the first node's peers that are not watched directly. */
   #tipsOfPeers(): NodeTip[] {
     const [home] = this.nodes;
     if (home === undefined || home.link === 'down') return [];
@@ -149,11 +149,11 @@ export class NetworkView {
     node.isMining = status.mining.active;
   }
 
-  #add(item: News): void {
-    const isTold = this.news.some(
+  #add(item: Notice): void {
+    const isDuplicate = this.notices.some(
       ({ atMs, nodeId, text }) =>
-        text === item.text && nodeId === item.nodeId && Math.abs(atMs - item.atMs) < SAME_NEWS_MS,
+        text === item.text && nodeId === item.nodeId && Math.abs(atMs - item.atMs) < DUPLICATE_WINDOW_MS,
     );
-    if (!isTold) this.news = [item, ...this.news].slice(0, MAX_NEWS);
+    if (!isDuplicate) this.notices = [item, ...this.notices].slice(0, MAX_NOTICES);
   }
 }

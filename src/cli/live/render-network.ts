@@ -17,38 +17,38 @@ import { letterOf, type Letters } from './letters.js';
 import type { NetworkView, NodeState } from './network-view.js';
 import type { Paint, Style } from './paint.js';
 
-/** Branches and news beside each other's room: blocks get what is left. */
+/** Row limits for the branch and event sections. The block list gets the remaining rows. */
 const MAX_BRANCHES = 3;
-const MAX_NEWS = 5;
+const MAX_SECTION_ROWS = 5;
 const MIN_BLOCKS = 3;
-/** The newest heights; a branch further down is history. */
+/** Branches that end further below the tip than this are not shown. */
 const RECENT_HEIGHTS = 100;
 const MAX_NAME = 16;
 
 const MOODS: Readonly<Record<Mood, Style>> = { agree: 'good', wait: 'warning', split: 'bad', down: 'bad' };
 
 interface Frame {
-  /** In cells. */
+  /** Width in terminal cells. */
   readonly columns: number;
   readonly rows: number;
   readonly nowMs: number;
   readonly paint: Paint;
 }
 
-/** What a terminal shows: at most `rows` lines of at most `columns` cells each. */
+/** Renders the view as at most `rows` lines of at most `columns` cells each. */
 export function renderNetwork(view: NetworkView, letters: Letters, frame: Frame): string[] {
   const { columns, rows, paint } = frame;
   const { text, mood } = view.sentence();
   const top = [titleLine(view, frame), ...twoLines(text, columns).map((line) => paint(MOODS[mood], line))];
-  const room = rows - top.length;
-  const nodes = nodeLines(view, letters, room - 1, frame);
+  const maxRows = rows - top.length;
+  const nodes = nodeLines(view, letters, maxRows - 1, frame);
   const peers = peerLines(view, letters, frame);
   const branches = branchLines(view, letters, frame);
-  const news = newsLines(view, letters, frame);
+  const notices = noticeLines(view, letters, frame);
   const sections = [nodes];
-  let left = room - cost(nodes);
-  // The blocks come before the rest, but leave room for it.
-  const wanted = [branches, news, peers].filter((section) => section.length > 0);
+  let left = maxRows - cost(nodes);
+  // Reserve rows for the optional sections, as long as the block list keeps its minimum.
+  const wanted = [branches, notices, peers].filter((section) => section.length > 0);
   const reserved: string[][] = [];
   for (const section of wanted) {
     if (left - cost(section) - (MIN_BLOCKS + 2) < 0) continue;
@@ -56,7 +56,7 @@ export function renderNetwork(view: NetworkView, letters: Letters, frame: Frame)
     reserved.push(section);
   }
   if (left > 2) sections.push(blockLines(view, letters, left - 2, frame));
-  const ordered = [...sections, ...[peers, branches, news].filter((section) => reserved.includes(section))];
+  const ordered = [...sections, ...[peers, branches, notices].filter((section) => reserved.includes(section))];
   const lines = [...top, ...ordered.flatMap((section) => (section.length > 0 ? ['', ...section] : []))];
   return lines.slice(0, rows);
 }
@@ -75,7 +75,7 @@ function titleLine(view: NetworkView, { columns, nowMs, paint }: Frame): string 
     : `${paint('strong', left)}${' '.repeat(gapBefore(right))}${paint('faint', right)}`;
 }
 
-/** The sentence is what a reader looks for first: where it does not fit, it goes on in a second line. */
+/** Wraps the summary onto a second line if it does not fit, because it is the first thing that a reader looks for. */
 function twoLines(text: string, columns: number): string[] {
   if (cellsOf(text) <= columns) return [text];
   const words = text.split(' ');
@@ -85,8 +85,8 @@ function twoLines(text: string, columns: number): string[] {
   return [words.slice(0, first).join(' '), cutEnd(words.slice(first).join(' '), columns)];
 }
 
-function nodeLines(view: NetworkView, letters: Letters, room: number, { columns, paint }: Frame): string[] {
-  const shown = view.nodes.slice(0, Math.max(1, view.nodes.length <= room - 1 ? room - 1 : room - 2));
+function nodeLines(view: NetworkView, letters: Letters, maxRows: number, { columns, paint }: Frame): string[] {
+  const shown = view.nodes.slice(0, Math.max(1, view.nodes.length <= maxRows - 1 ? maxRows - 1 : maxRows - 2));
   const hasMembers = shown.some(({ status }) => status?.final);
   const final = (cell: string): string[] => (hasMembers ? [cell] : []);
   const rows = shown.map((node) => [
@@ -115,7 +115,7 @@ function nodeLines(view: NetworkView, letters: Letters, room: number, { columns,
   return more === 0 ? lines : [...lines, paint('faint', cutEnd(`and ${plural(more, 'more node')}`, columns))];
 }
 
-/** "B 1.2, C 0.8" where letters are known, otherwise how many and how far. */
+/** Formats peer latencies as "B 1.2, C 0.8" for a few peers with letters, and otherwise as a count and a range. */
 function latencies({ peers, link }: NodeState, letters: Letters): string {
   if (link !== 'live') return '';
   const connected = peers.filter((peer) => peer.connected);
@@ -144,14 +144,14 @@ function stateOf({ link, reason, status, isMining }: NodeState): string {
   return status.mining.auto ? 'idle' : 'mines on demand';
 }
 
-/** Peers that are not nodes of the table above. */
+/** Renders the peers that are not in the node table. */
 function peerLines(view: NetworkView, letters: Letters, { columns, paint }: Frame): string[] {
   const [home] = view.nodes;
   const followed = new Set(view.nodes.map(({ nodeId }) => nodeId));
   const others = (home?.peers ?? []).filter(({ id, connected }) => connected && !followed.has(nodeName(id ?? '')));
   if (home?.link !== 'live' || others.length === 0) return [];
   const rows = others
-    .slice(0, MAX_NEWS)
+    .slice(0, MAX_SECTION_ROWS)
     .map(({ id, address, direction, latencyMs, height, tip }) => [
       letterOf(letters, nodeName(id ?? '')),
       printable(id ?? '?', MAX_NAME),
@@ -174,13 +174,13 @@ function peerLines(view: NetworkView, letters: Letters, { columns, paint }: Fram
   return more === 0 ? lines : [...lines, paint('faint', cutEnd(`and ${plural(more, 'more peer')}`, columns))];
 }
 
-function blockLines(view: NetworkView, letters: Letters, room: number, { columns, nowMs, paint }: Frame): string[] {
-  const blocks = view.blocks.newest().slice(0, room);
+function blockLines(view: NetworkView, letters: Letters, maxRows: number, { columns, nowMs, paint }: Frame): string[] {
+  const blocks = view.blocks.newest().slice(0, maxRows);
   if (blocks.length === 0) return [];
-  const least = blocks.at(-1)!.height;
+  const minHeight = blocks.at(-1)!.height;
   const chains = view.nodes.map(({ nodeId, tip }) => ({
     letter: letterOf(letters, nodeId),
-    hashes: tip === undefined ? new Set<string>() : view.blocks.chainOf(tip.hash, least),
+    hashes: tip === undefined ? new Set<string>() : view.blocks.chainOf(tip.hash, minHeight),
   }));
   const rows = blocks.map((block) => [
     count(block.height),
@@ -188,17 +188,20 @@ function blockLines(view: NetworkView, letters: Letters, room: number, { columns
     age(nowMs - block.receivedMs),
     block.entries === null ? '?' : count(block.entries),
     block.miner === null ? '?' : printable(block.miner, MAX_NAME),
-    placeOf(block, chains),
+    membershipOf(block, chains),
   ]);
-  const heading = ['BLOCK', 'HASH', 'AGE', 'ENTRIES', 'MINER', view.nodes.length > 1 ? 'ON THE CHAIN OF' : 'PLACE'];
+  const heading = ['BLOCK', 'HASH', 'AGE', 'ENTRIES', 'MINER', view.nodes.length > 1 ? 'ON THE CHAIN OF' : 'STATUS'];
   const fit: Fit = { width: columns, cuts: { MINER: 'end' }, drops: ['ENTRIES', 'AGE', 'HASH'] };
   return paintTable([heading, ...rows], [true, false, true, true, false, false], fit, paint, (cell, _column, row) =>
     chains.some(({ hashes }) => hashes.has(blocks[row]!.hash)) ? cell : paint('faint', cell),
   );
 }
 
-/** The letters of the nodes on whose chain it is, each in its place; a word where it is on none. */
-function placeOf(
+/**
+ * Formats the letters of the nodes whose chain contains the block, in fixed positions. Returns a word if no chain
+ * contains it.
+ */
+function membershipOf(
   block: TreeBlock,
   chains: readonly { readonly letter: string; readonly hashes: ReadonlySet<string> }[],
 ): string {
@@ -210,8 +213,8 @@ function placeOf(
 function branchLines(view: NetworkView, letters: Letters, { columns, paint }: Frame): string[] {
   const home = view.nodes.find(({ link, tip }) => link === 'live' && tip !== undefined) ?? view.nodes[0];
   if (home?.tip === undefined) return [];
-  const least = home.tip.height - RECENT_HEIGHTS;
-  const recent = view.blocks.sideBranches(home.tip.hash).filter(({ end }) => end.height > least);
+  const minHeight = home.tip.height - RECENT_HEIGHTS;
+  const recent = view.blocks.sideBranches(home.tip.hash).filter(({ end }) => end.height > minHeight);
   if (recent.length === 0) return [];
   const lines = recent.slice(0, MAX_BRANCHES).map(({ forkHeight, length, end, hashes }) => {
     const on = view.nodes
@@ -225,9 +228,9 @@ function branchLines(view: NetworkView, letters: Letters, { columns, paint }: Fr
   return [paint('faint', cutEnd(title, columns)), ...lines.map((line) => cutEnd(line, columns))];
 }
 
-function newsLines({ news }: NetworkView, letters: Letters, { columns, paint }: Frame): string[] {
-  if (news.length === 0) return [];
-  const shown = news.slice(0, MAX_NEWS);
+function noticeLines({ notices }: NetworkView, letters: Letters, { columns, paint }: Frame): string[] {
+  if (notices.length === 0) return [];
+  const shown = notices.slice(0, MAX_SECTION_ROWS);
   const width = Math.max(...shown.map(({ nodeId }) => Math.min(MAX_NAME, cellsOf(nodeId))));
   const lines = shown.map(({ atMs, nodeId, text }) => {
     const who = padEnd(cutEnd(nodeId, width), width);
@@ -237,10 +240,10 @@ function newsLines({ news }: NetworkView, letters: Letters, { columns, paint }: 
     const painted = rest.startsWith(who) ? `${paint(style, who)}${rest.slice(who.length)}` : rest;
     return `${paint('faint', cutEnd(start, columns))}${painted}`;
   });
-  return [paint('faint', cutEnd('HAPPENED', columns)), ...lines];
+  return [paint('faint', cutEnd('EVENTS', columns)), ...lines];
 }
 
-/** "now", "4 s", "3 min", "2 h", "5 d" */
+/** Formats an age, such as "now", "4 s", "3 min", "2 h" or "5 d". */
 function age(ms: number): string {
   if (ms < 1_000) return 'now';
   const whole = duration(Math.floor(ms / 1_000) * 1_000);
@@ -255,7 +258,7 @@ function paintTable(
   paintCell: (cell: string, column: number, row: number) => string,
 ): string[] {
   const [heading, ...others] = fitColumns(rows, isRight, fit);
-  // Columns are only dropped from the middle, so the first keeps its number.
+  // The first column is never dropped, so its index stays 0.
   return [
     paint('faint', joinCells(heading!).trimEnd()),
     ...others.map((cells, row) => joinCells(cells.map((cell, column) => paintCell(cell, column, row))).trimEnd()),

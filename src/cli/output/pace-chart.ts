@@ -6,7 +6,10 @@ const ROWS = 9;
 const LABEL_CELLS = 11;
 const BARS = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
 
-/** One dot for each block, as high as it took long, a line for the goal, and below how hard each block was to find. */
+/**
+ * Draws one dot per block, whose height shows the block interval, and a line for the target interval. Bars below show
+ * each block's difficulty.
+ */
 export function paceChart(pace: BlockTimes, width: number): string {
   const blocks = pace.blocks.slice(-Math.max(1, width - LABEL_CELLS - 1));
   if (blocks.length === 0) return '';
@@ -31,7 +34,7 @@ export function paceChart(pace: BlockTimes, width: number): string {
   const bars = blocks.map(({ hashes }) => BARS[Math.ceil((hashes / hardest) * BARS.length) - 1]);
   lines.push(`${padStart('tries', LABEL_CELLS)}│${bars.join('')}`);
   const [from, to] = [count(blocks[0]!.index), count(blocks.at(-1)!.index)];
-  const room = blocks.length - from.length;
-  lines.push(`${padStart('block', LABEL_CELLS)} ${room > to.length ? from + padStart(to, room) : to}`);
+  const available = blocks.length - from.length;
+  lines.push(`${padStart('block', LABEL_CELLS)} ${available > to.length ? from + padStart(to, available) : to}`);
   return `${lines.map((line) => line.trimEnd()).join('\n')}\n`;
 }

@@ -1,14 +1,14 @@
 import { cellsOf } from './cells.js';
 import { wrapped } from './format.js';
 
-/** A row of a table: its last column begins after two blanks or more. */
+/** Matches a table row, whose last column begins after two or more spaces. */
 const ROW = /^( +\S.* {2,})(\S.*)$/;
-/** A shorter last column could not be read. */
-const LEAST_COLUMN = 24;
+/** A narrower last column would be unreadable. */
+const MIN_COLUMN_WIDTH = 24;
 
 /**
- * Lays a help text out for a terminal of this width. Paragraphs are filled, and the last column of a table is wrapped below itself.
- * Indented lines that are no rows are commands to be copied, and stay as they are.
+ * Reflows a help text to this width. Paragraphs are refilled, and the last column of a table wraps within that column.
+ * Other indented lines are commands to copy, and are left unchanged.
  */
 export function reflow(text: string, width: number): string {
   const lines: string[] = [];
@@ -29,9 +29,9 @@ export function reflow(text: string, width: number): string {
 
 function wrapRow(line: string, width: number): string[] {
   const [, start = '', last = ''] = ROW.exec(line) ?? [];
-  const room = width - cellsOf(start);
-  if (start === '' || cellsOf(line) <= width || room < LEAST_COLUMN) return [line];
-  return fill(last, room).map((part, at) => (at === 0 ? start : ' '.repeat(cellsOf(start))) + part);
+  const available = width - cellsOf(start);
+  if (start === '' || cellsOf(line) <= width || available < MIN_COLUMN_WIDTH) return [line];
+  return fill(last, available).map((part, at) => (at === 0 ? start : ' '.repeat(cellsOf(start))) + part);
 }
 
 function fill(text: string, width: number): string[] {
