@@ -7,7 +7,7 @@ import { encodeTarget, type Hasher } from './hasher.js';
 import type { SearchEnd } from './miner.events.js';
 import type { MinerMetrics } from './miner.metrics.js';
 
-/** A template older than this is replaced when entries arrive that it has room for. */
+/** A template at least this old is replaced if new entries would fit into it. */
 const REFRESH_MS = 250;
 
 /** Why a search is cancelled; see SearchEnd. */
@@ -16,14 +16,14 @@ type CancelReason = Extract<SearchEnd, 'stale' | 'refreshed' | 'halted'>;
 /** How a search ended, unless it failed. */
 type SearchOutcome = { readonly kind: 'found'; readonly nonce: number } | { readonly kind: 'exhausted' | CancelReason };
 
-/** What is known of the search that runs. */
+/** The state of the running search. */
 interface Run {
   readonly template: BlockTemplate;
   readonly startedMs: number;
   cancelledAs?: CancelReason;
 }
 
-/** Searches for the nonce of one template at a time, measures how fast, and ends the search when told to. */
+/** Searches for the nonce of one template at a time, measures the hash rate, and cancels the search on request. */
 export class BlockSearch {
   readonly #rate = new HashRateMeter();
   #run: Run | undefined;
@@ -39,15 +39,15 @@ export class BlockSearch {
     return this.#run !== undefined;
   }
 
-  /** Over the last 10 s of searching. */
+  /** The hash rate over the last 10 s of searching. */
   get hashesPerSecond(): number {
     this.#rate.sample(this.clock.monotonicMs(), this.hasher.hashesDone);
     return this.#rate.hashesPerSecond;
   }
 
   /**
-   * Resolves when the search ends; the one before must have ended.
-   * @throws (by rejecting) when the hasher cannot search.
+   * Resolves when the search ends. The previous search must already have ended.
+   * @throws (by rejecting) if the hasher cannot search.
    */
   async run(template: BlockTemplate): Promise<SearchOutcome> {
     const { header } = template;
@@ -69,14 +69,14 @@ export class BlockSearch {
     }
   }
 
-  /** Ends the search that runs, if any. The first reason given counts. */
+  /** Cancels the running search, if any. Only the first reason is recorded. */
   cancel(reason: CancelReason): void {
     if (this.#run === undefined || this.#run.cancelledAs !== undefined) return;
     this.#run.cancelledAs = reason;
     this.hasher.cancel();
   }
 
-  /** Entries have come in: if the template has room for one of them, the search ends as soon as it is REFRESH_MS old. */
+  /** Handles new mempool entries. If one fits into the template, the search is cancelled once it is REFRESH_MS old. */
   onAdded(transactions: readonly Entry[]): void {
     const run = this.#run;
     if (run === undefined || this.#refresh !== undefined) return;

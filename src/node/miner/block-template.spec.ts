@@ -15,7 +15,7 @@ function genesisNode(of: ConsensusParams): BlockNode {
   return linkHeader(of.genesis.hash, of.genesis.header, undefined);
 }
 
-/** A chain of headers on the genesis with these times; the hashes are made up. */
+/** Builds a chain of headers with these times and fake hashes on the genesis. */
 function chainWithTimes(of: ConsensusParams, times: readonly number[]): BlockNode {
   return times.reduce(
     (parent, time, index) => linkHeader(String(index).padStart(64, '0'), { time, bits: nextBits(parent, of) }, parent),
@@ -42,7 +42,7 @@ function template(options: Partial<TemplateOptions> = {}) {
 }
 
 describe('buildTemplate', () => {
-  it('makes a block that passes every rule but proof of work', () => {
+  it('builds a block that passes every rule except proof of work', () => {
     const transactions = Array.from({ length: 5 }, (_, i) => entryOf(10 + i));
     const block = sealTemplate(template({ transactions }), 42);
     checkBlock(block, params);
@@ -53,12 +53,12 @@ describe('buildTemplate', () => {
     expect(block.transactions[0]).toMatchObject({ kind: 'coinbase', height: 1, miner: 'node-1', extraNonce: 7n });
   });
 
-  it('takes transactions in order of arrival', () => {
+  it('includes transactions in order of arrival', () => {
     const transactions = Array.from({ length: 20 }, () => entryOf(5));
     expect(template({ transactions }).transactions.slice(1)).toEqual(transactions);
   });
 
-  it('differs with the extra nonce alone', () => {
+  it('has a different Merkle root for a different extra nonce', () => {
     expect(template({ extraNonce: 1n }).header.merkleRoot).not.toBe(template({ extraNonce: 2n }).header.merkleRoot);
   });
 
@@ -80,7 +80,7 @@ describe('buildTemplate', () => {
     }
   });
 
-  it('passes over one that does not fit, and takes the smaller ones behind it', () => {
+  it('skips a transaction that does not fit, and includes smaller ones after it', () => {
     const small = createParams({ network: 'test', difficulty: 0, maxBlockBytes: 2000 });
     const [big, first, second] = [entryOf(5000), entryOf(100), entryOf(200)];
     expect(template({ transactions: [big, first, second], params: small }).transactions.slice(1)).toEqual([
@@ -89,18 +89,18 @@ describe('buildTemplate', () => {
     ]);
   });
 
-  it('takes its time from the clock, rounded down', () => {
+  it('uses the clock\'s time, rounded down', () => {
     expect(template().header.time).toBe(Math.floor(NOW_MS / 1000));
   });
 
-  it('with fast blocks stays at the clock, however many blocks have that second', () => {
+  it('uses the clock\'s time with fast blocks, however many blocks share that second', () => {
     const fast = createParams({ network: 'test', difficulty: 0, fastBlocks: true });
     const nowSeconds = Math.floor(NOW_MS / 1000);
     const parent = chainWithTimes(fast, Array<number>(12).fill(nowSeconds));
     expect(template({ parent, params: fast }).header.time).toBe(nowSeconds);
   });
 
-  it('takes one second above the median time past when the clock is behind that', () => {
+  it('uses one second above the median time past if the clock is behind', () => {
     const nowSeconds = NOW_MS / 1000;
     const parent = chainWithTimes(
       params,
@@ -111,7 +111,7 @@ describe('buildTemplate', () => {
     expect(header.time).toBeGreaterThan(nowSeconds);
   });
 
-  it('carries the bits that the retarget asks for', () => {
+  it('has the bits that the retarget requires', () => {
     const retargeting = createParams({ network: 'test', difficulty: 2, retargetInterval: 4, targetSpacingSeconds: 10 });
     const start = retargeting.genesis.header.time;
     const parent = chainWithTimes(retargeting, [start + 1, start + 2, start + 3]);

@@ -17,30 +17,30 @@ import type { MempoolService } from '../mempool/mempool.service.js';
 /** A block that lacks only its proof of work. */
 export interface BlockTemplate {
   readonly parent: BlockNode;
-  /** With nonce 0. */
+  /** The header, with nonce 0. */
   readonly header: BlockHeader;
-  /** The coinbase first. */
+  /** The transactions, starting with the coinbase. */
   readonly transactions: readonly Transaction[];
-  /** How many bytes of transactions still fit. */
+  /** Remaining capacity for transactions, in bytes. */
   readonly roomBytes: number;
 }
 
 export interface TemplateOptions {
   readonly parent: BlockNode;
-  /** The entries that wait, in order of arrival. */
+  /** The pending entries, in order of arrival. */
   readonly transactions: readonly Entry[];
   readonly params: ConsensusParams;
   /** Node id, at most 64 bytes of UTF-8. */
   readonly miner: string;
-  /** u64; makes the template differ from every other one on this parent. */
+  /** A u64 that distinguishes this template from all others on the same parent. */
   readonly extraNonce: bigint;
-  /** Since the epoch. */
+  /** The current time, since the epoch. */
   readonly nowMs: number;
 }
 
 /**
- * Builds the block to mine on `parent`: a coinbase, then each transaction in turn that still fits into maxBlockBytes. One
- * that does not fit is skipped, so that it does not delay those behind it. It comes first in the next block.
+ * Builds the block to mine on `parent`: a coinbase, followed by every transaction that still fits into maxBlockBytes. A
+ * transaction that does not fit is skipped, so that it does not delay later ones. It will be first in the next block.
  */
 export function buildTemplate(options: TemplateOptions): BlockTemplate {
   const { parent, params } = options;
@@ -64,7 +64,7 @@ export function buildTemplate(options: TemplateOptions): BlockTemplate {
   return { parent, header, transactions: chosen, roomBytes };
 }
 
-/** The block that this template and the nonce that was found make. */
+/** Combines a template with the nonce that was found. */
 export function sealTemplate(template: BlockTemplate, nonce: number): Block {
   return createBlock({ ...template.header, nonce }, template.transactions);
 }
@@ -74,22 +74,25 @@ interface TemplateSourceOptions {
   readonly mempool: MempoolService;
   readonly clock: Clock;
   readonly random: Random;
-  /** Node id, which each coinbase names. */
+  /** The node id to put in each coinbase. */
   readonly miner: string;
 }
 
-/** Builds templates on the tip from what the mempool holds. */
+/** Builds templates on the tip from the entries in the mempool. */
 export class TemplateSource {
   readonly #options: TemplateSourceOptions;
   #extraNonce: bigint;
 
   constructor(options: TemplateSourceOptions) {
     this.#options = options;
-    // Random, so that no two nodes search the same header, not even two with the same id.
+    // Start at random, so that no two nodes search the same header, even if they have the same id.
     this.#extraNonce = Buffer.from(options.random.bytes(8)).readBigUInt64LE();
   }
 
-  /** Each template has an extra nonce of its own, so that no header is searched twice, also after its nonces ran out. */
+  /**
+   * Builds the next template. Each has a new extra nonce, so no header is searched twice, even after its nonces are
+   * exhausted.
+   */
   async next(): Promise<BlockTemplate> {
     const { chain, mempool, clock, miner } = this.#options;
     const { params } = chain;

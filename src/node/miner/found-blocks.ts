@@ -11,36 +11,39 @@ import { isStorageFull } from '../storage/storage-errors.js';
 import type { SearchEnd, SearchStarted } from './miner.events.js';
 import type { MinerMetrics } from './miner.metrics.js';
 
-/** Checking or storing more than this takes tens of milliseconds. */
+/** Validating or storing a block with more transactions than this takes tens of milliseconds. */
 const BIG_BLOCK_TRANSACTIONS = 1_000;
 
 interface FoundBlocksInit {
   readonly chain: ChainService;
   readonly clock: Pick<Clock, 'nowMs'>;
   readonly metrics: Pick<MinerMetrics, 'blocksMined' | 'blocksLost'>;
-  /** A block was found and checked, and is about to be stored. */
+  /** Called when a block has been validated and is about to be stored. */
   readonly sealed: (block: VerifiedBlock) => void;
-  /** A block has become the tip. */
+  /** Called when a block has become the tip. */
   readonly stored: (node: BlockNode, search: SearchStarted) => void;
-  /** A block that was kept is given up. */
+  /** Called when a block that was kept for a retry is dropped. */
   readonly dropped: (search: SearchStarted, end: 'stale' | 'halted') => void;
 }
 
 interface KeptBlock {
   readonly block: VerifiedBlock;
-  /** When it was found, since the epoch: before any peer had it. */
+  /** When the block was found, since the epoch. No peer can have had it earlier. */
   readonly foundMs: number;
   readonly search: SearchStarted;
 }
 
 /**
- * Takes the blocks that this node found to the chain, like everybody else's. A block that cannot be stored for now (another
- * program's lock, a full disk) is kept and offered again.
+ * Submits this node's blocks to the chain, through the same validation as any other block. A block that cannot be
+ * stored because of a temporary fault (another program's lock, a full disk) is kept for a retry.
  */
 export class FoundBlocks {
   readonly #given: FoundBlocksInit;
   #kept: KeptBlock | undefined;
-  /** Could the last block be stored? If not, peers get the next ones only afterwards: there could be many on one tip. */
+  /**
+   * Whether the last block was stored. If not, later blocks are sent to peers only after they are stored, to avoid
+   * sending many blocks with the same parent.
+   */
   #isStoring = true;
   #isStopped = false;
 
@@ -48,14 +51,14 @@ export class FoundBlocks {
     this.#given = given;
   }
 
-  /** Is there a block to be offered again? */
+  /** Whether a block is waiting for a retry. */
   get isKeeping(): boolean {
     return this.#kept !== undefined;
   }
 
   /**
-   * Checks and stores a block. Resolves with how its search ended.
-   * @throws (by rejecting) RuleError when the chain refuses it; the fault that kept it from being stored.
+   * Validates and stores a block. Resolves with the outcome of its search.
+   * @throws (by rejecting) RuleError if the chain rejects the block, or the error that prevented storing it.
    */
   async take(sealed: Block, search: SearchStarted): Promise<Extract<SearchEnd, 'found' | 'stale' | 'halted'>> {
     if (this.#countIfStale(search)) return 'stale';
@@ -68,23 +71,23 @@ export class FoundBlocks {
     if (this.#isStoring) {
       this.#countIfLost(() => this.#given.chain.judgeOnTip(block));
       this.#given.sealed(block);
-      // What was sent of it leaves now, and not after the commit, during which nothing does.
+      // Yield so that the block is sent to peers now. Nothing is sent while the commit runs.
       await nextTurn();
     }
-    // Peers may build on it now: it is stored in any case.
+    // Peers may already be building on the block, so it is stored even if the tip has changed.
     const end = this.#store({ block, foundMs, search });
     if (isBig) await nextTurn();
     return end;
   }
 
-  /** Offers the block that is kept once more. @throws as `take` */
+  /** Tries again to store the kept block. @throws as `submit` */
   offerAgain(): void {
     if (this.#kept === undefined) return;
     const { search } = this.#kept;
     if (this.#store(this.#kept) === 'stale') this.#given.dropped(search, 'stale');
   }
 
-  /** Gives up the block that is kept, and those that are still being checked. */
+  /** Drops the kept block and any block that is still being validated. */
   stop(): void {
     this.#isStopped = true;
     if (this.#kept === undefined) return;
@@ -102,12 +105,15 @@ export class FoundBlocks {
     }
   }
 
-  /** Keeps the block if it cannot be stored now, but later. 'stale': somebody else's has taken its place. */
+  /**
+   * Stores the block, or keeps it if the fault is temporary. Returns 'stale' if a competing block is on the active
+   * chain instead.
+   */
   #store(found: KeptBlock): 'found' | 'stale' {
     const { chain, metrics, stored } = this.#given;
     const { block, foundMs, search } = found;
     try {
-      // Peers may have given it back by now, which is as good.
+      // A peer may already have sent the block back, which counts as success.
       chain.accept(block, { receivedMs: [foundMs] });
     } catch (error) {
       this.#isStoring = false;
@@ -127,14 +133,14 @@ export class FoundBlocks {
     return 'found';
   }
 
-  /** Counts the block as lost if the tip has changed since its search began. Returns whether it has. */
+  /** Reports whether the tip has changed since the search began, and counts the block as lost if so. */
   #countIfStale({ parent }: SearchStarted): boolean {
     if (parent === this.#given.chain.tip) return false;
     this.#given.metrics.blocksLost.inc({ reason: 'stale' });
     return true;
   }
 
-  /** Counts the block as lost if the work throws. */
+  /** Calls `work`, and counts the block as lost if it throws. */
   #countIfLost<T>(work: () => T): T {
     try {
       return work();

@@ -1,29 +1,29 @@
-/** Under a limit, hashing goes on in pieces of about this length, with the waits in between. */
+/** Under a rate limit, hashing runs in batches that each use up about this much time, with waits in between. */
 const PIECE_MS = 50;
 
 /**
- * When hashing under a limit has to wait. What was done too late, because a wait took longer than it should, may be made up
- * for within one piece; longer pauses give no credit.
+ * Paces hashing under a rate limit. If a wait overruns, up to one batch of lost time may be made up. Longer pauses earn
+ * no further credit.
  */
 export class HashPace {
-  /** When the hashes done so far under the present limit have had their time. */
+  /** The time at which the current limit allows the next batch. */
   #dueMs = -Infinity;
   #hashesPerSecond = 0;
 
-  /** @param count of nonces that are at hand. @returns how many of them to try before the next wait; at least one. */
+  /** Returns how many of the `count` available nonces to try before the next wait, at least one. */
   piece(count: number, hashesPerSecond: number): number {
     if (hashesPerSecond === 0) return count;
     return Math.min(count, Math.max(1, Math.floor((hashesPerSecond * PIECE_MS) / 1000)));
   }
 
-  /** Time to wait before the next piece; 0 = none. Another limit than before counts from now on. */
+  /** Returns the time to wait before the next batch, or 0. A changed limit takes effect immediately. */
   waitMs(nowMs: number, hashesPerSecond: number): number {
     if (hashesPerSecond !== this.#hashesPerSecond) this.#dueMs = -Infinity;
     this.#hashesPerSecond = hashesPerSecond;
     return hashesPerSecond === 0 ? 0 : Math.max(0, this.#dueMs - nowMs);
   }
 
-  /** `hashes` were tried. @param nowMs when they were begun. */
+  /** Records a batch of `hashes` that started at `nowMs`. */
   did(hashes: number, nowMs: number): void {
     if (this.#hashesPerSecond === 0) return;
     this.#dueMs = Math.max(this.#dueMs, nowMs - PIECE_MS) + (hashes / this.#hashesPerSecond) * 1000;

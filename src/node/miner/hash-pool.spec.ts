@@ -9,7 +9,7 @@ import { HashPool, type HashPoolOptions } from './hash-pool.js';
 
 const easy = encodeTarget(bitsOfDifficulty(0));
 const hopeless = encodeTarget(bitsOfDifficulty(63));
-/** Mining threads have the lowest priority: on a busy machine they get a hundredth of a core. */
+/** Mining threads have the lowest priority, so on a busy machine they get about a hundredth of a core. */
 const DEADLINE = { timeout: 120_000, interval: 2 };
 
 let logged: { msg: string; level: number }[] = [];
@@ -61,7 +61,7 @@ describe('HashPool', () => {
     { difficulty: 2, maxHashRate: 0, isInline: true },
     { difficulty: 3, maxHashRate: 0, isInline: false },
     { difficulty: 0, maxHashRate: 10, isInline: false },
-  ])('searches only easy targets without a limit in the calling thread: %o', async (given) => {
+  ])('searches in the calling thread only for an easy target without a rate limit: %o', async (given) => {
     await startPool({ triesEasyTargets: true, maxHashRate: given.maxHashRate });
     const searching = pool.search(headerWith(1), encodeTarget(bitsOfDifficulty(given.difficulty)));
     // No thread can have reported yet.
@@ -73,7 +73,7 @@ describe('HashPool', () => {
     expect(pool.hashesDone).toBe(result.nonce + 1);
   });
 
-  it.each(['simd', 'scalar', 'crypto'] as const)('finds with the %s kernel', async (kernel) => {
+  it.each(['simd', 'scalar', 'crypto'] as const)('finds a nonce with the %s kernel', async (kernel) => {
     await startPool({ kernel });
     for (let round = 0; round < 5; round++) {
       const header = headerWith(round);
@@ -83,26 +83,26 @@ describe('HashPool', () => {
     }
   });
 
-  it('keeps a limit for all threads together, and follows its change at once', async () => {
+  it('applies one rate limit to all threads together, and follows a change immediately', async () => {
     const LIMIT = 2_000;
     await startPool({ maxHashRate: LIMIT });
     const startedMs = performance.now();
     const search = pool.search(headerWith(1), hopeless);
     await vi.waitFor(() => expect(pool.hashesDone).toBeGreaterThan(LIMIT / 2), DEADLINE);
     const seconds = (performance.now() - startedMs) / 1000;
-    // A piece of 50 ms at the start, and as much again that may be made up for.
+    // Allow for the initial 50 ms batch, and as much again for made-up time.
     expect(pool.hashesDone).toBeLessThanOrEqual((seconds + 0.15) * LIMIT);
     pool.limit(1);
     const before = pool.hashesDone;
     pool.limit(0);
-    // More than the first limit allows in all the time that this may wait.
+    // This is more than the first limit would allow within the test's timeout.
     const many = (1.5 * LIMIT * DEADLINE.timeout) / 1000;
     await vi.waitFor(() => expect(pool.hashesDone).toBeGreaterThan(before + many), DEADLINE);
     pool.cancel();
     expect(await search).toEqual({ kind: 'cancelled' });
   });
 
-  it('ends a search at once while its threads wait', async () => {
+  it('cancels a search immediately while its threads wait', async () => {
     await startPool({ maxHashRate: 1 });
     const search = pool.search(headerWith(2), hopeless);
     await vi.waitFor(() => expect(pool.hashesDone).toBe(2), DEADLINE);
@@ -117,18 +117,18 @@ describe('HashPool', () => {
     expect(await last).toEqual({ kind: 'cancelled' });
   });
 
-  it('chooses the SIMD kernel by itself', async () => {
+  it('chooses the SIMD kernel by default', async () => {
     await startPool();
     expect(logged).toEqual([expect.objectContaining({ threads: 2, kernel: 'simd' })]);
   });
 
-  it('cancels at once, and its threads stop', async () => {
+  it('cancels immediately, and its threads stop hashing', async () => {
     await startPool();
     const search = pool.search(headerWith(1), hopeless);
     await hashing();
     pool.cancel();
     expect(await search).toEqual({ kind: 'cancelled' });
-    // Still means: three looks in a row, each in another turn of the event loop, see the same count.
+    // The threads count as stopped once several consecutive polls see the same count.
     let last = -1;
     let still = 0;
     await vi.waitFor(() => {
@@ -138,7 +138,7 @@ describe('HashPool', () => {
     }, DEADLINE);
   });
 
-  it('gives up the first search for a second one', async () => {
+  it('cancels the first search when a second one starts', async () => {
     await startPool();
     const first = pool.search(headerWith(1), hopeless);
     await hashing();
@@ -147,7 +147,7 @@ describe('HashPool', () => {
     expect(await second).toMatchObject({ kind: 'found' });
   });
 
-  it('answers many searches in a row, each cancelled by the next', async () => {
+  it('resolves many consecutive searches, each cancelled by the next', async () => {
     await startPool();
     const searches = Array.from({ length: 50 }, (_, i) => pool.search(headerWith(i), hopeless));
     searches.push(pool.search(headerWith(99), easy));
@@ -155,13 +155,13 @@ describe('HashPool', () => {
     expect(kinds).toEqual([...Array.from({ length: 50 }, () => 'cancelled'), 'found']);
   });
 
-  it('tries every nonce exactly once before it says exhausted', async () => {
+  it('tries every nonce exactly once before it reports exhaustion', async () => {
     await startPool({ threads: 3, nonces: 100_003 });
     expect(await pool.search(headerWith(5), hopeless)).toEqual({ kind: 'exhausted' });
     expect(pool.hashesDone).toBe(100_003);
   });
 
-  it('replaces a thread that crashes, which goes on where it stood', async () => {
+  it('replaces a crashed thread and resumes from its last position', async () => {
     const nonces = 4_000_000;
     await startPool({ threads: 1, nonces });
     const search = pool.search(headerWith(6), hopeless);
@@ -172,13 +172,13 @@ describe('HashPool', () => {
     expect(logged).toContainEqual(
       expect.objectContaining({ level: 50, msg: 'Mining thread 0 crashed and was replaced' }),
     );
-    // At most the chunk in hand was done twice.
+    // At most the interrupted chunk was hashed twice.
     expect(pool.hashesDone).toBeGreaterThanOrEqual(nonces);
     expect(pool.hashesDone).toBeLessThan(1.5 * nonces);
   });
 
-  it('fails the search when every thread keeps crashing, and starts anew when asked', async () => {
-    // Each thread ends as soon as it is made, before it has done anything.
+  it('fails the search if every thread keeps crashing, and can be started again', async () => {
+    // Terminate each thread as soon as it is created, before it has done any work.
     const endAtOnce = (worker: Worker): void => void worker.terminate();
     process.on('worker', endAtOnce);
     try {
@@ -188,7 +188,7 @@ describe('HashPool', () => {
       process.off('worker', endAtOnce);
     }
     expect(workers.length).toBe(4);
-    await expect(pool.search(headerWith(7), easy)).rejects.toThrow('no mining thread runs');
+    await expect(pool.search(headerWith(7), easy)).rejects.toThrow('no mining thread is running');
     await pool.start();
     expect(await pool.search(headerWith(7), easy)).toMatchObject({ kind: 'found' });
   });
@@ -202,7 +202,7 @@ describe('HashPool', () => {
     expect(await pool.search(headerWith(8), easy)).toMatchObject({ kind: 'found' });
   });
 
-  it('does not slow down the thread that it was started from', async () => {
+  it('does not lower the priority of the calling thread', async () => {
     const { getPriority } = await import('node:os');
     const before = getPriority();
     await startPool();

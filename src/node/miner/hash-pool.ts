@@ -3,19 +3,26 @@ import type { Logger } from '../common/logger.js';
 import type { Hasher, SearchResult } from './hasher.js';
 import { createKernel, loadKernel, type Kernel, type KernelKind, type KernelSource } from './kernel/kernel.js';
 
-/** What a mining thread gets when it starts. */
+/** The data that a mining thread receives at startup. */
 export interface HashWorkerData {
   readonly source: KernelSource;
   /**
-   * First a cache line for all: the id of the job in hand (i32, 0 = none; a wait on it ends when it or the limit changes),
-   * then at 8 the limit of each thread in thousandths of a hash per second (u64, 0 = none). Then one for each thread.
+   * Shared memory, with one common cache line followed by one for each thread. The common line has the current job id
+   * at offset 0 (i32, 0 = none), and the per-thread limit in thousandths of a hash per second at offset 8 (u64, 0 =
+   * none). Threads that wait on the job id are woken when either value changes.
    */
   readonly control: SharedArrayBuffer;
-  /** Where in `control` the thread counts: hashes done (u64), then job id << 32 | first nonce of its chunk (u64). */
+  /**
+   * Offset of this thread's counters in `control`: hashes done (u64), then job id << 32 | first nonce of its chunk
+   * (u64).
+   */
   readonly controlOffset: number;
 }
 
-/** The nonces start..end-1 of a header, for one thread. The thread drops the job when `control` names another id. */
+/**
+ * One thread's share of a search: the nonces start..end-1. The thread drops the job when the job id in `control`
+ * changes.
+ */
 export interface HashJob {
   readonly id: number;
   readonly header: Uint8Array;
@@ -24,7 +31,7 @@ export interface HashJob {
   readonly end: number;
 }
 
-/** How a thread ends a job, unless it was cancelled. */
+/** A thread's result for a job that was not cancelled. */
 export type HashReport =
   | { readonly kind: 'found'; readonly id: number; readonly nonce: number }
   | { readonly kind: 'exhausted'; readonly id: number };
@@ -32,7 +39,7 @@ export type HashReport =
 export interface HashPoolOptions {
   readonly threads: number;
   readonly log: Logger;
-  /** Default: the fastest that this machine can run. */
+  /** The kernel to use; by default the fastest that this machine can run. */
   readonly kernel?: KernelKind;
   /** How many nonces a header has before it counts as exhausted; default 2^32. */
   readonly nonces?: number;
@@ -45,9 +52,9 @@ export interface HashPoolOptions {
 interface Thread {
   readonly index: number;
   worker: Worker;
-  /** Crashes in a row without a single chunk done. */
+  /** Number of consecutive crashes without a completed chunk. */
   crashes: number;
-  /** Its counter when the thread that runs now was started. */
+  /** The value of the hash counter when the current worker was started. */
   hashesAtStart: bigint;
 }
 
@@ -55,7 +62,7 @@ interface PoolSearch {
   readonly id: number;
   readonly header: Uint8Array;
   readonly target: Uint8Array;
-  /** The nonces of each thread that has not reported yet. */
+  /** The nonce range of each thread that has not reported yet. */
   readonly ranges: Map<Thread, { readonly start: number; readonly end: number }>;
   readonly resolve: (result: SearchResult) => void;
   readonly reject: (error: Error) => void;
@@ -71,8 +78,9 @@ const MIN_EASY_TARGET = 0x40;
 const EASY_NONCES = 8_192;
 
 /**
- * Searches with worker threads, each of which has its part of the nonces. Changing one word of shared memory, which the
- * threads read about every millisecond, ends a job. A thread that crashes is replaced, and the new one goes on from there.
+ * Searches with worker threads, each on its own range of nonces. A job is cancelled by changing one word of shared
+ * memory, which the threads poll about every millisecond. A crashed thread is replaced, and the new one resumes at its
+ * last position.
  */
 export class HashPool implements Hasher {
   readonly #options: HashPoolOptions;
@@ -124,7 +132,7 @@ export class HashPool implements Hasher {
 
   search(header: Buffer, target: Buffer): Promise<SearchResult> {
     this.cancel();
-    if (this.#threads.length === 0) return Promise.reject(new Error('no mining thread runs'));
+    if (this.#threads.length === 0) return Promise.reject(new Error('no mining thread is running'));
     const nonce = this.#tryEasyTarget(header, target);
     if (nonce !== undefined) return Promise.resolve({ kind: 'found', nonce });
     this.#lastJobId = (this.#lastJobId % MAX_JOB_ID) + 1;
@@ -133,7 +141,7 @@ export class HashPool implements Hasher {
     const boundary = (part: number): number => Math.floor((nonces * part) / this.#threads.length);
     const ranges = new Map(this.#threads.map((thread, i) => [thread, { start: boundary(i), end: boundary(i + 1) }]));
     return new Promise((resolve, reject) => {
-      // Copies, since posting a view on Node's buffer pool would post the whole pool.
+      // Copy the bytes, because posting a view of Node's buffer pool would clone the whole pool.
       this.#search = { id, header: Uint8Array.from(header), target: Uint8Array.from(target), ranges, resolve, reject };
       this.#announce(id);
       for (const thread of this.#threads) this.#post(thread, this.#search);
@@ -162,7 +170,7 @@ export class HashPool implements Hasher {
   }
 
   #spawn(index: number): Worker {
-    // From src under a test runner, from dist otherwise.
+    // The extension is .ts under a test runner, and .js in dist.
     const extension = import.meta.url.slice(import.meta.url.lastIndexOf('.'));
     const workerData: HashWorkerData = {
       source: this.#source!,
@@ -221,14 +229,17 @@ export class HashPool implements Hasher {
     const range = search?.ranges.get(thread);
     if (search === undefined || range === undefined) return;
     const progress = this.#counter(thread.index, 8);
-    // The progress is that of an earlier job if the thread crashed before its first chunk of this one.
+    // The progress belongs to an earlier job if the thread crashed before its first chunk of this one.
     if (progress >> 32n === BigInt(search.id)) {
       search.ranges.set(thread, { ...range, start: Number(progress & 0xffff_ffffn) });
     }
     this.#post(thread, search);
   }
 
-  /** The other threads go on. With none left the search fails, and the next start() tries all threads again. */
+  /**
+   * Removes a thread that keeps crashing. If none is left, the search fails and the next start() creates all threads
+   * again.
+   */
   #giveUp(thread: Thread): void {
     this.#threads = this.#threads.filter((other) => other !== thread);
     this.#shareLimit();
@@ -239,7 +250,7 @@ export class HashPool implements Hasher {
     }
   }
 
-  /** Ends the search for the threads. The caller settles its promise. */
+  /** Stops the threads' current job and returns the search. The caller must resolve or reject its promise. */
   #settle(): PoolSearch | undefined {
     const search = this.#search;
     this.#search = undefined;
@@ -247,7 +258,7 @@ export class HashPool implements Hasher {
     return search;
   }
 
-  /** Threads that wait because of the limit look up at once. */
+  /** Publishes the job id and wakes any threads that are waiting because of the rate limit. */
   #announce(jobId: number): void {
     Atomics.store(this.#currentJob, 0, jobId);
     Atomics.notify(this.#currentJob, 0);

@@ -6,7 +6,7 @@ describe('HashRateMeter', () => {
     expect(new HashRateMeter().hashesPerSecond).toBe(0);
   });
 
-  it('counts the time of searches alone', () => {
+  it('counts only the time spent searching', () => {
     const meter = new HashRateMeter();
     meter.begin(0, 0);
     meter.end(500, 1000);
@@ -15,7 +15,7 @@ describe('HashRateMeter', () => {
     expect(meter.hashesPerSecond).toBe(2000);
   });
 
-  it('follows a long search when it is looked at', () => {
+  it('includes a running search once it is sampled', () => {
     const meter = new HashRateMeter();
     meter.begin(0, 0);
     meter.sample(2000, 4000);
@@ -24,7 +24,7 @@ describe('HashRateMeter', () => {
     expect(meter.hashesPerSecond).toBe(2000);
   });
 
-  it('forgets what lies more than about 10 s back', () => {
+  it('discards samples older than about 10 s', () => {
     const meter = new HashRateMeter();
     let [atMs, hashes] = [0, 0];
     const searchFor = (seconds: number, rate: number): void => {
@@ -43,7 +43,7 @@ describe('HashRateMeter', () => {
     expect(meter.hashesPerSecond).toBe(3000);
   });
 
-  it('adds up searches shorter than the clock can tell', () => {
+  it('adds up searches that are shorter than the clock\'s resolution', () => {
     const meter = new HashRateMeter();
     for (let search = 0; search < 3000; search++) {
       meter.begin(Math.floor(search * 0.4), search * 100);

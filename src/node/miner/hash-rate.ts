@@ -1,4 +1,4 @@
-/** How much time of searching the rate covers. */
+/** The amount of search time that the rate covers. */
 const WINDOW_MS = 10_000;
 const BUCKET_MS = 1000;
 
@@ -8,33 +8,32 @@ interface Bucket {
 }
 
 /**
- * Hashes per second over about the last 10 s of searching. Pauses between searches do not count, so that the rate of a
- * node that mines only now and then still shows how fast it is.
+ * Measures hashes per second over about the last 10 s of searching. Pauses between searches do not count, so the rate
+ * also shows the speed of a node that mines only occasionally.
  */
 export class HashRateMeter {
-  /** Oldest first; each covers at least BUCKET_MS, except the last. */
+  /** The buckets, oldest first. Each covers at least BUCKET_MS, except the last. */
   readonly #buckets: Bucket[] = [];
   #last: { readonly atMs: number; readonly hashes: number } | undefined;
 
-  /** A search begins. `hashes` counts all hashes since the process began. */
+  /** Records the start of a search. `hashes` is the total since the process started. */
   begin(atMs: number, hashes: number): void {
     this.#last = { atMs, hashes };
   }
 
-  /** Notes the progress of the search that runs; does nothing when none runs. */
+  /** Records the progress of the running search, if there is one. */
   sample(atMs: number, hashes: number): void {
     if (this.#last === undefined) return;
     this.#add(atMs - this.#last.atMs, hashes - this.#last.hashes);
     this.#last = { atMs, hashes };
   }
 
-  /** The search is over. */
   end(atMs: number, hashes: number): void {
     this.sample(atMs, hashes);
     this.#last = undefined;
   }
 
-  /** 0 before the first search. */
+  /** The measured rate, or 0 before the first search. */
   get hashesPerSecond(): number {
     const { ms, hashes } = this.#total();
     return ms === 0 ? 0 : (hashes / ms) * 1000;

@@ -1,16 +1,16 @@
-// A mining thread. Node loads this file itself, as .ts from src and as .js from dist, so only types are imported statically
-// and the kernel is looked for under the extension that this file has.
+// Entry point of a mining thread. Node loads this file directly, as .ts from src or as .js from dist. Static imports of
+// our code are therefore limited to types, and the kernel is imported dynamically with this file's extension.
 import { setPriority } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
 import type * as PaceModule from './hash-pace.js';
 import type { HashJob, HashReport, HashWorkerData } from './hash-pool.js';
 import type * as KernelModule from './kernel/kernel.js';
 
-/** How long a scan may take before the job is looked at again: it bounds how long a thread works on a stale header. */
+/** Target duration of one scan between checks of the job id. It bounds the time spent on a stale header. */
 const CHUNK_MS = 1;
 const MIN_CHUNK = 64;
 const MAX_CHUNK = 2 ** 22;
-/** After this, a waiting thread looks at the limit again: its change may have come just before the wait. */
+/** A waiting thread reads the limit again after this long, because a change just before the wait would not wake it. */
 const MAX_WAIT_MS = 250;
 const LOWEST_PRIORITY = 19;
 
@@ -30,12 +30,12 @@ const pace = new HashPace();
 const [hashesDone, progress] = [0, 8].map((offset) => new BigUint64Array(control, controlOffset + offset, 1));
 let chunk = 1024;
 
-// On Linux priorities belong to threads, elsewhere this would slow down the whole node.
+// Only Linux has per-thread priorities. Elsewhere this would slow down the whole node.
 if (process.platform === 'linux') {
   try {
     setPriority(LOWEST_PRIORITY);
   } catch {
-    // Not allowed here; then mining competes with the rest of the node on equal terms.
+    // If this is not permitted, mining runs at the same priority as the rest of the node.
   }
 }
 
@@ -69,7 +69,10 @@ function run(job: HashJob): void {
   report({ kind: 'exhausted', id: job.id });
 }
 
-/** Multiples of 64 keep the SIMD lanes full. Grows and shrinks by steps, since a single measurement may be an outlier. */
+/**
+ * Returns the next chunk size. Multiples of 64 keep the SIMD lanes full. The size changes gradually, because a single
+ * measurement may be an outlier.
+ */
 function nextChunk(elapsedMs: number): number {
   const factor = Math.min(4, Math.max(0.5, CHUNK_MS / elapsedMs));
   return Math.min(MAX_CHUNK, Math.max(MIN_CHUNK, Math.round((chunk * factor) / MIN_CHUNK) * MIN_CHUNK));

@@ -13,7 +13,7 @@ const easy = encodeTarget(bitsOfDifficulty(0));
 const hopeless = encodeTarget(bitsOfDifficulty(63));
 
 describe('InlineHasher', () => {
-  it('resolves in a microtask when the first slice finds', async () => {
+  it('resolves in a microtask if the first slice finds a nonce', async () => {
     let result: unknown;
     void new InlineHasher().search(header, easy).then((found) => {
       result = found;
@@ -35,7 +35,7 @@ describe('InlineHasher', () => {
     expect(hash256(sealed).startsWith('000')).toBe(true);
   });
 
-  it('is cancelled at once', async () => {
+  it('is cancelled immediately', async () => {
     const hasher = new InlineHasher();
     const search = hasher.search(header, hopeless);
     hasher.cancel();
@@ -45,7 +45,7 @@ describe('InlineHasher', () => {
     expect(hasher.hashesDone).toBe(hashesDone);
   });
 
-  it('gives up the first search for a second one', async () => {
+  it('cancels the first search when a second one starts', async () => {
     const hasher = new InlineHasher();
     const first = hasher.search(header, hopeless);
     const second = hasher.search(header, easy);
@@ -53,13 +53,13 @@ describe('InlineHasher', () => {
     expect(await second).toEqual({ kind: 'found', nonce: 0 });
   });
 
-  it('waits between real hashes under a limit, and goes on at once when the limit is lifted', async () => {
+  it('waits between real hashes under a limit, and resumes immediately when the limit is lifted', async () => {
     const clock = new VirtualClock();
     const hasher = new InlineHasher({ clock, maxHashRate: 1000 });
     const search = hasher.search(header, hopeless);
     for (let second = 1; second <= 10; second++) {
       await clock.advance(1000);
-      // A piece of 50 ms at the start, which had no wait before it.
+      // The tolerance covers the initial 50 ms batch, which runs without a wait.
       expect(hasher.hashesDone).toBeLessThanOrEqual(second * 1000 + 100);
       expect(hasher.hashesDone).toBeGreaterThanOrEqual(second * 1000 - 100);
     }
@@ -75,7 +75,7 @@ describe('InlineHasher', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  it('keeps a limit over many short searches', async () => {
+  it('enforces a limit across many short searches', async () => {
     const clock = new VirtualClock();
     const hasher = new InlineHasher({ clock, maxHashRate: 10 });
     let found = 0;
@@ -90,7 +90,7 @@ describe('InlineHasher', () => {
     await searching;
   });
 
-  it('says when all nonces are tried, and counts them', async () => {
+  it('reports exhaustion after trying and counting all nonces', async () => {
     const hasher = new InlineHasher({ nonces: 1300 });
     expect(await hasher.search(header, hopeless)).toEqual({ kind: 'exhausted' });
     expect(hasher.hashesDone).toBe(1300);

@@ -3,14 +3,14 @@ import { HashPace } from './hash-pace.js';
 import type { Hasher, SearchResult } from './hasher.js';
 import { createKernel, type Kernel } from './kernel/kernel.js';
 
-/** About 2 ms of work: short enough for the other work of the thread not to suffer. */
+/** About 2 ms of work, which is short enough not to delay the thread's other work. */
 const SLICE_NONCES = 512;
 const DEFAULT_NONCES = 2 ** 32;
 
 /**
- * Searches in the calling thread with node:crypto, in slices with a turn of the event loop between them. For `threads = 0`
- * and for simulations: it starts at nonce 0, so the same header always gives the same nonce. Without a limit, it looks at no
- * clock, and a nonce of the first slice is found within a microtask.
+ * Searches in the calling thread with node:crypto, and yields to the event loop between slices. Used for `threads = 0`
+ * and in simulations. It starts at nonce 0, so the same header always gives the same nonce. Without a rate limit it
+ * reads no clock, and a nonce in the first slice is found within a microtask.
  */
 export class InlineHasher implements Hasher {
   readonly #kernel: Kernel = createKernel({ kind: 'crypto' });
@@ -18,12 +18,15 @@ export class InlineHasher implements Hasher {
   readonly #clock: Clock;
   readonly #pace = new HashPace();
   #hashesPerSecond: number;
-  /** Goes on with the search that waits because of the limit. */
+  /** Resumes a search that is waiting because of the rate limit. */
   #resume: (() => void) | undefined;
   #hashesDone = 0;
   #cancelCurrent: (() => void) | undefined;
 
-  /** @param options `nonces`: how many a header has before it counts as exhausted; `maxHashRate`: see Hasher.limit. */
+  /**
+   * @param options `nonces` is the number of nonces to try before a header counts as exhausted. For `maxHashRate`, see
+   * Hasher.limit.
+   */
   constructor(options: { readonly nonces?: number; readonly clock?: Clock; readonly maxHashRate?: number } = {}) {
     this.#nonces = options.nonces ?? DEFAULT_NONCES;
     this.#clock = options.clock ?? systemClock;

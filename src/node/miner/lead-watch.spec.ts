@@ -76,7 +76,7 @@ it('reports nothing while entries are mined, although the mempool is never empty
 it.each([
   [false, 1_750],
   [true, 8_550],
-])('reports an entry that blocks leave out (backlog: %s) after %i ms', async (hasBacklog, expectedMs) => {
+])('reports an entry that blocks omit (backlog: %s) after %i ms', async (hasBacklog, expectedMs) => {
   const watch = startWatch({ hasBacklog });
   const mine = (): void => {
     watch.onTip();
@@ -86,7 +86,7 @@ it.each([
   expect(failure).toBe('left entries out');
 });
 
-it('gives members that pass the role around more time only once', async () => {
+it('extends the timeout only once for members that pass the role around', async () => {
   const watch = startWatch();
   const passRole = (): void => {
     watch.onNewLead();

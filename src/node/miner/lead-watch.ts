@@ -1,18 +1,24 @@
 import type { Hash } from '../../consensus/codec.js';
 import type { Clock, Timer } from '../common/clock.js';
 
-/** Covers an entry's way to the mining member and the block's way back on a slow link, and that member's own pauses. */
+/**
+ * Allows for an entry to reach the mining member and the block to return over a slow link, plus that member's own
+ * pauses.
+ */
 const BASE_TIMEOUT_MS = 850;
-/** The second successor waits half of this longer, the third three quarters, and so on. */
+/** Staggers the successors. The second waits an extra half of this time, the third three quarters, and so on. */
 const SUCCESSORS_SPREAD_MS = 450;
-/** Followers wait for all members. */
+/** Extra delay for a node that is not a member, so that all members time out first. */
 const FOLLOWER_DELAY_MS = 1_200;
 /** Fewer than 1 % of searches take longer than this multiple of the expected time. */
 const MINING_TIMES = 5;
-/** After a timeout, a block that has already arrived gets this long to be read and checked, and more for each entry. */
+/**
+ * Grace period after a timeout, in which a block that has already arrived can be read and validated. It grows with each
+ * pending entry.
+ */
 const GRACE_MS = 50;
 const GRACE_PER_ENTRY_MS = 0.05;
-/** While blocks keep coming, an entry may wait for this many timeouts; for more if it may not have fitted into them. */
+/** While blocks keep arriving, an entry may wait for this many timeouts. With a backlog, the larger number applies. */
 const OMISSION_TIMEOUTS = 2;
 const BACKLOG_TIMEOUTS = 10;
 const SAMPLE_ENTRIES = 200;
@@ -26,7 +32,7 @@ export interface LeadWatchOptions {
     has(id: Hash): boolean;
     list(offset: number, limit: number): readonly { readonly id: Hash }[];
   };
-  /** Do the pending entries fill a block? */
+  /** Reports whether the pending entries fill a whole block. */
   readonly hasBacklog: () => boolean;
   /** See MiningLead.rank. */
   readonly rank: () => number | undefined;
@@ -34,12 +40,12 @@ export interface LeadWatchOptions {
   readonly onFailure: (failure: LeadFailure) => void;
 }
 
-/** Detects that the mining member is silent, or that its blocks leave out entries that are pending here. */
+/** Detects that the mining member is silent, or that its blocks omit entries that are pending on this node. */
 export class LeadWatch {
   readonly #options: LeadWatchOptions;
   #silence: Timer | undefined;
   #omission: Timer | undefined;
-  /** Has a new mining member had extra time for the entries of the current sample? */
+  /** Whether a new mining member has been given extra time for the entries of the current sample. */
   #extension: 'unused' | 'granted' | 'used' = 'unused';
 
   constructor(options: LeadWatchOptions) {
@@ -56,13 +62,16 @@ export class LeadWatch {
     if (this.#omission === undefined) this.#sample();
   }
 
-  /** Call `update` afterwards. */
+  /** Resets the silence timer for a new tip. Call `update` afterwards. */
   onTip(): void {
     this.#silence?.cancel();
     this.#silence = undefined;
   }
 
-  /** A successor gets time of its own, but only once: members that pass the role around cannot delay an entry forever. */
+  /**
+   * Gives a new mining member extra time. This happens only once, so that members cannot delay an entry forever by
+   * passing the role around.
+   */
   onNewLead(): void {
     this.onTip();
     if (this.#extension === 'unused') this.#extension = 'granted';
@@ -74,7 +83,7 @@ export class LeadWatch {
     this.#omission = undefined;
   }
 
-  /** Notes the oldest entries, and checks later that all of them were mined. */
+  /** Records the oldest entries, and later checks that all of them were mined. */
   #sample(): void {
     const { hasBacklog, mempool } = this.#options;
     const oldest = mempool.list(0, SAMPLE_ENTRIES).map(({ id }) => id);
@@ -94,7 +103,10 @@ export class LeadWatch {
     this.#options.onFailure(failure);
   }
 
-  /** A timer that fires late shows that this machine is busy, so the grace period grows by that delay. */
+  /**
+   * Runs `task` after `count` timeouts and a grace period. A late timer shows that this machine is busy, so the grace
+   * period grows by that delay.
+   */
   #afterTimeouts(count: number, task: () => void): Timer {
     const { clock, mempool } = this.#options;
     const delayMs = count * this.#timeoutMs;

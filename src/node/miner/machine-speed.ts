@@ -1,15 +1,16 @@
 import { availableParallelism } from 'node:os';
 import { createKernel, loadKernel } from './kernel/kernel.js';
 
-/** Long enough for the fastest kernel to be compiled and warm, short enough for nothing else to wait. */
+/** Long enough to compile and warm up the fastest kernel, and short enough not to delay other work. */
 const MEASURE_MS = 8;
 const BURST_NONCES = 512;
 
 let measured: number | undefined;
 
 /**
- * Hashes per second of this machine, if all its cores hash: the best of many short bursts on one core, times the cores.
- * What the miner does says less: it may be slowed down on purpose, and mostly rests. Measured once.
+ * Returns this machine's hashes per second on all cores: the best of many short bursts on one core, times the number of
+ * cores. The result is measured once. The miner's own rate is unsuitable, because the miner may be throttled and is
+ * mostly idle.
  */
 export function machineSpeed(): number {
   return (measured ??= Math.round(measureCore() * availableParallelism()));

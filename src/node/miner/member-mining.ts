@@ -10,13 +10,13 @@ import { forcedBlockTimeMs, spacingMs } from './block-time-pace.js';
 import { LeadWatch, type LeadFailure } from './lead-watch.js';
 import type { MemberRules, MiningRole } from './mining-policy.js';
 
-/** The longest pause to collect entries. Mining continues when finality stalls. */
+/** The longest pause to collect entries, so that mining continues even if finality stalls. */
 const MAX_COLLECTING_MS = 200;
-/** How long each writer of a final block may take to post its next entry, when all of them do so at once. */
+/** Time allowed per writer of a final block to submit its next entry, if all of them do so concurrently. */
 const RETURN_MS_PER_WRITER = 1;
-/** The hash rate of a modest machine. That of the mining member is unknown. */
+/** The hash rate of a modest machine, assumed because the mining member's rate is unknown. */
 const ASSUMED_HASHES_PER_SECOND = 2_000_000;
-/** The rate that was measured in shorter searches is mostly overhead. */
+/** The measured rate is used only for searches of at least this many hashes. Shorter ones measure mostly overhead. */
 const MIN_MEASURED_HASHES = 200_000;
 
 export interface MemberMiningOptions {
@@ -25,13 +25,13 @@ export interface MemberMiningOptions {
   readonly mempool: MempoolService;
   readonly clock: Clock;
   readonly log: Logger;
-  /** This node's measured hash rate and its limit; 0 if there is none. */
+  /** Returns this node's measured hash rate and its rate limit. Each is 0 if there is none. */
   readonly hashRates: () => { readonly measured: number; readonly limit: number };
-  /** Called when the role or a pause changes with time alone. */
+  /** Called when a timer changes the role or ends a pause. */
   readonly onDue: () => void;
 }
 
-/** Before the next block: not decided yet, pausing until `untilMs` (monotonic), or free to mine. */
+/** The pacing state for the next block: undecided, pausing until `untilMs` (monotonic), or free to mine. */
 type Pace =
   | { readonly name: 'undecided' | 'free' }
   | { readonly name: 'pausing'; readonly untilMs: number; readonly timer: Timer };
@@ -43,9 +43,12 @@ export class MemberMining implements MemberRules {
   #pace: Pace = { name: 'undecided' };
   /** When the tip arrived (monotonic), and how many entries it has. */
   #tip = { atMs: -Infinity, entries: 0 };
-  /** Set when the tip becomes final: the number of pending entries once its writers have all posted again. */
+  /**
+   * Set when the tip becomes final. `entries` is the expected mempool size once all the tip's writers have submitted
+   * again.
+   */
   #expected: { readonly entries: number; readonly afterTipMs: number } | undefined;
-  /** For a block on the tip; computed on demand. */
+  /** Cached result of forcedBlockTimeMs for the current tip. */
   #forcedTimeMs: number | undefined;
 
   constructor(options: MemberMiningOptions) {
@@ -110,7 +113,7 @@ export class MemberMining implements MemberRules {
     this.#watch.onNewLead();
   }
 
-  /** This node starts to mine entries without being asked. */
+  /** Called when this node starts to mine entries automatically. */
   onMiningEntries(): void {
     this.#options.membership.lead.take();
   }
@@ -136,13 +139,14 @@ export class MemberMining implements MemberRules {
   }
 
   /**
-   * For how long after the tip entries are collected. Each block and round costs CPU time on every node, so under load the
-   * next block waits until the tip is final, and then for the writers that were waiting for it.
+   * How long to collect entries after a new tip. Each block and voting round costs CPU time on every node. Under load,
+   * the next block therefore waits until the tip is final, and then for the next entries of the writers that were
+   * waiting for finality.
    */
   get #collectingMs(): number {
     const { membership, mempool } = this.#options;
     const isUnderLoad = mempool.size > 1 || this.#tip.entries > 1;
-    // A long search collects entries by itself.
+    // Entries accumulate during a long search anyway.
     const isSearchLong = this.#expectedMiningMs >= MAX_COLLECTING_MS;
     if (this.role !== 'lead' || this.#hasBacklog || !isUnderLoad || isSearchLong) return 0;
     if (!membership.parts.voting.isTipFinal) return MAX_COLLECTING_MS;

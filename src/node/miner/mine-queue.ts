@@ -1,8 +1,8 @@
 import type { BlockNode } from '../../consensus/block-tree.js';
 
-/** Callers that may wait at a time. */
+/** Maximum number of requests that may wait at a time. */
 export const MAX_MINE_REQUESTS = 16;
-/** Blocks that one of them may wait for. */
+/** Maximum number of blocks per request. */
 export const MAX_MINE_BLOCKS = 1_000;
 
 interface MineRequest {
@@ -10,37 +10,38 @@ interface MineRequest {
   readonly mined: BlockNode[];
   readonly resolve: (mined: BlockNode[]) => void;
   readonly reject: (error: unknown) => void;
-  /** Its caller wants no more blocks. */
+  /** Whether the caller has aborted the request. */
   isLeaving: boolean;
 }
 
-/** All places for callers are taken. */
+/** The queue already has MAX_MINE_REQUESTS requests. */
 export class MineQueueFullError extends Error {
   override readonly name = 'MineQueueFullError';
 
   constructor() {
-    super(`${MAX_MINE_REQUESTS} callers wait for blocks already, and no more may`);
+    super(`${MAX_MINE_REQUESTS} callers are already waiting for blocks, which is the maximum`);
   }
 }
 
 /**
- * The requests for blocks. Each block that is mined counts for one of them, and they take turns: a caller who wants a
- * thousand blocks delays one who wants a single block by one block only.
+ * Queue of requests to mine blocks. Mined blocks are assigned round-robin, so a request for a thousand blocks delays a
+ * request for a single block by only one block.
  */
 export class MineQueue {
-  /** The one whose turn it is comes first. */
+  /** The first request gets the next block. */
   readonly #requests: MineRequest[] = [];
 
-  /** Does nobody want a block? */
+  /** Whether no request needs another block. */
   get isEmpty(): boolean {
     return this.#requests.every(({ isLeaving }) => isLeaving);
   }
 
   /**
-   * Resolves with `mined` once it holds `blocks` blocks. In between lie those of other requests.
-   * @param signal aborted when the caller wants no more: the request then gets what was mined for it so far, by `dismiss`.
-   * @param onLeaving called when the caller wants no more.
-   * @param mined what was mined for it earlier; its new blocks are put there, and stay there whatever comes.
+   * Queues a request and resolves with `mined` once it contains `blocks` blocks. Blocks for other requests may lie
+   * between them.
+   * @param signal aborts the request. `resolveAborted` then resolves it with the blocks mined so far.
+   * @param onAbort called when the request is aborted.
+   * @param mined blocks from an earlier attempt. New blocks are appended, and remain there even if the request fails.
    * @throws (by rejecting) MineQueueFullError
    */
   push(
@@ -66,7 +67,10 @@ export class MineQueue {
     });
   }
 
-  /** Gives those who want no more what they have. Not while a block may have been found for them: it would count for nobody. */
+  /**
+   * Resolves aborted requests with the blocks that they have. Do not call this while a block may just have been found
+   * for one of them, or that block would be credited to nobody.
+   */
   dismiss(): void {
     for (const request of this.#requests.filter(({ isLeaving }) => isLeaving)) {
       this.#requests.splice(this.#requests.indexOf(request), 1);
@@ -82,7 +86,7 @@ export class MineQueue {
     else request.resolve(request.mined);
   }
 
-  /** The request whose turn it is. */
+  /** Rejects the request that would get the next block. */
   rejectNext(error: unknown): void {
     this.#requests.shift()?.reject(error);
   }

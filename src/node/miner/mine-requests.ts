@@ -1,20 +1,20 @@
 import type { BlockNode } from '../../consensus/block-tree.js';
 import type { Clock } from '../common/clock.js';
 
-/** Far more than may wait at a time. */
+/** Number of request ids to remember, far more than can wait at a time. */
 const MAX_REMEMBERED = 256;
 
 interface MineInput {
   readonly blocks: number;
-  /** Answer after so long at the latest, with what was mined until then. */
+  /** Maximum time until the response, which then contains the blocks mined so far. */
   readonly waitMs?: number | undefined;
-  /** Chosen by the caller: the same request again goes on with the first one, and has its blocks. */
+  /** Idempotency key chosen by the caller. A repeated request continues the first one and returns its blocks too. */
   readonly requestId?: string | undefined;
 }
 
 interface Remembered {
   readonly mined: BlockNode[];
-  /** Ends the last attempt, whose caller has lost the connection. */
+  /** Aborts the previous attempt, whose caller has lost the connection. */
   stop: AbortController;
   ended: Promise<unknown>;
 }
@@ -22,11 +22,11 @@ interface Remembered {
 type Mine = (blocks: number, signal: AbortSignal, found: BlockNode[]) => Promise<BlockNode[]>;
 
 /**
- * Requests for blocks whose callers cannot wait for ever, because fetch and proxies end a quiet connection. They ask again and again. A
- * request whose answer was lost may be repeated: no block is mined twice for it.
+ * Makes mining requests resumable. Callers cannot wait indefinitely, because fetch and proxies close idle connections,
+ * so they poll. Repeating a request whose response was lost does not mine its blocks twice.
  */
 export class MineRequests {
-  /** The newest come last. */
+  /** Requests by id, with the most recently used last. */
   readonly #remembered = new Map<string, Remembered>();
 
   constructor(

@@ -3,7 +3,7 @@ import { blockReferenceSchema, hashSchema, isFinalSchema } from '../chain/views/
 
 /** POST /mine */
 export const minedBlocksSchema = z
-  .object({ blocks: z.array(blockReferenceSchema).meta({ description: 'By ascending height.' }) })
+  .object({ blocks: z.array(blockReferenceSchema).meta({ description: 'In order of ascending height.' }) })
   .meta({ id: 'MinedBlocks' });
 
 /** GET /transactions/:id/safety */
@@ -11,26 +11,26 @@ export const entrySafetySchema = z
   .object({
     id: hashSchema,
     status: z.enum(['pending', 'confirmed', 'undone']).meta({
-      description: '`undone`: only a block off the active chain holds it, and it does not wait in the mempool.',
+      description: '`undone`: the entry is only in a block off the active chain, and is not in the mempool.',
     }),
-    block: blockReferenceSchema.nullable().meta({ description: 'The block of the active chain that holds it.' }),
-    confirmations: z.int().meta({ description: 'Blocks from the one that holds it to the tip, both counted.' }),
+    block: blockReferenceSchema.nullable().meta({ description: 'The block of the active chain that contains the entry.' }),
+    confirmations: z.int().meta({ description: 'Number of blocks from the block of the entry to the tip, inclusive.' }),
     final: isFinalSchema,
     hashes: z.number().meta({ description: 'Expected number of hashes that these blocks take.' }),
     hashesPerSecond: z.int().meta({
-      description: 'What this machine could try with all its cores: measured on one of them, times their number.',
+      description: 'Hash rate of this machine on all cores: measured on one core, times the number of cores.',
     }),
     secondsToRedo: z.number().meta({ description: 'How long this machine would need for `hashes`.' }),
-    minesAlways: z.boolean().meta({ description: 'Whether this node mines without a pause. If not, it rests.' }),
+    minesAlways: z.boolean().meta({ description: 'Whether this node mines continuously. If not, it is mostly idle.' }),
     chances: z
       .array(
         z.object({
-          powerPercent: z.int().meta({ description: 'Share of all hashing that the attacker has.' }),
-          chance: z.number().meta({ description: 'That the entry is ever undone, from 0 to 1.' }),
+          powerPercent: z.int().meta({ description: 'The share of the total hash rate that the attacker has.' }),
+          chance: z.number().meta({ description: 'Probability that the entry is ever undone, from 0 to 1.' }),
         }),
       )
-      .meta({ description: 'They hold only while all others mine without a pause.' }),
-    sentence: z.string().meta({ description: 'The same for people.' }),
+      .meta({ description: 'These probabilities apply only while all other nodes mine continuously.' }),
+    sentence: z.string().meta({ description: 'A human-readable summary.' }),
   })
   .meta({ id: 'EntrySafety' });
 

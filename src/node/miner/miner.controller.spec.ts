@@ -17,7 +17,7 @@ describe('POST /mine', () => {
     expect(json).toEqual({ blocks: [{ index: 1, hash: rest.node.chain.tip.hash }] });
   });
 
-  it('takes an empty body of any type', async () => {
+  it('accepts an empty body of any content type', async () => {
     rest = await startRestApp();
     for (const type of ['application/json', 'application/x-www-form-urlencoded', 'text/plain']) {
       const answer = await rest.fetch('/mine', { method: 'POST', headers: { 'content-type': type } });
@@ -30,7 +30,7 @@ describe('POST /mine', () => {
     expect(rest.node.chain.tip.height).toBe(4);
   });
 
-  it('mines as many as asked for, the entries into the first', async () => {
+  it('mines the requested number of blocks, with the entries in the first', async () => {
     rest = await startRestApp();
     await rest.post('/blocks', { data: 'a' });
     const { json } = await rest.post('/mine', { blocks: 5 });
@@ -39,7 +39,7 @@ describe('POST /mine', () => {
     expect((await rest.get('/blocks/5')).json.transactions).toHaveLength(1);
   });
 
-  it('answers after waitMs with what there is, and every block counts for one answer', async () => {
+  it('responds after waitMs with the blocks so far, and reports each block exactly once', async () => {
     rest = await startRestApp({ MINICHAIN_BLOCKCHAIN_DIFFICULTY: '2' });
     const indexes: number[] = [];
     for (let round = 0; round < 100 || indexes.length === 0; round++) {
@@ -50,7 +50,7 @@ describe('POST /mine', () => {
     expect(indexes).toEqual(Array.from({ length: rest.node.chain.tip.height }, (_, index) => index + 1));
   });
 
-  it('gives the blocks of a request again where it is repeated, one after the other or at once', async () => {
+  it('returns the same blocks if a request is repeated, sequentially or concurrently', async () => {
     rest = await startRestApp();
     const request = { blocks: 3, requestId: 'mine-1' };
     const first = await rest.post('/mine', request);

@@ -30,7 +30,7 @@ const requestSchema = z
         .min(1, { error: waitError })
         .max(MAX_WAIT_MS, { error: waitError })
         .optional()
-        .meta({ description: 'Longest time until the answer, which has the blocks that were mined by then.' }),
+        .meta({ description: 'Maximum time until the response, which contains the blocks that were mined by then.' }),
       requestId: z
         .string({ error: idError })
         .regex(/^[\w-]{1,64}$/, { error: idError })
@@ -59,9 +59,9 @@ export class MinerController {
   @ApiOperation({
     summary: 'Mine now',
     description:
-      'Mines `blocks` blocks, even without entries, and answers once all are found. Several callers take turns, block by block. ' +
-      'If the caller closes the connection, mining for it stops. Where a quiet connection is cut (by proxies often after 60 s), give ' +
-      `\`waitMs\`, and ask again for what is missing. At most ${MAX_MINE_REQUESTS} callers may wait; above that the answer is 503 with Retry-After.`,
+      'Mines `blocks` blocks, even without entries, and responds once all are found. Several callers take turns, block by block. ' +
+      'If the caller closes the connection, mining for it stops. If idle connections are closed (proxies often do so after 60 s), set ' +
+      `\`waitMs\`, and repeat the request for the missing blocks. At most ${MAX_MINE_REQUESTS} callers may wait; above that the response is 503 with Retry-After.`,
   })
   @ApiBody({ required: false })
   @ApiOkResponse({ description: 'The mined blocks', standardSchema: minedBlocksSchema })

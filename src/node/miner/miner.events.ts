@@ -3,36 +3,42 @@ import type { VerifiedBlock } from '../../consensus/verify-block.js';
 import type { MiningReason } from './mining-policy.js';
 
 /**
- * How a search ended: `found` a nonce; `exhausted` all nonces of its header; `stale` when the tip changed, `refreshed` to
- * take in new entries, `halted` when no reason to mine was left; `failed` when the hasher could not search.
+ * The ways in which a search can end:
+ * - `found`: a nonce was found.
+ * - `exhausted`: all nonces of the header were tried.
+ * - `stale`: the tip changed.
+ * - `refreshed`: the template is rebuilt to include new entries.
+ * - `halted`: there is no longer a reason to mine.
+ * - `failed`: the hasher could not search.
  */
 export const SEARCH_ENDS = ['found', 'exhausted', 'stale', 'refreshed', 'halted', 'failed'] as const;
 export type SearchEnd = (typeof SEARCH_ENDS)[number];
 
-/** What a search is for: a block on `parent` with this many entries. */
+/** Describes a search for a block on `parent` with this many entries. */
 export interface SearchStarted {
   readonly parent: BlockNode;
   readonly entries: number;
   readonly reason: MiningReason;
 }
 
-/** After each `started` comes exactly one `found` or `cancelled`, before the next `started`. */
+/** Each `started` event is followed by exactly one `found` or `cancelled` before the next `started`. */
 export interface MinerEventMap {
   /** A search has begun. At difficulty 0 this happens thousands of times a second. */
   readonly started: SearchStarted;
   /**
-   * The search found a block, which is checked and about to be stored. Peers may have it from now on: whatever becomes of
-   * this node, it gets the block back from them. Left out while blocks cannot be stored.
+   * The search found a block, which has been validated and is about to be stored. It may be sent to peers now, so that
+   * this node can get it back from them after a failure. Not emitted while blocks cannot be stored.
    */
   readonly sealed: VerifiedBlock;
   /**
-   * The search found a block, and the chain accepted it as its tip: the chain's own events about it came before. If the
-   * block could not be stored at once (another program's lock, a full disk), this comes when it is stored.
+   * The search found a block, and the chain accepted it as its tip. The chain's own events for the block are emitted
+   * first. If the block could not be stored immediately (another program's lock, a full disk), this event is emitted
+   * once it is stored.
    */
   readonly found: { readonly node: BlockNode; readonly entries: number };
   /**
-   * The search ended without a block. `end` is `stale` also when the tip changed just after a nonce was found, and
-   * `failed` also when the block that was found was refused.
+   * The search ended without a block. `end` is also `stale` if the tip changed just after a nonce was found, and also
+   * `failed` if the chain rejected the block.
    */
   readonly cancelled: SearchStarted & { readonly end: Exclude<SearchEnd, 'found'> };
 }

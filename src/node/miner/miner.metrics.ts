@@ -7,7 +7,7 @@ import { SEARCH_ENDS } from './miner.events.js';
 /** Why a block that was found did not become the tip: the tip had just changed, a rule was broken, or this node failed. */
 export const LOSS_REASONS = ['stale', 'refused', 'fault'] as const;
 
-/** What the metrics read from the miner at each scrape. */
+/** The values that the metrics read from the miner at each scrape. */
 interface MinerReadings {
   readonly hashesDone: number;
   readonly hashRate: number;
@@ -54,13 +54,13 @@ export class MinerMetrics {
     mirrorGauge(
       registry,
       'minichain_miner_max_hashes_per_second',
-      'Most hashes per second that this node may try; 0 = no limit.',
+      'Maximum hashes per second that this node may try; 0 = no limit.',
       () => read().maxHashRate,
     );
     mirrorGauge(registry, 'minichain_miner_active', '1 while a search for a nonce runs.', () => Number(read().active));
   }
 
-  /** Where the readings come from. */
+  /** Sets the function that supplies the readings. */
   watch(read: () => MinerReadings): void {
     this.#read = read;
   }

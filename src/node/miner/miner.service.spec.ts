@@ -29,7 +29,7 @@ import type { MinerEventMap } from './miner.events.js';
 import { MinerMetrics } from './miner.metrics.js';
 import { MinerService, MinerStoppedError } from './miner.service.js';
 
-/** Holds each search until the test says what becomes of it. */
+/** A hasher whose searches stay pending until the test ends them. */
 class HeldHasher implements Hasher {
   readonly headers: BlockHeader[] = [];
   hashesDone = 0;
@@ -82,7 +82,7 @@ interface Rig<H extends Hasher> extends TestChain {
   readonly hasher: H;
   readonly miner: MinerService;
   readonly logged: { readonly level: number; readonly msg: string; readonly retryMs?: number }[];
-  /** Lets time pass, and all that follows from it happen. */
+  /** Advances the clock and runs everything that becomes due. */
   pass(ms: number): Promise<void>;
   post(...data: string[]): Promise<void>;
   metric(name: string, labels?: string): Promise<string | undefined>;
@@ -92,7 +92,7 @@ interface RigOptions {
   readonly auto?: boolean;
   readonly emptyBlocks?: MineEmptyBlocks;
   readonly params?: ConsensusParams;
-  /** What random numbers come out as, 0 to 1. */
+  /** The value that every random number has, from 0 to 1. */
   readonly random?: number;
   readonly clock?: VirtualClock;
 }
@@ -140,7 +140,7 @@ async function settled(): Promise<void> {
   for (let turn = 0; turn < 3; turn++) await new Promise((resolve) => setImmediate(resolve));
 }
 
-/** Gives the chain two tips of equal work on its genesis; the first one is the active tip. */
+/** Adds two tips of equal work on the genesis. The first one is the active tip. */
 function makeTie({ chain }: TestChain): [BlockNode, BlockNode] {
   const blocks = [mineOn(chain.genesis), mineOn(chain.genesis)];
   for (const block of blocks) accept(chain, block);
@@ -152,7 +152,7 @@ afterEach(async () => {
 });
 
 describe('auto mining', () => {
-  it('mines what is posted, in order, and then rests', async () => {
+  it('mines submitted entries in order, and then stays idle', async () => {
     const rig = startMiner(new InlineHasher());
     await rig.post('a', 'b', 'c');
     expect(chainData(rig.chain)).toEqual(['a', 'b', 'c']);
@@ -206,7 +206,7 @@ describe('auto mining', () => {
   });
 });
 
-describe('what was posted to other nodes', () => {
+describe('entries submitted to other nodes', () => {
   const fromPeer = async (rig: Rig<Hasher>, ...data: string[]): Promise<void> => {
     const accepted = rig.mempool.acceptFromPeer(data.map(entry), 'node-2');
     await rig.pass(0);
@@ -216,7 +216,7 @@ describe('what was posted to other nodes', () => {
   it.each([
     [0, 300],
     [0.75, 750],
-  ])('is mined only after a random wait (random number %s: after %s ms)', async (random, delayMs) => {
+  ])('are mined only after a random wait (random number %s: after %s ms)', async (random, delayMs) => {
     const rig = startMiner(new InlineHasher(), { random });
     await fromPeer(rig, 'theirs');
     await rig.pass(delayMs - 1);
@@ -225,14 +225,14 @@ describe('what was posted to other nodes', () => {
     expect(chainData(rig.chain)).toEqual(['theirs']);
   });
 
-  it('is mined at once together with what was posted here', async () => {
+  it('are mined immediately together with local entries', async () => {
     const rig = startMiner(new InlineHasher());
     await fromPeer(rig, 'theirs');
     await rig.post('ours');
     expect(chainData(rig.chain)).toEqual(['theirs', 'ours']);
   });
 
-  it('is left to them when they mine it in time', async () => {
+  it('are left to those nodes if they mine them in time', async () => {
     const rig = startMiner(new InlineHasher());
     const theirs = entry('theirs');
     const accepted = rig.mempool.acceptFromPeer([theirs], 'node-2');
@@ -245,7 +245,7 @@ describe('what was posted to other nodes', () => {
     expect(await rig.metric('blocks_mined_total')).toBe('0');
   });
 
-  it('has a wait of its own after each new tip', async () => {
+  it('get a new wait after each new tip', async () => {
     const rig = startMiner(new InlineHasher(), { random: 0.5 });
     await fromPeer(rig, 'theirs');
     await rig.pass(500);
@@ -258,7 +258,7 @@ describe('what was posted to other nodes', () => {
 });
 
 describe('mining on request', () => {
-  it('mines exactly as many blocks as asked for, with what the mempool has', async () => {
+  it('mines exactly the requested number of blocks, including the mempool\'s entries', async () => {
     const rig = startMiner(new InlineHasher(), { auto: false });
     await rig.post('a', 'b');
     const mined = await rig.miner.mine(3);
@@ -269,20 +269,20 @@ describe('mining on request', () => {
     expect(rig.chain.tip.height).toBe(3);
   });
 
-  it('syncs each block that it finds, since nobody else may have it', async () => {
+  it('syncs each block that it finds to disk, because no other node may have it', async () => {
     const rig = startMiner(new InlineHasher(), { auto: false });
     const syncs = watchSyncs(rig.database, 'blocks');
     await rig.miner.mine(2);
     expect(syncs()).toEqual([true, true]);
   });
 
-  it('serves several requests in turn, block by block', async () => {
+  it('serves several requests round-robin, block by block', async () => {
     const rig = startMiner(new InlineHasher(), { auto: false });
     const [first, second, third] = await Promise.all([rig.miner.mine(2), rig.miner.mine(1), rig.miner.mine(2)]);
     expect([first, second, third].map((nodes) => nodes.map(({ height }) => height))).toEqual([[1, 4], [2], [3, 5]]);
   });
 
-  it('takes the block that is searched for anyway as the one asked for', async () => {
+  it('uses the block of an already running search for the request', async () => {
     const rig = startMiner(new HeldHasher());
     await rig.post('a');
     const mined = rig.miner.mine(1);
@@ -292,7 +292,7 @@ describe('mining on request', () => {
     expect(rig.hasher.headers.length).toBe(1);
   });
 
-  it('starts over on the new tip when somebody else was faster', async () => {
+  it('starts over on the new tip if another miner was faster', async () => {
     const rig = startMiner(new HeldHasher(), { auto: false });
     const mined = rig.miner.mine(1);
     await settled();
@@ -311,7 +311,7 @@ describe('ties', () => {
   it.each([
     [0, 2000],
     [0.5, 4000],
-  ])('ends a tie by one empty block (random number %s: after %s ms)', async (random, delayMs) => {
+  ])('ends a tie with one empty block (random number %s: after %s ms)', async (random, delayMs) => {
     const rig = startMiner(new InlineHasher(), { random });
     const [active] = makeTie(rig);
     await rig.pass(delayMs - 1);
@@ -322,7 +322,7 @@ describe('ties', () => {
     expect(rig.chain.tip.height).toBe(2);
   });
 
-  it('leaves it when the tie is gone before', async () => {
+  it('mines nothing if the tie ends during the wait', async () => {
     const rig = startMiner(new HeldHasher());
     const [active] = makeTie(rig);
     await rig.pass(3999);
@@ -331,7 +331,7 @@ describe('ties', () => {
     expect(rig.hasher.headers).toEqual([]);
   });
 
-  it('gives up its search when somebody else ends the tie', async () => {
+  it('cancels its search if another miner ends the tie', async () => {
     const rig = startMiner(new HeldHasher());
     const [, other] = makeTie(rig);
     await rig.pass(4000);
@@ -342,7 +342,7 @@ describe('ties', () => {
     expect(rig.hasher.headers.length).toBe(1);
   });
 
-  it('waits anew when one tie follows another', async () => {
+  it('restarts the wait if one tie follows another', async () => {
     const rig = startMiner(new HeldHasher());
     const [active, other] = makeTie(rig);
     await rig.pass(3000);
@@ -353,7 +353,7 @@ describe('ties', () => {
     expect(rig.hasher.headers.length).toBe(1);
   });
 
-  it('mines at once when there is something to mine', async () => {
+  it('mines immediately if there are entries', async () => {
     const rig = startMiner(new InlineHasher());
     makeTie(rig);
     await rig.post('a');
@@ -370,7 +370,7 @@ describe('ties', () => {
 });
 
 describe('a search', () => {
-  it('is given up for one on the new tip', async () => {
+  it('restarts on a new tip', async () => {
     const rig = startMiner(new HeldHasher());
     await rig.post('a');
     const other = mineOn(rig.chain.genesis);
@@ -383,7 +383,7 @@ describe('a search', () => {
     expect(chainData(rig.chain)).toEqual(['a']);
   });
 
-  it('takes in new transactions, but not more often than every 250 ms', async () => {
+  it('picks up new transactions at most every 250 ms', async () => {
     const rig = startMiner(new HeldHasher());
     await rig.post('a');
     await rig.pass(100);
@@ -402,7 +402,7 @@ describe('a search', () => {
     expect(await rig.metric('searches_total', '{result="refreshed"}')).toBe('1');
   });
 
-  it('takes in a late transaction at once when it is long under way', async () => {
+  it('picks up a new transaction immediately after running for a long time', async () => {
     const rig = startMiner(new HeldHasher());
     await rig.post('a');
     await rig.pass(10_000);
@@ -411,7 +411,7 @@ describe('a search', () => {
     expect(rig.hasher.headers.length).toBe(2);
   });
 
-  it('goes on undisturbed when the block has no room for what came in', async () => {
+  it('continues if the new entries do not fit into the block', async () => {
     const rig = startMiner(new HeldHasher(), {
       params: createParams({ network: 'test', difficulty: 0, maxBlockBytes: 32_768 }),
     });
@@ -421,7 +421,7 @@ describe('a search', () => {
     expect(rig.hasher.headers.length).toBe(1);
   });
 
-  it('goes on with another header when its nonces are exhausted', async () => {
+  it('continues with another header when its nonces are exhausted', async () => {
     const rig = startMiner(new HeldHasher());
     await rig.post('a');
     rig.hasher.end({ kind: 'exhausted' });
@@ -433,7 +433,7 @@ describe('a search', () => {
     expect(await rig.metric('searches_total', '{result="exhausted"}')).toBe('1');
   });
 
-  it('goes on with what is left once a big block is settled', async () => {
+  it('starts with the remaining entries once the mempool has reconciled a big block', async () => {
     const rig = startMiner(new HeldHasher());
     rig.miner.setPaused('test', true);
     const data = Array.from({ length: 1_200 }, (_, index) => `${index}`);
@@ -446,7 +446,7 @@ describe('a search', () => {
     expect([rig.mempool.isSettling, rig.mempool.size, rig.hasher.headers.length]).toEqual([false, 50, 1]);
   });
 
-  it('is not begun while mining is paused for any reason', async () => {
+  it('does not start while mining is paused for any reason', async () => {
     const rig = startMiner(new HeldHasher());
     await rig.post('a');
     rig.miner.setPaused('sync', true);
@@ -469,7 +469,7 @@ describe('faults', () => {
   const errors = (rig: Rig<Hasher>) => rig.logged.filter(({ level }) => level === 50);
   const DELAYS_MS = [1000, 2000, 4000, 8000, 16_000, 30_000, 30_000];
 
-  it('goes on once blocks can be stored again', async () => {
+  it('resumes once blocks can be stored again', async () => {
     const rig = startMiner(new InlineHasher());
     rig.miner.setPaused('test', true);
     await rig.post('a');
@@ -485,7 +485,7 @@ describe('faults', () => {
     expect(await rig.metric('blocks_lost_total', '{reason="fault"}')).toBe('1');
   });
 
-  it('keeps a block that was found under the lock of another program, and stores it afterwards', async () => {
+  it('keeps a block that was found while another program locked the database, and stores it afterwards', async () => {
     const rig = startMiner(new HeldHasher(), { auto: false });
     const { chain } = rig;
     const accepting = vi.spyOn(chain, 'accept');
@@ -510,7 +510,7 @@ describe('faults', () => {
     expect(await rig.metric('blocks_lost_total', '{reason="fault"}')).toBe('0');
   });
 
-  it('takes such a block as mined when peers, who had it first, give it back', async () => {
+  it('counts a kept block as mined if peers send it back', async () => {
     const rig = startMiner(new HeldHasher(), { auto: false });
     const sealed: VerifiedBlock[] = [];
     const found: string[] = [];
@@ -531,7 +531,7 @@ describe('faults', () => {
     expect(await rig.metric('blocks_lost_total', '{reason="stale"}')).toBe('0');
   });
 
-  it('sends one block that it cannot store, and the next ones only once they are stored', async () => {
+  it('sends one block that it cannot store, and later ones only once they are stored', async () => {
     const rig = startMiner(new InlineHasher());
     const told: string[] = [];
     rig.miner.events.on('sealed', ({ hash }) => told.push(hash));
@@ -554,7 +554,7 @@ describe('faults', () => {
     expect(told).toHaveLength(2);
   });
 
-  it('notes when it found a block, which is before any peer has it', async () => {
+  it('records the time at which it found a block, before any peer has it', async () => {
     const clock = new VirtualClock();
     const rig = startMiner(new HeldHasher(), { auto: false, clock });
     const accepting = vi.spyOn(rig.chain, 'accept');
@@ -571,7 +571,7 @@ describe('faults', () => {
     expect(accepting.mock.calls[0]![1]).toEqual({ receivedMs: [foundMs] });
   });
 
-  it('stores a block that peers have by now beside the one that came first', async () => {
+  it('stores an already sent block as a side block if a competing block arrives first', async () => {
     const rig = startMiner(new HeldHasher(), { auto: false });
     const ends: string[] = [];
     let told: string | undefined;
@@ -590,7 +590,7 @@ describe('faults', () => {
     expect((await mined).map(({ height }) => height)).toEqual([2]);
   });
 
-  it('sends no block that everybody would refuse', async () => {
+  it('does not send a block that all nodes would reject', async () => {
     const rig = startMiner(new HeldHasher(), { auto: false });
     accept(rig.chain, mineOn(rig.chain.genesis));
     let told = 0;
@@ -606,7 +606,7 @@ describe('faults', () => {
     expect(await rig.metric('blocks_lost_total', '{reason="refused"}')).toBe('1');
   });
 
-  it('drops such a block when somebody else has mined one in its place, or the node stops', async () => {
+  it('drops a kept block if a competing block arrives or the node stops', async () => {
     const rig = startMiner(new HeldHasher(), { auto: false });
     const ends: string[] = [];
     rig.miner.events.on('cancelled', ({ end }) => ends.push(end));
@@ -629,7 +629,7 @@ describe('faults', () => {
     expect([rig.chain.tip.height, ends]).toEqual([1, ['stale', 'halted']]);
   });
 
-  it('fails the request for the block', async () => {
+  it('rejects the request if its block cannot be stored', async () => {
     const rig = startMiner(new InlineHasher(), { auto: false });
     rig.database.pragma('query_only = 1');
     await expect(rig.miner.mine(1)).rejects.toThrow('readonly');
@@ -650,7 +650,7 @@ describe('faults', () => {
     expect(await rig.metric('blocks_lost_total', '{reason="refused"}')).toBe(String(DELAYS_MS.length));
   });
 
-  it('starts at the shortest wait again after a block', async () => {
+  it('resets the retry delay after a block is mined', async () => {
     const rig = startMiner(new HeldHasher());
     await rig.post('a');
     for (const retryMs of [1000, 2000]) {
@@ -664,7 +664,7 @@ describe('faults', () => {
     expect(errors(rig).map(({ retryMs }) => retryMs)).toEqual([1000, 2000, 1000]);
   });
 
-  it('end the wait for the next attempt when somebody asks for a block', async () => {
+  it('skips the retry delay if a block is requested', async () => {
     const rig = startMiner(new HeldHasher());
     await rig.post('a');
     rig.hasher.fail(new Error('every mining thread has crashed'));
@@ -677,7 +677,7 @@ describe('faults', () => {
 });
 
 describe('shutdown', () => {
-  it('ends the search and refuses who waits and who comes later', async () => {
+  it('cancels the search and rejects both waiting and later requests', async () => {
     const rig = startMiner(new HeldHasher(), { auto: false });
     const waiting = [rig.miner.mine(1), rig.miner.mine(2)].map((mined) =>
       expect(mined).rejects.toThrow(MinerStoppedError),
@@ -690,7 +690,7 @@ describe('shutdown', () => {
     await expect(rig.miner.mine(1)).rejects.toThrow(MinerStoppedError);
   });
 
-  it('mines nothing any more', async () => {
+  it('mines nothing afterwards', async () => {
     const rig = startMiner(new InlineHasher());
     makeTie(rig);
     await rig.miner.beforeApplicationShutdown();
@@ -727,7 +727,7 @@ describe('events', () => {
     ]);
   });
 
-  it('report the block only once it is the tip, after the events of the chain', async () => {
+  it('report the block only once it is the tip, after the chain\'s events', async () => {
     const rig = startMiner(new InlineHasher(), { auto: false });
     const heard: string[] = [];
     rig.miner.events.on('found', ({ node }) => heard.push(`found ${node === rig.chain.tip}`));
@@ -776,12 +776,12 @@ describe('events', () => {
     expect(await rig.metric('searches_total', '{result="failed"}')).toBe('1');
   });
 
-  it('report a block that was lost: the tip had just changed, or it was refused', async () => {
+  it('report a block that was lost because the tip had just changed or the chain rejected it', async () => {
     const params = createParams({ network: 'test', difficulty: 3 });
     const rig = startMiner(new HeldHasher(), { params });
     const heard = listen(rig);
     await rig.post('a');
-    // The nonce is found in the same moment as another block comes in, before the miner handles it.
+    // Another block arrives just as the nonce is found, before the miner handles the nonce.
     rig.hasher.end({ kind: 'found', nonce: 0 });
     accept(rig.chain, mineOn(rig.chain.tip, [], { params }));
     await settled();
@@ -797,7 +797,7 @@ describe('events', () => {
     expect(await rig.metric('blocks_lost_total', '{reason="refused"}')).toBe('1');
   });
 
-  it('go on after a listener that throws, whose error is a fault of this node', async () => {
+  it('continue after a listener throws, and report its error as a fault', async () => {
     const rig = startMiner(new InlineHasher(), { auto: false });
     const faults: string[] = [];
     rig.faults.on(({ message }) => faults.push(message));
@@ -812,7 +812,7 @@ describe('events', () => {
     expect(faults).toEqual(['broken listener of started', 'broken listener of found']);
   });
 
-  it('may be answered by a change of the miner itself', async () => {
+  it('allow a listener to change the miner\'s state', async () => {
     const rig = startMiner(new HeldHasher());
     const heard = listen(rig);
     rig.miner.events.once('started', () => rig.miner.setPaused('test', true));
@@ -827,7 +827,7 @@ describe('events', () => {
 });
 
 describe('metrics', () => {
-  it('count what was done', async () => {
+  it('count blocks, searches and hashes', async () => {
     const rig = startMiner(new InlineHasher(), { auto: false });
     await rig.miner.mine(3);
     expect(await rig.metric('blocks_mined_total')).toBe('3');
@@ -837,7 +837,7 @@ describe('metrics', () => {
     expect(await rig.metric('hashes_per_second')).toBe('0');
   });
 
-  it('show the hashes really done under a limit, with the waits', async () => {
+  it('show the actual hash rate under a limit, including the waits', async () => {
     const clock = new VirtualClock();
     const params = createParams({ network: 'test', difficulty: 16 });
     const rig = startMiner(new InlineHasher({ clock }), { clock, params });
@@ -854,7 +854,7 @@ describe('metrics', () => {
     expect(() => rig.miner.limitHashRate(-0.5)).toThrow('must be a number from 0');
   });
 
-  it('show the hash rate of a search that runs', async () => {
+  it('show the hash rate of a running search', async () => {
     const rig = startMiner(new HeldHasher());
     await rig.post('a');
     rig.hasher.hashesDone = 5000;

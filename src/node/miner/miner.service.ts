@@ -27,20 +27,20 @@ import { TemplateSource } from './block-template.js';
 import { UnsettledEntries } from './unsettled-entries.js';
 
 interface MinerStatus {
-  /** Does it mine what comes into the mempool without being asked? */
+  /** Whether the node mines mempool entries automatically. */
   readonly auto: boolean;
-  /** Is a search for a nonce running? */
+  /** Whether a nonce search is running. */
   readonly active: boolean;
   /** Hashes per second over the last 10 s of searching, waits under a limit included. */
   readonly hashRate: number;
-  /** Most hashes per second; 0 = no limit. */
+  /** Maximum hashes per second; 0 = no limit. */
   readonly maxHashRate: number;
   readonly emptyBlocks: MineEmptyBlocks;
-  /** Does it mine empty blocks until the newest entry has 6 confirmations? */
+  /** Whether the node mines empty blocks until the newest entry has 6 confirmations. */
   readonly settles: boolean;
 }
 
-/** Mining was asked of a node that is shutting down. */
+/** Mining was requested while the node is shutting down. */
 export class MinerStoppedError extends Error {
   override readonly name = 'MinerStoppedError';
 
@@ -50,8 +50,8 @@ export class MinerStoppedError extends Error {
 }
 
 /**
- * Mines: as long as the policy has a reason to, it searches for a block on the tip, one search at a time. A new tip ends
- * the search.
+ * The miner. While the policy gives a reason to mine, it searches for a block on the tip, one search at a time. A new
+ * tip cancels the search.
  */
 @Injectable()
 export class MinerService implements OnApplicationBootstrap, BeforeApplicationShutdown {
@@ -68,7 +68,7 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
   readonly #found: FoundBlocks;
   #isStopped = false;
   #isLooping = false;
-  /** A block was found, and is being checked and stored. */
+  /** Whether a found block is being validated and stored. */
   #isTaking = false;
   readonly #subscriptions: (() => void)[] = [];
 
@@ -172,7 +172,7 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
     };
   }
 
-  /** From now on tries at most so many hashes per second (0 = no limit, 0.5 = one in 2 s), until the end of the process. @throws RangeError */
+  /** Limits the hash rate until the process exits (0 = no limit, 0.5 = one hash every 2 s). @throws RangeError */
   limitHashRate(hashesPerSecond: number): void {
     if (!Number.isFinite(hashesPerSecond) || hashesPerSecond < 0) {
       throw new RangeError(`hashesPerSecond must be a number from 0, got ${hashesPerSecond}`);
@@ -183,11 +183,11 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
   }
 
   /**
-   * Mines exactly `blocks` blocks, empty ones too, whether auto mining is on or not. Calls take turns, block by block.
-   * While mining is paused they wait.
-   * @param signal aborted when the caller wants no more: nothing more is mined for it, and it gets what was found so far.
-   * @param found what an earlier call with the same array has mined: it counts, and new blocks are put there.
-   * @throws (by rejecting) MineQueueFullError, MinerStoppedError, or the error that kept a block that was found out of the
+   * Mines exactly `blocks` blocks, including empty ones, whether or not automatic mining is on. Concurrent calls are
+   * served round-robin, block by block. They wait while mining is paused.
+   * @param signal aborts the call, which then resolves with the blocks found so far.
+   * @param found blocks from an earlier call. They count towards `blocks`, and new blocks are appended.
+   * @throws (by rejecting) MineQueueFullError, MinerStoppedError, or the error that kept a found block out of the
    * chain.
    */
   mine(blocks: number, signal?: AbortSignal, found: BlockNode[] = []): Promise<BlockNode[]> {
@@ -196,36 +196,38 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
     }
     if (this.#isStopped) return Promise.reject(new MinerStoppedError());
     const mined = this.#requests.push(blocks, signal, this.#onLeaving, found);
-    // Somebody asks now, so the wait after an earlier failure ends.
+    // An explicit request skips the delay after an earlier failure.
     this.#backoff.skip();
     this.#wake();
     return mined;
   }
 
-  /** When it mines without being asked. */
+  /** The settings for automatic mining. */
   get settings(): MiningSettings {
     return this.#policy.settings;
   }
 
-  /** From now on mines without being asked as these say, until the end of the process. `mine` works whatever they are. */
+  /** Changes the settings for automatic mining until the process exits. They do not affect `mine`. */
   setSettings({ autoMine, mineEmptyBlocks }: MiningSettings): void {
     this.#policy.settings = { autoMine, mineEmptyBlocks };
     this.#wake();
   }
 
-  /** Nothing is mined while at least one cause to pause holds (the initial sync, for example). */
+  /** Sets or clears one cause to pause, such as the initial sync. Nothing is mined while any cause is set. */
   setPaused(cause: string, isPaused: boolean): void {
     this.#policy.setPaused(cause, isPaused);
     this.#wake();
   }
 
-  /** Whether this node is connected to most others: only then does it mine empty blocks until entries are settled. */
+  /**
+   * Sets whether this node is connected to most others. Only then does it mine empty blocks until entries are settled.
+   */
   setInMajority(isInMajority: boolean): void {
     this.#policy.isInMajority = isInMajority;
     this.#wake();
   }
 
-  /** Call it after any change: it starts mining when there is a reason to, and stops it when there is none. */
+  /** Starts mining if there is a reason to, and stops it if there is none. Call it after any change. */
   readonly #wake = (): void => {
     this.#policy.update();
     if (this.#reason === undefined) this.#search.cancel('halted');
@@ -237,7 +239,9 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
     this.#dismiss();
   };
 
-  /** A search that was cancelled may have found a block all the same. */
+  /**
+   * Resolves aborted requests, unless a search is just ending. Even a cancelled search may have found a block for them.
+   */
   #dismiss(): void {
     const isEnding = this.#isTaking || (this.#search.isRunning && this.#reason === undefined);
     if (!isEnding) this.#requests.dismiss();
@@ -254,7 +258,7 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
     return this.#backoff.isWaiting || this.#found.isKeeping ? undefined : this.#policy.reason;
   }
 
-  /** Also while mining is paused, a block that was found is stored. */
+  /** Whether the loop has work. A kept block is stored even while mining is paused. */
   get #hasWork(): boolean {
     return this.#reason !== undefined || (this.#found.isKeeping && !this.#backoff.isWaiting);
   }
@@ -267,7 +271,8 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
         await this.hasher.start();
         const reason = this.#reason;
         if (reason !== undefined) await this.#mineBlock();
-        // Easy blocks may be found without ever giving way to other work, such as that of noticing that a caller has gone.
+        // Easy blocks can be found without ever yielding, which would starve other work such as noticing a disconnected
+        // caller.
         if (reason === 'request' || this.#policy.settings.mineEmptyBlocks === 'always') await nextTurn();
       } catch (error) {
         this.#onFailure(error);
@@ -276,7 +281,7 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
     this.#isLooping = false;
   }
 
-  /** One search, and what becomes of it. Throws when no search is possible or the block found is not accepted. */
+  /** Runs one search and handles its result. Throws if no search is possible or the found block is not accepted. */
   async #mineBlock(): Promise<void> {
     const template = await this.#templates.next();
     const reason = this.#reason;
@@ -307,7 +312,7 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
     this.#events.emit('found', { node, entries });
   };
 
-  /** Waits before the next attempt, longer each time. The caller that asked for the block hears of the failure at once. */
+  /** Delays the next attempt, longer each time, and immediately rejects the request that the block was for. */
   #onFailure(error: unknown): void {
     noteFailure(error, this.#backoff, this.#log);
     this.#requests.rejectNext(error);

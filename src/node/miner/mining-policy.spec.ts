@@ -9,7 +9,7 @@ describe('MiningPolicy', () => {
   let mempool: { size: number; acknowledgedCount: number; isSettling: boolean };
   let isTied: boolean;
   let unsettled: { exist: boolean };
-  /** The reason each time that a delay was over. */
+  /** The policy's reason at the end of each delay. */
   let due: (MiningReason | undefined)[];
   beforeEach(() => {
     clock = new VirtualClock();
@@ -20,7 +20,10 @@ describe('MiningPolicy', () => {
     due = [];
   });
 
-  /** With a random number of 0.5: 600 ms before others' entries are mined, 4 s before a tie is ended, 15 s before entries are settled. */
+  /**
+   * Creates a policy whose random number is 0.5. Its delays are 600 ms for other nodes' entries, 4 s for a tie, and 15
+   * s for settling.
+   */
   function policyWith(autoMine = true, mineEmptyBlocks: MineEmptyBlocks = 'on_tie'): MiningPolicy {
     const policy: MiningPolicy = new MiningPolicy({
       settings: { autoMine, mineEmptyBlocks },
@@ -47,7 +50,7 @@ describe('MiningPolicy', () => {
     expect(due).toEqual([]);
   });
 
-  it('has one at once for a request, and for entries posted here', () => {
+  it('has a reason immediately for a request and for local entries', () => {
     const policy = policyWith();
     mempool.size = 2;
     mempool.acknowledgedCount = 1;
@@ -56,7 +59,7 @@ describe('MiningPolicy', () => {
     expect(policy.reason).toBe('request');
   });
 
-  it("lets others' entries and ties wait, and says when that is over", async () => {
+  it('delays other nodes\' entries and ties, and calls onDue when the delay ends', async () => {
     mempool.size = 1;
     const policy = policyWith();
     expect(await afterMs(policy, 599)).toBeUndefined();
@@ -68,7 +71,7 @@ describe('MiningPolicy', () => {
     expect(due).toEqual(['others-entries', 'tie']);
   });
 
-  it('begins the waits anew with each tip', async () => {
+  it('restarts the delays with each tip', async () => {
     mempool.size = 1;
     const policy = policyWith();
     await afterMs(policy, 599);
@@ -79,7 +82,7 @@ describe('MiningPolicy', () => {
     expect(policy.reason).toBeUndefined();
   });
 
-  it('mines unasked only with auto_mine', async () => {
+  it('mines automatically only with auto_mine', async () => {
     mempool.size = 1;
     mempool.acknowledgedCount = 1;
     const policy = policyWith(false, 'always');
@@ -88,7 +91,7 @@ describe('MiningPolicy', () => {
     expect(policy.reason).toBe('request');
   });
 
-  it('waits unasked until the mempool has followed a reorganisation', () => {
+  it('suspends automatic mining until the mempool has reconciled a reorganisation', () => {
     mempool = { size: 1, acknowledgedCount: 1, isSettling: true };
     const policy = policyWith();
     expect(policy.reason).toBeUndefined();
@@ -109,7 +112,7 @@ describe('MiningPolicy', () => {
     expect(await afterMs(policyWith(true, emptyBlocks), 4000)).toBe(expected);
   });
 
-  it('lets each empty block wait for the target spacing, until all entries are settled', async () => {
+  it('delays each empty block by the target spacing, until all entries are settled', async () => {
     unsettled.exist = true;
     const policy = policyWith(true, 'until_settled');
     policy.isInMajority = true;
@@ -123,7 +126,7 @@ describe('MiningPolicy', () => {
     expect(due).toEqual(['settling', 'settling']);
   });
 
-  it('settles nothing without a majority, and stops at once when it is lost', async () => {
+  it('settles nothing without a majority, and stops immediately when the majority is lost', async () => {
     unsettled.exist = true;
     const policy = policyWith(true, 'until_settled');
     expect([await afterMs(policy, 60_000), policy.settles]).toEqual([undefined, false]);
@@ -141,7 +144,7 @@ describe('MiningPolicy', () => {
     expect([await afterMs(policy, 60_000), policy.settles]).toEqual([undefined, false]);
   });
 
-  it('has none while any cause to pause holds, and waits anew after it', async () => {
+  it('has no reason while any cause to pause is set, and restarts the delay afterwards', async () => {
     mempool.size = 1;
     const policy = policyWith();
     expect(await afterMs(policy, 600)).toBe('others-entries');

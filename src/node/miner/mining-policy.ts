@@ -2,36 +2,47 @@ import type { Clock, Timer } from '../common/clock.js';
 import { between, type Random } from '../common/random.js';
 import type { BlockchainSection } from '../config/node-config.js';
 
-/** With nothing to mine, nobody would ever end a tie (docs/architecture.md, "Mining and ties"). */
+/**
+ * Delay before an empty block ends a tie, which would otherwise last until the next entry (docs/architecture.md,
+ * "Mining and ties").
+ */
 const TIE_DELAY_MS: DelayMs = [2000, 6000];
 /**
- * The node that received an entry mines it at once. The others wait, in case that node does not: otherwise all of them
- * would find a block for it within milliseconds of each other, and tie (docs/architecture.md, "Mining and ties").
+ * The node that received an entry mines it immediately. The others mine it only after this delay, as a fallback.
+ * Otherwise all of them would find a block within milliseconds of each other and tie (docs/architecture.md, "Mining and
+ * ties").
  */
 const OTHERS_ENTRIES_DELAY_MS: DelayMs = [300, 900];
 
 /**
- * Why a node mines now: somebody asked for a block; entries that were posted here, or that a reorganisation gave back,
- * wait; only entries of other nodes wait (for a while, unless this is the mining member); it mines all the time; a tie has lasted for a while; the newest
- * entry lacks confirmations, and no block has come for a while.
+ * The reason why a node is mining:
+ * - `request`: a caller requested a block.
+ * - `own-entries`: entries that were submitted here, or returned by a reorganisation, are pending.
+ * - `others-entries`: only other nodes' entries are pending (after a delay, unless this is the mining member).
+ * - `always`: the node mines continuously.
+ * - `tie`: a tie has lasted for a while.
+ * - `settling`: the newest entry lacks confirmations, and no block has arrived for a while.
  */
 export type MiningReason = 'request' | 'own-entries' | 'others-entries' | 'always' | 'tie' | 'settling';
 
-/** When to mine without being asked. */
+/** The settings for automatic mining. */
 export type MiningSettings = Pick<BlockchainSection, 'autoMine' | 'mineEmptyBlocks'>;
 
 /**
  * `lead`: this node mines everybody's entries. `standby`: another member does. `alone`: no member does, or the network
- * has none.
+ * has no members.
  */
 export type MiningRole = 'lead' | 'standby' | 'alone';
 
-/** What a network with members adds to the policy. */
+/** The additional policy of a network with members. */
 export interface MemberRules {
   readonly role: MiningRole;
-  /** Is it too soon after the previous block for automatic mining? */
+  /** Whether it is too soon after the previous block for automatic mining. */
   readonly isPausing: boolean;
-  /** @param mayMine whether automatic mining is allowed. @param hasReason whether it would run, but for a pause. */
+  /**
+   * @param mayMine whether automatic mining is allowed.
+   * @param hasReason whether automatic mining would run if it were not pausing.
+   */
   update(mayMine: boolean, hasReason: boolean): void;
 }
 
@@ -42,27 +53,30 @@ interface MiningPolicyOptions {
   readonly random: Random;
   readonly requests: { readonly isEmpty: boolean };
   /**
-   * `acknowledgedCount`: how many of its entries this node has promised to keep, those posted here. `isSettling`: some of its
-   * entries may be in the chain already, after a reorganisation.
+   * `acknowledgedCount` is the number of entries that were submitted here and that this node has promised to keep.
+   * While the mempool is reconciling after a reorganisation, some of its entries may already be in the chain.
    */
   readonly mempool: { readonly size: number; readonly acknowledgedCount: number; readonly isSettling: boolean };
   readonly chain: { competingTips(): readonly unknown[] };
   readonly unsettled: { readonly exist: boolean };
   readonly targetSpacingMs: number;
-  /** Called when time alone makes a reason to mine. */
+  /** Called when a delay ends and creates a reason to mine. */
   readonly onDue: () => void;
 }
 
-/** Decides whether to mine, and why. It looks at requests, mempool and chain as they are at the moment of the question. */
+/** Decides whether to mine, and why, from the current state of the requests, the mempool and the chain. */
 export class MiningPolicy {
   readonly #options: MiningPolicyOptions;
   readonly #pausedFor = new Set<string>();
   readonly #othersEntries: DelayedReason;
   readonly #tie: DelayedReason;
   readonly #settling: DelayedReason;
-  /** May be replaced at any time, as isInMajority; then call update(). */
+  /** Like isInMajority, this may be changed at any time. Call update() afterwards. */
   settings: MiningSettings;
-  /** Is this node connected to most others? The rest of a cut network does not settle entries, or both sides would. */
+  /**
+   * Whether this node is connected to most others. Only the majority side of a partition settles entries, or both sides
+   * would.
+   */
   isInMajority = false;
 
   constructor(options: MiningPolicyOptions) {
@@ -76,7 +90,7 @@ export class MiningPolicy {
     this.#settling = delayed([targetSpacingMs, 2 * targetSpacingMs], () => this.#isSettling());
   }
 
-  /** The reason to mine at this moment; undefined = do not mine. */
+  /** The current reason to mine, or undefined if the node should not mine. */
   get reason(): MiningReason | undefined {
     const { members, requests } = this.#options;
     if (this.#pausedFor.size > 0) return undefined;
@@ -100,19 +114,22 @@ export class MiningPolicy {
     return this.#settling.isDue ? 'settling' : undefined;
   }
 
-  /** Does it mine empty blocks until the newest entry is settled? */
+  /** Whether the node mines empty blocks until the newest entry is settled. */
   get settles(): boolean {
     const { autoMine, mineEmptyBlocks } = this.settings;
     return autoMine && (mineEmptyBlocks === 'always' || (mineEmptyBlocks === 'until_settled' && this.isInMajority));
   }
 
-  /** Nothing is mined, not even on request, while at least one cause to pause holds (the initial sync, for example). */
+  /**
+   * Sets or clears one cause to pause, such as the initial sync. While any cause is set, nothing is mined, even on
+   * request.
+   */
   setPaused(cause: string, isPaused: boolean): void {
     if (isPaused) this.#pausedFor.add(cause);
     else this.#pausedFor.delete(cause);
   }
 
-  /** Call it after any change of requests, mempool, chain or pauses: it begins and ends the delays. */
+  /** Starts and cancels the delays. Call it after any change to the requests, mempool, chain or pauses. */
   update(): void {
     this.#tie.update();
     this.#settling.update();
@@ -120,14 +137,13 @@ export class MiningPolicy {
     this.#options.members?.update(this.#mayMineUnasked(), this.#automaticReason !== undefined);
   }
 
-  /** The chain has a new tip: what holds at the next update counts as a new reason, with a delay of its own. */
+  /** Resets the delays for a new tip. A condition that still applies at the next update starts a new delay. */
   onTip(): void {
     this.#tie.reset();
     this.#settling.reset();
     this.#othersEntries.reset();
   }
 
-  /** May the node mine although nobody asked it to? */
   #mayMineUnasked(): boolean {
     const { mempool } = this.#options;
     return this.settings.autoMine && this.#pausedFor.size === 0 && !mempool.isSettling;
@@ -158,8 +174,9 @@ export class MiningPolicy {
 type DelayMs = readonly [shortest: number, longest: number];
 
 /**
- * A reason to mine that counts only after it has held for a random delay. Many nodes may get the same reason at the same
- * moment. The one with the shortest delay acts on it, and mostly the reason is gone before the delay of any other ends.
+ * A reason to mine that takes effect only after its condition has lasted for a random delay. Many nodes may see the
+ * same condition at the same moment. The node with the shortest delay acts, which usually clears the condition before
+ * any other delay ends.
  */
 class DelayedReason {
   readonly #clock: Clock;
@@ -170,7 +187,9 @@ class DelayedReason {
   #timer: Timer | undefined;
   #isDue = false;
 
-  /** `holds`: does the reason exist now? `onDue` is called when it has held for the whole delay. */
+  /**
+   * `applies` reports whether the condition is true now. `onDue` is called once it has been true for the whole delay.
+   */
   constructor(options: {
     readonly clock: Clock;
     readonly random: Random;
@@ -190,7 +209,7 @@ class DelayedReason {
     return this.#isDue;
   }
 
-  /** Call it whenever the answer of `holds` may have changed. */
+  /** Call this whenever the result of `applies` may have changed. */
   update(): void {
     if (!this.#holds()) {
       this.reset();
@@ -203,7 +222,7 @@ class DelayedReason {
     }
   }
 
-  /** Forgets the reason. If one holds at the next update, it counts as another one, with a delay of its own. */
+  /** Cancels the delay. If the condition is true at the next update, a new delay starts. */
   reset(): void {
     this.#timer?.cancel();
     this.#timer = undefined;

@@ -3,10 +3,13 @@ import type { Logger } from '../common/logger.js';
 import { RuleError } from '../../consensus/rule-error.js';
 import type { RetryBackoff } from './retry-backoff.js';
 
-/** A lock of another program ends at any moment, and an attempt to store a block that was found costs next to nothing. */
+/**
+ * Retry delay for a temporary fault. Another program's lock can end at any moment, and retrying to store a block is
+ * cheap.
+ */
 const STORE_AGAIN_MS = 1_000;
 
-/** A block that was found could not be stored, or none can be looked for: begins the wait before the next attempt, and says why. */
+/** Handles a failure to search for or store a block: starts the retry delay and logs the cause. */
 export function noteFailure(error: unknown, backoff: RetryBackoff, log: Logger): void {
   const retryMs = backoff.fail(error instanceof PassingFault ? STORE_AGAIN_MS : undefined);
   const next = `next attempt in ${retryMs / 1000} s`;

@@ -24,13 +24,13 @@ describe('RetryBackoff', () => {
     expect(waitsMs).toEqual([1000, 2000, 4000, 8000, 16_000, 30_000, 30_000]);
   });
 
-  it('begins with the shortest wait again after a success', () => {
+  it('resets to the shortest wait after a success', () => {
     expect([backoff.fail(), backoff.fail()]).toEqual([1000, 2000]);
     backoff.succeed();
     expect(backoff.fail()).toBe(1000);
   });
 
-  it('says nothing at the end of a wait that was skipped, and keeps its length', async () => {
+  it('does not call back for a skipped wait, and keeps the failure count', async () => {
     backoff.fail();
     backoff.skip();
     expect(backoff.isWaiting).toBe(false);

@@ -3,7 +3,7 @@ import type { Clock, Timer } from '../common/clock.js';
 const SHORTEST_WAIT_MS = 1000;
 const LONGEST_WAIT_MS = 30_000;
 
-/** The waits between failed attempts: 1 s after the first failure, then twice as long each time, up to 30 s. */
+/** Exponential backoff between failed attempts: 1 s after the first failure, doubling up to 30 s. */
 export class RetryBackoff {
   #failures = 0;
   #wait: Timer | undefined;
@@ -18,7 +18,7 @@ export class RetryBackoff {
     return this.#wait !== undefined;
   }
 
-  /** An attempt failed: the next wait begins, of at most `longestMs`. @returns its length in milliseconds. */
+  /** Records a failure and starts a wait of at most `longestMs`. @returns the length of the wait in milliseconds. */
   fail(longestMs = LONGEST_WAIT_MS): number {
     this.skip();
     const waitMs = Math.min(SHORTEST_WAIT_MS * 2 ** this.#failures, longestMs);
@@ -36,7 +36,7 @@ export class RetryBackoff {
     this.#wait = undefined;
   }
 
-  /** An attempt succeeded: the wait after the next failure is the shortest again. */
+  /** Records a success, so that the next failure gets the shortest wait again. */
   succeed(): void {
     this.#failures = 0;
   }

@@ -29,7 +29,7 @@ describe('UnsettledEntries', () => {
     expect(unsettled.exist).toBe(false);
   });
 
-  it('are not statements of witnesses, but all other signed entries', () => {
+  it('exclude witness statements, but include all other signed entries', () => {
     const signed = (text: string): Entry => signedEntry(text, chain.genesis.hash);
     const vouch = (height: number): Entry => signed(statementOf({ height, hash: 'ab'.repeat(32) }));
     mine(vouch(812));

@@ -5,17 +5,17 @@ import type { Hash } from '../../consensus/codec.js';
 import { SETTLED } from '../../consensus/params.js';
 import { isEntry, type Transaction } from '../../consensus/transaction.js';
 
-/** How the statements of witnesses begin (consensus/proofs/witness/statement.ts). */
+/** The prefix of witness statements (consensus/proofs/witness/statement.ts). */
 const STATEMENT = 'minichain witness: block ';
 
-/** Knows whether the newest entry of the active chain still lacks confirmations. */
+/** Tracks whether the newest entry of the active chain still lacks confirmations. */
 export class UnsettledEntries {
   #tip: Hash | undefined;
   #exist = false;
 
   constructor(private readonly chain: Pick<ChainService, 'tip' | 'transactionsOf'>) {}
 
-  /** Reads at most five blocks, once for each tip. */
+  /** Whether an unsettled entry exists. Reads at most five blocks, once per tip. */
   get exist(): boolean {
     const { tip } = this.chain;
     if (tip.hash !== this.#tip) {
@@ -42,7 +42,7 @@ export class UnsettledEntries {
       }
       return false;
     } catch (error) {
-      // It is fetched again from a peer. Until then it counts as one with entries.
+      // A corrupt block is fetched again from a peer. Until then, assume that it contains entries.
       if (error instanceof BlockDamagedError) return true;
       throw error;
     }
@@ -50,8 +50,8 @@ export class UnsettledEntries {
 }
 
 /**
- * A witness's statement proves what it says by its signature alone, wherever it stands. So it needs no blocks on top, and
- * witnesses that sign again and again do not keep a network awake.
+ * Witness statements need no confirmations, because their signature alone proves them. Excluding them keeps a witness
+ * that signs repeatedly from making the network mine forever.
  */
 function isToBeSettled(transaction: Transaction): boolean {
   if (!isEntry(transaction)) return false;

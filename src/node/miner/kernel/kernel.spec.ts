@@ -11,7 +11,7 @@ const GENESIS_HEADER = Buffer.from(
 );
 const GENESIS_NONCE = 2_083_236_893;
 
-/** mulberry32: bytes from a seed, so that a failure can be run again. */
+/** Returns a seeded byte generator (mulberry32), so that a failure can be reproduced. */
 function seededBytes(seed: number): (length: number) => Buffer {
   let state = seed >>> 0;
   const next = (): number => {
@@ -60,7 +60,7 @@ describe.each<KernelKind>(['simd', 'scalar', 'crypto'])('kernel %s', (kind) => {
     const bytes = seededBytes(seed);
     for (let round = 0; round < 120; round++) {
       const header = bytes(80);
-      // About 1 in 1, 256 and 65,536 hashes meet it.
+      // About 1 in 1, 256 or 65,536 hashes meets this target.
       const target = toNumber(bytes(32)) >> BigInt(8 * (round % 3));
       const start = round % 5 === 0 ? 0xffff_fff0 : bytes(4).readUInt32LE();
       const count = [1, 2, 3, 4, 5, 7, 64, 301][round % 8]!;
@@ -70,14 +70,14 @@ describe.each<KernelKind>(['simd', 'scalar', 'crypto'])('kernel %s', (kind) => {
     }
   });
 
-  it('takes a target equal to the hash, and not one below it', () => {
+  it('accepts a target equal to the hash, but not one below it', () => {
     const seed = drawSeed();
     const bytes = seededBytes(seed);
     for (let round = 0; round < 30; round++) {
       const header = bytes(80);
       const nonce = bytes(4).readUInt32LE();
       const hash = hashOf(header, nonce);
-      // A single nonce goes another way through the kernel than one in a row of four.
+      // A single nonce takes a different path through the kernel than a nonce in a group of four.
       for (const count of [1, 4]) {
         expect(scan(kernel, header, hash, nonce, count), `seed ${seed} round ${round}`).toBe(0);
         expect(scan(kernel, header, hash - 1n, nonce, count), `seed ${seed} round ${round}`).toBe(
@@ -97,13 +97,13 @@ describe.each<KernelKind>(['simd', 'scalar', 'crypto'])('kernel %s', (kind) => {
     }
   });
 
-  it('finds the first of several, also within one row of lanes', () => {
+  it('finds the first of several matches, even within one set of lanes', () => {
     const header = seededBytes(2)(80);
     const everything = 2n ** 256n - 1n;
     for (const count of [1, 3, 4, 9]) expect(scan(kernel, header, everything, 5, count)).toBe(0);
   });
 
-  it('goes on from nonce 2^32 - 1 to 0', () => {
+  it('wraps around from nonce 2^32 - 1 to 0', () => {
     const header = seededBytes(3)(80);
     for (const nonce of [0xffff_ffff, 0, 1, 2]) {
       const offset = (nonce - 0xffff_fffd) >>> 0;
@@ -123,7 +123,7 @@ describe.each<KernelKind>(['simd', 'scalar', 'crypto'])('kernel %s', (kind) => {
 });
 
 describe('loadKernel', () => {
-  it('chooses SIMD where there is SIMD', () => {
+  it('chooses SIMD if it is available', () => {
     expect(loadKernel().kind).toBe('simd');
   });
 });

@@ -1,26 +1,26 @@
-// Runs in the node and in its mining threads, which load it as it stands from src or dist: so it imports nothing of ours.
+// Mining threads load this file directly from src or dist, so it must not import any of our other modules.
 import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 
-/** How nonces are hashed: WebAssembly with eight in SIMD lanes, WebAssembly one by one, or node:crypto. */
+/** The hash implementation: WebAssembly with eight nonces in SIMD lanes, scalar WebAssembly, or node:crypto. */
 export type KernelKind = 'simd' | 'scalar' | 'crypto';
 
 /** Tries the nonces of one header in the calling thread. Not reentrant, and it does not yield. */
 export interface Kernel {
-  /** Takes up a header (80 bytes; its nonce is ignored) and a target (32 bytes, little endian). */
+  /** Sets the header (80 bytes; its nonce is ignored) and the target (32 bytes, little endian). */
   setJob(header: Uint8Array, target: Uint8Array): void;
   /** Offset of the first nonce in start..start+count-1 (modulo 2^32) that meets the target, or -1. `count` < 2^31. */
   scan(start: number, count: number): number;
 }
 
-/** What it takes to create kernels of one kind; it can be posted to another thread. */
+/** Everything needed to create kernels of one kind. It can be posted to another thread. */
 export interface KernelSource {
   readonly kind: KernelKind;
   /** The compiled kernel; none for `crypto`. */
   readonly module?: object;
 }
 
-/** What kernel/assembly/scan.ts exports. */
+/** The exports of kernel/assembly/scan.ts. */
 interface KernelExports {
   readonly memory: { readonly buffer: ArrayBuffer };
   readonly HEADER: { readonly value: number };
@@ -29,7 +29,7 @@ interface KernelExports {
   scan(start: number, count: number): number;
 }
 
-/** As much of WebAssembly as is used here: @types/node leaves it to the DOM's types. */
+/** The part of the WebAssembly API that this file uses. @types/node leaves it to the DOM types. */
 declare const WebAssembly: {
   readonly Module: new (bytes: Uint8Array) => object;
   readonly Instance: new (module: object) => { readonly exports: unknown };
@@ -38,8 +38,8 @@ declare const WebAssembly: {
 const NONCE_OFFSET = 76;
 
 /**
- * Compiles the kernel of this kind, or, with no kind given, the fastest that this machine and this build can run.
- * @throws Error when the asked kind cannot be had: no WebAssembly (`--jitless`), no SIMD, not built.
+ * Compiles the kernel of this kind or, by default, the fastest one that this machine and build can run.
+ * @throws Error if the requested kind is unavailable: no WebAssembly (`--jitless`), no SIMD, or not built.
  */
 export function loadKernel(kind?: KernelKind): KernelSource {
   if (kind !== undefined) return compile(kind);
@@ -47,7 +47,7 @@ export function loadKernel(kind?: KernelKind): KernelSource {
     try {
       return compile(candidate);
     } catch {
-      // What comes next is slower, and the last cannot fail.
+      // Fall back to the next slower kernel. The last one, node:crypto, cannot fail.
     }
   }
   return { kind: 'crypto' };

@@ -1,12 +1,14 @@
 /**
- * Writes the AssemblyScript sources that are better computed than typed: the constants of SHA-256, the order of the job's
- * words, and the two probes. A probe is SHA-256d of an 80-byte header for one nonce (eight in the lanes of two v128), unrolled,
- * with all that is known beforehand folded away and cut off where the top word of the hash is known. README.md says why so.
+ * Generates the AssemblyScript sources that are impractical to write by hand: the SHA-256 constants, the order of the
+ * job words, and the two probes. A probe computes SHA-256d of an 80-byte header for one nonce, or for eight in the
+ * lanes of two v128. It is unrolled, has all known values folded in, and stops once the top word of the hash is known.
+ * README.md explains the design.
  *
- * Names a..h, w0..w15 and the sigmas are those of FIPS 180-4. `bc` is `b ^ c` of the round at hand: the `a ^ b` of the one before.
+ * The names a..h, w0..w15 and the sigmas follow FIPS 180-4. `bc` is the current round's `b ^ c`, which is the previous
+ * round's `a ^ b`.
  */
 
-/** The words that setJob() (job.ts) computes once per job, in the order in which they stand at JOB. */
+/** The words that setJob() (job.ts) computes once per job, in the order in which they are stored at JOB. */
 const JOB_WORDS = [
   ...['ROUND3_A', 'ROUND3_E', 'STATE_A', 'STATE_B', 'STATE_C', 'STATE_E', 'STATE_F', 'STATE_G'],
   ...[
@@ -52,7 +54,7 @@ function firstPrimes(count) {
   return primes;
 }
 
-/** The first 32 bits of the fractional part of value^(1/degree), exactly: by bisection in integers. */
+/** Returns exactly the first 32 bits of the fractional part of value^(1/degree), using integer bisection. */
 function fractionOfRoot(value, degree) {
   const scaled = BigInt(value) << BigInt(32 * degree);
   let low = 0n;
@@ -88,9 +90,9 @@ function jobWordsSource() {
 // ---- What differs between the two builds -----------------------------------------------------------------------------
 
 /**
- * A dialect says how words are written in one build: `type`, a `constant` in an expression, a word of the `job`. `rolled`
- * tells whether the generic rounds are loops (`constantsFrom` then gives the round constants one after the other). The lines of the probe are given to
- * `arrange`.
+ * A dialect defines how one build writes a word's `type`, a `constant` in an expression, and a `job` word. `rolled`
+ * selects loops for the generic rounds, in which case `constantsFrom` lays out the round constants consecutively.
+ * `arrange` post-processes each line of the probe.
  */
 function simdDialect() {
   /** Constants in memory, four times each, in the order of their first use. */
@@ -137,7 +139,7 @@ ${pool.map((value) => `  ${Array(4).fill(hex(value)).join(', ')},`).join('\n')}
   };
 }
 
-/** Puts behind each statement the same one for four more nonces, whose variables have names in capitals. */
+/** Follows each statement with a copy for four more nonces, whose variables have upper-case names. */
 function twice(line) {
   if (/^(\/\/|for |\})/.test(line)) return line;
   const more = (statement) => statement.replace(/\b([a-h]|w\d+|t|ab|bc|n|top)\b/g, (name) => name.toUpperCase());
@@ -184,7 +186,9 @@ function probeBody({ type, rolled, constant, constantsFrom, job }) {
   const lines = [];
   const sum = (...terms) => terms.reduce((left, right) => `add(${left}, ${right})`);
 
-  /** Which variables play a..h in a round: instead of moving eight values along, their names rotate. */
+  /**
+   * Returns the variables that act as a..h in a round. The names rotate, so that the eight values need not be moved.
+   */
   const roles = (round) => Array.from('abcdefgh', (_, i) => 'abcdefgh'[(i + 8 - (round % 8)) % 8]);
   /** The schedule keeps only its last 16 words. */
   const w = (index) => `w${index % 16}`;
@@ -192,7 +196,7 @@ function probeBody({ type, rolled, constant, constantsFrom, job }) {
   const s1 = (index) => `s1(${w(index)})`;
   const generic = (index) => sum(sum(s1(index - 2), w(index - 7)), sum(s0(index - 15), w(index - 16)));
 
-  /** One round; `input` is h + K + W, or a function that makes it of h. */
+  /** Emits one round. `input` is h + K + W, or a function that builds that expression from h. */
   function round(index, input) {
     const [a, b, , d, e, f, g, h] = roles(index);
     const start = typeof input === 'function' ? input(h) : input;
@@ -201,14 +205,14 @@ function probeBody({ type, rolled, constant, constantsFrom, job }) {
         ` ${h} = ${sum('t', `maj(${b}, ab, bc)`, `S0(${a})`)}; bc = ab;`,
     );
   }
-  /** h plus a known or computed K + W. */
+  /** Returns a function that adds a known or computed K + W to h. */
   const plus = (addend) => (h) => sum(h, addend);
-  /** Computes a schedule word, then does its round. */
+  /** Emits the computation of a schedule word, followed by its round. */
   function scheduled(index, word) {
     lines.push(`${w(index)} = ${word};`);
     round(index, plus(sum(w(index), constant(K[index]))));
   }
-  /** Rounds from..to-1 without anything special, as a loop of 16 rounds a turn. */
+  /** Emits the generic rounds from..to-1 as a loop with 16 rounds per iteration. */
   function loop(from, to) {
     const constants = constantsFrom(K.slice(from, to));
     const turn = 16 * constants.bytesPerWord;
@@ -228,7 +232,10 @@ function probeBody({ type, rolled, constant, constantsFrom, job }) {
   secondHash();
   return lines;
 
-  /** The header's second block. W0..W2 and rounds 0..2 belong to the job, W3 is the nonce, W4..W15 are padding. */
+  /**
+   * Emits the hash of the header's second block. W0..W2 and rounds 0..2 are precomputed per job, W3 is the nonce, and
+   * W4..W15 are padding.
+   */
   function firstHash() {
     lines.push('// Hash 1, second block of the header, from round 3 on.');
     const [a, b, c, d, e, f, g, h] = roles(4);
@@ -245,7 +252,7 @@ function probeBody({ type, rolled, constant, constantsFrom, job }) {
     round(15, plus(constant(K[15] + HEADER_BITS)));
     round(16, plus(job('K_W16')));
     round(17, plus(job('K_W17')));
-    // The schedule, without the terms that are zero and with those that are known put together.
+    // The schedule, with zero terms dropped and known terms combined.
     scheduled(18, sum(job('PART_W18'), 's0(n)'));
     scheduled(19, sum(job('PART_W19'), 'n'));
     scheduled(20, sum(s1(18), constant(PADDING)));
@@ -266,7 +273,9 @@ function probeBody({ type, rolled, constant, constantsFrom, job }) {
     }
   }
 
-  /** SHA-256 of the first hash, up to where the last word of the result is known. W8..W15 are padding. */
+  /**
+   * Emits SHA-256 of the first hash, up to the round that determines the last word of the result. W8..W15 are padding.
+   */
   function secondHash() {
     lines.push('// Hash 2, of the 8 words of hash 1.');
     for (let i = 0; i < 8; i++) lines.push(`w${i} = add(${'abcdefgh'[i]}, ${job(`MIDSTATE_${i}`)});`);
@@ -296,7 +305,7 @@ function probeBody({ type, rolled, constant, constantsFrom, job }) {
     lines.push(`const top: ${type} = add(${roles(61)[4]}, ${constant(INITIAL_STATE[7])});`);
   }
 
-  /** Round 0 of a message, but for W0, is known: the state is SHA-256's own. */
+  /** Emits round 0. It starts from SHA-256's initial state, so everything except W0 is constant. */
   function roundZero() {
     const [a, b, c, d, e, f, g, h] = INITIAL_STATE;
     const t1 = u32(h + bigSigma1(e) + u32((e & f) ^ (~e & g)) + K[0]);
@@ -307,7 +316,7 @@ function probeBody({ type, rolled, constant, constantsFrom, job }) {
     lines.push(`${F} = ${constant(e)}; ${G} = ${constant(f)}; ${H} = ${constant(g)}; bc = ${constant(a ^ b)};`);
   }
 
-  /** A round of which only the new e will matter. */
+  /** Emits a round that computes only the new e, because nothing else is needed later. */
   function halfRound(index) {
     const [, , , d, e, f, g, h] = roles(index);
     lines.push(`${w(index)} = ${generic(index)};`);

@@ -20,7 +20,7 @@ const HASH_BITS: u32 = 256;
 /** The first word of SHA-256 padding: a one bit and zeros. */
 const PADDING: u32 = 0x80000000;
 
-/** Takes up the header and target that stand in memory: all that does not depend on the nonce is computed here. */
+/** Precomputes everything that does not depend on the nonce, for the header and target in memory. */
 export function setJob(): void {
   setInitialState(MIDSTATE);
   for (let i: u32 = 0; i < 64; i += 4) store<u32>(SCHEDULE + i, loadBigEndian(HEADER + i));
@@ -52,7 +52,7 @@ export function setJob(): void {
     b = a;
     a = t1 + t2;
   }
-  // Round 3 but for the nonce, which is only added to both results.
+  // Round 3 without the nonce, which the probe simply adds to both results.
   const t1 = h + bigSigma1(e) + choose(e, f, g) + roundConstant(3);
   put(word.ROUND3_A, t1 + bigSigma0(a) + majority(a, b, c));
   put(word.ROUND3_E, d + t1);
@@ -62,12 +62,12 @@ export function setJob(): void {
   put(word.STATE_E, e);
   put(word.STATE_F, f);
   put(word.STATE_G, g);
-  // h + K + W of rounds 4..6, whose h is still free of the nonce (W4 is the padding, W5 and W6 are zero).
+  // h + K + W of rounds 4..6, whose h does not depend on the nonce yet (W4 is the padding, W5 and W6 are zero).
   put(word.ROUND4_H, g + roundConstant(4) + PADDING);
   put(word.ROUND5_H, f + roundConstant(5));
   put(word.ROUND6_H, e + roundConstant(6));
 
-  // Schedule words 16 and 17, and the parts of later ones that are free of the nonce.
+  // Schedule words 16 and 17, and the parts of later words that do not depend on the nonce.
   const w16 = smallSigma0(w1) + w0;
   const w17 = smallSigma1(HEADER_BITS) + smallSigma0(w2) + w1;
   put(word.W16, w16);
@@ -85,7 +85,10 @@ function put(index: u32, value: u32): void {
   for (let at = from; at < from + JOB_STRIDE; at += 4) store<u32>(at, value);
 }
 
-/** Does the header hash to at most the target with this nonce? All 256 bits; for the few that pass the probe. */
+/**
+ * Reports whether the header's hash with this nonce is at most the target, comparing all 256 bits. Used for the few
+ * nonces that pass the probe.
+ */
 export function check(nonce: u32): bool {
   memory.copy(STATE, MIDSTATE, 32);
   for (let i: u32 = 0; i < 12; i += 4) store<u32>(SCHEDULE + i, loadBigEndian(HEADER + 64 + i));

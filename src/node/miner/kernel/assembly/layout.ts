@@ -11,7 +11,7 @@ export const MIDSTATE: u32 = 192;
 export const STATE: u32 = 224;
 /** 64 words of scratch: a message schedule. */
 export const SCHEDULE: u32 = 256;
-/** The words that depend on the job but not on the nonce; their order stands in generated/job-words.ts. */
+/** The words that depend on the job but not on the nonce. generated/job-words.ts defines their order. */
 export const JOB: u32 = 512;
-/** Distance of two words at JOB: the SIMD probe wants each word in all four lanes. */
+/** Distance between two words at JOB. The SIMD probe needs each word in all four lanes. */
 export const JOB_STRIDE: u32 = ASC_FEATURE_SIMD ? 16 : 4;

@@ -1,11 +1,11 @@
-// AssemblyScript (see README.md); tsc does not compile this folder. The entry of both builds.
+// AssemblyScript (see README.md); tsc does not compile this folder. This is the entry point of both builds.
 import { check } from './job';
 import { probeScalar } from './generated/probe-scalar';
 import { probeSimd } from './generated/probe-simd';
 export { HEADER, TARGET } from './layout';
 export { setJob } from './job';
 
-/** How many nonces one probe looks at. */
+/** Number of nonces that one probe tests. */
 const LANES: u32 = ASC_FEATURE_SIMD ? 8 : 1;
 
 /**

@@ -1,5 +1,5 @@
 // AssemblyScript (see README.md); tsc does not compile this folder.
-// SHA-256 as FIPS 180-4 has it, small and cold: the hot path is the generated probe.
+// A small, unoptimised SHA-256 according to FIPS 180-4. The hot path is the generated probe.
 import { SCHEDULE } from './layout';
 import { INITIAL_STATE, K } from './generated/sha256-constants';
 
