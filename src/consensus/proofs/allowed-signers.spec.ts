@@ -25,6 +25,6 @@ it.each([
   [`${ACME}\n# stolen ${BOLT.slice(0, -3)}`, /^line 3 .* corrupt key/],
   [`\u00a0${BOLT}`, /^line 1 .* looks like a blank/],
   ['#'.repeat(MAX_SIGNERS_BYTES + 1), /larger than 1 MiB/],
-])('refuses the bad file %#', (text, reason) => {
+])('rejects the invalid file %#', (text, reason) => {
   expect(() => readSignerFile(text)).toThrow(reason);
 });

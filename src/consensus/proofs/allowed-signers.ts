@@ -4,15 +4,15 @@ import { fingerprintOf, publicKeyLine, signatureNamespace } from '../ssh-signatu
 import { plainText } from './plain-text.js';
 import { ProofError } from './proof-error.js';
 
-/** A line of a list of signers. Times are seconds since the epoch, both included. */
+/** One line of a list of signers. Both times are inclusive, in seconds since the epoch. */
 export interface SignerLine {
-  /** Of one person. */
+  /** Names that all belong to the same person or organisation. */
   readonly names: readonly string[];
-  /** undefined for a key that cannot sign entries, such as one of RSA. */
+  /** Undefined for a key that cannot sign entries, such as an RSA key. */
   readonly fingerprint: string | undefined;
-  /** The 32 bytes of a key that has a fingerprint. */
+  /** The key's 32 bytes. Meaningful only if `fingerprint` is defined. */
   readonly publicKey: Uint8Array;
-  /** Patterns, separated by commas; undefined for every purpose. */
+  /** Comma-separated patterns, or undefined if the key is valid in every namespace. */
   readonly namespaces: string | undefined;
   readonly validAfter: number;
   readonly validBefore: number;
@@ -25,14 +25,14 @@ export interface Member {
 }
 
 export interface NumberedLine extends SignerLine {
-  /** The first line of the file is 1. */
+  /** Line number, starting at 1. */
   readonly lineNumber: number;
 }
 
 /** The content of members.txt. */
 export interface SignerFile {
   readonly lines: readonly NumberedLine[];
-  /** The lines that begin with `# stolen`. Other programs take them for comments. */
+  /** The lines that begin with `# stolen`. Other programs treat them as comments. */
   readonly stolen: readonly NumberedLine[];
 }
 
@@ -56,9 +56,9 @@ export function decodeSignerText(file: Uint8Array | string): string {
 }
 
 /**
- * Reads members.txt. Where ssh-keygen skips an invalid line, this function refuses the file, because a skipped member would lower
- * the quorum.
- * @throws ProofError `signers`, with the number of the line.
+ * Parses members.txt. Unlike ssh-keygen, which skips an invalid line, this function rejects the whole file, because a
+ * skipped member would lower the quorum.
+ * @throws ProofError `signers`, with the line number.
  */
 export function readSignerFile(file: Uint8Array | string): SignerFile {
   const lines: NumberedLine[] = [];
@@ -95,13 +95,16 @@ function keyCountOf(text: string): number {
   return text.match(ANY_KEY)?.length ?? 0;
 }
 
-/** @returns undefined for a certificate authority, which signs no entries; a string says what is wrong. */
+/**
+ * Parses one line. @returns undefined for a certificate authority, which signs no entries, or an error message as a
+ * string.
+ */
 function readLine(line: string): SignerLine | string | undefined {
   if (/[\v\f]/.test(line)) return 'has a control character';
   const [head = '', unquoted = '', quoted = ''] = NAMES.exec(line) ?? [];
   if (/\s/.test(unquoted)) return 'has a character that only looks like a blank: type the line again';
   const rest = line.slice(head.length);
-  // ssh-keygen takes the second key for a comment, and a member would silently be missing.
+  // ssh-keygen treats a second key as a comment, so a member would silently be missing.
   if (keyCountOf(rest) > 1) return 'has several keys: put each on a line of its own';
   const given = KEY.test(rest) ? '' : (OPTIONS.exec(rest)?.[0] ?? '');
   const [, type, base64 = ''] = KEY.exec(rest.slice(given.length)) ?? [];
@@ -149,7 +152,7 @@ function readOptions(text: string): Options | string {
   return options;
 }
 
-/** Local time unless it ends with Z or UTC, as in ssh-keygen. */
+/** Parses a time as ssh-keygen does: it is local time unless it ends with Z or UTC. */
 function readTime(text: string): number | undefined {
   const [whole, ...parts] = TIME.exec(text) ?? [];
   if (whole === undefined) return undefined;
@@ -164,8 +167,8 @@ function readTime(text: string): number | undefined {
 }
 
 /**
- * Who may sign for the network with this genesis. Lines that share a name or a key are one member, so that a member with
- * two keys does not count twice.
+ * Returns the members who may sign for the network with this genesis. Lines that share a name or a key form one member,
+ * so that a member with two keys does not count twice.
  */
 export function membersOf(lines: readonly SignerLine[], genesis: Hash): Member[] {
   const namespace = signatureNamespace(genesis);
@@ -188,7 +191,7 @@ function isOneMember(line: SignerLine, other: SignerLine): boolean {
   return line.names.some((name) => other.names.includes(name));
 }
 
-/** PATTERNS of ssh_config(5): `*`, `?`, and `!` before one that excludes. Blanks are part of a pattern. */
+/** Matches PATTERNS of ssh_config(5): `*`, `?`, and a leading `!` for negation. Blanks are part of a pattern. */
 function isInPatterns(text: string, patterns: string): boolean {
   const matches = (pattern: string): boolean => {
     const source = pattern

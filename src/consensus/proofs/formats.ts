@@ -10,12 +10,12 @@ export const PROOF_FORMS = ['json', 'ots', 'merkleblock', 'tlog'] as const;
 export type ProofForm = (typeof PROOF_FORMS)[number];
 
 interface ProofFormat {
-  /** As part of a sentence. */
+  /** The format's name, for use within a sentence. */
   readonly name: string;
   /** What a verifier must have besides the proof. */
   readonly needs: 'nothing' | 'headers' | 'members';
   readonly mediaType: string;
-  /** @returns the proof as its check takes it, or undefined if the file has another format. */
+  /** @returns the proof in the form that its verifier expects, or undefined if the file has another format. */
   readonly read: (bytes: Buffer) => Buffer | undefined;
 }
 
@@ -46,7 +46,7 @@ export const PROOF_FORMATS: Readonly<Record<ProofForm, ProofFormat>> = {
   },
 };
 
-/** A proof as its check takes it: a merkleblock in bytes, JSON as ASCII. */
+/** A proof in the form that its verifier expects: a merkleblock as raw bytes, JSON as ASCII. */
 export interface ProofFile {
   readonly form: ProofForm;
   readonly bytes: Buffer;
@@ -58,8 +58,8 @@ const KNOWN =
   'a proof is a .tlog-proof, JSON, an OpenTimestamps file (.ots), or hex digits as `minichain proof` writes them';
 
 /**
- * Recognises the format of a proof, however it was saved. It does not check the proof.
- * @throws ProofError `format` if the file contains none.
+ * Detects the format of a proof, however it was saved. Does not verify the proof.
+ * @throws ProofError `format` if the file contains no proof.
  */
 export function readProofFile(file: Uint8Array): ProofFile {
   const text = plainText(file);
@@ -68,14 +68,14 @@ export function readProofFile(file: Uint8Array): ProofFile {
     const bytes = PROOF_FORMATS[form].read(text);
     if (bytes !== undefined) return { form, bytes };
   }
-  throw new ProofError('format', `the file holds no proof: ${KNOWN}`);
+  throw new ProofError('format', `the file contains no proof: ${KNOWN}`);
 }
 
 function startOf(bytes: Buffer): string {
   return bytes.subarray(0, 100).toString('utf8');
 }
 
-/** Also accepts a file that is cut off, so that its check can say so. */
+/** Also accepts a truncated file, so that the verifier can report the truncation. */
 function readOts(bytes: Buffer): Buffer | undefined {
   if (bytes.subarray(0, OTS_MAGIC.length).equals(OTS_MAGIC.subarray(0, bytes.length))) return bytes;
   if (!SPOILT_OTS.test(startOf(bytes))) return undefined;

@@ -19,7 +19,7 @@ export interface MemberList {
   readonly fingerprint: string;
   /** The lines for this network, including those of stolen keys. */
   readonly lines: readonly SignerLine[];
-  /** From version 1 on; undefined for a plain members.txt. */
+  /** The list's versions, starting with version 1. Undefined for a plain members.txt. */
   readonly versions: readonly Version[] | undefined;
 }
 

@@ -9,11 +9,11 @@ function bigEndian(text: string): Buffer {
 
 describe('plainText', () => {
   it.each([
-    ['as it is', Buffer.from(TEXT)],
-    ['UTF-8 with a mark', Buffer.from(`\ufeff${TEXT}`)],
-    ['UTF-16 with a mark', Buffer.from(`\ufeff${TEXT}`, 'utf16le')],
-    ['UTF-16 the other way round', bigEndian(`\ufeff${TEXT}`)],
-    ['UTF-16 without a mark', Buffer.from(TEXT, 'utf16le')],
+    ['plain UTF-8', Buffer.from(TEXT)],
+    ['UTF-8 with a byte order mark', Buffer.from(`\ufeff${TEXT}`)],
+    ['UTF-16 with a byte order mark', Buffer.from(`\ufeff${TEXT}`, 'utf16le')],
+    ['big-endian UTF-16', bigEndian(`\ufeff${TEXT}`)],
+    ['UTF-16 without a byte order mark', Buffer.from(TEXT, 'utf16le')],
   ])('reads %s', (_, file) => {
     expect(plainText(file).toString()).toBe(TEXT);
   });
@@ -22,7 +22,7 @@ describe('plainText', () => {
     ['nothing', []],
     ['zeros', Array<number>(100).fill(0)],
     ['bytes with a zero after some letters', [0x41, 0, 0x42, 0, 0x43, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10]],
-  ])('leaves %s as it is', (_, bytes) => {
+  ])('leaves %s unchanged', (_, bytes) => {
     expect([...plainText(Uint8Array.from(bytes))]).toEqual(bytes);
   });
 });

@@ -1,11 +1,11 @@
 const UTF8_MARK = [0xef, 0xbb, 0xbf] as const;
 const UTF16_MARKS = { 'utf-16le': [0xff, 0xfe], 'utf-16be': [0xfe, 0xff] } as const;
-/** So many letters of one byte in two are no accident. */
+/** Number of leading two-byte ASCII characters that identifies UTF-16 without a byte order mark. */
 const SURE_LETTERS = 8;
 
 /**
- * A file of text as it was before Windows saved it: PowerShell writes UTF-16, and editors put a byte order mark in front. Other files
- * stay as they are.
+ * Converts a text file to UTF-8 without a byte order mark, because PowerShell writes UTF-16 and Windows editors add a
+ * mark. Other files are returned unchanged.
  */
 export function plainText(file: Uint8Array): Buffer {
   const bytes = Buffer.from(file.buffer, file.byteOffset, file.byteLength);
@@ -20,7 +20,7 @@ function startsWith(bytes: Buffer, mark: readonly number[]): boolean {
   return mark.every((byte, at) => bytes[at] === byte);
 }
 
-/** UTF-16 without a mark: letters with a zero byte after each. */
+/** Detects UTF-16 without a byte order mark: ASCII characters that are each followed by a zero byte. */
 function isWide(bytes: Buffer): boolean {
   if (bytes.length < 2 * SURE_LETTERS) return false;
   for (let at = 0; at < 2 * SURE_LETTERS; at += 2) {

@@ -5,19 +5,23 @@ import { ProofError } from './proof-error.js';
 
 const HASH_BYTES = 32;
 
-/** The file that a proof is about, where it is at hand. */
+/** The file that a proof is about, if the verifier has it. */
 export interface ProofData {
   readonly sha256: Buffer;
-  /** Its bytes, if it is small enough to be an entry. */
+  /** The file's contents, if it is small enough to be an entry. */
   readonly bytes: Uint8Array | undefined;
 }
 
-/** The SHA-256 of a file that an entry has as its salt; undefined when its salt cannot be one. */
+/** Returns the entry's salt if it has the length of a file's SHA-256, and undefined otherwise. */
 export function stampedDigest(entry: Transaction): Buffer | undefined {
   return entry.kind === 'data' && entry.salt.length === HASH_BYTES ? entry.salt : undefined;
 }
 
-/** @returns SHA-256 of the file that the entry stamps, if that and not the entry is at hand. @throws ProofError `data`. */
+/**
+ * Checks that the file is the entry, the entry's text, or the document that the entry stamps.
+ * @returns the file's SHA-256 if it is a stamped document.
+ * @throws ProofError `data`.
+ */
 export function checkData(data: ProofData | undefined, bytes: Buffer, entry: Entry): string | undefined {
   if (data === undefined || data.sha256.equals(sha256(bytes))) return undefined;
   const stamped = stampedDigest(entry);
@@ -37,6 +41,6 @@ function withoutBreaks(text: string): string {
 export function wrongFile(data: ProofData, wanted: string): ProofError {
   return new ProofError(
     'data',
-    `the file has the SHA-256 ${data.sha256.toString('hex')}, the proof is of ${wanted}: give the file as it was then`,
+    `the file has the SHA-256 ${data.sha256.toString('hex')}, but the proof is for ${wanted}: use the original, unchanged file`,
   );
 }

@@ -4,16 +4,17 @@ import { fingerprintOf } from '../ssh-signature.js';
 import { checkSignature, checkTransaction, decodeTransaction, isEntry, type Entry } from '../transaction.js';
 import { ProofError } from './proof-error.js';
 
-/** An entry, and the fingerprint of the key whose signature of it holds. */
+/** An entry, and the fingerprint of its signing key if the signature was verified. */
 export interface ReadEntry {
   readonly entry: Entry | undefined;
   readonly author: string | undefined;
 }
 
 /**
- * @param id that the entry is to have; undefined for any.
- * @param genesis of the network that it is to be signed for; undefined where that is not known.
- * @throws ProofError `transaction` unless these bytes are an entry with this id that keeps the rules; `signature`.
+ * Decodes and validates an entry.
+ * @param id the expected id, or undefined to accept any.
+ * @param genesis identifies the network that the entry must be signed for. If undefined, the signature is not checked.
+ * @throws ProofError `transaction` unless the bytes are a valid entry with this id, or `signature`.
  */
 export function readEntry(
   bytes: Uint8Array,
@@ -24,21 +25,22 @@ export function readEntry(
     const transaction = decodeTransaction(bytes);
     checkTransaction(transaction);
     if (!isEntry(transaction)) throw new ProofError('transaction', 'the transaction is a coinbase, not an entry');
-    // Before the id, which any change of a signed entry breaks too: what is wrong with a forged signature is the signature.
+    // Checked before the id, so that a forgery is reported as a bad signature. Any change to the entry also changes its
+    // id.
     const author = checkAuthor(transaction, genesis);
     if (id !== undefined && transaction.id !== id) {
-      throw new ProofError('transaction', `the transaction has the id ${transaction.id}, the proof is of ${id}`);
+      throw new ProofError('transaction', `the transaction has the id ${transaction.id}, but the proof is for ${id}`);
     }
     return { entry: transaction, author };
   });
 }
 
-/** As readEntry; of bytes that are neither in the proof nor at hand nothing is known. */
+/** Like readEntry, but returns undefined fields if the entry's bytes are not available. */
 export function readIfAny(bytes: Uint8Array | undefined, id: Hash, genesis: Hash | undefined): ReadEntry {
   return bytes === undefined ? { entry: undefined, author: undefined } : readEntry(bytes, id, genesis);
 }
 
-/** A rule that the entry breaks is what is wrong with the proof. */
+/** Calls `read` and converts a RuleError into a ProofError `transaction`. */
 export function translated<T>(read: () => T): T {
   try {
     return read();
@@ -48,7 +50,7 @@ export function translated<T>(read: () => T): T {
   }
 }
 
-/** @returns the fingerprint of its key. @throws ProofError `signature`. */
+/** @returns the fingerprint of the entry's signing key. @throws ProofError `signature`. */
 function checkAuthor(entry: Entry, genesis: Hash | undefined): string | undefined {
   if (entry.kind !== 'signed' || genesis === undefined) return undefined;
   try {

@@ -12,7 +12,7 @@ const { MerkleBlock } = bitcore;
 
 const ids = Array.from({ length: 4_000 }, (_, n) => hashFromBytes(sha256d(Buffer.from(`transaction ${n}`))));
 
-/** A merkleblock of a block with the first of the ids. */
+/** Returns a merkleblock for a block that contains the first `leaves` ids. */
 function merkleBlock(leaves: number, pos: number): Buffer {
   const some = ids.slice(0, leaves);
   const { root: merkleRoot } = computeMerkleRoot(some);
@@ -20,7 +20,8 @@ function merkleBlock(leaves: number, pos: number): Buffer {
   return encodeMerkleBlock(header, MerkleTree.of(some), [pos]);
 }
 
-// A block with an entry has a coinbase too. (bitcore-lib takes one hash alone for a block without a match.)
+// The tests start at two transactions, because a block with an entry also has a coinbase. bitcore-lib treats a single
+// hash as a block without a match.
 describe('a merkleblock, read by bitcore-lib', () => {
   it('is valid and shows the one transaction, for blocks of 2 to 4,000 transactions', () => {
     const places = fc
@@ -40,7 +41,7 @@ describe('a merkleblock, read by bitcore-lib', () => {
     );
   });
 
-  it('is not valid with any bit of its hashes changed', () => {
+  it('is invalid if any byte of its hashes is changed', () => {
     const whole = merkleBlock(9, 4);
     for (let at = 85; at < whole.length - 3; at++) {
       const changed = Buffer.from(whole);

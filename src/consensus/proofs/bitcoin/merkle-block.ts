@@ -9,14 +9,14 @@ interface MerkleBlock extends PartialMerkleTree {
   readonly header: Buffer;
 }
 
-/** Bitcoin's merkleblock, as gettxoutproof gives it: a header, and the partial Merkle tree of its transactions. */
+/** Encodes Bitcoin's merkleblock as gettxoutproof returns it: a header followed by a partial Merkle tree. */
 export function encodeMerkleBlock(header: Uint8Array, tree: MerkleTree, places: readonly number[]): Buffer {
   return Buffer.concat([header, encodePartialTree(tree, places)]);
 }
 
 /**
- * Reads a merkleblock, and nothing after it.
- * @throws ProofError `format`; `merkle` when the tree does not lead to the header's Merkle root.
+ * Decodes a merkleblock and rejects trailing bytes.
+ * @throws ProofError `format`, or `merkle` if the tree does not lead to the header's Merkle root.
  */
 export function decodeMerkleBlock(bytes: Uint8Array): MerkleBlock {
   const reader = new ByteReader(bytes, 'bad-blk-encoding');

@@ -17,7 +17,7 @@ const steps: fc.Arbitrary<OtsStep[]> = fc.array(
 );
 
 describe('an OpenTimestamps file', () => {
-  it('reads what it has written', () => {
+  it('round-trips through the codec', () => {
     fc.assert(
       fc.property(steps, fc.nat(), (path, height) => {
         const digest = sha256(Buffer.from('file'));
@@ -31,7 +31,7 @@ describe('an OpenTimestamps file', () => {
     );
   });
 
-  it('is refused at every length but its own, and with anything after it', () => {
+  it('is rejected if it is truncated or has trailing bytes', () => {
     const whole = encodeOts(sha256(Buffer.from('file')), [{ op: 'append', argument: Buffer.from('x') }], 812);
     for (let length = 0; length < whole.length; length++) {
       expect(failedCheck(() => decodeOts(whole.subarray(0, length)))).toBe('format');
@@ -39,7 +39,7 @@ describe('an OpenTimestamps file', () => {
     expect(failedCheck(() => decodeOts(Buffer.concat([whole, Buffer.from([0])])))).toBe('format');
   });
 
-  it('never takes other bytes for more than a broken proof', () => {
+  it('decodes arbitrary bytes or throws a format error', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
         const whole = encodeOts(sha256(Buffer.from('file')), [], 1);
@@ -52,7 +52,7 @@ describe('an OpenTimestamps file', () => {
 });
 
 describe.skipIf(vectors.isMissing)(`real OpenTimestamps proofs${vectors.note}`, () => {
-  // As Debian's python3-opentimestamps reads them.
+  // The expected values come from Debian's python3-opentimestamps.
   it.each([
     ['hello-world.txt', ['bitcoin 358391']],
     ['bad-stamp.txt', ['bitcoin 358391']],
@@ -81,7 +81,7 @@ describe.skipIf(vectors.isMissing)(`real OpenTimestamps proofs${vectors.note}`, 
     expect(shown).toEqual(attested);
   });
 
-  it('name the files that they stamp', () => {
+  it('contain the digests of the files that they stamp', () => {
     for (const name of [
       'hello-world.txt',
       'empty',
@@ -95,7 +95,7 @@ describe.skipIf(vectors.isMissing)(`real OpenTimestamps proofs${vectors.note}`, 
     }
   });
 
-  it.each(['bad-major-version', 'exceeds-max-msg-length', 'invalid-file-digest-type'])('%s is refused', (name) => {
+  it.each(['bad-major-version', 'exceeds-max-msg-length', 'invalid-file-digest-type'])('%s is rejected', (name) => {
     expect(failedCheck(() => decodeOts(readVector(`ots/invalid/${name}.ots`)))).toBe('format');
   });
 });

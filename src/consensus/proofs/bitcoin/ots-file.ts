@@ -1,7 +1,7 @@
 import { sha256 } from '../../hash.js';
 import { ProofError } from '../proof-error.js';
 
-/** Every file begins with it. */
+/** The magic bytes at the start of every .ots file. */
 export const OTS_MAGIC: Buffer = Buffer.from('004f70656e54696d657374616d7073000050726f6f6600bf89e2e884e89294', 'hex');
 const VERSION = 1;
 const BITCOIN_TAG = '0588960d73d71901';
@@ -11,60 +11,62 @@ const OTHER_CHAINS: Readonly<Record<string, string>> = {
   '30fe8087b5c7ead7': 'Ethereum',
 };
 const [ATTESTATION, FORK] = [0x00, 0xff];
-/** Limits of the format, as all its readers have them. The first is of what a step takes and gives, in bytes. */
+/** Maximum size of a step's input and output, in bytes. This and the next three limits are part of the format. */
 export const MAX_MESSAGE = 4_096;
 const MAX_PAYLOAD = 8_192;
 const MAX_URI = 1_000;
 const MAX_DEPTH = 256;
-/** Of the last seven bits of a number: it has at most 8 bytes. */
+/** Scale of a varint's last byte. A varint has at most 8 bytes. */
 const MAX_SCALE = 2 ** 49;
-/** No limit of the format: real proofs have a few kilobytes. */
+/** Our own limit, not part of the format. Real proofs have a few kilobytes. */
 export const MAX_OTS_BYTES = 262_144;
 
 const HASHES = { 0x02: ['sha1', 20], 0x03: ['ripemd160', 20], 0x08: ['sha256', 32], 0x67: ['keccak256', 32] } as const;
 const WITH_ARGUMENT = { 0xf0: 'append', 0xf1: 'prepend' } as const;
 const CHANGES = { 0xf2: 'reverse', 0xf3: 'hexlify' } as const;
 
-/** One operation on the bytes so far. */
+/** One operation, applied to the result of the previous steps. */
 export type OtsStep =
   | { readonly op: (typeof HASHES)[keyof typeof HASHES][0] | (typeof CHANGES)[keyof typeof CHANGES] }
   | { readonly op: (typeof WITH_ARGUMENT)[keyof typeof WITH_ARGUMENT]; readonly argument: Buffer };
 
-/** Who says that the result of the steps existed. `height`: the result is the Merkle root of the block there. */
+/**
+ * A claim that the result of the steps existed. For `bitcoin`, the result is the Merkle root of the block at `height`.
+ */
 type KnownAttestation =
   | { readonly kind: 'bitcoin'; readonly height: number }
-  /** The calendar at this address has promised to put it into Bitcoin. */
+  /** The calendar at this address has promised to commit the result to Bitcoin. */
   | { readonly kind: 'pending'; readonly uri: string };
 type OtsAttestation = KnownAttestation | { readonly kind: 'other'; readonly name: string };
 
-/** A way from the digest of the file to an attestation. */
+/** A path from the file's digest to an attestation. */
 export interface OtsPath<A extends OtsAttestation = OtsAttestation> {
   readonly steps: readonly OtsStep[];
   readonly attestation: A;
 }
 
-/** One that can be written. */
+/** A path whose attestation this module can encode. */
 export type KnownPath = OtsPath<KnownAttestation>;
 
 /** A detached OpenTimestamps proof (`.ots`). */
 interface OtsFile {
   readonly hash: (typeof HASHES)[keyof typeof HASHES][0];
-  /** Of the stamped file. */
+  /** Digest of the stamped file. */
   readonly digest: Buffer;
   readonly paths: readonly OtsPath[];
 }
 
-/** Writes a proof with one way from the SHA-256 of a file to the Merkle root of a block. */
+/** Encodes a proof with one path from a file's SHA-256 to the Merkle root of a block. */
 export function encodeOts(digest: Uint8Array, steps: readonly OtsStep[], height: number): Buffer {
   return encodeOtsPaths(digest, [{ steps, attestation: { kind: 'bitcoin', height } }]);
 }
 
-/** Writes a proof of the SHA-256 of a file. Ways that begin with the same steps share them. */
+/** Encodes a proof for a file's SHA-256. Paths share any steps that they begin with in common. */
 export function encodeOtsPaths(digest: Uint8Array, paths: readonly KnownPath[]): Buffer {
   return Buffer.concat([OTS_MAGIC, encodeVaruint(VERSION), Buffer.from([0x08]), digest, encodeTimestamp(paths)]);
 }
 
-/** As a calendar answers: the ways alone. @param from steps that are written already. */
+/** Encodes only the paths, as in a calendar's response. @param from the number of steps that are already encoded. */
 export function encodeTimestamp(paths: readonly KnownPath[], from = 0): Buffer {
   const branches: Buffer[] = [];
   const ways = new Map<string, KnownPath[]>();
@@ -83,7 +85,7 @@ export function encodeTimestamp(paths: readonly KnownPath[], from = 0): Buffer {
   return Buffer.concat(branches.flatMap((branch, at) => (at < last ? [Buffer.from([FORK]), branch] : [branch])));
 }
 
-/** Reads what a calendar answers for a message of this length. @throws ProofError `format`. */
+/** Decodes a calendar's response for a message of `length` bytes. @throws ProofError `format`. */
 export function decodeTimestamp(bytes: Uint8Array, length: number): OtsPath[] {
   const reader = new OtsReader(bytes);
   const paths: OtsPath[] = [];
@@ -92,7 +94,7 @@ export function decodeTimestamp(bytes: Uint8Array, length: number): OtsPath[] {
   return paths;
 }
 
-/** What the steps make of a message. @throws ProofError `format` for steps that no calendar needs. */
+/** Applies the steps to a message. @throws ProofError `format` for operations that calendars do not use. */
 export function resultOf(message: Uint8Array, steps: readonly OtsStep[]): Buffer {
   let bytes: Uint8Array = message;
   for (const step of steps) {
@@ -104,15 +106,18 @@ export function resultOf(message: Uint8Array, steps: readonly OtsStep[]): Buffer
   return Buffer.from(bytes);
 }
 
-/** Reads any proof of version 1, as strictly as the Python library, and with numbers in their shortest form only. @throws ProofError `format`. */
+/**
+ * Decodes any version 1 proof. As strict as the Python library, and also requires numbers in their shortest form.
+ * @throws ProofError `format`.
+ */
 export function decodeOts(bytes: Uint8Array): OtsFile {
   if (bytes.length > MAX_OTS_BYTES) throw malformed(`it has more than ${MAX_OTS_BYTES} bytes`);
   const reader = new OtsReader(bytes);
-  if (!reader.bytes(OTS_MAGIC.length).equals(OTS_MAGIC)) throw malformed('it does not begin as one');
+  if (!reader.bytes(OTS_MAGIC.length).equals(OTS_MAGIC)) throw malformed('it does not begin with the magic bytes');
   const version = reader.varuint();
-  if (version !== VERSION) throw malformed(`it has version ${version}, known is ${VERSION}`);
+  if (version !== VERSION) throw malformed(`it has version ${version}, but only version ${VERSION} is supported`);
   const tag = reader.byte();
-  if (!isKeyOf(HASHES, tag)) throw malformed(`${shown(tag)} is no hash for files`);
+  if (!isKeyOf(HASHES, tag)) throw malformed(`${shown(tag)} is not a supported file hash`);
   const [hash, length] = HASHES[tag];
   const digest = reader.bytes(length);
   const paths: OtsPath[] = [];
@@ -142,7 +147,7 @@ function readStep(reader: OtsReader, tag: number): OtsStep {
   if (isKeyOf(HASHES, tag)) return { op: HASHES[tag][0] };
   if (isKeyOf(CHANGES, tag)) return { op: CHANGES[tag] };
   if (isKeyOf(WITH_ARGUMENT, tag)) return { op: WITH_ARGUMENT[tag], argument: reader.varbytes(MAX_MESSAGE, 1) };
-  throw malformed(`${shown(tag)} is no operation`);
+  throw malformed(`${shown(tag)} is not a known operation`);
 }
 
 function lengthAfter(step: OtsStep, length: number): number {
@@ -163,7 +168,7 @@ function readAttestation(reader: OtsReader): OtsAttestation {
   if (tag === PENDING_TAG) {
     const uri = payload.varbytes(MAX_URI, 0).toString('latin1');
     payload.end();
-    if (!/^[\w\-./:]*$/.test(uri)) throw malformed('the address of a calendar has characters that none may have');
+    if (!/^[\w\-./:]*$/.test(uri)) throw malformed('the address of a calendar contains invalid characters');
     return { kind: 'pending', uri };
   }
   return { kind: 'other', name: OTHER_CHAINS[tag] ?? `tag ${tag}` };
@@ -193,7 +198,7 @@ function encodeStep(step: OtsStep): Buffer {
   return Buffer.from([Number(tag)]);
 }
 
-/** LEB128 without a sign. */
+/** Encodes an unsigned LEB128 number. */
 function encodeVaruint(value: number): Buffer {
   const bytes: number[] = [];
   let rest = value;
@@ -234,7 +239,7 @@ class OtsReader {
   varbytes(most: number, least: number): Buffer {
     const length = this.varuint();
     if (length < least || length > most)
-      throw malformed(`a field has ${length} bytes, allowed are ${least} to ${most}`);
+      throw malformed(`a field has ${length} bytes, expected ${least} to ${most}`);
     return this.bytes(length);
   }
 

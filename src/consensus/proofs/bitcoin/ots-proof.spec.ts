@@ -12,7 +12,7 @@ const chain = ProofChain.mine(4, (height) => (height === 2 ? ['one', encodeDataT
 const block = chain.blocks[2]!;
 const way = wayOfStampedFile(block.transactions[2]!.bytes, FILE, chain.branch(2, 2));
 const toBlock = [...way.steps, ...stepsToBlock(encodeHeader(block.header))];
-/** What would lead on from the block to calendars. */
+/** Sample steps from the block hash to the calendars. */
 const further: OtsStep[] = [{ op: 'append', argument: Buffer.from('others') }, { op: 'sha256' }];
 
 function anchored(...attestations: KnownPath['attestation'][]): Buffer {
@@ -22,10 +22,10 @@ function anchored(...attestations: KnownPath['attestation'][]): Buffer {
   );
 }
 
-describe('an OpenTimestamps proof that leads on to Bitcoin', () => {
+describe('an OpenTimestamps proof that is anchored in Bitcoin', () => {
   const calendar = { kind: 'pending', uri: 'https://calendar.example' } as const;
 
-  it('shows the block of this network, and what calendars say of Bitcoin', () => {
+  it('reports the block of this network and the calendars\' attestations', () => {
     const proof = anchored({ kind: 'bitcoin', height: 929_003 }, calendar, { kind: 'bitcoin', height: 929_000 });
     expect(verifyOtsProof(proof, chain.trusted())).toMatchObject({
       block: { height: 2, hash: block.hash },
@@ -34,7 +34,7 @@ describe('an OpenTimestamps proof that leads on to Bitcoin', () => {
     });
   });
 
-  it('fails when any byte on the way to the block is changed', () => {
+  it('fails if any byte on the path to the block is changed', () => {
     const proof = anchored(calendar);
     const end = proof.length - encodeOtsPaths(FILE, [{ steps: further, attestation: calendar }]).length + 65;
     const held: number[] = [];
@@ -46,7 +46,7 @@ describe('an OpenTimestamps proof that leads on to Bitcoin', () => {
     expect([end > 200, held]).toEqual([true, []]);
   });
 
-  it('fails for a chain without the block, and when its ways lead through two blocks', () => {
+  it('fails for a chain without the block, and if its paths lead through two blocks', () => {
     expect(failedCheck(() => verifyOtsProof(anchored(calendar), chain.fork(1, 5).trusted()))).toMatch(/block|undone/);
     const other = [...way.steps, ...stepsToBlock(encodeHeader(chain.blocks[3]!.header))];
     const two = encodeOtsPaths(

@@ -8,27 +8,29 @@ import { decodeOts, encodeOts, type OtsPath, type OtsStep } from './ots-file.js'
 import { ProofError } from '../proof-error.js';
 
 const HASH_BYTES = 32;
-/** Where a header has the Merkle root. */
+/** Offset of the Merkle root in a header. */
 const ROOT_AT = 36;
 const DOUBLE_HASH: readonly OtsStep[] = [{ op: 'sha256' }, { op: 'sha256' }];
 
-/** From the SHA-256 of a stamped file to the Merkle root of a block. */
+/** The steps from a stamped file's SHA-256 to the Merkle root of a block. */
 export interface OtsWay {
   readonly digest: Uint8Array;
   readonly steps: readonly OtsStep[];
 }
 
-/** A proof that ends with the block, whose height it names. */
+/** Encodes a proof that ends at the block with this height. */
 export function otsOfWay({ digest, steps }: OtsWay, height: number): Buffer {
   return encodeOts(digest, steps, height);
 }
 
-/** The way of the entry itself as a file: `entry` is what stands in `GET /transactions/:id?format=raw`. */
+/**
+ * Returns the route that stamps the entry itself as a file. `entry` is the body of `GET /transactions/:id?format=raw`.
+ */
 export function wayOfEntry(entry: Uint8Array, branch: MerkleBranch): OtsWay {
   return { digest: sha256(entry), steps: [{ op: 'sha256' }, ...stepsOf(branch)] };
 }
 
-/** The way of the file with this SHA-256, which the entry has as its salt. */
+/** Returns the route for a file whose SHA-256 is the entry's salt. */
 export function wayOfStampedFile(entry: Uint8Array, digest: Uint8Array, branch: MerkleBranch): OtsWay {
   const bytes = Buffer.from(entry);
   const at = bytes.indexOf(digest);
@@ -41,7 +43,7 @@ export function wayOfStampedFile(entry: Uint8Array, digest: Uint8Array, branch: 
   return { digest, steps: [...around, ...DOUBLE_HASH, ...stepsOf(branch)] };
 }
 
-/** From the Merkle root in a header to the hash of the block. */
+/** Returns the steps from a header's Merkle root to the block hash. */
 export function stepsToBlock(header: Buffer): OtsStep[] {
   return [
     { op: 'prepend', argument: header.subarray(0, ROOT_AT) },
@@ -50,11 +52,13 @@ export function stepsToBlock(header: Buffer): OtsStep[] {
   ];
 }
 
-/** What calendars say of a hash. Only who asks Bitcoin can check it. */
+/** The calendars' claims about a hash. Verifying them requires access to Bitcoin. */
 export interface BitcoinTime {
-  /** Heights of the blocks of Bitcoin that are to have it, ascending; none while all calendars wait. */
+  /**
+   * Heights of the Bitcoin blocks that reportedly contain the hash, ascending. Empty while all calendars are pending.
+   */
   readonly blocks: readonly number[];
-  /** Addresses of calendars that have promised to put it into Bitcoin. */
+  /** Addresses of the calendars that have promised to commit the hash to Bitcoin. */
   readonly calendars: readonly string[];
 }
 
@@ -64,7 +68,7 @@ export function bitcoinTimeOf(paths: readonly OtsPath[]): BitcoinTime {
   return { blocks: [...new Set(blocks)].toSorted((one, other) => one - other), calendars: [...new Set(calendars)] };
 }
 
-/** What an OpenTimestamps proof of ours says. */
+/** The contents of an OpenTimestamps proof that minichain created. */
 interface OtsProof {
   /** SHA-256 of the stamped file. */
   readonly digest: Buffer;
@@ -72,14 +76,14 @@ interface OtsProof {
   readonly entry: Buffer | undefined;
   readonly id: Hash;
   readonly branch: MerkleBranch;
-  /** The height of the block; in a proof that leads on to Bitcoin, its header. */
+  /** The block's height, or its header if the proof is anchored in Bitcoin. */
   readonly block: { readonly height: number } | { readonly header: Buffer; readonly bitcoin: BitcoinTime };
 }
 
 /**
- * Reads a proof that ends with a block of a minichain, or leads through it to Bitcoin.
- * @throws ProofError `format`; `attestation` when it names no block; `transaction` or `merkle` when its steps lead through no
- *   entry to a Merkle root.
+ * Parses a proof that ends at a minichain block, or leads through such a block to Bitcoin.
+ * @throws ProofError `format`; `attestation` if it names no block; `transaction` or `merkle` if its steps do not lead
+ * through an entry to a Merkle root.
  */
 export function readOtsProof(bytes: Uint8Array): OtsProof {
   const { hash, digest, paths } = decodeOts(bytes);
@@ -99,7 +103,7 @@ export function readOtsProof(bytes: Uint8Array): OtsProof {
   return { digest, entry, id, branch: readBranch(rest), block: { height } };
 }
 
-/** Two parts of a header, around the Merkle root, and their place among the steps. */
+/** The parts of a header before and after the Merkle root, and the index of the step that adds the first part. */
 interface HeaderSteps {
   readonly at: number;
   readonly before: Buffer;
@@ -118,13 +122,13 @@ function headerIn(steps: readonly OtsStep[]): HeaderSteps | undefined {
 
 function readAnchored(digest: Buffer, paths: readonly OtsPath[], { at, before, after }: HeaderSteps): OtsProof {
   const { steps } = paths[0]!;
-  // Ways share the steps that they have in common.
+  // Decoded paths share the step objects of their common prefix, so comparing identity is enough.
   if (paths.some((path) => path.steps[at + 3] !== steps[at + 3])) {
     throw new ProofError('attestation', 'the proof leads through several blocks, not one');
   }
   const bitcoin = bitcoinTimeOf(paths);
   if (bitcoin.blocks.length + bitcoin.calendars.length === 0) {
-    throw new ProofError('attestation', 'the proof names neither a block of Bitcoin nor a calendar');
+    throw new ProofError('attestation', 'the proof names neither a Bitcoin block nor a calendar');
   }
   const { entry, id, rest } = readEntrySteps(digest, steps.slice(0, at));
   const branch = readBranch(rest);
@@ -144,7 +148,7 @@ function readEntrySteps(digest: Buffer, steps: readonly OtsStep[]): EntrySteps {
     return { entry: undefined, id: hashFromBytes(sha256(digest)), rest: steps.slice(1) };
   }
   if (first?.op !== 'prepend' || second?.op !== 'append' || !isDoubleHash(steps, 2)) {
-    throw new ProofError('transaction', 'the proof is not one of a minichain: its first steps make no entry');
+    throw new ProofError('transaction', 'the proof is not from a minichain: its first steps do not form an entry');
   }
   const entry = Buffer.concat([first.argument, digest, second.argument]);
   if (!stampedDigest(decodeTransaction(entry))?.equals(digest)) {
@@ -159,7 +163,7 @@ function readBranch(steps: readonly OtsStep[]): MerkleBranch {
   for (let at = 0; at < steps.length; at += 3) {
     const step = steps[at]!;
     if (!('argument' in step) || step.argument.length !== HASH_BYTES || !isDoubleHash(steps, at + 1)) {
-      throw new ProofError('merkle', 'the steps after the entry are not the way to a Merkle root');
+      throw new ProofError('merkle', 'the steps after the entry are not a path to a Merkle root');
     }
     if (step.op === 'prepend') pos += 2 ** merkle.length;
     merkle.push(hashFromBytes(step.argument));

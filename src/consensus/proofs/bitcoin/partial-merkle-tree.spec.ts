@@ -14,7 +14,7 @@ import { encodePartialTree, readPartialTree, type PartialMerkleTree } from './pa
 
 const MAX_LEAVES = 4_000;
 
-/** Distinct hashes, the same for the same number. */
+/** Distinct, deterministic hashes. */
 const ids = Array.from({ length: MAX_LEAVES }, (_, n) => hashFromBytes(sha256d(Buffer.from(String(n)))));
 
 function read(bytes: Buffer): PartialMerkleTree {
@@ -42,7 +42,7 @@ describe('branches and partial trees of 1 to 4,000 leaves', () => {
     );
   });
 
-  it('are whole for every number of leaves up to 70, and every leaf', () => {
+  it('are correct for every leaf of every tree with up to 70 leaves', () => {
     for (let leaves = 1; leaves <= 70; leaves++) {
       const some = ids.slice(0, leaves);
       const { root } = computeMerkleRoot(some);
@@ -58,7 +58,7 @@ describe('branches and partial trees of 1 to 4,000 leaves', () => {
     }
   });
 
-  it('are refused where a right node repeats its left one (CVE-2012-2459)', () => {
+  it('are rejected if a right node repeats its left sibling (CVE-2012-2459)', () => {
     const [a, b, c] = ids as [Hash, Hash, Hash];
     const branch = branchOf(MerkleTree.of([a, b, c]), 2);
     expect(branch.merkle[0]).toBe(c);
@@ -67,7 +67,7 @@ describe('branches and partial trees of 1 to 4,000 leaves', () => {
     expect(failedCheck(() => read(encodePartialTree(MerkleTree.of([a, b, c, c]), [3])))).toBe('merkle');
   });
 
-  it('are refused where a position or a length fits no block', () => {
+  it('are rejected if the position or the length is impossible for any block', () => {
     expect(failedCheck(() => rootOf(ids[0]!, { merkle: [], pos: 1 }))).toBe('merkle');
     expect(failedCheck(() => rootOf(ids[0]!, { merkle: ids.slice(0, 15), pos: 1 }))).toBe('merkle');
   });
@@ -75,22 +75,22 @@ describe('branches and partial trees of 1 to 4,000 leaves', () => {
   it.each<[string, (bytes: Buffer) => Buffer]>([
     ['no transaction', (bytes) => Buffer.concat([Buffer.alloc(4), bytes.subarray(4)])],
     ['10,001 transactions', (bytes) => Buffer.concat([Buffer.from([0x11, 0x27, 0, 0]), bytes.subarray(4)])],
-    ['a hash too many', () => tree(3, [0x1d])],
-    ['a hash too few', () => tree(1, [0x1d])],
-    ['a byte of bits too many', () => tree(2, [0x1d, 0x00])],
-    ['bits too few', () => tree(2, [])],
-  ])('a tree with %s is refused', (_, change) => {
+    ['one hash too many', () => tree(3, [0x1d])],
+    ['one hash too few', () => tree(1, [0x1d])],
+    ['one flag byte too many', () => tree(2, [0x1d, 0x00])],
+    ['too few flag bits', () => tree(2, [])],
+  ])('are rejected with %s', (_, change) => {
     expect(failedCheck(() => read(change(encodePartialTree(MerkleTree.of(ids.slice(0, 5)), [4]))))).toBe('format');
   });
 
-  it('a bit that only fills the last byte must be 0', () => {
+  it('are rejected if a padding bit in the last byte is set', () => {
     const bytes = encodePartialTree(MerkleTree.of(ids.slice(0, 5)), [4]);
     bytes[bytes.length - 1]! |= 0x80;
     expect(failedCheck(() => read(bytes))).toBe('format');
   });
 });
 
-/** Of five leaves, with so many hashes: 2 and the bits 0x1d show the last leaf. */
+/** Encodes a tree of five leaves with this many hashes. Two hashes and the flags 0x1d select the last leaf. */
 function tree(hashes: number, flags: readonly number[]): Buffer {
   const filling = Array.from({ length: hashes }, (_, n) => hashToBytes(fakeHash(n + 1)));
   return Buffer.concat([Buffer.from([5, 0, 0, 0, hashes]), ...filling, Buffer.from([flags.length, ...flags])]);
@@ -103,10 +103,10 @@ interface TxOutProof {
   readonly merkleblock: string;
 }
 
-describe.skipIf(vectors.isMissing)(`merkleblocks of Bitcoin's main network${vectors.note}`, () => {
+describe.skipIf(vectors.isMissing)(`merkleblocks from Bitcoin's main network${vectors.note}`, () => {
   const proofs = vectors.isMissing ? [] : (JSON.parse(readVectorText('mainnet-txoutproofs.json')) as TxOutProof[]);
 
-  it('give their transactions and places, and have the root of their header', () => {
+  it('yield their transactions and positions, and match the root in their header', () => {
     expect(proofs).toHaveLength(11);
     for (const { txids, indexes, txCount, merkleblock } of proofs) {
       const decoded = decodeMerkleBlock(Buffer.from(merkleblock, 'hex'));
@@ -115,7 +115,7 @@ describe.skipIf(vectors.isMissing)(`merkleblocks of Bitcoin's main network${vect
     }
   });
 
-  it('one of a whole block is what we write for it', () => {
+  it('match our encoding byte for byte, given all ids of the block', () => {
     const bytes = readVector('merkleblock300025.bin');
     const { matches, header } = decodeMerkleBlock(bytes);
     const { txids } = JSON.parse(readVectorText('block300025-txids.json')) as { txids: Hash[] };
@@ -125,7 +125,7 @@ describe.skipIf(vectors.isMissing)(`merkleblocks of Bitcoin's main network${vect
     expect(decodeHeader(header).merkleRoot).toBe(computeMerkleRoot(txids).root);
   });
 
-  it('are refused with any of their hashes changed', () => {
+  it('are rejected if any of their hashes is changed', () => {
     const bytes = Buffer.from(proofs[0]!.merkleblock, 'hex');
     for (let at = 85; at < bytes.length - 4; at++) {
       const changed = Buffer.from(bytes);

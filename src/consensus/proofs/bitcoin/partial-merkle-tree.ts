@@ -4,23 +4,23 @@ import { parentOf } from '../work/merkle-branch.js';
 import type { MerkleTree } from '../work/merkle-tree.js';
 import { ProofError } from '../proof-error.js';
 
-/** A transaction that the tree shows to be in its block. */
+/** A transaction that the tree proves to be in the block. */
 interface Match {
   readonly id: Hash;
-  /** Place in the block, from 0. */
+  /** Position in the block, starting at 0. */
   readonly pos: number;
 }
 
 export interface PartialMerkleTree {
-  /** Of the whole block, as the tree says; nothing in it proves that number. */
+  /** Number of transactions in the whole block, as the tree claims. Nothing proves this number. */
   readonly transactions: number;
   readonly root: Hash;
   readonly matches: readonly Match[];
 }
 
-/** BIP 37's partial Merkle tree, as gettxoutproof gives it: it shows the transactions at these places, in order. */
+/** Encodes BIP 37's partial Merkle tree, as gettxoutproof returns it, for the transactions at these positions. */
 export function encodePartialTree(tree: MerkleTree, places: readonly number[]): Buffer {
-  /** Which hashes of each row have such a transaction below them. */
+  /** For each row, the indexes of the hashes that have a selected transaction below them. */
   const marked = [new Set(places)];
   for (let height = 0; height < tree.height; height++) {
     marked.push(new Set([...marked[height]!].map((at) => at >> 1)));
@@ -46,9 +46,9 @@ export function encodePartialTree(tree: MerkleTree, places: readonly number[]): 
 }
 
 /**
- * Reads a tree off `reader`, and computes its root. As strict as Bitcoin Core's ExtractMatches, and stricter in one point:
- * the bits that only fill the last byte are 0.
- * @throws ProofError `format` or `merkle`; RuleError of the reader when the bytes end too early.
+ * Reads a tree from `reader` and computes its root. As strict as Bitcoin Core's ExtractMatches, and also requires the
+ * padding bits in the last byte to be 0.
+ * @throws ProofError `format` or `merkle`, or the reader's RuleError if the input is truncated.
  */
 export function readPartialTree(reader: ByteReader): PartialMerkleTree {
   const transactions = reader.uint32();
@@ -80,17 +80,17 @@ export function readPartialTree(reader: ByteReader): PartialMerkleTree {
     }
     const left = walk(height - 1, at * 2);
     if (at * 2 + 1 >= widthAt(height - 1)) return parentOf(left, left, false);
-    // Equal siblings are refused here: CVE-2012-2459.
+    // parentOf rejects equal siblings (CVE-2012-2459).
     return parentOf(walk(height - 1, at * 2 + 1), left, true);
   };
   let height = 0;
   while (widthAt(height) > 1) height += 1;
   const root = hashFromBytes(walk(height, 0));
-  if (hashesUsed < hashes.length) throw new ProofError('format', 'the tree has hashes that belong nowhere');
-  if (Math.ceil(bitsUsed / 8) < flags.length) throw new ProofError('format', 'the tree has bits that belong nowhere');
+  if (hashesUsed < hashes.length) throw new ProofError('format', 'the tree has unused hashes');
+  if (Math.ceil(bitsUsed / 8) < flags.length) throw new ProofError('format', 'the tree has unused bits');
   const padding = (flags.at(-1) ?? 0) >> (bitsUsed & 7);
   if ((bitsUsed & 7) !== 0 && padding !== 0) {
-    throw new ProofError('format', 'the bits that fill the last byte of the tree are not 0');
+    throw new ProofError('format', 'the padding bits in the last byte of the tree are not 0');
   }
   return { transactions, root, matches };
 }

@@ -11,7 +11,11 @@ const MAX_NAME_CHARS = 64;
 /** Windows reserves these names, whatever follows the dot. */
 const DEVICE = /^(?=(con|prn|aux|nul|com\d|lpt\d)(\.|$))/i;
 
-/** A document with a .tlog-proof may be called statement.json too. @param names of files, without their folders. */
+/**
+ * Reports whether the files form a history. A folder with a .tlog-proof does not, because a document may also be called
+ * statement.json.
+ * @param names file names without directories.
+ */
 export function isHistoryFolder(names: readonly string[]): boolean {
   const hasPart = names.includes(STATEMENT_FILE) || names.includes(HISTORY_FILE);
   return hasPart && !names.some((name) => name.toLowerCase().endsWith(TLOG_SUFFIX));
@@ -26,7 +30,9 @@ export function isPartOfHistory(name: string): boolean {
   return name === STATEMENT_FILE || name === HISTORY_FILE || isSignatureName(name);
 }
 
-/** A file name that is safe on all systems. @param taken names that it must differ from, even where case is ignored. */
+/**
+ * Returns a file name that is safe on all systems. @param taken names that the result must differ from, ignoring case.
+ */
 export function signatureFileName(member: string, taken: readonly string[]): string {
   const safe =
     member

@@ -43,7 +43,7 @@ describe.each([
     });
   });
 
-  it('counts a member once, and no outsider', () => {
+  it('counts each member once, and ignores non-members', () => {
     expect(() => check(signedHistory(['acme', 'acme', 'mallory']), { members })).toThrow(
       'signed: 1, and it takes 2; a signature is by a key that is not in the list',
     );
@@ -84,7 +84,7 @@ describe('a changed file', () => {
     );
   });
 
-  it('fails with a damaged signature or a wrong count', () => {
+  it('fails with a corrupt signature or a wrong count', () => {
     expect(() => check(PROOF, {}, { signatures: [{ name: 'a.sig', bytes: Buffer.from('x') }] })).toThrow(
       'a.sig is not',
     );
@@ -104,7 +104,7 @@ describe('the member list', () => {
     expect(() => check(signedHistory(TWO, { listVersion: 2 }))).toThrow('the member list is older than the proof');
   });
 
-  it('makes a proof of former members weak, but not one of replaced keys', () => {
+  it('makes a proof weak if former members signed it, but not if keys were only replaced', () => {
     expect(check(PROOF, exportOf(THREE, ['corp', 'dora', 'emil'])).weakness).toBe('former-members');
     const rotated = exportOf(THREE, ['acme:new', 'bolt', 'corp']);
     expect(check(PROOF, rotated)).toMatchObject({
@@ -126,7 +126,7 @@ describe('the member list', () => {
   it('is bound to its network and fingerprint', () => {
     const foreign = signedHistory(TWO, { genesis: OTHER_NETWORK });
     expect(() => check(foreign)).toThrow('but the list was exported from');
-    expect(() => check(foreign, { members: PLAIN, network: GENESIS })).toThrow(`of the network ${OTHER_NETWORK}`);
+    expect(() => check(foreign, { members: PLAIN, network: GENESIS })).toThrow(`from the network ${OTHER_NETWORK}`);
     expect(() => check(foreign, { members: PLAIN, fingerprint: check(PROOF, { members: PLAIN }).fingerprint })).toThrow(
       'has the fingerprint',
     );
@@ -138,7 +138,7 @@ describe('the member list', () => {
 });
 
 describe('the verdict', () => {
-  it('has the query, the count, the cut-off, the signers and the limits', () => {
+  it('states the query, the count, the cut-off, the signers and the limits', () => {
     expect(words(PROOF)).toMatch(
       /exactly 3 entries under the key "shipment\/4711"[^]*position 2 in block 9[^]*Acme and Bolt signed[^]*never posted[^]*who may write[^]*after the cut-off\.$/,
     );

@@ -15,7 +15,7 @@ export interface HistoryFiles {
 }
 
 export interface HistoryProven extends HistoryStatement, HistorySigners {
-  /** Oldest first. */
+  /** The entries, oldest first. */
   readonly entries: readonly HistoryEntry[];
 }
 
@@ -31,7 +31,7 @@ export function checkHistoryProof(files: HistoryFiles, options: CosignatureOptio
   }
   const signers = checkSigners(text, statement, files.signatures, options);
   const entries = checkHistory(files.history, statement);
-  // Last, because the message says that nothing else is wrong.
+  // Checked last, because the message says that nothing else is wrong.
   if (!text.equals(files.statement)) throw convertedError('format', STATEMENT_FILE);
   return { ...statement, ...signers, entries };
 }
@@ -68,7 +68,7 @@ function readLine(line: string, at: number): HistoryEntry {
   throw new ProofError('format', `line ${at + 1} of ${HISTORY_FILE} is not an entry of a history`);
 }
 
-/** Undoes what editors and git do to a text file. The result has no line feed at its end. */
+/** Undoes the encoding and line-ending changes that editors and git make. The result has no final line feed. */
 function restoredText(file: Uint8Array): string {
   const bytes = plainText(file);
   const utf8 = bytes.toString('utf8');

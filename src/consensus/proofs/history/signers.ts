@@ -15,14 +15,14 @@ import { ProofError } from '../proof-error.js';
 const NAMESPACE = /^minichain\/([\da-f]{64})$/;
 
 export interface SignatureFile {
-  /** For messages only: the member list says whose key it is. */
+  /** Used only in messages. The member list determines who owns the key. */
   readonly name: string;
   readonly bytes: Uint8Array;
 }
 
-/** Who has signed a statement, and what that is worth. */
+/** The signers of a statement, and the grade of their signatures. */
 export interface HistorySigners extends Omit<Cosigned, 'network' | 'timeSeconds' | 'signed'> {
-  /** Signatures name the genesis of their network, but not its name. */
+  /** Signatures identify their network by its genesis, not by its name. */
   readonly network: { readonly genesis: Hash };
   /** Sorted by name; `key` is a fingerprint. A retired key is no longer in force. */
   readonly signed: readonly { readonly name: string; readonly key: string; readonly isRetired: boolean }[];
@@ -51,7 +51,7 @@ export function checkSigners(
   if (ignored.length === signatures.length && ignored.every((reason) => reason === NOT_COUNTED.unknown)) {
     throw new ProofError(
       'network',
-      `the proof is of the network ${genesis}, and the list has none of its keys: it is the list of another network, or older than the proof`,
+      `the proof is from the network ${genesis}, and the list has none of its keys: it is the list of another network, or older than the proof`,
     );
   }
 
@@ -104,10 +104,10 @@ function networkOf(signatures: readonly Decoded[], wanted: string | undefined): 
   const [genesis, other] = new Set(signatures.map((signature) => signature.genesis));
   if (genesis === undefined) throw new ProofError('signers', 'there is no signature: the .sig files are missing');
   if (other !== undefined)
-    throw new ProofError('network', `the signatures are of different networks, ${genesis} and ${other}`);
+    throw new ProofError('network', `the signatures are from different networks, ${genesis} and ${other}`);
   if (wanted === undefined || wanted === genesis) return genesis;
   const hint = /^[\da-f]{64}$/.test(wanted) ? '' : ': a history names its network only by the genesis, so give that';
-  throw new ProofError('network', `the proof is of the network ${genesis}, not of ${wanted}${hint}`);
+  throw new ProofError('network', `the proof is from the network ${genesis}, not from ${wanted}${hint}`);
 }
 
 /** @returns the members of that version; undefined for a list without versions. */

@@ -1,4 +1,4 @@
-// What the proof of a history shows, and what it does not, in sentences.
+// Describes in sentences what a history proof shows and what it does not.
 import { MAX_KEY_BYTES } from '../../history/keys.js';
 import type { HistoryQuery } from '../../history/query.js';
 import { listOf, momentInWords, say, type Sentence } from '../log/sentence.js';
@@ -9,9 +9,9 @@ import type { HistoryProven } from './history-proof.js';
 const MAX_SECONDS = 2 ** 32;
 
 export interface HistoryVerdict {
-  /** Everything that makes a valid proof amber. */
+  /** Warnings, each of which turns a valid proof's result amber. */
   readonly warnings: readonly Sentence[];
-  /** The first sentence has the query and the count. */
+  /** The findings. The first sentence states the query and the count. */
   readonly findings: readonly [Sentence, ...Sentence[]];
   /** What the proof does not show. */
   readonly limits: readonly Sentence[];
@@ -21,7 +21,7 @@ export function historyVerdictOf(proof: HistoryProven, nowSeconds: number): Hist
   return { warnings: warningsOf(proof, nowSeconds), findings: findingsOf(proof), limits: limitsOf(proof.query) };
 }
 
-/** The condition, and then the whole verdict. */
+/** Returns all sentences of the verdict, preceded by the fingerprint condition if the list was not pinned. */
 export function historySentencesOf(proof: HistoryProven, nowSeconds: number): Sentence[] {
   const { warnings, findings, limits } = historyVerdictOf(proof, nowSeconds);
   return [...(proof.isPinned ? [] : [conditionOf(proof.fingerprint)]), ...warnings, ...findings, ...limits];
@@ -57,7 +57,7 @@ function findingsOf(proof: HistoryProven): [Sentence, ...Sentence[]] {
   ];
 }
 
-/** With a leading space. The key is never shortened, because two keys may differ anywhere. */
+/** Describes the query, with a leading space. The key is never shortened, because two keys may differ anywhere. */
 function queryInWords({ key, authors, since, until }: HistoryQuery): Sentence {
   const parts = [
     key !== undefined && say` under the key ${{ name: key, isText: true, maxChars: 2 * MAX_KEY_BYTES }}`,

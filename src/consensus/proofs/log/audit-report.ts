@@ -1,4 +1,4 @@
-// An audit in words, for the terminal, the page and the saved report.
+// Describes an audit in sentences, for the terminal, the page and the saved report.
 import { isAllProven, type Audit, type AuditRow } from './audit.js';
 import { momentInWords, say, textOf, visible, type Sentence } from './sentence.js';
 import type { TlogProven } from './tlog-proof.js';
@@ -12,7 +12,10 @@ export const RESULT_NAMES: Readonly<Record<AuditRow['result'], string>> = {
   'no-document': 'no document',
 };
 
-/** The lists that valid proofs were checked against. A plain members.txt has a fingerprint for each network. */
+/**
+ * Returns one valid proof for each member list fingerprint. A plain members.txt has a different fingerprint in each
+ * network.
+ */
 export function listsOf({ rows }: Audit): TlogProven[] {
   const proofs = rows.flatMap((row) => ('proven' in row ? row.proven : []));
   return [...new Map(proofs.map((proven) => [proven.fingerprint, proven])).values()];
@@ -22,7 +25,7 @@ export function conditionsOf(audit: Audit): Sentence[] {
   return listsOf(audit).flatMap(({ isPinned, fingerprint }) => (isPinned ? [] : [conditionOf(fingerprint)]));
 }
 
-/** "Not all proven: 47 proven, 2 failed, 1 without a proof." */
+/** Returns a summary such as "Not everything is proven: 47 proven, 2 failed, 1 without a proof." */
 export function summaryOf(audit: Audit): string {
   const words = {
     ...RESULT_NAMES,

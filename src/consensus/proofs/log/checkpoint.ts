@@ -7,9 +7,12 @@ import type { OwnKey } from '../../private-key.js';
 import type { Member, SignerLine } from '../allowed-signers.js';
 import { ProofError } from '../proof-error.js';
 
-/** Without extension lines: programs differ on whether a cosignature covers those. */
+/**
+ * Matches a signed note. Extension lines are not allowed, because implementations disagree on whether a cosignature
+ * covers them.
+ */
 const NOTE = /^(minichain\/([\w.-]{1,64})\/([\da-f]{64})\n([1-9]\d{0,14})\n(\S{44})\n)\n((?:— [^\s+]+ \S+\n){1,100})$/;
-/** The type of key for cosignatures with Ed25519. */
+/** The key type byte of Ed25519 cosignatures. */
 const COSIGNER = Buffer.from([4]);
 
 export interface Checkpoint {
@@ -18,19 +21,19 @@ export interface Checkpoint {
   readonly network: { readonly name: string; readonly genesis: Hash };
   readonly size: number;
   readonly root: Buffer;
-  /** Those that have the form of an Ed25519 cosignature. Nobody has checked them yet. */
+  /** The signatures that have the form of an Ed25519 cosignature. They are not verified yet. */
   readonly signatures: readonly Cosignature[];
   /** Signatures of other algorithms. A verifier must ignore them, unless they claim a key that it knows. */
   readonly others: readonly Cosignature[];
 }
 
 export interface Cosignature {
-  /** As it stands in a note. */
+  /** The signature line as it appears in a note. */
   readonly line: string;
   readonly name: string;
-  /** Id of the key (4 bytes), time (8), signature (64). */
+  /** The key id (4 bytes), the time (8 bytes) and the signature (64 bytes). */
   readonly bytes: Buffer;
-  /** Of signing, in seconds since the epoch. */
+  /** Time of signing, in seconds since the epoch. */
   readonly time: number;
 }
 
@@ -41,7 +44,7 @@ export function checkpointText({ name, genesis }: Checkpoint['network'], size: n
 /** @throws ProofError `format` */
 export function readCheckpoint(note: string): Checkpoint {
   const [, text, name = '', genesis = '', size, root = '', lines = ''] = NOTE.exec(note) ?? [];
-  if (text === undefined) throw new ProofError('format', 'the signed part is damaged, or is not of a minichain');
+  if (text === undefined) throw new ProofError('format', 'the signed part is corrupt, or is not from a minichain');
   const all = lines.match(/.+\n/g)!.map((line) => {
     const [, signer, base64] = line.trimEnd().split(' ');
     const bytes = fromBase64(base64!);
@@ -52,14 +55,14 @@ export function readCheckpoint(note: string): Checkpoint {
   return { text, network: { name, genesis }, size: Number(size), root: fromBase64(root), signatures, others };
 }
 
-/** @throws ProofError `format` unless it is the one base64 of its bytes. Buffer would take others too. */
+/** @throws ProofError `format` unless the text is canonical base64. Buffer.from would also accept other forms. */
 export function fromBase64(text: string): Buffer {
   const bytes = Buffer.from(text, 'base64');
   if (bytes.toString('base64') === text) return bytes;
-  throw new ProofError('format', `the line with "${text.slice(0, 20)}" is damaged`);
+  throw new ProofError('format', `the line with "${text.slice(0, 20)}" is corrupt`);
 }
 
-/** @returns the line of the signature. */
+/** Signs a checkpoint's text and returns the signature line. */
 export function cosign(text: string, name: string, key: OwnKey, time: number): string {
   const head = Buffer.concat([keyId(name, key.publicKey)], 12);
   head.writeBigUInt64BE(BigInt(time), 4);
@@ -75,26 +78,29 @@ export function keysNamedBy({ name }: Cosignature, members: readonly Member[]): 
   return members.find((member) => noteName(member.name) === name)?.keys ?? [];
 }
 
-/** The key that a signature claims to be of. */
+/** Returns the key that the signature's name and key id refer to. */
 export function keyOf(signature: Cosignature, members: readonly Member[]): SignerLine | undefined {
   const id = signature.bytes.subarray(0, 4);
   return keysNamedBy(signature, members).find(({ publicKey }) => keyId(signature.name, publicKey).equals(id));
 }
 
-/** Whether the member made this signature, and its name or its key id was damaged afterwards. */
+/** Reports whether the member made this signature, but its name or key id was corrupted afterwards. */
 export function isMislabelled(signature: Cosignature, text: string, name: string, key: SignerLine): boolean {
   const hasName = signature.name === noteName(name);
   const hasId = keyId(name, key.publicKey).equals(signature.bytes.subarray(0, 4));
   return hasName !== hasId && isCosignedBy(signature, text, key);
 }
 
-/** A key as other programs for transparency logs take it. */
+/** Formats a key as the verifier key that other transparency log tools expect. */
 export function verifierKey(name: string, publicKey: Uint8Array): string {
   const typed = Buffer.concat([COSIGNER, publicKey]).toString('base64');
   return `${noteName(name)}+${keyId(name, publicKey).toString('hex')}+${typed}`;
 }
 
-/** Votes, entries, SSH and TLS begin otherwise, so no signature can pass for one of those. */
+/**
+ * The signed bytes of votes, entries, SSH and TLS have different prefixes, so a cosignature cannot be mistaken for any
+ * of them.
+ */
 const signedBytes = (text: string, time: number): Buffer => Buffer.from(`cosignature/v1\ntime ${time}\n${text}`);
 const noteName = (name: string): string => name.replaceAll(/[\s+]/g, '_');
 const keyId = (name: string, publicKey: Uint8Array): Buffer =>

@@ -19,10 +19,12 @@ export interface CosignatureOptions {
   readonly fingerprint?: string | undefined;
 }
 
-/** Who has signed a checkpoint, and what that is worth. */
+/** The signers of a checkpoint, and the grade of their signatures. */
 export interface Cosigned {
   readonly network: { readonly name: string; readonly genesis: string };
-  /** The entry existed by then, in seconds since the epoch, unless `needed` members lied or had wrong clocks. */
+  /**
+   * The time by which the entry existed, in seconds since the epoch, unless `needed` members lied or had wrong clocks.
+   */
   readonly timeSeconds: number;
   readonly needed: number;
   /** Sorted by name; `key` is a fingerprint. A retired key is no longer in force. */
@@ -32,14 +34,17 @@ export interface Cosigned {
     readonly timeSeconds: number;
     readonly isRetired: boolean;
   }[];
-  /** Why the other signatures do not count, in words. */
+  /** Messages that explain why the other signatures do not count. */
   readonly notCounted: readonly string[];
   readonly grade: Grade;
-  /** undefined unless the grade is weak. */
+  /** Undefined unless the grade is weak. */
   readonly weakness: Weakness | undefined;
-  /** Of the member list. The auditor confirms it with the members. */
+  /** Fingerprint of the member list. The auditor confirms it with the members. */
   readonly fingerprint: string;
-  /** Whether the caller gave that fingerprint. If not, the result holds only if the members confirm it. */
+  /**
+   * Whether the caller supplied that fingerprint. If not, the result is valid only if the members confirm the
+   * fingerprint.
+   */
   readonly isPinned: boolean;
   /** All keys of the list. Dates are in seconds since the epoch. */
   readonly listed: readonly {
@@ -55,7 +60,7 @@ type Checked =
   | ({ readonly kind: 'valid'; readonly name: string } & Signature)
   | { readonly kind: 'unknown' | 'stolen' | 'renamed' };
 
-/** They name nobody, because anybody can put any name on a signature that is not checked. */
+/** These messages name no signer, because anybody can put any name on an unverified signature. */
 export const NOT_COUNTED: Readonly<Record<Checked['kind'], string>> = {
   valid: 'a signature is by a retired key',
   unknown: 'a signature is by a key that is not in the list',
@@ -66,9 +71,9 @@ export const NOT_COUNTED: Readonly<Record<Checked['kind'], string>> = {
 /** @throws ProofError unless enough members of the list have signed the checkpoint. */
 export function checkCosignatures(checkpoint: Checkpoint, options: CosignatureOptions): Cosigned {
   const { network, signatures, text } = checkpoint;
-  const where = `the proof is of network ${network.name} (${network.genesis})`;
+  const where = `the proof is from network ${network.name} (${network.genesis})`;
   if (![undefined, network.name, network.genesis].includes(options.network)) {
-    throw new ProofError('network', `${where}, not of ${options.network}`);
+    throw new ProofError('network', `${where}, not from ${options.network}`);
   }
   const list = readMemberList(options.members, network.genesis);
   const isPinned = options.fingerprint !== undefined;
@@ -108,8 +113,9 @@ export function checkCosignatures(checkpoint: Checkpoint, options: CosignatureOp
 }
 
 /**
- * A member's damaged signature must not be ignored like a stranger's: the rest could be the quorum of an earlier list,
- * with an earlier time. @throws ProofError `signature`
+ * Rejects a corrupt signature of a listed member. If it were ignored like an unknown key's signature, the remaining
+ * ones could form a quorum of an earlier list and prove an earlier time.
+ * @throws ProofError `signature`
  */
 function refuseDamaged({ signatures, others, text }: Checkpoint, { lines }: MemberList): void {
   for (const line of lines) {
@@ -118,12 +124,12 @@ function refuseDamaged({ signatures, others, text }: Checkpoint, { lines }: Memb
       others.some((signature) => keyOf(signature, [{ name, keys: [line] }]) !== undefined) ||
       signatures.some((signature) => isMislabelled(signature, text, name, line))
     ) {
-      throw new ProofError('signature', `the signature of ${textOf([{ name }])} is damaged`);
+      throw new ProofError('signature', `the signature of ${textOf([{ name }])} is corrupt`);
     }
   }
 }
 
-/** @throws ProofError `signature` if a listed key has not made the signature. */
+/** @throws ProofError `signature` if the signature names a listed key but does not verify. */
 function checkSignature(signature: Cosignature, text: string, { roster, lines }: MemberList): Checked {
   const line = keyOf(signature, [{ name: signature.name, keys: lines }]);
   if (line === undefined) return { kind: 'unknown' };

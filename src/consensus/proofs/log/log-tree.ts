@@ -1,9 +1,10 @@
-// The Merkle tree of RFC 6962 in tiles of 256 hashes (c2sp.org/tlog-tiles). Hashes in a row are one buffer.
+// The Merkle tree of RFC 6962 in tiles of 256 hashes (c2sp.org/tlog-tiles). A sequence of hashes is stored as one
+// buffer.
 import { sha256Into } from '../../hash.js';
 
 export const TILE_WIDTH = 256;
 const HASH = 32;
-/** What is hashed: a leaf behind the byte 0, or two hashes behind the byte 1. */
+/** Scratch buffers for hash input: the byte 0 followed by a leaf, or the byte 1 followed by two hashes. */
 const LEAF = Buffer.alloc(1 + 0xffff);
 const PAIR = Buffer.alloc(1 + 2 * HASH, 1);
 
@@ -22,7 +23,7 @@ export function leafHashes(leaves: readonly Uint8Array[]): Buffer {
   return hashes;
 }
 
-/** The root over hashes of one height, whose number is a power of two. */
+/** Returns the root of a row of hashes whose count is a power of two. */
 function joinHashes(...parts: readonly Buffer[]): Buffer {
   const row = Buffer.concat(parts);
   for (let length = row.length; length > HASH; length /= 2) {
@@ -34,7 +35,7 @@ function joinHashes(...parts: readonly Buffer[]): Buffer {
   return row.subarray(0, HASH);
 }
 
-/** Adds hashes to a level that has `size` of them. A tile that is full becomes one hash of the level above. */
+/** Appends hashes to a level that already has `size` hashes. Each full tile adds one hash to the level above. */
 export function appendHashes(tiles: Tiles, size: number, hashes: Buffer, level = 0): void {
   const first = Math.floor(size / TILE_WIDTH);
   const kept = (size % TILE_WIDTH) * HASH;
@@ -48,7 +49,7 @@ export function appendHashes(tiles: Tiles, size: number, hashes: Buffer, level =
   if (above.length > 0) appendHashes(tiles, first, Buffer.concat(above), level + 1);
 }
 
-/** The root of the tree of `end` leaves, or of its subtree that begins with leaf `first`. */
+/** Returns the root of the tree with `end` leaves, or of its subtree that begins at leaf `first`. */
 export function treeRoot(tiles: Tiles, end: number, first = 0): Buffer {
   const length = end - first;
   const half = powerBelow(length);
@@ -61,12 +62,14 @@ export function treeRoot(tiles: Tiles, end: number, first = 0): Buffer {
   return joinHashes(tiles.readTile(level, Math.floor(at / TILE_WIDTH)).subarray(start, start + count * HASH));
 }
 
-/** From the sibling of a leaf up to a child of the root. */
+/** Returns the inclusion path of a leaf, from its sibling up to a child of the root. */
 export function pathOf(tiles: Tiles, index: number, size: number): Buffer[] {
   return siblingsOf(index, 0, size).map(([first, end]) => treeRoot(tiles, end, first));
 }
 
-/** The root that a path leads to; undefined where it has too many or too few hashes. */
+/**
+ * Returns the root that a path leads to, or undefined if the index is out of range or the path has the wrong length.
+ */
 export function rootOfPath(leaf: Buffer, index: number, size: number, path: readonly Buffer[]): Buffer | undefined {
   const siblings = siblingsOf(index, 0, size);
   if (index >= size || siblings.length !== path.length) return undefined;
@@ -76,7 +79,7 @@ export function rootOfPath(leaf: Buffer, index: number, size: number, path: read
   );
 }
 
-/** The leaves below each hash of a path (RFC 6962, section 2.1.1). */
+/** Returns the range of leaves below each hash of a path (RFC 6962, section 2.1.1). */
 function siblingsOf(index: number, first: number, end: number): [first: number, end: number][] {
   if (end - first <= 1) return [];
   const middle = first + powerBelow(end - first);
@@ -84,7 +87,7 @@ function siblingsOf(index: number, first: number, end: number): [first: number, 
   return [...siblingsOf(index, middle, end), [first, middle]];
 }
 
-/** The greatest power of two below n, from n = 2 on. */
+/** Returns the greatest power of two below n, for n >= 2. */
 function powerBelow(n: number): number {
   return 2 ** ((n - 1).toString(2).length - 1);
 }

@@ -1,11 +1,11 @@
-// Finds names that a reader could take for other names.
+// Finds names that a reader could mistake for other names.
 
 /** Cyrillic and Greek letters, digits and the letter i, each followed by the Latin letter that it resembles. */
 const PAIRS = 'аaвbсcԁdеeһhнhіlјjкkмmоoрpԛqѕsтtԝwхxуyαaβbεeζzηhιlκkμmνnοoρpτtυyχx0o1lil';
 const RESEMBLES = new Map(PAIRS.match(/../g)!.map((pair) => [pair[0]!, pair[1]!]));
 const FOREIGN = String.raw`[\p{Script=Cyrillic}\p{Script=Greek}]`;
 const MIXED_SCRIPTS = new RegExp(String.raw`\p{Script=Latin}${FOREIGN}|${FOREIGN}\p{Script=Latin}`, 'u');
-/** Joiners are left out: Persian and emoji need them. */
+/** Invisible characters, except for the joiners that Persian and emoji need. */
 const INVISIBLE = /(?![\u200c\u200d])[\p{Cc}\p{Cf}]/u;
 
 /** Whether a name has invisible characters, or mixes Latin with Cyrillic or Greek letters within a word. */

@@ -1,16 +1,16 @@
-// Sorts the files that an auditor was given: which proof belongs to which document.
+// Matches the proofs that an auditor was given with their documents.
 import { stampedDigest, type ProofData } from '../proof-data.js';
 import { unlessRefused } from '../proof-error.js';
 import { TLOG_SUFFIX, isTlogProof, readTlogProof } from './tlog-proof.js';
 
 export interface GivenFile extends ProofData {
-  /** With its folders. No two files have the same. */
+  /** The file's path, including directories. It is unique among the given files. */
   readonly path: string;
-  /** Why the file could not be read. It then has no bytes. */
+  /** Why the file could not be read. If set, `bytes` is undefined. */
   readonly problem?: string;
 }
 
-/** At least one of the two is there. */
+/** A document and its proof. At least one of them is defined. */
 export interface Pair {
   readonly document: GivenFile | undefined;
   readonly proof: GivenFile | undefined;
@@ -21,7 +21,7 @@ export interface IgnoredFile {
   readonly reason: string;
 }
 
-/** These apply only to files for which no proof was given. */
+/** Patterns of files to ignore, with the reason. They apply only to files for which no proof was given. */
 const IGNORED: readonly (readonly [RegExp, string])[] = [
   [/(^|[/\\])(\.DS_Store|Thumbs\.db|desktop\.ini|\._[^/\\]*)$/i, 'a file of the operating system'],
   [/\.(tlog-proof|ots)\.old\d+$/i, 'a proof that was replaced'],
@@ -68,12 +68,15 @@ function whyIgnored({ path }: GivenFile): string | undefined {
   return IGNORED.find(([pattern]) => pattern.test(path))?.[1];
 }
 
-/** The SHA-256 of the document that a proof is about. A damaged proof is reported when it is checked. */
+/**
+ * Returns the SHA-256 of the proof's document. A corrupt proof yields undefined here and is reported when it is
+ * verified.
+ */
 function digestIn({ bytes }: GivenFile): Buffer | undefined {
   return bytes && unlessRefused(() => stampedDigest(readTlogProof(bytes).entry));
 }
 
-/** One document and one proof belong together, whatever their names. */
+/** Pairs a single document with a single proof, whatever their names. */
 function joinedIfAlone(pairs: Pair[]): Pair[] {
   const [first, second] = pairs;
   if (pairs.length !== 2 || first?.proof !== undefined || second?.document !== undefined) return pairs;

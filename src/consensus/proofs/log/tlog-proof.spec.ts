@@ -37,7 +37,7 @@ function* changed(text: string): Generator<Buffer> {
   }
 }
 
-it('says by when the entry existed, and how many would have to lie', () => {
+it('reports the time by which the entry existed, and how many members would have to lie', () => {
   expect(outcome(PROOF)).toBe(
     `This holds only if the members confirm the fingerprint ${FINGERPRINT}. ` +
       'The text "paid" existed by 21 December 2026, 00:35:21 UTC. Acme, Bolt and Corp signed this. ' +
@@ -46,11 +46,11 @@ it('says by when the entry existed, and how many would have to lie', () => {
   expect(outcome(OF_ONE, ACME)).toContain('Only Acme vouches for this, by its own clock.');
 });
 
-it('lets no single member make an entry older', () => {
+it('does not let a single member backdate an entry', () => {
   expect(outcome(proofSignedAt({ acme: AT - 604_800, bolt: AT }))).toContain('21 December 2026, 00:35:21');
 });
 
-it('refuses a proof or a list with any byte but a blank line changed, if every signature is needed', () => {
+it('rejects any changed byte outside blank lines in a proof or list, if every signature is needed', () => {
   const holds = (text: string): boolean => !text.startsWith('refused');
   const lines = (text: string): string => text.replaceAll(/\s*\n\s*/g, '\n').trim();
   const proofs = [...changed(OF_TWO)].filter((proof) => lines(String(proof)) !== lines(OF_TWO));
@@ -60,7 +60,7 @@ it('refuses a proof or a list with any byte but a blank line changed, if every s
 });
 
 it.each([
-  ['with line breaks of Windows', PROOF.replaceAll('\n', '\r\n'), LIST],
+  ['with Windows line endings', PROOF.replaceAll('\n', '\r\n'), LIST],
   ['as UTF-16', Buffer.from(`\ufeff${PROOF}`, 'utf16le'), LIST],
   ['with blank lines and blanks', `\n ${PROOF.replaceAll('\n', ' \t\r\n\r\n')} \n`, LIST],
   ['without its blank lines', PROOF.replaceAll('\n\n', '\n'), LIST],
@@ -75,7 +75,7 @@ it.each([
   ['with an unknown key under the name of a member', PROOF, ACME + BOLT + memberLine('corp', '', 'new')],
   ['after a key was replaced', OF_TWO, ACME + memberLine('bolt', UNTIL) + CORP + memberLine('bolt', SINCE, 'new')],
   ['after one of three keys was stolen', PROOF, ACME + BOLT + memberLine('corp', SINCE, 'new')],
-])('a proof holds %s', (_, proof, list) => {
+])('accepts a proof %s', (_, proof, list) => {
   expect(outcome(proof, list)).toContain('existed by 21 December 2026, 00:35:21');
 });
 
@@ -83,7 +83,7 @@ it.each([
   ['too few signatures', OF_ONE, LIST, /signers: too few members have signed: 1, and it takes 2$/],
   ['one signature twice', OF_ONE + OF_ONE.slice(OF_ONE.indexOf('—')), LIST, /signers: too few/],
   ['two of four members', OF_TWO, LIST + memberLine('dora'), /it takes 3/],
-  ['a stranger', proofSignedAt({ acme: AT, eve: AT }), LIST, /a signature is by a key that is not in the list/],
+  ['an unknown signer', proofSignedAt({ acme: AT, eve: AT }), LIST, /a signature is by a key that is not in the list/],
   [
     'a stolen key that it needs',
     OF_TWO,
@@ -94,13 +94,13 @@ it.each([
   ['another list', PROOF, memberLine('dora'), /network: .* it is the list of another network/],
   ['a key for another network', OF_ONE, memberLine('acme', 'namespaces="minichain/cd*"'), /^refused, network: /],
   ['half of the file', PROOF.slice(0, 300), LIST, /^refused, format: /],
-])('a proof is refused with %s', (_, proof, list, reason) => {
+])('rejects a proof with %s', (_, proof, list, reason) => {
   expect(outcome(proof, list)).toMatch(reason);
 });
 
-it('refuses a proof of another network than the one that is asked for', () => {
+it('rejects a proof from a different network than the requested one', () => {
   expect(outcome(PROOF, LIST, 'our-log')).toContain('existed by');
-  expect(outcome(PROOF, LIST, 'theirs')).toMatch(/network: the proof is of network our-log .*, not of theirs/);
+  expect(outcome(PROOF, LIST, 'theirs')).toMatch(/network: the proof is from network our-log .*, not from theirs/);
 });
 
 it('takes the quorum from an export, and names retired keys', () => {
@@ -135,13 +135,13 @@ it('lists a stolen key as not counted while a quorum remains', () => {
   });
 });
 
-it('accepts another number of members than the quorum', () => {
+it('accepts a required number of members that differs from the quorum', () => {
   expect(checkTlogProof(OF_ONE, { members: LIST, need: 1 })).toMatchObject({ needed: 1, weakness: 'below-quorum' });
   expect(checkTlogProof(PROOF, { members: LIST, need: 3 })).toMatchObject({ grade: 'full', timeSeconds: AT + 1 });
   expect(() => checkTlogProof(OF_TWO, { members: LIST, need: 3 })).toThrow('signed: 2, and it takes 3');
 });
 
-it('reports a name with a blank as the list has it', () => {
+it('reports a name that contains a space exactly as it is listed', () => {
   const members = writeExport(historyOf([['Acme Corp']]));
   const { signed } = checkTlogProof(proofSignedAt({ 'Acme Corp': AT }), { members });
   expect(signed).toMatchObject([{ name: member('Acme Corp').name, isRetired: false }]);

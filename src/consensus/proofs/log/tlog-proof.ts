@@ -1,4 +1,4 @@
-// A final entry with the signatures of members: c2sp.org/tlog-proof. The line `extra` holds the entry.
+// The proof of a final entry, signed by members (c2sp.org/tlog-proof). The `extra` line contains the entry.
 import type { Hash } from '../../codec.js';
 import type { Entry } from '../../transaction.js';
 import { fromBase64, readCheckpoint, type Checkpoint } from './checkpoint.js';
@@ -11,18 +11,18 @@ import { checkData, type ProofData } from '../proof-data.js';
 
 const TLOG_HEAD = 'c2sp.org/tlog-proof@v1';
 export const TLOG_SUFFIX = '.tlog-proof';
-/** Leaves room for 100 signatures of post-quantum size. */
+/** Large enough for 100 post-quantum signatures. */
 export const MAX_TLOG_BYTES = 1024 * 1024;
-/** Of the lines that are not empty: the head, the entry, its index, the path, and the checkpoint with its signatures. */
+/** Matches the non-empty lines: the head, the entry, its index, the path, and the checkpoint with its signatures. */
 const FORM = /^(.*)\nextra (\S{1,65536})\nindex (0|[1-9]\d{0,14})\n((?:\S{42}[^\s=]=\n){0,63})(.+\n.+\n.+\n)([^]+)$/;
 
-/** What a proof with the signatures of members has shown. */
+/** The result of verifying a .tlog-proof. */
 export interface TlogProven extends Cosigned {
   readonly id: Hash;
   readonly entry: Entry;
   /** The fingerprint of the key that signed the entry, if any. */
   readonly author: string | undefined;
-  /** Of the document that was compared, if the entry is the stamp of a document. */
+  /** SHA-256 of the compared document, if the entry is the stamp of a document. */
   readonly fileSha256: string | undefined;
   /** The position of the entry in the log. */
   readonly index: number;
@@ -38,12 +38,14 @@ export function writeTlogProof(leaf: Buffer, index: number, path: readonly Buffe
   return [TLOG_HEAD, `extra ${leaf.toString('base64')}`, `index ${index}`, ...hashes, '', note].join('\n');
 }
 
-/** Whether the file begins like a .tlog-proof. It may still be damaged. */
+/** Reports whether the file begins like a .tlog-proof. The file may still be corrupt. */
 export function isTlogProof(file: Uint8Array): boolean {
   return /^c2sp\.org\/|^.{20,24}\nextra /.test(tidied(file.subarray(0, 1024)));
 }
 
-/** Undoes what mail and editors do: other encodings and line ends, blank lines, and blanks around lines. */
+/**
+ * Undoes changes by mail programs and editors: other encodings and line endings, blank lines, and blanks around lines.
+ */
 function tidied(file: Uint8Array): string {
   const lines = plainText(file)
     .toString('utf8')
@@ -51,11 +53,11 @@ function tidied(file: Uint8Array): string {
   return lines.flatMap((line) => (line.trim() === '' ? [] : `${line.trim()}\n`)).join('');
 }
 
-/** Checks all that needs no list of members. @throws ProofError */
+/** Parses a proof and checks everything that does not need the member list. @throws ProofError */
 export function readTlogProof(file: Uint8Array | string): ReadProof {
   const text = file.length > MAX_TLOG_BYTES ? '' : tidied(Buffer.from(file));
   const [, head, extra = '', place, hashes = '', signed = '', signatures = ''] = FORM.exec(text) ?? [];
-  if (head !== TLOG_HEAD) throw new ProofError('format', 'this is no whole .tlog-proof: get the file again');
+  if (head !== TLOG_HEAD) throw new ProofError('format', 'this is not a complete .tlog-proof: get the file again');
   const checkpoint = readCheckpoint(`${signed}\n${signatures}`);
   const [leaf, index] = [fromBase64(extra), Number(place)];
   const root = rootOfPath(leaf, index, checkpoint.size, hashes.split('\n').slice(0, -1).map(fromBase64));

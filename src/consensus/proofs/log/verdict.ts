@@ -1,23 +1,26 @@
-// What a .tlog-proof shows, in sentences.
+// Describes in sentences what a .tlog-proof shows.
 import type { Weakness } from '../../membership/roster.js';
 import { isDisguised, lookAlikes } from './look-alikes.js';
 import { listOf, momentInWords, say, type Name, type Sentence } from './sentence.js';
 import type { TlogProven } from './tlog-proof.js';
 
 const NUMBERS = ['no', 'one', 'two', 'three', 'four', 'five'];
-/** Honest clocks differ by less. */
+/** Honest clocks differ by less than this. */
 export const CLOCK_TOLERANCE_SECONDS = 600;
 
 export const ASK_MEMBERS = 'Ask the members yourself, not through whoever gave you these files.';
 
-/** Why a proof is weak, as the rest of a sentence. */
+/** The reasons why a proof is weak, phrased to complete a sentence. */
 export const WEAKNESSES: Readonly<Record<Weakness, string>> = {
   'former-members': "fewer than two of today's members vouch for it",
   'dates-only': 'its signers are a quorum only by the dates in the list, and of no single list',
   'below-quorum': 'fewer members than a quorum have signed',
 };
 
-/** The condition, the warnings and then the findings. @param fileName of the document that was compared. */
+/**
+ * Returns the fingerprint condition, the warnings and the findings, in that order. @param fileName the compared
+ * document.
+ */
 export function verdictOf(proof: TlogProven, fileName: string | undefined, nowSeconds: number): Sentence[] {
   return [
     ...(proof.isPinned ? [] : [conditionOf(proof.fingerprint)]),
@@ -30,7 +33,7 @@ export function conditionOf(fingerprint: string): Sentence {
   return say`This holds only if the members confirm the fingerprint ${fingerprint}.`;
 }
 
-/** Everything that makes a valid proof amber. */
+/** Returns the warnings, each of which turns a valid proof's result amber. */
 export function warningsOf(proof: TlogProven, fileName: string | undefined, nowSeconds: number): Sentence[] {
   const early = proof.signed.filter(({ timeSeconds }) => timeSeconds > nowSeconds + CLOCK_TOLERANCE_SECONDS);
   return [
@@ -43,7 +46,7 @@ export function warningsOf(proof: TlogProven, fileName: string | undefined, nowS
   ];
 }
 
-/** @param otherName of the file or key that the proof is about. */
+/** @param otherName the name of the file or key that the proof is about. */
 export function nameWarningsOf({ listed }: Pick<TlogProven, 'listed'>, otherName: string | undefined): Sentence[] {
   const names = [...new Set(listed.map(({ name }) => name))];
   const quoted = (name: string): Sentence => [{ name, isText: true }];
@@ -55,7 +58,7 @@ export function nameWarningsOf({ listed }: Pick<TlogProven, 'listed'>, otherName
   ];
 }
 
-/** The first sentence says by when the document or text existed. */
+/** Returns the findings. The first sentence states the time by which the document or text existed. */
 export function findingsOf(proof: TlogProven, fileName: string | undefined): [Sentence, ...Sentence[]] {
   const { entry, author, needed, signed, timeSeconds, grade, notCounted } = proof;
   const what = fileName === undefined ? say`The text ${{ name: entry.data, isText: true }}` : [{ name: fileName }];
@@ -79,7 +82,7 @@ export function signersOf({
   return listOf(signed.map(({ name, isRetired }) => say`${memberName(name)}${isRetired ? ' (retired key)' : ''}`));
 }
 
-/** "from 1 May 2026, 09:00:00 UTC until …", or an empty text for a key without dates. */
+/** Returns "from 1 May 2026, 09:00:00 UTC until …", or an empty string for a key without dates. */
 export function datesOf({ validAfter, validBefore }: TlogProven['listed'][number]): string {
   const from = validAfter === undefined ? [] : [`from ${momentInWords(validAfter)}`];
   const until = validBefore === undefined ? [] : [`until ${momentInWords(validBefore)}`];

@@ -26,8 +26,8 @@ function verify(proof: JsonProof, list = LIST, need?: number): Proven {
   return verifyJsonProof(JSON.stringify(proof), { signers: { lines: readSigners(list), need } });
 }
 
-describe('a proof with signatures of members', () => {
-  it('holds once more than half of the list have signed, and says who', () => {
+describe('a proof with witness signatures', () => {
+  it('is valid once more than half of the list have signed, and names the signers', () => {
     const proven = verify(chain.signedJson(3, [alice, bob]));
     expect(proven.signatures?.members).toEqual({ signed: ['alice', 'bob'], total: 3, needed: 2, notCounted: [] });
     const words = describeProof(proven);
@@ -51,7 +51,7 @@ describe('a proof with signatures of members', () => {
     );
   });
 
-  it('counts members, not keys', () => {
+  it('counts signers, not keys', () => {
     const twice = `${lineOf('alice,alice@work', alice)}${lineOf('alice@work', carol)}${lineOf('bob', bob)}`;
     expect(() => verify(chain.signedJson(3, [alice, carol]), twice)).toThrow(
       '1 of 2 members (alice), and 2 are needed',
@@ -60,7 +60,7 @@ describe('a proof with signatures of members', () => {
     expect(() => verify(chain.signedJson(3, [alice]), shared)).toThrow('1 of 2 members (alice), and 2 are needed');
   });
 
-  it('fails for a forged chain with more work, also where one key was stolen', () => {
+  it('fails for a forged chain with more work, even if one key was stolen', () => {
     const forged = chain.fork(2, 30);
     const proof = forged.signedJson(3, [carol]);
     expect(verifyJsonProof(JSON.stringify(proof)).work).toBeGreaterThan(verify(chain.signedJson(3, [alice, bob])).work);
@@ -70,18 +70,18 @@ describe('a proof with signatures of members', () => {
   });
 
   it.each([
-    ['in other words', `${statementOf({ height: 4, hash: chain.blocks[4]!.hash })} Really.`, genesis.hash],
-    ['about a block that is not there', statementOf({ height: 4, hash: 'ab'.repeat(32) }), genesis.hash],
+    ['with different wording', `${statementOf({ height: 4, hash: chain.blocks[4]!.hash })} Really.`, genesis.hash],
+    ['about an unknown block', statementOf({ height: 4, hash: 'ab'.repeat(32) }), genesis.hash],
     ['about a block after the headers', statementOf({ height: 99, hash: 'ab'.repeat(32) }), genesis.hash],
-    ['about a block before that of the entry', statementOf({ height: 2, hash: chain.blocks[2]!.hash }), genesis.hash],
+    ['about a block before the entry\'s block', statementOf({ height: 2, hash: chain.blocks[2]!.hash }), genesis.hash],
     ['for another network', statementOf({ height: 4, hash: chain.blocks[4]!.hash }), 'cd'.repeat(32)],
   ])('fails with a statement %s', (_, text, network) => {
     const witnesses = [signedEntry(text, network, bob).bytes.toString('hex')];
     expect(failedCheck(() => verify({ ...chain.signedJson(3, [alice]), witnesses }, LIST, 1))).toBe('signature');
   });
 
-  it('needs a form that has them, and a list for this network', () => {
-    expect(() => verify(chain.json(3, 1))).toThrow('the proof holds no signatures: get one with `minichain proof');
+  it('needs a format that carries signatures, and a list for this network', () => {
+    expect(() => verify(chain.json(3, 1))).toThrow('the proof contains no signatures: get one with `minichain proof');
     const signers = { lines: readSigners(LIST) };
     expect(failedCheck(() => verifyMerkleBlock(chain.merkleBlock(3, 1), chain.trusted(), { signers }))).toBe('signers');
     expect(() => verify(chain.signedJson(3, [alice]), lineOf('alice', alice, 'namespaces="git" '))).toThrow(
@@ -95,7 +95,7 @@ describe('a proof with signatures of members', () => {
 
 const keygen = needOf('ssh-keygen');
 
-describe.skipIf(keygen.isMissing)(`a line of the list is read as by ssh-keygen -Y verify${keygen.note}`, () => {
+describe.skipIf(keygen.isMissing)(`the list of signers and ssh-keygen -Y verify${keygen.note}`, () => {
   const at = chain.tip.header.time;
   const stamp = (seconds: number): string => `${new Date(seconds * 1000).toISOString().replaceAll(/[-:T]|\..*/g, '')}Z`;
   const text = statementOf({ height: 8, hash: chain.tip.hash });
@@ -116,7 +116,7 @@ describe.skipIf(keygen.isMissing)(`a line of the list is read as by ssh-keygen -
     ['valid-after="20000101", ', false],
     ['cert-authority ', false],
     ['something ', false],
-  ])('with the options %s', (options, isGood) => {
+  ])('agree on the options %s', (options, isGood) => {
     const directory = temporaryDirectory();
     const [list, signature] = ['list', 'sig'].map((name) => join(directory, name)) as [string, string];
     writeFileSync(list, lineOf('alice', alice, options));

@@ -7,42 +7,47 @@ import { readEntry } from '../read-entry.js';
 import { readStatement } from './statement.js';
 import type { Steps } from '../pausable-check.js';
 
-/** Whose signatures the verifier wants to see. */
+/** The witness signatures that the verifier requires. */
 export interface SignersWanted {
-  /** By readSigners. */
+  /** The list of signers, as returned by readSigners. */
   readonly lines: readonly SignerLine[];
-  /** So many members; by default more than half of them. */
+  /** Number of signers required; by default more than half of the list. */
   readonly need?: number | undefined;
 }
 
-/** Who has signed the block of the entry, or a later one. */
+/** The witnesses that have signed the entry's block or a later one. */
 export interface Signatures {
   /** Fingerprints of the keys. */
   readonly keys: readonly string[];
-  /** By the list of signers; undefined without one. */
+  /**
+   * The signers according to the verifier's list, or undefined without a list. The released field name means witnesses.
+   */
   readonly members: SignedMembers | undefined;
 }
 
 export interface SignedMembers {
-  /** The names of those who have signed. */
+  /** Names of the witnesses that have signed. */
   readonly signed: readonly string[];
-  /** All members in the list. */
+  /** Number of witnesses in the list. */
   readonly total: number;
   readonly needed: number;
-  /** Keys that count for nobody: not in the list (`member` is null), or not valid at the time of the block. */
+  /**
+   * Keys that do not count, because they are not in the list (`member` is null) or were not valid at the time of the
+   * block.
+   */
   readonly notCounted: readonly { readonly key: string; readonly member: string | null }[];
 }
 
-/** A signature of a block. */
+/** A witness's signature of a block. */
 interface Vote {
   readonly key: string;
   readonly block: BlockNode;
 }
 
 /**
- * Checks the signatures in a proof whose headers are linked.
- * @param tip of these headers.
- * @throws ProofError `signature` for one that does not hold; `signers` where too few members have signed.
+ * Checks the witness signatures of a proof whose headers are already linked.
+ * @param tip the last of those headers.
+ * @throws ProofError `signature` for an invalid signature, or `signers` if too few witnesses have signed.
  */
 export function* stepsOfSignatures(
   { witnesses, block_height: height }: JsonProof,
@@ -52,7 +57,7 @@ export function* stepsOfSignatures(
 ): Steps<Signatures | undefined> {
   if (witnesses === undefined) {
     if (wanted === undefined) return undefined;
-    throw new ProofError('signers', 'the proof holds no signatures: get one with `minichain proof --from signed`');
+    throw new ProofError('signers', 'the proof contains no signatures: get one with `minichain proof --from signed`');
   }
   const votes: Vote[] = [];
   for (const hex of witnesses) {
@@ -63,12 +68,12 @@ export function* stepsOfSignatures(
   return { keys, members: wanted && countMembers(votes, genesis, wanted, height) };
 }
 
-/** @throws ProofError `signers` for proofs in a form that has no room for signatures. */
+/** For formats that cannot carry signatures. @throws ProofError `signers` if the verifier requires any. */
 export function refuseSigners(wanted: SignersWanted | undefined): void {
   if (wanted === undefined) return;
   throw new ProofError(
     'signers',
-    'only a proof as JSON holds signatures: get one with `minichain proof --from signed`',
+    'only a proof as JSON contains signatures: get one with `minichain proof --from signed`',
   );
 }
 
@@ -76,7 +81,7 @@ function readVote(bytes: Buffer, genesis: Hash, tip: BlockNode, lowest: number):
   const { entry, author } = readEntry(bytes, undefined, genesis);
   const signed = readStatement(entry.data);
   if (author === undefined || signed === undefined) {
-    throw new ProofError('signature', 'what stands in the place of a signed block is another entry');
+    throw new ProofError('signature', 'the proof lists an entry as a witness statement that is not one');
   }
   const block = signed.height < lowest ? undefined : ancestorAt(tip, signed.height);
   if (block?.hash === signed.hash) return { key: author, block };
@@ -84,7 +89,7 @@ function readVote(bytes: Buffer, genesis: Hash, tip: BlockNode, lowest: number):
   throw new ProofError('signature', `${author} has signed block ${signed.height} (${signed.hash}), ${found}`);
 }
 
-/** @throws ProofError `signers` where too few have signed. */
+/** @throws ProofError `signers` if too few witnesses have signed. */
 function countMembers(
   votes: readonly Vote[],
   genesis: Hash,
@@ -96,7 +101,7 @@ function countMembers(
   if (total === 0) {
     throw new ProofError('signers', `the list of signers has no key for this network (namespace minichain/${genesis})`);
   }
-  // Otherwise both sides of a cut network could give valid proofs.
+  // The default is a majority, so that the two sides of a partition cannot both produce valid proofs.
   const needed = need ?? Math.floor(total / 2) + 1;
   const signed = members.filter((member) => votes.some((vote) => isOf(member, vote)));
   const notCounted = [...new Set(votes.map(({ key }) => key))]
@@ -108,13 +113,13 @@ function countMembers(
   throw new ProofError('signers', [who, ...notCountedInWords(outcome)].join('; '));
 }
 
-/** "2 of 3 members (alice, bob)" */
+/** Formats the signers as "2 of 3 members (alice, bob)". */
 export function signersInWords({ signed, total }: SignedMembers): string {
   const names = signed.length === 0 ? '' : ` (${signed.join(', ')})`;
   return `${signed.length} of ${total} ${total === 1 ? 'member' : 'members'}${names}`;
 }
 
-/** Keys that signed and count for nobody, and why. */
+/** Explains for each uncounted key why its signature does not count. */
 export function notCountedInWords({ notCounted }: SignedMembers): string[] {
   return notCounted.map(({ key, member }) =>
     member === null

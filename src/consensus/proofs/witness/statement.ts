@@ -1,28 +1,28 @@
 import { RESERVED_KEY_PREFIX, keysOf } from '../../history/keys.js';
 import type { BlockPlace } from '../work/header-tree.js';
 
-/** How every statement begins, to the byte. */
+/** The exact prefix of every witness statement. */
 export const STATEMENT_BEGINNING = 'minichain witness: block ';
 const FORM =
   /^minichain witness: block (0|[1-9]\d{0,9}) is ([0-9a-f]{64})\. I checked it and all blocks before it\. I sign no other block \1\.$/;
-/** Also what a program would not take for a statement, but a person might. */
+/** Also matches texts that the parser rejects but that a person could mistake for a statement. */
 const LIKE_A_STATEMENT = /^\s*minichain\s+witness\s*:/i;
 const LIKE_AN_APPROVAL = /^\s*minichain\s+members\s*:/i;
 
-/** The text by which a witness vouches for a block, as a signed entry. It has no line break at its end. */
+/** Returns the text that a witness signs, as an entry, to vouch for a block. It has no trailing line break. */
 export function statementOf({ height, hash }: BlockPlace): string {
   return `${STATEMENT_BEGINNING}${height} is ${hash}. I checked it and all blocks before it. I sign no other block ${height}.`;
 }
 
-/** The block that the text vouches for; undefined for any other text, also one that says the same in other words. */
+/** Returns the block that a statement vouches for, or undefined unless the text is exactly a statement. */
 export function readStatement(text: string): BlockPlace | undefined {
   const [, height, hash] = FORM.exec(text) ?? [];
   return hash === undefined ? undefined : { height: Number(height), hash };
 }
 
 /**
- * Why this text must not be signed as an ordinary entry; undefined if it may be. A key's owner who is asked to sign an entry must
- * not vouch for a block or a history, or approve a member list, by doing so.
+ * Returns the reason why this text must not be signed as an ordinary entry, or undefined if it may be. This keeps a
+ * key's owner from being tricked into vouching for a block or a history, or approving a member list.
  */
 export function whyNotToSign(text: string): string | undefined {
   if (LIKE_AN_APPROVAL.test(text)) {

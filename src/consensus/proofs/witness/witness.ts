@@ -5,15 +5,15 @@ import { bytesToSign, fingerprintOf, signatureNamespace, type KeyAndSignature } 
 import type { BlockPlace } from '../work/header-tree.js';
 import { statementOf } from './statement.js';
 
-/** What a witness asks of a node: its own, or one beside it. */
+/** The operations that a witness needs from a node, whether in the same process or remote. */
 export interface WitnessedChain {
   readonly genesis: Hash;
   height(): Promise<number>;
-  /** Of the active chain's block there; undefined above the tip. */
+  /** Returns the hash of the active chain's block at this height, or undefined above the tip. */
   hashAt(height: number): Promise<Hash | undefined>;
-  /** What the chain knows of the key with this fingerprint. */
+  /** Returns the chain's record of the key with this fingerprint. */
   recordOf(author: string): Promise<WitnessRecord>;
-  /** Has one of the blocks from `from` to `to` an entry that is no statement? */
+  /** Reports whether the blocks from `from` to `to` contain an entry other than a witness statement. */
   hasNews(from: number, to: number): Promise<boolean>;
   /** @returns the id of the entry. */
   submit(text: string, signed: KeyAndSignature): Promise<Hash>;
@@ -22,27 +22,29 @@ export interface WitnessedChain {
 interface WitnessRecord {
   /** The highest block of the active chain that the key has signed. */
   readonly signed: BlockPlace | null;
-  /** A block that it has signed, and that the active chain does not have. */
+  /** A block that the key has signed but that is not on the active chain. */
   readonly missing: BlockPlace | null;
 }
 
-/** The last block that a key has signed. It must outlive the program: without it, the key might sign two blocks of one height. */
+/**
+ * Stores the last block that a key has signed. It must be persistent, or the key might sign two blocks at one height.
+ */
 export interface WitnessMemory {
   load(): BlockPlace | undefined;
-  /** Returns once it is on disk. */
+  /** Returns only after the block is recorded on disk. */
   save(block: BlockPlace): void;
-  /** Up to this block nothing new was found. Lost with the program, it is found again. */
+  /** The block up to which no new entries were found. This is only a cache, and need not be persistent. */
   quietTo?: BlockPlace | undefined;
 }
 
 export type Witnessed =
   | { readonly kind: 'signed'; readonly block: BlockPlace; readonly entry: Hash }
-  /** No block is settled that has anything to sign. */
+  /** No settled block contains new entries. */
   | { readonly kind: 'nothing-new' }
   /** The chain no longer has a block that the key has signed. */
   | { readonly kind: 'alarm'; readonly block: BlockPlace };
 
-/** Signs the newest settled block, if entries have come that the key has not vouched for. */
+/** Signs the newest settled block if there are entries that the key has not yet vouched for. */
 export async function signSettled(chain: WitnessedChain, memory: WitnessMemory, key: OwnKey): Promise<Witnessed> {
   const { signed, missing } = await chain.recordOf(fingerprintOf(key.publicKey));
   if (missing !== null) return { kind: 'alarm', block: missing };
@@ -50,13 +52,13 @@ export async function signSettled(chain: WitnessedChain, memory: WitnessMemory, 
   const height = (await chain.height()) - SETTLED + 1;
   const hash = height > 0 ? await chain.hashAt(height) : undefined;
   const from = Math.max(last?.height ?? 0, await quietHeight(chain, memory)) + 1;
-  // Signatures are entries too: to sign because of them would never end.
+  // Statements are entries too. They are ignored here, or each signature would trigger another one.
   const hasNews = height >= from && (await chain.hasNews(from, height));
   if (last !== undefined) {
-    // Asked after the hash that is to be signed: both are of one chain.
+    // Fetched after the hash to sign, so that a reorganisation before that fetch is detected.
     const found = await chain.hashAt(last.height);
     if (found !== undefined && found !== last.hash) return { kind: 'alarm', block: last };
-    // A node that has to fetch its chain again.
+    // The node is still downloading its chain again.
     if (found === undefined) return { kind: 'nothing-new' };
   }
   if (hash === undefined || height < from) return { kind: 'nothing-new' };
@@ -65,7 +67,7 @@ export async function signSettled(chain: WitnessedChain, memory: WitnessMemory, 
     memory.quietTo = block;
     return { kind: 'nothing-new' };
   }
-  // Kept first: a crash now costs a signature, not a second one for this height.
+  // Save before signing. A crash can then lose a signature, but cannot cause a second one at this height.
   memory.save(block);
   const text = statementOf(block);
   const signature = key.sign(bytesToSign(Buffer.from(text), signatureNamespace(chain.genesis)));
@@ -80,7 +82,7 @@ function higher(one: BlockPlace | undefined, other: BlockPlace | undefined): Blo
   return (one?.height ?? -1) >= (other?.height ?? -1) ? one : other;
 }
 
-/** What happened, and what to do. */
+/** Returns the alarm message, which says what happened and what to do. */
 export function alarmInWords({ height, hash }: BlockPlace): string {
   return `ALARM: the chain no longer has block ${height} (${hash}), which this key has signed; it signs nothing more (docs/proofs.md#after-an-alarm)`;
 }

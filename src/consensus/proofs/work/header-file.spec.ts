@@ -15,7 +15,7 @@ describe('a file with headers', () => {
     ['a proof as JSON', Buffer.from(JSON.stringify(chain.json(3, 0))), 1],
     ['a proof that begins later', Buffer.from(JSON.stringify(chain.json(3, 0, 2))), 3],
     ['bytes', binary, 0],
-    ['hex digits, one header a line', Buffer.from(`${digits.join('\r\n')}\n`), 0],
+    ['hex digits, one header per line', Buffer.from(`${digits.join('\r\n')}\n`), 0],
     [
       'hex digits in upper case, lines of any length',
       Buffer.from(digits.join('').toUpperCase().replaceAll(/.{60}/g, '$&\n')),
@@ -27,22 +27,22 @@ describe('a file with headers', () => {
   });
 
   it.each<[string, string | Buffer]>([
-    ['is empty', ''],
-    ['is cut off in the middle of a header', binary.subarray(0, -1)],
-    ['is cut off in the middle of a byte', `${digits.join('\n')}\n0`],
-    ['is cut off in the middle of the JSON', page().subarray(0, -9)],
-    ['has something else behind its digits', `${digits.join('\n')}\n-- end of file`],
-    ['has another character in its digits', `${'\n'.repeat(2_000)}${digits.join('\n').replace(/.$/, 'g')}`],
-    ['has half a byte in a header', page({ headers: digits.with(2, `${digits[2]}0`) })],
-    ['has something else behind a header', page({ headers: digits.with(2, `${digits[2]}zz`) })],
-    ['has a header that is too short', page({ headers: digits.with(2, digits[2]!.slice(2)) })],
-    ['has a header that is a number', page({ headers: [7] })],
-    ['begins below the genesis', page({ from: -1 })],
-    ['begins at no height', page({ from: '0' })],
-    ['has no list', page({ headers: digits.join('') })],
-    ['is another object', '{}'],
-    ['is a proof with a field too many', JSON.stringify({ ...chain.json(3, 0), more: 1 })],
-  ])('that %s is refused', (_, file) => {
+    ['no content', ''],
+    ['a truncated header', binary.subarray(0, -1)],
+    ['a truncated byte', `${digits.join('\n')}\n0`],
+    ['truncated JSON', page().subarray(0, -9)],
+    ['other text after its digits', `${digits.join('\n')}\n-- end of file`],
+    ['an invalid character among its digits', `${'\n'.repeat(2_000)}${digits.join('\n').replace(/.$/, 'g')}`],
+    ['half a byte in a header', page({ headers: digits.with(2, `${digits[2]}0`) })],
+    ['other text after a header', page({ headers: digits.with(2, `${digits[2]}zz`) })],
+    ['a header that is too short', page({ headers: digits.with(2, digits[2]!.slice(2)) })],
+    ['a header that is a number', page({ headers: [7] })],
+    ['a negative start height', page({ from: -1 })],
+    ['a start height that is not a number', page({ from: '0' })],
+    ['headers that are not a list', page({ headers: digits.join('') })],
+    ['an unrelated object', '{}'],
+    ['a proof that has an unknown field', JSON.stringify({ ...chain.json(3, 0), more: 1 })],
+  ])('is rejected with %s', (_, file) => {
     expect(failedCheck(() => parseHeaderFile(Buffer.from(file as string)))).toBe('format');
   });
 });

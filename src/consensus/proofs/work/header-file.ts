@@ -49,7 +49,7 @@ function headerOf(hex: unknown, at: number): Buffer {
   throw new ProofError('format', `headers[${at}] must be ${HEADER_BYTES} bytes as hex digits`);
 }
 
-/** Buffer leaves out what stands behind the first other character, and half a byte, and says nothing. */
+/** Decodes hex strictly. Buffer.from silently drops a trailing half byte and everything after an invalid character. */
 function fromDigits(hex: string): Buffer | undefined {
   return hex.length % 2 === 0 && /^[0-9a-f]*$/i.test(hex) ? Buffer.from(hex, 'hex') : undefined;
 }

@@ -8,7 +8,7 @@ import { RuleError } from '../../rule-error.js';
 import { isHashBelowTarget } from '../../target.js';
 import { ProofError, type ProofCheck } from '../proof-error.js';
 
-/** A block of which only its place is known. */
+/** A block identified by its height and hash. */
 export interface BlockPlace {
   readonly height: number;
   readonly hash: Hash;
@@ -21,19 +21,19 @@ const CHECKS: Readonly<Partial<Record<string, ProofCheck>>> = {
 };
 
 /**
- * Headers that are linked to each other and checked by the rules, from one block on. Work is counted from there. A rule
- * that looks back further than the headers reach is not applied.
+ * A tree of linked and validated headers that descend from a root block. Work is counted from the root. A rule is
+ * skipped if it needs ancestors that are not in the tree.
  */
 export class HeaderTree {
   readonly root: BlockNode;
   readonly #nodes = new Map<Hash, BlockNode>();
-  /** Height of the lowest header that is here. */
+  /** Height of the lowest header whose fields are known. */
   readonly #knownFrom: number;
   #best: BlockNode;
 
   /**
-   * @param root the genesis, of which everything is known, or the place of the block that the first header follows.
-   * @param params of the network; without them, a header has to have the work that its own target asks for, and no more.
+   * @param root the genesis header, or the height and hash of the base block, which the first header follows.
+   * @param params the network's parameters. Without them, each header only has to meet its own target.
    */
   constructor(
     root: BlockPlace | BlockHeader,
@@ -48,7 +48,7 @@ export class HeaderTree {
     this.#nodes.set(this.root.hash, this.root);
   }
 
-  /** The tip with the most work; of several, the one that came first. */
+  /** The tip with the most work. On a tie, the first one added. */
   get best(): BlockNode {
     return this.#best;
   }
@@ -57,7 +57,7 @@ export class HeaderTree {
     return this.#nodes.get(hash);
   }
 
-  /** Puts a header on top of the block that it names, which has to be here. @throws ProofError as linkTo, `link`. */
+  /** Adds a header whose parent is already in the tree. @throws ProofError as linkTo. */
   link(bytes: Uint8Array): BlockNode {
     const header = decode(bytes);
     const parent = this.#nodes.get(header.previousHash);
@@ -69,7 +69,7 @@ export class HeaderTree {
   }
 
   /**
-   * Puts a header on top of `parent`.
+   * Adds a header as a child of `parent`.
    * @throws ProofError `format`, `link`, `work`, `difficulty`, `time`.
    */
   linkTo(parent: BlockNode, bytes: Uint8Array): BlockNode {
@@ -101,7 +101,7 @@ export class HeaderTree {
     const height = parent.height + 1;
     if (params === undefined) {
       if (isHashBelowTarget(hash, header.bits)) return;
-      throw new ProofError('work', `block ${hash} does not have the work that its own target asks for`, height);
+      throw new ProofError('work', `block ${hash} does not have the work that its own target requires`, height);
     }
     try {
       checkProofOfWork(header, hash, params);
@@ -118,7 +118,7 @@ export class HeaderTree {
     return this.#knows(parent, (parent.height + 1) % retargetInterval === 0 ? retargetInterval : 1);
   }
 
-  /** Are the last `count` headers up to this one here, or all that there are? */
+  /** Reports whether the tree has the last `count` headers up to `node`, or all headers back to the genesis. */
   #knows(node: BlockNode, count: number): boolean {
     return this.#knownFrom === 0 || node.height - count + 1 >= this.#knownFrom;
   }

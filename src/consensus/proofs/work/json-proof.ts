@@ -4,10 +4,13 @@ import { RULE_SET, type NetworkRules } from '../../params.js';
 import type { BlockPlace } from './header-tree.js';
 import { ProofError } from '../proof-error.js';
 
-/** Of the form below. A form that older programs would misread gets another number: 2 has signatures of members. */
+/**
+ * Versions of the JSON format. A change that older programs would misread needs a new version. Version 2 adds witness
+ * signatures.
+ */
 export const JSON_PROOF_VERSIONS = [1, 2] as const;
 
-/** The parameters of a network as GET /network shows them; the genesis is derived from the others. */
+/** A network's parameters as GET /network returns them. `genesis` is derived from the other fields. */
 export interface ProofNetwork extends Omit<NetworkRules, 'limitBits' | 'fastBlocks'> {
   readonly limitBits: string;
   /** Absent unless set. Programs that do not know the field refuse a proof that has it. */
@@ -15,37 +18,41 @@ export interface ProofNetwork extends Omit<NetworkRules, 'limitBits' | 'fastBloc
   readonly genesis: Hash;
 }
 
-/** All of a proof as JSON except its headers. */
+/** A JSON proof without its headers. */
 export interface JsonProofHead {
   readonly proof: 'minichain';
   readonly version: (typeof JSON_PROOF_VERSIONS)[number];
   readonly network: ProofNetwork;
   readonly id: Hash;
-  /** The bytes that `id` is the hash of, as hex digits. */
+  /** The transaction's bytes in hex. `id` is their hash. */
   readonly transaction: string;
   readonly block_height: number;
   readonly block_hash: Hash;
   /** Siblings from the leaf up, as Esplora's merkle-proof has them. */
   readonly merkle: readonly Hash[];
   readonly pos: number;
-  /** The block that the first header follows: the genesis, or one that the verifier has to know. */
+  /**
+   * The base block, which the first header follows: the genesis, or a block that the verifier must know. The released
+   * field name has nothing to do with Bitcoin anchors.
+   */
   readonly anchor: BlockPlace;
   /** The block of the last header. */
   readonly tip: BlockPlace;
-  /** Of version 2: signed entries as hex digits, each the statement of a witness about the entry's block or a later one. */
+  /** Version 2 only: signed entries in hex, each a witness statement about the entry's block or a later one. */
   readonly witnesses?: readonly string[] | undefined;
 }
 
-/** A proof of one entry that needs nothing else to be checked: what GET /transactions/:id/proof gives. */
+/** A self-contained proof of one entry, as GET /transactions/:id/proof returns it. */
 export interface JsonProof extends JsonProofHead {
-  /** 80 bytes each as hex digits, from the one after `anchor` to `tip`, the entry's block among them. */
+  /** The 80-byte headers in hex, from the child of `anchor` to `tip`. They include the entry's block. */
   readonly headers: readonly string[];
 }
 
 type Parser<T> = (value: unknown, name: string) => T;
 
 /**
- * Reads a proof as strictly as it is written, so that no byte of it can be changed unseen: all fields, no others, hex digits in lower case.
+ * Parses a proof strictly, so that no byte can change unnoticed. All fields are required, unknown fields are rejected,
+ * and hex digits must be lower case.
  * @throws ProofError `format`, `rules`.
  */
 export function parseJsonProof(text: string): JsonProof {
@@ -58,13 +65,15 @@ export function parseJsonProof(text: string): JsonProof {
   checkIsProof(value);
   const proof = (isSigned(value) ? signedProofOf : proofOf)(value, 'the proof');
   if (proof.network.ruleSet > RULE_SET) {
-    const found = `the proof is of rule set ${proof.network.ruleSet}, this program knows up to ${RULE_SET}`;
+    const found = `the proof uses rule set ${proof.network.ruleSet}, this program knows up to ${RULE_SET}`;
     throw new ProofError('rules', `${found}: use a newer minichain`);
   }
   return proof;
 }
 
-/** What people save in its place: what a node said instead, and answers of other routes. @throws ProofError `format` */
+/**
+ * Rejects JSON that users save by mistake: error responses and responses of other routes. @throws ProofError `format`
+ */
 function checkIsProof(value: unknown): void {
   if (typeof value !== 'object' || value === null || 'proof' in value) return;
   checkIsNoRefusal(value);
@@ -74,10 +83,10 @@ function checkIsProof(value: unknown): void {
   );
 }
 
-/** @throws ProofError `format` for a problem (RFC 9457) that was saved as a file. */
+/** @throws ProofError `format` if the value is an error response (RFC 9457) that was saved as a file. */
 export function checkIsNoRefusal(value: object): void {
   if (!('status' in value) || !('detail' in value)) return;
-  throw new ProofError('format', `the file holds what a node answered when it refused: ${String(value.detail)}`);
+  throw new ProofError('format', `the file contains an error response from a node: ${String(value.detail)}`);
 }
 
 const integer: Parser<number> = (value, name) => {
@@ -144,7 +153,7 @@ function constant<const T extends string | number | boolean>(expected: T): Parse
   };
 }
 
-/** @param bytes how many; without it any number. */
+/** @param bytes the required length in bytes; any length if omitted. */
 function hex(bytes?: number): Parser<string> {
   return (value, name) => {
     const isHex = typeof value === 'string' && value.length % 2 === 0 && /^[0-9a-f]*$/.test(value);

@@ -4,13 +4,16 @@ import { sha256d } from '../../hash.js';
 import type { MerkleTree } from './merkle-tree.js';
 import { ProofError } from '../proof-error.js';
 
-/** Rows of the largest Merkle tree, without the root. */
+/** Number of rows in the largest Merkle tree, not counting the root. */
 export const MAX_BRANCH = Math.ceil(Math.log2(MAX_BLOCK_TRANSACTIONS));
 
-/** The way from one transaction to the Merkle root, by Esplora's names: the siblings from the leaf up, and the place. */
+/**
+ * The path from a transaction to the Merkle root, with Esplora's field names. `merkle` lists the siblings from the leaf
+ * up.
+ */
 export interface MerkleBranch {
   readonly merkle: readonly Hash[];
-  /** Place of the transaction in its block, from 0. */
+  /** Position of the transaction in its block, starting at 0. */
   readonly pos: number;
 }
 
@@ -24,8 +27,8 @@ export function branchOf(tree: MerkleTree, pos: number): MerkleBranch {
 }
 
 /**
- * The Merkle root to which the branch leads from this id.
- * @throws ProofError `merkle` when no tree has such a branch.
+ * Returns the Merkle root that the branch leads to from this id.
+ * @throws ProofError `merkle` if no valid tree can have such a branch.
  */
 export function rootOf(id: Hash, { merkle, pos }: MerkleBranch): Hash {
   if (merkle.length > MAX_BRANCH) {
@@ -44,15 +47,15 @@ export function rootOf(id: Hash, { merkle, pos }: MerkleBranch): Hash {
 }
 
 /**
- * One step up.
- * @throws ProofError `merkle` when a right node equals its left sibling: then the tree would have the same root with and
- *   without it (CVE-2012-2459).
+ * Returns the parent hash of a node and its sibling.
+ * @throws ProofError `merkle` if a right node equals its left sibling, because the tree would have the same root
+ * without that node (CVE-2012-2459).
  */
 export function parentOf(hash: Uint8Array, sibling: Uint8Array, isRight: boolean): Buffer {
   if (isRight && Buffer.compare(hash, sibling) === 0) {
     throw new ProofError(
       'merkle',
-      'a hash of the branch is its own left neighbour, as in no honest tree (CVE-2012-2459)',
+      'a hash of the branch equals its left sibling, which no valid tree allows (CVE-2012-2459)',
     );
   }
   return sha256d(Buffer.concat(isRight ? [sibling, hash] : [hash, sibling]));

@@ -4,46 +4,46 @@ import { allSteps, type Steps } from '../pausable-check.js';
 
 const HASH_BYTES = 32;
 const PAIR_BYTES = 2 * HASH_BYTES;
-/** So many pairs are hashed in one step: a fraction of a millisecond. */
+/** Number of pairs hashed per step, which takes a fraction of a millisecond. */
 const PAIRS_IN_STEP = 64;
 
-/** The whole Merkle tree of a block, for proofs of any of its transactions. That of a full block takes 640 kB. */
+/** The complete Merkle tree of a block, for proving any of its transactions. The tree of a full block takes 640 kB. */
 export class MerkleTree {
-  /** From the ids of the transactions up to the root; the hashes of a row stand one after another. */
+  /** The rows from the transaction ids up to the root. Each row is a buffer of concatenated hashes. */
   readonly #rows: readonly Buffer[];
 
   private constructor(rows: readonly Buffer[]) {
     this.#rows = rows;
   }
 
-  /** @param ids of all transactions of the block, at least one. */
+  /** @param ids the ids of all transactions in the block, at least one. */
   static of(ids: readonly Hash[]): MerkleTree {
     return allSteps(MerkleTree.stepsOf(ids));
   }
 
-  /** As of(), in steps. */
+  /** Like of(), but in steps. */
   static *stepsOf(ids: readonly Hash[]): Steps<MerkleTree> {
     const rows: Buffer[] = [Buffer.concat(ids.map(hashToBytes))];
     while (rows.at(-1)!.length > HASH_BYTES) rows.push(yield* rowAbove(rows.at(-1)!));
     return new MerkleTree(rows);
   }
 
-  /** Rows above the transactions. */
+  /** Number of rows above the transactions. */
   get height(): number {
     return this.#rows.length - 1;
   }
 
-  /** The place of this transaction in the block, from 0. */
+  /** Returns the transaction's position in the block, starting at 0. */
   placeOf(id: Hash): number {
     return this.#rows[0]!.indexOf(hashToBytes(id)) / HASH_BYTES;
   }
 
-  /** Hashes in the row at this height; the transactions are at height 0. */
+  /** Returns the number of hashes in the row at this height. The transactions are at height 0. */
   widthAt(height: number): number {
     return this.#rows[height]!.length / HASH_BYTES;
   }
 
-  /** The hash at this place of a row; past the end of an odd row, its last one once more. */
+  /** Returns the hash at this index of a row. Past the end of an odd row, returns the last hash again. */
   hashAt(height: number, at: number): Buffer {
     const start = Math.min(at, this.widthAt(height) - 1) * HASH_BYTES;
     return this.#rows[height]!.subarray(start, start + HASH_BYTES);

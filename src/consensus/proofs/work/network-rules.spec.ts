@@ -9,7 +9,7 @@ import { verifyJsonProof } from './verify-proof.js';
 const plain = createParams({ network: 'proofs', difficulty: 1 });
 const fast = createParams({ network: 'proofs', difficulty: 1, fastBlocks: true });
 
-it('describes a network without fast blocks without the field', () => {
+it('omits the field for a network without fast blocks', () => {
   expect(networkOf(plain)).not.toHaveProperty('fastBlocks');
 });
 

@@ -3,7 +3,7 @@ import { RULE_SET, paramsOfRules, type ConsensusParams } from '../../params.js';
 import type { ProofNetwork } from './json-proof.js';
 import { ProofError } from '../proof-error.js';
 
-/** A network as a proof describes it. */
+/** Returns the description of a network that proofs contain. */
 export function networkOf(params: ConsensusParams): ProofNetwork {
   return {
     ruleSet: RULE_SET,
@@ -25,7 +25,7 @@ export function paramsOfNetwork(network: ProofNetwork): ConsensusParams {
   try {
     params = paramsOfRules({ ...network, limitBits: Number.parseInt(network.limitBits, 16) });
   } catch (error) {
-    // Those of Buffer may be of another realm, as in Jest.
+    // Compare by name, because Buffer's errors may come from another realm, as in Jest.
     const { name, message } = error as Error;
     if (name !== 'RangeError') throw error;
     throw new ProofError('rules', `no network has these parameters: ${message}`);

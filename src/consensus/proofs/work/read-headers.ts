@@ -3,18 +3,21 @@ import type { HeaderSource } from './trusted-headers.js';
 
 const PAGE_HEADERS = 2_000;
 
-/** GET /network and GET /headers of a node, however they are asked. */
+/** Access to a node's GET /network and GET /headers, over any transport. */
 interface HeaderNode {
   network(): Promise<ProofNetwork>;
   headers(query: { readonly from: number; readonly limit: number }): Promise<{
-    /** Of the chain. */
+    /** Length of the chain. */
     readonly length: number;
-    /** As hex digits. */
+    /** The headers in hex. */
     readonly headers: readonly string[];
   }>;
 }
 
-/** All headers of the active chain, page by page. Blocks that come meanwhile are left out, so that this ends. */
+/**
+ * Fetches all headers of the active chain, page by page. The first page fixes the target length, so that the loop ends
+ * even while the chain grows.
+ */
 export async function readHeaders(node: HeaderNode): Promise<HeaderSource> {
   const network = networkOf(await node.network());
   const headers: Uint8Array[] = [];
@@ -27,7 +30,7 @@ export async function readHeaders(node: HeaderNode): Promise<HeaderSource> {
   return { from: 0, headers, network };
 }
 
-/** Only what a proof says of its network. */
+/** Picks the fields that a proof's network description contains. */
 function networkOf(view: ProofNetwork): ProofNetwork {
   const { ruleSet, network, limitBits, retargetInterval, targetSpacingSeconds, genesis } = view;
   const { medianTimeSpan, maxFutureSeconds, maxBlockBytes, fastBlocks } = view;

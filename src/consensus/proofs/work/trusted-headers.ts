@@ -6,36 +6,37 @@ import { paramsOfNetwork } from './network-rules.js';
 import { ProofError } from '../proof-error.js';
 import { HEADERS_IN_STEP, allSteps, type Steps } from '../pausable-check.js';
 
-/** Headers of one chain, from whoever the verifier trusts: a node, a file. */
+/** Headers of one chain from a source that the verifier trusts, such as a node or a file. */
 export interface HeaderSource {
-  /** Height of the first. */
+  /** Height of the first header. */
   readonly from: number;
-  /** 80 bytes each. */
+  /** The headers, 80 bytes each. */
   readonly headers: readonly Uint8Array[];
-  /** Where it says which network it is of. */
+  /** The network, if the source names it. */
   readonly network: ProofNetwork | undefined;
 }
 
-/** Headers that the verifier trusts, linked, and what is known of their network. */
+/** Linked headers that the verifier trusts, and what is known about their network. */
 export interface TrustedHeaders {
   readonly tree: HeaderTree;
-  /** The hash of block 0, where the headers begin with it or the network is known. */
+  /** The hash of block 0, if the headers begin with it or the network is known. */
   readonly genesis: Hash | undefined;
   readonly network: string | undefined;
-  /** Of each block, by its hash. */
+  /** The Merkle root of each block, keyed by block hash. */
   readonly merkleRoots: ReadonlyMap<Hash, Hash>;
 }
 
 /**
- * Links headers from several sources into one tree: parts of one chain, or the chains of several nodes.
- * @throws ProofError `format` without headers; `network` when the sources are of several networks; `link` when there is a gap;
- *   `rules`, `genesis`, `work`, `difficulty`, `time`.
+ * Links headers from several sources into one tree. The sources may be parts of one chain, or the chains of several
+ * nodes.
+ * @throws ProofError `format` without headers; `network` if the sources belong to different networks; `link` if there
+ * is a gap; `rules`, `genesis`, `work`, `difficulty`, `time`.
  */
 export function trustHeaders(given: readonly HeaderSource[]): TrustedHeaders {
   return allSteps(stepsToTrust(given));
 }
 
-/** As trustHeaders, in steps. */
+/** Like trustHeaders, but in steps. */
 export function* stepsToTrust(given: readonly HeaderSource[]): Steps<TrustedHeaders> {
   const sources = given.filter(({ headers }) => headers.length > 0).toSorted((one, other) => one.from - other.from);
   const [lowest] = sources;
@@ -77,7 +78,7 @@ function networkOfAll(sources: readonly HeaderSource[]): ProofNetwork | undefine
 }
 
 function ofOther(one: Hash, other: Hash): ProofError {
-  return new ProofError('network', `the headers are of two networks, with the genesis ${one} and ${other}`);
+  return new ProofError('network', `the headers are from two networks, with the genesis ${one} and ${other}`);
 }
 
 function readHeader(bytes: Uint8Array): ReturnType<typeof decodeHeader> {

@@ -35,7 +35,9 @@ const SEED = chooseSeed();
 const LENGTH = 30;
 const HEIGHT = 12;
 
-/** Position of an entry and of a stamped file in block 12, the last of which has itself as its neighbour. */
+/**
+ * Positions of an entry and of a stamped file in block 12. The latter ends an odd row, so it is its own Merkle sibling.
+ */
 const [ENTRY, STAMPED] = [3, 4];
 
 let chain: ProofChain;
@@ -63,7 +65,7 @@ function json(change: (proof: ReturnType<ProofChain['json']>) => object = (proof
 describe('proofs of an entry', () => {
   const forms: Record<string, (options: VerifyOptions) => Proven> = {
     JSON: (options) => verifyJsonProof(json(), options),
-    'JSON from a checkpoint': (options) => verifyJsonProof(JSON.stringify(chain.json(HEIGHT, ENTRY, 5)), options),
+    'JSON from a base block': (options) => verifyJsonProof(JSON.stringify(chain.json(HEIGHT, ENTRY, 5)), options),
     OpenTimestamps: (options) => verifyOtsProof(chain.ots(HEIGHT, ENTRY), trusted, options),
     merkleblock: (options) => verifyMerkleBlock(chain.merkleBlock(HEIGHT, ENTRY), trusted, options),
   };
@@ -82,20 +84,20 @@ describe('proofs of an entry', () => {
     });
   });
 
-  it.each(Object.keys(forms))('%s: is refused with another file', (form) => {
+  it.each(Object.keys(forms))('%s: is rejected with a different file', (form) => {
     expect(failedCheck(() => forms[form]!({ data: dataOf(Buffer.from('another')) }))).toBe('data');
   });
 
-  it.each(Object.keys(forms))('%s: a tip that is given decides', (form) => {
+  it.each(Object.keys(forms))('%s: is checked against a given tip', (form) => {
     expect(forms[form]!({ tip: chain.blocks[20]!.hash })).toMatchObject({ confirmations: 9, basis: 'tip' });
     expect(failedCheck(() => forms[form]!({ tip: 'ab'.repeat(32) }))).toBe('tip');
     expect(['undone', 'block']).toContain(failedCheck(() => forms[form]!({ tip: chain.blocks[HEIGHT - 1]!.hash })));
   });
 
-  it('say in words what holds and what does not', () => {
+  it('are described by what they prove and what they do not', () => {
     const whole = describeProof(forms['JSON']!({}));
     expect(whole.proven[0]).toBe(
-      'The text "hällo \\"you\\"" stands in block 12 of network proofs, with 18 blocks of work on it.',
+      'The text "hällo \"you\"" is in block 12 of network proofs, with 18 blocks of work on it.',
     );
     expect(whole.proven.join()).toContain('anybody with a laptop can make such a chain in less than a second');
     expect(whole.notProven).toEqual([
@@ -104,26 +106,26 @@ describe('proofs of an entry', () => {
       expect.stringContaining('that the timestamp of the entry, 2026-05-28T20:26:40.000Z, is right'),
       'who wrote the text, and whether it is true',
     ]);
-    expect(describeProof(forms['JSON from a checkpoint']!({})).notProven[1]).toContain('which chain block 5');
+    expect(describeProof(forms['JSON from a base block']!({})).notProven[1]).toContain('which chain block 5');
     expect(describeProof(forms['OpenTimestamps']!({})).proven[0]).toMatch(
-      /^The id [0-9a-f]{64} stands in block 12 of network [0-9a-f]{64}, with/,
+      /^The id [0-9a-f]{64} is in block 12 of network [0-9a-f]{64}, with/,
     );
   });
 });
 
 describe('a proof of the last block', () => {
-  it('says that there is no block on it yet', () => {
+  it('reports that no block follows it yet', () => {
     const short = ProofChain.mine(3, (height) => (height === 3 ? ['one'] : []));
     const { proven } = describeProof(verifyJsonProof(JSON.stringify(short.json(3, 1))));
-    expect(proven[0]).toMatch(/ stands in block 3 of network proofs, with no block on it yet\.$/);
+    expect(proven[0]).toMatch(/ is in block 3 of network proofs, with no block on it yet\.$/);
     expect(proven[2]).toBe('Its work: about 16 hashes.');
   });
 });
 
-describe('steps of a check', () => {
+describe('stepwise verification', () => {
   const lengthOf = (steps: Steps<unknown>): number => [...steps].length;
 
-  it('are as many as there are twenties of headers, in a proof and in headers to trust', () => {
+  it('takes one step per twenty headers, for a proof and for trusted headers', () => {
     const headers = chain.headers(0);
     const source = { from: 0, headers, network: networkOf(chain.params) };
     expect(lengthOf(stepsOfJsonProof(chain.json(HEIGHT, ENTRY)))).toBe(Math.ceil(LENGTH / HEADERS_IN_STEP));
@@ -132,7 +134,7 @@ describe('steps of a check', () => {
 });
 
 describe('a hash inside the Merkle tree', () => {
-  // Nothing proves how many transactions a block has, so half of them may be passed off as all.
+  // Nothing proves how many transactions a block has, so an inner row can be passed off as the leaves.
   const inner = (): { merkleBlock: Buffer; ots: Buffer; preimage: Buffer } => {
     const ids = chain.idsAt(HEIGHT).map(hashToBytes);
     const pairs = [0, 2, 4].map((at) => Buffer.concat([ids[at]!, ids[at + 1] ?? ids[at]!]));
@@ -145,19 +147,19 @@ describe('a hash inside the Merkle tree', () => {
     };
   };
 
-  it('is not said to be an entry, where only its id is known', () => {
+  it('is not reported as an entry if only its id is known', () => {
     const { merkleBlock, ots } = inner();
     for (const proven of [verifyMerkleBlock(merkleBlock, trusted), verifyOtsProof(ots, trusted)]) {
       expect(proven.entry).toBeUndefined();
       const { proven: holds, notProven } = describeProof(proven);
-      expect(holds[0]).toMatch(/^The id [0-9a-f]{64} stands in block 12/);
+      expect(holds[0]).toMatch(/^The id [0-9a-f]{64} is in block 12/);
       expect(notProven[0]).toBe(
         'that this is the id of an entry, and not a hash inside the Merkle tree: the bytes of the entry would show it',
       );
     }
   });
 
-  it('is refused with the bytes that it is the hash of: no entry has 64', () => {
+  it('is rejected with its 64-byte preimage, because no entry has that size', () => {
     const { merkleBlock, ots, preimage } = inner();
     const data = dataOf(preimage);
     expect(failedCheck(() => verifyMerkleBlock(merkleBlock, trusted, { data }))).toBe('transaction');
@@ -166,7 +168,7 @@ describe('a hash inside the Merkle tree', () => {
 });
 
 describe('a stamped file', () => {
-  it('is shown by its SHA-256 in the salt, by JSON and by OpenTimestamps', () => {
+  it('is proven by its SHA-256 in the salt, in JSON and in OpenTimestamps', () => {
     const data = { sha256: sha256(FILE), bytes: undefined };
     const fileSha256 = sha256(FILE).toString('hex');
     const found = { entry: { data: 'contract.txt' }, fileSha256, block: { height: HEIGHT } };
@@ -176,7 +178,7 @@ describe('a stamped file', () => {
 });
 
 describe('a signed entry', () => {
-  /** Its proofs in all forms, with headers whose network is known. */
+  /** Returns a verifier for the entry's proof in each format, with headers of a known network. */
   const formsOf = (transaction: SignedTransaction): ((options?: VerifyOptions) => Proven)[] => {
     const signed = ProofChain.mine(3, (height) => (height === 2 ? [transaction] : []));
     const data = dataOf(transaction.bytes);
@@ -189,7 +191,7 @@ describe('a signed entry', () => {
   const { genesis } = createParams({ network: 'proofs', difficulty: 1 });
   const author = testKey('author');
 
-  it('is shown with the key whose signature holds', () => {
+  it('is reported with the key that signed it', () => {
     for (const verify of formsOf(signedEntry('I owe you 5', genesis.hash, author))) {
       const proven = verify();
       expect(proven).toMatchObject({ entry: { data: 'I owe you 5' }, author: fingerprintOf(author.publicKey) });
@@ -199,13 +201,13 @@ describe('a signed entry', () => {
     }
   });
 
-  it('is refused where its signature was made for another network', () => {
+  it('is rejected if it was signed for another network', () => {
     for (const verify of formsOf(signedEntry('I owe you 5', 'ab'.repeat(32)))) {
       expect(failedCheck(verify)).toBe('signature');
     }
   });
 
-  it('is refused for its signature, whichever byte of key, signature or text is another', () => {
+  it('fails the signature check if any byte of the key, signature or text is changed', () => {
     const signed = ProofChain.mine(3, (height) => (height === 2 ? [signedEntry('I owe you 5', genesis.hash)] : []));
     const proof = signed.json(2, 1);
     const bytes = Buffer.from(proof.transaction, 'hex');
@@ -222,25 +224,25 @@ describe('a signed entry', () => {
     }
   });
 
-  it('says that its signature is not checked where the network is not known', () => {
+  it('is reported as unverified if the network is unknown', () => {
     const transaction = signedEntry('I owe you 5', genesis.hash);
     const signed = ProofChain.mine(3, (height) => (height === 2 ? [transaction] : []));
     const headers = signed.trusted(2);
     const proven = verifyMerkleBlock(signed.merkleBlock(2, 1), headers, { data: dataOf(transaction.bytes) });
     expect(proven.author).toBeUndefined();
-    expect(describeProof(proven).notProven).toContainEqual(expect.stringContaining('that its signature holds'));
+    expect(describeProof(proven).notProven).toContainEqual(expect.stringContaining('that its signature is valid'));
   });
 });
 
-describe('a chain that went on otherwise', () => {
-  it('has undone the block, whichever form the proof has', () => {
+describe('a competing chain', () => {
+  it('makes the proof fail in every format', () => {
     const other = chain.fork(10, 25).trusted();
     expect(failedCheck(() => verifyJsonProof(json(), { headers: other }))).toBe('undone');
     expect(failedCheck(() => verifyMerkleBlock(chain.merkleBlock(HEIGHT, ENTRY), other))).toBe('undone');
     expect(failedCheck(() => verifyOtsProof(chain.ots(HEIGHT, ENTRY), other))).toBe('merkle');
   });
 
-  it('is outweighed, or not, where the headers of both are given', () => {
+  it('wins only with more work if the headers of both chains are given', () => {
     const other = chain.fork(10, 25);
     const both = trustHeaders([chain.source(), other.source()]);
     expect(failedCheck(() => verifyJsonProof(json(), { headers: both }))).toBe('undone');
@@ -249,7 +251,7 @@ describe('a chain that went on otherwise', () => {
     expect(verifyJsonProof(json(), { headers: shorter })).toMatchObject({ confirmations: 19, basis: 'headers' });
   });
 
-  it('is of another network when its genesis is another one', () => {
+  it('is rejected if it has a different genesis', () => {
     const params = createParams({ network: 'others', difficulty: 1 });
     const other = ProofChain.mine(20, () => ['x'], params);
     expect(failedCheck(() => verifyJsonProof(json(), { headers: other.trusted() }))).toBe('network');
@@ -260,13 +262,13 @@ describe('a chain that went on otherwise', () => {
 });
 
 describe('headers', () => {
-  it('may come in parts, in any order, and overlap', () => {
+  it('may be given in overlapping parts, in any order', () => {
     const parts = trustHeaders([chain.source(11), chain.source(0, 12)]);
     expect(verifyJsonProof(json(), { headers: parts })).toMatchObject({ confirmations: 19, basis: 'headers' });
   });
 
   it.each<[string, string, () => unknown]>([
-    ['a gap in what is given', 'link', () => trustHeaders([chain.source(0, 8), chain.source(10)])],
+    ['a gap between sources', 'link', () => trustHeaders([chain.source(0, 8), chain.source(10)])],
     [
       'a gap in the proof',
       'link',
@@ -276,13 +278,13 @@ describe('headers', () => {
     ['nothing', 'format', () => trustHeaders([])],
     ['a header of 79 bytes', 'format', () => trustHeaders([{ ...chain.source(), headers: [Buffer.alloc(79)] }])],
     [
-      'another order',
+      'reversed order',
       'link',
       () => verifyJsonProof(json((proof) => ({ ...proof, headers: proof.headers.toReversed() }))),
     ],
-    ['only those above the block', 'block', () => verifyJsonProof(json(), { headers: chain.trusted(13) })],
+    ['only heights above the block', 'block', () => verifyJsonProof(json(), { headers: chain.trusted(13) })],
     [
-      'only those below the block',
+      'only heights below the block',
       'block',
       () =>
         verifyJsonProof(
@@ -294,15 +296,15 @@ describe('headers', () => {
         ),
     ],
     [
-      'fewer than the tip needs',
+      'the tip missing',
       'tip',
       () => verifyJsonProof(json((proof) => ({ ...proof, headers: proof.headers.slice(0, -1) }))),
     ],
-  ])('with %s are refused: %s', (_, check, verify) => {
+  ])('with %s are rejected: %s', (_, check, verify) => {
     expect(failedCheck(verify)).toBe(check);
   });
 
-  it('need the work, bits and times of the network', () => {
+  it('must have the work, bits and times that the network requires', () => {
     const easy = createParams({ network: 'proofs', difficulty: 0 });
     const weak = ProofChain.mine(40, () => ['x'], easy);
     const { network } = chain.json(HEIGHT, ENTRY);
@@ -314,13 +316,13 @@ describe('headers', () => {
   });
 });
 
-describe('what cannot be a proof', () => {
+describe('malformed proofs', () => {
   it.each<[string, string, string]>([
     ['an empty file', 'format', ''],
     ['half a proof', 'format', '{"proof":"minichain","version":1,'],
     ['a list', 'format', '[]'],
     ['another object', 'format', '{"proof":"minichain"}'],
-  ])('%s is refused', (_, check, text) => {
+  ])('rejects %s', (_, check, text) => {
     expect(failedCheck(() => verifyJsonProof(text))).toBe(check);
   });
 
@@ -328,29 +330,29 @@ describe('what cannot be a proof', () => {
     ['an id of 63 digits', (proof) => ({ ...proof, id: proof.id.slice(1) }), 'format'],
     ['a hash of 66 digits', (proof) => ({ ...proof, merkle: proof.merkle.map((hash) => `${hash}00`) }), 'format'],
     ['an id in upper case', (proof) => ({ ...proof, id: 'AB'.repeat(32) }), 'format'],
-    ['a field too many', (proof) => ({ ...proof, more: 1 }), 'format'],
+    ['an unknown field', (proof) => ({ ...proof, more: 1 }), 'format'],
     ['a position below 0', (proof) => ({ ...proof, pos: -1 }), 'format'],
     ['newer rules', (proof) => ({ ...proof, network: { ...proof.network, ruleSet: 99 } }), 'rules'],
     [
-      'a retarget that cannot be',
+      'an invalid retarget interval',
       (proof) => ({ ...proof, network: { ...proof.network, retargetInterval: 1 } }),
       'rules',
     ],
     [
-      'a network of another name',
+      'a different network name',
       (proof) => ({ ...proof, network: { ...proof.network, network: 'other' } }),
       'genesis',
     ],
     ['another entry', (proof) => ({ ...proof, transaction: rawEntry(1).toString('hex') }), 'transaction'],
     ['a coinbase', (proof) => ({ ...proof, ...chain.json(HEIGHT, 0) }), 'transaction'],
-    ['a text that has more bytes', (proof) => ({ ...proof, transaction: `${proof.transaction}00` }), 'transaction'],
+    ['trailing bytes after the transaction', (proof) => ({ ...proof, transaction: `${proof.transaction}00` }), 'transaction'],
     ['another height', (proof) => ({ ...proof, block_height: HEIGHT + 1 }), 'block'],
     ['another position', (proof) => ({ ...proof, pos: 2 }), 'merkle'],
-  ])('one with %s is refused', (_, change, check) => {
+  ])('rejects a proof with %s', (_, change, check) => {
     expect(failedCheck(() => verifyJsonProof(json(change)))).toBe(check);
   });
 
-  it('an OpenTimestamps proof of something else is refused', () => {
+  it('rejects an unrelated OpenTimestamps proof', () => {
     const digest = sha256(FILE);
     const steps = [{ op: 'append' as const, argument: Buffer.from('x') }, { op: 'sha256' as const }];
     expect(failedCheck(() => verifyOtsProof(encodeOts(digest, steps, HEIGHT), trusted))).toBe('transaction');
@@ -361,7 +363,7 @@ describe('what cannot be a proof', () => {
   });
 });
 
-describe('a proof that is cut off, or goes on', () => {
+describe('a truncated or extended proof', () => {
   it.each<[string, () => Buffer, (bytes: Buffer) => unknown]>([
     ['JSON', () => Buffer.from(json(), 'latin1'), (bytes) => verifyJsonProof(bytes.toString('latin1'))],
     ['OpenTimestamps', () => chain.ots(HEIGHT, ENTRY), (bytes) => verifyOtsProof(bytes, trusted)],
@@ -371,7 +373,7 @@ describe('a proof that is cut off, or goes on', () => {
       () => Buffer.from(chain.merkleBlock(HEIGHT, ENTRY).toString('hex')),
       (bytes) => verifyMerkleBlock(readProofFile(bytes).bytes, trusted),
     ],
-  ])('%s: is refused at every length but its own', (_, whole, verify) => {
+  ])('%s: is rejected at every length but its own', (_, whole, verify) => {
     const bytes = whole();
     verify(bytes);
     for (let length = 0; length < bytes.length; length++) {
@@ -383,8 +385,8 @@ describe('a proof that is cut off, or goes on', () => {
   });
 });
 
-describe(`every byte of a proof, changed (seed ${SEED})`, () => {
-  /** Each byte in turn becomes another one, by chance; all of its bits are tried over the runs. */
+describe(`a proof with any one byte changed (seed ${SEED})`, () => {
+  /** Yields three copies for each byte, with that byte changed at random. Different runs cover different bits. */
   function* changed(whole: Buffer): Generator<[at: number, Buffer]> {
     const random = new SeededRandom(SEED);
     for (let at = 0; at < whole.length; at++) {
@@ -401,17 +403,17 @@ describe(`every byte of a proof, changed (seed ${SEED})`, () => {
     return [...changed(whole)].filter(([, bytes]) => failedCheck(() => verify(bytes)) === 'holds').map(([at]) => at);
   }
 
-  it('JSON: is refused', () => {
+  it('is rejected as JSON', () => {
     const utf8 = (bytes: Buffer): string => bytes.toString('latin1');
     expect(refusals(Buffer.from(json(), 'latin1'), (bytes) => verifyJsonProof(utf8(bytes)))).toEqual([]);
   });
 
-  it('JSON from a checkpoint: is refused', () => {
+  it('is rejected as JSON with a base block', () => {
     const whole = Buffer.from(JSON.stringify(chain.json(HEIGHT, STAMPED, 9)), 'latin1');
     expect(refusals(whole, (bytes) => verifyJsonProof(bytes.toString('latin1')))).toEqual([]);
   });
 
-  it('OpenTimestamps, of an entry and of a file: is refused', () => {
+  it('is rejected as OpenTimestamps, for an entry and for a file', () => {
     const data = dataOf(rawEntry());
     expect(refusals(chain.ots(HEIGHT, ENTRY), (bytes) => verifyOtsProof(bytes, trusted, { data }))).toEqual([]);
     const file = { sha256: sha256(FILE), bytes: undefined };
@@ -419,7 +421,7 @@ describe(`every byte of a proof, changed (seed ${SEED})`, () => {
     expect(refusals(whole, (bytes) => verifyOtsProof(bytes, trusted, { data: file }))).toEqual([]);
   });
 
-  it('merkleblock: is refused, or is in the number of transactions, which nothing proves', () => {
+  it('is rejected as a merkleblock, unless the byte is in the unproven transaction count', () => {
     const whole = chain.merkleBlock(HEIGHT, ENTRY);
     const data = dataOf(rawEntry());
     const held = refusals(whole, (bytes) => verifyMerkleBlock(bytes, trusted, { data }));

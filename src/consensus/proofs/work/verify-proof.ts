@@ -18,49 +18,49 @@ import type { TrustedHeaders } from './trusted-headers.js';
 
 export interface VerifyOptions {
   readonly data?: ProofData | undefined;
-  /** The hash of a block that the verifier knows to be in the chain; the entry's block has to be at or below it. */
+  /** The hash of a block that the verifier knows to be in the chain. The entry must be in that block or an ancestor. */
   readonly tip?: Hash | undefined;
-  /** Headers from elsewhere. Proofs that carry none need them. */
+  /** Trusted headers from another source. Required for proofs that contain no headers. */
   readonly headers?: TrustedHeaders | undefined;
-  /** Members of whom enough have to have signed. */
+  /** The witnesses whose signatures are required. */
   readonly signers?: SignersWanted | undefined;
 }
 
-/** Who vouches for the chain: nobody but the work in the proof, a block that the verifier named, or headers from elsewhere. */
+/** The reason to trust the chain: only the work in the proof, a block that the verifier named, or trusted headers. */
 export type Basis = 'work' | 'tip' | 'headers';
 
-/** What a proof has shown. */
+/** The result of verifying a proof. */
 export interface Proven {
   readonly id: Hash;
-  /** undefined when its bytes are neither in the proof nor at hand. */
+  /** The entry, or undefined if neither the proof nor the caller supplied its bytes. */
   readonly entry: Entry | undefined;
-  /** Fingerprint of the key whose signature of the entry holds; undefined when it has none, or the network is not known. */
+  /** Fingerprint of the key that signed the entry. Undefined if the entry is unsigned or the network is unknown. */
   readonly author: string | undefined;
   /** SHA-256 of the file that the proof is about, if it is about a file and not an entry. */
   readonly fileSha256: string | undefined;
   readonly network: { readonly name: string | undefined; readonly genesis: Hash } | undefined;
-  /** `timeSeconds` of its header, since the epoch. */
+  /** The entry's block. `timeSeconds` is the time in its header, since the epoch. */
   readonly block: BlockPlace & { readonly timeSeconds: number };
   readonly tip: BlockPlace;
-  /** Blocks from the entry's to the tip, both counted. */
+  /** Number of blocks from the entry's block to the tip, inclusive. */
   readonly confirmations: number;
   /** Expected number of hashes for these blocks. */
   readonly work: bigint;
-  /** Where the headers begin, if it is not the genesis. */
+  /** The base block, which the first header follows, unless that is the genesis. The field's name is released. */
   readonly anchor: BlockPlace | undefined;
   readonly basis: Basis;
-  /** Who has signed the block or a later one; undefined for a proof without signatures. */
+  /** The witnesses that have signed the block or a later one; undefined for a proof without signatures. */
   readonly signatures?: Signatures | undefined;
-  /** What calendars say of Bitcoin, and nothing here can check; undefined for a proof that does not lead there. */
+  /** The calendars' claims about Bitcoin, which are not verified here. Undefined unless the proof is anchored. */
   readonly bitcoin?: BitcoinTime | undefined;
 }
 
-/** Checks a proof as JSON. @throws ProofError */
+/** Verifies a JSON proof. @throws ProofError */
 export function verifyJsonProof(text: string, options: VerifyOptions = {}): Proven {
   return allSteps(stepsOfJsonProof(parseJsonProof(text), options));
 }
 
-/** As verifyJsonProof, of a proof that parseJsonProof has read, in steps. */
+/** Like verifyJsonProof, but in steps, for a proof that parseJsonProof returned. */
 export function* stepsOfJsonProof(proof: JsonProof, options: VerifyOptions = {}): Steps<Proven> {
   const params = paramsOfNetwork(proof.network);
   const bytes = Buffer.from(proof.transaction, 'hex');
@@ -80,7 +80,7 @@ export function* stepsOfJsonProof(proof: JsonProof, options: VerifyOptions = {})
   if (headers?.genesis !== undefined && headers.genesis !== params.genesis.hash) {
     const trusted = headers.network === undefined ? headers.genesis : `${headers.network} (${headers.genesis})`;
     const own = `${proof.network.network} (${params.genesis.hash})`;
-    throw new ProofError('network', `the proof is of network ${own}, the headers are of network ${trusted}`);
+    throw new ProofError('network', `the proof is from network ${own}, the headers are from network ${trusted}`);
   }
   const network = { name: proof.network.network, genesis: params.genesis.hash };
   if (headers === undefined) {
@@ -122,7 +122,7 @@ export function verifyOtsProof(bytes: Uint8Array, headers: TrustedHeaders, optio
   const merkleRoot = headers.merkleRoots.get(block.hash);
   if (root !== merkleRoot) {
     const what = `the proof leads to the Merkle root ${root}, block ${height} has ${merkleRoot}`;
-    throw new ProofError('merkle', `${what}: it is of another network, or a reorganisation has undone its block`);
+    throw new ProofError('merkle', `${what}: it is from another network, or a reorganisation has undone its block`);
   }
   return { id: proof.id, entry, author, fileSha256, ...trustedPlace(block.hash, headers, tip) };
 }
@@ -146,7 +146,10 @@ export function verifyMerkleBlock(bytes: Uint8Array, headers: TrustedHeaders, op
   return { id: match.id, entry, author, fileSha256: undefined, ...placeOfHeader(header, headers, tip) };
 }
 
-/** Of a proof that has the header of its block, and does not say at which height that is. @throws ProofError `block`, as placeOf. */
+/**
+ * Locates the block of a proof that contains its header but not its height. @throws ProofError `block`, or as
+ * chainPositionOf.
+ */
 function placeOfHeader(
   header: Uint8Array,
   headers: TrustedHeaders,
@@ -159,7 +162,7 @@ function placeOfHeader(
     throw new ProofError(
       'block',
       `the headers end with block ${end.height} and do not have block ${hash}: give newer headers too. If they do not have ` +
-        'it either, a reorganisation has undone it, or it is of another network',
+        'it either, a reorganisation has undone it, or it is from another network',
     );
   }
   return trustedPlace(hash, headers, tip);
@@ -183,7 +186,7 @@ function* linkAll(tree: HeaderTree, proof: JsonProof): Steps<BlockNode> {
   }
   if (block === undefined) {
     const reach = `${anchor.height + 1} to ${at.height}`;
-    throw new ProofError('block', `the headers reach from ${reach}, and the entry is to be in ${proof.block_height}`);
+    throw new ProofError('block', `the headers cover blocks ${reach}, but the proof puts the entry in block ${proof.block_height}`);
   }
   if (block.hash !== proof.block_hash) {
     const named = `block ${block.height} is ${block.hash}, the proof names ${proof.block_hash}`;
@@ -192,7 +195,7 @@ function* linkAll(tree: HeaderTree, proof: JsonProof): Steps<BlockNode> {
   return block;
 }
 
-/** @throws ProofError `block` where the headers up to `end` do not have a block at this height. */
+/** @throws ProofError `block` if the headers up to `end` have no block at this height. */
 function checkReach(height: number, { tree }: TrustedHeaders, end: BlockNode): void {
   const begin = tree.root.height;
   if (begin >= height) {
@@ -226,13 +229,13 @@ function trustedPlace(
   return { ...place, network: { name, genesis }, anchor: undefined };
 }
 
-/** Where the block stands below the tip. @throws ProofError `tip`, `undone`. */
+/** Returns the block's position relative to the tip. @throws ProofError `tip`, `undone`. */
 function placeOf(hash: Hash, tree: HeaderTree, tip: Hash | undefined, basis: Basis): Place {
   const end = tipOf(tree, tip);
   const block = tree.get(hash);
   if (block === undefined || ancestorAt(end, block.height) !== block) {
     const chain = `the chain that ends with block ${end.height} (${end.hash})`;
-    const why = 'a reorganisation has undone it, or it is of another network';
+    const why = 'a reorganisation has undone it, or it is from another network';
     throw new ProofError('undone', `block ${hash} is not part of ${chain}: ${why}`);
   }
   return {

@@ -5,11 +5,11 @@ import type { Proven } from './verify-proof.js';
 
 const SHOWN_CHARS = 200;
 const SHOWN_KEYS = 5;
-/** Eight cores at the speed of this program's miner. */
+/** Hash rate of eight cores running this program's miner. */
 const LAPTOP_HASHES_PER_SECOND = 50e6;
 const UNITS = Object.entries({ year: 31_557_600, day: 86_400, hour: 3_600, minute: 60, second: 1 });
 
-/** A proof in words: what it shows, and what nobody should read into it. */
+/** A description of what a proof shows and what it does not. */
 export interface ProofWords {
   readonly proven: readonly string[];
   readonly notProven: readonly string[];
@@ -26,7 +26,7 @@ export function describeProof(proof: Proven): ProofWords {
     onTop === 0 ? 'Its work' : `Its work and that of the blocks on it, up to block ${tip.height} (${tip.hash})`;
   const what = entry === undefined ? `The id ${proof.id}` : `The text ${quoted(entry)}`;
   const proven = [
-    `${what} stands in ${place}, with ${blocks}.`,
+    `${what} is in ${place}, with ${blocks}.`,
     ...(author === undefined ? [] : [`The owner of the key ${author} signed it for this network.`]),
     ...(fileSha256 === undefined ? [] : [`The entry has the SHA-256 of the file as its salt: ${fileSha256}.`]),
     `Block ${block.height} is ${block.hash}; its time is ${isoOf(block.timeSeconds * 1000)}, by the clock of its miner.`,
@@ -43,10 +43,10 @@ export function describeProof(proof: Proven): ProofWords {
     ...(basis === 'work'
       ? [`that no other chain has more work: ask a node that you trust for block ${tip.height}`]
       : []),
-    // Who signs a block vouches for those before it.
+    // A signature of a block also vouches for all its ancestors.
     ...(anchor === undefined || members !== undefined
       ? []
-      : [`which chain block ${anchor.height} (${anchor.hash}) is of, after which the headers begin`]),
+      : [`which chain block ${anchor.height} (${anchor.hash}) belongs to; the headers begin after that block`]),
     ...(members === undefined
       ? []
       : ['that these members are honest: together they could sign another chain', ...notCountedInWords(members)]),
@@ -62,7 +62,7 @@ export function describeProof(proof: Proven): ProofWords {
       ? [`that the timestamp of the entry, ${isoOf(entry.timestampMs)}, is right: its poster chose it`]
       : []),
     ...(entry?.kind === 'signed' && author === undefined
-      ? ['that its signature holds: headers from block 1 on, or from a node, would say for which network']
+      ? ['that its signature is valid: headers from block 1 on, or from a node, would identify the network']
       : []),
     author === undefined
       ? 'who wrote the text, and whether it is true'
@@ -78,7 +78,7 @@ function laptopTime(work: bigint): string {
   return Math.round(seconds / length).toLocaleString('en-US', { style: 'unit', unit, unitDisplay: 'long' });
 }
 
-/** What calendars say of Bitcoin, in words. */
+/** Describes the calendars' claims about Bitcoin. */
 export function bitcoinInWords({ blocks, calendars }: BitcoinTime): string {
   if (blocks.length === 0) return `waits for Bitcoin at ${calendars.join(' and ')}`;
   const heights = blocks.map((height) => height.toLocaleString('en-US')).join(' and ');
