@@ -11,8 +11,8 @@ import { nextBits } from './retarget.js';
 import { formatBits, workOf } from './target.js';
 
 /*
- * Headers and transaction ids of Bitcoin's main network, as any block explorer shows them. They prove in every clone that
- * the rules here are Bitcoin's own. Where ../shared/vectors is there, vectors*.spec.ts check thousands more.
+ * Headers and transaction ids of Bitcoin's main network, as any block explorer shows them. They show, without external
+ * data, that these rules match Bitcoin's. If ../shared/vectors exists, vectors*.spec.ts check thousands more.
  */
 
 /** Bitcoin's first three headers. */
@@ -22,7 +22,7 @@ const FIRST = [
   '010000004860eb18bf1b1620e37e9490fc8a427514416fd75159ab86688e9a8300000000d5fdcc541e25de1c7a5addedf24858b8bb665c9f36ef744ee42c316022c90f9bb0bc6649ffff001d08d2bd61',
 ];
 
-/** 2287 to 2298; the last is the first header of the chain whose time is before its parent's. */
+/** Headers 2287 to 2298. The last one is the first header in Bitcoin's chain that is older than its parent. */
 const BACK_IN_TIME = [
   '0100000053b718f06e18888f1ada7e5670a6f6cf0f84798305e32c847f44771e00000000088f2d4802396567a51755a47e479807ffab424889ed360c4aa2167639052bfefc3d8249ffff001d23fa06f5',
   '01000000fa4af5c8141047ae5a8b7c07db590e356c6a2189fe9430082abdae6500000000c4874dfa7dc4b19fa7d42ed4ceacd640628f6d7f9aef9c5d5fef76ddffe5725f25418249ffff001d3bc60704',
@@ -38,9 +38,9 @@ const BACK_IN_TIME = [
   '01000000ac448dc8cdc96008660d1d428c77b8e02af7b0b470785c32760e1d46000000009c285653909817cbb1bfe64671b5131dd64fc32ab4f6f3a39a326fe5eb5d7b7df1538249ffff001d13e126fb',
 ];
 
-/** The headers on both sides of a retarget, and the one that began the interval. */
+/** The headers on both sides of a retarget, and the first header of the interval. */
 interface Retarget {
-  /** Of the first header after the retarget. */
+  /** Height of the first header after the retarget. */
   readonly height: number;
   readonly first: string;
   readonly last: string;
@@ -52,7 +52,7 @@ interface Retarget {
 }
 
 const RETARGETS: readonly Retarget[] = [
-  // The first that changed the bits.
+  // The first retarget that changed the bits.
   {
     height: 32256,
     first:
@@ -67,7 +67,7 @@ const RETARGETS: readonly Retarget[] = [
     bits: ['1d00ffff', '1d00d86a'],
     chainWork: [0x7e007e007e00n, 0x7e01acd42dd2n],
   },
-  // The second.
+  // The second retarget that changed the bits.
   {
     height: 34272,
     first:
@@ -100,8 +100,8 @@ const RETARGETS: readonly Retarget[] = [
 ];
 
 /**
- * Not of the public network: btcd's authors mined these for their tests, on Bitcoin's genesis and at its difficulty. We
- * have no headers of a race on the public network; nodes keep only the branch that won.
+ * Competing headers that btcd's authors mined for their tests, on Bitcoin's genesis and at its difficulty. We have no
+ * such headers from the public network, because nodes keep only the winning branch.
  */
 const RACE = {
   forkPoint:
@@ -114,7 +114,7 @@ const RACE = {
     '01000000dd63f62ef59d5b6a6da2a36407f76e4e28026a3fd3a46700d2844247000000007fa55061fc4bd2a3558da5bd1e2f949225ec6a44a1e52c1b9a1aed355dd5d3058ab45f49ffff001df83345c6',
 };
 
-/** A block of December 2010. Nine transactions make rows of 9, 5 and 3 ids: an odd row three times. */
+/** A block from December 2010. Its nine transactions give Merkle rows of 9, 5 and 3 hashes, so three rows are odd. */
 const BLOCK = {
   header:
     '0100000090f0a9f110702f808219ebea1173056042a714bad51b916cb6800000000000005275289558f51c9966699404ae2294730c3c9f9bda53523ce50e9b95e558da2fdb261b4d4c86041b1ab1bf93',
@@ -134,7 +134,7 @@ const BLOCK = {
 
 const bytesOf = (hex: string): Buffer => Buffer.from(hex, 'hex');
 
-/** A node linked directly to `first`, though `blocks` headers above it; all headers between have the same bits. */
+/** Returns a node `blocks` heights above `first` but linked directly to it. All skipped headers have the same bits. */
 function nodeAbove(first: BlockNode, hex: string, blocks: number): BlockNode {
   const { time, bits } = decodeHeader(bytesOf(hex));
   const chainWork = first.chainWork + BigInt(blocks) * workOf(bits);
@@ -149,7 +149,7 @@ function linkedInterval({ height, first, last, chainWork }: Retarget): BlockNode
   return nodeAbove({ ...begin, chainWork: before }, last, blocks);
 }
 
-describe('headers of Bitcoin', () => {
+describe('Bitcoin headers', () => {
   it('have the well-known fields and hashes', () => {
     const genesis = decodeHeader(bytesOf(FIRST[0]!));
     expect(genesis).toEqual({
@@ -167,7 +167,7 @@ describe('headers of Bitcoin', () => {
     ]);
   });
 
-  it('come out of the codec as they went in, and do their work', () => {
+  it('round-trip through the codec and have valid proof of work', () => {
     const all = [...FIRST, ...BACK_IN_TIME, ...RETARGETS.flatMap(({ first, last, next }) => [first, last, next])];
     for (const hex of [...all, ...Object.values(RACE), BLOCK.header]) {
       const header = decodeHeader(bytesOf(hex));
@@ -178,7 +178,7 @@ describe('headers of Bitcoin', () => {
     }
   });
 
-  it('follow each other from the genesis, and add up their work', () => {
+  it('link up from the genesis and accumulate chain work', () => {
     const tree = treeOn(bytesOf(FIRST[0]!));
     for (const hex of FIRST.slice(1)) tree.add(acceptHeader(bytesOf(hex), tree));
     const [tip] = tree.tips;
@@ -204,14 +204,14 @@ describe.each(RETARGETS)('the retarget at block $height', (retarget) => {
   const { first, last, next, hashes, bits, chainWork } = retarget;
   const header = decodeHeader(bytesOf(next));
 
-  it('has these headers, which link and add up to the work of the real chain', () => {
+  it('links the headers and matches the chain work of the real chain', () => {
     const parent = linkedInterval(retarget);
     expect([first, last, next].map((hex) => hash256(bytesOf(hex)))).toEqual(hashes);
     expect(header.previousHash).toBe(parent.hash);
     expect([parent.chainWork, nodeAbove(parent, next, 1).chainWork]).toEqual(chainWork);
   });
 
-  it('gives the bits that the next header has, and no others', () => {
+  it('requires exactly the bits of the next header', () => {
     const parent = linkedInterval(retarget);
     expect([parent.bits, header.bits, nextBits(parent, MAINNET)].map(formatBits)).toEqual([bits[0], bits[1], bits[1]]);
     const ruleOf = (found: number): string | undefined =>
@@ -242,7 +242,7 @@ it('keeps the first seen of two headers with equal work, until the other branch 
   });
 });
 
-describe('a block of Bitcoin', () => {
+describe('a Bitcoin block', () => {
   const header = decodeHeader(bytesOf(BLOCK.header));
 
   it('commits to its transactions by the Merkle root in its header', () => {
@@ -250,12 +250,12 @@ describe('a block of Bitcoin', () => {
     expect(computeMerkleRoot(BLOCK.txids)).toEqual({ root: header.merkleRoot, mutated: false });
   });
 
-  it('does not commit to them in another order, nor to others', () => {
+  it('has a different Merkle root if transactions are reordered, removed or replaced', () => {
     const swapped = [BLOCK.txids[1]!, BLOCK.txids[0]!, ...BLOCK.txids.slice(2)];
     for (const ids of [swapped, BLOCK.txids.slice(0, -1), [...BLOCK.txids.slice(0, -1), BLOCK.hash]]) {
       expect(computeMerkleRoot(ids).root).not.toBe(header.merkleRoot);
     }
-    // The last id twice: the forgery of CVE-2012-2459, which has the same root and is found out.
+    // Repeating the last id (CVE-2012-2459) gives the same root, but is detected.
     const forged = [...BLOCK.txids, BLOCK.txids.at(-1)!];
     expect(computeMerkleRoot(forged)).toEqual({ root: header.merkleRoot, mutated: true });
   });

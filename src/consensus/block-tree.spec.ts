@@ -6,7 +6,7 @@ import { ancestorAt, findForkPoint, linkHeader, locatorHeights, medianTimePast }
 const BITS = 0x207fffff; // a work of 2
 
 describe('linkHeader', () => {
-  it('stands at height 0 without a parent, and its work begins the sum', () => {
+  it('starts at height 0 without a parent, and accumulates work from there', () => {
     const genesis = linkHeader(fakeHash(0), { time: 5, bits: 0x1d00ffff }, undefined);
     expect(genesis).toMatchObject({ hash: fakeHash(0), height: 0, time: 5, bits: 0x1d00ffff, id: 0 });
     expect([genesis.parent, genesis.chainWork]).toEqual([undefined, 0x100010001n]);
@@ -20,7 +20,7 @@ describe('linkHeader', () => {
 describe('ancestorAt', () => {
   const nodes = linkTimes([0, 1, 2, 3], BITS);
 
-  it('finds every height from 0 to its own, and nothing outside', () => {
+  it('finds every height from 0 to the node\'s own, and returns undefined outside that range', () => {
     for (const node of nodes) expect(ancestorAt(nodes[3]!, node.height)).toBe(node);
     expect(ancestorAt(nodes[3]!, 4)).toBeUndefined();
     expect(ancestorAt(nodes[3]!, -1)).toBeUndefined();
@@ -37,20 +37,20 @@ describe('medianTimePast', () => {
     [[11, 2, 10, 3, 9, 4, 8, 5, 7, 6, 1], 6],
     [[1000, 11, 2, 10, 3, 9, 4, 8, 5, 7, 6, 1], 6],
     [[0, 11, 2, 10, 3, 9, 4, 8, 5, 7, 6, 1], 6],
-  ])('of %j is %i', (times, median) => {
+  ])('maps the times %j to %i', (times, median) => {
     expect(medianTimePast(linkTimes(times, BITS).at(-1)!, 11)).toBe(median);
   });
 
-  it('sorts by number, not by digits', () => {
+  it('sorts numerically, not as strings', () => {
     expect(medianTimePast(linkTimes([9, 10, 100], BITS).at(-1)!, 11)).toBe(10);
   });
 
-  it('looks at just the span', () => {
+  it('considers only the last `span` headers', () => {
     expect(medianTimePast(linkTimes([50, 1, 2, 3], BITS).at(-1)!, 3)).toBe(2);
     expect(medianTimePast(linkTimes([50, 1, 2, 3], BITS).at(-1)!, 1)).toBe(3);
   });
 
-  it('leaves as many of the last eleven times on each side', () => {
+  it('has at most half of the last eleven times on each side', () => {
     fc.assert(
       fc.property(fc.array(fc.nat({ max: 30 }), { minLength: 1, maxLength: 25 }), (times) => {
         const median = medianTimePast(linkTimes(times, BITS).at(-1)!, 11);
@@ -68,17 +68,17 @@ describe('findForkPoint', () => {
   const leftTip = linkHeader(fakeHash(11), { time: 4, bits: BITS }, left);
 
   it.each([
-    ['the node itself', leftTip, leftTip, leftTip],
-    ['the lower of a line', trunk[0]!, trunk[2]!, trunk[0]!],
-    ['the parent', left, leftTip, left],
-    ['the last in common, of equal heights', trunk[2]!, left, trunk[1]!],
-    ['the last in common, of unequal heights', trunk[2]!, leftTip, trunk[1]!],
-  ])('is %s', (_, a, b, expected) => {
+    ['the node itself if both nodes are the same', leftTip, leftTip, leftTip],
+    ['the lower of two nodes on one branch', trunk[0]!, trunk[2]!, trunk[0]!],
+    ['the parent for a parent and its child', left, leftTip, left],
+    ['the last common ancestor for equal heights', trunk[2]!, left, trunk[1]!],
+    ['the last common ancestor for unequal heights', trunk[2]!, leftTip, trunk[1]!],
+  ])('returns %s', (_, a, b, expected) => {
     expect(findForkPoint(a, b)).toBe(expected);
     expect(findForkPoint(b, a)).toBe(expected);
   });
 
-  it('of two trees does not exist', () => {
+  it('throws for nodes of different trees', () => {
     const foreign = linkTimes([0, 1], BITS);
     expect(() => findForkPoint(leftTip, foreign[1]!)).toThrow('no common ancestor');
     expect(() => findForkPoint(foreign[0]!, leftTip)).toThrow('no common ancestor');
@@ -95,11 +95,11 @@ describe('locatorHeights', () => {
     [11, [11, 10, 9, 8, 7, 6, 5, 4, 3, 2, 0]],
     [12, [12, 11, 10, 9, 8, 7, 6, 5, 4, 3, 1, 0]],
     [50, [50, 49, 48, 47, 46, 45, 44, 43, 42, 41, 39, 35, 27, 11, 0]],
-  ])('of %i', (tipHeight, heights) => {
+  ])('lists the heights for a tip at %i', (tipHeight, heights) => {
     expect(locatorHeights(tipHeight)).toEqual(heights);
   });
 
-  it('begin at the tip, fall in steps that at most double, end with the genesis, and are few', () => {
+  it('starts at the tip, descends in steps that at most double, ends at the genesis, and stays short', () => {
     fc.assert(
       fc.property(fc.oneof(fc.nat({ max: 100 }), fc.nat({ max: 10_000_000 })), (tipHeight) => {
         const heights = locatorHeights(tipHeight);
@@ -109,7 +109,7 @@ describe('locatorHeights', () => {
         for (let i = 1; i < heights.length; i++) {
           const step = heights[i - 1]! - heights[i]!;
           expect(step).toBeGreaterThan(0);
-          // So at worst, half of what a peer has not in common is sent in vain.
+          // This bounds the redundant headers that a peer sends to about half of the total.
           expect(step).toBeLessThanOrEqual(Math.max(1, 2 * (tipHeight - heights[i - 1]!)));
           if (i < 10) expect(step).toBe(1);
         }

@@ -3,8 +3,8 @@ import type { BlockHeader } from './header.js';
 import { workOf } from './target.js';
 
 /**
- * A header in its place in the tree: linked to its parent, with what the chain up to it adds up to. Only what the rules
- * look at is kept, since every header of the chain stays in memory.
+ * A header in the block tree, with a link to its parent and the totals of the chain up to it. Only the fields that the
+ * rules need are kept, because every header of the chain stays in memory.
  */
 export interface BlockNode {
   readonly hash: Hash;
@@ -14,11 +14,14 @@ export interface BlockNode {
   readonly bits: number;
   /** Sum of workOf over this header and all its ancestors. */
   readonly chainWork: bigint;
-  /** Where its block is stored; 0 for a header alone (Bitcoin Core's CBlockIndex holds the place on disk likewise). */
+  /**
+   * Storage id of the block, or 0 for a header without a block. Bitcoin Core's CBlockIndex keeps a disk position
+   * likewise.
+   */
   readonly id: number;
 }
 
-/** Links a header to its parent (none for the genesis). Nothing is checked here. */
+/** Links a header to its parent (undefined for the genesis). Validates nothing. */
 export function linkHeader(
   hash: Hash,
   header: Pick<BlockHeader, 'time' | 'bits'>,
@@ -30,12 +33,12 @@ export function linkHeader(
   return new LinkedNode({ hash, height, time: header.time, bits: header.bits, chainWork, id }, parent);
 }
 
-/** Finds the parents of nodes by the ids of their children. */
+/** Looks up a node's parent by the node's id. */
 export interface Parents {
   parentOf(id: number): BlockNode | undefined;
 }
 
-/** What linkHeader makes. */
+/** The BlockNode implementation that linkHeader returns. */
 export class LinkedNode implements BlockNode {
   readonly hash: Hash;
   readonly height: number;
@@ -60,7 +63,10 @@ export class LinkedNode implements BlockNode {
     return this.#parents === undefined ? this.#parent : this.#parents.parentOf(this.id);
   }
 
-  /** From now on `parents` has its parent: otherwise the tip of a chain would keep all of its blocks in memory. */
+  /**
+   * Drops the direct parent reference and uses `parents` instead, so that a tip does not keep its whole chain in
+   * memory.
+   */
   findParentIn(parents: Parents): this {
     this.#parent = undefined;
     this.#parents = parents;
@@ -80,7 +86,7 @@ export function ancestorAt(node: BlockNode, height: number): BlockNode | undefin
 export function medianTimePast(node: BlockNode, span: number): number {
   const times: number[] = [];
   for (let at: BlockNode | undefined = node; at !== undefined && times.length < span; at = at.parent) {
-    // Going back they mostly fall already, and are few: sort() takes three times as long.
+    // Insertion sort, descending. The times are few and mostly in order already; sort() takes three times as long.
     let place = times.length;
     for (; place > 0 && times[place - 1]! < at.time; place--) times[place] = times[place - 1]!;
     times[place] = at.time;
@@ -88,7 +94,7 @@ export function medianTimePast(node: BlockNode, span: number): number {
   return times[(times.length - 1) >> 1]!;
 }
 
-/** The last block that both have in common. @throws Error when they stand in different trees. */
+/** Returns the last common ancestor of two nodes. @throws Error if they are in different trees. */
 export function findForkPoint(a: BlockNode, b: BlockNode): BlockNode {
   let left: BlockNode | undefined = a;
   let right: BlockNode | undefined = b;
@@ -101,8 +107,8 @@ export function findForkPoint(a: BlockNode, b: BlockNode): BlockNode {
 }
 
 /**
- * Heights of a block locator for a chain of `tipHeight`: the last ten one by one, then in steps that double, then the
- * genesis (Bitcoin's getblocks; dense near the tip, logarithmic in all).
+ * Returns the heights of a block locator, as in Bitcoin's getblocks: the last ten blocks, then steps that double, then
+ * the genesis. The length is logarithmic in `tipHeight`.
  */
 export function locatorHeights(tipHeight: number): number[] {
   const heights: number[] = [];

@@ -14,7 +14,7 @@ const block = committedBlock([coinbase, entry]);
 const header = block.bytes.subarray(0, HEADER_BYTES);
 
 describe('block', () => {
-  it('is header, count and transactions, named by its header', () => {
+  it('is encoded as header, count and transactions, and identified by the header hash', () => {
     const expected = Buffer.concat([encodeHeader(block.header), Buffer.from([2]), coinbase.bytes, entry.bytes]);
     expect(block.bytes).toEqual(expected);
     expect(block.hash).toBe(hashHeader(block.header));
@@ -25,7 +25,7 @@ describe('block', () => {
     [0, 81],
     [252, 81 + 252 * entry.bytes.length],
     [253, 83 + 253 * entry.bytes.length],
-  ])('counts %i transactions', (count, size) => {
+  ])('encodes a count of %i transactions', (count, size) => {
     const many = createBlock(
       block.header,
       Array.from({ length: count }, () => entry),
@@ -34,7 +34,7 @@ describe('block', () => {
     expect(decodeBlock(many.bytes).transactions).toEqual(many.transactions);
   });
 
-  it('refuses every proper prefix: in the header by its code, behind it by the body', () => {
+  it('rejects every truncation, with the header\'s or the body\'s error code', () => {
     for (let length = 0; length < block.bytes.length; length++) {
       const expected = length < HEADER_BYTES ? 'bad-header-encoding' : 'bad-blk-encoding';
       expect(ruleOf(block.bytes.subarray(0, length))).toBe(expected);
@@ -44,12 +44,12 @@ describe('block', () => {
   it.each([
     ['an added byte', Buffer.concat([block.bytes, Buffer.alloc(1)]), 'bad-blk-encoding'],
     [
-      'a count above what follows',
+      'a count that is too high',
       Buffer.concat([header, Buffer.from([3]), block.bytes.subarray(81)]),
       'bad-blk-encoding',
     ],
     [
-      'a count below what follows',
+      'a count that is too low',
       Buffer.concat([header, Buffer.from([1]), block.bytes.subarray(81)]),
       'bad-blk-encoding',
     ],
@@ -61,7 +61,7 @@ describe('block', () => {
     ],
     ['a transaction of kind 3', Buffer.concat([header, Buffer.from([1, 3])]), 'bad-txn-kind'],
     [
-      'a late timestamp',
+      'a timestamp that is too large',
       Buffer.concat([header, Buffer.from([1]), rawDataBytes(2n ** 60n, Buffer.alloc(0), Buffer.alloc(1))]),
       'bad-txn-timestamp',
     ],
@@ -71,18 +71,18 @@ describe('block', () => {
       'bad-txn-data-encoding',
     ],
     ['a bad miner', Buffer.concat([header, Buffer.from([1]), Buffer.alloc(76), Buffer.from([1])]), 'bad-cb-miner'],
-  ])('refuses %s', (_, bytes, code) => {
+  ])('rejects %s', (_, bytes, code) => {
     expect(ruleOf(bytes)).toBe(code);
   });
 
-  it('keeps no hold on its input', () => {
+  it('keeps no reference to its input', () => {
     const input = Buffer.from(block.bytes);
     const decoded = decodeBlock(input);
     input.fill(0);
     expect(decoded).toEqual(block);
   });
 
-  it('goes there and back', () => {
+  it('round-trips through the codec', () => {
     fc.assert(
       fc.property(blocks, (any) => {
         expect(decodeBlock(any.bytes)).toEqual(any);
@@ -90,7 +90,7 @@ describe('block', () => {
     );
   });
 
-  it('has one encoding, and throws rule errors only, of arbitrary and of damaged bytes', () => {
+  it('decodes arbitrary and corrupt bytes only if they are canonical, and throws only rule errors', () => {
     const body = fc.uint8Array({ maxLength: 100 }).map((bytes) => Buffer.concat([header, bytes]));
     const bytes = fc.oneof(fc.uint8Array({ maxLength: 200 }), body, damaged(blocks.map((any) => any.bytes)));
     fc.assert(

@@ -13,7 +13,10 @@ export interface Block {
   readonly bytes: Buffer;
 }
 
-/** Bounds the time that any block can cost: decoding, hashing, storing and giving back its transactions. */
+/**
+ * Bounds the time spent on any one block: decoding, hashing and storing its transactions, or returning them to the
+ * mempool.
+ */
 export const MAX_BLOCK_TRANSACTIONS = 10_000;
 
 export function createBlock(header: BlockHeader, transactions: readonly Transaction[]): Block {
@@ -26,26 +29,26 @@ export function createBlock(header: BlockHeader, transactions: readonly Transact
 }
 
 /**
- * A block of which only the header and the count are decoded yet. `transactions` decodes the rest while the caller
- * iterates, so that the caller can pause: a full block takes tens of milliseconds.
+ * A block with only the header and the count decoded. `transactions` decodes the rest lazily so that the caller can
+ * pause, because a full block takes tens of milliseconds.
  */
 export interface OpenedBlock extends Omit<Block, 'transactions'> {
-  /** Number of transactions, as it says. */
+  /** Number of transactions that the encoding declares. */
   readonly count: number;
   /** Can be iterated once. @throws RuleError as decodeBlock. */
   readonly transactions: Iterable<Transaction>;
 }
 
 /**
- * @throws RuleError `bad-header-encoding`, `bad-blk-encoding`, `bad-blk-count` (before any transaction is read), or a
- *   `bad-txn-*`, `bad-cb-miner` of its transactions.
+ * @throws RuleError `bad-header-encoding`, `bad-blk-encoding`, `bad-blk-count` (before any transaction is read), or
+ * `bad-txn-*` or `bad-cb-miner` for one of the transactions.
  */
 export function decodeBlock(bytes: Uint8Array): Block {
   const { hash, header, transactions, bytes: own } = openBlock(bytes);
   return { hash, header, transactions: [...transactions], bytes: own };
 }
 
-/** As decodeBlock, in steps. @param known see openBlock. */
+/** Like decodeBlock, but yields after each transaction. @param known see openBlock. */
 export function* decodeInSteps(bytes: Uint8Array, known?: Hash): Steps<Block> {
   const { hash, header, transactions: rest, bytes: own } = openBlock(bytes, known);
   const transactions: Transaction[] = [];
@@ -57,7 +60,7 @@ export function* decodeInSteps(bytes: Uint8Array, known?: Hash): Steps<Block> {
 }
 
 /**
- * @param known the hash of its header, where the caller has computed it.
+ * @param known the header hash, if the caller has already computed it.
  * @throws RuleError `bad-header-encoding`, `bad-blk-encoding`, `bad-blk-count`.
  */
 export function openBlock(bytes: Uint8Array, known?: Hash): OpenedBlock {

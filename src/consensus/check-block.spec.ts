@@ -14,13 +14,13 @@ const ruleOf = (block: Block, limits = LIMITS): string | undefined => brokenRule
 const ruleOfList = (...transactions: Transaction[]): string | undefined => ruleOf(committedBlock(transactions));
 
 describe('checkBlock', () => {
-  it('takes a coinbase alone and with entries', () => {
+  it('accepts a coinbase with or without entries', () => {
     expect(ruleOfList(coinbase)).toBeUndefined();
     expect(ruleOfList(coinbase, a)).toBeUndefined();
     expect(ruleOfList(coinbase, a, b, c)).toBeUndefined();
   });
 
-  it('holds the body to the Merkle root of the header', () => {
+  it('checks the body against the header\'s Merkle root', () => {
     const { header } = committedBlock([coinbase, a, b]);
     for (const list of [[], [coinbase], [coinbase, a], [coinbase, b, a], [coinbase, a, c], [a, b]]) {
       expect(ruleOf(createBlock(header, list))).toBe('bad-txnmrklroot');
@@ -28,7 +28,7 @@ describe('checkBlock', () => {
     expect(ruleOf(createBlock({ ...header, merkleRoot: ZERO_HASH }, [coinbase, a, b]))).toBe('bad-txnmrklroot');
   });
 
-  it('tells a body whose tail was repeated (CVE-2012-2459) from the honest one of the same header', () => {
+  it('rejects a body whose tail was repeated (CVE-2012-2459), and accepts the honest body of the same header', () => {
     const honest = committedBlock([coinbase, a, b]);
     const forged = createBlock(honest.header, [coinbase, a, b, b]);
     expect(forged.hash).toBe(honest.hash);
@@ -36,33 +36,34 @@ describe('checkBlock', () => {
     expect(ruleOf(forged)).toBe('bad-txns-duplicate');
   });
 
-  it('tells a body that is an inner Merkle row read as transactions (CVE-2017-12842)', () => {
-    // 64 bytes that are an entry; in the attack, the miner of the honest block searched for ids that make them up.
+  it('rejects an inner Merkle row that is presented as transactions (CVE-2017-12842)', () => {
+    // An entry of 64 bytes. In the attack, the block's miner searches for two ids that together decode as such an
+    // entry.
     const forged = rawData(20, 'd'.repeat(33));
     expect(forged.bytes.length).toBe(64);
     expect(ruleOfList(forged)).toBe('bad-txn-64-bytes');
     expect(ruleOfList(forged, rawData(20, 'e'.repeat(33)))).toBe('bad-txn-64-bytes');
     expect(ruleOfList(coinbase, forged)).toBe('bad-txn-64-bytes');
-    // The ids of an honest pair are such 64 bytes: their hash, as an id, is the honest root.
+    // Two honest ids are also 64 bytes, and their hash, read as a transaction id, is the honest root.
     const honest = committedBlock([coinbase, a]);
     const row = Buffer.concat([coinbase, a].map(({ id }) => hashToBytes(id)));
     const pair: Transaction = { ...rawData(0, 'd'), bytes: row, id: honest.header.merkleRoot };
     expect(ruleOf(createBlock(honest.header, [pair]))).toBe('bad-txn-64-bytes');
   });
 
-  it('bounds the bytes of the whole block', () => {
+  it('limits the size of the whole block', () => {
     const block = committedBlock([coinbase, a]);
     expect(ruleOf(block, { maxBlockBytes: block.bytes.length })).toBeUndefined();
     expect(ruleOf(block, { maxBlockBytes: block.bytes.length - 1 })).toBe('bad-blk-length');
   });
 
-  it('asks for a coinbase in the first place', () => {
+  it('requires a coinbase as the first transaction', () => {
     expect(ruleOfList()).toBe('bad-cb-missing');
     expect(ruleOfList(a)).toBe('bad-cb-missing');
     expect(ruleOfList(a, coinbase)).toBe('bad-cb-missing');
   });
 
-  it('takes no coinbase but in the first place', () => {
+  it('rejects a coinbase at any other position', () => {
     const second = createCoinbase(5, 2n, 'miner');
     expect(ruleOfList(coinbase, second)).toBe('bad-cb-multiple');
     expect(ruleOfList(coinbase, a, b, second)).toBe('bad-cb-multiple');
@@ -75,13 +76,13 @@ describe('checkBlock', () => {
     expect(ruleOfList(coinbase, a, b, rawData(0, 'd'.repeat(16_385)))).toBe('bad-txn-data-length');
   });
 
-  it('takes no transaction twice, siblings in the tree or not', () => {
+  it('rejects a duplicate transaction, whether or not the copies are Merkle siblings', () => {
     expect(ruleOfList(coinbase, a, b, a)).toBe('txn-already-in-chain');
     expect(ruleOfList(coinbase, a, a)).toBe('txn-already-in-chain');
     expect(ruleOfList(coinbase, b, a, a)).toBe('bad-txns-duplicate');
   });
 
-  it('names first what speaks of the body, then what the header answers for', () => {
+  it('reports body errors before errors that invalidate the header', () => {
     const forged = rawData(20, 'd'.repeat(33));
     const none = { maxBlockBytes: 0 };
     const wrongRoot = { ...committedBlock([]).header, merkleRoot: fakeHash(1) };
@@ -98,7 +99,7 @@ describe('checkBlockContext', () => {
   const ruleAt = (block: Block, height: number): string | undefined =>
     brokenRule(() => checkBlockContext(block, height));
 
-  it('holds the coinbase to the height of the block', () => {
+  it('requires the coinbase height to equal the block height', () => {
     const block = committedBlock([coinbase, a]);
     expect(ruleAt(block, 5)).toBeUndefined();
     expect(ruleAt(block, 4)).toBe('bad-cb-height');
@@ -106,7 +107,7 @@ describe('checkBlockContext', () => {
     expect(() => checkBlockContext(block, 6)).toThrow(expect.objectContaining({ data: { found: 5, expected: 6 } }));
   });
 
-  it('does not take a block without a coinbase', () => {
+  it('rejects a block without a coinbase', () => {
     expect(ruleAt(committedBlock([]), 0)).toBe('bad-cb-height');
     expect(ruleAt(committedBlock([a]), 0)).toBe('bad-cb-height');
     expect(() => checkBlockContext(committedBlock([a]), 0)).toThrow(
@@ -118,7 +119,7 @@ describe('checkBlockContext', () => {
 describe('checkConnect', () => {
   const block = committedBlock([coinbase, a, b]);
 
-  it('asks after every transaction, the coinbase too', () => {
+  it('looks up every transaction, including the coinbase', () => {
     const asked: string[] = [];
     checkConnect(block, (id) => {
       asked.push(id);
@@ -131,7 +132,7 @@ describe('checkConnect', () => {
     ['coinbase', coinbase.id],
     ['first entry', a.id],
     ['last entry', b.id],
-  ])('refuses a block whose %s stands in the chain already', (_, known) => {
+  ])('rejects a block whose %s is already in the chain', (_, known) => {
     expect(brokenRule(() => checkConnect(block, (id) => id === known))).toBe('txn-already-in-chain');
     expect(() => checkConnect(block, (id) => id === known)).toThrow(expect.objectContaining({ data: { id: known } }));
   });

@@ -8,18 +8,18 @@ import { RuleError } from './rule-error.js';
 import { checkTransaction, checkTransactionSize, skipTransaction } from './transaction.js';
 
 /**
- * Context-free: is the body whole and does the header commit to it? May look at block and parameters only (Bitcoin's
- * CheckBlock). Signatures are left to verify-block.ts. A code whose verdict is `body` speaks of the body that came, not of the header.
- * @throws RuleError `bad-blk-count`, `bad-txnmrklroot`, `bad-txns-duplicate`, `bad-txn-64-bytes`, `bad-blk-length`, `bad-cb-missing`, `bad-cb-multiple`,
- *   `txn-already-in-chain` (twice in this block), or what checkTransaction throws.
+ * Context-free checks (Bitcoin's CheckBlock): the body must be well-formed and the header must commit to it. Signatures
+ * are checked in verify-block.ts. A code whose verdict is `body` invalidates only the received body, not the header.
+ * @throws RuleError `bad-blk-count`, `bad-txnmrklroot`, `bad-txns-duplicate`, `bad-txn-64-bytes`, `bad-blk-length`,
+ * `bad-cb-missing`, `bad-cb-multiple`, `txn-already-in-chain` (twice in this block), or any error of checkTransaction.
  */
 export function checkBlock(block: Block, params: Pick<ConsensusParams, 'maxBlockBytes'>): void {
   const { transactions } = block;
   checkTransactionCount(transactions.length);
-  // What speaks of the body alone comes first, so that afterwards every broken rule is the header's own fault, for good.
+  // First establish that this body belongs to the header. Any later failure then invalidates the header permanently.
   checkRoot(computeMerkleRoot(transactions.map((transaction) => transaction.id)), block.header.merkleRoot);
-  // An inner row of the honest tree, its pairs of ids read as transactions, has the honest root too. Such a list has
-  // no coinbase, so unless its 64 bytes are seen first it would condemn the honest header as `bad-cb-missing`.
+  // An inner row of the honest tree has the honest root too, if its pairs of ids are read as transactions. Such a list
+  // has no coinbase, so the 64-byte check must come first, or the honest header would be marked `bad-cb-missing`.
   for (const transaction of transactions) checkTransactionSize(transaction);
   if (block.bytes.length > params.maxBlockBytes) {
     throw new RuleError('bad-blk-length', `block has ${block.bytes.length} bytes, ${params.maxBlockBytes} allowed`, {
@@ -36,15 +36,15 @@ export function checkBlock(block: Block, params: Pick<ConsensusParams, 'maxBlock
     }
     checkTransaction(transaction);
     if (seen.has(transaction.id)) {
-      throw new RuleError('txn-already-in-chain', `transaction ${transaction.id} stands twice in the block`, { index });
+      throw new RuleError('txn-already-in-chain', `transaction ${transaction.id} appears twice in the block`, { index });
     }
     seen.add(transaction.id);
   }
 }
 
 /**
- * Does the header of a block that was valid once commit to its body? Costs little more than the hashes.
- * @throws RuleError as decodeBlock, or one that checkBlock throws.
+ * Checks that the header of a previously validated block still commits to its body. Costs little more than the hashing.
+ * @throws RuleError as decodeBlock or checkBlock.
  */
 export function checkBody(block: Buffer): void {
   const reader = new ByteReader(block, 'bad-blk-encoding');
@@ -64,19 +64,19 @@ function checkRoot({ root, mutated }: MerkleResult, expected: Hash): void {
   if (root !== expected) {
     throw new RuleError('bad-txnmrklroot', `Merkle root is ${root}, the header says ${expected}`);
   }
-  // After the root: a mutated list has the root of the honest one, so only here is it known to be a forgery of it.
+  // Checked after the root: only a mutated list with the right root is known to be a forgery of the honest list.
   if (mutated) throw new RuleError('bad-txns-duplicate', 'a row of the Merkle tree repeats a node (CVE-2012-2459)');
 }
 
 /**
- * Contextual: does the coinbase name the height that the block stands at?
+ * Contextual check: the height in the coinbase must be the block's height.
  * @throws RuleError `bad-cb-height`.
  */
 export function checkBlockContext(block: Block, height: number): void {
   const coinbase = block.transactions[0];
   if (coinbase?.kind !== 'coinbase' || coinbase.height !== height) {
     const found = coinbase?.kind === 'coinbase' ? coinbase.height : -1;
-    throw new RuleError('bad-cb-height', `coinbase says height ${found}, the block stands at ${height}`, {
+    throw new RuleError('bad-cb-height', `coinbase says height ${found}, but the block is at height ${height}`, {
       found,
       expected: height,
     });
@@ -84,13 +84,14 @@ export function checkBlockContext(block: Block, height: number): void {
 }
 
 /**
- * Connecting: an id stands at most once in a chain. `isInChain` answers for the chain that ends at the block's parent.
+ * Connecting check: an id may appear at most once in a chain. `isInChain` searches the chain that ends at the block's
+ * parent.
  * @throws RuleError `txn-already-in-chain`.
  */
 export function checkConnect(block: Block, isInChain: (id: Hash) => boolean): void {
   for (const transaction of block.transactions) {
     if (isInChain(transaction.id)) {
-      throw new RuleError('txn-already-in-chain', `transaction ${transaction.id} already stands in this chain`, {
+      throw new RuleError('txn-already-in-chain', `transaction ${transaction.id} is already in this chain`, {
         id: transaction.id,
       });
     }

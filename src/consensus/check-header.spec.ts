@@ -25,13 +25,13 @@ describe('checkProofOfWork', () => {
   const ruleOf = (hash: string, bits: number): string | undefined =>
     brokenRule(() => checkProofOfWork(header({ bits }), hash, PARAMS));
 
-  it('takes a hash equal to the target, and refuses one above', () => {
+  it('accepts a hash equal to the target, and rejects a higher one', () => {
     expect(ruleOf('0000ffff'.padEnd(64, '0'), LIMIT)).toBeUndefined();
     expect(ruleOf(`${'0000ffff'.padEnd(63, '0')}1`, LIMIT)).toBe('high-hash');
     expect(ruleOf('f'.repeat(64), LIMIT)).toBe('high-hash');
   });
 
-  it('refuses a target easier than the limit by one step, whatever the hash', () => {
+  it('rejects a target one step easier than the limit, whatever the hash', () => {
     expect(ruleOf(ZERO_HASH, 0x1f00ffff)).toBeUndefined();
     expect(ruleOf(ZERO_HASH, 0x1f010000)).toBe('high-hash');
     expect(ruleOf(ZERO_HASH, 0x207fffff)).toBe('high-hash');
@@ -39,22 +39,22 @@ describe('checkProofOfWork', () => {
 
   it.each([
     ['zero', 0x00000000],
-    ['zero by a mantissa shifted away', 0x01003456],
+    ['zero because the mantissa is shifted out', 0x01003456],
     ['negative', 0x1f80ffff],
-    ['the least negative', 0x01810000],
+    ['negative with the smallest magnitude', 0x01810000],
     ['overflowing', 0x23000001],
     ['overflowing to zero', 0xff000100],
-  ])('refuses a target that is %s', (_, bits) => {
+  ])('rejects a target that is %s', (_, bits) => {
     expect(ruleOf(ZERO_HASH, bits)).toBe('high-hash');
   });
 
-  it('goes by the target of the header, not by the limit', () => {
+  it('compares the hash with the header\'s target, not with the limit', () => {
     const target = '00000fff'.padEnd(64, '0');
     expect(ruleOf(target, 0x1e0fff00)).toBeUndefined();
     expect(ruleOf(`${target.slice(0, 63)}1`, 0x1e0fff00)).toBe('high-hash');
   });
 
-  it('says what it found', () => {
+  it('includes the offending values in the error', () => {
     expect(() => checkProofOfWork(header({ bits: 0x1f010000 }), ZERO_HASH, PARAMS)).toThrow(
       expect.objectContaining({ data: { bits: '1f010000' } }),
     );
@@ -65,7 +65,7 @@ describe('checkProofOfWork', () => {
 });
 
 describe('checkHeaderContext', () => {
-  /** Eleven times whose median is 50; the last is 10, so the parent's own time is far below. */
+  /** Eleven times with a median of 50. The parent's own time, 10, is far below the median. */
   const parent = linkTimes([90, 80, 70, 60, 51, 50, 45, 40, 30, 20, 10], LIMIT).at(-1)!;
   const NOW = 1000;
   const ruleOf = (
@@ -75,49 +75,49 @@ describe('checkHeaderContext', () => {
   ): string | undefined =>
     brokenRule(() => checkHeaderContext(header({ time: 51, ...change }), hash, parent, { ...PARAMS, ...params }, NOW));
 
-  it('takes a time above the median of eleven, and refuses the median', () => {
+  it('accepts a time above the median of the last eleven, and rejects the median itself', () => {
     expect(ruleOf({ time: 51 })).toBeUndefined();
     expect(ruleOf({ time: 50 })).toBe('time-too-old');
     expect(ruleOf({ time: 11 })).toBe('time-too-old');
   });
 
-  it('with fast blocks accepts the median, and refuses an earlier time', () => {
+  it('accepts the median with fast blocks, and rejects an earlier time', () => {
     expect(ruleOf({ time: 50 }, { fastBlocks: true })).toBeUndefined();
     expect(ruleOf({ time: 49 }, { fastBlocks: true })).toBe('time-too-old');
   });
 
-  it("takes a time below the parent's own where the median allows it", () => {
+  it('accepts a time before the parent\'s if it is above the median', () => {
     const late = linkTimes([10, 20, 30, 99], LIMIT).at(-1)!;
     expect(brokenRule(() => checkHeaderContext(header({ time: 31 }), fakeHash(1), late, PARAMS, NOW))).toBeUndefined();
   });
 
-  it('looks back as far as the parameters say', () => {
+  it('takes the median over `medianTimeSpan` headers', () => {
     expect(ruleOf({ time: 11 }, { medianTimeSpan: 1 })).toBeUndefined();
     expect(ruleOf({ time: 10 }, { medianTimeSpan: 1 })).toBe('time-too-old');
   });
 
-  it('takes a time just two hours ahead, and refuses one second more', () => {
+  it('accepts a time exactly two hours ahead, and rejects one second more', () => {
     expect(ruleOf({ time: NOW + 7200 })).toBeUndefined();
     expect(ruleOf({ time: NOW + 7201 })).toBe('time-too-new');
     expect(ruleOf({ time: NOW + 7201 }, { maxFutureSeconds: 7201 })).toBeUndefined();
   });
 
-  it('asks for exactly the next bits: not easier, not harder', () => {
+  it('requires exactly the expected bits, neither easier nor harder', () => {
     expect(ruleOf({ bits: LIMIT })).toBeUndefined();
     expect(ruleOf({ bits: LIMIT - 1 })).toBe('bad-diffbits');
     expect(ruleOf({ bits: LIMIT + 1 })).toBe('bad-diffbits');
-    // The same target in another form is another header.
+    // A different encoding of the same target is rejected too.
     expect(ruleOf({ bits: 0x200000ff }, { limitBits: 0x1f00ff00 })).toBe('bad-diffbits');
   });
 
-  it('asks for the retargeted bits at the interval', () => {
+  it('requires the retargeted bits at an interval boundary', () => {
     // Eleven blocks took -80 s instead of 88 s: clamped to a quarter.
     expect(ruleOf({ bits: 0x1e3fffc0 }, { retargetInterval: 11, targetSpacingSeconds: 8 })).toBeUndefined();
     expect(ruleOf({ bits: LIMIT }, { retargetInterval: 11 })).toBe('bad-diffbits');
     expect(ruleOf({ bits: LIMIT }, { retargetInterval: 12 })).toBeUndefined();
   });
 
-  it('holds checkpoints at their own height only', () => {
+  it('enforces a pinned block only at its own height', () => {
     const at = (height: number): Partial<HeaderParams> => ({ checkpoints: new Map([[height, fakeHash(7)]]) });
     expect(ruleOf({}, at(11), fakeHash(7))).toBeUndefined();
     expect(ruleOf({}, at(11), fakeHash(8))).toBe('checkpoint-mismatch');
@@ -125,7 +125,7 @@ describe('checkHeaderContext', () => {
     expect(ruleOf({}, at(12), fakeHash(8))).toBeUndefined();
   });
 
-  it('names the first rule in this order where many are broken; the transient one comes last', () => {
+  it('reports the first of several broken rules, and the transient rule last', () => {
     const checkpoints = new Map([[11, fakeHash(7)]]);
     const check = (change: Partial<BlockHeader>, params: Partial<HeaderParams>, now: number): string | undefined =>
       brokenRule(() =>
@@ -138,7 +138,7 @@ describe('checkHeaderContext', () => {
     expect(check({ time: 51 }, {}, past)).toBe('time-too-new');
   });
 
-  it('says what it found and what would be right', () => {
+  it('includes the found and the expected values in the error', () => {
     const dataOf = (change: Partial<BlockHeader>, params: Partial<HeaderParams> = {}): unknown => {
       try {
         checkHeaderContext(header({ time: 51, ...change }), fakeHash(1), parent, { ...PARAMS, ...params }, NOW);

@@ -7,8 +7,8 @@ import { RuleError } from './rule-error.js';
 import { decodeBits, formatBits, isHashBelowTarget, targetOf } from './target.js';
 
 /**
- * Context-free: does the header's own hash meet its own target, and is that target within the limit? May look at
- * nothing but header and parameters (Bitcoin's CheckProofOfWork).
+ * Context-free check (Bitcoin's CheckProofOfWork): the hash must meet the header's target, and that target must be
+ * within the limit.
  * @throws RuleError `high-hash`.
  */
 export function checkProofOfWork(header: BlockHeader, hash: Hash, params: HeaderParams): void {
@@ -23,12 +23,13 @@ function checkLimit(bits: number, limitBits: number): void {
   const target = targetOf(bits);
   if (target !== undefined && target <= decodeBits(limitBits).target) return;
   const shown = formatBits(bits);
-  throw new RuleError('high-hash', `bits ${shown} stand for no target within the limit`, { bits: shown });
+  throw new RuleError('high-hash', `bits ${shown} do not encode a target within the limit`, { bits: shown });
 }
 
 /**
- * Contextual: may this header follow `parent`? May look at the ancestors and the clock (`nowSeconds`, since the epoch).
- * Bitcoin's ContextualCheckBlockHeader, with its order of checks; `time-too-new` is transient, the rest is for ever.
+ * Contextual check that the header may follow `parent`, given its ancestors and the clock (`nowSeconds`, since the
+ * epoch). The order of checks is that of Bitcoin's ContextualCheckBlockHeader. `time-too-new` is transient; the other
+ * errors do not go away with time.
  * @throws RuleError `bad-diffbits`, `checkpoint-mismatch`, `time-too-old`, `time-too-new`.
  */
 export function checkHeaderContext(
@@ -58,7 +59,7 @@ export function checkHeaderContext(
 }
 
 /**
- * Are the bits those that the retarget requires? Looks at the ancestors as far back as the start of the interval.
+ * Checks that the header has the bits that the retarget requires. Reads ancestors back to the start of the interval.
  * @throws RuleError `bad-diffbits`.
  */
 export function checkBits(header: BlockHeader, parent: BlockNode, params: HeaderParams): void {
@@ -77,7 +78,10 @@ export function checkBits(header: BlockHeader, parent: BlockNode, params: Header
 
 type TimeParams = Pick<HeaderParams, 'medianTimeSpan' | 'fastBlocks'>;
 
-/** The lowest valid time of a header that follows `parent`: the median time past with fast blocks, else one second more. */
+/**
+ * Returns the lowest valid time for a child of `parent`: the median time past with fast blocks, otherwise one second
+ * more.
+ */
 export function earliestBlockTime(parent: BlockNode, params: TimeParams): number {
   const median = medianTimePast(parent, params.medianTimeSpan);
   return params.fastBlocks ? median : median + 1;

@@ -11,14 +11,14 @@ describe('hash', () => {
   const internal = Buffer.from(Array.from({ length: 32 }, (_, i) => i));
   const shown = '1f1e1d1c1b1a191817161514131211100f0e0d0c0b0a09080706050403020100';
 
-  it('is shown byte-reversed, and neither way changes its input', () => {
+  it('is displayed byte-reversed, and neither conversion modifies its input', () => {
     const copy = Buffer.from(internal);
     expect(hashFromBytes(copy)).toBe(shown);
     expect(copy).toEqual(internal);
     expect(hashToBytes(shown)).toEqual(internal);
   });
 
-  it('takes any 32 bytes there and back', () => {
+  it('round-trips any 32 bytes', () => {
     fc.assert(fc.property(hashes, (hash) => isHash(hash) && hashFromBytes(hashToBytes(hash)) === hash));
   });
 
@@ -30,12 +30,12 @@ describe('hash', () => {
     ['66 digits', `${shown}00`],
     ['a bad last digit', `${shown.slice(1)}g`],
     ['a bad first digit', `g${shown.slice(1)}`],
-  ])('refuses to make bytes of %s', (_, text) => {
+  ])('rejects an invalid hash: %s', (_, text) => {
     expect(() => hashToBytes(text)).toThrow(RangeError);
     expect(isHash(text)).toBe(false);
   });
 
-  it('is lower case and nothing else', () => {
+  it('must consist of lower-case hex digits only', () => {
     expect(isHash(shown)).toBe(true);
     expect(isHash(ZERO_HASH)).toBe(true);
     expect(isHash(shown.toUpperCase())).toBe(false);
@@ -58,7 +58,7 @@ describe('CompactSize', () => {
     [0xffffffff, 'feffffffff'],
   ];
 
-  it.each(cases)('%i is %s', (value, hex) => {
+  it.each(cases)('encodes %i as %s', (value, hex) => {
     expect(encodeVarint(value).toString('hex')).toBe(hex);
     expect(varintLength(value)).toBe(hex.length / 2);
     const bytes = reader(hex);
@@ -66,7 +66,7 @@ describe('CompactSize', () => {
     expect(bytes.remaining).toBe(0);
   });
 
-  it.each([-1, 2 ** 32])('has no form for %i', (value) => {
+  it.each([-1, 2 ** 32])('cannot encode %i', (value) => {
     expect(() => encodeVarint(value)).toThrow(RangeError);
   });
 
@@ -78,15 +78,15 @@ describe('CompactSize', () => {
     ['0xffff in 5 bytes', 'feffff0000'],
     ['1 in 9 bytes', 'ff0100000000000000'],
     ['2^32 in 9 bytes', 'ff0000000001000000'],
-  ])('refuses %s', (_, hex) => {
+  ])('rejects %s', (_, hex) => {
     expect(brokenRule(() => reader(hex).varint())).toBe('bad-blk-encoding');
   });
 
-  it.each(['', 'fd', 'fdff', 'fe', 'fe000001', 'ff'])('refuses the cut-off %j', (hex) => {
+  it.each(['', 'fd', 'fdff', 'fe', 'fe000001', 'ff'])('rejects the truncated input %j', (hex) => {
     expect(brokenRule(() => reader(hex).varint())).toBe('bad-blk-encoding');
   });
 
-  it('goes there and back, in the length that was foretold', () => {
+  it('round-trips, with the length that varintLength predicts', () => {
     const value = fc.oneof(fc.nat({ max: 0x200 }), fc.nat({ max: 0x20000 }), uint32);
     fc.assert(
       fc.property(value, (number) => {
@@ -97,7 +97,7 @@ describe('CompactSize', () => {
     );
   });
 
-  it('has one form for each number: what can be read is what would be written', () => {
+  it('decodes only the canonical encoding of each number', () => {
     const first = fc.oneof(fc.constantFrom(0xfc, 0xfd, 0xfe, 0xff), fc.nat({ max: 255 }));
     const rest = fc.array(fc.oneof(fc.constant(0), fc.constant(0xff), fc.nat({ max: 255 })), { maxLength: 8 });
     fc.assert(
@@ -115,7 +115,7 @@ describe('CompactSize', () => {
 });
 
 describe('ByteReader', () => {
-  it('reads little-endian fields in turn', () => {
+  it('reads little-endian fields in sequence', () => {
     const bytes = reader('80' + '04030201' + '0807060504030281' + 'aabbcc');
     expect(bytes.uint8()).toBe(0x80);
     expect(bytes.uint32()).toBe(0x01020304);
@@ -131,7 +131,7 @@ describe('ByteReader', () => {
     ['uint32', 4, (bytes) => bytes.uint32()],
     ['uint64', 8, (bytes) => bytes.uint64()],
     ['bytes', 5, (bytes) => bytes.bytes(5)],
-  ])('%s takes its %i bytes, and fails by one fewer without moving on', (_, length, read) => {
+  ])('%s consumes %i bytes, and fails without advancing if one is missing', (_, length, read) => {
     const enough = new ByteReader(Buffer.alloc(length), 'bad-txn-encoding');
     read(enough);
     expect(enough.remaining).toBe(0);
@@ -140,7 +140,7 @@ describe('ByteReader', () => {
     expect(short.offset).toBe(0);
   });
 
-  it('says where it failed', () => {
+  it('reports the offset of a failure', () => {
     const bytes = reader('0000000000');
     bytes.uint32();
     const failure = new RuleError('bad-blk-encoding', 'cannot be decoded: ends 3 bytes too early (at byte 4)', {
@@ -150,14 +150,14 @@ describe('ByteReader', () => {
     expect(() => bytes.end()).toThrow('1 bytes too many (at byte 4)');
   });
 
-  it('is at its end exactly when everything was read', () => {
+  it('accepts end() only after all bytes are read', () => {
     const bytes = reader('00');
     expect(brokenRule(() => bytes.end())).toBe('bad-blk-encoding');
     bytes.uint8();
     expect(brokenRule(() => bytes.end())).toBeUndefined();
   });
 
-  it('reads a part of a bigger buffer as that part only', () => {
+  it('stays within a view of a larger buffer', () => {
     const part = new Uint8Array([9, 1, 2, 3, 9]).subarray(1, 4);
     const bytes = new ByteReader(part, 'bad-blk-encoding');
     expect([...bytes.bytes(3)]).toEqual([1, 2, 3]);

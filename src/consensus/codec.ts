@@ -7,9 +7,9 @@ export const ZERO_HASH: Hash = '0'.repeat(64);
 
 const shown = Buffer.alloc(32);
 
-/** Shows 32 bytes in internal order, from `start` on, as a Hash. */
+/** Converts the 32 bytes at `start`, in internal order, to a Hash. */
 export function hashFromBytes(bytes: Uint8Array, start = 0): Hash {
-  // Written out, since every header and id comes by here: reverse() takes twice as long.
+  // A manual loop, because this runs for every header and id and reverse() takes twice as long.
   for (let at = 0, from = start + 31; at < 32; at++, from--) shown[at] = bytes[from]!;
   return shown.toString('hex');
 }
@@ -17,7 +17,7 @@ export function hashFromBytes(bytes: Uint8Array, start = 0): Hash {
 /** The 32 bytes of a Hash in internal order. @throws RangeError when `hash` is not 64 hex digits. */
 export function hashToBytes(hash: Hash): Buffer {
   const bytes = Buffer.from(hash, 'hex');
-  // Node stops at the first bad digit and says nothing; a short hash would shift every field behind it.
+  // Buffer.from silently stops at the first invalid digit, and a short hash would shift every later field.
   if (bytes.length !== 32 || hash.length !== 64) throw new RangeError(`not a hash of 64 hex digits: ${hash}`);
   return bytes.reverse();
 }
@@ -26,7 +26,7 @@ export function isHash(value: string): value is Hash {
   return /^[0-9a-f]{64}$/.test(value);
 }
 
-/** How many bytes `value` takes as Bitcoin's CompactSize. */
+/** Returns the length of `value` as Bitcoin's CompactSize, in bytes. */
 export function varintLength(value: number): number {
   return value < 0xfd ? 1 : value <= 0xffff ? 3 : 5;
 }
@@ -46,8 +46,8 @@ export function encodeVarint(value: number): Buffer {
 }
 
 /**
- * Reads little-endian fields off a byte string. Reading past the end, or a CompactSize that is not in its shortest
- * form (Bitcoin Core: ReadCompactSize "non-canonical"), throws RuleError with the code given at construction.
+ * Reads little-endian fields from a byte string. Reading past the end, or reading a CompactSize that is not in its
+ * shortest form ("non-canonical" in Bitcoin Core), throws a RuleError with the code passed to the constructor.
  */
 export class ByteReader {
   readonly #bytes: Buffer;
@@ -79,28 +79,28 @@ export class ByteReader {
     return this.#bytes.readBigUInt64LE(this.#advance(8));
   }
 
-  /** The next `length` bytes, as a view on the input. */
+  /** Reads `length` bytes and returns a view of the input. */
   bytes(length: number): Buffer {
     const start = this.#advance(length);
     return this.#bytes.subarray(start, start + length);
   }
 
-  /** What was read since `start` (an earlier `offset`), as a view on the input. */
+  /** Returns a view of the bytes read since `start`, an earlier value of `offset`. */
   since(start: number): Buffer {
     return this.#bytes.subarray(start, this.#offset);
   }
 
-  /** Bitcoin's CompactSize, up to 2^32 - 1. */
+  /** Reads Bitcoin's CompactSize, up to 2^32 - 1. */
   varint(): number {
     const first = this.uint8();
     if (first < 0xfd) return first;
-    if (first === 0xff) throw this.#error('a length in 8 bytes; no length here needs more than 4');
+    if (first === 0xff) throw this.#error('a length is encoded in 8 bytes, at most 4 allowed');
     const value = first === 0xfd ? this.#bytes.readUInt16LE(this.#advance(2)) : this.uint32();
     if (varintLength(value) !== (first === 0xfd ? 3 : 5)) throw this.#error(`length ${value} not in its shortest form`);
     return value;
   }
 
-  /** Throws unless everything was read. */
+  /** Throws if any bytes remain unread. */
   end(): void {
     if (this.remaining > 0) throw this.#error(`${this.remaining} bytes too many`);
   }

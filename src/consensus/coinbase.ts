@@ -6,7 +6,7 @@ const MINER_BYTES = 64;
 const KIND_BYTE = 0;
 const NO_NAME = Buffer.alloc(MINER_BYTES);
 
-/** The first transaction of a block; it makes the block's Merkle root unique to height, miner and extra nonce. */
+/** The first transaction of a block. It makes the Merkle root unique for each height, miner and extra nonce. */
 export interface CoinbaseTransaction extends Encoded {
   readonly kind: 'coinbase';
   readonly height: number;
@@ -26,7 +26,7 @@ export const coinbaseKind: TransactionKind<CoinbaseTransaction> = {
   check() {},
 };
 
-/** @throws RangeError when `miner` does not fit its 64 bytes, has a NUL in it or no UTF-8 form (a lone surrogate). */
+/** @throws RangeError if `miner` exceeds 64 bytes or contains a NUL or a lone surrogate. */
 export function createCoinbase(height: number, extraNonce: bigint, miner: string): CoinbaseTransaction {
   const name = Buffer.from(miner, 'utf8');
   if (name.length > MINER_BYTES || name.includes(0) || !miner.isWellFormed()) {

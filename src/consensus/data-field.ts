@@ -4,7 +4,7 @@ import { decodeUtf8 } from './transaction-kind.js';
 
 export const MAX_DATA_BYTES = 16_384;
 
-/** Reads the data of an entry. @throws RuleError `bad-txn-data-encoding`, or the reader's. */
+/** Reads the data of an entry. @throws RuleError `bad-txn-data-encoding`, or the reader's error code. */
 export function readData(reader: ByteReader): string {
   return decodeUtf8(reader.bytes(reader.varint()), 'bad-txn-data-encoding', 'data');
 }
@@ -22,7 +22,9 @@ export function checkData(data: string): void {
   }
 }
 
-/** @throws RuleError `bad-txn-data-encoding` when `data` has a lone surrogate: it has no UTF-8 form (a JSON body can). */
+/**
+ * @throws RuleError `bad-txn-data-encoding` if `data` has a lone surrogate, which JSON can express but UTF-8 cannot.
+ */
 export function encodeData(data: string): Buffer {
   if (!data.isWellFormed()) {
     throw new RuleError('bad-txn-data-encoding', 'data has a lone surrogate, which UTF-8 cannot encode');

@@ -5,14 +5,17 @@ import { RuleError } from './rule-error.js';
 import type { Encoded, TransactionKind } from './transaction-kind.js';
 
 export const MAX_SALT_BYTES = 32;
-/** The last millisecond of the year 9999: the last that ISO 8601 writes with four digits for the year. */
+/** The last millisecond of the year 9999. Later years do not fit the four digits of ISO 8601. */
 export const MAX_TIMESTAMP_MS = 253_402_300_799_999;
-/** A transaction of this size could pass for an inner Merkle node (CVE-2017-12842). */
+/** A transaction of this size could be mistaken for an inner Merkle node (CVE-2017-12842). */
 export const FORBIDDEN_TRANSACTION_BYTES = 64;
 const KIND_BYTE = 1;
 const DEFAULT_SALT_BYTES = 16;
 
-/** An entry. `timestampMs` is the poster's clock, since the epoch; `salt` makes two posts of one string two entries. */
+/**
+ * An unsigned entry. `timestampMs` is the submitter's clock, since the epoch. `salt` gives two submissions of the same
+ * text different ids.
+ */
 export interface DataTransaction extends Encoded {
   readonly kind: 'data';
   readonly timestampMs: number;
@@ -41,7 +44,8 @@ export const dataKind: TransactionKind<DataTransaction> = {
 };
 
 /**
- * Makes an entry with a random salt, one byte longer where the encoding would come to the forbidden 64 bytes.
+ * Creates an entry with a random salt. The salt is one byte longer if the encoding would otherwise have the forbidden
+ * 64 bytes.
  * @throws as encodeDataTransaction.
  */
 export function createDataTransaction(
@@ -56,9 +60,9 @@ export function createDataTransaction(
 }
 
 /**
- * Encodes an entry. It still has to pass checkTransaction: a string that is too long, for example, is not refused here.
+ * Encodes an entry without validating it. For example, data that is too long is rejected only by checkTransaction.
  * @throws RuleError `bad-txn-data-encoding`, as encodeData.
- * @throws RangeError when `timestampMs` is not a whole number 0..MAX_TIMESTAMP_MS.
+ * @throws RangeError unless `timestampMs` is an integer in 0..MAX_TIMESTAMP_MS.
  */
 export function encodeDataTransaction(data: string, timestampMs: number, salt: Uint8Array): DataTransaction {
   const payload = encodeData(data);
@@ -71,7 +75,7 @@ export function encodeDataTransaction(data: string, timestampMs: number, salt: U
   return { kind: 'data', id: hash256(bytes), bytes, timestampMs, salt: ownSalt, data };
 }
 
-/** Bytes of the whole transaction. */
+/** Returns the size of the whole transaction in bytes. */
 function encodedLength(saltBytes: number, dataBytes: number): number {
   return 9 + varintLength(saltBytes) + saltBytes + varintLength(dataBytes) + dataBytes;
 }

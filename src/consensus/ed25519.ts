@@ -4,26 +4,32 @@ import { RuleError } from './rule-error.js';
 export const PUBLIC_KEY_BYTES = 32;
 export const SIGNATURE_BYTES = 64;
 
-/** 2^255 - 19, the field of the curve, and the order of its base point (RFC 8032, section 5.1). */
+/** P is the prime of the curve's field, and L is the order of its base point (RFC 8032, section 5.1). */
 const P = 2n ** 255n - 19n;
 const L = 2n ** 252n + 27742317777372353535851937790883648493n;
 /** A y coordinate of the points of order 8. */
 const Y8 = 0x7a03ac9277fdc74ec6cc392cfa53202a0f67100d760b3cba4fd84d3d706a17c7n;
 const FIELD = bigEndian(P);
 const ORDER = bigEndian(L);
-/** The y coordinates of the 8 points of small order. With either sign, and with the two that also have a form above P, these are 14 encodings. */
+/**
+ * The y coordinates of the 8 points of small order. Counting both signs, and the two coordinates that also have a
+ * non-canonical form (y + P), these are 14 encodings.
+ */
 const SMALL_ORDER = new Set([0n, 1n, P - 1n, Y8, P - Y8].map((y) => bigEndian(y).toString('latin1')));
 /** The DER prefix of a public key: SubjectPublicKeyInfo of RFC 8410. */
 const SPKI_HEAD = Buffer.from('302a300506032b6570032100', 'hex');
 /** The DER prefix of a private key's seed: PrivateKeyInfo of RFC 8410. */
 const PKCS8_HEAD = Buffer.from('302e020100300506032b657004220420', 'hex');
 
-/** Parsing a key takes half as long as checking a signature, and the same few keys sign most messages. */
+/**
+ * Cache of parsed keys. Parsing takes half as long as verifying a signature, and the same few keys sign most messages.
+ */
 const parsedKeys = new Map<string, KeyObject>();
 const MAX_PARSED_KEYS = 1_000;
 
 /**
- * A key has to be a number below the field's and not of small order: with such a key one signature fits many texts.
+ * Checks that the key's coordinate is below P and that the key is not a point of small order. With a key of small
+ * order, one signature is valid for many messages.
  * @throws RuleError `bad-sig-key`.
  */
 export function checkPublicKey(key: Uint8Array): void {
@@ -32,7 +38,7 @@ export function checkPublicKey(key: Uint8Array): void {
 }
 
 /**
- * A signature has to have its one encoding, so that nobody can make a second entry of a signed one.
+ * Checks that the signature is canonically encoded, so that nobody can derive a second entry from a signed one.
  * @throws RuleError `bad-sig-encoding`.
  */
 export function checkSignatureEncoding(signature: Uint8Array): void {
@@ -44,25 +50,25 @@ export function checkSignatureEncoding(signature: Uint8Array): void {
 }
 
 /**
- * Is it the key's signature of `message` (RFC 8032, without cofactor)? It takes about 0.1 ms. Only after
- * checkPublicKey and checkSignatureEncoding do all implementations agree on the answer.
+ * Reports whether `signature` is the key's signature of `message` (RFC 8032, without cofactor). Takes about 0.1 ms.
+ * Implementations agree on the result only for inputs that pass checkPublicKey and checkSignatureEncoding.
  */
 export function isSignedBy(message: Uint8Array, key: Uint8Array, signature: Uint8Array): boolean {
   return verify(null, message, parsedPublicKey(key), signature);
 }
 
-/** @param seed 32 random bytes, of which the private key is made. */
+/** @param seed the 32 random bytes from which the private key is derived. */
 export function publicKeyOf(seed: Uint8Array): Buffer {
   const key = createPublicKey(parsedPrivateKey(seed));
   return key.export({ format: 'der', type: 'spki' }).subarray(-PUBLIC_KEY_BYTES);
 }
 
-/** Signs as RFC 8032: the same seed and message always give the same signature. */
+/** Signs according to RFC 8032. The same seed and message always give the same signature. */
 export function signWith(seed: Uint8Array, message: Uint8Array): Buffer {
   return signerOf(seed)(message);
 }
 
-/** Like signWith, for a key that signs often: it is parsed only once. */
+/** Like signWith, but parses the key only once, for repeated signing. */
 export function signerOf(seed: Uint8Array): (message: Uint8Array) => Buffer {
   const key = parsedPrivateKey(seed);
   return (message) => sign(null, message, key);

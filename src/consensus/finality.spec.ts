@@ -4,7 +4,7 @@ import { linkHeader, type BlockNode } from './block-tree.js';
 import type { Hash } from './codec.js';
 import { Finality, convicts, quorumOf, type FinalityOptions, type Vote, type VotedChain } from './finality.js';
 
-/** Blocks of one difficulty, by their numbers: the smaller number has the smaller hash. Block 0 is the genesis. */
+/** Numbered blocks of equal difficulty. A smaller number has a smaller hash. Block 0 is the genesis. */
 class Tree implements VotedChain {
   readonly #nodes = new Map<Hash, BlockNode>();
   tip = this.add(0, undefined);
@@ -43,12 +43,12 @@ const sign = (own: Vote): Vote => own;
 const OVERDUE = { isOverdue: true };
 const THREE = ['ann', 'bob', 'cyd'];
 
-/** A member's view: Ann's, if nobody else is named. */
+/** Creates the finality state of a member, by default Ann. */
 function ann(chain: Tree, options: Partial<FinalityOptions<Vote>> = {}): Finality<Vote> {
   return new Finality({ lists: [THREE], self: 'ann', chain, genesis: fakeHash(0), ...options });
 }
 
-/** Blocks 1 to `height`, one after the other. */
+/** Creates a linear chain of blocks 1 to `height`. */
 function line(height: number): Tree {
   const chain = new Tree();
   for (let number = 1; number <= height; number++) chain.add(number, number - 1);
@@ -64,17 +64,17 @@ describe('quorumOf', () => {
     [5, 4],
     [6, 4],
     [7, 5],
-  ])('of %i members, %i decide', (members, quorum) => {
+  ])('maps %i members to a quorum of %i', (members, quorum) => {
     expect(quorumOf(members)).toBe(quorum);
   });
 
-  it('from four members on, any two quorums share two members: one liar is not enough', () => {
+  it('makes any two quorums share two members from four members on, so one equivocating member is not enough', () => {
     for (let members = 4; members < 30; members++) expect(2 * quorumOf(members) - members).toBeGreaterThanOrEqual(2);
   });
 });
 
-describe('a block becomes final', () => {
-  it('after a quorum has prepared it and committed to it', () => {
+describe('finalising a block', () => {
+  it('succeeds after a quorum has prepared the block and committed to it', () => {
     const core = ann(line(1));
     expect(core.next(sign)).toEqual([vote('ann', 'prepare', 1, 1)]);
     core.take([vote('bob', 'prepare', 1, 1)]);
@@ -86,13 +86,13 @@ describe('a block becomes final', () => {
     expect(core.next(sign, OVERDUE)).toEqual([]);
   });
 
-  it('never by prepares alone, not even of all members', () => {
+  it('does not succeed with prepare votes alone, even from all members', () => {
     const core = ann(line(1));
     core.take(THREE.map((name) => vote(name, 'prepare', 1, 1)));
     expect(core.final.hash).toBe(fakeHash(0));
   });
 
-  it('never by votes of one member, of strangers, or for different blocks or rounds', () => {
+  it('does not succeed with votes from one member, from non-members, or for different blocks or rounds', () => {
     const core = ann(line(2), { self: undefined });
     expect(core.take(['zoe', 'yan', 'xia'].map((name) => vote(name, 'commit', 1, 1)))).toEqual([]);
     core.take([vote('bob', 'commit', 1, 1), vote('bob', 'commit', 1, 1)]);
@@ -101,7 +101,7 @@ describe('a block becomes final', () => {
     expect(core.view.map(({ member }) => member).sort()).toEqual(THREE);
   });
 
-  it('by a quorum of the list before, until a block is final by the new one', () => {
+  it('accepts a quorum of the previous list until a block is final under the new one', () => {
     const lists = [[...THREE, 'dee'], THREE];
     const core = ann(line(1), { lists });
     core.take([vote('bob', 'commit', 1, 1), vote('cyd', 'commit', 1, 1)]);
@@ -111,7 +111,7 @@ describe('a block becomes final', () => {
     expect(core.final.round).toBe(1);
   });
 
-  it('once it is here, if its votes came before it', () => {
+  it('waits for the block if its votes arrive first', () => {
     const chain = line(1);
     const core = ann(chain);
     core.take([vote('bob', 'commit', 4, 2), vote('cyd', 'commit', 4, 2)]);
@@ -123,7 +123,7 @@ describe('a block becomes final', () => {
     expect([core.final.hash, core.missing]).toEqual([fakeHash(2), undefined]);
   });
 
-  it('and ends the search for a block that was only prepared in an earlier round', () => {
+  it('stops fetching a block that was only prepared in an earlier round', () => {
     const core = ann(line(1));
     core.take([vote('bob', 'prepare', 1, 9), vote('cyd', 'prepare', 1, 9)]);
     expect(core.missing?.hash).toBe(fakeHash(9));
@@ -131,7 +131,7 @@ describe('a block becomes final', () => {
     expect([core.final.hash, core.missing]).toEqual([fakeHash(1), undefined]);
   });
 
-  it('and is missed after a start without the chain', () => {
+  it('reports the final block as missing after a restart without the chain', () => {
     const core = ann(line(1));
     core.take([vote('bob', 'commit', 4, 1), vote('cyd', 'commit', 4, 1)]);
     const chain = new Tree();
@@ -143,7 +143,7 @@ describe('a block becomes final', () => {
   });
 
   it.each([1, 2, 3])(
-    'and a quorum against it, in round %i, changes nothing, but is kept as a contradiction',
+    'keeps the final block against a conflicting quorum in round %i, and records the contradiction',
     (round) => {
       const chain = line(1);
       chain.add(9, 0);
@@ -159,7 +159,7 @@ describe('a block becomes final', () => {
 });
 
 describe('fork choice', () => {
-  /** Branches 1, 2 and 11, 12, 13 on the genesis. */
+  /** Creates the branches 1-2 and 11-12-13 on the genesis. */
   function fork(): { chain: Tree; short: BlockNode; long: BlockNode } {
     const chain = line(2);
     const short = chain.tip;
@@ -168,7 +168,7 @@ describe('fork choice', () => {
     return { chain, short, long: chain.add(13, 12) };
   }
 
-  it('takes more work, and on a tie the smaller hash on every node, whatever came first', () => {
+  it('prefers more work, and on a tie the smaller hash, regardless of arrival order', () => {
     const { chain, short, long } = fork();
     const core = ann(chain);
     expect([core.isBetter(long, short), core.isBetter(short, long)]).toEqual([true, false]);
@@ -176,7 +176,7 @@ describe('fork choice', () => {
     expect([core.isBetter(short, tie), core.isBetter(tie, short)]).toEqual([true, false]);
   });
 
-  it('takes the certified block before work', () => {
+  it('prefers the certified block over more work', () => {
     const { chain, short, long } = fork();
     const core = ann(chain);
     core.take([vote('bob', 'prepare', 1, 1), vote('cyd', 'prepare', 1, 1)]);
@@ -184,7 +184,7 @@ describe('fork choice', () => {
     expect(core.decides(short, long)).toBe('one');
   });
 
-  it('takes the final block before work, and the certificate of the highest round on top of it', () => {
+  it('prefers the final block over more work, and then the certificate of the highest round', () => {
     const { chain, short, long } = fork();
     const core = ann(chain);
     core.take([vote('bob', 'commit', 1, 1), vote('cyd', 'commit', 1, 1)]);
@@ -197,7 +197,7 @@ describe('fork choice', () => {
 });
 
 describe('a member', () => {
-  it('prepares only what stands on the highest certificate', () => {
+  it('prepares only descendants of the highest certified block', () => {
     const chain = line(1);
     chain.add(11, 0);
     const core = ann(chain);
@@ -205,7 +205,7 @@ describe('a member', () => {
     expect(core.next(sign, OVERDUE)).toEqual([]);
   });
 
-  it('does not join others who prepare a block before the certified one', () => {
+  it('does not join others who prepare an ancestor of the certified block', () => {
     const core = ann(line(3));
     core.take([vote('bob', 'prepare', 1, 2), vote('cyd', 'prepare', 1, 2)]);
     core.take([vote('bob', 'prepare', 2, 1), vote('cyd', 'prepare', 2, 1)]);
@@ -227,7 +227,7 @@ describe('a member', () => {
     expect(core.evidence.size).toBe(0);
   });
 
-  it('goes on when its round has failed, and not alone', () => {
+  it('advances after a failed round, but not on its own', () => {
     const core = ann(line(1));
     core.next(sign);
     expect([core.next(sign), core.next(sign, OVERDUE)]).toEqual([[], []]);
@@ -237,11 +237,11 @@ describe('a member', () => {
     expect(core.next(sign, OVERDUE)).toEqual([]);
   });
 
-  it('catches up at once with a quorum that is rounds ahead, and not with one vote of a round that nobody can have reached', () => {
+  it('catches up immediately with a quorum that is rounds ahead, but ignores a single vote for an implausibly high round', () => {
     const core = ann(line(1), { lists: [['ann', 'bob', 'cyd', 'dee']] });
     core.next(sign);
     core.take([vote('bob', 'prepare', 9, 7), vote('cyd', 'prepare', 8, 8), vote('dee', 'prepare', 6, 8)]);
-    // Two of four have left round 6, so it can give no quorum.
+    // Two of four members have left round 6, so it can no longer reach a quorum.
     expect(core.next(sign)).toEqual([vote('ann', 'prepare', 8, 1)]);
     const alone = ann(line(1));
     alone.next(sign);
@@ -271,7 +271,7 @@ describe('a member', () => {
     expect(cores.map(({ final }) => final.hash)).toEqual([fakeHash(1), fakeHash(1)]);
   });
 
-  it('forgets undone votes, and the certificates that needed them', () => {
+  it('discards undone votes and the certificates that depended on them', () => {
     const core = ann(line(1));
     core.take([vote('bob', 'prepare', 1, 1), vote('bob', 'commit', 1, 1)]);
     const [record, view] = [core.record, core.view];
@@ -295,7 +295,7 @@ describe('a member', () => {
     expect(elsewhere.next(sign)).toEqual([vote('ann', 'prepare', 1, 11)]);
   });
 
-  it('says nothing else in a round after a restart', () => {
+  it('casts no second vote in the same round after a restart', () => {
     const chain = line(1);
     const before = ann(chain);
     before.next(sign);
@@ -313,7 +313,7 @@ describe('a member', () => {
     expect(core.next(sign)).toEqual([vote('ann', 'prepare', 7, 2, 5)]);
   });
 
-  it('keeps to a commit of its own that others remember, when it has lost its record and the certificate', () => {
+  it('honours its own commit that others relay after it has lost its record and the certificate', () => {
     const chain = line(1);
     const core = ann(chain);
     core.take([vote('ann', 'commit', 5, 1)]);
@@ -327,20 +327,20 @@ describe('a member', () => {
     expect(elsewhere.next(sign)).toEqual([]);
   });
 
-  it('votes only while the list names it', () => {
+  it('votes only while it is on the list', () => {
     expect(ann(line(1), { lists: [['bob', 'cyd', 'dee'], THREE] }).next(sign)).toEqual([]);
   });
 });
 
-describe('two votes convict a member', () => {
+describe('evidence of equivocation', () => {
   it.each<[string, Vote, Vote, boolean]>([
-    ['two blocks prepared in a round', vote('bob', 'prepare', 3, 1), vote('bob', 'prepare', 3, 2), true],
-    ['two blocks committed in a round', vote('bob', 'commit', 3, 1), vote('bob', 'commit', 3, 2), true],
-    ['a later prepare that ignores the commit', vote('bob', 'commit', 3, 1), vote('bob', 'prepare', 5, 2, 2), true],
-    ['the same vote twice', vote('bob', 'prepare', 3, 1), vote('bob', 'prepare', 3, 1), false],
-    ['a later prepare that names the certificate', vote('bob', 'commit', 3, 1), vote('bob', 'prepare', 5, 2, 3), false],
-    ['a commit of a later round', vote('bob', 'prepare', 3, 1), vote('bob', 'commit', 4, 2), false],
-    ['votes of two members', vote('bob', 'prepare', 3, 1), vote('cyd', 'prepare', 3, 2), false],
+    ['finds two blocks prepared in one round', vote('bob', 'prepare', 3, 1), vote('bob', 'prepare', 3, 2), true],
+    ['finds two blocks committed in one round', vote('bob', 'commit', 3, 1), vote('bob', 'commit', 3, 2), true],
+    ['finds a later prepare that ignores the commit', vote('bob', 'commit', 3, 1), vote('bob', 'prepare', 5, 2, 2), true],
+    ['allows the same vote twice', vote('bob', 'prepare', 3, 1), vote('bob', 'prepare', 3, 1), false],
+    ['allows a later prepare that names the certificate', vote('bob', 'commit', 3, 1), vote('bob', 'prepare', 5, 2, 3), false],
+    ['allows a commit in a later round', vote('bob', 'prepare', 3, 1), vote('bob', 'commit', 4, 2), false],
+    ['allows different votes from two members', vote('bob', 'prepare', 3, 1), vote('cyd', 'prepare', 3, 2), false],
   ])('%s', (_, one, other, isProof) => {
     expect([convicts(one, other), convicts(other, one)]).toEqual([isProof, isProof]);
     const core = ann(line(2));

@@ -2,18 +2,18 @@ import { ancestorAt, type BlockNode } from './block-tree.js';
 import type { Hash } from './codec.js';
 
 /*
- * Finality over proof of work, for a network whose members are known. Members vote in rounds. In each they `prepare` one
- * block of the chain that they follow. A block that a quorum has prepared in one round is certified: all nodes follow its
- * branch, and members `commit` to it. A quorum of commits makes it final, with all blocks before it.
+ * Finality on top of proof of work, for a network with known members. Members vote in rounds. In each round, a member
+ * `prepare`s one block of its active chain. A block that a quorum has prepared in one round is certified: all nodes
+ * follow its branch, and members `commit` to it. A quorum of commits makes the block and all its ancestors final.
  */
 
 export interface Vote {
-  /** The name of a member; its signature was checked before the vote came in here. */
+  /** The member's name. The caller has already verified the vote's signature. */
   readonly member: string;
   readonly kind: 'prepare' | 'commit';
   readonly round: number;
   readonly hash: Hash;
-  /** The highest round of which the member knew a certificate. A commit names its own round. */
+  /** The highest round for which the member knew a certificate. For a commit, this is the vote's own round. */
   readonly source: number;
 }
 
@@ -24,48 +24,52 @@ export interface Certificate<V extends Vote> {
   readonly votes: readonly V[];
 }
 
-/** What has to be on disk before a vote leaves the node. */
+/** The state that must be on disk before a vote is sent. */
 export interface VoteRecord<V extends Vote> {
   /** This member's last votes, one of each kind. */
   readonly own: readonly V[];
-  /** The prepared block with the highest round. */
+  /** The certificate with the highest round. */
   readonly certified: Certificate<V>;
   readonly final: Certificate<V>;
-  /** The member may have voted up to this round, and no longer knows how (see recover). */
+  /** The member may have cast votes up to this round that it no longer has (see recover). */
   readonly forgotten: number;
-  /** What a quorum has voted for against the final block. */
+  /** A certificate that conflicts with the final block. */
   readonly contradiction?: Certificate<V> | undefined;
 }
 
-/** The node's blocks. */
+/** The view of the node's block tree that voting needs. */
 export interface VotedChain {
   /** The highest block of the active chain that members may vote for. */
   readonly tip: BlockNode;
   node(hash: Hash): BlockNode | undefined;
-  /** Is `ancestor` the block itself, or one before it? */
+  /** Reports whether `ancestor` is `block` or one of its ancestors. */
   contains(block: BlockNode, ancestor: BlockNode): boolean;
 }
 
 export interface FinalityOptions<V extends Vote> {
-  /** The members; then, after a change by one member, the list before it, until a block is final by the new one. */
+  /**
+   * The current members. After a change by one member, the previous list follows until a block is final under the new
+   * one.
+   */
   readonly lists: readonly (readonly string[])[];
-  /** The name of this node's member; undefined for a node that only follows. */
+  /** The name of this node's member, or undefined if the node does not vote. */
   readonly self: string | undefined;
   readonly chain: VotedChain;
-  /** The block at which this list of members starts. It is final. */
+  /** The block at which this member list takes effect. It counts as final. */
   readonly genesis: Hash;
   readonly record?: VoteRecord<V> | undefined;
 }
 
 /**
- * The fewest members of whom any two groups share two: then one faulty member cannot make two contradicting blocks final. Of three
- * members that would be all; there it is two, and a contradiction proves who equivocated.
+ * Returns the smallest group size at which any two groups share two members, so that one faulty member cannot make two
+ * conflicting blocks final. With three members that would require everyone, so the quorum is two, and a conflict proves
+ * who equivocated.
  */
 export function quorumOf(members: number): number {
   return Math.floor(members / 2) + (members > 3 && members % 2 === 1 ? 2 : 1);
 }
 
-/** Do two votes prove that the member who signed both broke the rules? */
+/** Reports whether two votes prove that the member who signed both broke the voting rules. */
 export function convicts(one: Vote, other: Vote): boolean {
   if (one.member !== other.member) return false;
   if (one.kind === other.kind) return one.round === other.round && one.hash !== other.hash;
@@ -78,16 +82,16 @@ const MAX_ROUNDS_AHEAD = 1_000;
 
 export class Finality<V extends Vote> {
   readonly #options: FinalityOptions<V>;
-  /** The last vote of each member and kind: besides the certificates, all that is kept of votes. */
+  /** The last vote of each member and kind. No other votes are kept, except in certificates. */
   #last = new Map<string, V>();
   #certified: Certificate<V>;
   #final: Certificate<V>;
   #forgotten: number;
   /** A certificate whose block the node has to fetch. */
   #missing: Certificate<V> | undefined;
-  /** Two votes of each member that broke the rules. */
+  /** Two conflicting votes for each member that has equivocated. */
   readonly evidence = new Map<string, readonly [V, V]>();
-  /** What a quorum has voted for against this node's final block. People have to decide. */
+  /** A certificate that conflicts with this node's final block. The operators must resolve the conflict. */
   contradiction: Certificate<V> | undefined;
 
   constructor(options: FinalityOptions<V>) {
@@ -99,7 +103,7 @@ export class Finality<V extends Vote> {
     this.#forgotten = record?.forgotten ?? 0;
     this.contradiction = record?.contradiction;
     for (const vote of [...(record?.own ?? []), ...this.#certified.votes, ...this.#final.votes]) this.#note(vote);
-    // The chain may be older than the record, or gone.
+    // The chain may be older than the record, or may have been deleted.
     if (options.chain.node(this.#certified.hash) === undefined) this.#missing = this.#certified;
   }
 
@@ -121,17 +125,20 @@ export class Finality<V extends Vote> {
     return this.#missing;
   }
 
-  /** All that another node needs to know as much: for a new connection, and for a peer that is behind. */
+  /** The votes that bring another node up to date. Sent on a new connection and to a peer that is behind. */
   get view(): V[] {
     return [...new Set([...this.#final.votes, ...this.#certified.votes, ...this.#last.values()])];
   }
 
-  /** The last votes of a member. */
+  /** Returns the member's last vote of each kind. */
   votesOf(member: string): V[] {
     return (['prepare', 'commit'] as const).flatMap((kind) => this.#last.get(`${kind} ${member}`) ?? []);
   }
 
-  /** Does only one of two branches have what members agreed on, and which? Undefined: both or neither, so work decides. */
+  /**
+   * Returns the branch that contains the final block, or else the certified block, if only one branch does. Returns
+   * undefined otherwise, in which case work decides.
+   */
   decides(one: BlockNode, other: BlockNode): 'one' | 'other' | undefined {
     for (const { hash } of [this.#final, this.#certified]) {
       const has = this.#has(one, hash);
@@ -140,7 +147,10 @@ export class Finality<V extends Vote> {
     return undefined;
   }
 
-  /** Fork choice: the final block, then the certified one, then work. The hash ends a tie without another block. */
+  /**
+   * Fork choice: prefers the final block, then the certified block, then more work. The smaller hash breaks a tie, so
+   * that no further block is needed.
+   */
   isBetter(one: BlockNode, other: BlockNode): boolean {
     const decided = this.decides(one, other);
     if (decided !== undefined) return decided === 'one';
@@ -148,8 +158,8 @@ export class Finality<V extends Vote> {
   }
 
   /**
-   * Takes votes. Afterwards the node chooses its tip again, and then calls next().
-   * @returns those that were new, to be relayed.
+   * Records and counts votes. Afterwards the caller must choose the tip again and then call next().
+   * @returns the votes that were new and should be relayed.
    */
   take(votes: readonly V[]): V[] {
     const members = new Set(this.#options.lists.flat());
@@ -159,12 +169,12 @@ export class Finality<V extends Vote> {
     return news;
   }
 
-  /** Notes the evidence if one of the other votes contradicts this one. */
+  /** Records evidence of equivocation if `vote` conflicts with one of `others`. */
   compare(vote: V, others: Iterable<V>): void {
     for (const other of others) if (convicts(vote, other)) this.evidence.set(vote.member, [vote, other]);
   }
 
-  /** Call this when blocks were stored: a certificate may have waited for one of them. */
+  /** Must be called after blocks are stored, because a certificate may be waiting for one of them. */
   onBlocks(): void {
     const missing = this.#missing;
     if (missing === undefined || this.#options.chain.node(missing.hash) === undefined) return;
@@ -173,8 +183,9 @@ export class Finality<V extends Vote> {
   }
 
   /**
-   * For a member that does not know all of its votes, once n - q + 1 others have answered with their views: one of them knows
-   * the last certificate that it committed to, and it has voted in no round that is more than one higher than theirs.
+   * Lets a member that has lost its own votes resume safely. Call it once n - q + 1 other members (n members, quorum q)
+   * have sent their views. One of them then knows the last certificate that this member committed to, and this member
+   * cannot have voted more than one round beyond theirs.
    */
   recover(): void {
     const rounds = [...this.#last.values()].map(({ round }) => round);
@@ -182,8 +193,8 @@ export class Finality<V extends Vote> {
   }
 
   /**
-   * Casts and counts this member's votes; call it after any change. `record` must be on disk before they leave the node.
-   * @param timing `isOverdue`: the round has timed out.
+   * Casts and counts this member's votes. Call it after any change. `record` must be on disk before the votes are sent.
+   * @param timing `isOverdue` means that the round has timed out.
    */
   next(sign: (vote: Vote) => V, { isOverdue = false } = {}): V[] {
     const unsigned = this.#commit() ?? this.#prepare(isOverdue);
@@ -193,7 +204,7 @@ export class Finality<V extends Vote> {
     return [vote, ...this.next(sign)];
   }
 
-  /** @returns a function that restores the present state, to undo votes that could not be saved. */
+  /** Returns a function that restores the current state, to undo votes that could not be saved. */
   savepoint(): () => void {
     const last = new Map(this.#last);
     const { certified, final, missing } = this;
@@ -214,9 +225,10 @@ export class Finality<V extends Vote> {
   }
 
   /**
-   * Prepares in the next round, once the last one has come to something, or a quorum has gone on: to wait then would let each
-   * member go on alone, one after the other. When overdue, a quorum in its own round is enough; without one, a member that is
-   * cut off would run ahead, and could not vote with the others later.
+   * Prepares a block in the next round once the last round has produced a certificate or a quorum has moved on. Waiting
+   * in that case would make the members advance one at a time. After a timeout, it is enough that a quorum has reached
+   * this member's round. Without that condition, a disconnected member would run ahead and could not vote with the
+   * others later.
    */
   #prepare(isOverdue: boolean): Vote | undefined {
     const { tip } = this.#options.chain;
@@ -235,8 +247,8 @@ export class Finality<V extends Vote> {
   }
 
   /**
-   * What to offer after a round that failed. Where blocks come faster than votes travel, no two members have the same tip, but
-   * they share an older block with a round height.
+   * Returns the block to propose after a failed round. If blocks are mined faster than votes propagate, no two members
+   * have the same tip, but they share an older block whose height is a multiple of a power of two.
    */
   #behindTip(): BlockNode {
     const { chain } = this.#options;
@@ -245,14 +257,14 @@ export class Finality<V extends Vote> {
     return step < 1 ? chain.tip : ancestorAt(chain.tip, height - (height % step) - step)!;
   }
 
-  /** The highest round in which, or after which, a quorum has prepared. */
+  /** Returns the highest round r for which a quorum has prepared in round r or later. */
   #reached(): number {
     const votes = this.#prepared((round) => this.#isInReach(round));
     const isShared = (from: number): boolean => this.#isQuorum(votes.filter(({ round }) => round >= from));
     return Math.max(0, ...votes.map(({ round }) => round).filter(isShared));
   }
 
-  /** The first round that can still succeed: too many members have left the earlier ones. */
+  /** Returns the first round that can still succeed. Too many members have left the earlier ones. */
   #firstOpen(): number {
     const { length } = this.#options.lists[0]!;
     const round = this.#preparedRounds()[length - quorumOf(length)] ?? 0;
@@ -265,14 +277,14 @@ export class Finality<V extends Vote> {
     return round <= Math.max(this.#certified.round, this.#missing?.round ?? 0, secondHighest) + MAX_ROUNDS_AHEAD;
   }
 
-  /** The round of each member's last prepare, the highest first. */
+  /** Returns the round of each member's last prepare, highest first. */
   #preparedRounds(): number[] {
     return this.#prepared(() => true)
       .map(({ round }) => round)
       .sort((one, other) => other - one);
   }
 
-  /** What most others have prepared in this round, if the node's own chain goes through it; otherwise `own`. */
+  /** Returns the block on the active chain with the most prepares in this round, or `own` if there is none. */
   #choice(round: number, own: BlockNode): Hash {
     const { chain } = this.#options;
     const there = this.#prepared((at) => at === round).flatMap(({ hash }) => {
@@ -318,13 +330,13 @@ export class Finality<V extends Vote> {
     return this.#has(this.#options.chain.tip, hash);
   }
 
-  /** True, too, where the node lacks its final block. */
+  /** Reports whether `hash` is the final block or one of its ancestors. Also true if the node lacks its final block. */
   #isFinal(hash: Hash): boolean {
     const final = this.#options.chain.node(this.#final.hash);
     return final === undefined || this.#has(final, hash);
   }
 
-  /** False where the node lacks `ancestor`. */
+  /** Reports whether `ancestor` is on the branch that ends at `block`. False if the node lacks `ancestor`. */
   #has(block: BlockNode, ancestor: Hash): boolean {
     const node = this.#options.chain.node(ancestor);
     return node !== undefined && this.#options.chain.contains(block, node);
@@ -338,7 +350,7 @@ export class Finality<V extends Vote> {
     return true;
   }
 
-  /** Makes a certificate of the votes that say the same as this one, if they are a quorum and that is news. */
+  /** Builds a certificate from the votes that match this one, if they form a quorum and add new information. */
   #count({ kind, round, hash }: V, among: readonly V[]): void {
     const isOld = round <= (kind === 'prepare' ? this.#certified : this.#final).round;
     if (isOld && (kind === 'prepare' || this.#isFinal(hash))) return;
@@ -354,7 +366,7 @@ export class Finality<V extends Vote> {
     else {
       if (round > this.#certified.round) this.#certified = found;
       if (kind === 'commit') this.#final = found;
-      // The members may have left that block behind. Then no peer ever sends it.
+      // The members may have abandoned the missing block, in which case no peer will ever send it.
       if (this.#missing?.votes[0]?.kind === 'prepare' && this.#missing.round < round) this.#missing = undefined;
     }
   }

@@ -8,7 +8,7 @@ import { isBetterTip, planReorg } from './fork-choice.js';
 const EASY = 0x207fffff; // a work of 2
 const HARD = 0x203fffff; // a work of 4
 
-/** A tree of up to 40 nodes, each given by which earlier one it stands on. */
+/** Random trees of up to 40 blocks after the genesis. Each block has an earlier one as its parent. */
 const trees = fc
   .array(fc.record({ parent: fc.nat(), bits: fc.constantFrom(EASY, HARD) }), { minLength: 1, maxLength: 40 })
   .map((shape) => {
@@ -25,7 +25,7 @@ describe('isBetterTip', () => {
   const tip = trunk[1]!;
   const twin = linkHeader(fakeHash(10), { time: 9, bits: EASY }, trunk[0]);
 
-  it('asks for more work: on a tie the first seen stays', () => {
+  it('requires more work, so the first seen tip wins a tie', () => {
     expect(isBetterTip(twin, tip)).toBe(false);
     expect(isBetterTip(tip, twin)).toBe(false);
     expect(isBetterTip(tip, tip)).toBe(false);
@@ -33,7 +33,7 @@ describe('isBetterTip', () => {
     expect(isBetterTip(trunk[0]!, tip)).toBe(false);
   });
 
-  it('goes by work, not by height', () => {
+  it('compares work, not height', () => {
     const longer = linkHeader(fakeHash(11), { time: 9, bits: EASY }, twin);
     const heavier = linkHeader(fakeHash(12), { time: 9, bits: 0x201fffff }, trunk[0]);
     expect(longer.height).toBeGreaterThan(heavier.height);
@@ -54,7 +54,7 @@ describe('planReorg', () => {
     expect(plan.connect).toEqual([side, sideTip]);
   });
 
-  it('of an extension only connects, back down only disconnects, to the same does nothing', () => {
+  it('only connects for a descendant, only disconnects for an ancestor, and does nothing for the same tip', () => {
     expect(planReorg(trunk[1]!, trunk[3]!)).toEqual({
       forkPoint: trunk[1],
       disconnect: [],
@@ -90,7 +90,7 @@ describe('planReorg', () => {
     );
   });
 
-  it('undone by the plan back', () => {
+  it('is undone by the reverse plan', () => {
     fc.assert(
       fc.property(trees, fc.nat(), fc.nat(), (nodes, a, b) => {
         const there = planReorg(nodes[a % nodes.length]!, nodes[b % nodes.length]!);
@@ -104,7 +104,7 @@ describe('planReorg', () => {
 });
 
 describe('on random trees', () => {
-  it('first seen with most work wins, whatever the order in which branches grow', () => {
+  it('the first seen tip with the most work wins, in whatever order the branches grow', () => {
     fc.assert(
       fc.property(trees, (nodes) => {
         const tree = new BlockIndex(nodes[0]!);

@@ -1,30 +1,32 @@
 import { findForkPoint, type BlockNode } from './block-tree.js';
 
-/** What has to change to make `to` the tip. Blocks to disconnect from the tip down, to connect from the fork up. */
+/** The changes that switch the tip. `disconnect` is ordered from the old tip down, `connect` from the fork point up. */
 interface ReorgPlan {
   readonly forkPoint: BlockNode;
   readonly disconnect: readonly BlockNode[];
   readonly connect: readonly BlockNode[];
 }
 
-/** Most cumulative work wins; on a tie the present tip, which was seen first, stays. */
+/** The tip with more cumulative work wins. On a tie the current tip stays, because it was seen first. */
 export function isBetterTip(candidate: BlockNode, tip: BlockNode): boolean {
   return candidate.chainWork > tip.chainWork;
 }
 
-/** Chooses between the ends of two branches. */
+/** Chooses between the tips of two branches. */
 export interface ForkRule {
   isBetter(candidate: BlockNode, tip: BlockNode): boolean;
-  /** Did the members of the network agree on a block that only `candidate` has? Then its time does not matter. */
+  /**
+   * Reports whether the members agreed on a block that only `candidate` contains. If so, its timestamp does not matter.
+   */
   isDecided(candidate: BlockNode, tip: BlockNode): boolean;
   /** The highest block that the members made final; undefined in a network without members. */
   final(): BlockNode | undefined;
 }
 
-/** That of a network without members: work alone. */
+/** The rule for a network without members: only work counts. */
 export const WORK_DECIDES: ForkRule = { isBetter: isBetterTip, isDecided: () => false, final: () => undefined };
 
-/** Proposes the way from the tip `from` to the tip `to`; changes nothing. */
+/** Computes the reorganisation from the tip `from` to the tip `to` without applying it. */
 export function planReorg(from: BlockNode, to: BlockNode): ReorgPlan {
   const forkPoint = findForkPoint(from, to);
   const branch = (tip: BlockNode): BlockNode[] => {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { hash256, sha256, sha256d } from './hash.js';
 
 describe('hash', () => {
-  it('sha256 is FIPS 180-4: its test vector "abc"', () => {
+  it('sha256 matches the FIPS 180-4 test vector "abc"', () => {
     expect(sha256(Buffer.from('abc')).toString('hex')).toBe(
       'ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad',
     );
@@ -14,11 +14,11 @@ describe('hash', () => {
     );
   });
 
-  it('hash256 shows it reversed', () => {
+  it('hash256 returns the digest byte-reversed', () => {
     expect(hash256(Buffer.from('hello'))).toBe('503d8319a48348cdc610a582f7bf754b5833df65038606eb48510790dfc99595');
   });
 
-  it('takes a part of a bigger buffer as that part only', () => {
+  it('hashes only the viewed part of a larger buffer', () => {
     expect(sha256(new TextEncoder().encode('xabcx').subarray(1, 4))).toEqual(sha256(Buffer.from('abc')));
   });
 });

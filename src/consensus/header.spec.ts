@@ -5,7 +5,7 @@ import { brokenRule } from '../../test/support/rule-code.js';
 import { ZERO_HASH } from './codec.js';
 import { HEADER_BYTES, decodeHeader, encodeHeader, hashHeader, type BlockHeader } from './header.js';
 
-/** Bitcoin's genesis block, which everyone knows by heart. */
+/** Bitcoin's genesis block. */
 const GENESIS: BlockHeader = {
   version: 1,
   previousHash: ZERO_HASH,
@@ -23,7 +23,7 @@ describe('header', () => {
     expect(hashHeader(GENESIS)).toBe('000000000019d6689c085ae165831e934ff763ae46a2a6c172b3f1b60a8ce26f');
   });
 
-  it('puts every field where Bitcoin has it', () => {
+  it('encodes every field at Bitcoin\'s offset', () => {
     const bytes = encodeHeader({
       version: -2,
       previousHash: 'bb'.repeat(31) + 'aa',
@@ -35,16 +35,16 @@ describe('header', () => {
     expect(bytes.toString('hex')).toBe(`feffffffaa${'bb'.repeat(31)}cc${'dd'.repeat(31)}98badcfec0d0e0f0ffffffff`);
   });
 
-  it.each([0, 79, 81, 160])('refuses %i bytes', (length) => {
+  it.each([0, 79, 81, 160])('rejects %i bytes', (length) => {
     expect(brokenRule(() => decodeHeader(Buffer.alloc(length)))).toBe('bad-header-encoding');
   });
 
-  it('does not encode a hash that is none', () => {
+  it('refuses to encode an invalid hash', () => {
     expect(() => encodeHeader({ ...GENESIS, previousHash: 'abc' })).toThrow(RangeError);
     expect(() => encodeHeader({ ...GENESIS, merkleRoot: '' })).toThrow(RangeError);
   });
 
-  it('goes there and back', () => {
+  it('round-trips through the codec', () => {
     fc.assert(
       fc.property(headers, (header) => {
         expect(decodeHeader(encodeHeader(header))).toEqual(header);
@@ -52,12 +52,12 @@ describe('header', () => {
     );
   });
 
-  it('reads any 80 bytes, and writes the same', () => {
+  it('decodes any 80 bytes and encodes them unchanged', () => {
     const bytes = fc.uint8Array({ minLength: HEADER_BYTES, maxLength: HEADER_BYTES });
     fc.assert(fc.property(bytes, (input) => encodeHeader(decodeHeader(input)).equals(input)));
   });
 
-  it('throws nothing but its own code at bad bytes', () => {
+  it('throws only bad-header-encoding for invalid bytes', () => {
     const bytes = fc.oneof(fc.uint8Array({ maxLength: 200 }), damaged(headers.map(encodeHeader)));
     fc.assert(
       fc.property(bytes, (input) => {

@@ -4,7 +4,7 @@ import { RuleError } from './rule-error.js';
 
 export const HEADER_BYTES = 80;
 
-/** Bitcoin's block header. `time` in seconds since the epoch, `bits` the compact target. */
+/** Bitcoin's block header. `time` is in seconds since the epoch, and `bits` is the compact target. */
 export interface BlockHeader {
   readonly version: number;
   readonly previousHash: Hash;
@@ -26,7 +26,7 @@ export function encodeHeader(header: BlockHeader): Buffer {
   return bytes;
 }
 
-/** @throws RuleError `bad-header-encoding` unless `bytes` are exactly 80. */
+/** @throws RuleError `bad-header-encoding` unless the input has exactly 80 bytes. */
 export function decodeHeader(bytes: Uint8Array): BlockHeader {
   if (bytes.length !== HEADER_BYTES) {
     throw new RuleError('bad-header-encoding', `a header has ${HEADER_BYTES} bytes, not ${bytes.length}`);

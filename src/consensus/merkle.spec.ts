@@ -6,7 +6,7 @@ import { fakeHash } from '../../test/support/consensus.js';
 import { ZERO_HASH, type Hash } from './codec.js';
 import { computeMerkleRoot } from './merkle.js';
 
-/** The textbook's recursion over hex strings; shares no code with merkle.ts. */
+/** Textbook recursive implementation on hex strings. Shares no code with merkle.ts. */
 function naiveRoot(row: readonly Hash[]): Hash {
   if (row.length === 1) return row[0]!;
   const reversed = (hash: Hash): Buffer => Buffer.from(hash, 'hex').reverse();
@@ -19,7 +19,9 @@ function naiveRoot(row: readonly Hash[]): Hash {
   return naiveRoot(next);
 }
 
-/** The shortest longer list with the same root: the last, odd subtree again (none for a full tree). */
+/**
+ * Returns the shortest longer list with the same root, by repeating the last odd subtree. A full tree has no such list.
+ */
 function mutate(ids: readonly Hash[]): Hash[] {
   let subtree = 1;
   while ((ids.length / subtree) % 2 === 0) subtree *= 2;
@@ -30,12 +32,12 @@ const range = (length: number): Hash[] => Array.from({ length }, (_, i) => fakeH
 const isPowerOfTwo = (n: number): boolean => (n & (n - 1)) === 0;
 
 describe('computeMerkleRoot', () => {
-  it('of nothing is zeros, of one id is that id', () => {
+  it('returns zeros for no ids, and the id itself for one id', () => {
     expect(computeMerkleRoot([])).toEqual({ root: ZERO_HASH, mutated: false });
     expect(computeMerkleRoot([fakeHash(7)])).toEqual({ root: fakeHash(7), mutated: false });
   });
 
-  it("of Bitcoin's block 170 (the first payment) is what its header says", () => {
+  it('matches the header of Bitcoin\'s block 170 (the first payment)', () => {
     const ids = [
       'b1fea52486ce0c62bb442b530a3f0132b826c74e473d1f2c220bfa78111c5082',
       'f4184fc596403b9d638783cf57adfe4c75c605f6356fbc91338530e9831e9e16',
@@ -44,13 +46,13 @@ describe('computeMerkleRoot', () => {
     expect(computeMerkleRoot(ids)).toEqual({ root, mutated: false });
   });
 
-  it('is the naive root for every length up to 70, and such lists are not mutated', () => {
+  it('matches the naive root for every length up to 70, and reports no mutation', () => {
     for (let length = 1; length <= 70; length++) {
       expect(computeMerkleRoot(range(length))).toEqual({ root: naiveRoot(range(length)), mutated: false });
     }
   });
 
-  it('is the naive root of any list', () => {
+  it('matches the naive root of any list', () => {
     fc.assert(
       fc.property(fc.array(hashes, { minLength: 1, maxLength: 40 }), (ids) => {
         expect(computeMerkleRoot(ids).root).toBe(naiveRoot(ids));
@@ -71,13 +73,13 @@ describe('computeMerkleRoot', () => {
       [1, 2, 3, 4, 5],
       [1, 2, 3, 4, 5, 5, 5, 5],
     ],
-  ])('tells CVE-2012-2459: %j and %j have one root', (honest, forged) => {
+  ])('detects CVE-2012-2459, in which %j and %j have the same root', (honest, forged) => {
     const [good, bad] = [honest, forged].map((list) => computeMerkleRoot(list.map(fakeHash)));
     expect(bad!.root).toBe(good!.root);
     expect([good!.mutated, bad!.mutated]).toEqual([false, true]);
   });
 
-  it('tells every repeated subtree, of all lengths up to 66', () => {
+  it('detects every repeated subtree, for all lengths up to 66', () => {
     for (let length = 1; length <= 66; length++) {
       if (isPowerOfTwo(length)) continue;
       const honest = range(length);
@@ -88,7 +90,7 @@ describe('computeMerkleRoot', () => {
     }
   });
 
-  it('does not cry mutation over equal ids that are no siblings', () => {
+  it('reports no mutation for equal ids that are not siblings', () => {
     expect(computeMerkleRoot([1, 2, 2, 3].map(fakeHash)).mutated).toBe(false);
     expect(computeMerkleRoot([1, 2, 1].map(fakeHash)).mutated).toBe(false);
     expect(computeMerkleRoot([1, 1].map(fakeHash)).mutated).toBe(true);
@@ -108,7 +110,7 @@ describe('computeMerkleRoot', () => {
     );
   });
 
-  it('leaves its input alone', () => {
+  it('does not modify its input', () => {
     const ids = range(5);
     computeMerkleRoot(ids);
     expect(ids).toEqual(range(5));

@@ -6,24 +6,26 @@ const HASH_BYTES = 32;
 export interface MerkleResult {
   readonly root: Hash;
   /**
-   * True when two sibling nodes are equal: such a list has the same root as a shorter one (CVE-2012-2459), so a block
-   * with it must be refused without marking its header invalid.
+   * Whether two sibling nodes are equal. Such a list has the same root as a shorter one (CVE-2012-2459), so the block
+   * must be rejected without marking its header invalid.
    */
   readonly mutated: boolean;
 }
 
 /**
- * Bitcoin's Merkle root over transaction ids: pairs hashed with SHA-256d, the last of an odd row with itself; zeros for
- * an empty list (Core's ComputeMerkleRoot).
+ * Computes Bitcoin's Merkle root of transaction ids (Core's ComputeMerkleRoot). Pairs are hashed with SHA-256d, and the
+ * last hash of an odd row is paired with itself. The root of an empty list is all zeros.
  */
 export function computeMerkleRoot(ids: readonly Hash[]): MerkleResult {
   return rootOfRow(ids.length, (row, index) => void hashToBytes(ids[index]!).copy(row, index * HASH_BYTES));
 }
 
-/** As computeMerkleRoot. @param write writes the id with this index into its place, in digest order: `index` * 32. */
+/**
+ * Like computeMerkleRoot. @param write must write id number `index` to `row` at offset `index` * 32, in digest order.
+ */
 export function rootOfRow(length: number, write: (row: Buffer<ArrayBuffer>, index: number) => void): MerkleResult {
   if (length === 0) return { root: ZERO_HASH, mutated: false };
-  // Each row takes the place of the one before it. There is room for the last of an odd row once more.
+  // Each row overwrites the previous one. The extra slot is for repeating the last hash of an odd row.
   const row = Buffer.allocUnsafe((length + 1) * HASH_BYTES);
   for (let index = 0; index < length; index++) write(row, index);
   let mutated = false;

@@ -26,7 +26,7 @@ describe('createParams', () => {
     });
   });
 
-  it('takes what is given, and is frozen', () => {
+  it('uses the given options and freezes the result', () => {
     const checkpoints = new Map([[5, ZERO_HASH]]);
     const params = createParams({
       network: 'n',
@@ -50,32 +50,32 @@ describe('createParams', () => {
   });
 
   it.each<[string, Partial<ParamsOptions>]>([
-    ['a network of 65 bytes', { network: 'x'.repeat(65) }],
+    ['a network name of 65 bytes', { network: 'x'.repeat(65) }],
     ['a difficulty of 64', { difficulty: 64 }],
     ['a difficulty of 1.5', { difficulty: 1.5 }],
     ['a retarget at every block', { retargetInterval: 1 }],
     ['a negative interval', { retargetInterval: -2 }],
-    ['half an interval', { retargetInterval: 2.5 }],
-    ['half a second', { retargetInterval: 20, targetSpacingSeconds: 0.5 }],
+    ['a fractional interval', { retargetInterval: 2.5 }],
+    ['a spacing of half a second', { retargetInterval: 20, targetSpacingSeconds: 0.5 }],
     ['a timespan of 3 s', { retargetInterval: 3, targetSpacingSeconds: 1 }],
-    ['no spacing', { retargetInterval: 20, targetSpacingSeconds: 0 }],
-  ])('refuses %s', (_, change) => {
+    ['a spacing of zero', { retargetInterval: 20, targetSpacingSeconds: 0 }],
+  ])('rejects %s', (_, change) => {
     expect(() => createParams({ ...OPTIONS, ...change })).toThrow(RangeError);
   });
 
   it.each<[string, Partial<ParamsOptions>]>([
-    ['a network of 64 bytes', { network: 'x'.repeat(64) }],
+    ['a network name of 64 bytes', { network: 'x'.repeat(64) }],
     ['difficulties 0 and 63', { difficulty: 63 }],
     ['two blocks of 2 s', { retargetInterval: 2, targetSpacingSeconds: 2 }],
     ['four blocks of 1 s', { retargetInterval: 4, targetSpacingSeconds: 1 }],
     ['no retarget, whatever the spacing', { retargetInterval: 0, targetSpacingSeconds: 0.5 }],
-  ])('takes %s', (_, change) => {
+  ])('accepts %s', (_, change) => {
     expect(createParams({ ...OPTIONS, ...change })).toMatchObject(change.network ? { network: change.network } : {});
   });
 });
 
 describe('genesis', () => {
-  it('follows from the parameters as README.md says; this one must never change', () => {
+  it('is derived from the parameters as README.md specifies, and never changes', () => {
     const { genesis } = createParams(OPTIONS);
     const rules = '[3,"test",536936447,0,10,11,7200,1048576]';
     const coinbase = Buffer.alloc(77);
@@ -93,14 +93,14 @@ describe('genesis', () => {
     expect(genesis.hash).toBe('a9105713231e4424911bbf3a106dea2cc13ab95225976d751481d65ce0c80835');
   });
 
-  it('is a whole block but for its proof of work', () => {
+  it('is a valid block apart from its proof of work', () => {
     const params = createParams(OPTIONS);
     expect(decodeBlock(params.genesis.bytes)).toEqual(params.genesis);
     expect(brokenRule(() => checkBlock(params.genesis, params))).toBeUndefined();
     expect(brokenRule(() => checkBlockContext(params.genesis, 0))).toBeUndefined();
   });
 
-  it('is another for every rule that differs', () => {
+  it('differs if any rule differs', () => {
     const hashes = [
       genesisHash(),
       genesisHash({ network: 'test2' }),
@@ -113,7 +113,7 @@ describe('genesis', () => {
     expect(new Set(hashes).size).toBe(hashes.length);
   });
 
-  it('is the same for the same rules, and whatever the local policy', () => {
+  it('is the same for the same rules, regardless of local policy', () => {
     expect(genesisHash()).toBe(genesisHash());
     expect(genesisHash({ checkpoints: new Map([[1, ZERO_HASH]]), maxReorgDepth: 3 })).toBe(genesisHash());
     expect(genesisHash({ retargetInterval: 0, targetSpacingSeconds: 10, maxBlockBytes: 1_048_576 })).toBe(

@@ -7,24 +7,29 @@ import { computeMerkleRoot } from './merkle.js';
 import { bitsOfDifficulty } from './target.js';
 import { createCoinbase } from './coinbase.js';
 
-/** What the header rules depend on; Bitcoin's own mainnet values fit in (see vectors.spec.ts). */
+/** The parameters of the header rules. They can also express Bitcoin's mainnet (see vectors.spec.ts). */
 export interface HeaderParams {
-  /** The easiest allowed target, compact. */
+  /** The easiest allowed target, in compact form. */
   readonly limitBits: number;
   /** Blocks between retargets, at least 2; 0 = difficulty is fixed at the limit. */
   readonly retargetInterval: number;
   readonly targetSpacingSeconds: number;
-  /** How many headers the median time past looks at. */
+  /** Number of headers over which the median time past is taken. */
   readonly medianTimeSpan: number;
-  /** A header's time may equal the median time past, so any number of blocks fit into a second. Excludes retargeting. */
+  /**
+   * Whether a header's time may equal the median time past, which allows any number of blocks per second. Excludes
+   * retargeting.
+   */
   readonly fastBlocks: boolean;
   /** How far a header's time may be ahead of our clock. */
   readonly maxFutureSeconds: number;
-  /** Hashes that the active chain must have at given heights. Local policy, not part of the genesis. */
+  /**
+   * Pinned blocks: the hashes that the active chain must have at given heights. Local policy, not part of the genesis.
+   */
   readonly checkpoints: ReadonlyMap<number, Hash>;
 }
 
-/** All that nodes of one network agree on, and two local guards (checkpoints, maxReorgDepth). */
+/** The parameters that all nodes of a network share, plus two local policies (`checkpoints` and `maxReorgDepth`). */
 export interface ConsensusParams extends HeaderParams {
   readonly network: string;
   readonly maxBlockBytes: number;
@@ -35,7 +40,7 @@ export interface ConsensusParams extends HeaderParams {
 
 export interface ParamsOptions {
   readonly network: string;
-  /** Leading zero hex digits of a block hash, 0..63. 0 makes proof of work all but instant (simulations). */
+  /** Leading zero hex digits of a block hash, 0..63. With 0, mining is almost instant, which suits simulations. */
   readonly difficulty: number;
   readonly retargetInterval?: number;
   readonly targetSpacingSeconds?: number;
@@ -45,18 +50,24 @@ export interface ParamsOptions {
   readonly maxReorgDepth?: number | undefined;
 }
 
-/** With so many confirmations an entry or a block counts as settled. It is no rule, but all parts go by the same number. */
+/**
+ * Number of confirmations at which an entry or block counts as settled. This is a shared convention, not a consensus
+ * rule.
+ */
 export const SETTLED = 6;
 
-/** Number of the rules in README.md beside this file. A rule that changes gets a new number, and with it a new genesis. */
+/**
+ * Version of the rules in README.md beside this file. Any rule change needs a new version, which also changes the
+ * genesis.
+ */
 export const RULE_SET = 3;
 export const BLOCK_VERSION = 1;
 export const DEFAULT_MAX_BLOCK_BYTES = 1_048_576;
 const GENESIS_TIME = Date.UTC(2026, 0, 1) / 1000;
 
 /**
- * @throws RangeError when the network's name does not fit a coinbase (64 bytes of UTF-8), the difficulty is not a whole
- *   number 0..63, the retarget could only ever make mining harder, or retargeting is combined with fast blocks.
+ * @throws RangeError if the network's name does not fit in a coinbase (64 bytes of UTF-8), the difficulty is not an
+ * integer in 0..63, retargeting could only ever make mining harder, or retargeting is combined with fast blocks.
  */
 export function createParams(options: ParamsOptions): ConsensusParams {
   const base = {
@@ -75,11 +86,11 @@ export function createParams(options: ParamsOptions): ConsensusParams {
   return Object.freeze({ ...base, genesis: createGenesis(base) });
 }
 
-/** What the genesis of a network commits to, in the order in which it does. */
+/** The values that a network's genesis commits to, in hashing order. */
 export interface NetworkRules {
   readonly ruleSet: number;
   readonly network: string;
-  /** Compact, as a number. */
+  /** The compact target, as a number. */
   readonly limitBits: number;
   readonly retargetInterval: number;
   readonly targetSpacingSeconds: number;
@@ -90,8 +101,9 @@ export interface NetworkRules {
 }
 
 /**
- * Parameters of a network that somebody describes, without any local policy: for proofs, whose genesis has to be derived.
- * @throws RangeError when no network can have them; see createParams.
+ * Builds parameters without local policy from a description of a network. Proof verification uses this to derive the
+ * genesis.
+ * @throws RangeError if the rules are invalid; see createParams.
  */
 export function paramsOfRules({ ruleSet, fastBlocks, ...rules }: NetworkRules): ConsensusParams {
   const base = {
@@ -104,10 +116,10 @@ export function paramsOfRules({ ruleSet, fastBlocks, ...rules }: NetworkRules): 
   return Object.freeze({ ...base, genesis: createGenesis(base, ruleSet) });
 }
 
-/** Under higher rule sets than this no genesis is looked for. */
+/** The highest rule set that ruleSetOf tries. */
 const MAX_RULE_SET = 100;
 
-/** The rule set, earlier or later than ours, under which a network with these parameters has this genesis. */
+/** Returns the rule set, earlier or later than ours, under which these parameters produce this genesis. */
 export function ruleSetOf(genesis: Hash, params: ConsensusParams): number | undefined {
   for (let ruleSet = 1; ruleSet <= MAX_RULE_SET; ruleSet++) {
     if (createGenesis(params, ruleSet).hash === genesis) return ruleSet;
@@ -120,13 +132,16 @@ export function differsOnlyInFastBlocks(genesis: Hash, params: ConsensusParams):
   return createGenesis({ ...params, fastBlocks: !params.fastBlocks }).hash === genesis;
 }
 
-/** Below it a quarter of the intended timespan rounds to nothing, and a retarget would ask for infinite work. */
+/**
+ * Minimum intended timespan. A quarter of a shorter one rounds to zero, and a retarget could then require infinite
+ * work.
+ */
 export const MIN_RETARGET_SECONDS = 4;
 
 /**
- * An interval of 1 measures no gap at all (Bitcoin counts interval - 1), and a timespan below 4 s has a quarter of 0 s:
- * either way the target would fall to nothing and the chain stop. Fast blocks let miners hold block time still, and block
- * time is what a retarget measures.
+ * Rejects settings under which the target could fall to zero and stop the chain. An interval of 1 measures no gap at
+ * all, because Bitcoin counts interval - 1 gaps. A quarter of a timespan below 4 s rounds to 0 s. Fast blocks let
+ * miners freeze the block time that a retarget measures.
  */
 function checkRetarget({ retargetInterval, targetSpacingSeconds, fastBlocks }: HeaderParams): void {
   if (retargetInterval === 0) return;
@@ -141,9 +156,9 @@ function checkRetarget({ retargetInterval, targetSpacingSeconds, fastBlocks }: H
 }
 
 /**
- * The genesis block commits to the rule set and the parameters: the first 8 bytes of their SHA-256 are its extra nonce,
- * so nodes with other rules have another genesis hash and refuse each other at the handshake. It has no proof of work of its own;
- * nobody checks it, everybody derives it.
+ * Creates the genesis block. Its extra nonce is the first 8 bytes of the SHA-256 of the rule set and the parameters, so
+ * nodes with different rules have different genesis hashes and reject each other at the handshake. The genesis needs no
+ * proof of work, because every node derives it.
  */
 function createGenesis(params: Omit<ConsensusParams, 'genesis'>, ruleSet = RULE_SET): Block {
   const rules = JSON.stringify([
@@ -155,7 +170,7 @@ function createGenesis(params: Omit<ConsensusParams, 'genesis'>, ruleSet = RULE_
     params.medianTimeSpan,
     params.maxFutureSeconds,
     params.maxBlockBytes,
-    // Only when set: networks without it keep their genesis.
+    // Included only if set, so that networks without fast blocks keep their genesis.
     ...(params.fastBlocks ? ['fastBlocks'] : []),
   ]);
   const coinbase = createCoinbase(0, sha256(Buffer.from(rules, 'utf8')).readBigUInt64LE(), params.network);

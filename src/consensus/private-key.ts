@@ -1,20 +1,22 @@
 import { publicKeyOf, signerOf } from './ed25519.js';
 
-/** What a key file holds, as far as it can be read without a passphrase. */
+/** The contents of a key file, as far as they can be read without a passphrase. */
 type KeyFile =
   | { readonly kind: 'private'; readonly key: Ed25519Key }
-  /** It has a passphrase, or is only the public half: ssh-keygen asks for the one, or the agent for the other. */
+  /**
+   * Signing needs ssh-keygen, which prompts for the passphrase of an encrypted key and uses the agent for a public key.
+   */
   | { readonly kind: 'encrypted' | 'public' }
   | { readonly kind: 'refused'; readonly reason: string };
 
-/** 32 bytes each. */
+/** An Ed25519 key pair. Both fields have 32 bytes. */
 export interface Ed25519Key {
   readonly publicKey: Uint8Array;
-  /** What the private key is made of. */
+  /** The secret from which the private key is derived. */
   readonly seed: Uint8Array;
 }
 
-/** A key that signs here; what it signs with cannot be read from it, nor come into a log. */
+/** A signing key that does not expose its secret, so the secret cannot end up in a log. */
 export interface OwnKey {
   /** 32 bytes. */
   readonly publicKey: Uint8Array;
@@ -27,12 +29,12 @@ const ARMOUR =
   /^-----BEGIN (OPENSSH |ENCRYPTED )?PRIVATE KEY-----\s([A-Za-z0-9+/=\s]+)-----END (?:OPENSSH |ENCRYPTED )?PRIVATE KEY-----\s*$/;
 /** PrivateKeyInfo and OneAsymmetricKey of RFC 8410 and 5958: version, algorithm, seed. */
 const PKCS8 = /^30..02010[01]300506032b657004220420(.{64})/;
-/** Other algorithms there, by the hex digits of their object identifiers. */
+/** Names of unsupported PKCS #8 algorithms, keyed by their object identifiers in hex. */
 const ALGORITHMS = { '2a864886f70d0101': 'RSA', '2a8648ce3d0201': 'ECDSA', '2b656e': 'X25519', '2b6571': 'Ed448' };
 const MAX_SHOWN_CHARS = 80;
 const ONLY_ED25519 = 'only Ed25519 keys can sign entries; make one with `ssh-keygen -t ed25519`';
 
-/** Reads a key file of OpenSSH (PROTOCOL.key), its .pub file, or a private key as PEM (PKCS #8). */
+/** Parses an OpenSSH key file (PROTOCOL.key), its .pub file, or a PEM private key (PKCS #8). */
 export function readKeyFile(given: string): KeyFile {
   const text = given.trimStart();
   const [, form, base64] = ARMOUR.exec(text) ?? [];
@@ -47,14 +49,14 @@ export function readKeyFile(given: string): KeyFile {
   const pem = /^-----BEGIN (RSA|EC|DSA) PRIVATE KEY-----/.exec(text)?.[1];
   if (pem !== undefined) return refused(wrongType(pem === 'EC' ? 'ECDSA' : pem));
   if (text.startsWith('PuTTY-')) {
-    return refused('it is a key file of PuTTY: export it from PuTTYgen as an OpenSSH key');
+    return refused('it is a PuTTY key file: export it from PuTTYgen as an OpenSSH key');
   }
-  return refused('it is not a key file of OpenSSH');
+  return refused('it is not an OpenSSH key file');
 }
 
 /**
- * The key of a program that signs by itself, when nobody is there.
- * @returns what is wrong with the file, and what to do, where it is no such key.
+ * Parses the key of a program that signs unattended.
+ * @returns the key, or a message that says what is wrong with the file and what to do.
  */
 export function readOwnKey(text: string): OwnKey | string {
   const file = readKeyFile(text);
@@ -71,7 +73,7 @@ function readPkcs8(der: string): KeyFile {
   const seed = PKCS8.exec(der)?.[1];
   if (seed !== undefined) return keyOf(Buffer.from(seed, 'hex'));
   const other = Object.entries(ALGORITHMS).find(([identifier]) => der.slice(0, 80).includes(identifier));
-  return refused(other === undefined ? 'it is damaged' : wrongType(other[1]));
+  return refused(other === undefined ? 'it is corrupt' : wrongType(other[1]));
 }
 
 function readOpenSsh(blob: Uint8Array): KeyFile {
@@ -89,12 +91,12 @@ function readOpenSsh(blob: Uint8Array): KeyFile {
     const fields = new Strings(secret.subarray(8));
     fields.next();
     const publicKey = fields.next();
-    // The seed, and the public key once more.
+    // This field contains the seed followed by a second copy of the public key.
     const read = keyOf(fields.next().slice(0, 32));
     if (Buffer.compare(read.key.publicKey, publicKey) !== 0) throw new RangeError('two keys');
     return read;
   } catch {
-    return refused('it is damaged');
+    return refused('it is corrupt');
   }
 }
 
@@ -106,17 +108,17 @@ function refused(reason: string): KeyFile {
   return { kind: 'refused', reason };
 }
 
-/** @param type as the file has it, which may be of any length and hold anything. */
+/** @param type untrusted text from the file, of any length and content. */
 function wrongType(type: string): string {
   const shown = type.replaceAll(/[^\x21-\x7e]/g, '?').slice(0, MAX_SHOWN_CHARS);
-  return `it holds a key of type ${shown}, and ${ONLY_ED25519}`;
+  return `it contains a key of type ${shown}, and ${ONLY_ED25519}`;
 }
 
 function latin1(bytes: Uint8Array): string {
   return String.fromCharCode(...bytes);
 }
 
-/** Strings with their lengths in 4 bytes. @throws RangeError where they end too early. */
+/** Reads strings that each have a 4-byte length prefix. @throws RangeError if the input is truncated. */
 class Strings {
   #offset = 0;
 

@@ -22,11 +22,11 @@ function params(retargetInterval: number, targetSpacingSeconds = 10): HeaderPara
   };
 }
 
-/** Eight blocks of 10 s: 80 s intended. */
+/** Retargets after eight blocks of 10 s, so the intended timespan is 80 s. */
 const retarget = (actual: number, bits = BITS): number => calculateRetarget(bits, 1000, 1000 + actual, params(8));
 
 describe('calculateRetarget', () => {
-  it('keeps the target where the blocks came as intended', () => {
+  it('keeps the target if the interval took the intended time', () => {
     expect(retarget(80)).toBe(BITS);
   });
 
@@ -35,7 +35,7 @@ describe('calculateRetarget', () => {
     [79, (TARGET * 79n) / 80n],
     [81, (TARGET * 81n) / 80n],
     [160, TARGET * 2n],
-  ])('%i s instead of 80 s scales it', (actual, target) => {
+  ])('scales the target for %i s instead of 80 s', (actual, target) => {
     expect(retarget(actual)).toBe(encodeBits(target));
   });
 
@@ -51,7 +51,7 @@ describe('calculateRetarget', () => {
     expect(retarget(319)).not.toBe(retarget(320));
   });
 
-  it('takes a quarter in whole seconds, rounded down', () => {
+  it('rounds the quarter down to whole seconds', () => {
     const short = (actual: number): number => calculateRetarget(BITS, 0, actual, params(3, 5));
     expect(short(3)).toBe(encodeBits((TARGET * 3n) / 15n));
     expect(short(2)).toBe(short(3));
@@ -64,7 +64,7 @@ describe('calculateRetarget', () => {
     expect(retarget(79, LIMIT)).toBe(encodeBits((decodeBits(LIMIT).target * 79n) / 80n));
   });
 
-  it('does not wrap at 2^256 where the limit is all but that (Core would)', () => {
+  it('does not wrap at 2^256 if the limit is close to it (Core would)', () => {
     const easiest = { ...params(8), limitBits: 0x2100ffff };
     expect(calculateRetarget(0x2100ffff, 0, 320, easiest)).toBe(0x2100ffff);
   });
@@ -92,11 +92,11 @@ describe('nextBits', () => {
   const times = [0, 7, 1, 60, 100, 103, 120, 150, 1000];
   const nodes = linkTimes(times, BITS);
 
-  it('is the limit for ever where the interval is 0', () => {
+  it('is always the limit if the interval is 0', () => {
     for (const node of nodes) expect(nextBits(node, params(0))).toBe(LIMIT);
   });
 
-  it("is the parent's within an interval", () => {
+  it('equals the parent\'s bits within an interval', () => {
     for (const height of [0, 1, 2, 4, 5, 6, 8]) expect(nextBits(nodes[height]!, params(4))).toBe(BITS);
   });
 

@@ -9,14 +9,14 @@ const MAX_ADJUSTMENT = 4;
 export function nextBits(parent: BlockNode, params: HeaderParams): number {
   if (params.retargetInterval === 0) return params.limitBits;
   if ((parent.height + 1) % params.retargetInterval !== 0) return parent.bits;
-  // Bitcoin measures interval - 1 gaps, one too few; kept, so that its chain validates (and so for "byte for byte").
+  // Bitcoin measures interval - 1 gaps, one too few. This is kept so that Bitcoin's chain validates.
   const first = ancestorAt(parent, parent.height - (params.retargetInterval - 1))!;
   return calculateRetarget(parent.bits, first.time, parent.time, params);
 }
 
 /**
- * Bitcoin's CalculateNextWorkRequired: old target times actual over intended timespan, the ratio clamped to 1/4..4,
- * never easier than the limit. Times in seconds.
+ * Bitcoin's CalculateNextWorkRequired. Multiplies the old target by the ratio of actual to intended timespan, clamped
+ * to 1/4..4. The result is never easier than the limit. Times are in seconds.
  */
 export function calculateRetarget(
   lastBits: number,

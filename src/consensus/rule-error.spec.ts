@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { RULES, RULE_CODES, RuleError } from './rule-error.js';
 
 describe('RuleError', () => {
-  it('carries code, message and facts', () => {
+  it('carries a code, a message and data', () => {
     const error = new RuleError('high-hash', 'hash is above the target', { height: 3 });
     expect(error).toBeInstanceOf(Error);
     expect(error).toMatchObject({ name: 'RuleError', code: 'high-hash', message: 'hash is above the target' });
@@ -11,7 +11,7 @@ describe('RuleError', () => {
     expect(new RuleError('high-hash', '').data).toEqual({});
   });
 
-  it('condemns a block only for what it cannot mend', () => {
+  it('invalidates a block only if the block itself is at fault', () => {
     const condemned = RULE_CODES.filter((code) => new RuleError(code, '').condemnsBlock);
     expect(condemned).not.toContain('time-too-new');
     expect(condemned).not.toContain('bad-txnmrklroot');

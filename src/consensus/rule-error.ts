@@ -1,18 +1,20 @@
 /**
- * What a broken rule says of the block, and so what is remembered of it:
- * - `forever`: the block breaks the rule for good, and its header has proof of work. The verdict is stored.
- * - `until-restart`: it hangs on local policy, or on the verdict on an ancestor. Stored, and dropped at the next start.
- * - `body`: only the body that came is wrong. The header may belong to another, honest body, so nothing is remembered
- *   (CVE-2012-2459, CVE-2017-12842; Bitcoin Core's BLOCK_MUTATED).
- * - `for-now`: the block may become valid as time passes. Nothing is remembered.
- * - `unpaid`: the header has no proof of work. Nothing is remembered: that would let anyone fill the disk for free.
+ * What a broken rule implies for the block, and therefore what the node stores:
+ * - `forever`: the block is permanently invalid, and its header has proof of work. The verdict is stored.
+ * - `until-restart`: the verdict depends on local policy or on an ancestor's verdict. It is stored until the next
+ * start.
+ * - `body`: only the received body is invalid. The header may belong to another, valid body, so nothing is stored
+ * (CVE-2012-2459, CVE-2017-12842; Bitcoin Core's BLOCK_MUTATED).
+ * - `for-now`: the block may become valid as time passes. Nothing is stored.
+ * - `unpaid`: the header has no proof of work. Nothing is stored, because anyone could otherwise fill the disk for
+ * free.
  */
 type Verdict = 'forever' | 'until-restart' | 'body' | 'for-now' | 'unpaid';
 
 /**
- * Every rule that a header, block or transaction can break, with its verdict. The same code is the log field, the metric
- * label, the `code` of a REST error, the Verdict on the wire and the key of a peer's penalty. Where Bitcoin Core has a
- * reject reason for the rule, its word is used. The numbered list stands in README.md beside this file.
+ * Every rule that a header, block or transaction can break, with its verdict. The same code is the log field, the
+ * metric label, the `code` of a REST error, the Verdict on the wire and the key of a peer's penalty. Codes match
+ * Bitcoin Core's reject reasons if there is one. README.md beside this file has the numbered list.
  */
 export const RULES = {
   'bad-header-encoding': 'unpaid',
@@ -22,7 +24,7 @@ export const RULES = {
   'checkpoint-mismatch': 'until-restart',
   'time-too-old': 'forever',
   'time-too-new': 'for-now',
-  // Found while decoding, before the header's Merkle root has shown that the body is its own.
+  // These errors occur before the Merkle root has shown that the body belongs to the header.
   'bad-blk-encoding': 'body',
   'bad-blk-count': 'body',
   'bad-txn-encoding': 'body',
@@ -33,7 +35,7 @@ export const RULES = {
   'bad-txnmrklroot': 'body',
   'bad-txns-duplicate': 'body',
   'bad-txn-64-bytes': 'body',
-  // From here on the body is known to be the header's own.
+  // From here on, the body is known to belong to the header.
   'bad-blk-length': 'forever',
   'bad-cb-missing': 'forever',
   'bad-cb-multiple': 'forever',
@@ -51,10 +53,10 @@ export type RuleCode = keyof typeof RULES;
 
 export const RULE_CODES = Object.keys(RULES) as readonly RuleCode[];
 
-/** Facts about a broken rule (what was found, what would have been right); JSON-safe, for logs and REST bodies. */
+/** Details of a broken rule, such as the found and the expected value. JSON-safe, for logs and REST bodies. */
 type RuleData = Readonly<Record<string, string | number | boolean>>;
 
-/** A consensus rule is broken. Thrown by every `check*` and `decode*`; never used for faults of our own. */
+/** A consensus rule is broken. Thrown by every `check*` and `decode*` function, and never used for internal errors. */
 export class RuleError extends Error {
   override readonly name = 'RuleError';
 
@@ -70,7 +72,7 @@ export class RuleError extends Error {
     return RULES[this.code];
   }
 
-  /** Is it certain that the block itself breaks a rule, so that every descendant is invalid too? */
+  /** Whether the block itself is certainly invalid, and with it every descendant. */
   get condemnsBlock(): boolean {
     return this.verdict === 'forever' || this.verdict === 'until-restart';
   }

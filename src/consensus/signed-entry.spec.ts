@@ -16,7 +16,7 @@ const { hash: GENESIS } = params.genesis;
 const valid = signedEntry('a signed entry', GENESIS);
 const { publicKey, signature } = valid;
 
-/** The rule that breaks first, as a node checks them. */
+/** Returns the first broken rule, in the order in which a node checks them. */
 function ruleOf(transaction: Transaction, genesis = GENESIS): string | undefined {
   return brokenRule(() => {
     checkTransaction(decodeTransaction(transaction.bytes));
@@ -37,11 +37,11 @@ const L = 2n ** 252n + 27742317777372353535851937790883648493n;
 const Y8 = BigInt(
   `0x${Buffer.from('26e8958fc2b227b045c3f489f2ef98f0d5dfac05d3c63339b13802886d53fc05', 'hex').reverse().toString('hex')}`,
 );
-/** Every encoding of a point of small order; the last two of the y are not below P. */
+/** Every encoding of a point of small order. The last two y values are not below P. */
 const SMALL_ORDER = [0n, 1n, P - 1n, Y8, P - Y8, P, P + 1n].flatMap((y) => [point(y, 0), point(y, 1)]);
 
 describe('a signed entry', () => {
-  it('is kind, key, signature and data', () => {
+  it('is encoded as kind, key, signature and data', () => {
     const data = Buffer.from('a signed entry');
     const bytes = Buffer.concat([Buffer.of(2), publicKey, signature, Buffer.of(data.length), data]);
     expect(valid.bytes).toEqual(bytes);
@@ -66,7 +66,7 @@ describe('a signed entry', () => {
 
   it.each<[string, Transaction, string]>([
     ['other data', encodeSignedTransaction('a signed entrY', valid), 'bad-sig'],
-    ['a line break more', encodeSignedTransaction('a signed entry\n', valid), 'bad-sig'],
+    ['an added line break', encodeSignedTransaction('a signed entry\n', valid), 'bad-sig'],
     ['another key', encodeSignedTransaction(valid.data, { publicKey: testKey('bob').publicKey, signature }), 'bad-sig'],
     ['another R', encodeSignedTransaction(valid.data, { publicKey, signature: flipped(signature, 5) }), 'bad-sig'],
     ['another S', encodeSignedTransaction(valid.data, { publicKey, signature: flipped(signature, 40) }), 'bad-sig'],
@@ -89,18 +89,18 @@ describe('a signed entry', () => {
     ],
     ['a key above P', encodeSignedTransaction(valid.data, { publicKey: point(P + 3n, 0), signature }), 'bad-sig-key'],
     [
-      'a key of ones',
+      'a key with all bits set',
       encodeSignedTransaction(valid.data, { publicKey: Buffer.alloc(32, 0xff), signature }),
       'bad-sig-key',
     ],
-    ['a key that is no point', encodeSignedTransaction(valid.data, { publicKey: point(2n, 0), signature }), 'bad-sig'],
+    ['a key that is not a curve point', encodeSignedTransaction(valid.data, { publicKey: point(2n, 0), signature }), 'bad-sig'],
     ['no data', encodeSignedTransaction('', valid), 'bad-txn-data-empty'],
     ['too much data', encodeSignedTransaction('x'.repeat(MAX_DATA_BYTES + 1), valid), 'bad-txn-data-length'],
-  ])('is refused with %s', (_name, transaction, rule) => {
+  ])('is rejected with %s', (_name, transaction, rule) => {
     expect(ruleOf(transaction)).toBe(rule);
   });
 
-  it('is refused with each of the 14 encodings of a point of small order, as key and as R', () => {
+  it('is rejected with each of the 14 encodings of a point of small order, as key and as R', () => {
     expect(new Set(SMALL_ORDER.map((bytes) => bytes.toString('hex'))).size).toBe(14);
     for (const small of SMALL_ORDER) {
       const weakKey = encodeSignedTransaction(valid.data, { publicKey: small, signature });
@@ -110,12 +110,12 @@ describe('a signed entry', () => {
     }
   });
 
-  it('is refused on another network', () => {
+  it('is rejected on another network', () => {
     expect(ruleOf(valid, ZERO_HASH)).toBe('bad-sig');
     expect(ruleOf(signedEntry('x', createParams({ network: 'other', difficulty: 0 }).genesis.hash))).toBe('bad-sig');
   });
 
-  it('is refused after any change of one bit', () => {
+  it('is rejected if any one bit is changed', () => {
     for (let bit = 8; bit < valid.bytes.length * 8; bit++) {
       const bytes = flipped(valid.bytes, -1);
       bytes[bit >> 3]! ^= 1 << (bit & 7);
@@ -128,7 +128,7 @@ describe('a signed entry', () => {
     }
   });
 
-  it('cannot be made of a key or signature of another length', () => {
+  it('cannot be encoded with a key or signature of the wrong length', () => {
     expect(() => encodeSignedTransaction('x', { publicKey: Buffer.alloc(31), signature })).toThrow(RangeError);
     expect(() => encodeSignedTransaction('x', { publicKey, signature: Buffer.alloc(65) })).toThrow(RangeError);
   });
@@ -139,27 +139,27 @@ describe('the signatures of a block', () => {
   const entries = Array.from({ length: 5 }, (_, i) => signedEntry(`entry ${i}`, GENESIS));
   const forged = encodeSignedTransaction('entry 3', entries[2]!);
 
-  /** A block whose proof of work holds, which the easiest of targets does not ask much for. */
+  /** Creates a block whose proof of work is valid under the easiest target. */
   const blockOf = (transactions: readonly Transaction[]) => committedBlock([coinbase, ...transactions]);
   const easiest = { ...params, limitBits: 0x2100ffff };
 
-  it('are checked, and a wrong one condemns the block', () => {
+  it('are verified, and a wrong one invalidates the block', () => {
     expect(verifyBlock(blockOf(entries), easiest)).toBeDefined();
     expect(brokenRule(() => verifyBlock(blockOf([...entries, forged]), easiest))).toBe('bad-sig');
   });
 
-  /** How many signatures were checked. */
+  /** Returns the number of signatures that were verified. */
   const checksOf = (transactions: readonly Transaction[], known?: Set<Hash>): number =>
     [...verifyInSteps(blockOf(transactions), easiest, known)].length - 1;
 
-  it('are checked in a step each, after all other rules', () => {
+  it('are verified one per step, after all other rules', () => {
     expect(checksOf(entries)).toBe(5);
     const twice = verifyInSteps(blockOf([forged, entries[0]!, entries[1]!, entries[0]!]), easiest);
     twice.next();
     expect(brokenRule(() => twice.next())).toBe('txn-already-in-chain');
   });
 
-  it('are not checked again where they are known, and are known afterwards', () => {
+  it('are skipped if they are cached, and are cached afterwards', () => {
     const known = new Set(entries.slice(0, 3).map(({ id }) => id));
     expect(checksOf(entries, known)).toBe(2);
     expect(known).toEqual(new Set([coinbase, ...entries].flatMap(({ id, kind }) => (kind === 'signed' ? id : []))));

@@ -9,8 +9,8 @@ import type { Encoded, TransactionKind } from './transaction-kind.js';
 const KIND_BYTE = 2;
 
 /**
- * An entry that its author signed by an SSH key. It has no timestamp and no salt: in a field that is not signed, anyone could
- * post the text again under another id.
+ * An entry that its author signed with an SSH key. It has no timestamp and no salt, because an unsigned field would let
+ * anyone submit the same text again under another id.
  */
 export interface SignedTransaction extends Encoded {
   readonly kind: 'signed';
@@ -42,9 +42,9 @@ export const signedKind: TransactionKind<SignedTransaction> = {
 };
 
 /**
- * Encodes a signed entry. It still has to pass checkTransaction and checkSignature.
+ * Encodes a signed entry without validating it (see checkTransaction and checkSignature).
  * @throws RuleError `bad-txn-data-encoding`, as encodeData.
- * @throws RangeError when key or signature has not 32 and 64 bytes.
+ * @throws RangeError unless the key has 32 bytes and the signature 64.
  */
 export function encodeSignedTransaction(data: string, { publicKey, signature }: KeyAndSignature): SignedTransaction {
   if (publicKey.length !== PUBLIC_KEY_BYTES || signature.length !== SIGNATURE_BYTES) {

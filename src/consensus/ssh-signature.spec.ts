@@ -11,7 +11,8 @@ import {
   type DecodedArmour,
 } from './ssh-signature.js';
 
-// Made by OpenSSH 9.2: ssh-keygen -Y sign -n minichain/aa over the bytes of DATA; its key as in the .pub file, and as -l prints it.
+// Created by OpenSSH 9.2 with `ssh-keygen -Y sign -n minichain/aa` over DATA. PUBLIC_KEY is from the .pub file, and
+// FINGERPRINT from `ssh-keygen -l`.
 const DATA = 'a signed entry';
 const NAMESPACE = 'minichain/aa';
 const ARMOUR = `-----BEGIN SSH SIGNATURE-----
@@ -51,7 +52,7 @@ const string = (value: string | Buffer): Buffer => {
   return Buffer.concat([length, Buffer.from(value)]);
 };
 
-/** An armour field by field: what ssh-keygen would not make. */
+/** Builds an armoured signature field by field, for variants that ssh-keygen would not create. */
 function armourOf(fields: {
   readonly keyType?: string;
   readonly hash?: string;
@@ -75,7 +76,7 @@ function armourOf(fields: {
 }
 
 describe('an SSH signature', () => {
-  it('that ssh-keygen made is read, verified and made again byte for byte', () => {
+  it('from ssh-keygen is decoded, verified and encoded again byte for byte', () => {
     const { publicKey, signature, namespace } = decoded();
     expect(namespace).toBe(NAMESPACE);
     expect(isSignedBy(bytesToSign(Buffer.from(DATA), NAMESPACE), publicKey, signature)).toBe(true);
@@ -85,7 +86,7 @@ describe('an SSH signature', () => {
     expect(allowedSignersLine('alice', publicKey, NAMESPACE)).toBe(`alice namespaces="${NAMESPACE}" ${PUBLIC_KEY}\n`);
   });
 
-  it('is not that of other data or another namespace', () => {
+  it('is invalid for other data or another namespace', () => {
     const { publicKey, signature } = decoded();
     const isValid = (data: string, namespace: string): boolean =>
       isSignedBy(bytesToSign(Buffer.from(data), namespace), publicKey, signature);
@@ -103,41 +104,41 @@ describe('an SSH signature', () => {
   });
 
   it.each([
-    ['of an ECDSA key', ECDSA, 'unsupported', /an ECDSA key \("ecdsa-sha2-nistp256"\)/],
-    ['of an RSA key', armourOf({ keyType: 'ssh-rsa' }), 'unsupported', /an RSA key \("ssh-rsa"\), and only Ed25519/],
-    ['of a DSA key', armourOf({ keyType: 'ssh-dss' }), 'unsupported', /a DSA key/],
+    ['from an ECDSA key', ECDSA, 'unsupported', /an ECDSA key \("ecdsa-sha2-nistp256"\)/],
+    ['from an RSA key', armourOf({ keyType: 'ssh-rsa' }), 'unsupported', /an RSA key \("ssh-rsa"\), and only Ed25519/],
+    ['from a DSA key', armourOf({ keyType: 'ssh-dss' }), 'unsupported', /a DSA key/],
     [
-      'of a security token',
+      'from a security token',
       armourOf({ keyType: 'sk-ssh-ed25519@openssh.com' }),
       'unsupported',
       /a key of a security token \("sk-ssh-ed25519@openssh.com"\)/,
     ],
-    ['of an unknown key', armourOf({ keyType: 'ssh-\u0007x' }), 'unsupported', /a key \("ssh-\?x"\)/],
-    ['with SHA-256', SHA256, 'unsupported', /its hash is "sha256", and only sha512 is taken/],
+    ['from an unknown key type', armourOf({ keyType: 'ssh-\u0007x' }), 'unsupported', /a key \("ssh-\?x"\)/],
+    ['with SHA-256', SHA256, 'unsupported', /its hash is "sha256", and only sha512 is supported/],
     ['of version 2', armourOf({ version: 2 }), 'unsupported', /version 2/],
     ['with a reserved field', armourOf({ reserved: 'x' }), 'unsupported', /reserved field is not empty/],
     ['with a short key', armourOf({ keyBytes: 31 }), 'malformed', /got 31 and 64/],
-    ['with bytes behind it', armourOf({ end: 'xyz' }), 'malformed', /3 bytes too many/],
-    ['with text behind it', `${ARMOUR}more`, 'malformed', /nothing may stand around it/],
-    ['with text before it', `see: ${ARMOUR}`, 'malformed', /nothing may stand around it/],
-    ['without an end', ARMOUR.replace('-----END SSH SIGNATURE-----', ''), 'malformed', /must begin with/],
-    ['that is something else', 'hello', 'malformed', /must begin with/],
-    ['that is empty', '', 'malformed', /must begin with/],
+    ['with trailing bytes', armourOf({ end: 'xyz' }), 'malformed', /3 bytes too many/],
+    ['with text after it', `${ARMOUR}more`, 'malformed', /with no other text around it/],
+    ['with text before it', `see: ${ARMOUR}`, 'malformed', /with no other text around it/],
+    ['without the end line', ARMOUR.replace('-----END SSH SIGNATURE-----', ''), 'malformed', /must begin with/],
+    ['if it is unrelated text', 'hello', 'malformed', /must begin with/],
+    ['if it is empty', '', 'malformed', /must begin with/],
     ['without content', ARMOUR.replaceAll(/^[A-Za-z0-9+/=]+\n/gm, ''), 'malformed', /not base64/],
-    ['that is not base64', ARMOUR.replace('U1NI', 'U1N!'), 'malformed', /not base64/],
+    ['if it is not base64', ARMOUR.replace('U1NI', 'U1N!'), 'malformed', /not base64/],
     ['with padding left out', ARMOUR.replace('=\n', '\n'), 'malformed', /not base64/],
-    ['of other bytes', ARMOUR.replace('U1NIU0lH', 'U1NIU0lI'), 'malformed', /do not begin with "SSHSIG"/],
+    ['with wrong magic bytes', ARMOUR.replace('U1NIU0lH', 'U1NIU0lI'), 'malformed', /do not begin with "SSHSIG"/],
     [
-      'that is cut off',
+      'if it is truncated',
       armourOf({}).replace(/^[A-Za-z0-9+/=]+$/m, (line) => line.slice(0, 200)),
       'malformed',
       /ends \d+ bytes too early/,
     ],
-  ])('is refused %s', (_name, armour, kind, reason) => {
+  ])('is rejected %s', (_name, armour, kind, reason) => {
     expect(decodeArmour(armour)).toEqual({ kind, reason: expect.stringMatching(reason) });
   });
 
-  it('goes there and back, and any changed byte gives an outcome', () => {
+  it('round-trips, and decoding never throws if a byte is changed', () => {
     const bytes = (length: number): fc.Arbitrary<Uint8Array> => fc.uint8Array({ minLength: length, maxLength: length });
     fc.assert(
       fc.property(bytes(32), bytes(64), fc.string({ maxLength: 80 }), fc.nat(), (publicKey, signature, name, place) => {

@@ -3,8 +3,8 @@ import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from './ed25519.js';
 import { sha256, sha512 } from './hash.js';
 
 /**
- * SSH signatures as `ssh-keygen -Y sign` makes them (OpenSSH's PROTOCOL.sshsig, version 1), of Ed25519 keys and with SHA-512.
- * `string(x)` there is a length in 4 bytes, big endian, and the bytes.
+ * SSH signatures as `ssh-keygen -Y sign` creates them (OpenSSH's PROTOCOL.sshsig, version 1), limited to Ed25519 keys
+ * and SHA-512. In that protocol, `string(x)` is a 4-byte big-endian length followed by the bytes.
  */
 
 const MAGIC = Buffer.from('SSHSIG', 'latin1');
@@ -14,7 +14,7 @@ const HASH_NAME = 'sha512';
 const BEGIN = '-----BEGIN SSH SIGNATURE-----';
 const END = '-----END SSH SIGNATURE-----';
 const LINE_WIDTH = 70;
-/** Keys that OpenSSH knows and minichain does not take, by the start of their types. */
+/** Key types that OpenSSH supports and minichain does not, keyed by the prefix of the type name. */
 const OTHER_KEYS = {
   'ssh-rsa': 'an RSA key',
   'rsa-sha2-': 'an RSA key',
@@ -23,19 +23,19 @@ const OTHER_KEYS = {
   'sk-': 'a key of a security token',
 };
 
-/** An Ed25519 key, 32 bytes, and its signature, 64 bytes. */
+/** A 32-byte Ed25519 public key and a 64-byte signature. */
 export interface KeyAndSignature {
   readonly publicKey: Uint8Array;
   readonly signature: Uint8Array;
 }
 
-/** What an armour holds, or why it is not one that minichain can take. */
+/** The contents of an armoured signature, or the reason why minichain cannot accept it. */
 export type DecodedArmour =
   | { readonly kind: 'decoded'; readonly publicKey: Buffer; readonly signature: Buffer; readonly namespace: string }
   | { readonly kind: 'malformed'; readonly reason: string }
   | { readonly kind: 'unsupported'; readonly reason: string };
 
-/** The namespace of a network binds each signature to it. */
+/** Returns the network's signature namespace, which binds each signature to that network. */
 export function signatureNamespace(genesis: Hash): string {
   return `minichain/${genesis}`;
 }
@@ -45,7 +45,7 @@ export function bytesToSign(data: Uint8Array, namespace: string): Buffer {
   return Buffer.concat([MAGIC, string(namespace), string(''), string(HASH_NAME), string(sha512(data))]);
 }
 
-/** The file that `ssh-keygen -Y sign` writes, byte for byte. */
+/** Encodes a signature exactly as `ssh-keygen -Y sign` writes it. */
 export function encodeArmour({ publicKey, signature }: KeyAndSignature, namespace: string): string {
   const version = Buffer.alloc(4);
   version.writeUInt32BE(VERSION);
@@ -62,16 +62,19 @@ export function encodeArmour({ publicKey, signature }: KeyAndSignature, namespac
   return `${BEGIN}\n${lines.join('\n')}\n${END}\n`;
 }
 
-/** Reads an armour. Lines may be of any length, with white space around them; nothing else may stand before or after it. */
+/**
+ * Decodes an armoured signature. Lines may have any length and surrounding white space. No other text may precede or
+ * follow it.
+ */
 export function decodeArmour(text: string): DecodedArmour {
   const lines = text.trim().split(/\s*\n\s*/);
   if (lines.at(0) !== BEGIN || lines.at(-1) !== END) {
-    return malformed(`it must begin with "${BEGIN}" and end with "${END}", and nothing may stand around it`);
+    return malformed(`it must begin with "${BEGIN}" and end with "${END}", with no other text around it`);
   }
   const base64 = lines.slice(1, -1).join('');
   const blob = Buffer.from(base64, 'base64');
-  // Buffer skips what is not base64, and says nothing.
-  if (blob.length === 0 || blob.toString('base64') !== base64) return malformed('what stands in it is not base64');
+  // Buffer.from silently skips characters that are not base64.
+  if (blob.length === 0 || blob.toString('base64') !== base64) return malformed('its content is not base64');
   try {
     return readBlob(new SshReader(blob));
   } catch (error) {
@@ -80,10 +83,11 @@ export function decodeArmour(text: string): DecodedArmour {
   }
 }
 
-/** A private key as `ssh-keygen` writes it without a passphrase (OpenSSH's PROTOCOL.key). @param seed what the key is made of. */
+/** Encodes a private key as `ssh-keygen` writes it without a passphrase (OpenSSH's PROTOCOL.key). */
 export function privateKeyFile({ publicKey, seed }: { publicKey: Uint8Array; seed: Uint8Array }): string {
   const blob = keyBlob(publicKey);
-  // Two equal numbers, which show that a passphrase was right; then the key without a comment, filled up to 8 bytes.
+  // Two equal check numbers, which verify the passphrase, and then the key with an empty comment. The result is padded
+  // to a multiple of 8 bytes.
   const secret = Buffer.concat([Buffer.alloc(8), blob, string(Buffer.concat([seed, publicKey])), string('')]);
   const padding = Buffer.from([1, 2, 3, 4, 5, 6, 7]).subarray(0, -secret.length & 7);
   const head = [Buffer.from('openssh-key-v1\0'), string('none'), string('none'), string(''), Buffer.from([0, 0, 0, 1])];
@@ -97,14 +101,14 @@ export function publicKeyLine(publicKey: Uint8Array): string {
   return `${KEY_TYPE} ${keyBlob(publicKey).toString('base64')}`;
 }
 
-/** As `ssh-keygen -l` prints it. */
+/** Returns the key's fingerprint as `ssh-keygen -l` prints it. */
 export function fingerprintOf(publicKey: Uint8Array): string {
   return `SHA256:${sha256(keyBlob(publicKey)).toString('base64').replace(/=+$/, '')}`;
 }
 
 /**
- * A line of the file that `ssh-keygen -Y verify` takes as allowed signers.
- * @param principal what the caller gives as `-I`; without white space.
+ * Returns a line for the allowed signers file of `ssh-keygen -Y verify`.
+ * @param principal the name to pass as `-I`. It must not contain white space.
  */
 export function allowedSignersLine(principal: string, publicKey: Uint8Array, namespace: string): string {
   return `${principal} namespaces="${namespace}" ${publicKeyLine(publicKey)}\n`;
@@ -121,7 +125,7 @@ function readBlob(reader: SshReader): DecodedArmour {
   const namespace = reader.text();
   if (reader.string().length > 0) return unsupported('its reserved field is not empty');
   const hash = reader.text();
-  if (hash !== HASH_NAME) return unsupported(`its hash is "${shown(hash)}", and only ${HASH_NAME} is taken`);
+  if (hash !== HASH_NAME) return unsupported(`its hash is "${shown(hash)}", and only ${HASH_NAME} is supported`);
   const signed = new SshReader(reader.string());
   const signatureType = signed.text();
   if (signatureType !== KEY_TYPE) return unsupported(nameOfKey(signatureType));
@@ -137,7 +141,7 @@ function readBlob(reader: SshReader): DecodedArmour {
 
 function nameOfKey(type: string): string {
   const name = Object.entries(OTHER_KEYS).find(([start]) => type.startsWith(start))?.[1] ?? 'a key';
-  return `it is of ${name} ("${shown(type)}")`;
+  return `it was made with ${name} ("${shown(type)}")`;
 }
 
 function keyBlob(publicKey: Uint8Array): Buffer {
@@ -159,7 +163,7 @@ function unsupported(reason: string): DecodedArmour {
   return { kind: 'unsupported', reason };
 }
 
-/** A name off a stranger's file, for a message. */
+/** Sanitises and shortens a name from an untrusted file, for use in a message. */
 function shown(name: string): string {
   return name.replaceAll(/[^\x20-\x7e]/g, '?').slice(0, 80);
 }

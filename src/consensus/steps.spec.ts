@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { SteppedWork, Turn, finishNow, type Steps } from './steps.js';
 
-/** Work of steps with these costs; `done` has those that were done. */
+/** Yields steps with these costs, and appends each completed step to `done`. */
 function* work(costs: readonly number[], done: number[] = []): Steps<string> {
   for (const cost of costs) {
     yield cost;
@@ -11,7 +11,7 @@ function* work(costs: readonly number[], done: number[] = []): Steps<string> {
 }
 
 describe('SteppedWork', () => {
-  it('does in one turn what there is room for, and a step that is too big for any turn by itself', () => {
+  it('runs as many steps as fit in one budget, and runs an oversized step alone', () => {
     const done: number[] = [];
     const stepped = new SteppedWork(work([2_000, 2_000, 1, 9_000, 3_999], done));
     const turns: number[] = [];
@@ -24,7 +24,7 @@ describe('SteppedWork', () => {
     expect(result).toBe('result');
   });
 
-  it('shares a turn with other work', () => {
+  it('shares a budget with other work', () => {
     const turn = new Turn();
     expect(new SteppedWork(work([3_000])).advance(turn)).toBe('result');
     const second = new SteppedWork(work([1_001]));
@@ -32,7 +32,7 @@ describe('SteppedWork', () => {
     expect(second.advance(new Turn())).toBe('result');
   });
 
-  it('is finished in later turns, or at once', async () => {
+  it('can be finished over several event-loop iterations, or synchronously', async () => {
     let turns = 0;
     const next = (): Promise<void> => Promise.resolve(void turns++);
     expect(await new SteppedWork(work(Array<number>(10).fill(4_000))).finish(next)).toBe('result');

@@ -1,13 +1,13 @@
 /**
- * Long work that can pause: before each step it yields what the step costs. 1 is the time to decode and hash one transaction,
- * or to check it: some microseconds.
+ * Long-running work that can pause. Before each step, the generator yields the step's cost. One unit is the time to
+ * decode and hash, or to check, one transaction: a few microseconds.
  */
 export type Steps<T> = Generator<number, T, void>;
 
-/** What one turn of the event loop may do: some 10 ms on an idle machine. */
+/** The total cost allowed per event-loop iteration, about 10 ms on an idle machine. */
 const TURN_COST = 4_000;
 
-/** The room for work in one turn of the event loop. */
+/** The work budget of one event-loop iteration. */
 export class Turn {
   #spent = 0;
 
@@ -15,7 +15,9 @@ export class Turn {
     return this.#spent >= TURN_COST;
   }
 
-  /** Takes the room for a step. False: the step has to wait, because others have been done in this turn. */
+  /**
+   * Reserves budget for a step. Returns false if the step must wait for the next iteration. The first step always fits.
+   */
   take(cost: number): boolean {
     if (this.#spent > 0 && this.#spent + cost > TURN_COST) return false;
     this.#spent += cost;
@@ -23,13 +25,17 @@ export class Turn {
   }
 }
 
-/** Work in steps, with the place that it has reached. */
+/** Runs a Steps generator in portions, and keeps its position in between. */
 export class SteppedWork<T> {
   #nextCost = 0;
 
   constructor(private readonly steps: Steps<T>) {}
 
-  /** Does as many steps as the turn has room for. @returns the result after the last one. @throws what a step throws. */
+  /**
+   * Runs as many steps as the budget allows.
+   * @returns the result after the last step, and undefined before that.
+   * @throws whatever a step throws.
+   */
   advance(turn: Turn): T | undefined {
     while (turn.take(this.#nextCost)) {
       const { done, value } = this.steps.next();
@@ -39,7 +45,10 @@ export class SteppedWork<T> {
     return undefined;
   }
 
-  /** Does the rest in as many turns of the event loop as it takes. @param nextTurn resolves in a later one. */
+  /**
+   * Runs the remaining steps over as many event-loop iterations as needed. @param nextTurn resolves in a later
+   * iteration.
+   */
   async finish(nextTurn: () => Promise<void>): Promise<T> {
     for (;;) {
       const result = this.advance(new Turn());
@@ -49,7 +58,7 @@ export class SteppedWork<T> {
   }
 }
 
-/** Does all steps at once. */
+/** Runs all steps synchronously. */
 export function finishNow<T>(steps: Steps<T>): T {
   let step = steps.next();
   while (step.done !== true) step = steps.next();

@@ -15,7 +15,7 @@ import {
 const TWO_256 = 2n ** 256n;
 const show = (number: bigint): string => number.toString(16).padStart(64, '0');
 
-/** Every bits value that encodeBits can give, but for zero. */
+/** Every bits value that encodeBits can return, except zero. */
 const canonicalBits = fc
   .record({ size: fc.integer({ min: 3, max: 32 }), mantissa: fc.integer({ min: 0x8000, max: 0x7fffff }) })
   .map(({ size, mantissa }) => size * 2 ** 24 + mantissa);
@@ -45,20 +45,20 @@ describe('compact bits', () => {
     [0x2100ffff, 0xffffn << 240n],
     [0x220000ff, 0xffn << 248n],
     [0x22000001, 1n << 248n],
-  ])('%s decodes', (bits, target) => {
+  ])('decodes %s', (bits, target) => {
     expect(decodeBits(bits)).toEqual({ target, negative: false, overflow: false });
     expect(targetOf(bits)).toBe(target === 0n ? undefined : target);
   });
 
   it.each([
-    ['2^256 by size 33', 0x21010000, true],
+    ['2^256 with size 33', 0x21010000, true],
     ['the largest of size 33', 0x217fffff, true],
-    ['2^256 by size 34', 0x22000100, true],
-    ['2^256 by size 35', 0x23000001, true],
+    ['2^256 with size 34', 0x22000100, true],
+    ['2^256 with size 35', 0x23000001, true],
     ['the largest of all', 0xff7fffff, true],
     ['zero of size 35', 0x23000000, false],
     ['zero of size 255', 0xff000000, false],
-  ])('overflow: %s', (_, bits, overflow) => {
+  ])('sets the overflow flag correctly for %s', (_, bits, overflow) => {
     expect(decodeBits(bits).overflow).toBe(overflow);
     expect(decodeBits(bits).target < TWO_256).toBe(true);
     expect(targetOf(bits)).toBeUndefined();
@@ -66,19 +66,19 @@ describe('compact bits', () => {
 
   it.each([
     ['a sign and a mantissa', 0x04800001, true],
-    ['the least below zero', 0x01810000, true],
-    ['a sign, but a mantissa shifted away', 0x0180ffff, false],
+    ['the smallest negative magnitude', 0x01810000, true],
+    ['a sign whose mantissa is shifted out', 0x0180ffff, false],
     ['a sign alone', 0x04800000, false],
     ['a sign alone of size 0', 0x00ffffff, false],
     ['sign and overflow', 0xff800001, true],
-  ])('sign: %s', (_, bits, negative) => {
+  ])('sets the negative flag correctly for %s', (_, bits, negative) => {
     expect(decodeBits(bits).negative).toBe(negative);
     expect(targetOf(bits)).toBeUndefined();
     expect(workOf(bits)).toBe(0n);
     expect(isHashBelowTarget(show(0n), bits)).toBe(false);
   });
 
-  it('keeps the magnitude of a negative target, and cuts one that overflows to 256 bits, as Core does', () => {
+  it('keeps the magnitude of a negative target, and truncates an overflowing one to 256 bits, as Core does', () => {
     expect(decodeBits(0x04923456)).toEqual({ target: 0x12345600n, negative: true, overflow: false });
     expect(decodeBits(0x21123456)).toEqual({ target: 0x3456n << 240n, negative: false, overflow: true });
   });
@@ -101,15 +101,15 @@ describe('compact bits', () => {
     [2n ** 255n - 1n, 0x207fffff],
     [2n ** 255n, 0x21008000],
     [TWO_256 - 1n, 0x2100ffff],
-  ])('%s encodes', (target, bits) => {
+  ])('encodes %s', (target, bits) => {
     expect(encodeBits(target)).toBe(bits);
   });
 
-  it('come back as they went, wherever they are canonical', () => {
+  it('round-trips canonical bits', () => {
     fc.assert(fc.property(canonicalBits, (bits) => encodeBits(targetOf(bits)!) === bits));
   });
 
-  it('round down by less than 2^-15, to a target that stands', () => {
+  it('rounds a target down by less than 2^-15, to a value that encodes exactly', () => {
     fc.assert(
       fc.property(targets, (target) => {
         const bits = encodeBits(target);
@@ -122,7 +122,7 @@ describe('compact bits', () => {
     );
   });
 
-  it('keep the order of targets', () => {
+  it('preserves the order of targets', () => {
     fc.assert(
       fc.property(targets, targets, (a, b) => {
         const [low, high] = a < b ? [a, b] : [b, a];
@@ -133,7 +133,7 @@ describe('compact bits', () => {
     );
   });
 
-  it('decode, whatever they are, to mantissa times 256 to the exponent less 3', () => {
+  it('decodes any value to mantissa * 256^(size - 3)', () => {
     fc.assert(
       fc.property(uint32, (bits) => {
         const whole = (BigInt(bits & 0x7fffff) * 256n ** BigInt(bits >>> 24)) / 256n ** 3n;
@@ -149,7 +149,7 @@ describe('compact bits', () => {
     );
   });
 
-  it('are shown in eight digits', () => {
+  it('formats bits as eight hex digits', () => {
     expect([0, 0x1d00ffff, 0xffffffff].map(formatBits)).toEqual(['00000000', '1d00ffff', 'ffffffff']);
   });
 });
@@ -162,7 +162,7 @@ describe('work', () => {
     [0x01010000, 2n ** 255n],
     [0x00000000, 0n],
     [0x21010000, 0n],
-  ])('of %i', (bits, work) => {
+  ])('is correct for the bits %i', (bits, work) => {
     expect(workOf(bits)).toBe(work);
   });
 
@@ -186,7 +186,7 @@ describe('work', () => {
 });
 
 describe('isHashBelowTarget', () => {
-  it('takes a hash equal to the target, and none above', () => {
+  it('accepts a hash equal to the target, and rejects a higher one', () => {
     const target = 0xffffn << 208n;
     expect(isHashBelowTarget(show(target), 0x1d00ffff)).toBe(true);
     expect(isHashBelowTarget(show(target + 1n), 0x1d00ffff)).toBe(false);
@@ -194,7 +194,7 @@ describe('isHashBelowTarget', () => {
     expect(isHashBelowTarget(show(TWO_256 - 1n), 0x1d00ffff)).toBe(false);
   });
 
-  it('compares them as numbers', () => {
+  it('compares hash and target numerically', () => {
     fc.assert(
       fc.property(hashes, canonicalBits, (hash, bits) => {
         expect(isHashBelowTarget(hash, bits)).toBe(BigInt(`0x${hash}`) <= targetOf(bits)!);
@@ -213,11 +213,11 @@ describe('difficulty', () => {
     [8, 0x1d00ffff],
     [62, 0x0200ff00],
     [63, 0x010f0000],
-  ])('%i is as bits', (difficulty, bits) => {
+  ])('%i maps to the expected bits', (difficulty, bits) => {
     expect(bitsOfDifficulty(difficulty)).toBe(bits);
   });
 
-  it('asks for just so many leading zeros', () => {
+  it('requires exactly this many leading zeros', () => {
     for (const difficulty of all) {
       const bits = bitsOfDifficulty(difficulty);
       const zeros = '0'.repeat(difficulty);
@@ -226,16 +226,16 @@ describe('difficulty', () => {
     }
   });
 
-  it('is cut by compact rounding where 16 set bits follow the zeros', () => {
+  it('rejects a hash with 16 set bits after the zeros, because of compact rounding', () => {
     expect(isHashBelowTarget('00ffff'.padEnd(64, '0'), bitsOfDifficulty(2))).toBe(true);
     expect(isHashBelowTarget('00ffff'.padEnd(63, '0') + '1', bitsOfDifficulty(2))).toBe(false);
   });
 
-  it('goes to bits and back', () => {
+  it('round-trips through bits', () => {
     expect(all.map((difficulty) => difficultyOf(bitsOfDifficulty(difficulty)))).toEqual(all);
   });
 
-  it('is shown to two decimals, and as 64 for no target', () => {
+  it('is rounded to two decimals, and is 64 for an invalid target', () => {
     expect(difficultyOf(0x207fffff)).toBe(0.25);
     expect(difficultyOf(0x1d00d86a)).toBe(8.06);
     expect(difficultyOf(0x17038c12)).toBe(19.54);
@@ -243,7 +243,7 @@ describe('difficulty', () => {
     expect(difficultyOf(0x01810000)).toBe(64);
   });
 
-  it('does not fall as the target does', () => {
+  it('never falls if the target falls', () => {
     fc.assert(
       fc.property(canonicalBits, canonicalBits, (a, b) => {
         const [hard, easy] = a < b ? [a, b] : [b, a];
@@ -252,7 +252,7 @@ describe('difficulty', () => {
     );
   });
 
-  it.each([-1, 64, 1.5, NaN, Infinity])('%d is refused', (difficulty) => {
+  it.each([-1, 64, 1.5, NaN, Infinity])('%d is rejected', (difficulty) => {
     expect(() => bitsOfDifficulty(difficulty)).toThrow(RangeError);
   });
 });

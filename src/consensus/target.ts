@@ -3,9 +3,9 @@ import type { Hash } from './codec.js';
 const TWO_256 = 1n << 256n;
 const MAX_DIFFICULTY = 63;
 
-/** A compact target taken apart, as Bitcoin Core's arith_uint256::SetCompact does. */
+/** The parts of a compact target, as Bitcoin Core's arith_uint256::SetCompact decodes them. */
 interface DecodedBits {
-  /** Magnitude, cut to 256 bits where it overflows. */
+  /** The magnitude, truncated to 256 bits if it overflows. */
   readonly target: bigint;
   readonly negative: boolean;
   readonly overflow: boolean;
@@ -30,7 +30,7 @@ export function encodeBits(target: bigint): number {
   if (target === 0n) return 0;
   let size = Math.ceil(target.toString(16).length / 2);
   let word = size <= 3 ? Number(target) << (8 * (3 - size)) : Number(target >> BigInt(8 * (size - 3)));
-  // The sign bit must stay free: give the mantissa another byte of exponent instead.
+  // The sign bit must stay clear, so shift the mantissa by one byte and raise the exponent.
   if (word & 0x800000) {
     word >>>= 8;
     size += 1;
@@ -38,12 +38,15 @@ export function encodeBits(target: bigint): number {
   return (size << 24) | word;
 }
 
-/** What `bits` mean, worked out once for headers that follow each other: nearly all have the same. */
+/**
+ * Values derived from `bits`. The latest result is cached, because consecutive headers nearly always have the same
+ * bits.
+ */
 interface Meaning {
   readonly bits: number;
-  /** undefined where they stand for none (negative, zero, above 2^256 - 1). */
+  /** Undefined if the bits are invalid (negative, zero or above 2^256 - 1). */
   readonly target: bigint | undefined;
-  /** The target as 64 hex digits, which compare as the numbers do. */
+  /** The target as 64 hex digits, so that comparing strings compares the numbers. */
   readonly text: string;
   readonly work: bigint;
 }
@@ -61,30 +64,35 @@ function meaning(bits: number): Meaning {
   return latest;
 }
 
-/** The target that `bits` stand for, or undefined where they stand for none (negative, zero, above 2^256 - 1). */
+/** Returns the target that `bits` encode, or undefined if it is invalid (negative, zero or above 2^256 - 1). */
 export function targetOf(bits: number): bigint | undefined {
   return meaning(bits).target;
 }
 
-/** Expected number of hashes to meet `bits`: 2^256 / (target + 1), as Bitcoin Core's GetBlockProof; 0 for no target. */
+/**
+ * Returns the expected number of hashes to meet `bits`: 2^256 / (target + 1), as Bitcoin Core's GetBlockProof. Returns
+ * 0 for invalid bits.
+ */
 export function workOf(bits: number): bigint {
   return meaning(bits).work;
 }
 
-/** Is the hash, read as a 256-bit number, at most the target of `bits`? Never, where `bits` stand for none. */
+/**
+ * Reports whether the hash, read as a 256-bit number, is at most the target of `bits`. Always false for invalid bits.
+ */
 export function isHashBelowTarget(hash: Hash, bits: number): boolean {
   return hash <= meaning(bits).text;
 }
 
-/** Shows `bits` as eight hex digits, as Bitcoin does (`1d00ffff`). */
+/** Formats `bits` as eight hex digits, as Bitcoin does (`1d00ffff`). */
 export function formatBits(bits: number): string {
   return bits.toString(16).padStart(8, '0');
 }
 
 /**
- * The compact target that asks for `difficulty` leading zero hex digits. Compact rounding down costs up to
- * 2^-16 of it: a hash whose next 16 bits are all set has the zeros and is still above the target.
- * @throws RangeError unless `difficulty` is a whole number 0..63.
+ * Returns the compact target that requires `difficulty` leading zero hex digits. Compact rounding lowers the target by
+ * up to 2^-16, so a hash with enough zeros still fails if its next 16 bits are all set.
+ * @throws RangeError unless `difficulty` is an integer in 0..63.
  */
 export function bitsOfDifficulty(difficulty: number): number {
   if (!Number.isInteger(difficulty) || difficulty < 0 || difficulty > MAX_DIFFICULTY) {
@@ -93,7 +101,10 @@ export function bitsOfDifficulty(difficulty: number): number {
   return encodeBits((TWO_256 >> BigInt(4 * difficulty)) - 1n);
 }
 
-/** How many leading zero hex digits `bits` ask for, to two decimals (64 for no target); the inverse of bitsOfDifficulty. */
+/**
+ * The inverse of bitsOfDifficulty: returns the number of leading zero hex digits that `bits` require, to two decimals.
+ * Returns 64 for invalid bits.
+ */
 export function difficultyOf(bits: number): number {
   const target = targetOf(bits);
   if (target === undefined) return 64;

@@ -1,27 +1,27 @@
 import type { ByteReader, Hash } from './codec.js';
 import { RuleError, type RuleCode } from './rule-error.js';
 
-/** What every transaction has. */
+/** The fields that all transactions share. */
 export interface Encoded {
-  /** SHA-256d of `bytes`, shown as a Hash. */
+  /** SHA-256d of `bytes`. */
   readonly id: Hash;
   readonly bytes: Buffer;
 }
 
-/** One row of the table of kinds (see transaction.ts): all that the rules have to know of a kind. */
+/** Defines the encoding and the rules of one transaction kind. transaction.ts has the table of all kinds. */
 export interface TransactionKind<T extends Encoded> {
   /** The first byte of the encoding. */
   readonly byte: number;
   /**
-   * Reads what follows the first byte. Sizes are judged by `check`; here only what cannot be read is refused.
-   * @throws RuleError with a code of its own, or the reader's where the bytes end too early.
+   * Reads the fields after the kind byte. Rejects only undecodable input; `check` validates the sizes.
+   * @throws RuleError with a kind-specific code, or the reader's code if the input is truncated.
    */
   read(reader: ByteReader): Omit<T, keyof Encoded>;
-  /** The context-free rules of this kind alone, except those of its signature. @throws RuleError */
+  /** Checks the context-free rules of this kind, except for the signature. @throws RuleError */
   check(transaction: T): void;
   /**
-   * For a kind with a signature: the rules of that, on the network with this genesis. They cost far more than all others, and
-   * are checked once for each id. @throws RuleError
+   * Verifies the signature for the network with this genesis, if the kind has one. This costs far more than all other
+   * rules, so it runs only once per id. @throws RuleError
    */
   checkSignature?(transaction: T, genesis: Hash): void;
 }

@@ -12,7 +12,7 @@ describe('checkTransaction', () => {
     [63, undefined],
     [64, 'bad-txn-64-bytes'],
     [65, undefined],
-  ])('%i bytes: %s', (size, code) => {
+  ])('for a size of %i bytes reports %s', (size, code) => {
     const transaction = rawData(20, 'd'.repeat(size - 31));
     expect(transaction.bytes.length).toBe(size);
     expect(ruleOf(transaction)).toBe(code);
@@ -24,7 +24,7 @@ describe('checkTransaction', () => {
     [32, undefined],
     [33, 'bad-txn-salt'],
     [300, 'bad-txn-salt'],
-  ])('%i bytes of salt: %s', (saltBytes, code) => {
+  ])('for a salt of %i bytes reports %s', (saltBytes, code) => {
     expect(ruleOf(rawData(saltBytes, 'data'))).toBe(code);
   });
 
@@ -34,20 +34,20 @@ describe('checkTransaction', () => {
     ['a NUL', '\0', undefined],
     ['16,384 bytes', 'd'.repeat(16_384), undefined],
     ['16,385 bytes', 'd'.repeat(16_385), 'bad-txn-data-length'],
-    ['16,384 bytes in half as many letters', 'é'.repeat(8192), undefined],
-    ['one byte more than these', `${'é'.repeat(8192)}d`, 'bad-txn-data-length'],
-  ])('%s as data', (_, data, code) => {
+    ['16,384 bytes in two-byte characters', 'é'.repeat(8192), undefined],
+    ['16,385 bytes in 8,193 characters', `${'é'.repeat(8192)}d`, 'bad-txn-data-length'],
+  ])('validates %s as data', (_, data, code) => {
     expect(ruleOf(rawData(16, data))).toBe(code);
   });
 
-  it('says how much was too much', () => {
+  it('includes the actual size in the error', () => {
     expect(() => checkTransaction(rawData(33, 'd'))).toThrow(expect.objectContaining({ data: { bytes: 33 } }));
     expect(() => checkTransaction(rawData(0, 'é'.repeat(8193)))).toThrow(
       expect.objectContaining({ data: { bytes: 16_386 } }),
     );
   });
 
-  it('asks of a coinbase nothing but its size', () => {
+  it('checks only the size of a coinbase', () => {
     expect(ruleOf(createCoinbase(1, 0n, ''))).toBeUndefined();
     expect(ruleOf({ ...createCoinbase(1, 0n, ''), bytes: Buffer.alloc(64) })).toBe('bad-txn-64-bytes');
   });

@@ -15,16 +15,16 @@ const sevens = (length: number): Buffer => Buffer.alloc(length, 7);
 const ruleOf = (bytes: Uint8Array): string | undefined => brokenRule(() => decodeTransaction(bytes));
 const hex = (text: string): Buffer => Buffer.from(text, 'hex');
 
-/** Independent of hash.ts. */
+/** Computes an id independently of hash.ts. */
 function referenceId(bytes: Uint8Array): string {
   const once = createHash('sha256').update(bytes).digest();
   return createHash('sha256').update(once).digest().reverse().toString('hex');
 }
 
-it('a change of the kinds comes with a new rule set', () => {
+it('requires a new rule set if the transaction kinds change', () => {
   const kinds = Object.values(TRANSACTION_KINDS).map(({ byte }) => byte);
   const todo =
-    'nodes without a kind refuse all blocks that hold it, and the network splits: raise RULE_SET in params.ts, ' +
+    'nodes reject all blocks with a kind that they do not know, so the network splits: raise RULE_SET in params.ts, ' +
     'then write the new number and the new kinds here';
   expect([RULE_SET, kinds], todo).toEqual([3, [0, 1, 2]]);
 });
@@ -38,7 +38,7 @@ describe('coinbase', () => {
     expect(coinbase.id).toBe(referenceId(coinbase.bytes));
   });
 
-  it('takes the bounds of height and extra nonce, and nothing beyond', () => {
+  it('accepts the largest height and extra nonce, and rejects values out of range', () => {
     const largest = createCoinbase(0xffffffff, 2n ** 64n - 1n, 'm');
     expect(decodeTransaction(largest.bytes)).toEqual(largest);
     expect(() => createCoinbase(2 ** 32, 0n, 'm')).toThrow(RangeError);
@@ -51,7 +51,7 @@ describe('coinbase', () => {
     ['empty', ''],
     ['64 ASCII letters', 'x'.repeat(64)],
     ['64 bytes in 3-byte letters and one more', `${'€'.repeat(21)}x`],
-  ])('takes a miner that is %s', (_, miner) => {
+  ])('accepts a miner that is %s', (_, miner) => {
     expect(decodeTransaction(createCoinbase(1, 2n, miner).bytes)).toMatchObject({ miner, height: 1, extraNonce: 2n });
   });
 
@@ -61,16 +61,16 @@ describe('coinbase', () => {
     ['a NUL inside', 'a\0b'],
     ['a NUL at the end', 'a\0'],
     ['a lone surrogate', 'a\ud800'],
-  ])('refuses a miner with %s', (_, miner) => {
+  ])('rejects a miner with %s', (_, miner) => {
     expect(() => createCoinbase(1, 2n, miner)).toThrow(RangeError);
   });
 
   it.each([
-    ['a letter behind the padding', `61${'00'.repeat(62)}62`],
-    ['a letter behind an empty name', `${'00'.repeat(63)}01`],
+    ['a character after the padding', `61${'00'.repeat(62)}62`],
+    ['a character after an empty name', `${'00'.repeat(63)}01`],
     ['invalid UTF-8', `ff${'00'.repeat(63)}`],
-    ['a letter cut in two by the padding', `e282${'00'.repeat(62)}`],
-    ['a letter cut in two by the end', `${'61'.repeat(62)}e282`],
+    ['a character truncated by the padding', `e282${'00'.repeat(62)}`],
+    ['a character truncated by the end of the field', `${'61'.repeat(62)}e282`],
   ])('does not decode a miner with %s', (_, padded) => {
     expect(ruleOf(hex(`00${'00'.repeat(12)}${padded}`))).toBe('bad-cb-miner');
   });
@@ -87,7 +87,7 @@ describe('data transaction', () => {
     expect(transaction).toMatchObject({ kind: 'data', timestampMs: 0x0102030405, salt: sevens(16), data: 'héllo' });
   });
 
-  it('takes a longer salt where it would come to 64 bytes, and only there', () => {
+  it('uses a longer salt only if the size would otherwise be 64 bytes', () => {
     const sizes = [36, 37, 38].map((length) => {
       const { bytes, salt } = createDataTransaction('d'.repeat(length), 0, sevens);
       return [salt.length, bytes.length];
@@ -99,17 +99,17 @@ describe('data transaction', () => {
     ]);
   });
 
-  it('makes two entries of one string by the salt alone', () => {
+  it('gives the same text different ids for different salts', () => {
     const [one, two] = [1, 2].map((fill) => createDataTransaction('same', 5, (length) => Buffer.alloc(length, fill)));
     expect(one!.id).not.toBe(two!.id);
   });
 
-  it('refuses a string that UTF-8 cannot encode, rather than store another', () => {
+  it('rejects a string that UTF-8 cannot encode, instead of altering it', () => {
     expect(brokenRule(() => createDataTransaction('\ud83d', 0, sevens))).toBe('bad-txn-data-encoding');
     expect(createDataTransaction('\ud83d\ude00', 0, sevens).data).toBe('😀');
   });
 
-  it('takes timestamps up to the end of the year 9999 in whole milliseconds', () => {
+  it('accepts timestamps up to the end of the year 9999 in whole milliseconds', () => {
     expect(MAX_TIMESTAMP_MS).toBe(Date.UTC(10_000, 0, 1) - 1);
     for (const timestampMs of [0, MAX_TIMESTAMP_MS]) {
       const transaction = createDataTransaction('x', timestampMs, sevens);
@@ -130,12 +130,12 @@ describe('data transaction', () => {
     ['an overlong NUL', 'c080'],
     ['a surrogate', 'eda080'],
     ['a code point above U+10FFFF', 'f4908080'],
-    ['a letter cut in two', '61e282'],
+    ['a truncated character', '61e282'],
   ])('does not decode data with %s', (_, data) => {
     expect(ruleOf(rawDataBytes(0n, sevens(1), hex(data)))).toBe('bad-txn-data-encoding');
   });
 
-  it('keeps NUL, U+FEFF and U+10FFFF as they came', () => {
+  it('preserves NUL, U+FEFF and U+10FFFF', () => {
     const data = '\ufeff\0\u{10ffff}';
     expect(decodeTransaction(createDataTransaction(data, 0, sevens).bytes)).toMatchObject({ data });
   });
@@ -147,7 +147,7 @@ describe('data transaction', () => {
     });
   });
 
-  it('refuses lengths that are not in their shortest form', () => {
+  it('rejects lengths that are not in their shortest form', () => {
     const good = '01' + '00'.repeat(8) + '01' + '07' + '01' + '61';
     expect(ruleOf(hex(good))).toBeUndefined();
     expect(ruleOf(hex('01' + '00'.repeat(8) + 'fd0100' + '07' + '01' + '61'))).toBe('bad-txn-encoding');
@@ -156,7 +156,7 @@ describe('data transaction', () => {
 });
 
 describe('decodeTransaction', () => {
-  it('knows the kinds 0, 1 and 2 only', () => {
+  it('accepts only the kinds 0, 1 and 2', () => {
     const bytes = Buffer.from(createCoinbase(1, 1n, 'm').bytes);
     expect(bytes[0]).toBe(0);
     for (let kind = 3; kind < 256; kind++) {
@@ -165,7 +165,7 @@ describe('decodeTransaction', () => {
     }
   });
 
-  it('refuses every proper prefix and every added byte', () => {
+  it('rejects truncated input and trailing bytes', () => {
     for (const { bytes } of [createCoinbase(1, 1n, 'miner'), createDataTransaction('data', 1, sevens)]) {
       for (let length = 0; length < bytes.length; length++) {
         expect(ruleOf(bytes.subarray(0, length))).toBe('bad-txn-encoding');
@@ -174,7 +174,7 @@ describe('decodeTransaction', () => {
     }
   });
 
-  it('keeps no hold on its input', () => {
+  it('keeps no reference to its input', () => {
     const original = createDataTransaction('data', 1, sevens);
     const input = Buffer.from(original.bytes);
     const decoded = decodeTransaction(input);
@@ -182,7 +182,7 @@ describe('decodeTransaction', () => {
     expect(decoded).toEqual(original);
   });
 
-  it('goes there and back', () => {
+  it('round-trips any transaction', () => {
     fc.assert(
       fc.property(transactions, (transaction) => {
         expect(decodeTransaction(transaction.bytes)).toEqual(transaction);
@@ -190,7 +190,7 @@ describe('decodeTransaction', () => {
     );
   });
 
-  it('has one encoding for each transaction, of arbitrary and of damaged bytes', () => {
+  it('decodes arbitrary and corrupt bytes only if they are canonical', () => {
     const start = fc.constantFrom(0, 1, 2);
     const arbitrary = fc
       .tuple(start, fc.uint8Array({ maxLength: 120 }))
@@ -222,7 +222,7 @@ describe('decodeTransaction', () => {
     );
   });
 
-  it('tells every two different transactions apart by id', () => {
+  it('gives different transactions different ids', () => {
     fc.assert(
       fc.property(coinbases, dataTransactions, dataTransactions, (coinbase, one, two) => {
         expect(coinbase.id).not.toBe(one.id);
@@ -231,7 +231,7 @@ describe('decodeTransaction', () => {
     );
   });
 
-  it('is never made to be 64 bytes', () => {
+  it('never gets a 64-byte transaction from createDataTransaction', () => {
     fc.assert(
       fc.property(unicode, (data) => {
         expect(createDataTransaction(data, 0, sevens).bytes.length).not.toBe(FORBIDDEN_TRANSACTION_BYTES);

@@ -8,13 +8,16 @@ import type { TransactionKind } from './transaction-kind.js';
 
 export type Transaction = CoinbaseTransaction | DataTransaction | SignedTransaction;
 
-/** A transaction that carries data: what people post, the mempool holds and a reorganisation gives back. */
+/**
+ * A transaction that carries data. Users submit entries, the mempool stores them, and a reorganisation returns them to
+ * it.
+ */
 export type Entry = Exclude<Transaction, CoinbaseTransaction>;
 
 /**
- * Every kind of transaction. A new kind is a file like data-entry.ts, its type in `Transaction` and a row here; the
- * compiler then names every other place that has to know of it. It needs a new RULE_SET too: nodes that do not know the
- * kind refuse its blocks.
+ * All transaction kinds. A new kind needs a file like data-transaction.ts, its type in `Transaction` and a row here;
+ * the compiler then finds every other place that must handle it. It also needs a new RULE_SET, because nodes reject
+ * blocks with a kind that they do not know.
  */
 export const TRANSACTION_KINDS: {
   readonly [Kind in Transaction['kind']]: TransactionKind<Extract<Transaction, { readonly kind: Kind }>>;
@@ -25,8 +28,8 @@ export function isEntry(transaction: Transaction): transaction is Entry {
 }
 
 /**
- * Decodes exactly one transaction. Sizes are not judged here (see checkTransaction), only what cannot be read.
- * @throws RuleError `bad-txn-encoding`, `bad-txn-kind`, or what the kind's own `read` throws.
+ * Decodes exactly one transaction. Rejects only undecodable input; checkTransaction validates the sizes.
+ * @throws RuleError `bad-txn-encoding`, `bad-txn-kind`, or any error of the kind's `read`.
  */
 export function decodeTransaction(bytes: Uint8Array): Transaction {
   const reader = new ByteReader(bytes, 'bad-txn-encoding');
@@ -35,7 +38,7 @@ export function decodeTransaction(bytes: Uint8Array): Transaction {
   return transaction;
 }
 
-/** Reads the next transaction off `reader`; transactions are self-delimiting. Throws as decodeTransaction. */
+/** Reads the next transaction from `reader`; transactions are self-delimiting. Throws as decodeTransaction. */
 export function readTransaction(reader: ByteReader): Transaction {
   const start = reader.offset;
   const fields = readFields(reader);
@@ -43,7 +46,7 @@ export function readTransaction(reader: ByteReader): Transaction {
   return { ...fields, id: hash256(bytes), bytes } as Transaction;
 }
 
-/** As readTransaction for callers that need no more than its bytes. @returns a view on them. */
+/** Like readTransaction, but returns only a view of the transaction's bytes. */
 export function skipTransaction(reader: ByteReader): Buffer {
   const start = reader.offset;
   readFields(reader);
@@ -55,8 +58,8 @@ function readFields(reader: ByteReader): object {
 }
 
 /**
- * Context-free rules of one transaction, except those of its signature (see checkSignature).
- * @throws RuleError `bad-txn-64-bytes`, or what the kind's own `check` throws.
+ * Checks the context-free rules of one transaction, except for the signature (see checkSignature).
+ * @throws RuleError `bad-txn-64-bytes`, or any error of the kind's `check`.
  */
 export function checkTransaction(transaction: Transaction): void {
   checkTransactionSize(transaction);
@@ -76,7 +79,7 @@ export function checkSignature(transaction: Transaction, genesis: Hash): void {
 }
 
 /**
- * Could the transaction pass for an inner Merkle node, that is, for two ids (CVE-2017-12842; BIP 54)?
+ * Rejects a transaction that could be mistaken for the two ids of an inner Merkle node (CVE-2017-12842; BIP 54).
  * @throws RuleError `bad-txn-64-bytes`.
  */
 export function checkTransactionSize({ bytes }: Pick<Transaction, 'bytes'>): void {

@@ -27,7 +27,7 @@ function expectMerkleRoot({ header, txids }: BitcoinBlock): void {
 }
 
 describe.skipIf(vectors.isMissing)(`Bitcoin's blocks${vectors.note}`, () => {
-  it('1 to 255: chain, and commit to their transactions', () => {
+  it('1 to 255 form a chain and commit to their transactions', () => {
     const blocks = parseBlockFile(readVector('mainnet-1-255.blocks.blkfile'));
     const genesis = readVector('mainnet-0-8999.headers.bin').subarray(0, HEADER_BYTES);
     const tree = treeOn(genesis);
@@ -40,7 +40,7 @@ describe.skipIf(vectors.isMissing)(`Bitcoin's blocks${vectors.note}`, () => {
     expect(blocks.filter(({ txids }) => txids.length > 1).length).toBeGreaterThan(0);
   });
 
-  it('300,025: 461 transactions, an odd count on the way up, and the CVE-2012-2459 forgery of it is told', () => {
+  it('300,025 commits to 461 transactions, and its CVE-2012-2459 forgery is detected', () => {
     const block = parseBitcoinBlock(readVector('block300025.bin'));
     const listed = JSON.parse(readVectorText('block300025-txids.json')) as { hash: string; txids: string[] };
     expect(block.hash).toBe(listed.hash);
@@ -52,7 +52,7 @@ describe.skipIf(vectors.isMissing)(`Bitcoin's blocks${vectors.note}`, () => {
     expect(computeMerkleRoot(forged)).toEqual({ root: block.header.merkleRoot, mutated: true });
   });
 
-  it('0 to 4 against 3A, 4A, 5A: the first seen stays on the tie, the fork takes over with its third block', () => {
+  it('0 to 4 win the tie against the fork 3A, 4A, and lose to its third block, 5A', () => {
     const main = parseBlockFile(readVector('blk_0_to_4.dat'));
     const fork = ['blk_3A.dat', 'blk_4A.dat', 'blk_5A.dat'].flatMap((name) => parseBlockFile(readVector(name)));
     const tree = treeOn(main[0]!.headerBytes);
@@ -76,17 +76,17 @@ describe.skipIf(vectors.isMissing)(`Bitcoin's blocks${vectors.note}`, () => {
       disconnect: [main[4]!, main[3]!].map(nodeOf),
       connect: fork.map(nodeOf),
     });
-    // The fork wins whatever the order in which the two branches came: by work alone.
+    // The fork has more work, so it wins regardless of arrival order.
     expect(isBetterTip(nodeOf(main[4]!), tip)).toBe(false);
   });
 
-  it('5A first has no known parent', () => {
+  it('5A is rejected while its parent is unknown', () => {
     const main = parseBlockFile(readVector('blk_0_to_4.dat'));
     const [block] = parseBlockFile(readVector('blk_5A.dat'));
     expect(brokenRule(() => acceptHeader(block!.headerBytes, treeOn(main[0]!.headerBytes)))).toBe('bad-prevblk');
   });
 
-  it('0 to 4, 3A, 4A, 5A: do not do their work with any of their 640 bits flipped', () => {
+  it('0 to 4, 3A, 4A and 5A fail proof of work if any of their 640 header bits is flipped', () => {
     for (const name of ['blk_0_to_4.dat', 'blk_3A.dat', 'blk_4A.dat', 'blk_5A.dat']) {
       for (const { headerBytes } of parseBlockFile(readVector(name))) {
         for (let bit = 0; bit < HEADER_BITS; bit++) {
@@ -123,7 +123,7 @@ describe.skipIf(vectors.isMissing)(`bitcoinjs-lib's fixtures${vectors.note}`, ()
   /** The fixtures have hashes in internal order. */
   const shown = (hex: string): string => hashFromBytes(Buffer.from(hex, 'hex'));
 
-  it('have these header fields, hashes, verdicts on the work, and bodies', () => {
+  it('have the expected header fields, hashes, proof-of-work results and bodies', () => {
     const { valid } = read();
     expect(valid.length).toBe(8);
     for (const fixture of valid) {
@@ -147,7 +147,7 @@ describe.skipIf(vectors.isMissing)(`bitcoinjs-lib's fixtures${vectors.note}`, ()
     }
   });
 
-  it('decode to these targets', () => {
+  it('decode to the expected targets', () => {
     const { targets } = read();
     expect(targets.length).toBe(6);
     for (const { bits, expected } of targets) {
@@ -155,7 +155,7 @@ describe.skipIf(vectors.isMissing)(`bitcoinjs-lib's fixtures${vectors.note}`, ()
     }
   });
 
-  it('are refused where they are cut short', () => {
+  it('are rejected if they are truncated', () => {
     const { invalid } = read();
     expect(invalid.length).toBe(1);
     for (const { hex } of invalid) {
@@ -163,7 +163,7 @@ describe.skipIf(vectors.isMissing)(`bitcoinjs-lib's fixtures${vectors.note}`, ()
     }
   });
 
-  it('of whole blocks commit to their transactions', () => {
+  it('commit to their transactions if they are whole blocks', () => {
     const blocks = JSON.parse(readVectorText('bitcoinjs-core-blocks.json')) as {
       id: string;
       transactions: number;

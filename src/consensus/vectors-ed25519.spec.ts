@@ -4,14 +4,15 @@ import { readCctv, readSpeccheck, validOf } from '../../test/support/ed25519-vec
 import { isSignedBy } from './ed25519.js';
 
 describe.skipIf(vectors.isMissing)(`edge cases of Ed25519${vectors.note}`, () => {
-  it('are valid in exactly 43 of the 914 of C2SP', () => {
+  it('accepts exactly 43 of the 914 C2SP cases', () => {
     const cases = readCctv();
     expect(cases).toHaveLength(914);
     expect(validOf(cases, isSignedBy)).toHaveLength(43);
   });
 
-  // Number 3 in the table of the paper (key and R of mixed order), which has one row for two of these.
-  it('are valid only as number 7 of the 15 of speccheck', () => {
+  // This is case 3 in the paper's table (key and R of mixed order). That table has one row for every two of these
+  // cases.
+  it('accepts only number 7 of the 15 speccheck cases', () => {
     const cases = readSpeccheck();
     expect(cases).toHaveLength(15);
     expect(validOf(cases, isSignedBy)).toEqual([7]);

@@ -19,8 +19,9 @@ describe.skipIf(vectors.isMissing)(`all of Bitcoin's retargets up to block 832,6
   }
 
   /**
-   * The file has the first and the last header of each interval. Bits are the same within one, so the work of the 2,014
-   * between is known, and a node may stand right on the first of its interval: nextBits looks at no other.
+   * Links the headers in the file, which are the first and the last of each interval. Bits are constant within an
+   * interval, so the work of the 2,014 skipped headers is known. The last header can link directly to the first,
+   * because nextBits reads no other ancestor.
    */
   function linkBoundaries(): { bytes: Buffer; node: BlockNode; expected: Boundary }[] {
     const lines = readVectorText('mainnet-retarget-boundaries.jsonl').trim().split('\n');
@@ -47,7 +48,7 @@ describe.skipIf(vectors.isMissing)(`all of Bitcoin's retargets up to block 832,6
     return linked;
   }
 
-  it('have headers that do their work, with the chain work of the real chain', () => {
+  it('have valid proof of work, and match the chain work of the real chain', () => {
     const linked = linkBoundaries();
     expect(linked.length).toBe(827);
     for (const { bytes, node, expected } of linked) {
@@ -57,7 +58,7 @@ describe.skipIf(vectors.isMissing)(`all of Bitcoin's retargets up to block 832,6
     }
   });
 
-  it('give the bits that the next header has: 413 times, with both limits among them', () => {
+  it('yield the bits of the next header all 413 times, including clamped results and the limit', () => {
     const seen = { retargets: 0, clamped: 0, unchanged: 0, atLimit: 0 };
     for (const { bytes, node } of linkBoundaries()) {
       const parent = node.parent;
@@ -83,7 +84,7 @@ describe.skipIf(vectors.isMissing)(`all of Bitcoin's retargets up to block 832,6
     expect(seen).toEqual({ retargets: 413, clamped: 1, unchanged: 15, atLimit: 15 });
   });
 
-  it('do not come out with the interval measured right: the off-by-one is part of the rule', () => {
+  it('do not match if the full interval is measured, so the off-by-one is part of the rule', () => {
     const wrong = linkBoundaries().filter(({ bytes, node }) => {
       const parent = node.parent;
       const before = parent?.parent?.parent;
@@ -110,7 +111,7 @@ describe.skipIf(vectors.isMissing)(`Bitcoin Core's arithmetic${vectors.note}`, (
 
   const read = (): CoreVectors => JSON.parse(readVectorText('core-pow-vectors.json')) as CoreVectors;
 
-  it('reads these compact bits: magnitude, sign, overflow, canonical form', () => {
+  it('matches our decoding of compact bits: magnitude, sign, overflow, canonical form', () => {
     const { compact } = read();
     expect(compact.length).toBe(20);
     for (const vector of compact) {
@@ -126,9 +127,9 @@ describe.skipIf(vectors.isMissing)(`Bitcoin Core's arithmetic${vectors.note}`, (
         continue;
       }
       expect(decoded.target).toBe(BigInt(`0x${vector.target}`));
-      // encodeBits is for targets, which have no sign; Core's GetCompact sets it as asked.
+      // encodeBits handles only unsigned targets, whereas Core's GetCompact can set the sign.
       const sign = decoded.negative ? 0x800000 : 0;
-      // Of this one the file has the canonical form of the next line in Core's test (0x80 -> 02008000).
+      // For this vector, the file wrongly has the canonical form from the next line of Core's test (0x80 -> 02008000).
       const canonical = vector.compact === '01123456' ? '01120000' : vector.canonical;
       expect(formatBits(encodeBits(decoded.target) + sign)).toBe(canonical);
       const stands = decoded.target > 0n && !vector.negative;
@@ -136,7 +137,7 @@ describe.skipIf(vectors.isMissing)(`Bitcoin Core's arithmetic${vectors.note}`, (
     }
   });
 
-  it('retargets so, at both clamps and the limit', () => {
+  it('matches our retargets, including both clamps and the limit', () => {
     const { retarget } = read();
     expect(retarget.length).toBe(4);
     for (const { firstTime, lastHeight, lastTime, lastBits, expectedBits, notPermittedBits } of retarget) {

@@ -19,7 +19,7 @@ import { HEADER_BYTES, decodeHeader, encodeHeader, hashHeader } from './header.j
 
 const FLIP_SEED = 20_260_101;
 
-/** A flip in the previous hash breaks the link upwards, one anywhere else the work. */
+/** A flipped bit in the previous hash breaks the link to the parent. Any other flipped bit breaks the proof of work. */
 function ruleOfFlippedBit(bit: number): string {
   return bit >= 4 * 8 && bit < 36 * 8 ? 'bad-prevblk' : 'high-hash';
 }
@@ -34,7 +34,7 @@ describe.skipIf(vectors.isMissing)(`Bitcoin's first 9,000 headers${vectors.note}
 
   let linked: { headers: Buffer[]; nodes: BlockNode[]; tree: BlockIndex } | undefined;
 
-  /** The headers and their nodes, linked without checks, once for all tests. */
+  /** Returns the headers and their nodes, linked without validation. The result is shared by all tests. */
   function linkAll(): { headers: Buffer[]; nodes: BlockNode[]; tree: BlockIndex } {
     if (linked !== undefined) return linked;
     const headers = readHeaders();
@@ -48,12 +48,12 @@ describe.skipIf(vectors.isMissing)(`Bitcoin's first 9,000 headers${vectors.note}
     return linked;
   }
 
-  /** expect() for many thousands of times: it would take longer than what is tested. */
+  /** A cheap equality assertion. Thousands of expect() calls would take longer than the code under test. */
   function hold(what: string, found: unknown, expected: unknown): void {
     if (found !== expected) expect.fail(`${what}: found ${String(found)}, expected ${String(expected)}`);
   }
 
-  it('pass link, work, retarget and median time, one after the other', () => {
+  it('pass the link, work, retarget and median time checks in sequence', () => {
     const headers = readHeaders();
     expect(headers.length).toBe(9000);
     const genesis = decodeHeader(headers[0]!);
@@ -72,11 +72,11 @@ describe.skipIf(vectors.isMissing)(`Bitcoin's first 9,000 headers${vectors.note}
     expect(tree.genesis.hash).toBe('000000000019d6689c085ae165831e934ff763ae46a2a6c172b3f1b60a8ce26f');
     expect([tip.height, tip.chainWork]).toEqual([8999, 9000n * 0x100010001n]);
     expect([...tree.tips]).toEqual([tip]);
-    // So "later than the parent" is not the rule.
+    // Some headers are older than their parents, so the rule cannot be "later than the parent".
     expect(earlierThanParent).toBe(24);
   });
 
-  it('would each fail at the median time past, one second too far ahead, and with a flipped bit of bits', () => {
+  it('each fail at the median time past, one second too far ahead, and with one flipped bit in `bits`', () => {
     const { headers, nodes } = linkAll();
     for (const [height, bytes] of headers.entries()) {
       if (height === 0) continue;
@@ -113,7 +113,7 @@ describe.skipIf(vectors.isMissing)(`Bitcoin's first 9,000 headers${vectors.note}
     for (const [height, bytes] of headers.entries()) {
       const bit = random.below(HEADER_BITS);
       const flipped = withFlippedBit(bytes, bit);
-      // The genesis has no known parent, whatever is done to it.
+      // The genesis has no known parent, whichever bit is flipped.
       const expected = height === 0 ? 'bad-prevblk' : ruleOfFlippedBit(bit);
       const broken = brokenRule(() => acceptHeader(flipped, tree));
       hold(`bit ${bit} of ${height}`, broken, expected);

@@ -8,24 +8,30 @@ import { checkSignature, hasSignature } from './transaction.js';
 
 declare const VERIFIED: unique symbol;
 
-/** A block that obeys every context-free rule. Only this file makes one, so nobody checks a block twice or not at all. */
+/**
+ * A block that has passed every context-free rule. Only this file creates the type, so no block is checked twice or
+ * skipped.
+ */
 export type VerifiedBlock = Block & { readonly [VERIFIED]: true };
 
-/** Remembers signatures that were found right on this network, by the ids of their transactions. An id commits to all bytes. */
+/**
+ * Cache of the transaction ids whose signatures were verified for this network. An id commits to all bytes, including
+ * the signature.
+ */
 export interface CheckedSignatures {
   has(id: Hash): boolean;
   add(id: Hash): void;
 }
 
-/** What checking a signature costs, in steps (see Steps). */
+/** The cost of verifying one signature, in the unit of Steps. */
 const SIGNATURE_COST = 40;
 
 /**
- * Checks all that can be checked of a block without the chain: proof of work, Merkle root, size, transactions; last the
- * signatures, because 10,000 of them take about a second. This is the expensive part, so it is done before any database
+ * Runs all checks that do not need the chain: proof of work, Merkle root, size and transactions. Signatures come last,
+ * because 10,000 of them take about a second. This is the expensive part of validation, so it runs before any database
  * transaction opens.
- * @param checked signatures that need no check; by default all are checked.
- * @throws RuleError `high-hash`, what checkSignature throws, or what checkBlock throws.
+ * @param checked signatures that were already verified; by default all are verified.
+ * @throws RuleError `high-hash`, or any error of checkSignature or checkBlock.
  */
 export function* verifyInSteps(
   block: Block,
@@ -46,7 +52,7 @@ export function* verifyInSteps(
   return block as VerifiedBlock;
 }
 
-/** As verifyInSteps, at once. */
+/** Like verifyInSteps, but without pausing. */
 export function verifyBlock(block: Block, params: ConsensusParams, checked?: CheckedSignatures): VerifiedBlock {
   return finishNow(verifyInSteps(block, params, checked));
 }

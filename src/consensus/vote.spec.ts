@@ -9,7 +9,7 @@ const [GENESIS, BLOCK] = [fakeHash(1), fakeHash(2)];
 const key = readOwnKey(keyFileOf(testKey('ann'))) as OwnKey;
 const vote = signVote({ member: 'ann', kind: 'commit', round: 3, source: 3, hash: BLOCK }, key, GENESIS);
 
-it('signs the 87 bytes that other programs can make, too', () => {
+it('signs 87 bytes that other programs can reproduce', () => {
   const bytes = Buffer.concat([
     Buffer.from('minichain vote'),
     Buffer.from(GENESIS, 'hex').reverse(),
@@ -22,7 +22,7 @@ it('signs the 87 bytes that other programs can make, too', () => {
   expect(verify(null, bytes, publicKey, Buffer.from(vote.signature, 'hex'))).toBe(true);
 });
 
-it('holds in its own network alone', () => {
+it('is valid only in its own network', () => {
   expect([isGenuine(vote, GENESIS), isGenuine(vote, fakeHash(9))]).toEqual([true, false]);
 });
 
@@ -32,6 +32,6 @@ it.each<Partial<SignedVote>>([
   { source: 2 },
   { hash: fakeHash(3) },
   { key: testKey('bob').publicKey.toString('hex') },
-])('does not hold with another %o', (change) => {
+])('is invalid after changing %o', (change) => {
   expect(isGenuine({ ...vote, ...change }, GENESIS)).toBe(false);
 });

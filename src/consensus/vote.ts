@@ -4,7 +4,7 @@ import type { Vote } from './finality.js';
 import { sha256 } from './hash.js';
 import type { OwnKey } from './private-key.js';
 
-/** A vote with what proves it. */
+/** A vote with its key and signature. */
 export interface SignedVote extends Vote {
   /** The member's public key: 64 hex digits. */
   readonly key: string;
@@ -12,12 +12,14 @@ export interface SignedVote extends Vote {
   readonly signature: string;
 }
 
-/** Entries are signed behind "SSHSIG", so no signature can be taken for one of the other kind. */
+/**
+ * Domain prefixes. The signed bytes of entries begin with "SSHSIG", so no signature can be mistaken for another kind.
+ */
 const DOMAIN = Buffer.from('minichain vote');
 const ANSWER = Buffer.from('minichain answer');
 const CLAIM = Buffer.from('minichain mining');
 
-/** What the member signs: 87 bytes. */
+/** Returns the 87 bytes that a member signs for a vote. */
 function bytesOf({ kind, round, source, hash }: Omit<Vote, 'member'>, versionId: string): Buffer {
   const numbers = Buffer.alloc(9);
   numbers.writeUInt8(Number(kind === 'commit'));
@@ -26,15 +28,15 @@ function bytesOf({ kind, round, source, hash }: Omit<Vote, 'member'>, versionId:
   return Buffer.concat([DOMAIN, hashToBytes(versionId), numbers, hashToBytes(hash)]);
 }
 
-/** What a member reports about its member list when it responds to a request for votes. */
+/** The status of its member list that a member reports in response to a request for votes. */
 export interface ListStatus {
   /** Identifies the list: 64 hex digits. */
   readonly digest: string;
-  /** Is a block final by this list? */
+  /** Whether any block is final under this list. */
   readonly hasFinalBlock: boolean;
 }
 
-/** The digest, then 0 if a block is final by the list and 1 if not. */
+/** Encodes the digest, followed by 0 if a block is final under the list and 1 if not. */
 export function encodeListStatus({ digest, hasFinalBlock }: ListStatus): Buffer {
   return Buffer.concat([Buffer.from(digest, 'hex'), Buffer.of(hasFinalBlock ? 0 : 1)]);
 }
@@ -44,7 +46,11 @@ export function decodeListStatus(bytes: Uint8Array): ListStatus | undefined {
   return { digest: Buffer.from(bytes.subarray(0, 32)).toString('hex'), hasFinalBlock: bytes[32] === 0 };
 }
 
-/** What a member signs in a response. @param asked the nonce of the request. @param signatures of the votes in the response. */
+/**
+ * Returns the bytes that a member signs in a response.
+ * @param nonce the nonce of the request.
+ * @param signatures the signatures of the votes in the response.
+ */
 export function answerBytes(genesis: Hash, asked: bigint, list: Uint8Array, signatures: readonly Uint8Array[]): Buffer {
   const number = Buffer.alloc(8);
   number.writeBigUInt64LE(asked);
@@ -61,7 +67,7 @@ export interface MiningClaim {
   readonly signature: Uint8Array;
 }
 
-/** What a member signs to claim the mining of everybody's entries. */
+/** Returns the bytes that a member signs for a MiningClaim. */
 export function claimBytes(genesis: Hash, term: number): Buffer {
   const number = Buffer.alloc(8);
   number.writeBigUInt64LE(BigInt(term));
@@ -73,7 +79,9 @@ export function signVote(vote: Vote, key: OwnKey, versionId: string): SignedVote
   return { ...vote, key: Buffer.from(key.publicKey).toString('hex'), signature };
 }
 
-/** Has the member with this key cast the vote, in this version of the member list? It takes about 0.1 ms. */
+/**
+ * Reports whether the vote has a valid signature by its key for this version of the member list. Takes about 0.1 ms.
+ */
 export function isGenuine(vote: SignedVote, versionId: string): boolean {
   return isSignedBy(bytesOf(vote, versionId), Buffer.from(vote.key, 'hex'), Buffer.from(vote.signature, 'hex'));
 }

@@ -1,4 +1,4 @@
 import { Buffer } from 'buffer/index.js';
 
-// Evaluated before consensus/, which uses the name without importing it, as Node lets it.
+// This file must be evaluated before the rest of consensus/, which uses Node's global Buffer without importing it.
 globalThis.Buffer = Buffer as unknown as typeof globalThis.Buffer;

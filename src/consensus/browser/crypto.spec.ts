@@ -9,8 +9,8 @@ import { hash, verify } from './crypto.js';
 
 const inBrowser: Verify = (message, key, signature) => verify(null, message, { key }, signature);
 
-describe('the hashes of the page', () => {
-  it('are those of Node.js', () => {
+describe('hashes in the browser', () => {
+  it('match those of Node.js', () => {
     for (const bytes of ['', 'abc', 'x'.repeat(1_000)].map((text) => Buffer.from(text))) {
       expect(Buffer.from(hash('sha256', bytes, 'binary'), 'binary')).toEqual(sha256(bytes));
       expect(Buffer.from(hash('sha512', bytes, 'binary'), 'binary')).toEqual(sha512(bytes));
@@ -18,8 +18,8 @@ describe('the hashes of the page', () => {
   });
 });
 
-describe('the signature check of the page', () => {
-  it('takes a good signature, and no other', () => {
+describe('signature verification in the browser', () => {
+  it('accepts only a valid signature', () => {
     const { publicKey, signature } = signedEntry('x', '00');
     const message = bytesToSign(Buffer.from('x'), 'minichain/00');
     expect(inBrowser(message, publicKey, signature)).toBe(true);
@@ -29,15 +29,16 @@ describe('the signature check of the page', () => {
   });
 });
 
-describe.skipIf(vectors.isMissing)(`edge cases of Ed25519 in the page${vectors.note}`, () => {
-  it('are judged as in a node', () => {
+describe.skipIf(vectors.isMissing)(`Ed25519 edge cases in the browser${vectors.note}`, () => {
+  it('give the same results as in a node', () => {
     for (const cases of [readCctv(), readSpeccheck()]) {
       expect(validOf(cases, inBrowser)).toEqual(validOf(cases, isSignedBy));
     }
   });
 
-  // Newer versions of OpenSSL refuse points of small order by themselves, so node:crypto does not show that rules 25 and 26 do.
-  it('would be valid far more often by the equation alone', () => {
+  // Newer versions of OpenSSL reject points of small order themselves, so node:crypto cannot show the effect of rules
+  // 25 and 26.
+  it('would be accepted far more often by the verification equation alone', () => {
     const lax = readCctv().filter(({ key, signature, message }) => inBrowser(message, key, signature));
     expect(lax.length).toBeGreaterThan(150);
   });

@@ -2,7 +2,7 @@ import { ed25519 } from '@noble/curves/ed25519.js';
 import { sha256, sha512 } from '@noble/hashes/sha2.js';
 import { Buffer } from 'buffer/index.js';
 
-// Stands in for node:crypto, of which consensus/ uses these functions in one form each.
+// Browser replacement for node:crypto. Each function supports only the call signature that consensus/ uses.
 
 const HASHES = { sha256, sha512 };
 
@@ -11,8 +11,8 @@ export function hash(algorithm: keyof typeof HASHES, bytes: Uint8Array, encoding
 }
 
 /**
- * As OpenSSL, and unlike the `verify` of the library: S * B - k * A must have the encoding that the signature has as R, without a
- * cofactor.
+ * Verifies like OpenSSL, and unlike the library's own `verify`: the encoding of S * B - k * A must equal the
+ * signature's R, without a cofactor.
  * @param key SubjectPublicKeyInfo of an Ed25519 key, which ends in the 32 bytes of the key.
  */
 export function verify(
@@ -21,7 +21,7 @@ export function verify(
   { key }: { key: Uint8Array },
   signature: Uint8Array,
 ): boolean {
-  // Not outside of the function: whoever only hashes needs no curves, and the build leaves them out.
+  // Kept inside the function so that the bundler can drop the curve code from bundles that only hash.
   const { Point } = ed25519;
   const publicKey = key.slice(-32);
   const r = signature.slice(0, 32);
@@ -53,7 +53,7 @@ export function createPrivateKey(key: DerKey): DerKey {
   return key;
 }
 
-/** `export` derives the public key, and is only called for a private one. */
+/** `export` derives the public key. It is only called if `der` is a private key. */
 export function createPublicKey(der: DerKey): DerKey & { export(): Buffer } {
   return { ...der, export: () => Buffer.from(ed25519.getPublicKey(der.key.slice(-32))) };
 }

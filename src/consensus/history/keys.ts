@@ -1,14 +1,14 @@
-// Version 1 of the rule that extracts keys from an entry (docs/history-formats.md). Members sign histories that follow from it,
-// so it must never change.
+// Version 1 of the rule that extracts keys from an entry (docs/history-formats.md). Members sign histories that depend
+// on this rule, so it must never change.
 
 export const MAX_KEYS = 8;
 export const MAX_KEY_BYTES = 256;
-/** Members use the keys below this prefix for requests and statements. */
+/** Keys with this prefix are reserved for the members' requests and statements. */
 export const RESERVED_KEY_PREFIX = 'minichain/';
 
 const OBJECT_START = /^[ \t\r\n]*\{/;
 
-/** The distinct keys of an entry's text, in their order. */
+/** Returns the distinct keys of an entry's text, in order of appearance. */
 export function keysOf(data: string): string[] {
   const field = keyFieldOf(data);
   if (Array.isArray(field)) return [...new Set(field.slice(0, MAX_KEYS).filter(isKey))];
@@ -19,7 +19,7 @@ export function isKey(value: unknown): value is string {
   return typeof value === 'string' && value !== '' && value.isWellFormed() && Buffer.byteLength(value) <= MAX_KEY_BYTES;
 }
 
-/** A warning for the writer if the entry has a field `key` that is ignored in whole or in part. */
+/** Returns a warning for the submitter if the entry has a `key` field that is ignored in whole or in part. */
 export function keyWarningOf(data: string): string | undefined {
   const field = keyFieldOf(data);
   if (field === undefined || isKey(field)) return undefined;

@@ -1,23 +1,23 @@
 // Version 1 of a history's bytes (docs/history-formats.md). Members must compute identical bytes, so it must never change.
 import type { Hash } from '../codec.js';
 
-/** Where an entry is in the chain. */
+/** The position of an entry in the chain. */
 export interface Position {
   readonly height: number;
-  /** Among the transactions of its block. The coinbase has 0, so the first entry has 1. */
+  /** Index among the block's transactions. The coinbase has index 0, so the first entry has 1. */
   readonly index: number;
 }
 
 export interface HistoryEntry extends Position {
-  /** The highest time of its block and all blocks before it, in seconds since the epoch. */
+  /** The highest time of the entry's block and all earlier blocks, in seconds since the epoch. */
   readonly time: number;
   readonly id: Hash;
-  /** The fingerprint of the key that signed it; null for an unsigned entry. */
+  /** Fingerprint of the signing key, or null for an unsigned entry. */
   readonly author: string | null;
   readonly data: string;
 }
 
-/** With its line feed. A history is the concatenation of its lines, in UTF-8. */
+/** Returns the entry's line, including the line feed. A history is the concatenation of its lines, in UTF-8. */
 export function historyLine({ height, index, time, id, author, data }: HistoryEntry): string {
   return `${JSON.stringify({ height, index, time, id, author, data })}\n`;
 }

@@ -18,11 +18,11 @@ it.each([
   [{ since: 1.5 }, 'whole seconds'],
   [{ until: 2 ** 32 + 1 }, 'whole seconds'],
   [{ since: 5, until: 5 }, 'earlier than'],
-])('refuses %j', (query, problem) => {
+])('rejects %j', (query, problem) => {
   expect(problemOfQuery(query)).toContain(problem);
 });
 
-it('has one form for equal queries', () => {
+it('gives equal queries the same canonical form', () => {
   const query = canonicalQuery({ until: 2, since: 0, authors: [author('a'), author('B'), author('a')], key: 'k' });
   expect(JSON.stringify(query)).toBe(`{"key":"k","authors":["${author('B')}","${author('a')}"],"since":0,"until":2}`);
   expect(canonicalQuery({ key: undefined, authors: [] })).toStrictEqual({});

@@ -10,13 +10,13 @@ export interface HistoryQuery {
   readonly key?: string | undefined;
   /** Fingerprints of keys. An entry matches if one of them signed it. */
   readonly authors?: readonly string[] | undefined;
-  /** In seconds since the epoch, inclusive. */
+  /** Start of the time range, in seconds since the epoch, inclusive. */
   readonly since?: number | undefined;
-  /** In seconds since the epoch, exclusive. */
+  /** End of the time range, in seconds since the epoch, exclusive. */
   readonly until?: number | undefined;
 }
 
-/** Why a query is not valid; undefined if it is. The fields may have any type. */
+/** Returns the reason why a query is invalid, or undefined if it is valid. The fields may have any type. */
 export function problemOfQuery({
   key,
   authors,
@@ -33,7 +33,9 @@ export function problemOfQuery({
   return isSeconds(since) && isSeconds(until) && since >= until ? 'since must be earlier than until' : undefined;
 }
 
-/** The only form of a query in signed texts: fields in a fixed order, and authors sorted without duplicates. */
+/**
+ * Returns the form of a query that signed texts use: fields in a fixed order, and authors sorted without duplicates.
+ */
 export function canonicalQuery({ key, authors = [], since, until }: HistoryQuery): HistoryQuery {
   return {
     ...(key !== undefined && { key }),

@@ -14,7 +14,7 @@ const statement = {
   sha256: 'ef'.repeat(32),
 };
 
-it('reads what it writes, and never one text as the other', () => {
+it('round-trips requests and statements, and never confuses the two', () => {
   expect(readRequest(requestText(request))).toEqual(request);
   expect(readStatement(statementText(statement))).toEqual(statement);
   expect(readRequest(statementText(statement))).toBeUndefined();
@@ -40,7 +40,7 @@ it.each<[string, (text: string) => string]>([
   ['an approval instead', () => 'minichain members: version 2 after ab'],
   ['a witness statement instead', () => 'minichain witness: block 1 is ab.'],
   ['null instead', () => 'null'],
-])('refuses a text with %s', (_, change) => {
+])('rejects a text with %s', (_, change) => {
   expect(readRequest(change(requestText(request)))).toBeUndefined();
   expect(readStatement(change(statementText(statement)))).toBeUndefined();
 });

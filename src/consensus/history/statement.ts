@@ -4,19 +4,19 @@ import { RESERVED_KEY_PREFIX } from './keys.js';
 import type { Position } from './line.js';
 import { canonicalQuery, problemOfQuery, type HistoryQuery } from './query.js';
 
-/** Of the key rule, the history lines and these texts. */
+/** Version of the key rule, the history lines and these texts. */
 const HISTORY_VERSION = 1;
 export const REQUEST_KEY = `${RESERVED_KEY_PREFIX}request`;
 export const statementKeyOf = (requestId: Hash): string => `${RESERVED_KEY_PREFIX}statement/${requestId}`;
 
-/** A member asks all members for a statement about a query. */
+/** A member's request that all members sign a statement about a query. */
 export interface HistoryRequest {
   readonly query: HistoryQuery;
   /** 32 hex digits, so that the same query can be requested again. */
   readonly nonce: string;
 }
 
-/** "These `count` entries are all that the log has for this query before this position." */
+/** A member's assertion that the log has exactly these `count` entries for the query before the given position. */
 export interface HistoryStatement {
   readonly requestId: Hash;
   readonly query: HistoryQuery;
@@ -24,10 +24,10 @@ export interface HistoryStatement {
   readonly before: Position;
   /** The time of the request, as in a history line. */
   readonly time: number;
-  /** The number of the member list's version that was in force at the request. */
+  /** The number of the member list version that was in force at the request. */
   readonly listVersion: number;
   readonly count: number;
-  /** Of the history's bytes, in hex. */
+  /** SHA-256 of the history's bytes, in hex. */
   readonly sha256: string;
 }
 

@@ -40,7 +40,7 @@ it('needs every member for version 1', () => {
   expect(isAccepted([by(OLD, successorOf(zero, OLD))], zero)).toBe(true);
 });
 
-it('says whose approval is missing', () => {
+it('reports whose approval is missing', () => {
   expect(pendingChanges(HISTORY, by(['acme', 'bolt'], ADD))).toMatchObject([
     { notApproved: [member('corp'), member('dora')], required: [member('dora')], isAccepted: false },
   ]);
@@ -65,7 +65,7 @@ it.each([
   expect(isAccepted([by([...OLD, 'dora', 'gone'], proposal)])).toBe(false);
 });
 
-it('keeps nothing of a flood by unknown keys, even if they name themselves', () => {
+it('discards a flood of approvals from unknown keys, even if they name themselves', () => {
   const flood = Array.from({ length: 2_000 }, (_, at): Approval => {
     const key = at.toString(16).padStart(64, '0');
     const proposal = { ...ADD, members: [{ name: 'eve', key }] };

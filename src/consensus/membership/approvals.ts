@@ -1,4 +1,4 @@
-// From approvals in the chain to the block at which the member list changes.
+// Counts the approvals in the chain to determine when the member list changes.
 import { quorumOf } from '../finality.js';
 import { hasKey, hasSameMembers, inForce, isRetired, isWellFormed, proposalText, readProposal } from './version.js';
 import type { History, ListedMember, MemberKey, Proposal } from './version.js';
@@ -9,7 +9,7 @@ export interface Approval {
   readonly proposal: Proposal;
   /** The text of the proposal. */
   readonly text: string;
-  /** Of the approvals of one key, the one with the highest serial counts. */
+  /** Only a key's approval with the highest serial counts. */
   readonly serial: number;
 }
 
@@ -19,7 +19,7 @@ export interface PendingChange {
   readonly approved: readonly ListedMember[];
   /** All members of the old and the new list that have not approved. Not all of them are needed. */
   readonly notApproved: readonly ListedMember[];
-  /** Those of them without whom the change cannot take effect: keys that are new to the log. */
+  /** The subset of `notApproved` that must approve before the change takes effect: keys that are new to the log. */
   readonly required: readonly ListedMember[];
   readonly isAccepted: boolean;
 }
@@ -30,7 +30,7 @@ export function approvalText(proposal: Proposal, serial: number): string {
   return `${proposalText(proposal)}serial ${serial}\n`;
 }
 
-/** @param data of a signed entry. @returns undefined for any text that is not exactly an approval. */
+/** Parses the data of a signed entry. @returns undefined for any text that is not exactly an approval. */
 export function readApproval(key: MemberKey, data: string): Approval | undefined {
   const [, text = '', serial] = APPROVAL.exec(data) ?? [];
   const proposal = readProposal(text);
@@ -38,9 +38,10 @@ export function readApproval(key: MemberKey, data: string): Approval | undefined
 }
 
 /**
- * The approvals that count after one more block. A key outside the list counts only while a member's approval names it, so
- * unknown keys cannot make the result grow.
- * @param standing those that counted before the block. @param added those in the block, in their order.
+ * Returns the approvals that count after one more block. A key outside the list counts only while a member's approval
+ * names it, so unknown keys cannot make the result grow.
+ * @param current the approvals that counted before the block.
+ * @param added the approvals in the block, in order.
  */
 export function standingAfter(
   history: History,
@@ -62,7 +63,7 @@ export function standingAfter(
   return [...byKey.values()].filter(({ key }) => hasKey(members, key) || isNamed(key));
 }
 
-/** The valid successors that have approvals, the one with the most first. */
+/** Returns the valid successors that have approvals, most approvals first. */
 export function pendingChanges(history: History, standing: readonly Approval[]): PendingChange[] {
   const byText = new Map<string, { proposal: Proposal; keys: MemberKey[] }>();
   for (const { text, proposal, key } of standing) {
@@ -74,12 +75,17 @@ export function pendingChanges(history: History, standing: readonly Approval[]):
     .sort((one, other) => other.approved.length - one.approved.length);
 }
 
-/** The successor that has enough approvals, if any. Two cannot have, because quorums of the old list overlap. */
+/**
+ * Returns the successor that has enough approvals, if any. There is at most one, because quorums of the old list
+ * overlap.
+ */
 export function acceptedBy(history: History, standing: readonly Approval[]): Proposal | undefined {
   return pendingChanges(history, standing).find(({ isAccepted }) => isAccepted)?.proposal;
 }
 
-/** It takes a quorum of the old list, a quorum of the new list, and every new key. In version 1 all keys are new. */
+/**
+ * A change needs a quorum of the old list, a quorum of the new list, and every new key. In version 1 all keys are new.
+ */
 export function changeOf(history: History, proposal: Proposal, keys: readonly MemberKey[]): PendingChange {
   const now = inForce(history);
   const hasApproved = ({ key }: ListedMember): boolean => keys.includes(key);
@@ -103,6 +109,6 @@ function isSuccessor(history: History, { number, members, stolen, dated, past, r
   if (members.some(({ key }) => isRetired(history, key) || stolen.includes(key))) return false;
   if (members.some(({ name, key }) => now.members.some((old) => old.key === key && old.name !== name))) return false;
   if (number === 1) return true;
-  // An approval of the list in force only withdraws an earlier one.
+  // Approving the list in force changes nothing. It only withdraws the key's earlier approval.
   return dated.length === 0 && past.length === 0 && (stolen.length > 0 || !hasSameMembers(members, now.members));
 }

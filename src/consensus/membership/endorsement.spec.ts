@@ -27,7 +27,7 @@ it('needs a quorum of the other keys in the file', () => {
   expect(isVouched(['dora'], [], fileOf(memberLine('dora')))).toBe(false);
 });
 
-it('refuses an old version in which keys that have left are a quorum', () => {
+it('rejects an old version in which keys that have left form a quorum', () => {
   expect(isVouched(['acme', 'gone', 'left'], ['acme', 'bolt'])).toBe(false);
   expect(isVouched(['acme', 'bolt', 'left'], ['acme', 'bolt'])).toBe(true);
 });

@@ -1,11 +1,11 @@
-// How a node that has no history of the member list decides which one to believe.
+// Lets a node without a history of the member list decide which history to trust.
 import { hashToBytes } from '../codec.js';
 import { isSignedBy } from '../ed25519.js';
 import { quorumOf } from '../finality.js';
 import { votersIn, type FileKey } from './member-file.js';
 import { hasKey, type MemberKey, type Version } from './version.js';
 
-/** A member's signature that says: this version is in force on my node. Its id covers all earlier versions. */
+/** A member's signed assertion that a version is in force on its node. The version's id covers all earlier versions. */
 export interface Endorsement {
   readonly key: MemberKey;
   /** 128 hex digits. */
@@ -22,7 +22,7 @@ export function isEndorsementOf(versionId: string, { key, signature }: Endorseme
   return isSignedBy(endorsementBytes(versionId), Buffer.from(key, 'hex'), Buffer.from(signature, 'hex'));
 }
 
-/** The voting keys of the file other than `ownKey`, and how many of them have to confirm a list. */
+/** Returns the file's voting keys other than `ownKey`, and how many of them must confirm a list. */
 export function confirmersOf(
   file: readonly FileKey[],
   ownKey: MemberKey | undefined,
@@ -32,8 +32,9 @@ export function confirmersOf(
 }
 
 /**
- * A newcomer trusts today's file, never the founders: their retired keys could forge a history.
- * @param endorsers keys whose endorsements of the version were checked.
+ * Reports whether enough keys in members.txt endorse the version. A new node trusts the current file and never the
+ * founders, whose retired keys could forge a history.
+ * @param endorsers keys whose endorsements of the version were verified.
  */
 export function isVouchedFor(
   version: Version,
@@ -43,7 +44,8 @@ export function isVouchedFor(
 ): boolean {
   const { keys, needed } = confirmersOf(file, ownKey);
   if (keys.filter((key) => endorsers.includes(key)).length < Math.max(1, needed)) return false;
-  // Endorsements of an old version can be replayed. That is harmless unless keys that have left are a quorum of it.
+  // Endorsements of an old version can be replayed. That is harmless unless keys that have left form a quorum of that
+  // version.
   const voters = votersIn(file);
   return version.members.filter(({ key }) => !hasKey(voters, key)).length < quorumOf(version.members.length);
 }

@@ -24,7 +24,7 @@ it.each([
   expect(readExport(file, GENESIS)?.map(({ id }) => id)).toEqual(HISTORY.map(({ id }) => id));
 });
 
-it('refuses an export with any line missing, or with a line added', () => {
+it('rejects an export with any line missing, or with a line added', () => {
   const lines = TEXT.split(/(?<=\n)/);
   const edited = [
     ...lines.map((_, at) => lines.toSpliced(at, 1).join('')),
@@ -35,7 +35,7 @@ it('refuses an export with any line missing, or with a line added', () => {
     expect(() => readExport(text, GENESIS)).toThrow(expect.objectContaining({ check: 'signers' }));
 });
 
-it('refuses the export of another network, and leaves a plain list to the caller', () => {
+it('rejects the export of another network, and returns undefined for a plain list', () => {
   expect(() => readExport(TEXT, 'ef'.repeat(32))).toThrow(expect.objectContaining({ check: 'network' }));
   expect(readExport(`# members\n${memberLine('acme')}`, GENESIS)).toBeUndefined();
 });

@@ -13,7 +13,7 @@ const VERSION_MARK = '#|';
 /** The last second of the year 9999. */
 const MAX_DATE_SECONDS = 253_402_300_799;
 
-/** The same bytes on all nodes. @param history with version 1 at least. */
+/** Returns the export, which is byte-identical on all nodes. @param history must contain version 1. */
 export function writeExport(history: History): string {
   const versions = history.slice(1).map(versionText).join('');
   const namespace = signatureNamespace(history[0].id);
@@ -26,7 +26,7 @@ export function writeExport(history: History): string {
 }
 
 /**
- * Reads an export. Its encoding, line ends and trailing blanks may have changed, but nothing else.
+ * Parses an export. Only its encoding, line endings and trailing blanks may have changed since it was written.
  * @returns undefined for a plain list, which has no `#|` lines. Version 0 of the result has no members.
  * @throws ProofError `network` if it is the export of another network, `signers` if it was changed.
  */
@@ -48,7 +48,7 @@ export function readExport(file: Uint8Array | string, genesis: Hash): History | 
   if (ownGenesis !== genesis) {
     throw new ProofError(
       'network',
-      `the proof is of the network ${genesis}, but the list was exported from ${ownGenesis}: ask for the export of the proof's network`,
+      `the proof is from the network ${genesis}, but the list was exported from ${ownGenesis}: ask for the export of the proof's network`,
     );
   }
   return history;
@@ -67,7 +67,10 @@ function versionTextsIn(lines: readonly string[]): string[] {
   return texts;
 }
 
-/** One line for each key that the history names. The dates are for ssh-keygen and minichain 0.2; grading does not use them. */
+/**
+ * Returns one line for each key in the history. The dates are for ssh-keygen and minichain 0.2; grading does not use
+ * them.
+ */
 export function fileKeysOfHistory(history: History): FileKey[] {
   const { dated, retiredAt } = rosterOfHistory(history);
   const stolen = stolenIn(history);
@@ -94,12 +97,15 @@ function writableDates(
   return { validAfter: validAfter > 0 ? validAfter : undefined, validBefore };
 }
 
-/** Of the export that ends with the last version of this history. */
+/** Returns the fingerprint of the export that ends with the last version of this history. */
 export function fingerprintOfHistory(history: History): string {
   return fingerprintOfText(writeExport(history));
 }
 
-/** Of a plain members.txt. It covers the network, names, keys and dates, but not order, comments or line ends. */
+/**
+ * Returns the fingerprint of a plain members.txt. It covers the network, names, keys and dates, but not order, comments
+ * or line endings.
+ */
 export function fingerprintOfFile(file: readonly FileKey[], genesis: Hash): string {
   const lines = file.map(({ name, key, validAfter, validBefore, isStolen }) =>
     JSON.stringify([name, key, validAfter ?? null, validBefore ?? null, isStolen]),
@@ -107,13 +113,16 @@ export function fingerprintOfFile(file: readonly FileKey[], genesis: Hash): stri
   return fingerprintOfText(['minichain members: file', genesis, ...lines.sort(), ''].join('\n'));
 }
 
-/** Accepts capitals and any separators. @returns undefined unless the text is a whole fingerprint. */
+/**
+ * Normalises a fingerprint, ignoring case, spaces, colons and hyphens. @returns undefined unless the text is a whole
+ * fingerprint.
+ */
 export function readFingerprint(text: string): string | undefined {
   const digits = text.toLowerCase().replaceAll(/[\s:-]/g, '');
   return /^[\da-f]{40}$/.test(digits) ? grouped(digits) : undefined;
 }
 
-/** 160 bits, because a member chooses part of the text and could search for a collision. */
+/** Fingerprints have 160 bits, because a member chooses part of the text and could search for a collision. */
 function fingerprintOfText(text: string): string {
   return grouped(sha256(Buffer.from(text)).toString('hex').slice(0, 40));
 }

@@ -1,10 +1,10 @@
-// What members.txt says, reduced to the keys that matter for one network.
+// The contents of members.txt, reduced to the keys that apply to one network.
 import type { Hash } from '../codec.js';
 import { membersOf, type SignerFile, type SignerLine } from '../proofs/allowed-signers.js';
 import type { DatedMember, ListedMember } from './version.js';
 
 export interface FileKey extends DatedMember {
-  /** Its line begins with `# stolen`. */
+  /** Whether the key's line begins with `# stolen`. */
   readonly isStolen: boolean;
 }
 
@@ -26,7 +26,9 @@ export function fileKeysOf({ lines, stolen }: SignerFile, genesis: Hash): FileKe
   return [...keysOf(lines, false), ...keysOf(stolen, true)];
 }
 
-/** Only `valid-before` or `# stolen` takes a vote away, whatever the date. */
+/**
+ * Returns the voting keys. A key loses its vote only through `# stolen` or a `valid-before` option, whatever its date.
+ */
 export function votersIn(file: readonly FileKey[]): ListedMember[] {
   const stolen = new Set(file.flatMap(({ key, isStolen }) => (isStolen ? key : [])));
   return file

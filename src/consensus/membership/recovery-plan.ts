@@ -1,4 +1,5 @@
-// The plan of a recovery: a version of the member list that every key in it signs, in place of a quorum of the old list.
+// A recovery plan installs a version of the member list that all its keys have signed, in place of a quorum of the old
+// list.
 import { locatorHeights, type BlockNode } from '../block-tree.js';
 import { hashToBytes, type Hash } from '../codec.js';
 import { isSignedBy } from '../ed25519.js';
@@ -17,7 +18,9 @@ export class RecoveryError extends Error {
 export interface PlacedBlock {
   readonly hash: Hash;
   readonly height: number;
-  /** Its ancestors at the heights of a block locator, so that a node without this block can find the fork. */
+  /**
+   * The block's ancestors at the heights of a block locator, so that a node without the block can find the fork point.
+   */
   readonly locator: readonly Hash[];
 }
 
@@ -31,13 +34,15 @@ export type RecoveryStart =
 
 export interface RecoverySignature {
   readonly key: MemberKey;
-  /** The signer's final block when it signed. Its consent does not cover the loss of later ones. */
+  /** The signer's final block at the time of signing. The signature does not consent to losing later final blocks. */
   readonly final: Hash;
   /** 128 hex digits. */
   readonly signature: string;
 }
 
-/** The new version is not a field: every node derives it, so it contains nothing that does not follow from these. */
+/**
+ * A recovery plan. Every node derives the new version from these fields, so the version cannot contain anything else.
+ */
 export interface RecoveryPlan {
   /** When the plan was made, in seconds since the epoch. Keys retire at this time. */
   readonly time: number;
@@ -48,9 +53,9 @@ export interface RecoveryPlan {
   readonly add: readonly ListedMember[];
   /** The versions that the recovery follows. Version 0 has members only if it is the last. */
   readonly history: History;
-  /** If the history ends with version 0: the keys of members.txt. */
+  /** The keys of members.txt, if the history ends with version 0. */
   readonly file: readonly FileKey[];
-  /** If the history ends with version 0: the other lists that signers had as version 0. */
+  /** The other lists that signers had as version 0, if the history ends with version 0. */
   readonly otherLists: readonly (readonly ListedMember[])[];
   /** The versions of branches that the recovery abandons. */
   readonly abandoned: readonly Version[];
@@ -68,7 +73,7 @@ export function placeOf(block: BlockNode): PlacedBlock {
   return { hash: block.hash, height: block.height, locator };
 }
 
-/** The version that the plan installs. @throws RecoveryError if the plan does not result in a valid one. */
+/** Returns the version that the plan installs. @throws RecoveryError if that version would be invalid. */
 export function recoveredVersion(plan: RecoveryPlan): Version {
   const { abandoned, add, file, history, otherLists, start, time, without } = plan;
   const now = inForce(history);
@@ -85,7 +90,7 @@ export function recoveredVersion(plan: RecoveryPlan): Version {
   const early = now.number === 0 ? listsBeforeTheLog(now.members, members, file) : { dated: [], past: [] };
   const dropped = abandoned.flatMap((version) => [...version.past, version.members]);
   const dated = [...early.dated, ...(now.number === 0 ? abandoned.flatMap((version) => version.dated) : [])];
-  // Reading the text back gives the order and the id that every node gets from disk.
+  // Parsing the text again yields the same order and id that every node later reads from disk.
   const version = readVersion(
     versionText({
       number: now.number + 1,
@@ -103,7 +108,7 @@ export function recoveredVersion(plan: RecoveryPlan): Version {
   return version;
 }
 
-/** Covers the new version, and all else that signers are shown. */
+/** Returns a hash of the new version and of everything else that signers are shown. */
 export function planId(plan: RecoveryPlan): string {
   const { abandoned, add, start, without } = plan;
   const lines = [
@@ -121,7 +126,7 @@ export function recoveryBytes(plan: RecoveryPlan, final: Hash): Buffer {
   return Buffer.concat([DOMAIN, Buffer.from(planId(plan), 'hex'), hashToBytes(final)]);
 }
 
-/** @throws RecoveryError unless every signature is valid and by a key of the new list. */
+/** @throws RecoveryError unless every signature is valid and was made by a key of the new list. */
 export function checkSignatures(plan: RecoveryPlan): void {
   const { members } = recoveredVersion(plan);
   const isValid = ({ key, final, signature }: RecoverySignature): boolean =>
@@ -136,7 +141,7 @@ export function missingSigners(plan: RecoveryPlan): ListedMember[] {
   return recoveredVersion(plan).members.filter(({ key }) => !plan.signatures.some((signed) => signed.key === key));
 }
 
-/** The keys in the plan that a node with this history and members.txt has never seen under their names. */
+/** Returns the plan's keys that appear under the same name neither in the node's history nor in its members.txt. */
 export function unknownKeys(plan: RecoveryPlan, history: History, file: readonly FileKey[]): ListedMember[] {
   const known = [...everyoneIn(history), ...file];
   const named = everyoneIn([...plan.history.slice(1), recoveredVersion(plan)]);

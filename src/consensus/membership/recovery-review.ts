@@ -1,25 +1,25 @@
-// Compares the plan of a recovery with what one node knows, and amends it with what only that node knows.
+// Compares a recovery plan with one node's state, and amends the plan with information that only this node has.
 import { locatorHeights, type BlockNode } from '../block-tree.js';
 import type { Hash } from '../codec.js';
 import type { VotedChain } from '../finality.js';
 import { RecoveryError, placeOf, type RecoveryPlan } from './recovery-plan.js';
 import { hasSameMembers, inForce, type History, type Version } from './version.js';
 
-/** What a stopped node knows. */
+/** The state of a stopped node. */
 export interface NodeKnowledge {
   readonly chain: Pick<VotedChain, 'node' | 'contains'>;
   readonly history: History;
-  /** Its highest final block, which may be missing from the chain after a restore. */
+  /** The node's highest final block, which may be missing from the chain after a restore. */
   readonly final: Hash;
   readonly hasContradiction: boolean;
-  /** Has the node counted votes with its version 0? Otherwise that is only what its members.txt says. */
+  /** Whether the node has counted votes under its version 0. If not, version 0 merely reflects its members.txt. */
   readonly isPinned: boolean;
 }
 
 export type Amendment = 'later-versions' | 'abandoned-versions' | 'other-list' | 'higher-final-block';
 
 export interface Amended {
-  /** Without signatures if there are amendments. */
+  /** The resulting plan. Any amendment removes all signatures. */
   readonly plan: RecoveryPlan;
   readonly amendments: readonly Amendment[];
 }
@@ -30,7 +30,7 @@ export function versionsMissingFrom(plan: RecoveryPlan, history: History): Versi
   return history.filter(({ id }) => !known.has(id));
 }
 
-/** @throws RecoveryError if the plan is of another network, is outdated, or contradicts the blocks of this node. */
+/** @throws RecoveryError if the plan is for another network, is outdated, or contradicts this node's blocks. */
 export function checkApplies(plan: RecoveryPlan, { chain, history }: NodeKnowledge): void {
   const [planned, own] = [plan.history[0].id, history[0].id];
   if (planned !== own) {
@@ -52,7 +52,7 @@ export function checkApplies(plan: RecoveryPlan, { chain, history }: NodeKnowled
   }
 }
 
-/** @throws RecoveryError if no amendment can make the plan right for this node. */
+/** @throws RecoveryError if no amendment can make the plan valid for this node. */
 export function amend(original: RecoveryPlan, node: NodeKnowledge): Amended {
   checkApplies(original, node);
   const amendments: Amendment[] = [];

@@ -61,7 +61,7 @@ it('keeps a stolen line without dates in the older lists of a file, but not in f
   expect(graded(older, { acme: 1, bolt: 1 })).toBeUndefined();
 });
 
-it('sees no smaller list between keys whose dates are one second apart', () => {
+it('infers no smaller list between keys whose dates are one second apart', () => {
   const next = memberLine('bolt', 'valid-after="20270101000001Z"', 'b2');
   const roster = rosterOfFile(fileOf(ACME, memberLine('bolt', UNTIL), next));
   expect(graded(roster, { acme: 1 })).toBeUndefined();

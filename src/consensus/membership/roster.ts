@@ -1,21 +1,21 @@
-// All lists that may have signed a proof, and what a set of signatures is worth by them.
+// Collects all member lists that may have signed a proof, and grades a set of signatures against them.
 import { quorumOf } from '../finality.js';
 import { votersIn, type FileKey } from './member-file.js';
 import { hasKey, stolenIn } from './version.js';
 import type { DatedMember, History, ListedMember, MemberKey } from './version.js';
 
 export interface Roster {
-  /** The oldest first. The last one is in force. */
+  /** The member lists, oldest first. The last one is in force. */
   readonly lists: readonly (readonly ListedMember[])[];
-  /** Their signatures are ignored. They do not lower any quorum. */
+  /** Stolen keys. Their signatures are ignored, but they still count towards the size of a quorum. */
   readonly stolen: readonly MemberKey[];
-  /** The lines from before the list was in the log. */
+  /** The lines of members.txt from before the list was stored in the log. */
   readonly dated: readonly DatedMember[];
   /** When keys left the list, in seconds since the epoch. */
   readonly retiredAt: ReadonlyMap<MemberKey, number>;
 }
 
-/** A cosignature that was checked. */
+/** A verified cosignature. */
 export interface Signature {
   readonly key: MemberKey;
   /** In seconds since the epoch. */
@@ -24,8 +24,8 @@ export interface Signature {
 
 /**
  * - `full`: a quorum of the list in force.
- * - `earlier`: a quorum of an earlier list, which includes two of today's members.
- * - `weak`: a quorum, but with fewer than two of today's members, or only by the dates of the list.
+ * - `earlier`: a quorum of an earlier list, including two current members.
+ * - `weak`: a quorum with fewer than two current members, or one that follows only from the dates in the list.
  */
 export type Grade = 'full' | 'earlier' | 'weak';
 
@@ -34,16 +34,18 @@ export type Weakness = 'former-members' | 'dates-only' | 'below-quorum';
 
 export interface Grading {
   readonly grade: Grade;
-  /** undefined unless the grade is weak. */
+  /** Undefined unless the grade is weak. */
   readonly weakness: Weakness | undefined;
-  /** The entry existed by then, in seconds since the epoch. */
+  /** The time by which the entry provably existed, in seconds since the epoch. */
   readonly time: number;
   /** The list whose quorum has signed (for `dates-only`, the signers), and the size of that quorum. */
   readonly list: readonly ListedMember[];
   readonly needed: number;
 }
 
-/** A plain members.txt: its dates say which lists there were, but not which of them applies to a proof. */
+/**
+ * Builds the roster of a plain members.txt. Its dates show which lists existed, but not which one applies to a proof.
+ */
 export function rosterOfFile(file: readonly FileKey[]): Roster {
   const stolen = file.flatMap(({ key, isStolen }) => (isStolen ? key : []));
   // A stolen key stays in the older lists, whose quorums it must not lower, but it is never in force.
@@ -53,7 +55,7 @@ export function rosterOfFile(file: readonly FileKey[]): Roster {
   return { lists, stolen, dated: file, retiredAt: retirementsByDates(file) };
 }
 
-/** @param history with version 1 at least. Version 0 is not part of the log. */
+/** @param history must contain version 1. Version 0 is not part of the log. */
 export function rosterOfHistory(history: History): Roster {
   const versions = history.slice(1);
   const dated = versions.flatMap((version) => version.dated);
@@ -77,7 +79,8 @@ export function gradeSignatures(roster: Roster, signatures: readonly Signature[]
   const vouching = beforeRetirement(roster, sorted);
   const vouchersNeeded = Math.min(2, namesIn(lists.flat()));
   let weak: Grading | undefined;
-  // The newest list with a quorum sets the time. The earliest time of any list would let a founder choose it.
+  // The newest list with a quorum sets the time. Using the earliest time of any list would let a founder choose the
+  // time.
   for (const list of lists.toReversed()) {
     const needed = quorumOf(namesIn(list));
     const time = timeOfQuorum(list, needed, sorted);
@@ -117,12 +120,12 @@ export function gradeWithNeed(roster: Roster, signatures: readonly Signature[], 
   return undefined;
 }
 
-/** Without those of stolen keys, sorted by time. */
+/** Returns the signatures sorted by time, without those of stolen keys. */
 function usableSignatures({ stolen }: Roster, signatures: readonly Signature[]): Signature[] {
   return signatures.filter(({ key }) => !stolen.includes(key)).sort((one, other) => one.time - other.time);
 }
 
-/** The keys in force, and the keys in `list` that a current member has since replaced. */
+/** Returns the keys in force, and the keys in `list` that a current member has since replaced. */
 function todaysKeysIn({ lists }: Roster, list: readonly ListedMember[]): ListedMember[] {
   const today = lists.at(-1) ?? [];
   const later = lists.slice(lists.indexOf(list));
@@ -135,7 +138,7 @@ function beforeRetirement({ retiredAt }: Roster, signatures: readonly Signature[
   return signatures.filter(({ key, time }) => time <= (retiredAt.get(key) ?? Infinity));
 }
 
-/** The rule of minichain 0.2, which also accepts signatures from both sides of a date. */
+/** Grades by the rule of minichain 0.2, which also accepts signatures from both sides of a date. */
 function gradeByDates(dated: readonly DatedMember[], sorted: readonly Signature[]): Grading | undefined {
   const valid = withinDates(dated, sorted);
   const last = valid.at(-1);
@@ -150,7 +153,10 @@ function withinDates(dated: readonly DatedMember[], signatures: readonly Signatu
   return signatures.filter(({ key, time }) => hasKey(validAt(dated, time), key));
 }
 
-/** When `needed` different members of the list had signed. @param sorted by time. */
+/**
+ * Returns the time by which `needed` different members of the list had signed. @param sorted signatures in order of
+ * time.
+ */
 export function timeOfQuorum(
   list: readonly ListedMember[],
   needed: number,
@@ -164,13 +170,13 @@ export function timeOfQuorum(
   return undefined;
 }
 
-/** The list just before each date, and the list after the last one. */
+/** Returns the list that was valid just before each date, and the list after the last date. */
 function listsByDates(dated: readonly DatedMember[]): DatedMember[][] {
   const times = new Set([Infinity]);
   for (const { validAfter, validBefore } of dated) {
-    // A whole second, so that a key which begins one second after its predecessor ends leaves no gap.
+    // Go back a whole second, so that a key that begins one second after its predecessor ends leaves no gap.
     if (validAfter !== undefined) times.add(validAfter - 1);
-    // Half a second, so that a key which begins at the same second is not yet included.
+    // Go back half a second, so that a key that begins in the same second is not yet included.
     if (validBefore !== undefined) times.add(validBefore - 0.5);
   }
   return [...times]

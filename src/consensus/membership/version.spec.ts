@@ -57,7 +57,7 @@ it.each([
   ['a quote in a name', TEXT.replace('%20', '%22')],
   ['another key type', TEXT.replace('AAAAC3', 'AAAAB3')],
   ['an empty past list', `${TEXT}past \n`],
-])('refuses a proposal with %s', (_, text) => {
+])('rejects a proposal with %s', (_, text) => {
   expect(readProposal(text)).toBeUndefined();
 });
 

@@ -17,10 +17,10 @@ export interface DatedMember extends ListedMember {
   readonly validBefore: number | undefined;
 }
 
-/** Where a version that people have forced with `member recover` begins. */
+/** The starting point of a version that operators have forced with `member recover`. */
 export interface RecoveryPoint {
   readonly block: Hash;
-  /** A child of that block. Its branch is barred. */
+  /** A child of `block` whose branch is barred. */
   readonly droppedChild: Hash | undefined;
 }
 
@@ -40,7 +40,7 @@ export interface Proposal {
 }
 
 export interface Version extends Proposal {
-  /** Votes sign this in place of the genesis. */
+  /** The version's id, which votes sign in place of the genesis hash. */
   readonly id: string;
   /** The block at which the version takes effect. */
   readonly block: Hash;
@@ -71,7 +71,7 @@ export function hasSameMembers(one: readonly ListedMember[], other: readonly Lis
   return one.length === other.length && one.every(isInOther);
 }
 
-/** Every key that these versions name, with repetitions, the oldest first. */
+/** Returns every key that these versions name, oldest first, including duplicates. */
 export function everyoneIn(versions: readonly Proposal[]): ListedMember[] {
   return versions.flatMap(({ dated, past, members }) => [...dated, ...past.flat(), ...members]);
 }
@@ -85,7 +85,10 @@ export function lastRecoveryTime(history: History): number {
   return history.findLast(({ recovery }) => recovery !== undefined)?.time ?? 0;
 }
 
-/** A key that has left the list never returns. Version 0 plays no part, because it can differ between nodes. */
+/**
+ * Reports whether the key has left the list; such a key can never return. Version 0 is ignored, because it can differ
+ * between nodes.
+ */
 export function isRetired(history: History, key: MemberKey): boolean {
   return (
     !hasKey(inForce(history).members, key) &&
@@ -93,7 +96,10 @@ export function isRetired(history: History, key: MemberKey): boolean {
   );
 }
 
-/** The list before any is in the log. Its id is the genesis, so its votes are those of minichain 0.2. */
+/**
+ * Returns the version that applies until the log contains a list. Its id is the genesis hash, so its votes are
+ * compatible with minichain 0.2.
+ */
 export function versionZero(genesis: Hash, members: readonly ListedMember[]): Version {
   const empty = { stolen: [], dated: [], past: [], recovery: undefined };
   return { ...empty, number: 0, after: '', members, id: genesis, block: genesis, time: 0 };
@@ -149,7 +155,10 @@ export function readVersion(text: string): Version | undefined {
   return proposal === undefined || block === undefined ? undefined : versionOf(proposal, block, Number(time));
 }
 
-/** @param texts of version 1 and its successors. @returns undefined unless each follows the one before it. */
+/**
+ * @param texts the texts of version 1 and its successors.
+ * @returns undefined unless each version follows the previous one.
+ */
 export function readHistory(zero: Version, texts: readonly string[]): History | undefined {
   const history: [Version, ...Version[]] = [zero];
   for (const text of texts) {
@@ -161,18 +170,18 @@ export function readHistory(zero: Version, texts: readonly string[]): History | 
   return history;
 }
 
-/** At least one member, and no name or key twice. */
+/** Reports whether the list has at least one member and no duplicate name or key. */
 export function isWellFormed(members: readonly ListedMember[]): boolean {
   const distinct = (values: readonly string[]): boolean => new Set(values).size === members.length;
   return members.length > 0 && distinct(members.map(({ name }) => name)) && distinct(members.map(({ key }) => key));
 }
 
-/** Other names could not be written to members.txt. */
+/** Reports whether the name can be written to members.txt. */
 export function isMemberName(name: string): boolean {
   return /^[^\p{Cc}",]+$/u.test(name);
 }
 
-/** OpenSSH's base64, as in members.txt. */
+/** Returns the key in OpenSSH's base64 form, as in members.txt. */
 export function keyText(key: MemberKey): string {
   return publicKeyLine(Buffer.from(key, 'hex')).replace('ssh-ed25519 ', '');
 }
@@ -196,7 +205,7 @@ function readName(word: string): string | undefined {
   }
 }
 
-/** @param words name, key, name, key, ... */
+/** @param words alternating names and keys. */
 function readMembers(words: readonly string[]): ListedMember[] {
   const members: ListedMember[] = [];
   for (let at = 0; at < words.length; at += 2) {
@@ -215,7 +224,7 @@ function readRecovery([block = '', child = '']: readonly string[]): RecoveryPoin
   return HASH.test(block) ? { block, droppedChild: HASH.test(child) ? child : undefined } : undefined;
 }
 
-/** As `ssh-keygen -l` prints it. */
+/** Returns the key's fingerprint as `ssh-keygen -l` prints it. */
 export function fingerprintOfKey(key: MemberKey): string {
   return fingerprintOf(Buffer.from(key, 'hex'));
 }

@@ -21,7 +21,7 @@ it.each([
   ['stale', 'a renamed key', [ACME, memberLine('dora', '', 'bolt')]],
   ['stale', 'two voting keys of one member', [ACME, BOLT, memberLine('bolt', 'namespaces="*"', 'new')]],
   ['stale', 'no voter', [memberLine('acme', UNTIL), memberLine('bolt', UNTIL)]],
-])('is "%s" for a file with %s', (kind, _, lines) => {
+])('returns "%s" for a file with %s', (kind, _, lines) => {
   expect(wishOf(HISTORY, fileOf(...lines)).kind).toBe(kind);
 });
 

@@ -1,4 +1,4 @@
-// From a company's members.txt to the successor that its node approves.
+// Derives from a company's members.txt the successor list that its node approves.
 import { votersIn, type FileKey } from './member-file.js';
 import { hasKey, hasSameMembers, inForce, isRetired, isWellFormed, stolenIn } from './version.js';
 import type { History, ListedMember, Proposal } from './version.js';
@@ -6,9 +6,9 @@ import type { History, ListedMember, Proposal } from './version.js';
 export type Wish =
   /** The file describes the list in force. Approving `proposal` withdraws an earlier approval. */
   | { readonly kind: 'same'; readonly proposal: Proposal }
-  /** The file asks for other members, or declares a key stolen. */
+  /** The file lists different members, or declares a key stolen. */
   | { readonly kind: 'change'; readonly proposal: Proposal }
-  /** The file is older than the list in force, or was edited wrongly. It approves nothing. */
+  /** The file is older than the list in force, or was edited incorrectly. The node approves nothing. */
   | { readonly kind: 'stale'; readonly reason: string };
 
 export function wishOf(history: History, file: readonly FileKey[]): Wish {
@@ -29,18 +29,21 @@ export function wishOf(history: History, file: readonly FileKey[]): Wish {
   return { kind: isSameList && stolen.length === 0 ? 'same' : 'change', proposal };
 }
 
-/** What version 1 has to record, so that the proofs of version 0 keep verifying. */
+/** Returns the earlier lists that version 1 must record so that proofs signed under version 0 remain valid. */
 export function listsBeforeTheLog(
   zero: readonly ListedMember[],
   members: readonly ListedMember[],
   file: readonly FileKey[],
 ): Pick<Proposal, 'dated' | 'past'> {
   const hasDates = file.some(({ validAfter, validBefore }) => (validAfter ?? validBefore) !== undefined);
-  // Stolen lines stay: without them, an old list would have a lower quorum.
+  // Stolen lines are kept, because an old list would have a lower quorum without them.
   return { dated: hasDates ? file : [], past: hasSameMembers(zero, members) ? [] : [zero] };
 }
 
-/** A missing line is not a removal: otherwise a restored backup of the file would undo a change. */
+/**
+ * Returns the reason why the file is stale, if it is. A missing line does not count as a removal, because restoring a
+ * backup of the file would then undo a change.
+ */
 function whyStale(history: History, file: readonly FileKey[]): string | undefined {
   const { members } = inForce(history);
   const lacking = members.find(({ key }) => !hasKey(file, key));
