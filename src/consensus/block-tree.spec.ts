@@ -20,7 +20,7 @@ describe('linkHeader', () => {
 describe('ancestorAt', () => {
   const nodes = linkTimes([0, 1, 2, 3], BITS);
 
-  it('finds every height from 0 to the node\'s own, and returns undefined outside that range', () => {
+  it("finds every height from 0 to the node's own, and returns undefined outside that range", () => {
     for (const node of nodes) expect(ancestorAt(nodes[3]!, node.height)).toBe(node);
     expect(ancestorAt(nodes[3]!, 4)).toBeUndefined();
     expect(ancestorAt(nodes[3]!, -1)).toBeUndefined();

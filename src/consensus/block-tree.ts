@@ -87,9 +87,9 @@ export function medianTimePast(node: BlockNode, span: number): number {
   const times: number[] = [];
   for (let at: BlockNode | undefined = node; at !== undefined && times.length < span; at = at.parent) {
     // Insertion sort, descending. The times are few and mostly in order already; sort() takes three times as long.
-    let place = times.length;
-    for (; place > 0 && times[place - 1]! < at.time; place--) times[place] = times[place - 1]!;
-    times[place] = at.time;
+    let slot = times.length;
+    for (; slot > 0 && times[slot - 1]! < at.time; slot--) times[slot] = times[slot - 1]!;
+    times[slot] = at.time;
   }
   return times[(times.length - 1) >> 1]!;
 }

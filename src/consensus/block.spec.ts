@@ -34,7 +34,7 @@ describe('block', () => {
     expect(decodeBlock(many.bytes).transactions).toEqual(many.transactions);
   });
 
-  it('rejects every truncation, with the header\'s or the body\'s error code', () => {
+  it("rejects every truncation, with the header's or the body's error code", () => {
     for (let length = 0; length < block.bytes.length; length++) {
       const expected = length < HEADER_BYTES ? 'bad-header-encoding' : 'bad-blk-encoding';
       expect(ruleOf(block.bytes.subarray(0, length))).toBe(expected);

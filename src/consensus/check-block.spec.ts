@@ -20,7 +20,7 @@ describe('checkBlock', () => {
     expect(ruleOfList(coinbase, a, b, c)).toBeUndefined();
   });
 
-  it('checks the body against the header\'s Merkle root', () => {
+  it("checks the body against the header's Merkle root", () => {
     const { header } = committedBlock([coinbase, a, b]);
     for (const list of [[], [coinbase], [coinbase, a], [coinbase, b, a], [coinbase, a, c], [a, b]]) {
       expect(ruleOf(createBlock(header, list))).toBe('bad-txnmrklroot');
@@ -120,12 +120,12 @@ describe('checkConnect', () => {
   const block = committedBlock([coinbase, a, b]);
 
   it('looks up every transaction, including the coinbase', () => {
-    const asked: string[] = [];
+    const lookedUp: string[] = [];
     checkConnect(block, (id) => {
-      asked.push(id);
+      lookedUp.push(id);
       return false;
     });
-    expect(asked).toEqual([coinbase.id, a.id, b.id]);
+    expect(lookedUp).toEqual([coinbase.id, a.id, b.id]);
   });
 
   it.each([

@@ -36,7 +36,9 @@ export function checkBlock(block: Block, params: Pick<ConsensusParams, 'maxBlock
     }
     checkTransaction(transaction);
     if (seen.has(transaction.id)) {
-      throw new RuleError('txn-already-in-chain', `transaction ${transaction.id} appears twice in the block`, { index });
+      throw new RuleError('txn-already-in-chain', `transaction ${transaction.id} appears twice in the block`, {
+        index,
+      });
     }
     seen.add(transaction.id);
   }

@@ -48,7 +48,7 @@ describe('checkProofOfWork', () => {
     expect(ruleOf(ZERO_HASH, bits)).toBe('high-hash');
   });
 
-  it('compares the hash with the header\'s target, not with the limit', () => {
+  it("compares the hash with the header's target, not with the limit", () => {
     const target = '00000fff'.padEnd(64, '0');
     expect(ruleOf(target, 0x1e0fff00)).toBeUndefined();
     expect(ruleOf(`${target.slice(0, 63)}1`, 0x1e0fff00)).toBe('high-hash');
@@ -86,7 +86,7 @@ describe('checkHeaderContext', () => {
     expect(ruleOf({ time: 49 }, { fastBlocks: true })).toBe('time-too-old');
   });
 
-  it('accepts a time before the parent\'s if it is above the median', () => {
+  it("accepts a time before the parent's if it is above the median", () => {
     const late = linkTimes([10, 20, 30, 99], LIMIT).at(-1)!;
     expect(brokenRule(() => checkHeaderContext(header({ time: 31 }), fakeHash(1), late, PARAMS, NOW))).toBeUndefined();
   });

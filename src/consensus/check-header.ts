@@ -41,11 +41,11 @@ export function checkHeaderContext(
 ): void {
   const height = parent.height + 1;
   checkBits(header, parent, params);
-  const checkpoint = params.checkpoints.get(height);
-  if (checkpoint !== undefined && checkpoint !== hash) {
-    throw new RuleError('checkpoint-mismatch', `height ${height} must be ${checkpoint}, not ${hash}`, {
+  const pinnedHash = params.checkpoints.get(height);
+  if (pinnedHash !== undefined && pinnedHash !== hash) {
+    throw new RuleError('checkpoint-mismatch', `height ${height} must be ${pinnedHash}, not ${hash}`, {
       height,
-      expected: checkpoint,
+      expected: pinnedHash,
     });
   }
   checkMedianTime(header, parent, params);

@@ -5,13 +5,13 @@ export type Hash = string;
 
 export const ZERO_HASH: Hash = '0'.repeat(64);
 
-const shown = Buffer.alloc(32);
+const reversed = Buffer.alloc(32);
 
 /** Converts the 32 bytes at `start`, in internal order, to a Hash. */
 export function hashFromBytes(bytes: Uint8Array, start = 0): Hash {
   // A manual loop, because this runs for every header and id and reverse() takes twice as long.
-  for (let at = 0, from = start + 31; at < 32; at++, from--) shown[at] = bytes[from]!;
-  return shown.toString('hex');
+  for (let at = 0, from = start + 31; at < 32; at++, from--) reversed[at] = bytes[from]!;
+  return reversed.toString('hex');
 }
 
 /** The 32 bytes of a Hash in internal order. @throws RangeError when `hash` is not 64 hex digits. */

@@ -49,7 +49,7 @@ function ann(chain: Tree, options: Partial<FinalityOptions<Vote>> = {}): Finalit
 }
 
 /** Creates a linear chain of blocks 1 to `height`. */
-function line(height: number): Tree {
+function linearChain(height: number): Tree {
   const chain = new Tree();
   for (let number = 1; number <= height; number++) chain.add(number, number - 1);
   return chain;
@@ -75,7 +75,7 @@ describe('quorumOf', () => {
 
 describe('finalising a block', () => {
   it('succeeds after a quorum has prepared the block and committed to it', () => {
-    const core = ann(line(1));
+    const core = ann(linearChain(1));
     expect(core.next(sign)).toEqual([vote('ann', 'prepare', 1, 1)]);
     core.take([vote('bob', 'prepare', 1, 1)]);
     expect(core.certified.hash).toBe(fakeHash(1));
@@ -87,13 +87,13 @@ describe('finalising a block', () => {
   });
 
   it('does not succeed with prepare votes alone, even from all members', () => {
-    const core = ann(line(1));
+    const core = ann(linearChain(1));
     core.take(THREE.map((name) => vote(name, 'prepare', 1, 1)));
     expect(core.final.hash).toBe(fakeHash(0));
   });
 
   it('does not succeed with votes from one member, from non-members, or for different blocks or rounds', () => {
-    const core = ann(line(2), { self: undefined });
+    const core = ann(linearChain(2), { self: undefined });
     expect(core.take(['zoe', 'yan', 'xia'].map((name) => vote(name, 'commit', 1, 1)))).toEqual([]);
     core.take([vote('bob', 'commit', 1, 1), vote('bob', 'commit', 1, 1)]);
     core.take([vote('cyd', 'commit', 2, 1), vote('ann', 'commit', 1, 2)]);
@@ -103,7 +103,7 @@ describe('finalising a block', () => {
 
   it('accepts a quorum of the previous list until a block is final under the new one', () => {
     const lists = [[...THREE, 'dee'], THREE];
-    const core = ann(line(1), { lists });
+    const core = ann(linearChain(1), { lists });
     core.take([vote('bob', 'commit', 1, 1), vote('cyd', 'commit', 1, 1)]);
     expect(core.final.hash).toBe(fakeHash(1));
     lists.pop();
@@ -112,7 +112,7 @@ describe('finalising a block', () => {
   });
 
   it('waits for the block if its votes arrive first', () => {
-    const chain = line(1);
+    const chain = linearChain(1);
     const core = ann(chain);
     core.take([vote('bob', 'commit', 4, 2), vote('cyd', 'commit', 4, 2)]);
     expect(core.missing?.hash).toBe(fakeHash(2));
@@ -124,7 +124,7 @@ describe('finalising a block', () => {
   });
 
   it('stops fetching a block that was only prepared in an earlier round', () => {
-    const core = ann(line(1));
+    const core = ann(linearChain(1));
     core.take([vote('bob', 'prepare', 1, 9), vote('cyd', 'prepare', 1, 9)]);
     expect(core.missing?.hash).toBe(fakeHash(9));
     core.take([vote('bob', 'commit', 2, 1), vote('cyd', 'commit', 2, 1)]);
@@ -132,7 +132,7 @@ describe('finalising a block', () => {
   });
 
   it('reports the final block as missing after a restart without the chain', () => {
-    const core = ann(line(1));
+    const core = ann(linearChain(1));
     core.take([vote('bob', 'commit', 4, 1), vote('cyd', 'commit', 4, 1)]);
     const chain = new Tree();
     const after = ann(chain, { record: core.record });
@@ -145,7 +145,7 @@ describe('finalising a block', () => {
   it.each([1, 2, 3])(
     'keeps the final block against a conflicting quorum in round %i, and records the contradiction',
     (round) => {
-      const chain = line(1);
+      const chain = linearChain(1);
       chain.add(9, 0);
       const core = ann(chain, { self: undefined });
       core.take([vote('ann', 'commit', 2, 1), vote('bob', 'commit', 2, 1)]);
@@ -161,7 +161,7 @@ describe('finalising a block', () => {
 describe('fork choice', () => {
   /** Creates the branches 1-2 and 11-12-13 on the genesis. */
   function fork(): { chain: Tree; short: BlockNode; long: BlockNode } {
-    const chain = line(2);
+    const chain = linearChain(2);
     const short = chain.tip;
     chain.add(11, 0);
     chain.add(12, 11);
@@ -198,7 +198,7 @@ describe('fork choice', () => {
 
 describe('a member', () => {
   it('prepares only descendants of the highest certified block', () => {
-    const chain = line(1);
+    const chain = linearChain(1);
     chain.add(11, 0);
     const core = ann(chain);
     core.take([vote('bob', 'prepare', 1, 1), vote('cyd', 'prepare', 1, 1)]);
@@ -206,18 +206,18 @@ describe('a member', () => {
   });
 
   it('does not join others who prepare an ancestor of the certified block', () => {
-    const core = ann(line(3));
+    const core = ann(linearChain(3));
     core.take([vote('bob', 'prepare', 1, 2), vote('cyd', 'prepare', 1, 2)]);
     core.take([vote('bob', 'prepare', 2, 1), vote('cyd', 'prepare', 2, 1)]);
     expect(core.next(sign).at(-1)).toEqual(vote('ann', 'prepare', 3, 3, 2));
-    const other = ann(line(3));
+    const other = ann(linearChain(3));
     other.take([vote('bob', 'prepare', 1, 2), vote('cyd', 'prepare', 1, 2)]);
     other.take([vote('bob', 'prepare', 2, 1)]);
     expect(other.next(sign)).toEqual([vote('ann', 'commit', 1, 2), vote('ann', 'prepare', 2, 3, 1)]);
   });
 
   it('does not commit to a certificate after it has prepared in a later round', () => {
-    const core = ann(line(1));
+    const core = ann(linearChain(1));
     const [first] = core.next(sign);
     core.take([vote('cyd', 'prepare', 1, 7)]);
     expect(core.next(sign, OVERDUE)).toEqual([vote('ann', 'prepare', 2, 1)]);
@@ -228,7 +228,7 @@ describe('a member', () => {
   });
 
   it('advances after a failed round, but not on its own', () => {
-    const core = ann(line(1));
+    const core = ann(linearChain(1));
     core.next(sign);
     expect([core.next(sign), core.next(sign, OVERDUE)]).toEqual([[], []]);
     core.take([vote('bob', 'prepare', 1, 8)]);
@@ -238,12 +238,12 @@ describe('a member', () => {
   });
 
   it('catches up immediately with a quorum that is rounds ahead, but ignores a single vote for an implausibly high round', () => {
-    const core = ann(line(1), { lists: [['ann', 'bob', 'cyd', 'dee']] });
+    const core = ann(linearChain(1), { lists: [['ann', 'bob', 'cyd', 'dee']] });
     core.next(sign);
     core.take([vote('bob', 'prepare', 9, 7), vote('cyd', 'prepare', 8, 8), vote('dee', 'prepare', 6, 8)]);
     // Two of four members have left round 6, so it can no longer reach a quorum.
     expect(core.next(sign)).toEqual([vote('ann', 'prepare', 8, 1)]);
-    const alone = ann(line(1));
+    const alone = ann(linearChain(1));
     alone.next(sign);
     alone.take([vote('bob', 'prepare', 4_000_000_000, 1)]);
     expect(alone.next(sign, OVERDUE)).toEqual([]);
@@ -252,7 +252,7 @@ describe('a member', () => {
   });
 
   it('agrees with another member after 3,000 failed rounds, also across a restart', () => {
-    const [annChain, bobChain] = [line(1), line(0)];
+    const [annChain, bobChain] = [linearChain(1), linearChain(0)];
     bobChain.add(2, 0);
     let cores = [ann(annChain), ann(bobChain, { self: 'bob' })];
     const playRound = (): void => {
@@ -272,7 +272,7 @@ describe('a member', () => {
   });
 
   it('discards undone votes and the certificates that depended on them', () => {
-    const core = ann(line(1));
+    const core = ann(linearChain(1));
     core.take([vote('bob', 'prepare', 1, 1), vote('bob', 'commit', 1, 1)]);
     const [record, view] = [core.record, core.view];
     const undo = core.savepoint();
@@ -284,7 +284,7 @@ describe('a member', () => {
   });
 
   it('joins the block that others have prepared, if that is on its own chain', () => {
-    const chain = line(3);
+    const chain = linearChain(3);
     const core = ann(chain);
     core.take([vote('bob', 'prepare', 1, 2)]);
     expect(core.next(sign)[0]).toEqual(vote('ann', 'prepare', 1, 2));
@@ -296,7 +296,7 @@ describe('a member', () => {
   });
 
   it('casts no second vote in the same round after a restart', () => {
-    const chain = line(1);
+    const chain = linearChain(1);
     const before = ann(chain);
     before.next(sign);
     chain.add(2, 0);
@@ -307,14 +307,14 @@ describe('a member', () => {
   });
 
   it('skips the rounds in which it may have voted, when it has lost its record', () => {
-    const core = ann(line(2));
+    const core = ann(linearChain(2));
     core.take([vote('bob', 'prepare', 5, 1), vote('cyd', 'prepare', 5, 1)]);
     core.recover();
     expect(core.next(sign)).toEqual([vote('ann', 'prepare', 7, 2, 5)]);
   });
 
   it('honours its own commit that others relay after it has lost its record and the certificate', () => {
-    const chain = line(1);
+    const chain = linearChain(1);
     const core = ann(chain);
     core.take([vote('ann', 'commit', 5, 1)]);
     core.recover();
@@ -328,7 +328,7 @@ describe('a member', () => {
   });
 
   it('votes only while it is on the list', () => {
-    expect(ann(line(1), { lists: [['bob', 'cyd', 'dee'], THREE] }).next(sign)).toEqual([]);
+    expect(ann(linearChain(1), { lists: [['bob', 'cyd', 'dee'], THREE] }).next(sign)).toEqual([]);
   });
 });
 
@@ -336,14 +336,24 @@ describe('evidence of equivocation', () => {
   it.each<[string, Vote, Vote, boolean]>([
     ['finds two blocks prepared in one round', vote('bob', 'prepare', 3, 1), vote('bob', 'prepare', 3, 2), true],
     ['finds two blocks committed in one round', vote('bob', 'commit', 3, 1), vote('bob', 'commit', 3, 2), true],
-    ['finds a later prepare that ignores the commit', vote('bob', 'commit', 3, 1), vote('bob', 'prepare', 5, 2, 2), true],
+    [
+      'finds a later prepare that ignores the commit',
+      vote('bob', 'commit', 3, 1),
+      vote('bob', 'prepare', 5, 2, 2),
+      true,
+    ],
     ['allows the same vote twice', vote('bob', 'prepare', 3, 1), vote('bob', 'prepare', 3, 1), false],
-    ['allows a later prepare that names the certificate', vote('bob', 'commit', 3, 1), vote('bob', 'prepare', 5, 2, 3), false],
+    [
+      'allows a later prepare that names the certificate',
+      vote('bob', 'commit', 3, 1),
+      vote('bob', 'prepare', 5, 2, 3),
+      false,
+    ],
     ['allows a commit in a later round', vote('bob', 'prepare', 3, 1), vote('bob', 'commit', 4, 2), false],
     ['allows different votes from two members', vote('bob', 'prepare', 3, 1), vote('cyd', 'prepare', 3, 2), false],
   ])('%s', (_, one, other, isProof) => {
     expect([convicts(one, other), convicts(other, one)]).toEqual([isProof, isProof]);
-    const core = ann(line(2));
+    const core = ann(linearChain(2));
     core.take([one]);
     core.take([other]);
     expect([...core.evidence.keys()]).toEqual(isProof ? ['bob'] : []);

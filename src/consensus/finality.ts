@@ -102,7 +102,7 @@ export class Finality<V extends Vote> {
     this.#final = record?.final ?? start;
     this.#forgotten = record?.forgotten ?? 0;
     this.contradiction = record?.contradiction;
-    for (const vote of [...(record?.own ?? []), ...this.#certified.votes, ...this.#final.votes]) this.#note(vote);
+    for (const vote of [...(record?.own ?? []), ...this.#certified.votes, ...this.#final.votes]) this.#recordVote(vote);
     // The chain may be older than the record, or may have been deleted.
     if (options.chain.node(this.#certified.hash) === undefined) this.#missing = this.#certified;
   }
@@ -164,9 +164,9 @@ export class Finality<V extends Vote> {
   take(votes: readonly V[]): V[] {
     const members = new Set(this.#options.lists.flat());
     const known = votes.filter(({ member }) => members.has(member));
-    const news = known.filter((vote) => this.#note(vote));
+    const unseen = known.filter((vote) => this.#recordVote(vote));
     for (const vote of known) this.#count(vote, [...known, ...this.#last.values()]);
-    return news;
+    return unseen;
   }
 
   /** Records evidence of equivocation if `vote` conflicts with one of `others`. */
@@ -189,7 +189,7 @@ export class Finality<V extends Vote> {
    */
   recover(): void {
     const rounds = [...this.#last.values()].map(({ round }) => round);
-    this.#forgotten = Math.max(0, ...rounds.filter((round) => this.#isInReach(round))) + 1;
+    this.#forgotten = Math.max(0, ...rounds.filter((round) => this.#isPlausibleRound(round))) + 1;
   }
 
   /**
@@ -259,7 +259,7 @@ export class Finality<V extends Vote> {
 
   /** Returns the highest round r for which a quorum has prepared in round r or later. */
   #reached(): number {
-    const votes = this.#prepared((round) => this.#isInReach(round));
+    const votes = this.#prepared((round) => this.#isPlausibleRound(round));
     const isShared = (from: number): boolean => this.#isQuorum(votes.filter(({ round }) => round >= from));
     return Math.max(0, ...votes.map(({ round }) => round).filter(isShared));
   }
@@ -268,10 +268,10 @@ export class Finality<V extends Vote> {
   #firstOpen(): number {
     const { length } = this.#options.lists[0]!;
     const round = this.#preparedRounds()[length - quorumOf(length)] ?? 0;
-    return this.#isInReach(round) ? round : 0;
+    return this.#isPlausibleRound(round) ? round : 0;
   }
 
-  #isInReach(round: number): boolean {
+  #isPlausibleRound(round: number): boolean {
     // One faulty member cannot raise the second highest round. Honest members raise it with each failed round.
     const [, secondHighest = 0] = this.#preparedRounds();
     return round <= Math.max(this.#certified.round, this.#missing?.round ?? 0, secondHighest) + MAX_ROUNDS_AHEAD;
@@ -289,14 +289,14 @@ export class Finality<V extends Vote> {
     const { chain } = this.#options;
     const there = this.#prepared((at) => at === round).flatMap(({ hash }) => {
       const node = chain.node(hash);
-      const isFit = node !== undefined && hash !== this.#final.hash && this.#follows(hash);
-      return isFit && this.#has(node, this.#certified.hash) ? node : [];
+      const isEligible = node !== undefined && hash !== this.#final.hash && this.#follows(hash);
+      return isEligible && this.#has(node, this.#certified.hash) ? node : [];
     });
     let choice = own;
-    let most = 0;
+    let maxCount = 0;
     for (const node of there) {
-      const many = there.filter(({ hash }) => hash === node.hash).length;
-      if (many > most || (many === most && chain.contains(node, choice))) [choice, most] = [node, many];
+      const count = there.filter(({ hash }) => hash === node.hash).length;
+      if (count > maxCount || (count === maxCount && chain.contains(node, choice))) [choice, maxCount] = [node, count];
     }
     return choice.hash;
   }
@@ -342,7 +342,7 @@ export class Finality<V extends Vote> {
     return node !== undefined && this.#options.chain.contains(block, node);
   }
 
-  #note(vote: V): boolean {
+  #recordVote(vote: V): boolean {
     const { kind, member, round } = vote;
     this.compare(vote, this.#last.values());
     if (round <= (this.#last.get(`${kind} ${member}`)?.round ?? 0)) return false;

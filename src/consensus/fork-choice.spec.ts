@@ -113,8 +113,8 @@ describe('on random trees', () => {
           tree.add(node);
           if (isBetterTip(node, tip)) tip = node;
         }
-        const most = nodes.reduce((max, node) => (node.chainWork > max ? node.chainWork : max), 0n);
-        expect(tip).toBe(nodes.find((node) => node.chainWork === most));
+        const maxWork = nodes.reduce((max, node) => (node.chainWork > max ? node.chainWork : max), 0n);
+        expect(tip).toBe(nodes.find((node) => node.chainWork === maxWork));
         expect(tree.tips).toContain(tip);
         const parents = new Set(nodes.map((node) => node.parent));
         expect(tree.tips).toEqual(nodes.filter((node) => !parents.has(node)));

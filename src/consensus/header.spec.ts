@@ -23,7 +23,7 @@ describe('header', () => {
     expect(hashHeader(GENESIS)).toBe('000000000019d6689c085ae165831e934ff763ae46a2a6c172b3f1b60a8ce26f');
   });
 
-  it('encodes every field at Bitcoin\'s offset', () => {
+  it("encodes every field at Bitcoin's offset", () => {
     const bytes = encodeHeader({
       version: -2,
       previousHash: 'bb'.repeat(31) + 'aa',

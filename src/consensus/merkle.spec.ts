@@ -37,7 +37,7 @@ describe('computeMerkleRoot', () => {
     expect(computeMerkleRoot([fakeHash(7)])).toEqual({ root: fakeHash(7), mutated: false });
   });
 
-  it('matches the header of Bitcoin\'s block 170 (the first payment)', () => {
+  it("matches the header of Bitcoin's block 170 (the first payment)", () => {
     const ids = [
       'b1fea52486ce0c62bb442b530a3f0132b826c74e473d1f2c220bfa78111c5082',
       'f4184fc596403b9d638783cf57adfe4c75c605f6356fbc91338530e9831e9e16',

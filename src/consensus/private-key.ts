@@ -35,8 +35,8 @@ const MAX_SHOWN_CHARS = 80;
 const ONLY_ED25519 = 'only Ed25519 keys can sign entries; make one with `ssh-keygen -t ed25519`';
 
 /** Parses an OpenSSH key file (PROTOCOL.key), its .pub file, or a PEM private key (PKCS #8). */
-export function readKeyFile(given: string): KeyFile {
-  const text = given.trimStart();
+export function readKeyFile(contents: string): KeyFile {
+  const text = contents.trimStart();
   const [, form, base64] = ARMOUR.exec(text) ?? [];
   if (base64 !== undefined) {
     if (form === 'ENCRYPTED ') return { kind: 'encrypted' };

@@ -96,7 +96,7 @@ describe('nextBits', () => {
     for (const node of nodes) expect(nextBits(node, params(0))).toBe(LIMIT);
   });
 
-  it('equals the parent\'s bits within an interval', () => {
+  it("equals the parent's bits within an interval", () => {
     for (const height of [0, 1, 2, 4, 5, 6, 8]) expect(nextBits(nodes[height]!, params(4))).toBe(BITS);
   });
 

@@ -12,12 +12,12 @@ describe('RuleError', () => {
   });
 
   it('invalidates a block only if the block itself is at fault', () => {
-    const condemned = RULE_CODES.filter((code) => new RuleError(code, '').condemnsBlock);
-    expect(condemned).not.toContain('time-too-new');
-    expect(condemned).not.toContain('bad-txnmrklroot');
-    expect(condemned).not.toContain('high-hash');
-    expect(condemned).toContain('bad-cb-height');
-    expect(condemned).toContain('bad-prevblk');
+    const invalidating = RULE_CODES.filter((code) => new RuleError(code, '').condemnsBlock);
+    expect(invalidating).not.toContain('time-too-new');
+    expect(invalidating).not.toContain('bad-txnmrklroot');
+    expect(invalidating).not.toContain('high-hash');
+    expect(invalidating).toContain('bad-cb-height');
+    expect(invalidating).toContain('bad-prevblk');
   });
 
   it('has each code once, and README.md lists the same ones with their verdicts', () => {

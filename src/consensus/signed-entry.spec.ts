@@ -93,7 +93,11 @@ describe('a signed entry', () => {
       encodeSignedTransaction(valid.data, { publicKey: Buffer.alloc(32, 0xff), signature }),
       'bad-sig-key',
     ],
-    ['a key that is not a curve point', encodeSignedTransaction(valid.data, { publicKey: point(2n, 0), signature }), 'bad-sig'],
+    [
+      'a key that is not a curve point',
+      encodeSignedTransaction(valid.data, { publicKey: point(2n, 0), signature }),
+      'bad-sig',
+    ],
     ['no data', encodeSignedTransaction('', valid), 'bad-txn-data-empty'],
     ['too much data', encodeSignedTransaction('x'.repeat(MAX_DATA_BYTES + 1), valid), 'bad-txn-data-length'],
   ])('is rejected with %s', (_name, transaction, rule) => {

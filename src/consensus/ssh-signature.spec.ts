@@ -141,18 +141,24 @@ describe('an SSH signature', () => {
   it('round-trips, and decoding never throws if a byte is changed', () => {
     const bytes = (length: number): fc.Arbitrary<Uint8Array> => fc.uint8Array({ minLength: length, maxLength: length });
     fc.assert(
-      fc.property(bytes(32), bytes(64), fc.string({ maxLength: 80 }), fc.nat(), (publicKey, signature, name, place) => {
-        const armour = encodeArmour({ publicKey, signature }, name);
-        const back = decoded(armour);
-        expect([back.namespace, Buffer.from(publicKey), Buffer.from(signature)]).toEqual([
-          name.toWellFormed(),
-          back.publicKey,
-          back.signature,
-        ]);
-        const at = place % armour.length;
-        const changed = `${armour.slice(0, at)}${armour[at] === 'A' ? 'B' : 'A'}${armour.slice(at + 1)}`;
-        expect(['decoded', 'malformed', 'unsupported']).toContain(decodeArmour(changed).kind);
-      }),
+      fc.property(
+        bytes(32),
+        bytes(64),
+        fc.string({ maxLength: 80 }),
+        fc.nat(),
+        (publicKey, signature, name, position) => {
+          const armour = encodeArmour({ publicKey, signature }, name);
+          const back = decoded(armour);
+          expect([back.namespace, Buffer.from(publicKey), Buffer.from(signature)]).toEqual([
+            name.toWellFormed(),
+            back.publicKey,
+            back.signature,
+          ]);
+          const at = position % armour.length;
+          const changed = `${armour.slice(0, at)}${armour[at] === 'A' ? 'B' : 'A'}${armour.slice(at + 1)}`;
+          expect(['decoded', 'malformed', 'unsupported']).toContain(decodeArmour(changed).kind);
+        },
+      ),
     );
   });
 });

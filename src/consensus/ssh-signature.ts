@@ -78,7 +78,7 @@ export function decodeArmour(text: string): DecodedArmour {
   try {
     return readBlob(new SshReader(blob));
   } catch (error) {
-    if (error instanceof ShortError) return malformed(error.message);
+    if (error instanceof TruncatedError) return malformed(error.message);
     throw error;
   }
 }
@@ -125,7 +125,7 @@ function readBlob(reader: SshReader): DecodedArmour {
   const namespace = reader.text();
   if (reader.string().length > 0) return unsupported('its reserved field is not empty');
   const hash = reader.text();
-  if (hash !== HASH_NAME) return unsupported(`its hash is "${shown(hash)}", and only ${HASH_NAME} is supported`);
+  if (hash !== HASH_NAME) return unsupported(`its hash is "${sanitised(hash)}", and only ${HASH_NAME} is supported`);
   const signed = new SshReader(reader.string());
   const signatureType = signed.text();
   if (signatureType !== KEY_TYPE) return unsupported(nameOfKey(signatureType));
@@ -141,7 +141,7 @@ function readBlob(reader: SshReader): DecodedArmour {
 
 function nameOfKey(type: string): string {
   const name = Object.entries(OTHER_KEYS).find(([start]) => type.startsWith(start))?.[1] ?? 'a key';
-  return `it was made with ${name} ("${shown(type)}")`;
+  return `it was made with ${name} ("${sanitised(type)}")`;
 }
 
 function keyBlob(publicKey: Uint8Array): Buffer {
@@ -164,11 +164,11 @@ function unsupported(reason: string): DecodedArmour {
 }
 
 /** Sanitises and shortens a name from an untrusted file, for use in a message. */
-function shown(name: string): string {
+function sanitised(name: string): string {
   return name.replaceAll(/[^\x20-\x7e]/g, '?').slice(0, 80);
 }
 
-class ShortError extends Error {}
+class TruncatedError extends Error {}
 
 class SshReader {
   #offset = 0;
@@ -180,7 +180,7 @@ class SshReader {
   }
 
   take(length: number): Buffer {
-    if (length > this.remaining) throw new ShortError(`it ends ${length - this.remaining} bytes too early`);
+    if (length > this.remaining) throw new TruncatedError(`it ends ${length - this.remaining} bytes too early`);
     this.#offset += length;
     return this.bytes.subarray(this.#offset - length, this.#offset);
   }

@@ -42,7 +42,7 @@ export function encodeBits(target: bigint): number {
  * Values derived from `bits`. The latest result is cached, because consecutive headers nearly always have the same
  * bits.
  */
-interface Meaning {
+interface TargetInfo {
   readonly bits: number;
   /** Undefined if the bits are invalid (negative, zero or above 2^256 - 1). */
   readonly target: bigint | undefined;
@@ -51,22 +51,22 @@ interface Meaning {
   readonly work: bigint;
 }
 
-let latest = meaningOf(0);
+let latest = computeTargetInfo(0);
 
-function meaningOf(bits: number): Meaning {
+function computeTargetInfo(bits: number): TargetInfo {
   const { target, negative, overflow } = decodeBits(bits);
   if (negative || overflow || target === 0n) return { bits, target: undefined, text: '', work: 0n };
   return { bits, target, text: target.toString(16).padStart(64, '0'), work: TWO_256 / (target + 1n) };
 }
 
-function meaning(bits: number): Meaning {
-  if (latest.bits !== bits) latest = meaningOf(bits);
+function targetInfo(bits: number): TargetInfo {
+  if (latest.bits !== bits) latest = computeTargetInfo(bits);
   return latest;
 }
 
 /** Returns the target that `bits` encode, or undefined if it is invalid (negative, zero or above 2^256 - 1). */
 export function targetOf(bits: number): bigint | undefined {
-  return meaning(bits).target;
+  return targetInfo(bits).target;
 }
 
 /**
@@ -74,14 +74,14 @@ export function targetOf(bits: number): bigint | undefined {
  * 0 for invalid bits.
  */
 export function workOf(bits: number): bigint {
-  return meaning(bits).work;
+  return targetInfo(bits).work;
 }
 
 /**
  * Reports whether the hash, read as a 256-bit number, is at most the target of `bits`. Always false for invalid bits.
  */
 export function isHashBelowTarget(hash: Hash, bits: number): boolean {
-  return hash <= meaning(bits).text;
+  return hash <= targetInfo(bits).text;
 }
 
 /** Formats `bits` as eight hex digits, as Bitcoin does (`1d00ffff`). */

@@ -132,8 +132,8 @@ describe.skipIf(vectors.isMissing)(`Bitcoin Core's arithmetic${vectors.note}`, (
       // For this vector, the file wrongly has the canonical form from the next line of Core's test (0x80 -> 02008000).
       const canonical = vector.compact === '01123456' ? '01120000' : vector.canonical;
       expect(formatBits(encodeBits(decoded.target) + sign)).toBe(canonical);
-      const stands = decoded.target > 0n && !vector.negative;
-      expect(targetOf(bits)).toBe(stands ? decoded.target : undefined);
+      const isValid = decoded.target > 0n && !vector.negative;
+      expect(targetOf(bits)).toBe(isValid ? decoded.target : undefined);
     }
   });
 

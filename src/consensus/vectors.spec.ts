@@ -49,7 +49,7 @@ describe.skipIf(vectors.isMissing)(`Bitcoin's first 9,000 headers${vectors.note}
   }
 
   /** A cheap equality assertion. Thousands of expect() calls would take longer than the code under test. */
-  function hold(what: string, found: unknown, expected: unknown): void {
+  function assertSame(what: string, found: unknown, expected: unknown): void {
     if (found !== expected) expect.fail(`${what}: found ${String(found)}, expected ${String(expected)}`);
   }
 
@@ -62,9 +62,9 @@ describe.skipIf(vectors.isMissing)(`Bitcoin's first 9,000 headers${vectors.note}
     let tip = tree.genesis;
     let earlierThanParent = 0;
     for (const bytes of headers.slice(1)) {
-      hold(`encoded ${tip.height + 1}`, encodeHeader(decodeHeader(bytes)).equals(bytes), true);
+      assertSame(`encoded ${tip.height + 1}`, encodeHeader(decodeHeader(bytes)).equals(bytes), true);
       const node = acceptHeader(bytes, tree);
-      hold(`parent of ${tip.height + 1}`, node.parent, tip);
+      assertSame(`parent of ${tip.height + 1}`, node.parent, tip);
       if (node.time < tip.time) earlierThanParent++;
       tree.add(node);
       tip = node;
@@ -87,11 +87,11 @@ describe.skipIf(vectors.isMissing)(`Bitcoin's first 9,000 headers${vectors.note}
           checkHeaderContext({ ...header, ...change }, nodes[height]!.hash, parent, MAINNET, nowSeconds),
         );
       const median = medianTimePast(parent, 11);
-      hold(`${height} at the median`, ruleOf({ time: median }), 'time-too-old');
-      hold(`${height} above it`, ruleOf({ time: median + 1 }), undefined);
-      hold(`${height} two hours ahead`, ruleOf({}, header.time - 7200), undefined);
-      hold(`${height} and a second`, ruleOf({}, header.time - 7201), 'time-too-new');
-      hold(`bits of ${height}`, ruleOf({ bits: (header.bits ^ (1 << (height % 32))) >>> 0 }), 'bad-diffbits');
+      assertSame(`${height} at the median`, ruleOf({ time: median }), 'time-too-old');
+      assertSame(`${height} above it`, ruleOf({ time: median + 1 }), undefined);
+      assertSame(`${height} two hours ahead`, ruleOf({}, header.time - 7200), undefined);
+      assertSame(`${height} and a second`, ruleOf({}, header.time - 7201), 'time-too-new');
+      assertSame(`bits of ${height}`, ruleOf({ bits: (header.bits ^ (1 << (height % 32))) >>> 0 }), 'bad-diffbits');
     }
   });
 
@@ -101,8 +101,8 @@ describe.skipIf(vectors.isMissing)(`Bitcoin's first 9,000 headers${vectors.note}
       for (let bit = 0; bit < HEADER_BITS; bit++) {
         const bytes = withFlippedBit(headers[height]!, bit);
         const broken = brokenRule(() => acceptHeader(bytes, tree));
-        hold(`bit ${bit} of ${height}`, broken, ruleOfFlippedBit(bit));
-        hold(`link to ${height} with bit ${bit} flipped`, hash256(bytes) === nodes[height]!.hash, false);
+        assertSame(`bit ${bit} of ${height}`, broken, ruleOfFlippedBit(bit));
+        assertSame(`link to ${height} with bit ${bit} flipped`, hash256(bytes) === nodes[height]!.hash, false);
       }
     }
   });
@@ -116,11 +116,11 @@ describe.skipIf(vectors.isMissing)(`Bitcoin's first 9,000 headers${vectors.note}
       // The genesis has no known parent, whichever bit is flipped.
       const expected = height === 0 ? 'bad-prevblk' : ruleOfFlippedBit(bit);
       const broken = brokenRule(() => acceptHeader(flipped, tree));
-      hold(`bit ${bit} of ${height}`, broken, expected);
+      assertSame(`bit ${bit} of ${height}`, broken, expected);
       const next = headers[height + 1];
       if (next !== undefined) {
         const links = decodeHeader(next).previousHash === hash256(flipped);
-        hold(`link to ${height} with bit ${bit} flipped`, links, false);
+        assertSame(`link to ${height} with bit ${bit} flipped`, links, false);
       }
     }
   });

@@ -16,7 +16,7 @@ export interface SignedVote extends Vote {
  * Domain prefixes. The signed bytes of entries begin with "SSHSIG", so no signature can be mistaken for another kind.
  */
 const DOMAIN = Buffer.from('minichain vote');
-const ANSWER = Buffer.from('minichain answer');
+const RESPONSE = Buffer.from('minichain answer');
 const CLAIM = Buffer.from('minichain mining');
 
 /** Returns the 87 bytes that a member signs for a vote. */
@@ -51,11 +51,11 @@ export function decodeListStatus(bytes: Uint8Array): ListStatus | undefined {
  * @param nonce the nonce of the request.
  * @param signatures the signatures of the votes in the response.
  */
-export function answerBytes(genesis: Hash, asked: bigint, list: Uint8Array, signatures: readonly Uint8Array[]): Buffer {
+export function answerBytes(genesis: Hash, nonce: bigint, list: Uint8Array, signatures: readonly Uint8Array[]): Buffer {
   const number = Buffer.alloc(8);
-  number.writeBigUInt64LE(asked);
+  number.writeBigUInt64LE(nonce);
   const votes = sha256(Buffer.concat(signatures));
-  return Buffer.concat([ANSWER, hashToBytes(genesis), number, list, votes]);
+  return Buffer.concat([RESPONSE, hashToBytes(genesis), number, list, votes]);
 }
 
 /** A member's signed statement that it mines everybody's entries from now on. */

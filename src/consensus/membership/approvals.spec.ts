@@ -13,8 +13,8 @@ function by(labels: readonly string[], proposal: Proposal, serial = 1): Approval
 }
 
 function isAccepted(blocks: readonly Approval[][], history = HISTORY): boolean {
-  const standing = blocks.reduce<readonly Approval[]>((before, added) => standingAfter(history, before, added), []);
-  return acceptedBy(history, standing) !== undefined;
+  const current = blocks.reduce<readonly Approval[]>((before, added) => standingAfter(history, before, added), []);
+  return acceptedBy(history, current) !== undefined;
 }
 
 it('reads only exact approvals', () => {
@@ -71,7 +71,7 @@ it('discards a flood of approvals from unknown keys, even if they name themselve
     const proposal = { ...ADD, members: [{ name: 'eve', key }] };
     return { key, proposal, text: proposalText(proposal), serial: 1 };
   });
-  const standing = by(['acme', 'dora'], ADD);
-  expect(standingAfter(HISTORY, standing, flood)).toEqual(standing);
-  expect(standingAfter(HISTORY, standing, by(['acme'], KEEP, 2))).toHaveLength(1);
+  const current = by(['acme', 'dora'], ADD);
+  expect(standingAfter(HISTORY, current, flood)).toEqual(current);
+  expect(standingAfter(HISTORY, current, by(['acme'], KEEP, 2))).toHaveLength(1);
 });

@@ -45,12 +45,12 @@ export function readApproval(key: MemberKey, data: string): Approval | undefined
  */
 export function standingAfter(
   history: History,
-  standing: readonly Approval[],
+  current: readonly Approval[],
   added: readonly Approval[],
 ): readonly Approval[] {
-  if (added.length === 0) return standing;
+  if (added.length === 0) return current;
   const { id, number, members } = inForce(history);
-  const byKey = new Map(standing.map((approval) => [approval.key, approval]));
+  const byKey = new Map(current.map((approval) => [approval.key, approval]));
   const isNamed = (key: MemberKey): boolean =>
     members.some((member) => hasKey(byKey.get(member.key)?.proposal.members ?? [], key));
   const note = (approval: Approval): void => {
@@ -64,9 +64,9 @@ export function standingAfter(
 }
 
 /** Returns the valid successors that have approvals, most approvals first. */
-export function pendingChanges(history: History, standing: readonly Approval[]): PendingChange[] {
+export function pendingChanges(history: History, current: readonly Approval[]): PendingChange[] {
   const byText = new Map<string, { proposal: Proposal; keys: MemberKey[] }>();
-  for (const { text, proposal, key } of standing) {
+  for (const { text, proposal, key } of current) {
     byText.set(text, { proposal, keys: [...(byText.get(text)?.keys ?? []), key] });
   }
   return [...byText.values()]
@@ -79,8 +79,8 @@ export function pendingChanges(history: History, standing: readonly Approval[]):
  * Returns the successor that has enough approvals, if any. There is at most one, because quorums of the old list
  * overlap.
  */
-export function acceptedBy(history: History, standing: readonly Approval[]): Proposal | undefined {
-  return pendingChanges(history, standing).find(({ isAccepted }) => isAccepted)?.proposal;
+export function acceptedBy(history: History, current: readonly Approval[]): Proposal | undefined {
+  return pendingChanges(history, current).find(({ isAccepted }) => isAccepted)?.proposal;
 }
 
 /**

@@ -15,7 +15,7 @@ export class RecoveryError extends Error {
   override readonly name = 'RecoveryError';
 }
 
-export interface PlacedBlock {
+export interface LocatedBlock {
   readonly hash: Hash;
   readonly height: number;
   /**
@@ -27,10 +27,10 @@ export interface PlacedBlock {
 /** The block at which voting resumes, and how it was chosen. */
 export type RecoveryStart =
   /** The highest block that any signer knows to be final. */
-  | { readonly kind: 'highest-final'; readonly block: PlacedBlock }
-  | { readonly kind: 'at'; readonly block: PlacedBlock }
+  | { readonly kind: 'highest-final'; readonly block: LocatedBlock }
+  | { readonly kind: 'at'; readonly block: LocatedBlock }
   /** The parent of `droppedChild`, whose branch is barred. */
-  | { readonly kind: 'before'; readonly block: PlacedBlock; readonly droppedChild: Hash };
+  | { readonly kind: 'before'; readonly block: LocatedBlock; readonly droppedChild: Hash };
 
 export interface RecoverySignature {
   readonly key: MemberKey;
@@ -64,7 +64,7 @@ export interface RecoveryPlan {
 
 const DOMAIN = Buffer.from('minichain recovery');
 
-export function placeOf(block: BlockNode): PlacedBlock {
+export function placeOf(block: BlockNode): LocatedBlock {
   const heights = new Set(locatorHeights(block.height));
   const locator: Hash[] = [];
   for (let ancestor = block.parent; ancestor !== undefined; ancestor = ancestor.parent) {

@@ -106,10 +106,10 @@ function readLine(line: string): SignerLine | string | undefined {
   const rest = line.slice(head.length);
   // ssh-keygen treats a second key as a comment, so a member would silently be missing.
   if (keyCountOf(rest) > 1) return 'has several keys: put each on a line of its own';
-  const given = KEY.test(rest) ? '' : (OPTIONS.exec(rest)?.[0] ?? '');
-  const [, type, base64 = ''] = KEY.exec(rest.slice(given.length)) ?? [];
+  const optionsText = KEY.test(rest) ? '' : (OPTIONS.exec(rest)?.[0] ?? '');
+  const [, type, base64 = ''] = KEY.exec(rest.slice(optionsText.length)) ?? [];
   if (head === '' || type === undefined) return 'is not "name key" or "name options key"';
-  const options = readOptions(given.trimEnd());
+  const options = readOptions(optionsText.trimEnd());
   if (typeof options === 'string') return options;
   const { isAuthority, namespaces, validAfter = 0, validBefore = Infinity } = options;
   if (validBefore <= validAfter) return 'has a valid-before that is not later than its valid-after';

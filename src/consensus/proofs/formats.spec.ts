@@ -42,8 +42,16 @@ describe('reading a file that is not a proof', () => {
     ['a text', Buffer.from('dear all, the proof is attached'), 'contains no proof'],
     ['a PDF', Buffer.from('%PDF-1.7\n%âãÏÓ\n', 'latin1'), 'contains no proof'],
     ['an .ots file that was saved as text', Buffer.from(ots.toString('utf8')), 'was saved as text'],
-    ['an .ots file that was saved as text with a byte order mark', Buffer.from(`\ufeff${ots.toString('utf8')}`), 'was saved as text'],
-    ['an .ots file that was saved as UTF-16 text', Buffer.from(`\ufeff${ots.toString('latin1')}`, 'utf16le'), 'was saved as text'],
+    [
+      'an .ots file that was saved as text with a byte order mark',
+      Buffer.from(`\ufeff${ots.toString('utf8')}`),
+      'was saved as text',
+    ],
+    [
+      'an .ots file that was saved as UTF-16 text',
+      Buffer.from(`\ufeff${ots.toString('latin1')}`, 'utf16le'),
+      'was saved as text',
+    ],
   ])('rejects %s', (_, file, reason) => {
     expect(() => readProofFile(file)).toThrow(ProofError);
     expect(() => readProofFile(file)).toThrow(reason);

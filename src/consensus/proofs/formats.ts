@@ -53,7 +53,7 @@ export interface ProofFile {
 }
 
 /** The start of an .ots file that a program treated as text, replacing the bytes that it could not decode. */
-const SPOILT_OTS = /^[\s\0\ufffd]*OpenTimestamps/;
+const CORRUPTED_OTS = /^[\s\0\ufffd]*OpenTimestamps/;
 const KNOWN =
   'a proof is a .tlog-proof, JSON, an OpenTimestamps file (.ots), or hex digits as `minichain proof` writes them';
 
@@ -78,7 +78,7 @@ function startOf(bytes: Buffer): string {
 /** Also accepts a truncated file, so that the verifier can report the truncation. */
 function readOts(bytes: Buffer): Buffer | undefined {
   if (bytes.subarray(0, OTS_MAGIC.length).equals(OTS_MAGIC.subarray(0, bytes.length))) return bytes;
-  if (!SPOILT_OTS.test(startOf(bytes))) return undefined;
+  if (!CORRUPTED_OTS.test(startOf(bytes))) return undefined;
   throw new ProofError('format', 'this .ots file was saved as text, which destroys it: get it again as it is');
 }
 

@@ -1,7 +1,7 @@
 const UTF8_MARK = [0xef, 0xbb, 0xbf] as const;
 const UTF16_MARKS = { 'utf-16le': [0xff, 0xfe], 'utf-16be': [0xfe, 0xff] } as const;
 /** Number of leading two-byte ASCII characters that identifies UTF-16 without a byte order mark. */
-const SURE_LETTERS = 8;
+const UTF16_PROBE_CHARS = 8;
 
 /**
  * Converts a text file to UTF-8 without a byte order mark, because PowerShell writes UTF-16 and Windows editors add a
@@ -22,8 +22,8 @@ function startsWith(bytes: Buffer, mark: readonly number[]): boolean {
 
 /** Detects UTF-16 without a byte order mark: ASCII characters that are each followed by a zero byte. */
 function isWide(bytes: Buffer): boolean {
-  if (bytes.length < 2 * SURE_LETTERS) return false;
-  for (let at = 0; at < 2 * SURE_LETTERS; at += 2) {
+  if (bytes.length < 2 * UTF16_PROBE_CHARS) return false;
+  for (let at = 0; at < 2 * UTF16_PROBE_CHARS; at += 2) {
     const [letter, high] = [bytes[at]!, bytes[at + 1]];
     if (high !== 0 || !(letter === 0x0a || letter === 0x0d || (letter >= 0x20 && letter < 0x7f))) return false;
   }

@@ -21,7 +21,7 @@ export function readEntry(
   id: Hash | undefined,
   genesis: Hash | undefined,
 ): ReadEntry & { readonly entry: Entry } {
-  return translated(() => {
+  return withProofErrors(() => {
     const transaction = decodeTransaction(bytes);
     checkTransaction(transaction);
     if (!isEntry(transaction)) throw new ProofError('transaction', 'the transaction is a coinbase, not an entry');
@@ -41,7 +41,7 @@ export function readIfAny(bytes: Uint8Array | undefined, id: Hash, genesis: Hash
 }
 
 /** Calls `read` and converts a RuleError into a ProofError `transaction`. */
-export function translated<T>(read: () => T): T {
+export function withProofErrors<T>(read: () => T): T {
   try {
     return read();
   } catch (error) {

@@ -80,7 +80,7 @@ export class BlockSearch {
   onAdded(transactions: readonly Entry[]): void {
     const run = this.#run;
     if (run === undefined || this.#refresh !== undefined) return;
-    if (!transactions.some(({ bytes }) => bytes.length <= run.template.roomBytes)) return;
+    if (!transactions.some(({ bytes }) => bytes.length <= run.template.freeBytes)) return;
     const ageMs = this.clock.monotonicMs() - run.startedMs;
     this.#refresh = this.clock.after(Math.max(0, REFRESH_MS - ageMs), () => this.cancel('refreshed'));
   }

@@ -76,7 +76,7 @@ describe('buildTemplate', () => {
       const block = sealTemplate(built, 0);
       expect(block.transactions.length - 1).toBe(fitting);
       checkBlock(block, tight);
-      expect(built.roomBytes).toBe(maxBlockBytes - block.bytes.length);
+      expect(built.freeBytes).toBe(maxBlockBytes - block.bytes.length);
     }
   });
 
@@ -89,11 +89,11 @@ describe('buildTemplate', () => {
     ]);
   });
 
-  it('uses the clock\'s time, rounded down', () => {
+  it("uses the clock's time, rounded down", () => {
     expect(template().header.time).toBe(Math.floor(NOW_MS / 1000));
   });
 
-  it('uses the clock\'s time with fast blocks, however many blocks share that second', () => {
+  it("uses the clock's time with fast blocks, however many blocks share that second", () => {
     const fast = createParams({ network: 'test', difficulty: 0, fastBlocks: true });
     const nowSeconds = Math.floor(NOW_MS / 1000);
     const parent = chainWithTimes(fast, Array<number>(12).fill(nowSeconds));

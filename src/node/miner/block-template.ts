@@ -22,7 +22,7 @@ export interface BlockTemplate {
   /** The transactions, starting with the coinbase. */
   readonly transactions: readonly Transaction[];
   /** Remaining capacity for transactions, in bytes. */
-  readonly roomBytes: number;
+  readonly freeBytes: number;
 }
 
 export interface TemplateOptions {
@@ -47,11 +47,11 @@ export function buildTemplate(options: TemplateOptions): BlockTemplate {
   const coinbase = createCoinbase(parent.height + 1, options.extraNonce, options.miner);
   const chosen: Transaction[] = [coinbase];
   const countBytes = varintLength(options.transactions.length + 1);
-  let roomBytes = params.maxBlockBytes - HEADER_BYTES - countBytes - coinbase.bytes.length;
+  let freeBytes = params.maxBlockBytes - HEADER_BYTES - countBytes - coinbase.bytes.length;
   for (const transaction of options.transactions) {
-    if (transaction.bytes.length > roomBytes) continue;
+    if (transaction.bytes.length > freeBytes) continue;
     chosen.push(transaction);
-    roomBytes -= transaction.bytes.length;
+    freeBytes -= transaction.bytes.length;
   }
   const header: BlockHeader = {
     version: BLOCK_VERSION,
@@ -61,7 +61,7 @@ export function buildTemplate(options: TemplateOptions): BlockTemplate {
     bits: nextBits(parent, params),
     nonce: 0,
   };
-  return { parent, header, transactions: chosen, roomBytes };
+  return { parent, header, transactions: chosen, freeBytes };
 }
 
 /** Combines a template with the nonce that was found. */

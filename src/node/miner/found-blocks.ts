@@ -14,7 +14,7 @@ import type { MinerMetrics } from './miner.metrics.js';
 /** Validating or storing a block with more transactions than this takes tens of milliseconds. */
 const BIG_BLOCK_TRANSACTIONS = 1_000;
 
-interface FoundBlocksInit {
+interface FoundBlocksDeps {
   readonly chain: ChainService;
   readonly clock: Pick<Clock, 'nowMs'>;
   readonly metrics: Pick<MinerMetrics, 'blocksMined' | 'blocksLost'>;
@@ -38,7 +38,7 @@ interface KeptBlock {
  * stored because of a temporary fault (another program's lock, a full disk) is kept for a retry.
  */
 export class FoundBlocks {
-  readonly #given: FoundBlocksInit;
+  readonly #deps: FoundBlocksDeps;
   #kept: KeptBlock | undefined;
   /**
    * Whether the last block was stored. If not, later blocks are sent to peers only after they are stored, to avoid
@@ -47,8 +47,8 @@ export class FoundBlocks {
   #isStoring = true;
   #isStopped = false;
 
-  constructor(given: FoundBlocksInit) {
-    this.#given = given;
+  constructor(deps: FoundBlocksDeps) {
+    this.#deps = deps;
   }
 
   /** Whether a block is waiting for a retry. */
@@ -62,15 +62,15 @@ export class FoundBlocks {
    */
   async take(sealed: Block, search: SearchStarted): Promise<Extract<SearchEnd, 'found' | 'stale' | 'halted'>> {
     if (this.#countIfStale(search)) return 'stale';
-    const foundMs = this.#given.clock.nowMs();
+    const foundMs = this.#deps.clock.nowMs();
     const isBig = sealed.transactions.length > BIG_BLOCK_TRANSACTIONS;
     if (isBig) await nextTurn();
     const block = await this.#verify(sealed);
     if (this.#isStopped) return 'halted';
     if (this.#countIfStale(search)) return 'stale';
     if (this.#isStoring) {
-      this.#countIfLost(() => this.#given.chain.judgeOnTip(block));
-      this.#given.sealed(block);
+      this.#countIfLost(() => this.#deps.chain.judgeOnTip(block));
+      this.#deps.sealed(block);
       // Yield so that the block is sent to peers now. Nothing is sent while the commit runs.
       await nextTurn();
     }
@@ -84,7 +84,7 @@ export class FoundBlocks {
   offerAgain(): void {
     if (this.#kept === undefined) return;
     const { search } = this.#kept;
-    if (this.#store(this.#kept) === 'stale') this.#given.dropped(search, 'stale');
+    if (this.#store(this.#kept) === 'stale') this.#deps.dropped(search, 'stale');
   }
 
   /** Drops the kept block and any block that is still being validated. */
@@ -93,12 +93,12 @@ export class FoundBlocks {
     if (this.#kept === undefined) return;
     const { search } = this.#kept;
     this.#kept = undefined;
-    this.#given.dropped(search, 'halted');
+    this.#deps.dropped(search, 'halted');
   }
 
   async #verify(sealed: Block): Promise<VerifiedBlock> {
     try {
-      return await new SteppedWork(this.#given.chain.verifyInSteps(sealed)).finish(nextTurn);
+      return await new SteppedWork(this.#deps.chain.verifyInSteps(sealed)).finish(nextTurn);
     } catch (error) {
       this.#countLost(error);
       throw error;
@@ -110,7 +110,7 @@ export class FoundBlocks {
    * chain instead.
    */
   #store(found: KeptBlock): 'found' | 'stale' {
-    const { chain, metrics, stored } = this.#given;
+    const { chain, metrics, stored } = this.#deps;
     const { block, foundMs, search } = found;
     try {
       // A peer may already have sent the block back, which counts as success.
@@ -135,8 +135,8 @@ export class FoundBlocks {
 
   /** Reports whether the tip has changed since the search began, and counts the block as lost if so. */
   #countIfStale({ parent }: SearchStarted): boolean {
-    if (parent === this.#given.chain.tip) return false;
-    this.#given.metrics.blocksLost.inc({ reason: 'stale' });
+    if (parent === this.#deps.chain.tip) return false;
+    this.#deps.metrics.blocksLost.inc({ reason: 'stale' });
     return true;
   }
 
@@ -151,6 +151,6 @@ export class FoundBlocks {
   }
 
   #countLost(error: unknown): void {
-    this.#given.metrics.blocksLost.inc({ reason: error instanceof RuleError ? 'refused' : 'fault' });
+    this.#deps.metrics.blocksLost.inc({ reason: error instanceof RuleError ? 'refused' : 'fault' });
   }
 }

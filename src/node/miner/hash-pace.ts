@@ -1,5 +1,5 @@
 /** Under a rate limit, hashing runs in batches that each use up about this much time, with waits in between. */
-const PIECE_MS = 50;
+const BATCH_MS = 50;
 
 /**
  * Paces hashing under a rate limit. If a wait overruns, up to one batch of lost time may be made up. Longer pauses earn
@@ -11,9 +11,9 @@ export class HashPace {
   #hashesPerSecond = 0;
 
   /** Returns how many of the `count` available nonces to try before the next wait, at least one. */
-  piece(count: number, hashesPerSecond: number): number {
+  batchSize(count: number, hashesPerSecond: number): number {
     if (hashesPerSecond === 0) return count;
-    return Math.min(count, Math.max(1, Math.floor((hashesPerSecond * PIECE_MS) / 1000)));
+    return Math.min(count, Math.max(1, Math.floor((hashesPerSecond * BATCH_MS) / 1000)));
   }
 
   /** Returns the time to wait before the next batch, or 0. A changed limit takes effect immediately. */
@@ -24,8 +24,8 @@ export class HashPace {
   }
 
   /** Records a batch of `hashes` that started at `nowMs`. */
-  did(hashes: number, nowMs: number): void {
+  record(hashes: number, nowMs: number): void {
     if (this.#hashesPerSecond === 0) return;
-    this.#dueMs = Math.max(this.#dueMs, nowMs - PIECE_MS) + (hashes / this.#hashesPerSecond) * 1000;
+    this.#dueMs = Math.max(this.#dueMs, nowMs - BATCH_MS) + (hashes / this.#hashesPerSecond) * 1000;
   }
 }

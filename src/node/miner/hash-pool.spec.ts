@@ -61,15 +61,15 @@ describe('HashPool', () => {
     { difficulty: 2, maxHashRate: 0, isInline: true },
     { difficulty: 3, maxHashRate: 0, isInline: false },
     { difficulty: 0, maxHashRate: 10, isInline: false },
-  ])('searches in the calling thread only for an easy target without a rate limit: %o', async (given) => {
-    await startPool({ triesEasyTargets: true, maxHashRate: given.maxHashRate });
-    const searching = pool.search(headerWith(1), encodeTarget(bitsOfDifficulty(given.difficulty)));
+  ])('searches in the calling thread only for an easy target without a rate limit: %o', async (options) => {
+    await startPool({ triesEasyTargets: true, maxHashRate: options.maxHashRate });
+    const searching = pool.search(headerWith(1), encodeTarget(bitsOfDifficulty(options.difficulty)));
     // No thread can have reported yet.
     pool.cancel();
     const result = await searching;
-    expect(result.kind).toBe(given.isInline ? 'found' : 'cancelled');
+    expect(result.kind).toBe(options.isInline ? 'found' : 'cancelled');
     if (result.kind !== 'found') return;
-    expect(hashWith(headerWith(1), result.nonce).startsWith('0'.repeat(given.difficulty))).toBe(true);
+    expect(hashWith(headerWith(1), result.nonce).startsWith('0'.repeat(options.difficulty))).toBe(true);
     expect(pool.hashesDone).toBe(result.nonce + 1);
   });
 
@@ -179,13 +179,13 @@ describe('HashPool', () => {
 
   it('fails the search if every thread keeps crashing, and can be started again', async () => {
     // Terminate each thread as soon as it is created, before it has done any work.
-    const endAtOnce = (worker: Worker): void => void worker.terminate();
-    process.on('worker', endAtOnce);
+    const terminate = (worker: Worker): void => void worker.terminate();
+    process.on('worker', terminate);
     try {
       await startPool({ threads: 1 });
       await expect(pool.search(headerWith(7), hopeless)).rejects.toThrow('every mining thread has crashed');
     } finally {
-      process.off('worker', endAtOnce);
+      process.off('worker', terminate);
     }
     expect(workers.length).toBe(4);
     await expect(pool.search(headerWith(7), easy)).rejects.toThrow('no mining thread is running');

@@ -119,7 +119,7 @@ export class HashPool implements Hasher {
     for (let index = 0; index < threads; index++) {
       const thread = { index, worker: this.#spawn(index), crashes: 0, hashesAtStart: this.#counter(index, 0) };
       this.#threads.push(thread);
-      this.#attend(thread);
+      this.#listen(thread);
     }
     this.#shareLimit();
     log.debug({ threads, kernel: this.#source.kind }, `Started ${threads} mining threads`);
@@ -149,7 +149,7 @@ export class HashPool implements Hasher {
   }
 
   cancel(): void {
-    this.#settle()?.resolve({ kind: 'cancelled' });
+    this.#endSearch()?.resolve({ kind: 'cancelled' });
   }
 
   async stop(): Promise<void> {
@@ -180,7 +180,7 @@ export class HashPool implements Hasher {
     return new Worker(new URL(`./hash-worker${extension}`, import.meta.url), { workerData, name: `miner-${index}` });
   }
 
-  #attend(thread: Thread): void {
+  #listen(thread: Thread): void {
     const { worker } = thread;
     let cause: unknown;
     worker.on('message', (report: HashReport) => this.#onReport(thread, report));
@@ -203,13 +203,13 @@ export class HashPool implements Hasher {
   #onReport(thread: Thread, report: HashReport): void {
     const search = this.#search;
     if (report.id !== search?.id) return;
-    if (report.kind === 'found') this.#settle()?.resolve({ kind: 'found', nonce: report.nonce });
+    if (report.kind === 'found') this.#endSearch()?.resolve({ kind: 'found', nonce: report.nonce });
     else this.#finishRange(thread, search);
   }
 
   #finishRange(thread: Thread, search: PoolSearch): void {
     search.ranges.delete(thread);
-    if (search.ranges.size === 0) this.#settle()?.resolve({ kind: 'exhausted' });
+    if (search.ranges.size === 0) this.#endSearch()?.resolve({ kind: 'exhausted' });
   }
 
   #onCrash(thread: Thread, error: unknown): void {
@@ -218,13 +218,13 @@ export class HashPool implements Hasher {
     thread.crashes = hashes > thread.hashesAtStart ? 1 : thread.crashes + 1;
     if (thread.crashes > MAX_CRASHES) {
       log.error({ err: error, thread: thread.index }, `Gave up on mining thread ${thread.index}, which keeps crashing`);
-      this.#giveUp(thread);
+      this.#removeThread(thread);
       return;
     }
     log.error({ err: error, thread: thread.index }, `Mining thread ${thread.index} crashed and was replaced`);
     thread.hashesAtStart = hashes;
     thread.worker = this.#spawn(thread.index);
-    this.#attend(thread);
+    this.#listen(thread);
     const search = this.#search;
     const range = search?.ranges.get(thread);
     if (search === undefined || range === undefined) return;
@@ -240,18 +240,18 @@ export class HashPool implements Hasher {
    * Removes a thread that keeps crashing. If none is left, the search fails and the next start() creates all threads
    * again.
    */
-  #giveUp(thread: Thread): void {
+  #removeThread(thread: Thread): void {
     this.#threads = this.#threads.filter((other) => other !== thread);
     this.#shareLimit();
     if (this.#threads.length === 0) {
-      this.#settle()?.reject(new Error('every mining thread has crashed'));
+      this.#endSearch()?.reject(new Error('every mining thread has crashed'));
     } else if (this.#search !== undefined) {
       this.#finishRange(thread, this.#search);
     }
   }
 
   /** Stops the threads' current job and returns the search. The caller must resolve or reject its promise. */
-  #settle(): PoolSearch | undefined {
+  #endSearch(): PoolSearch | undefined {
     const search = this.#search;
     this.#search = undefined;
     this.#announce(0);

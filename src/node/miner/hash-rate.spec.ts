@@ -43,7 +43,7 @@ describe('HashRateMeter', () => {
     expect(meter.hashesPerSecond).toBe(3000);
   });
 
-  it('adds up searches that are shorter than the clock\'s resolution', () => {
+  it("adds up searches that are shorter than the clock's resolution", () => {
     const meter = new HashRateMeter();
     for (let search = 0; search < 3000; search++) {
       meter.begin(Math.floor(search * 0.4), search * 100);

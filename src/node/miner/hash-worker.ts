@@ -52,13 +52,13 @@ function run(job: HashJob): void {
       Atomics.wait(currentJob, 0, job.id, Math.min(waitMs, MAX_WAIT_MS));
       continue;
     }
-    const count = pace.piece(Math.min(chunk, job.end - nonce), limit);
+    const count = pace.batchSize(Math.min(chunk, job.end - nonce), limit);
     const startedMs = performance.now();
     const offset = kernel.scan(nonce, count);
     const elapsedMs = performance.now() - startedMs;
     const hashes = offset < 0 ? count : offset + 1;
     Atomics.add(hashesDone!, 0, BigInt(hashes));
-    pace.did(hashes, startedMs);
+    pace.record(hashes, startedMs);
     if (offset >= 0) {
       report({ kind: 'found', id: job.id, nonce: nonce + offset });
       return;

@@ -49,7 +49,7 @@ export class InlineHasher implements Hasher {
     this.#kernel.setJob(header, target);
     return new Promise((resolve) => {
       let timer: Timer | undefined;
-      const settle = (result: SearchResult): void => {
+      const finish = (result: SearchResult): void => {
         timer?.cancel();
         this.#resume = undefined;
         this.#cancelCurrent = undefined;
@@ -58,7 +58,7 @@ export class InlineHasher implements Hasher {
       let cancelled = false;
       this.#cancelCurrent = () => {
         cancelled = true;
-        settle({ kind: 'cancelled' });
+        finish({ kind: 'cancelled' });
       };
       const wait = (start: number, waitMs: number): void => {
         this.#resume = () => {
@@ -74,13 +74,13 @@ export class InlineHasher implements Hasher {
         const nowMs = limit === 0 ? 0 : this.#clock.monotonicMs();
         const waitMs = this.#pace.waitMs(nowMs, limit);
         if (waitMs > 0) return wait(start, waitMs);
-        const count = this.#pace.piece(Math.min(SLICE_NONCES, this.#nonces - start), limit);
+        const count = this.#pace.batchSize(Math.min(SLICE_NONCES, this.#nonces - start), limit);
         const offset = this.#kernel.scan(start, count);
         const hashes = offset < 0 ? count : offset + 1;
         this.#hashesDone += hashes;
-        this.#pace.did(hashes, nowMs);
-        if (offset >= 0) settle({ kind: 'found', nonce: start + offset });
-        else if (start + count >= this.#nonces) settle({ kind: 'exhausted' });
+        this.#pace.record(hashes, nowMs);
+        if (offset >= 0) finish({ kind: 'found', nonce: start + offset });
+        else if (start + count >= this.#nonces) finish({ kind: 'exhausted' });
         else setImmediate(slice, start + count);
       };
       slice(0);

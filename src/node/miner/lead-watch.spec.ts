@@ -13,13 +13,13 @@ beforeEach(() => {
   failure = undefined;
 });
 
-interface Given {
+interface WatchOptions {
   readonly rank?: number | 'follower';
   readonly miningMs?: number;
   readonly hasBacklog?: boolean;
 }
 
-function startWatch({ rank = 0, miningMs = 0, hasBacklog = false }: Given = {}): LeadWatch {
+function startWatch({ rank = 0, miningMs = 0, hasBacklog = false }: WatchOptions = {}): LeadWatch {
   const watch = new LeadWatch({
     clock,
     mempool: {

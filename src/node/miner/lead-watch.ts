@@ -120,7 +120,7 @@ export class LeadWatch {
 
   get #timeoutMs(): number {
     const rank = this.#options.rank();
-    const turnMs = rank === undefined ? FOLLOWER_DELAY_MS : SUCCESSORS_SPREAD_MS * (1 - 2 ** -rank);
-    return Math.round(BASE_TIMEOUT_MS + turnMs + MINING_TIMES * this.#options.expectedMiningMs());
+    const rankDelayMs = rank === undefined ? FOLLOWER_DELAY_MS : SUCCESSORS_SPREAD_MS * (1 - 2 ** -rank);
+    return Math.round(BASE_TIMEOUT_MS + rankDelayMs + MINING_TIMES * this.#options.expectedMiningMs());
   }
 }

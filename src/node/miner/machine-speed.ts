@@ -21,12 +21,12 @@ function measureCore(): number {
   // No hash is below a target of zero.
   kernel.setJob(Buffer.alloc(80), Buffer.alloc(32));
   const endMs = performance.now() + MEASURE_MS;
-  let leastMs = Infinity;
+  let minMs = Infinity;
   for (let nonce = 0, startMs = performance.now(); startMs < endMs; nonce += BURST_NONCES) {
     kernel.scan(nonce, BURST_NONCES);
     const nowMs = performance.now();
-    leastMs = Math.min(leastMs, nowMs - startMs);
+    minMs = Math.min(minMs, nowMs - startMs);
     startMs = nowMs;
   }
-  return (BURST_NONCES / leastMs) * 1_000;
+  return (BURST_NONCES / minMs) * 1_000;
 }

@@ -11,7 +11,7 @@ interface MineRequest {
   readonly resolve: (mined: BlockNode[]) => void;
   readonly reject: (error: unknown) => void;
   /** Whether the caller has aborted the request. */
-  isLeaving: boolean;
+  isAborted: boolean;
 }
 
 /** The queue already has MAX_MINE_REQUESTS requests. */
@@ -33,7 +33,7 @@ export class MineQueue {
 
   /** Whether no request needs another block. */
   get isEmpty(): boolean {
-    return this.#requests.every(({ isLeaving }) => isLeaving);
+    return this.#requests.every(({ isAborted }) => isAborted);
   }
 
   /**
@@ -47,20 +47,20 @@ export class MineQueue {
   push(
     blocks: number,
     signal?: AbortSignal,
-    onLeaving: () => void = () => {},
+    onAbort: () => void = () => {},
     mined: BlockNode[] = [],
   ): Promise<BlockNode[]> {
     if (signal?.aborted) return Promise.resolve(mined);
     if (this.#requests.length >= MAX_MINE_REQUESTS) return Promise.reject(new MineQueueFullError());
     return new Promise((resolve, reject) => {
-      const request: MineRequest = { blocks, mined, resolve, reject, isLeaving: false };
+      const request: MineRequest = { blocks, mined, resolve, reject, isAborted: false };
       this.#requests.push(request);
       signal?.addEventListener(
         'abort',
         () => {
           if (!this.#requests.includes(request)) return;
-          request.isLeaving = true;
-          onLeaving();
+          request.isAborted = true;
+          onAbort();
         },
         { once: true },
       );
@@ -71,8 +71,8 @@ export class MineQueue {
    * Resolves aborted requests with the blocks that they have. Do not call this while a block may just have been found
    * for one of them, or that block would be credited to nobody.
    */
-  dismiss(): void {
-    for (const request of this.#requests.filter(({ isLeaving }) => isLeaving)) {
+  resolveAborted(): void {
+    for (const request of this.#requests.filter(({ isAborted }) => isAborted)) {
       this.#requests.splice(this.#requests.indexOf(request), 1);
       request.resolve(request.mined);
     }

@@ -34,8 +34,8 @@ export class MineRequests {
     private readonly clock: Clock,
   ) {}
 
-  /** @param gone aborted when the caller has closed the connection. @throws as MinerService.mine */
-  async run({ blocks, waitMs, requestId }: MineInput, gone: AbortSignal): Promise<readonly BlockNode[]> {
+  /** @param disconnected aborted when the caller has closed the connection. @throws as MinerService.mine */
+  async run({ blocks, waitMs, requestId }: MineInput, disconnected: AbortSignal): Promise<readonly BlockNode[]> {
     const request = this.#remember(requestId);
     request.stop.abort();
     const stop = new AbortController();
@@ -45,7 +45,7 @@ export class MineRequests {
       const timer = waitMs === undefined ? undefined : this.clock.after(waitMs, () => stop.abort());
       try {
         if (request.mined.length < blocks) {
-          await this.mine(blocks, AbortSignal.any([gone, stop.signal]), request.mined);
+          await this.mine(blocks, AbortSignal.any([disconnected, stop.signal]), request.mined);
         }
       } finally {
         timer?.cancel();

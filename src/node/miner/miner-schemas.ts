@@ -13,7 +13,9 @@ export const entrySafetySchema = z
     status: z.enum(['pending', 'confirmed', 'undone']).meta({
       description: '`undone`: the entry is only in a block off the active chain, and is not in the mempool.',
     }),
-    block: blockReferenceSchema.nullable().meta({ description: 'The block of the active chain that contains the entry.' }),
+    block: blockReferenceSchema
+      .nullable()
+      .meta({ description: 'The block of the active chain that contains the entry.' }),
     confirmations: z.int().meta({ description: 'Number of blocks from the block of the entry to the tip, inclusive.' }),
     final: isFinalSchema,
     hashes: z.number().meta({ description: 'Expected number of hashes that these blocks take.' }),

@@ -20,8 +20,8 @@ describe('POST /mine', () => {
   it('accepts an empty body of any content type', async () => {
     rest = await startRestApp();
     for (const type of ['application/json', 'application/x-www-form-urlencoded', 'text/plain']) {
-      const answer = await rest.fetch('/mine', { method: 'POST', headers: { 'content-type': type } });
-      expect([type, answer.status]).toEqual([type, 200]);
+      const response = await rest.fetch('/mine', { method: 'POST', headers: { 'content-type': type } });
+      expect([type, response.status]).toEqual([type, 200]);
     }
     const chunked = await rest.raw(
       'POST /mine HTTP/1.1\r\nHost: x\r\nConnection: close\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n',

@@ -64,7 +64,7 @@ class HeldHasher implements Hasher {
 
   async find(): Promise<void> {
     this.end(await new InlineHasher().search(this.#held!.header, this.#held!.target));
-    await settled();
+    await flush();
   }
 
   end(result: SearchResult): void {
@@ -136,7 +136,7 @@ function startMiner<H extends Hasher>(hasher: H, options: RigOptions = {}): Rig<
   };
 }
 
-async function settled(): Promise<void> {
+async function flush(): Promise<void> {
   for (let turn = 0; turn < 3; turn++) await new Promise((resolve) => setImmediate(resolve));
 }
 
@@ -172,7 +172,7 @@ describe('auto mining', () => {
     rig.miner.setPaused('test', true);
     await rig.post('a');
     rig.miner.setPaused('test', false);
-    await settled();
+    await flush();
     expect(chainData(rig.chain)).toEqual(['a']);
   });
 
@@ -190,18 +190,18 @@ describe('auto mining', () => {
     await rig.post('a');
     expect(rig.miner.status).toMatchObject({ auto: true, active: true });
     rig.miner.setPaused('test', true);
-    await settled();
+    await flush();
     expect(rig.miner.status).toMatchObject({ auto: true, active: false });
     expect(rig.hasher.isSearching).toBe(false);
   });
 
   it('mines empty blocks all the time with mine_empty_blocks = "always"', async () => {
     const rig = startMiner(new InlineHasher(), { emptyBlocks: 'always' });
-    while (rig.chain.tip.height < 5) await settled();
+    while (rig.chain.tip.height < 5) await flush();
     rig.miner.setPaused('test', true);
-    await settled();
+    await flush();
     const { height } = rig.chain.tip;
-    await settled();
+    await flush();
     expect(rig.chain.tip.height).toBe(height);
   });
 });
@@ -258,14 +258,14 @@ describe('entries submitted to other nodes', () => {
 });
 
 describe('mining on request', () => {
-  it('mines exactly the requested number of blocks, including the mempool\'s entries', async () => {
+  it("mines exactly the requested number of blocks, including the mempool's entries", async () => {
     const rig = startMiner(new InlineHasher(), { auto: false });
     await rig.post('a', 'b');
     const mined = await rig.miner.mine(3);
     expect(mined.map(({ height }) => height)).toEqual([1, 2, 3]);
     expect(mined.at(-1)).toBe(rig.chain.tip);
     expect(activeBlocks(rig.chain, 1, 3).map(({ transactions }) => transactions.length)).toEqual([3, 1, 1]);
-    await settled();
+    await flush();
     expect(rig.chain.tip.height).toBe(3);
   });
 
@@ -295,9 +295,9 @@ describe('mining on request', () => {
   it('starts over on the new tip if another miner was faster', async () => {
     const rig = startMiner(new HeldHasher(), { auto: false });
     const mined = rig.miner.mine(1);
-    await settled();
+    await flush();
     accept(rig.chain, mineOn(rig.chain.genesis));
-    await settled();
+    await flush();
     await rig.hasher.find();
     expect((await mined).map(({ height }) => height)).toEqual([2]);
   });
@@ -375,7 +375,7 @@ describe('a search', () => {
     await rig.post('a');
     const other = mineOn(rig.chain.genesis);
     accept(rig.chain, other);
-    await settled();
+    await flush();
     expect(rig.hasher.headers.map(({ previousHash }) => previousHash)).toEqual([rig.chain.genesis.hash, other.hash]);
     expect(await rig.metric('searches_total', '{result="stale"}')).toBe('1');
     await rig.hasher.find();
@@ -425,7 +425,7 @@ describe('a search', () => {
     const rig = startMiner(new HeldHasher());
     await rig.post('a');
     rig.hasher.end({ kind: 'exhausted' });
-    await settled();
+    await flush();
     const [first, second] = rig.hasher.headers;
     expect(second!.merkleRoot).not.toBe(first!.merkleRoot);
     await rig.hasher.find();
@@ -451,7 +451,7 @@ describe('a search', () => {
     await rig.post('a');
     rig.miner.setPaused('sync', true);
     rig.miner.setPaused('other', true);
-    await settled();
+    await flush();
     expect(rig.hasher.isSearching).toBe(false);
     const mined = rig.miner.mine(1);
     rig.miner.setPaused('other', false);
@@ -459,7 +459,7 @@ describe('a search', () => {
     await rig.pass(60_000);
     expect(rig.hasher.headers.length).toBe(1);
     rig.miner.setPaused('sync', false);
-    await settled();
+    await flush();
     await rig.hasher.find();
     expect((await mined).map(({ height }) => height)).toEqual([2]);
   });
@@ -497,7 +497,7 @@ describe('faults', () => {
     rig.miner.events.on('found', () => ends.push('found'));
     rig.miner.events.on('cancelled', ({ end }) => ends.push(end));
     const refused = rig.miner.mine(1).catch((error: Error) => error.message);
-    await settled();
+    await flush();
     await rig.hasher.find();
     expect(await refused).toContain('another program holds a lock');
     rig.miner.setPaused('sync', true);
@@ -520,7 +520,7 @@ describe('faults', () => {
       throw new DatabaseBusyError('node.db');
     });
     const refused = rig.miner.mine(1).catch((error: Error) => error.message);
-    await settled();
+    await flush();
     await rig.hasher.find();
     expect(await refused).toContain('another program holds a lock');
     expect([sealed.length, rig.chain.tip.height]).toEqual([1, 0]);
@@ -533,25 +533,25 @@ describe('faults', () => {
 
   it('sends one block that it cannot store, and later ones only once they are stored', async () => {
     const rig = startMiner(new InlineHasher());
-    const told: string[] = [];
-    rig.miner.events.on('sealed', ({ hash }) => told.push(hash));
+    const sent: string[] = [];
+    rig.miner.events.on('sealed', ({ hash }) => sent.push(hash));
     const accepting = vi.spyOn(rig.chain, 'accept').mockImplementation(() => {
       throw new Error('disk I/O error');
     });
     await rig.post('a');
     for (let attempt = 0; attempt < 5; attempt++) {
       await rig.pass(30_000);
-      await settled();
+      await flush();
     }
     expect(errors(rig).length).toBeGreaterThan(3);
-    expect(told).toHaveLength(1);
+    expect(sent).toHaveLength(1);
     accepting.mockRestore();
     await rig.pass(30_000);
-    await settled();
+    await flush();
     await rig.post('b');
-    await settled();
+    await flush();
     expect(chainData(rig.chain)).toEqual(['a', 'b']);
-    expect(told).toHaveLength(2);
+    expect(sent).toHaveLength(2);
   });
 
   it('records the time at which it found a block, before any peer has it', async () => {
@@ -564,7 +564,7 @@ describe('faults', () => {
       void rig.pass(40);
     });
     const mined = rig.miner.mine(1);
-    await settled();
+    await flush();
     await rig.hasher.find();
     await mined;
     expect(clock.nowMs()).toBeGreaterThan(foundMs);
@@ -574,17 +574,17 @@ describe('faults', () => {
   it('stores an already sent block as a side block if a competing block arrives first', async () => {
     const rig = startMiner(new HeldHasher(), { auto: false });
     const ends: string[] = [];
-    let told: string | undefined;
+    let sent: string | undefined;
     rig.miner.events.on('cancelled', ({ end }) => ends.push(end));
     rig.miner.events.on('sealed', ({ hash }) => {
-      told = hash;
+      sent = hash;
       accept(rig.chain, mineOn(rig.chain.genesis));
     });
     const mined = rig.miner.mine(1);
-    await settled();
+    await flush();
     await rig.hasher.find();
     expect(ends).toEqual(['stale']);
-    expect(rig.chain.competingTips().map(({ hash }) => hash)).toEqual([told]);
+    expect(rig.chain.competingTips().map(({ hash }) => hash)).toEqual([sent]);
     expect(await rig.metric('blocks_lost_total', '{reason="stale"}')).toBe('1');
     await rig.hasher.find();
     expect((await mined).map(({ height }) => height)).toEqual([2]);
@@ -593,16 +593,16 @@ describe('faults', () => {
   it('does not send a block that all nodes would reject', async () => {
     const rig = startMiner(new HeldHasher(), { auto: false });
     accept(rig.chain, mineOn(rig.chain.genesis));
-    let told = 0;
-    rig.miner.events.on('sealed', () => (told += 1));
+    let sent = 0;
+    rig.miner.events.on('sealed', () => (sent += 1));
     vi.spyOn(rig.chain, 'judgeOnTip').mockImplementationOnce(() => {
       throw new RuleError('time-too-new', 'it lies too far in the future');
     });
     const refused = rig.miner.mine(1).catch((error: Error) => error.message);
-    await settled();
+    await flush();
     await rig.hasher.find();
     expect(await refused).toContain('future');
-    expect([told, rig.chain.tip.height]).toEqual([0, 1]);
+    expect([sent, rig.chain.tip.height]).toEqual([0, 1]);
     expect(await rig.metric('blocks_lost_total', '{reason="refused"}')).toBe('1');
   });
 
@@ -615,7 +615,7 @@ describe('faults', () => {
         throw new DatabaseBusyError('node.db');
       });
       const refused = rig.miner.mine(1).catch((error: Error) => error.message);
-      await settled();
+      await flush();
       await rig.hasher.find();
       expect(await refused).toContain('another program holds a lock');
     };
@@ -701,25 +701,27 @@ describe('shutdown', () => {
 });
 
 describe('events', () => {
-  type Heard = readonly [name: keyof MinerEventMap, ...facts: unknown[]];
+  type Received = readonly [name: keyof MinerEventMap, ...facts: unknown[]];
 
-  function listen({ miner }: Rig<Hasher>): Heard[] {
-    const heard: Heard[] = [];
+  function listen({ miner }: Rig<Hasher>): Received[] {
+    const received: Received[] = [];
     miner.events.on('started', ({ parent, entries, reason }) =>
-      heard.push(['started', parent.height, entries, reason]),
+      received.push(['started', parent.height, entries, reason]),
     );
-    miner.events.on('found', ({ node, entries }) => heard.push(['found', node.height, entries]));
-    miner.events.on('cancelled', ({ parent, entries, end }) => heard.push(['cancelled', parent.height, entries, end]));
-    return heard;
+    miner.events.on('found', ({ node, entries }) => received.push(['found', node.height, entries]));
+    miner.events.on('cancelled', ({ parent, entries, end }) =>
+      received.push(['cancelled', parent.height, entries, end]),
+    );
+    return received;
   }
 
   it('report each search and the block that it found', async () => {
     const rig = startMiner(new InlineHasher());
-    const heard = listen(rig);
+    const received = listen(rig);
     await rig.post('a', 'b');
     await rig.miner.mine(1);
-    await settled();
-    expect(heard).toEqual([
+    await flush();
+    expect(received).toEqual([
       ['started', 0, 2, 'own-entries'],
       ['found', 1, 2],
       ['started', 1, 0, 'request'],
@@ -727,31 +729,31 @@ describe('events', () => {
     ]);
   });
 
-  it('report the block only once it is the tip, after the chain\'s events', async () => {
+  it("report the block only once it is the tip, after the chain's events", async () => {
     const rig = startMiner(new InlineHasher(), { auto: false });
-    const heard: string[] = [];
-    rig.miner.events.on('found', ({ node }) => heard.push(`found ${node === rig.chain.tip}`));
-    rig.chain.events.on('block', () => heard.push('block'));
+    const received: string[] = [];
+    rig.miner.events.on('found', ({ node }) => received.push(`found ${node === rig.chain.tip}`));
+    rig.chain.events.on('block', () => received.push('block'));
     await rig.miner.mine(1);
-    expect(heard).toEqual(['block', 'found true']);
+    expect(received).toEqual(['block', 'found true']);
   });
 
   it('report why a search ended without a block', async () => {
     const rig = startMiner(new HeldHasher());
-    const heard = listen(rig);
+    const received = listen(rig);
     await rig.post('a');
     rig.hasher.end({ kind: 'exhausted' });
-    await settled();
+    await flush();
     accept(rig.chain, mineOn(rig.chain.genesis));
-    await settled();
+    await flush();
     await rig.pass(300);
     await rig.post('b');
     await rig.pass(0);
     rig.hasher.fail(new Error('every mining thread has crashed'));
     await rig.pass(1000);
     rig.miner.setPaused('test', true);
-    await settled();
-    expect(heard).toEqual([
+    await flush();
+    expect(received).toEqual([
       ...[
         ['started', 0, 1, 'own-entries'],
         ['cancelled', 0, 1, 'exhausted'],
@@ -779,15 +781,15 @@ describe('events', () => {
   it('report a block that was lost because the tip had just changed or the chain rejected it', async () => {
     const params = createParams({ network: 'test', difficulty: 3 });
     const rig = startMiner(new HeldHasher(), { params });
-    const heard = listen(rig);
+    const received = listen(rig);
     await rig.post('a');
     // Another block arrives just as the nonce is found, before the miner handles the nonce.
     rig.hasher.end({ kind: 'found', nonce: 0 });
     accept(rig.chain, mineOn(rig.chain.tip, [], { params }));
-    await settled();
+    await flush();
     rig.hasher.end({ kind: 'found', nonce: 0 });
-    await settled();
-    expect(heard).toEqual([
+    await flush();
+    expect(received).toEqual([
       ['started', 0, 1, 'own-entries'],
       ['cancelled', 0, 1, 'stale'],
       ['started', 1, 1, 'own-entries'],
@@ -807,19 +809,19 @@ describe('events', () => {
       });
     }
     await rig.miner.mine(1);
-    await settled();
+    await flush();
     expect(rig.chain.tip.height).toBe(1);
     expect(faults).toEqual(['broken listener of started', 'broken listener of found']);
   });
 
-  it('allow a listener to change the miner\'s state', async () => {
+  it("allow a listener to change the miner's state", async () => {
     const rig = startMiner(new HeldHasher());
-    const heard = listen(rig);
+    const received = listen(rig);
     rig.miner.events.once('started', () => rig.miner.setPaused('test', true));
     await rig.post('a');
-    await settled();
+    await flush();
     expect(rig.hasher.isSearching).toBe(false);
-    expect(heard).toEqual([
+    expect(received).toEqual([
       ['started', 0, 1, 'own-entries'],
       ['cancelled', 0, 1, 'halted'],
     ]);

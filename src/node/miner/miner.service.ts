@@ -69,7 +69,7 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
   #isStopped = false;
   #isLooping = false;
   /** Whether a found block is being validated and stored. */
-  #isTaking = false;
+  #isSubmitting = false;
   readonly #subscriptions: (() => void)[] = [];
 
   constructor(
@@ -195,7 +195,7 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
       return Promise.reject(new RangeError(`blocks must be a whole number from 1, got ${blocks}`));
     }
     if (this.#isStopped) return Promise.reject(new MinerStoppedError());
-    const mined = this.#requests.push(blocks, signal, this.#onLeaving, found);
+    const mined = this.#requests.push(blocks, signal, this.#onAbort, found);
     // An explicit request skips the delay after an earlier failure.
     this.#backoff.skip();
     this.#wake();
@@ -234,17 +234,17 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
     if (this.#hasWork && !this.#isLooping) void this.#loop();
   };
 
-  readonly #onLeaving = (): void => {
+  readonly #onAbort = (): void => {
     this.#wake();
-    this.#dismiss();
+    this.#resolveAborted();
   };
 
   /**
    * Resolves aborted requests, unless a search is just ending. Even a cancelled search may have found a block for them.
    */
-  #dismiss(): void {
-    const isEnding = this.#isTaking || (this.#search.isRunning && this.#reason === undefined);
-    if (!isEnding) this.#requests.dismiss();
+  #resolveAborted(): void {
+    const isEnding = this.#isSubmitting || (this.#search.isRunning && this.#reason === undefined);
+    if (!isEnding) this.#requests.resolveAborted();
   }
 
   readonly #onTip = (change: TipChange): void => {
@@ -293,14 +293,14 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
     let end: SearchEnd = 'failed';
     try {
       const outcome = await searching;
-      this.#isTaking = outcome.kind === 'found';
+      this.#isSubmitting = outcome.kind === 'found';
       end =
         outcome.kind === 'found'
           ? await this.#found.take(sealTemplate(template, outcome.nonce), started)
           : outcome.kind;
     } finally {
-      this.#isTaking = false;
-      this.#dismiss();
+      this.#isSubmitting = false;
+      this.#resolveAborted();
       if (end !== 'found' && !this.#found.isKeeping) this.#events.emit('cancelled', { ...started, end });
     }
   }

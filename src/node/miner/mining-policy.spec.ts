@@ -59,7 +59,7 @@ describe('MiningPolicy', () => {
     expect(policy.reason).toBe('request');
   });
 
-  it('delays other nodes\' entries and ties, and calls onDue when the delay ends', async () => {
+  it("delays other nodes' entries and ties, and calls onDue when the delay ends", async () => {
     mempool.size = 1;
     const policy = policyWith();
     expect(await afterMs(policy, 599)).toBeUndefined();

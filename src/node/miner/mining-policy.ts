@@ -83,8 +83,8 @@ export class MiningPolicy {
     this.#options = options;
     this.settings = options.settings;
     const { clock, random, onDue, targetSpacingMs } = options;
-    const delayed = (delayMs: DelayMs, holds: () => boolean): DelayedReason =>
-      new DelayedReason({ clock, random, delayMs, holds, onDue });
+    const delayed = (delayMs: DelayMs, applies: () => boolean): DelayedReason =>
+      new DelayedReason({ clock, random, delayMs, applies, onDue });
     this.#othersEntries = delayed(OTHERS_ENTRIES_DELAY_MS, () => this.#hasOnlyOthersEntries());
     this.#tie = delayed(TIE_DELAY_MS, () => this.#isTied());
     this.#settling = delayed([targetSpacingMs, 2 * targetSpacingMs], () => this.#isSettling());
@@ -104,7 +104,7 @@ export class MiningPolicy {
 
   get #automaticReason(): MiningReason | undefined {
     const { mempool } = this.#options;
-    if (!this.#mayMineUnasked()) return undefined;
+    if (!this.#mayMineAutomatically()) return undefined;
     const role = this.#role;
     if (role !== 'standby' && mempool.acknowledgedCount > 0) return 'own-entries';
     if (role === 'lead' && mempool.size > 0) return 'others-entries';
@@ -134,7 +134,7 @@ export class MiningPolicy {
     this.#tie.update();
     this.#settling.update();
     this.#othersEntries.update();
-    this.#options.members?.update(this.#mayMineUnasked(), this.#automaticReason !== undefined);
+    this.#options.members?.update(this.#mayMineAutomatically(), this.#automaticReason !== undefined);
   }
 
   /** Resets the delays for a new tip. A condition that still applies at the next update starts a new delay. */
@@ -144,14 +144,16 @@ export class MiningPolicy {
     this.#othersEntries.reset();
   }
 
-  #mayMineUnasked(): boolean {
+  #mayMineAutomatically(): boolean {
     const { mempool } = this.#options;
     return this.settings.autoMine && this.#pausedFor.size === 0 && !mempool.isSettling;
   }
 
   #hasOnlyOthersEntries(): boolean {
     const { mempool } = this.#options;
-    return this.#role === 'alone' && this.#mayMineUnasked() && mempool.size > 0 && mempool.acknowledgedCount === 0;
+    return (
+      this.#role === 'alone' && this.#mayMineAutomatically() && mempool.size > 0 && mempool.acknowledgedCount === 0
+    );
   }
 
   #isTied(): boolean {
@@ -166,7 +168,7 @@ export class MiningPolicy {
   }
 
   #isIdle(): boolean {
-    return this.#mayMineUnasked() && this.#options.mempool.size === 0;
+    return this.#mayMineAutomatically() && this.#options.mempool.size === 0;
   }
 }
 
@@ -182,7 +184,7 @@ class DelayedReason {
   readonly #clock: Clock;
   readonly #random: Random;
   readonly #delayMs: DelayMs;
-  readonly #holds: () => boolean;
+  readonly #applies: () => boolean;
   readonly #onDue: () => void;
   #timer: Timer | undefined;
   #isDue = false;
@@ -194,13 +196,13 @@ class DelayedReason {
     readonly clock: Clock;
     readonly random: Random;
     readonly delayMs: DelayMs;
-    readonly holds: () => boolean;
+    readonly applies: () => boolean;
     readonly onDue: () => void;
   }) {
     this.#clock = options.clock;
     this.#random = options.random;
     this.#delayMs = options.delayMs;
-    this.#holds = options.holds;
+    this.#applies = options.applies;
     this.#onDue = options.onDue;
   }
 
@@ -211,7 +213,7 @@ class DelayedReason {
 
   /** Call this whenever the result of `applies` may have changed. */
   update(): void {
-    if (!this.#holds()) {
+    if (!this.#applies()) {
       this.reset();
     } else if (!this.#isDue) {
       this.#timer ??= this.#clock.after(between(this.#random, ...this.#delayMs), () => {

@@ -7,11 +7,11 @@ import type { RetryBackoff } from './retry-backoff.js';
  * Retry delay for a temporary fault. Another program's lock can end at any moment, and retrying to store a block is
  * cheap.
  */
-const STORE_AGAIN_MS = 1_000;
+const STORE_RETRY_MS = 1_000;
 
 /** Handles a failure to search for or store a block: starts the retry delay and logs the cause. */
 export function noteFailure(error: unknown, backoff: RetryBackoff, log: Logger): void {
-  const retryMs = backoff.fail(error instanceof PassingFault ? STORE_AGAIN_MS : undefined);
+  const retryMs = backoff.fail(error instanceof PassingFault ? STORE_RETRY_MS : undefined);
   const next = `next attempt in ${retryMs / 1000} s`;
   if (error instanceof RuleError && error.code === 'time-too-new') {
     log.warn(

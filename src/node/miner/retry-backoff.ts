@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '../common/clock.js';
 
-const SHORTEST_WAIT_MS = 1000;
-const LONGEST_WAIT_MS = 30_000;
+const MIN_WAIT_MS = 1000;
+const MAX_WAIT_MS = 30_000;
 
 /** Exponential backoff between failed attempts: 1 s after the first failure, doubling up to 30 s. */
 export class RetryBackoff {
@@ -19,9 +19,9 @@ export class RetryBackoff {
   }
 
   /** Records a failure and starts a wait of at most `longestMs`. @returns the length of the wait in milliseconds. */
-  fail(longestMs = LONGEST_WAIT_MS): number {
+  fail(maxMs = MAX_WAIT_MS): number {
     this.skip();
-    const waitMs = Math.min(SHORTEST_WAIT_MS * 2 ** this.#failures, longestMs);
+    const waitMs = Math.min(MIN_WAIT_MS * 2 ** this.#failures, maxMs);
     this.#failures += 1;
     this.#wait = this.clock.after(waitMs, () => {
       this.#wait = undefined;

@@ -24,11 +24,11 @@ function merkleBlock(leaves: number, pos: number): Buffer {
 // hash as a block without a match.
 describe('a merkleblock, read by bitcore-lib', () => {
   it('is valid and shows the one transaction, for blocks of 2 to 4,000 transactions', () => {
-    const places = fc
+    const positions = fc
       .integer({ min: 2, max: ids.length })
       .chain((leaves) => fc.tuple(fc.constant(leaves), fc.nat(leaves - 1)));
     fc.assert(
-      fc.property(places, ([leaves, pos]) => {
+      fc.property(positions, ([leaves, pos]) => {
         const bytes = merkleBlock(leaves, pos);
         const theirs = MerkleBlock.fromBuffer(bytes);
         expect(theirs.validMerkleTree()).toBe(true);

@@ -10,8 +10,8 @@ interface MerkleBlock extends PartialMerkleTree {
 }
 
 /** Encodes Bitcoin's merkleblock as gettxoutproof returns it: a header followed by a partial Merkle tree. */
-export function encodeMerkleBlock(header: Uint8Array, tree: MerkleTree, places: readonly number[]): Buffer {
-  return Buffer.concat([header, encodePartialTree(tree, places)]);
+export function encodeMerkleBlock(header: Uint8Array, tree: MerkleTree, positions: readonly number[]): Buffer {
+  return Buffer.concat([header, encodePartialTree(tree, positions)]);
 }
 
 /**

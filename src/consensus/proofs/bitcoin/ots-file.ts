@@ -69,16 +69,16 @@ export function encodeOtsPaths(digest: Uint8Array, paths: readonly KnownPath[]):
 /** Encodes only the paths, as in a calendar's response. @param from the number of steps that are already encoded. */
 export function encodeTimestamp(paths: readonly KnownPath[], from = 0): Buffer {
   const branches: Buffer[] = [];
-  const ways = new Map<string, KnownPath[]>();
+  const pathsByStep = new Map<string, KnownPath[]>();
   for (const path of paths) {
     const step = path.steps[from];
     if (step === undefined) branches.push(encodeAttestation(path.attestation));
     else {
       const key = encodeStep(step).toString('latin1');
-      ways.set(key, [...(ways.get(key) ?? []), path]);
+      pathsByStep.set(key, [...(pathsByStep.get(key) ?? []), path]);
     }
   }
-  for (const [step, rest] of ways) {
+  for (const [step, rest] of pathsByStep) {
     branches.push(Buffer.concat([Buffer.from(step, 'latin1'), encodeTimestamp(rest, from + 1)]));
   }
   const last = branches.length - 1;
@@ -117,7 +117,7 @@ export function decodeOts(bytes: Uint8Array): OtsFile {
   const version = reader.varuint();
   if (version !== VERSION) throw malformed(`it has version ${version}, but only version ${VERSION} is supported`);
   const tag = reader.byte();
-  if (!isKeyOf(HASHES, tag)) throw malformed(`${shown(tag)} is not a supported file hash`);
+  if (!isKeyOf(HASHES, tag)) throw malformed(`${formatTag(tag)} is not a supported file hash`);
   const [hash, length] = HASHES[tag];
   const digest = reader.bytes(length);
   const paths: OtsPath[] = [];
@@ -147,7 +147,7 @@ function readStep(reader: OtsReader, tag: number): OtsStep {
   if (isKeyOf(HASHES, tag)) return { op: HASHES[tag][0] };
   if (isKeyOf(CHANGES, tag)) return { op: CHANGES[tag] };
   if (isKeyOf(WITH_ARGUMENT, tag)) return { op: WITH_ARGUMENT[tag], argument: reader.varbytes(MAX_MESSAGE, 1) };
-  throw malformed(`${shown(tag)} is not a known operation`);
+  throw malformed(`${formatTag(tag)} is not a known operation`);
 }
 
 function lengthAfter(step: OtsStep, length: number): number {
@@ -236,10 +236,9 @@ class OtsReader {
     }
   }
 
-  varbytes(most: number, least: number): Buffer {
+  varbytes(max: number, min: number): Buffer {
     const length = this.varuint();
-    if (length < least || length > most)
-      throw malformed(`a field has ${length} bytes, expected ${least} to ${most}`);
+    if (length < min || length > max) throw malformed(`a field has ${length} bytes, expected ${min} to ${max}`);
     return this.bytes(length);
   }
 
@@ -253,7 +252,7 @@ function isKeyOf<T extends object>(table: T, key: number): key is keyof T & numb
   return Object.hasOwn(table, key);
 }
 
-function shown(tag: number): string {
+function formatTag(tag: number): string {
   return `0x${tag.toString(16).padStart(2, '0')}`;
 }
 

@@ -10,8 +10,8 @@ import { verifyOtsProof } from '../work/verify-proof.js';
 const FILE = sha256(Buffer.from('a file'));
 const chain = ProofChain.mine(4, (height) => (height === 2 ? ['one', encodeDataTransaction('x', 0, FILE), 'two'] : []));
 const block = chain.blocks[2]!;
-const way = wayOfStampedFile(block.transactions[2]!.bytes, FILE, chain.branch(2, 2));
-const toBlock = [...way.steps, ...stepsToBlock(encodeHeader(block.header))];
+const route = wayOfStampedFile(block.transactions[2]!.bytes, FILE, chain.branch(2, 2));
+const toBlock = [...route.steps, ...stepsToBlock(encodeHeader(block.header))];
 /** Sample steps from the block hash to the calendars. */
 const further: OtsStep[] = [{ op: 'append', argument: Buffer.from('others') }, { op: 'sha256' }];
 
@@ -25,7 +25,7 @@ function anchored(...attestations: KnownPath['attestation'][]): Buffer {
 describe('an OpenTimestamps proof that is anchored in Bitcoin', () => {
   const calendar = { kind: 'pending', uri: 'https://calendar.example' } as const;
 
-  it('reports the block of this network and the calendars\' attestations', () => {
+  it("reports the block of this network and the calendars' attestations", () => {
     const proof = anchored({ kind: 'bitcoin', height: 929_003 }, calendar, { kind: 'bitcoin', height: 929_000 });
     expect(verifyOtsProof(proof, chain.trusted())).toMatchObject({
       block: { height: 2, hash: block.hash },
@@ -37,18 +37,18 @@ describe('an OpenTimestamps proof that is anchored in Bitcoin', () => {
   it('fails if any byte on the path to the block is changed', () => {
     const proof = anchored(calendar);
     const end = proof.length - encodeOtsPaths(FILE, [{ steps: further, attestation: calendar }]).length + 65;
-    const held: number[] = [];
+    const accepted: number[] = [];
     for (let at = 0; at < end; at++) {
       const copy = Buffer.from(proof);
       copy[at]! ^= 1 << (at % 8);
-      if (failedCheck(() => verifyOtsProof(copy, chain.trusted())) === 'holds') held.push(at);
+      if (failedCheck(() => verifyOtsProof(copy, chain.trusted())) === 'holds') accepted.push(at);
     }
-    expect([end > 200, held]).toEqual([true, []]);
+    expect([end > 200, accepted]).toEqual([true, []]);
   });
 
   it('fails for a chain without the block, and if its paths lead through two blocks', () => {
     expect(failedCheck(() => verifyOtsProof(anchored(calendar), chain.fork(1, 5).trusted()))).toMatch(/block|undone/);
-    const other = [...way.steps, ...stepsToBlock(encodeHeader(chain.blocks[3]!.header))];
+    const other = [...route.steps, ...stepsToBlock(encodeHeader(chain.blocks[3]!.header))];
     const two = encodeOtsPaths(
       FILE,
       [toBlock, other].map((steps) => ({ steps, attestation: calendar })),

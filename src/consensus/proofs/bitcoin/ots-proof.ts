@@ -9,7 +9,7 @@ import { ProofError } from '../proof-error.js';
 
 const HASH_BYTES = 32;
 /** Offset of the Merkle root in a header. */
-const ROOT_AT = 36;
+const ROOT_OFFSET = 36;
 const DOUBLE_HASH: readonly OtsStep[] = [{ op: 'sha256' }, { op: 'sha256' }];
 
 /** The steps from a stamped file's SHA-256 to the Merkle root of a block. */
@@ -46,8 +46,8 @@ export function wayOfStampedFile(entry: Uint8Array, digest: Uint8Array, branch: 
 /** Returns the steps from a header's Merkle root to the block hash. */
 export function stepsToBlock(header: Buffer): OtsStep[] {
   return [
-    { op: 'prepend', argument: header.subarray(0, ROOT_AT) },
-    { op: 'append', argument: header.subarray(ROOT_AT + HASH_BYTES) },
+    { op: 'prepend', argument: header.subarray(0, ROOT_OFFSET) },
+    { op: 'append', argument: header.subarray(ROOT_OFFSET + HASH_BYTES) },
     ...DOUBLE_HASH,
   ];
 }
@@ -115,7 +115,8 @@ function headerIn(steps: readonly OtsStep[]): HeaderSteps | undefined {
     const next = steps[at + 1];
     if (step.op !== 'prepend' || next?.op !== 'append' || !isDoubleHash(steps, at + 2)) continue;
     const [before, after] = [step.argument, next.argument];
-    if (before.length === ROOT_AT && after.length === HEADER_BYTES - ROOT_AT - HASH_BYTES) return { at, before, after };
+    if (before.length === ROOT_OFFSET && after.length === HEADER_BYTES - ROOT_OFFSET - HASH_BYTES)
+      return { at, before, after };
   }
   return undefined;
 }

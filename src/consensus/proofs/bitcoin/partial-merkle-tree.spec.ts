@@ -119,9 +119,9 @@ describe.skipIf(vectors.isMissing)(`merkleblocks from Bitcoin's main network${ve
     const bytes = readVector('merkleblock300025.bin');
     const { matches, header } = decodeMerkleBlock(bytes);
     const { txids } = JSON.parse(readVectorText('block300025-txids.json')) as { txids: Hash[] };
-    const places = matches.map(({ pos }) => pos);
-    expect(matches.map(({ id }) => id)).toEqual(places.map((pos) => txids[pos]));
-    expect(encodeMerkleBlock(header, MerkleTree.of(txids), places)).toEqual(bytes);
+    const positions = matches.map(({ pos }) => pos);
+    expect(matches.map(({ id }) => id)).toEqual(positions.map((pos) => txids[pos]));
+    expect(encodeMerkleBlock(header, MerkleTree.of(txids), positions)).toEqual(bytes);
     expect(decodeHeader(header).merkleRoot).toBe(computeMerkleRoot(txids).root);
   });
 

@@ -19,9 +19,9 @@ export interface PartialMerkleTree {
 }
 
 /** Encodes BIP 37's partial Merkle tree, as gettxoutproof returns it, for the transactions at these positions. */
-export function encodePartialTree(tree: MerkleTree, places: readonly number[]): Buffer {
+export function encodePartialTree(tree: MerkleTree, positions: readonly number[]): Buffer {
   /** For each row, the indexes of the hashes that have a selected transaction below them. */
-  const marked = [new Set(places)];
+  const marked = [new Set(positions)];
   for (let height = 0; height < tree.height; height++) {
     marked.push(new Set([...marked[height]!].map((at) => at >> 1)));
   }

@@ -78,7 +78,7 @@ export function checkCosignatures(checkpoint: Checkpoint, options: CosignatureOp
   const list = readMemberList(options.members, network.genesis);
   const isPinned = options.fingerprint !== undefined;
   if (isPinned) checkFingerprint(list.fingerprint, options.fingerprint);
-  refuseDamaged(checkpoint, list);
+  rejectCorruptSignatures(checkpoint, list);
   const checked = signatures.map((signature) => checkSignature(signature, text, list));
   if (checked.length > 0 && checked.every(({ kind }) => kind === 'unknown')) {
     throw new ProofError('network', `${where}, and the list has none of its keys: it is the list of another network`);
@@ -117,7 +117,7 @@ export function checkCosignatures(checkpoint: Checkpoint, options: CosignatureOp
  * ones could form a quorum of an earlier list and prove an earlier time.
  * @throws ProofError `signature`
  */
-function refuseDamaged({ signatures, others, text }: Checkpoint, { lines }: MemberList): void {
+function rejectCorruptSignatures({ signatures, others, text }: Checkpoint, { lines }: MemberList): void {
   for (const line of lines) {
     const name = line.names[0]!;
     if (

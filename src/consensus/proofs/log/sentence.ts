@@ -33,9 +33,9 @@ export function listOf(items: readonly Sentence[]): Sentence {
 }
 
 /** Shortens a name and writes its hidden characters as escapes. */
-export function visible(name: string, most: number = MAX_NAME_CHARS): string {
+export function visible(name: string, maxChars: number = MAX_NAME_CHARS): string {
   // Keep the end of the name, because it distinguishes files in the same folder.
-  const short = name.length > most ? `${name.slice(0, most / 2)}…${name.slice(1 - most / 2)}` : name;
+  const short = name.length > maxChars ? `${name.slice(0, maxChars / 2)}…${name.slice(1 - maxChars / 2)}` : name;
   return short.replaceAll(HIDDEN, (hidden) => `\\u{${hidden.codePointAt(0)!.toString(16)}}`);
 }
 

@@ -51,12 +51,12 @@ it('does not let a single member backdate an entry', () => {
 });
 
 it('rejects any changed byte outside blank lines in a proof or list, if every signature is needed', () => {
-  const holds = (text: string): boolean => !text.startsWith('refused');
+  const isAccepted = (text: string): boolean => !text.startsWith('refused');
   const lines = (text: string): string => text.replaceAll(/\s*\n\s*/g, '\n').trim();
   const proofs = [...changed(OF_TWO)].filter((proof) => lines(String(proof)) !== lines(OF_TWO));
-  expect(proofs.filter((proof) => holds(outcome(proof))).map(String)).toEqual([]);
+  expect(proofs.filter((proof) => isAccepted(outcome(proof))).map(String)).toEqual([]);
   const lists = [...changed(ACME + BOLT)].map((start) => String(start) + CORP);
-  expect(lists.filter((list) => holds(outcome(OF_TWO, list)))).toEqual([]);
+  expect(lists.filter((list) => isAccepted(outcome(OF_TWO, list)))).toEqual([]);
 });
 
 it.each([

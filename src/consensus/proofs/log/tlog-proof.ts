@@ -40,13 +40,13 @@ export function writeTlogProof(leaf: Buffer, index: number, path: readonly Buffe
 
 /** Reports whether the file begins like a .tlog-proof. The file may still be corrupt. */
 export function isTlogProof(file: Uint8Array): boolean {
-  return /^c2sp\.org\/|^.{20,24}\nextra /.test(tidied(file.subarray(0, 1024)));
+  return /^c2sp\.org\/|^.{20,24}\nextra /.test(normalised(file.subarray(0, 1024)));
 }
 
 /**
  * Undoes changes by mail programs and editors: other encodings and line endings, blank lines, and blanks around lines.
  */
-function tidied(file: Uint8Array): string {
+function normalised(file: Uint8Array): string {
   const lines = plainText(file)
     .toString('utf8')
     .split(/[\r\n]/);
@@ -55,11 +55,11 @@ function tidied(file: Uint8Array): string {
 
 /** Parses a proof and checks everything that does not need the member list. @throws ProofError */
 export function readTlogProof(file: Uint8Array | string): ReadProof {
-  const text = file.length > MAX_TLOG_BYTES ? '' : tidied(Buffer.from(file));
-  const [, head, extra = '', place, hashes = '', signed = '', signatures = ''] = FORM.exec(text) ?? [];
+  const text = file.length > MAX_TLOG_BYTES ? '' : normalised(Buffer.from(file));
+  const [, head, extra = '', indexText, hashes = '', signed = '', signatures = ''] = FORM.exec(text) ?? [];
   if (head !== TLOG_HEAD) throw new ProofError('format', 'this is not a complete .tlog-proof: get the file again');
   const checkpoint = readCheckpoint(`${signed}\n${signatures}`);
-  const [leaf, index] = [fromBase64(extra), Number(place)];
+  const [leaf, index] = [fromBase64(extra), Number(indexText)];
   const root = rootOfPath(leaf, index, checkpoint.size, hashes.split('\n').slice(0, -1).map(fromBase64));
   if (!root?.equals(checkpoint.root)) throw new ProofError('merkle', 'the entry is not in the log that was signed');
   return { checkpoint, index, ...readEntry(leaf, undefined, checkpoint.network.genesis) };

@@ -73,7 +73,7 @@ describe('a proof with witness signatures', () => {
     ['with different wording', `${statementOf({ height: 4, hash: chain.blocks[4]!.hash })} Really.`, genesis.hash],
     ['about an unknown block', statementOf({ height: 4, hash: 'ab'.repeat(32) }), genesis.hash],
     ['about a block after the headers', statementOf({ height: 99, hash: 'ab'.repeat(32) }), genesis.hash],
-    ['about a block before the entry\'s block', statementOf({ height: 2, hash: chain.blocks[2]!.hash }), genesis.hash],
+    ["about a block before the entry's block", statementOf({ height: 2, hash: chain.blocks[2]!.hash }), genesis.hash],
     ['for another network', statementOf({ height: 4, hash: chain.blocks[4]!.hash }), 'cd'.repeat(32)],
   ])('fails with a statement %s', (_, text, network) => {
     const witnesses = [signedEntry(text, network, bob).bytes.toString('hex')];

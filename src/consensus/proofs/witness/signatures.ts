@@ -103,9 +103,9 @@ function countMembers(
   }
   // The default is a majority, so that the two sides of a partition cannot both produce valid proofs.
   const needed = need ?? Math.floor(total / 2) + 1;
-  const signed = members.filter((member) => votes.some((vote) => isOf(member, vote)));
+  const signed = members.filter((member) => votes.some((vote) => isSignatureOf(member, vote)));
   const notCounted = [...new Set(votes.map(({ key }) => key))]
-    .filter((key) => !votes.some((vote) => vote.key === key && signed.some((member) => isOf(member, vote))))
+    .filter((key) => !votes.some((vote) => vote.key === key && signed.some((member) => isSignatureOf(member, vote))))
     .map((key) => ({ key, member: members.find(({ keys }) => keys.some(hasKey(key)))?.name ?? null }));
   const outcome = { signed: signed.map(({ name }) => name), total, needed, notCounted };
   if (signed.length >= needed) return outcome;
@@ -132,6 +132,6 @@ function hasKey(key: string): (line: SignerLine) => boolean {
   return ({ fingerprint }) => fingerprint === key;
 }
 
-function isOf({ keys }: Member, { key, block: { time } }: Vote): boolean {
+function isSignatureOf({ keys }: Member, { key, block: { time } }: Vote): boolean {
   return keys.filter(hasKey(key)).some((line) => isValidAt(line, time));
 }

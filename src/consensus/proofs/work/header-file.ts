@@ -1,5 +1,5 @@
 import { HEADER_BYTES } from '../../header.js';
-import { checkIsNoRefusal, parseJsonProof } from './json-proof.js';
+import { rejectErrorResponse, parseJsonProof } from './json-proof.js';
 import { plainText } from '../plain-text.js';
 import { ProofError } from '../proof-error.js';
 import type { HeaderSource } from './trusted-headers.js';
@@ -35,7 +35,7 @@ function fromJson(text: string): HeaderSource {
     const { anchor, headers, network } = parseJsonProof(text);
     return { from: anchor.height + 1, headers: headers.map((hex) => Buffer.from(hex, 'hex')), network };
   }
-  checkIsNoRefusal(page);
+  rejectErrorResponse(page);
   const { from, headers } = page;
   if (!Number.isSafeInteger(from) || (from as number) < 0 || !Array.isArray(headers)) {
     throw new ProofError('format', 'it is neither a page of GET /headers nor a proof');

@@ -76,7 +76,7 @@ export function parseJsonProof(text: string): JsonProof {
  */
 function checkIsProof(value: unknown): void {
   if (typeof value !== 'object' || value === null || 'proof' in value) return;
-  checkIsNoRefusal(value);
+  rejectErrorResponse(value);
   throw new ProofError(
     'format',
     'this JSON is not a proof: `minichain proof` and GET /transactions/:id/proof give one',
@@ -84,7 +84,7 @@ function checkIsProof(value: unknown): void {
 }
 
 /** @throws ProofError `format` if the value is an error response (RFC 9457) that was saved as a file. */
-export function checkIsNoRefusal(value: object): void {
+export function rejectErrorResponse(value: object): void {
   if (!('status' in value) || !('detail' in value)) return;
   throw new ProofError('format', `the file contains an error response from a node: ${String(value.detail)}`);
 }

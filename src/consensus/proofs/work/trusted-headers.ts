@@ -32,13 +32,15 @@ export interface TrustedHeaders {
  * @throws ProofError `format` without headers; `network` if the sources belong to different networks; `link` if there
  * is a gap; `rules`, `genesis`, `work`, `difficulty`, `time`.
  */
-export function trustHeaders(given: readonly HeaderSource[]): TrustedHeaders {
-  return allSteps(stepsToTrust(given));
+export function trustHeaders(allSources: readonly HeaderSource[]): TrustedHeaders {
+  return allSteps(stepsToTrust(allSources));
 }
 
 /** Like trustHeaders, but in steps. */
-export function* stepsToTrust(given: readonly HeaderSource[]): Steps<TrustedHeaders> {
-  const sources = given.filter(({ headers }) => headers.length > 0).toSorted((one, other) => one.from - other.from);
+export function* stepsToTrust(allSources: readonly HeaderSource[]): Steps<TrustedHeaders> {
+  const sources = allSources
+    .filter(({ headers }) => headers.length > 0)
+    .toSorted((one, other) => one.from - other.from);
   const [lowest] = sources;
   if (lowest === undefined) throw new ProofError('format', 'there are no headers');
   const network = networkOfAll(sources);
@@ -46,7 +48,7 @@ export function* stepsToTrust(given: readonly HeaderSource[]): Steps<TrustedHead
   const root = lowest.from === 0 ? first : { height: lowest.from - 1, hash: first.previousHash };
   const tree = new HeaderTree(root, network && paramsOfNetwork(network));
   const genesis = lowest.from === 0 ? tree.root.hash : network?.genesis;
-  if (network !== undefined && genesis !== network.genesis) throw ofOther(genesis!, network.genesis);
+  if (network !== undefined && genesis !== network.genesis) throw mixedNetworksError(genesis!, network.genesis);
   const merkleRoots = new Map<Hash, Hash>();
   for (const { from, headers } of sources) {
     for (const [index, header] of headers.entries()) {
@@ -66,18 +68,18 @@ export function* stepsToTrust(given: readonly HeaderSource[]): Steps<TrustedHead
 
 function genesisOf(tree: HeaderTree, header: Uint8Array): HeaderTree['root'] {
   const { hash } = new HeaderTree(readHeader(header)).root;
-  if (hash !== tree.root.hash) throw ofOther(hash, tree.root.hash);
+  if (hash !== tree.root.hash) throw mixedNetworksError(hash, tree.root.hash);
   return tree.root;
 }
 
 function networkOfAll(sources: readonly HeaderSource[]): ProofNetwork | undefined {
   const networks = sources.flatMap(({ network }) => network ?? []);
   const other = networks.find(({ genesis }) => genesis !== networks[0]!.genesis);
-  if (other !== undefined) throw ofOther(other.genesis, networks[0]!.genesis);
+  if (other !== undefined) throw mixedNetworksError(other.genesis, networks[0]!.genesis);
   return networks[0];
 }
 
-function ofOther(one: Hash, other: Hash): ProofError {
+function mixedNetworksError(one: Hash, other: Hash): ProofError {
   return new ProofError('network', `the headers are from two networks, with the genesis ${one} and ${other}`);
 }
 

@@ -309,8 +309,8 @@ describe('headers', () => {
     const weak = ProofChain.mine(40, () => ['x'], easy);
     const { network } = chain.json(HEIGHT, ENTRY);
     expect(failedCheck(() => verifyJsonProof(JSON.stringify({ ...weak.json(12, 1), network })))).toBe('genesis');
-    const anchored = { ...weak.json(12, 1, 5), network };
-    expect(failedCheck(() => verifyJsonProof(JSON.stringify(anchored)))).toBe('work');
+    const fromBaseBlock = { ...weak.json(12, 1, 5), network };
+    expect(failedCheck(() => verifyJsonProof(JSON.stringify(fromBaseBlock)))).toBe('work');
     const hard = ProofChain.mine(20, () => ['x'], createParams({ network: 'proofs', difficulty: 2 }));
     expect(failedCheck(() => verifyJsonProof(JSON.stringify({ ...hard.json(12, 1, 5), network })))).toBe('difficulty');
   });
@@ -338,14 +338,14 @@ describe('malformed proofs', () => {
       (proof) => ({ ...proof, network: { ...proof.network, retargetInterval: 1 } }),
       'rules',
     ],
-    [
-      'a different network name',
-      (proof) => ({ ...proof, network: { ...proof.network, network: 'other' } }),
-      'genesis',
-    ],
+    ['a different network name', (proof) => ({ ...proof, network: { ...proof.network, network: 'other' } }), 'genesis'],
     ['another entry', (proof) => ({ ...proof, transaction: rawEntry(1).toString('hex') }), 'transaction'],
     ['a coinbase', (proof) => ({ ...proof, ...chain.json(HEIGHT, 0) }), 'transaction'],
-    ['trailing bytes after the transaction', (proof) => ({ ...proof, transaction: `${proof.transaction}00` }), 'transaction'],
+    [
+      'trailing bytes after the transaction',
+      (proof) => ({ ...proof, transaction: `${proof.transaction}00` }),
+      'transaction',
+    ],
     ['another height', (proof) => ({ ...proof, block_height: HEIGHT + 1 }), 'block'],
     ['another position', (proof) => ({ ...proof, pos: 2 }), 'merkle'],
   ])('rejects a proof with %s', (_, change, check) => {
@@ -398,33 +398,33 @@ describe(`a proof with any one byte changed (seed ${SEED})`, () => {
     }
   }
 
-  function refusals(whole: Buffer, verify: (bytes: Buffer) => unknown): number[] {
+  function acceptedOffsets(whole: Buffer, verify: (bytes: Buffer) => unknown): number[] {
     verify(whole);
     return [...changed(whole)].filter(([, bytes]) => failedCheck(() => verify(bytes)) === 'holds').map(([at]) => at);
   }
 
   it('is rejected as JSON', () => {
     const utf8 = (bytes: Buffer): string => bytes.toString('latin1');
-    expect(refusals(Buffer.from(json(), 'latin1'), (bytes) => verifyJsonProof(utf8(bytes)))).toEqual([]);
+    expect(acceptedOffsets(Buffer.from(json(), 'latin1'), (bytes) => verifyJsonProof(utf8(bytes)))).toEqual([]);
   });
 
   it('is rejected as JSON with a base block', () => {
     const whole = Buffer.from(JSON.stringify(chain.json(HEIGHT, STAMPED, 9)), 'latin1');
-    expect(refusals(whole, (bytes) => verifyJsonProof(bytes.toString('latin1')))).toEqual([]);
+    expect(acceptedOffsets(whole, (bytes) => verifyJsonProof(bytes.toString('latin1')))).toEqual([]);
   });
 
   it('is rejected as OpenTimestamps, for an entry and for a file', () => {
     const data = dataOf(rawEntry());
-    expect(refusals(chain.ots(HEIGHT, ENTRY), (bytes) => verifyOtsProof(bytes, trusted, { data }))).toEqual([]);
+    expect(acceptedOffsets(chain.ots(HEIGHT, ENTRY), (bytes) => verifyOtsProof(bytes, trusted, { data }))).toEqual([]);
     const file = { sha256: sha256(FILE), bytes: undefined };
     const whole = chain.fileOts(HEIGHT, STAMPED);
-    expect(refusals(whole, (bytes) => verifyOtsProof(bytes, trusted, { data: file }))).toEqual([]);
+    expect(acceptedOffsets(whole, (bytes) => verifyOtsProof(bytes, trusted, { data: file }))).toEqual([]);
   });
 
   it('is rejected as a merkleblock, unless the byte is in the unproven transaction count', () => {
     const whole = chain.merkleBlock(HEIGHT, ENTRY);
     const data = dataOf(rawEntry());
-    const held = refusals(whole, (bytes) => verifyMerkleBlock(bytes, trusted, { data }));
-    expect(held.filter((at) => at < 80 || at >= 84)).toEqual([]);
+    const accepted = acceptedOffsets(whole, (bytes) => verifyMerkleBlock(bytes, trusted, { data }));
+    expect(accepted.filter((at) => at < 80 || at >= 84)).toEqual([]);
   });
 });

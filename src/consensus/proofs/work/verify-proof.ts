@@ -11,7 +11,7 @@ import { rootOf } from './merkle-branch.js';
 import { paramsOfNetwork } from './network-rules.js';
 import { readOtsProof, type BitcoinTime } from '../bitcoin/ots-proof.js';
 import { ProofError } from '../proof-error.js';
-import { readEntry, readIfAny, translated } from '../read-entry.js';
+import { readEntry, readIfAny, withProofErrors } from '../read-entry.js';
 import { refuseSigners, stepsOfSignatures, type Signatures, type SignersWanted } from '../witness/signatures.js';
 import { HEADERS_IN_STEP, allSteps, type Steps } from '../pausable-check.js';
 import type { TrustedHeaders } from './trusted-headers.js';
@@ -67,11 +67,11 @@ export function* stepsOfJsonProof(proof: JsonProof, options: VerifyOptions = {})
   const { entry, author } = readEntry(bytes, proof.id, params.genesis.hash);
   const fileSha256 = checkData(options.data, bytes, entry);
   const root = rootOf(proof.id, { merkle: proof.merkle, pos: proof.pos });
-  const isWhole = proof.anchor.height === 0;
-  if (isWhole && proof.anchor.hash !== params.genesis.hash) {
+  const startsAtGenesis = proof.anchor.height === 0;
+  if (startsAtGenesis && proof.anchor.hash !== params.genesis.hash) {
     throw new ProofError('genesis', `the headers begin after ${proof.anchor.hash}, which is not the genesis`);
   }
-  const tree = new HeaderTree(isWhole ? params.genesis.header : proof.anchor, params);
+  const tree = new HeaderTree(startsAtGenesis ? params.genesis.header : proof.anchor, params);
   const block = yield* linkAll(tree, proof);
   const { merkleRoot } = decodeHeader(Buffer.from(proof.headers[block.height - proof.anchor.height - 1]!, 'hex'));
   checkRoot(root, merkleRoot, block);
@@ -84,7 +84,7 @@ export function* stepsOfJsonProof(proof: JsonProof, options: VerifyOptions = {})
   }
   const network = { name: proof.network.network, genesis: params.genesis.hash };
   if (headers === undefined) {
-    const anchor = isWhole ? undefined : proof.anchor;
+    const anchor = startsAtGenesis ? undefined : proof.anchor;
     return {
       id: proof.id,
       entry,
@@ -93,18 +93,18 @@ export function* stepsOfJsonProof(proof: JsonProof, options: VerifyOptions = {})
       network,
       anchor,
       signatures,
-      ...placeOf(block.hash, tree, options.tip, 'work'),
+      ...chainPositionOf(block.hash, tree, options.tip, 'work'),
     };
   }
   checkReach(block.height, headers, tipOf(headers.tree, options.tip));
-  const place = trustedPlace(block.hash, headers, options.tip);
-  return { id: proof.id, entry, author, fileSha256, ...place, network, signatures };
+  const position = trustedPosition(block.hash, headers, options.tip);
+  return { id: proof.id, entry, author, fileSha256, ...position, network, signatures };
 }
 
 /** Checks an OpenTimestamps proof against headers. @throws ProofError */
 export function verifyOtsProof(bytes: Uint8Array, headers: TrustedHeaders, options: VerifyOptions = {}): Proven {
   refuseSigners(options.signers);
-  const proof = translated(() => readOtsProof(bytes));
+  const proof = withProofErrors(() => readOtsProof(bytes));
   const { data, tip } = options;
   if (data !== undefined && !data.sha256.equals(proof.digest)) throw wrongFile(data, proof.digest.toString('hex'));
   const entryBytes = proof.entry ?? data?.bytes;
@@ -112,7 +112,7 @@ export function verifyOtsProof(bytes: Uint8Array, headers: TrustedHeaders, optio
   const fileSha256 = proof.entry === undefined ? undefined : proof.digest.toString('hex');
   if ('header' in proof.block) {
     const { header, bitcoin } = proof.block;
-    return { id: proof.id, entry, author, fileSha256, bitcoin, ...placeOfHeader(header, headers, tip) };
+    return { id: proof.id, entry, author, fileSha256, bitcoin, ...positionOfHeader(header, headers, tip) };
   }
   const { height } = proof.block;
   const root = rootOf(proof.id, proof.branch);
@@ -124,7 +124,7 @@ export function verifyOtsProof(bytes: Uint8Array, headers: TrustedHeaders, optio
     const what = `the proof leads to the Merkle root ${root}, block ${height} has ${merkleRoot}`;
     throw new ProofError('merkle', `${what}: it is from another network, or a reorganisation has undone its block`);
   }
-  return { id: proof.id, entry, author, fileSha256, ...trustedPlace(block.hash, headers, tip) };
+  return { id: proof.id, entry, author, fileSha256, ...trustedPosition(block.hash, headers, tip) };
 }
 
 /** Checks a merkleblock against headers. @throws ProofError */
@@ -143,18 +143,18 @@ export function verifyMerkleBlock(bytes: Uint8Array, headers: TrustedHeaders, op
     );
   }
   const { entry, author } = readIfAny(data?.bytes, match.id, headers.genesis);
-  return { id: match.id, entry, author, fileSha256: undefined, ...placeOfHeader(header, headers, tip) };
+  return { id: match.id, entry, author, fileSha256: undefined, ...positionOfHeader(header, headers, tip) };
 }
 
 /**
  * Locates the block of a proof that contains its header but not its height. @throws ProofError `block`, or as
  * chainPositionOf.
  */
-function placeOfHeader(
+function positionOfHeader(
   header: Uint8Array,
   headers: TrustedHeaders,
   tip: Hash | undefined,
-): ReturnType<typeof trustedPlace> {
+): ReturnType<typeof trustedPosition> {
   const { time } = decodeHeader(header);
   const hash = hash256(header);
   const end = tipOf(headers.tree, tip);
@@ -165,7 +165,7 @@ function placeOfHeader(
         'it either, a reorganisation has undone it, or it is from another network',
     );
   }
-  return trustedPlace(hash, headers, tip);
+  return trustedPosition(hash, headers, tip);
 }
 
 function* linkAll(tree: HeaderTree, proof: JsonProof): Steps<BlockNode> {
@@ -186,7 +186,10 @@ function* linkAll(tree: HeaderTree, proof: JsonProof): Steps<BlockNode> {
   }
   if (block === undefined) {
     const reach = `${anchor.height + 1} to ${at.height}`;
-    throw new ProofError('block', `the headers cover blocks ${reach}, but the proof puts the entry in block ${proof.block_height}`);
+    throw new ProofError(
+      'block',
+      `the headers cover blocks ${reach}, but the proof puts the entry in block ${proof.block_height}`,
+    );
   }
   if (block.hash !== proof.block_hash) {
     const named = `block ${block.height} is ${block.hash}, the proof names ${proof.block_hash}`;
@@ -216,21 +219,21 @@ function checkRoot(root: Hash, merkleRoot: Hash, { height }: BlockNode): void {
   throw new ProofError('merkle', `the branch leads to ${root}, block ${height} has the Merkle root ${merkleRoot}`);
 }
 
-type Place = Pick<Proven, 'block' | 'tip' | 'confirmations' | 'work' | 'basis'>;
+type ChainPosition = Pick<Proven, 'block' | 'tip' | 'confirmations' | 'work' | 'basis'>;
 
-function trustedPlace(
+function trustedPosition(
   block: Hash,
   { tree, genesis, network: name }: TrustedHeaders,
   tip: Hash | undefined,
-): Place & Pick<Proven, 'network' | 'anchor'> {
+): ChainPosition & Pick<Proven, 'network' | 'anchor'> {
   const { height, hash } = tree.root;
-  const place = placeOf(block, tree, tip, 'headers');
-  if (genesis === undefined) return { ...place, network: undefined, anchor: { height, hash } };
-  return { ...place, network: { name, genesis }, anchor: undefined };
+  const position = chainPositionOf(block, tree, tip, 'headers');
+  if (genesis === undefined) return { ...position, network: undefined, anchor: { height, hash } };
+  return { ...position, network: { name, genesis }, anchor: undefined };
 }
 
 /** Returns the block's position relative to the tip. @throws ProofError `tip`, `undone`. */
-function placeOf(hash: Hash, tree: HeaderTree, tip: Hash | undefined, basis: Basis): Place {
+function chainPositionOf(hash: Hash, tree: HeaderTree, tip: Hash | undefined, basis: Basis): ChainPosition {
   const end = tipOf(tree, tip);
   const block = tree.get(hash);
   if (block === undefined || ancestorAt(end, block.height) !== block) {

@@ -90,7 +90,7 @@ describe.each<KernelKind>(['simd', 'scalar', 'crypto'])('kernel %s', (kind) => {
   it('finds the best of 64 nonces wherever a scan begins and ends', () => {
     const header = seededBytes(1)(80);
     const hashes = Array.from({ length: 64 }, (_, nonce) => hashOf(header, nonce));
-    const best = hashes.indexOf(hashes.reduce((least, hash) => (hash < least ? hash : least)));
+    const best = hashes.indexOf(hashes.reduce((min, hash) => (hash < min ? hash : min)));
     for (let start = Math.max(0, best - 9); start <= best; start++) {
       expect(scan(kernel, header, hashes[best]!, start, best - start + 1)).toBe(best - start);
       expect(scan(kernel, header, hashes[best]!, start, best - start)).toBe(-1);
