@@ -4,6 +4,9 @@
  */
 export type Steps<T> = Generator<number, T, void>;
 
+/** The cost of verifying one signature. */
+export const SIGNATURE_COST = 40;
+
 /** The total cost allowed per event-loop iteration, about 10 ms on an idle machine. */
 const TURN_COST = 4_000;
 

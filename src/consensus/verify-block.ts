@@ -3,7 +3,7 @@ import { checkBlock } from './check-block.js';
 import { checkProofOfWork } from './check-header.js';
 import type { Hash } from './codec.js';
 import type { ConsensusParams } from './params.js';
-import { finishNow, type Steps } from './steps.js';
+import { SIGNATURE_COST, finishNow, type Steps } from './steps.js';
 import { checkSignature, hasSignature } from './transaction.js';
 
 declare const VERIFIED: unique symbol;
@@ -22,9 +22,6 @@ export interface CheckedSignatures {
   has(id: Hash): boolean;
   add(id: Hash): void;
 }
-
-/** The cost of verifying one signature, in the unit of Steps. */
-const SIGNATURE_COST = 40;
 
 /**
  * Runs all checks that do not need the chain: proof of work, Merkle root, size and transactions. Signatures come last,

@@ -18,7 +18,7 @@ import { MerkleTree } from '../../consensus/proofs/work/merkle-tree.js';
 import { networkOf } from '../../consensus/proofs/work/network-rules.js';
 import { encodeOtsPaths, MAX_MESSAGE } from '../../consensus/proofs/bitcoin/ots-file.js';
 import { otsOfWay, wayOfEntry, wayOfStampedFile, type OtsWay } from '../../consensus/proofs/bitcoin/ots-proof.js';
-import type { Steps } from '../../consensus/proofs/pausable-check.js';
+import type { Steps } from '../../consensus/steps.js';
 import type { EntryPlace, ProofQuery } from './proof-schemas.js';
 import type { WitnessQueries } from './witness/witness-queries.js';
 
@@ -249,7 +249,7 @@ function* stepsOfTree(block: Buffer): Steps<MerkleTree> {
   const ids: Hash[] = [];
   for (const { id } of openBlock(block).transactions) {
     ids.push(id);
-    yield;
+    yield 1;
   }
   return yield* MerkleTree.stepsOf(ids);
 }

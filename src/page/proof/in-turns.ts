@@ -1,4 +1,4 @@
-import type { Steps } from '../../consensus/proofs/pausable-check.js';
+import type { Steps } from '../../consensus/steps.js';
 
 /** The page draws and answers to its reader between two turns. */
 const TURN_MS = 12;

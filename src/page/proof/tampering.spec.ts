@@ -4,7 +4,7 @@ import { entry } from '../../../test/support/chain-builders.js';
 import { ProofChain } from '../../../test/support/proof-rig.js';
 import { testKey } from '../../../test/support/signing.js';
 import type { JsonProof } from '../../consensus/proofs/work/json-proof.js';
-import type { Steps } from '../../consensus/proofs/pausable-check.js';
+import type { Steps } from '../../consensus/steps.js';
 import { nextForgery } from './forgery.js';
 import { headerRows } from './header-rows.js';
 import { inTurns } from './in-turns.js';
@@ -20,7 +20,7 @@ const chain = ProofChain.mine(LENGTH, (height) =>
 const proof = chain.json(HEIGHT, 3);
 
 function* endless(): Steps<never> {
-  for (;;) yield;
+  for (;;) yield 1;
 }
 
 const verdictOf = (changed: JsonProof): Promise<Verdict> => judgeJson(changed, new AbortController().signal);
@@ -101,7 +101,7 @@ describe('a changed byte', () => {
     const clicks: string[] = [];
     setTimeout(() => clicks.push('clicked'));
     function* untilClicked(): Steps<string> {
-      while (clicks.length === 0) yield;
+      while (clicks.length === 0) yield 1;
       return clicks[0]!;
     }
     expect(await inTurns(untilClicked(), new AbortController().signal)).toBe('clicked');

@@ -5,7 +5,7 @@ import type { JsonProof } from '../work/json-proof.js';
 import { ProofError } from '../proof-error.js';
 import { readEntry } from '../read-entry.js';
 import { readStatement } from './statement.js';
-import type { Steps } from '../pausable-check.js';
+import { SIGNATURE_COST, type Steps } from '../../steps.js';
 
 /** The witness signatures that the verifier requires. */
 export interface SignersWanted {
@@ -61,7 +61,7 @@ export function* stepsOfSignatures(
   }
   const votes: Vote[] = [];
   for (const hex of witnesses) {
-    yield;
+    yield SIGNATURE_COST;
     votes.push(readVote(Buffer.from(hex, 'hex'), genesis, tip, height));
   }
   const keys = [...new Set(votes.map(({ key }) => key))];

@@ -8,6 +8,9 @@ import { RuleError } from '../../rule-error.js';
 import { isHashBelowTarget } from '../../target.js';
 import { ProofError, type ProofCheck } from '../proof-error.js';
 
+/** Number of headers linked per step, which takes about a millisecond in a browser. */
+export const HEADERS_IN_STEP = 20;
+
 /** A block identified by its height and hash. */
 export interface BlockPlace {
   readonly height: number;

@@ -1,6 +1,6 @@
 import { hashToBytes, type Hash } from '../../codec.js';
 import { sha256d } from '../../hash.js';
-import { allSteps, type Steps } from '../pausable-check.js';
+import { finishNow, type Steps } from '../../steps.js';
 
 const HASH_BYTES = 32;
 const PAIR_BYTES = 2 * HASH_BYTES;
@@ -18,7 +18,7 @@ export class MerkleTree {
 
   /** @param ids the ids of all transactions in the block, at least one. */
   static of(ids: readonly Hash[]): MerkleTree {
-    return allSteps(MerkleTree.stepsOf(ids));
+    return finishNow(MerkleTree.stepsOf(ids));
   }
 
   /** Like of(), but in steps. */
@@ -53,9 +53,9 @@ export class MerkleTree {
 function* rowAbove(row: Buffer): Steps<Buffer> {
   const above = Buffer.allocUnsafe(Math.ceil(row.length / PAIR_BYTES) * HASH_BYTES);
   for (let at = 0; at < row.length; at += PAIR_BYTES) {
+    if ((at / PAIR_BYTES) % PAIRS_IN_STEP === PAIRS_IN_STEP - 1) yield PAIRS_IN_STEP;
     const pair = row.subarray(at, at + PAIR_BYTES);
     sha256d(pair.length === PAIR_BYTES ? pair : Buffer.concat([pair, pair]), above, at / 2);
-    if ((at / PAIR_BYTES) % PAIRS_IN_STEP === PAIRS_IN_STEP - 1) yield;
   }
   return above;
 }

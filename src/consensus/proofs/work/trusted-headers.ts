@@ -1,10 +1,10 @@
 import type { Hash } from '../../codec.js';
 import { HEADER_BYTES, decodeHeader } from '../../header.js';
-import { HeaderTree } from './header-tree.js';
+import { HEADERS_IN_STEP, HeaderTree } from './header-tree.js';
 import type { ProofNetwork } from './json-proof.js';
 import { paramsOfNetwork } from './network-rules.js';
 import { ProofError } from '../proof-error.js';
-import { HEADERS_IN_STEP, allSteps, type Steps } from '../pausable-check.js';
+import { finishNow, type Steps } from '../../steps.js';
 
 /** Headers of one chain from a source that the verifier trusts, such as a node or a file. */
 export interface HeaderSource {
@@ -33,7 +33,7 @@ export interface TrustedHeaders {
  * is a gap; `rules`, `genesis`, `work`, `difficulty`, `time`.
  */
 export function trustHeaders(allSources: readonly HeaderSource[]): TrustedHeaders {
-  return allSteps(stepsToTrust(allSources));
+  return finishNow(stepsToTrust(allSources));
 }
 
 /** Like trustHeaders, but in steps. */
@@ -52,7 +52,7 @@ export function* stepsToTrust(allSources: readonly HeaderSource[]): Steps<Truste
   const merkleRoots = new Map<Hash, Hash>();
   for (const { from, headers } of sources) {
     for (const [index, header] of headers.entries()) {
-      if (index % HEADERS_IN_STEP === 0) yield;
+      if (index % HEADERS_IN_STEP === 0) yield HEADERS_IN_STEP;
       const node = from + index === 0 ? genesisOf(tree, header) : tree.link(header);
       if (node.height !== from + index) {
         throw new ProofError(

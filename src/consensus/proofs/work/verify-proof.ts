@@ -4,7 +4,7 @@ import { hash256 } from '../../hash.js';
 import { decodeHeader } from '../../header.js';
 import type { Entry } from '../../transaction.js';
 import { checkData, wrongFile, type ProofData } from '../proof-data.js';
-import { HeaderTree, type BlockPlace } from './header-tree.js';
+import { HEADERS_IN_STEP, HeaderTree, type BlockPlace } from './header-tree.js';
 import { parseJsonProof, type JsonProof } from './json-proof.js';
 import { decodeMerkleBlock } from '../bitcoin/merkle-block.js';
 import { rootOf } from './merkle-branch.js';
@@ -13,7 +13,7 @@ import { readOtsProof, type BitcoinTime } from '../bitcoin/ots-proof.js';
 import { ProofError } from '../proof-error.js';
 import { readEntry, readIfAny, withProofErrors } from '../read-entry.js';
 import { refuseSigners, stepsOfSignatures, type Signatures, type SignersWanted } from '../witness/signatures.js';
-import { HEADERS_IN_STEP, allSteps, type Steps } from '../pausable-check.js';
+import { finishNow, type Steps } from '../../steps.js';
 import type { TrustedHeaders } from './trusted-headers.js';
 
 export interface VerifyOptions {
@@ -57,7 +57,7 @@ export interface Proven {
 
 /** Verifies a JSON proof. @throws ProofError */
 export function verifyJsonProof(text: string, options: VerifyOptions = {}): Proven {
-  return allSteps(stepsOfJsonProof(parseJsonProof(text), options));
+  return finishNow(stepsOfJsonProof(parseJsonProof(text), options));
 }
 
 /** Like verifyJsonProof, but in steps, for a proof that parseJsonProof returned. */
@@ -173,7 +173,7 @@ function* linkAll(tree: HeaderTree, proof: JsonProof): Steps<BlockNode> {
   let at = tree.root;
   let block: BlockNode | undefined;
   for (const [index, header] of proof.headers.entries()) {
-    if (index % HEADERS_IN_STEP === 0) yield;
+    if (index % HEADERS_IN_STEP === 0) yield HEADERS_IN_STEP;
     at = tree.linkTo(at, Buffer.from(header, 'hex'));
     if (at.height === proof.block_height) block = at;
   }
