@@ -3,9 +3,11 @@ import { RuleError, type RuleCode } from './rule-error.js';
 /** A 32-byte hash as 64 lower-case hex digits, byte-reversed as Bitcoin shows it. */
 export type Hash = string;
 
+export const HASH_BYTES = 32;
+
 export const ZERO_HASH: Hash = '0'.repeat(64);
 
-const reversed = Buffer.alloc(32);
+const reversed = Buffer.alloc(HASH_BYTES);
 
 /** Converts the 32 bytes at `start`, in internal order, to a Hash. */
 export function hashFromBytes(bytes: Uint8Array, start = 0): Hash {

@@ -1,9 +1,8 @@
 import { hash } from 'node:crypto';
-import { hashFromBytes, type Hash } from './codec.js';
+import { HASH_BYTES, hashFromBytes, type Hash } from './codec.js';
 
-const DIGEST_BYTES = 32;
 /** Scratch buffer. Most digests are only converted to hex or hashed again, and need no buffer of their own. */
-const digest = Buffer.alloc(DIGEST_BYTES);
+const digest = Buffer.alloc(HASH_BYTES);
 
 /** SHA-256 once, in digest order. */
 export function sha256(bytes: Uint8Array): Buffer {
@@ -25,7 +24,7 @@ export function sha512(bytes: Uint8Array): Buffer {
  * SHA-256 twice, in digest order: Bitcoin's hash of headers, transactions and inner Merkle nodes.
  * @param target receives the digest at offset `at`; by default a new buffer.
  */
-export function sha256d(bytes: Uint8Array, target = Buffer.allocUnsafe(DIGEST_BYTES), at = 0): Buffer {
+export function sha256d(bytes: Uint8Array, target = Buffer.allocUnsafe(HASH_BYTES), at = 0): Buffer {
   hashTwice(bytes).copy(target, at);
   return target;
 }

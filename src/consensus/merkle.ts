@@ -1,7 +1,5 @@
-import { ZERO_HASH, hashFromBytes, hashToBytes, type Hash } from './codec.js';
+import { HASH_BYTES, ZERO_HASH, hashFromBytes, hashToBytes, type Hash } from './codec.js';
 import { sha256d } from './hash.js';
-
-const HASH_BYTES = 32;
 
 export interface MerkleResult {
   readonly root: Hash;

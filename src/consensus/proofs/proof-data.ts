@@ -1,9 +1,8 @@
 // Compares a document with the entry of a proof.
+import { HASH_BYTES } from '../codec.js';
 import { sha256 } from '../hash.js';
 import type { Entry, Transaction } from '../transaction.js';
 import { ProofError } from './proof-error.js';
-
-const HASH_BYTES = 32;
 
 /** The file that a proof is about, if the verifier has it. */
 export interface ProofData {

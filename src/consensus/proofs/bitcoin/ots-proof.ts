@@ -1,4 +1,4 @@
-import { hashFromBytes, hashToBytes, type Hash } from '../../codec.js';
+import { HASH_BYTES, hashFromBytes, hashToBytes, type Hash } from '../../codec.js';
 import { sha256, sha256d } from '../../hash.js';
 import { decodeTransaction } from '../../transaction.js';
 import { HEADER_BYTES } from '../../header.js';
@@ -7,7 +7,6 @@ import { rootOf, type MerkleBranch } from '../work/merkle-branch.js';
 import { decodeOts, encodeOts, type OtsPath, type OtsStep } from './ots-file.js';
 import { ProofError } from '../proof-error.js';
 
-const HASH_BYTES = 32;
 /** Offset of the Merkle root in a header. */
 const ROOT_OFFSET = 36;
 const DOUBLE_HASH: readonly OtsStep[] = [{ op: 'sha256' }, { op: 'sha256' }];

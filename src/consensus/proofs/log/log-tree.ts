@@ -1,12 +1,12 @@
 // The Merkle tree of RFC 6962 in tiles of 256 hashes (c2sp.org/tlog-tiles). A sequence of hashes is stored as one
 // buffer.
+import { HASH_BYTES } from '../../codec.js';
 import { sha256Into } from '../../hash.js';
 
 export const TILE_WIDTH = 256;
-const HASH = 32;
 /** Scratch buffers for hash input: the byte 0 followed by a leaf, or the byte 1 followed by two hashes. */
 const LEAF = Buffer.alloc(1 + 0xffff);
-const PAIR = Buffer.alloc(1 + 2 * HASH, 1);
+const PAIR = Buffer.alloc(1 + 2 * HASH_BYTES, 1);
 
 export interface Tiles {
   readTile(level: number, number: number): Buffer;
@@ -15,10 +15,10 @@ export interface Tiles {
 }
 
 export function leafHashes(leaves: readonly Uint8Array[]): Buffer {
-  const hashes = Buffer.alloc(leaves.length * HASH);
+  const hashes = Buffer.alloc(leaves.length * HASH_BYTES);
   for (const [at, leaf] of leaves.entries()) {
     LEAF.set(leaf, 1);
-    sha256Into(new Uint8Array(LEAF.buffer, 0, 1 + leaf.length), hashes, at * HASH);
+    sha256Into(new Uint8Array(LEAF.buffer, 0, 1 + leaf.length), hashes, at * HASH_BYTES);
   }
   return hashes;
 }
@@ -26,25 +26,25 @@ export function leafHashes(leaves: readonly Uint8Array[]): Buffer {
 /** Returns the root of a row of hashes whose count is a power of two. */
 function joinHashes(...parts: readonly Buffer[]): Buffer {
   const row = Buffer.concat(parts);
-  for (let length = row.length; length > HASH; length /= 2) {
-    for (let at = 0; at < length; at += 2 * HASH) {
-      row.copy(PAIR, 1, at, at + 2 * HASH);
+  for (let length = row.length; length > HASH_BYTES; length /= 2) {
+    for (let at = 0; at < length; at += 2 * HASH_BYTES) {
+      row.copy(PAIR, 1, at, at + 2 * HASH_BYTES);
       sha256Into(PAIR, row, at / 2);
     }
   }
-  return row.subarray(0, HASH);
+  return row.subarray(0, HASH_BYTES);
 }
 
 /** Appends hashes to a level that already has `size` hashes. Each full tile adds one hash to the level above. */
 export function appendHashes(tiles: Tiles, size: number, hashes: Buffer, level = 0): void {
   const first = Math.floor(size / TILE_WIDTH);
-  const kept = (size % TILE_WIDTH) * HASH;
+  const kept = (size % TILE_WIDTH) * HASH_BYTES;
   const row = kept === 0 ? hashes : Buffer.concat([tiles.readTile(level, first).subarray(0, kept), hashes]);
   const above: Buffer[] = [];
-  for (let at = 0; at < row.length; at += TILE_WIDTH * HASH) {
-    const tile = row.subarray(at, at + TILE_WIDTH * HASH);
+  for (let at = 0; at < row.length; at += TILE_WIDTH * HASH_BYTES) {
+    const tile = row.subarray(at, at + TILE_WIDTH * HASH_BYTES);
     tiles.writeTile(level, first + above.length, tile);
-    if (tile.length === TILE_WIDTH * HASH) above.push(joinHashes(tile));
+    if (tile.length === TILE_WIDTH * HASH_BYTES) above.push(joinHashes(tile));
   }
   if (above.length > 0) appendHashes(tiles, first, Buffer.concat(above), level + 1);
 }
@@ -58,8 +58,8 @@ export function treeRoot(tiles: Tiles, end: number, first = 0): Buffer {
   }
   const level = Math.floor((length.toString(2).length - 1) / 8);
   const [at, count] = [first / TILE_WIDTH ** level, length / TILE_WIDTH ** level];
-  const start = (at % TILE_WIDTH) * HASH;
-  return joinHashes(tiles.readTile(level, Math.floor(at / TILE_WIDTH)).subarray(start, start + count * HASH));
+  const start = (at % TILE_WIDTH) * HASH_BYTES;
+  return joinHashes(tiles.readTile(level, Math.floor(at / TILE_WIDTH)).subarray(start, start + count * HASH_BYTES));
 }
 
 /** Returns the inclusion path of a leaf, from its sibling up to a child of the root. */

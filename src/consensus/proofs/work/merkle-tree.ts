@@ -1,8 +1,7 @@
-import { hashToBytes, type Hash } from '../../codec.js';
+import { HASH_BYTES, hashToBytes, type Hash } from '../../codec.js';
 import { sha256d } from '../../hash.js';
 import { finishNow, type Steps } from '../../steps.js';
 
-const HASH_BYTES = 32;
 const PAIR_BYTES = 2 * HASH_BYTES;
 /** Number of pairs hashed per step, which takes a fraction of a millisecond. */
 const PAIRS_IN_STEP = 64;
