@@ -33,7 +33,7 @@ export interface HeaderParams {
 export interface ConsensusParams extends HeaderParams {
   readonly network: string;
   readonly maxBlockBytes: number;
-  /** Reorganisations that would disconnect more blocks are refused; undefined = no bound. Local policy. */
+  /** Maximum number of blocks that a reorganisation may disconnect, or undefined for no limit. Local policy. */
   readonly maxReorgDepth: number | undefined;
   readonly genesis: Block;
 }

@@ -12,7 +12,7 @@ export type ProofForm = (typeof PROOF_FORMS)[number];
 interface ProofFormat {
   /** The format's name, for use within a sentence. */
   readonly name: string;
-  /** What a verifier must have besides the proof. */
+  /** The input that a verifier needs besides the proof. */
   readonly needs: 'nothing' | 'headers' | 'members';
   readonly mediaType: string;
   /** @returns the proof in the form that its verifier expects, or undefined if the file has another format. */

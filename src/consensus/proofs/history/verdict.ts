@@ -13,7 +13,7 @@ export interface HistoryVerdict {
   readonly warnings: readonly Sentence[];
   /** The findings. The first sentence states the query and the count. */
   readonly findings: readonly [Sentence, ...Sentence[]];
-  /** What the proof does not show. */
+  /** Sentences about what the proof does not show. */
   readonly limits: readonly Sentence[];
 }
 

@@ -68,7 +68,7 @@ export function* stepsOfSignatures(
   return { keys, members: wanted && countMembers(votes, genesis, wanted, height) };
 }
 
-/** For formats that cannot carry signatures. @throws ProofError `signers` if the verifier requires any. */
+/** @throws ProofError `signers` if signatures are required. Called for formats that cannot carry any. */
 export function refuseSigners(wanted: SignersWanted | undefined): void {
   if (wanted === undefined) return;
   throw new ProofError(

@@ -13,7 +13,7 @@ export const JSON_PROOF_VERSIONS = [1, 2] as const;
 /** A network's parameters as GET /network returns them. `genesis` is derived from the other fields. */
 export interface ProofNetwork extends Omit<NetworkRules, 'limitBits' | 'fastBlocks'> {
   readonly limitBits: string;
-  /** Absent unless set. Programs that do not know the field refuse a proof that has it. */
+  /** Absent unless set. Programs that do not know this field reject a proof that contains it. */
   readonly fastBlocks?: true | undefined;
   readonly genesis: Hash;
 }

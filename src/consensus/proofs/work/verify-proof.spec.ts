@@ -98,7 +98,7 @@ describe('proofs of an entry', () => {
   it('are described by what they prove and what they do not', () => {
     const whole = describeProof(forms['JSON']!({}));
     expect(whole.proven[0]).toBe(
-      'The text "hällo \"you\"" is in block 12 of network proofs, with 18 blocks of work on it.',
+      'The text "hällo \\"you\\"" is in block 12 of network proofs, with 18 blocks of work on it.',
     );
     expect(whole.proven.join()).toContain('anybody with a laptop can make such a chain in less than a second');
     expect(whole.notProven).toEqual([
@@ -152,8 +152,8 @@ describe('a hash inside the Merkle tree', () => {
     const { merkleBlock, ots } = inner();
     for (const proven of [verifyMerkleBlock(merkleBlock, trusted), verifyOtsProof(ots, trusted)]) {
       expect(proven.entry).toBeUndefined();
-      const { proven: holds, notProven } = describeProof(proven);
-      expect(holds[0]).toMatch(/^The id [0-9a-f]{64} is in block 12/);
+      const { proven: sentences, notProven } = describeProof(proven);
+      expect(sentences[0]).toMatch(/^The id [0-9a-f]{64} is in block 12/);
       expect(notProven[0]).toBe(
         'that this is the id of an entry, and not a hash inside the Merkle tree: the bytes of the entry would show it',
       );
