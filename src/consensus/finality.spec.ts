@@ -4,7 +4,7 @@ import { linkHeader, type BlockNode } from './block-tree.js';
 import type { Hash } from './codec.js';
 import { Finality, convicts, quorumOf, type FinalityOptions, type Vote, type VotedChain } from './finality.js';
 
-/** Blocks of one difficulty, by their numbers: the smaller number has the smaller hash. Block 0 is the genesis. */
+/** Numbered blocks of equal difficulty. A smaller number has a smaller hash. Block 0 is the genesis. */
 class Tree implements VotedChain {
   readonly #nodes = new Map<Hash, BlockNode>();
   tip = this.add(0, undefined);
@@ -43,13 +43,13 @@ const sign = (own: Vote): Vote => own;
 const OVERDUE = { isOverdue: true };
 const THREE = ['ann', 'bob', 'cyd'];
 
-/** A member's view: Ann's, if nobody else is named. */
+/** Creates the finality state of a member, by default Ann. */
 function ann(chain: Tree, options: Partial<FinalityOptions<Vote>> = {}): Finality<Vote> {
   return new Finality({ lists: [THREE], self: 'ann', chain, genesis: fakeHash(0), ...options });
 }
 
-/** Blocks 1 to `height`, one after the other. */
-function line(height: number): Tree {
+/** Creates a linear chain of blocks 1 to `height`. */
+function linearChain(height: number): Tree {
   const chain = new Tree();
   for (let number = 1; number <= height; number++) chain.add(number, number - 1);
   return chain;
@@ -64,18 +64,18 @@ describe('quorumOf', () => {
     [5, 4],
     [6, 4],
     [7, 5],
-  ])('of %i members, %i decide', (members, quorum) => {
+  ])('maps %i members to a quorum of %i', (members, quorum) => {
     expect(quorumOf(members)).toBe(quorum);
   });
 
-  it('from four members on, any two quorums share two members: one liar is not enough', () => {
+  it('makes any two quorums share two members from four members on, so one equivocating member is not enough', () => {
     for (let members = 4; members < 30; members++) expect(2 * quorumOf(members) - members).toBeGreaterThanOrEqual(2);
   });
 });
 
-describe('a block becomes final', () => {
-  it('after a quorum has prepared it and committed to it', () => {
-    const core = ann(line(1));
+describe('finalising a block', () => {
+  it('succeeds after a quorum has prepared the block and committed to it', () => {
+    const core = ann(linearChain(1));
     expect(core.next(sign)).toEqual([vote('ann', 'prepare', 1, 1)]);
     core.take([vote('bob', 'prepare', 1, 1)]);
     expect(core.certified.hash).toBe(fakeHash(1));
@@ -86,14 +86,14 @@ describe('a block becomes final', () => {
     expect(core.next(sign, OVERDUE)).toEqual([]);
   });
 
-  it('never by prepares alone, not even of all members', () => {
-    const core = ann(line(1));
+  it('does not succeed with prepare votes alone, even from all members', () => {
+    const core = ann(linearChain(1));
     core.take(THREE.map((name) => vote(name, 'prepare', 1, 1)));
     expect(core.final.hash).toBe(fakeHash(0));
   });
 
-  it('never by votes of one member, of strangers, or for different blocks or rounds', () => {
-    const core = ann(line(2), { self: undefined });
+  it('does not succeed with votes from one member, from non-members, or for different blocks or rounds', () => {
+    const core = ann(linearChain(2), { self: undefined });
     expect(core.take(['zoe', 'yan', 'xia'].map((name) => vote(name, 'commit', 1, 1)))).toEqual([]);
     core.take([vote('bob', 'commit', 1, 1), vote('bob', 'commit', 1, 1)]);
     core.take([vote('cyd', 'commit', 2, 1), vote('ann', 'commit', 1, 2)]);
@@ -101,9 +101,9 @@ describe('a block becomes final', () => {
     expect(core.view.map(({ member }) => member).sort()).toEqual(THREE);
   });
 
-  it('by a quorum of the list before, until a block is final by the new one', () => {
+  it('accepts a quorum of the previous list until a block is final under the new one', () => {
     const lists = [[...THREE, 'dee'], THREE];
-    const core = ann(line(1), { lists });
+    const core = ann(linearChain(1), { lists });
     core.take([vote('bob', 'commit', 1, 1), vote('cyd', 'commit', 1, 1)]);
     expect(core.final.hash).toBe(fakeHash(1));
     lists.pop();
@@ -111,8 +111,8 @@ describe('a block becomes final', () => {
     expect(core.final.round).toBe(1);
   });
 
-  it('once it is here, if its votes came before it', () => {
-    const chain = line(1);
+  it('waits for the block if its votes arrive first', () => {
+    const chain = linearChain(1);
     const core = ann(chain);
     core.take([vote('bob', 'commit', 4, 2), vote('cyd', 'commit', 4, 2)]);
     expect(core.missing?.hash).toBe(fakeHash(2));
@@ -123,16 +123,16 @@ describe('a block becomes final', () => {
     expect([core.final.hash, core.missing]).toEqual([fakeHash(2), undefined]);
   });
 
-  it('and ends the search for a block that was only prepared in an earlier round', () => {
-    const core = ann(line(1));
+  it('stops fetching a block that was only prepared in an earlier round', () => {
+    const core = ann(linearChain(1));
     core.take([vote('bob', 'prepare', 1, 9), vote('cyd', 'prepare', 1, 9)]);
     expect(core.missing?.hash).toBe(fakeHash(9));
     core.take([vote('bob', 'commit', 2, 1), vote('cyd', 'commit', 2, 1)]);
     expect([core.final.hash, core.missing]).toEqual([fakeHash(1), undefined]);
   });
 
-  it('and is missed after a start without the chain', () => {
-    const core = ann(line(1));
+  it('reports the final block as missing after a restart without the chain', () => {
+    const core = ann(linearChain(1));
     core.take([vote('bob', 'commit', 4, 1), vote('cyd', 'commit', 4, 1)]);
     const chain = new Tree();
     const after = ann(chain, { record: core.record });
@@ -143,9 +143,9 @@ describe('a block becomes final', () => {
   });
 
   it.each([1, 2, 3])(
-    'and a quorum against it, in round %i, changes nothing, but is kept as a contradiction',
+    'keeps the final block against a conflicting quorum in round %i, and records the contradiction',
     (round) => {
-      const chain = line(1);
+      const chain = linearChain(1);
       chain.add(9, 0);
       const core = ann(chain, { self: undefined });
       core.take([vote('ann', 'commit', 2, 1), vote('bob', 'commit', 2, 1)]);
@@ -159,16 +159,16 @@ describe('a block becomes final', () => {
 });
 
 describe('fork choice', () => {
-  /** Branches 1, 2 and 11, 12, 13 on the genesis. */
+  /** Creates the branches 1-2 and 11-12-13 on the genesis. */
   function fork(): { chain: Tree; short: BlockNode; long: BlockNode } {
-    const chain = line(2);
+    const chain = linearChain(2);
     const short = chain.tip;
     chain.add(11, 0);
     chain.add(12, 11);
     return { chain, short, long: chain.add(13, 12) };
   }
 
-  it('takes more work, and on a tie the smaller hash on every node, whatever came first', () => {
+  it('prefers more work, and on a tie the smaller hash, regardless of arrival order', () => {
     const { chain, short, long } = fork();
     const core = ann(chain);
     expect([core.isBetter(long, short), core.isBetter(short, long)]).toEqual([true, false]);
@@ -176,7 +176,7 @@ describe('fork choice', () => {
     expect([core.isBetter(short, tie), core.isBetter(tie, short)]).toEqual([true, false]);
   });
 
-  it('takes the certified block before work', () => {
+  it('prefers the certified block over more work', () => {
     const { chain, short, long } = fork();
     const core = ann(chain);
     core.take([vote('bob', 'prepare', 1, 1), vote('cyd', 'prepare', 1, 1)]);
@@ -184,7 +184,7 @@ describe('fork choice', () => {
     expect(core.decides(short, long)).toBe('one');
   });
 
-  it('takes the final block before work, and the certificate of the highest round on top of it', () => {
+  it('prefers the final block over more work, and then the certificate of the highest round', () => {
     const { chain, short, long } = fork();
     const core = ann(chain);
     core.take([vote('bob', 'commit', 1, 1), vote('cyd', 'commit', 1, 1)]);
@@ -197,27 +197,27 @@ describe('fork choice', () => {
 });
 
 describe('a member', () => {
-  it('prepares only what stands on the highest certificate', () => {
-    const chain = line(1);
+  it('prepares only descendants of the highest certified block', () => {
+    const chain = linearChain(1);
     chain.add(11, 0);
     const core = ann(chain);
     core.take([vote('bob', 'prepare', 1, 1), vote('cyd', 'prepare', 1, 1)]);
     expect(core.next(sign, OVERDUE)).toEqual([]);
   });
 
-  it('does not join others who prepare a block before the certified one', () => {
-    const core = ann(line(3));
+  it('does not join others who prepare an ancestor of the certified block', () => {
+    const core = ann(linearChain(3));
     core.take([vote('bob', 'prepare', 1, 2), vote('cyd', 'prepare', 1, 2)]);
     core.take([vote('bob', 'prepare', 2, 1), vote('cyd', 'prepare', 2, 1)]);
     expect(core.next(sign).at(-1)).toEqual(vote('ann', 'prepare', 3, 3, 2));
-    const other = ann(line(3));
+    const other = ann(linearChain(3));
     other.take([vote('bob', 'prepare', 1, 2), vote('cyd', 'prepare', 1, 2)]);
     other.take([vote('bob', 'prepare', 2, 1)]);
     expect(other.next(sign)).toEqual([vote('ann', 'commit', 1, 2), vote('ann', 'prepare', 2, 3, 1)]);
   });
 
   it('does not commit to a certificate after it has prepared in a later round', () => {
-    const core = ann(line(1));
+    const core = ann(linearChain(1));
     const [first] = core.next(sign);
     core.take([vote('cyd', 'prepare', 1, 7)]);
     expect(core.next(sign, OVERDUE)).toEqual([vote('ann', 'prepare', 2, 1)]);
@@ -227,8 +227,8 @@ describe('a member', () => {
     expect(core.evidence.size).toBe(0);
   });
 
-  it('goes on when its round has failed, and not alone', () => {
-    const core = ann(line(1));
+  it('advances after a failed round, but not on its own', () => {
+    const core = ann(linearChain(1));
     core.next(sign);
     expect([core.next(sign), core.next(sign, OVERDUE)]).toEqual([[], []]);
     core.take([vote('bob', 'prepare', 1, 8)]);
@@ -237,13 +237,13 @@ describe('a member', () => {
     expect(core.next(sign, OVERDUE)).toEqual([]);
   });
 
-  it('catches up at once with a quorum that is rounds ahead, and not with one vote of a round that nobody can have reached', () => {
-    const core = ann(line(1), { lists: [['ann', 'bob', 'cyd', 'dee']] });
+  it('catches up immediately with a quorum that is rounds ahead, but ignores a single vote for an implausibly high round', () => {
+    const core = ann(linearChain(1), { lists: [['ann', 'bob', 'cyd', 'dee']] });
     core.next(sign);
     core.take([vote('bob', 'prepare', 9, 7), vote('cyd', 'prepare', 8, 8), vote('dee', 'prepare', 6, 8)]);
-    // Two of four have left round 6, so it can give no quorum.
+    // Two of four members have left round 6, so it can no longer reach a quorum.
     expect(core.next(sign)).toEqual([vote('ann', 'prepare', 8, 1)]);
-    const alone = ann(line(1));
+    const alone = ann(linearChain(1));
     alone.next(sign);
     alone.take([vote('bob', 'prepare', 4_000_000_000, 1)]);
     expect(alone.next(sign, OVERDUE)).toEqual([]);
@@ -252,7 +252,7 @@ describe('a member', () => {
   });
 
   it('agrees with another member after 3,000 failed rounds, also across a restart', () => {
-    const [annChain, bobChain] = [line(1), line(0)];
+    const [annChain, bobChain] = [linearChain(1), linearChain(0)];
     bobChain.add(2, 0);
     let cores = [ann(annChain), ann(bobChain, { self: 'bob' })];
     const playRound = (): void => {
@@ -271,8 +271,8 @@ describe('a member', () => {
     expect(cores.map(({ final }) => final.hash)).toEqual([fakeHash(1), fakeHash(1)]);
   });
 
-  it('forgets undone votes, and the certificates that needed them', () => {
-    const core = ann(line(1));
+  it('discards undone votes and the certificates that depended on them', () => {
+    const core = ann(linearChain(1));
     core.take([vote('bob', 'prepare', 1, 1), vote('bob', 'commit', 1, 1)]);
     const [record, view] = [core.record, core.view];
     const undo = core.savepoint();
@@ -284,7 +284,7 @@ describe('a member', () => {
   });
 
   it('joins the block that others have prepared, if that is on its own chain', () => {
-    const chain = line(3);
+    const chain = linearChain(3);
     const core = ann(chain);
     core.take([vote('bob', 'prepare', 1, 2)]);
     expect(core.next(sign)[0]).toEqual(vote('ann', 'prepare', 1, 2));
@@ -295,8 +295,8 @@ describe('a member', () => {
     expect(elsewhere.next(sign)).toEqual([vote('ann', 'prepare', 1, 11)]);
   });
 
-  it('says nothing else in a round after a restart', () => {
-    const chain = line(1);
+  it('casts no second vote in the same round after a restart', () => {
+    const chain = linearChain(1);
     const before = ann(chain);
     before.next(sign);
     chain.add(2, 0);
@@ -307,14 +307,14 @@ describe('a member', () => {
   });
 
   it('skips the rounds in which it may have voted, when it has lost its record', () => {
-    const core = ann(line(2));
+    const core = ann(linearChain(2));
     core.take([vote('bob', 'prepare', 5, 1), vote('cyd', 'prepare', 5, 1)]);
     core.recover();
     expect(core.next(sign)).toEqual([vote('ann', 'prepare', 7, 2, 5)]);
   });
 
-  it('keeps to a commit of its own that others remember, when it has lost its record and the certificate', () => {
-    const chain = line(1);
+  it('honours its own commit that others relay after it has lost its record and the certificate', () => {
+    const chain = linearChain(1);
     const core = ann(chain);
     core.take([vote('ann', 'commit', 5, 1)]);
     core.recover();
@@ -327,23 +327,33 @@ describe('a member', () => {
     expect(elsewhere.next(sign)).toEqual([]);
   });
 
-  it('votes only while the list names it', () => {
-    expect(ann(line(1), { lists: [['bob', 'cyd', 'dee'], THREE] }).next(sign)).toEqual([]);
+  it('votes only while it is on the list', () => {
+    expect(ann(linearChain(1), { lists: [['bob', 'cyd', 'dee'], THREE] }).next(sign)).toEqual([]);
   });
 });
 
-describe('two votes convict a member', () => {
+describe('evidence of equivocation', () => {
   it.each<[string, Vote, Vote, boolean]>([
-    ['two blocks prepared in a round', vote('bob', 'prepare', 3, 1), vote('bob', 'prepare', 3, 2), true],
-    ['two blocks committed in a round', vote('bob', 'commit', 3, 1), vote('bob', 'commit', 3, 2), true],
-    ['a later prepare that ignores the commit', vote('bob', 'commit', 3, 1), vote('bob', 'prepare', 5, 2, 2), true],
-    ['the same vote twice', vote('bob', 'prepare', 3, 1), vote('bob', 'prepare', 3, 1), false],
-    ['a later prepare that names the certificate', vote('bob', 'commit', 3, 1), vote('bob', 'prepare', 5, 2, 3), false],
-    ['a commit of a later round', vote('bob', 'prepare', 3, 1), vote('bob', 'commit', 4, 2), false],
-    ['votes of two members', vote('bob', 'prepare', 3, 1), vote('cyd', 'prepare', 3, 2), false],
+    ['finds two blocks prepared in one round', vote('bob', 'prepare', 3, 1), vote('bob', 'prepare', 3, 2), true],
+    ['finds two blocks committed in one round', vote('bob', 'commit', 3, 1), vote('bob', 'commit', 3, 2), true],
+    [
+      'finds a later prepare that ignores the commit',
+      vote('bob', 'commit', 3, 1),
+      vote('bob', 'prepare', 5, 2, 2),
+      true,
+    ],
+    ['allows the same vote twice', vote('bob', 'prepare', 3, 1), vote('bob', 'prepare', 3, 1), false],
+    [
+      'allows a later prepare that names the certificate',
+      vote('bob', 'commit', 3, 1),
+      vote('bob', 'prepare', 5, 2, 3),
+      false,
+    ],
+    ['allows a commit in a later round', vote('bob', 'prepare', 3, 1), vote('bob', 'commit', 4, 2), false],
+    ['allows different votes from two members', vote('bob', 'prepare', 3, 1), vote('cyd', 'prepare', 3, 2), false],
   ])('%s', (_, one, other, isProof) => {
     expect([convicts(one, other), convicts(other, one)]).toEqual([isProof, isProof]);
-    const core = ann(line(2));
+    const core = ann(linearChain(2));
     core.take([one]);
     core.take([other]);
     expect([...core.evidence.keys()]).toEqual(isProof ? ['bob'] : []);

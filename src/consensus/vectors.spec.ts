@@ -19,7 +19,7 @@ import { HEADER_BYTES, decodeHeader, encodeHeader, hashHeader } from './header.j
 
 const FLIP_SEED = 20_260_101;
 
-/** A flip in the previous hash breaks the link upwards, one anywhere else the work. */
+/** A flipped bit in the previous hash breaks the link to the parent. Any other flipped bit breaks the proof of work. */
 function ruleOfFlippedBit(bit: number): string {
   return bit >= 4 * 8 && bit < 36 * 8 ? 'bad-prevblk' : 'high-hash';
 }
@@ -34,7 +34,7 @@ describe.skipIf(vectors.isMissing)(`Bitcoin's first 9,000 headers${vectors.note}
 
   let linked: { headers: Buffer[]; nodes: BlockNode[]; tree: BlockIndex } | undefined;
 
-  /** The headers and their nodes, linked without checks, once for all tests. */
+  /** Returns the headers and their nodes, linked without validation. The result is shared by all tests. */
   function linkAll(): { headers: Buffer[]; nodes: BlockNode[]; tree: BlockIndex } {
     if (linked !== undefined) return linked;
     const headers = readHeaders();
@@ -48,12 +48,12 @@ describe.skipIf(vectors.isMissing)(`Bitcoin's first 9,000 headers${vectors.note}
     return linked;
   }
 
-  /** expect() for many thousands of times: it would take longer than what is tested. */
-  function hold(what: string, found: unknown, expected: unknown): void {
+  /** A cheap equality assertion. Thousands of expect() calls would take longer than the code under test. */
+  function assertSame(what: string, found: unknown, expected: unknown): void {
     if (found !== expected) expect.fail(`${what}: found ${String(found)}, expected ${String(expected)}`);
   }
 
-  it('pass link, work, retarget and median time, one after the other', () => {
+  it('pass the link, work, retarget and median time checks in sequence', () => {
     const headers = readHeaders();
     expect(headers.length).toBe(9000);
     const genesis = decodeHeader(headers[0]!);
@@ -62,9 +62,9 @@ describe.skipIf(vectors.isMissing)(`Bitcoin's first 9,000 headers${vectors.note}
     let tip = tree.genesis;
     let earlierThanParent = 0;
     for (const bytes of headers.slice(1)) {
-      hold(`encoded ${tip.height + 1}`, encodeHeader(decodeHeader(bytes)).equals(bytes), true);
+      assertSame(`encoded ${tip.height + 1}`, encodeHeader(decodeHeader(bytes)).equals(bytes), true);
       const node = acceptHeader(bytes, tree);
-      hold(`parent of ${tip.height + 1}`, node.parent, tip);
+      assertSame(`parent of ${tip.height + 1}`, node.parent, tip);
       if (node.time < tip.time) earlierThanParent++;
       tree.add(node);
       tip = node;
@@ -72,11 +72,11 @@ describe.skipIf(vectors.isMissing)(`Bitcoin's first 9,000 headers${vectors.note}
     expect(tree.genesis.hash).toBe('000000000019d6689c085ae165831e934ff763ae46a2a6c172b3f1b60a8ce26f');
     expect([tip.height, tip.chainWork]).toEqual([8999, 9000n * 0x100010001n]);
     expect([...tree.tips]).toEqual([tip]);
-    // So "later than the parent" is not the rule.
+    // Some headers are older than their parents, so the rule cannot be "later than the parent".
     expect(earlierThanParent).toBe(24);
   });
 
-  it('would each fail at the median time past, one second too far ahead, and with a flipped bit of bits', () => {
+  it('each fail at the median time past, one second too far ahead, and with one flipped bit in `bits`', () => {
     const { headers, nodes } = linkAll();
     for (const [height, bytes] of headers.entries()) {
       if (height === 0) continue;
@@ -87,11 +87,11 @@ describe.skipIf(vectors.isMissing)(`Bitcoin's first 9,000 headers${vectors.note}
           checkHeaderContext({ ...header, ...change }, nodes[height]!.hash, parent, MAINNET, nowSeconds),
         );
       const median = medianTimePast(parent, 11);
-      hold(`${height} at the median`, ruleOf({ time: median }), 'time-too-old');
-      hold(`${height} above it`, ruleOf({ time: median + 1 }), undefined);
-      hold(`${height} two hours ahead`, ruleOf({}, header.time - 7200), undefined);
-      hold(`${height} and a second`, ruleOf({}, header.time - 7201), 'time-too-new');
-      hold(`bits of ${height}`, ruleOf({ bits: (header.bits ^ (1 << (height % 32))) >>> 0 }), 'bad-diffbits');
+      assertSame(`${height} at the median`, ruleOf({ time: median }), 'time-too-old');
+      assertSame(`${height} above it`, ruleOf({ time: median + 1 }), undefined);
+      assertSame(`${height} two hours ahead`, ruleOf({}, header.time - 7200), undefined);
+      assertSame(`${height} and a second`, ruleOf({}, header.time - 7201), 'time-too-new');
+      assertSame(`bits of ${height}`, ruleOf({ bits: (header.bits ^ (1 << (height % 32))) >>> 0 }), 'bad-diffbits');
     }
   });
 
@@ -101,8 +101,8 @@ describe.skipIf(vectors.isMissing)(`Bitcoin's first 9,000 headers${vectors.note}
       for (let bit = 0; bit < HEADER_BITS; bit++) {
         const bytes = withFlippedBit(headers[height]!, bit);
         const broken = brokenRule(() => acceptHeader(bytes, tree));
-        hold(`bit ${bit} of ${height}`, broken, ruleOfFlippedBit(bit));
-        hold(`link to ${height} with bit ${bit} flipped`, hash256(bytes) === nodes[height]!.hash, false);
+        assertSame(`bit ${bit} of ${height}`, broken, ruleOfFlippedBit(bit));
+        assertSame(`link to ${height} with bit ${bit} flipped`, hash256(bytes) === nodes[height]!.hash, false);
       }
     }
   });
@@ -113,14 +113,14 @@ describe.skipIf(vectors.isMissing)(`Bitcoin's first 9,000 headers${vectors.note}
     for (const [height, bytes] of headers.entries()) {
       const bit = random.below(HEADER_BITS);
       const flipped = withFlippedBit(bytes, bit);
-      // The genesis has no known parent, whatever is done to it.
+      // The genesis has no known parent, whichever bit is flipped.
       const expected = height === 0 ? 'bad-prevblk' : ruleOfFlippedBit(bit);
       const broken = brokenRule(() => acceptHeader(flipped, tree));
-      hold(`bit ${bit} of ${height}`, broken, expected);
+      assertSame(`bit ${bit} of ${height}`, broken, expected);
       const next = headers[height + 1];
       if (next !== undefined) {
         const links = decodeHeader(next).previousHash === hash256(flipped);
-        hold(`link to ${height} with bit ${bit} flipped`, links, false);
+        assertSame(`link to ${height} with bit ${bit} flipped`, links, false);
       }
     }
   });

@@ -13,8 +13,8 @@ function by(labels: readonly string[], proposal: Proposal, serial = 1): Approval
 }
 
 function isAccepted(blocks: readonly Approval[][], history = HISTORY): boolean {
-  const standing = blocks.reduce<readonly Approval[]>((before, added) => standingAfter(history, before, added), []);
-  return acceptedBy(history, standing) !== undefined;
+  const current = blocks.reduce<readonly Approval[]>((before, added) => standingAfter(history, before, added), []);
+  return acceptedBy(history, current) !== undefined;
 }
 
 it('reads only exact approvals', () => {
@@ -40,7 +40,7 @@ it('needs every member for version 1', () => {
   expect(isAccepted([by(OLD, successorOf(zero, OLD))], zero)).toBe(true);
 });
 
-it('says whose approval is missing', () => {
+it('reports whose approval is missing', () => {
   expect(pendingChanges(HISTORY, by(['acme', 'bolt'], ADD))).toMatchObject([
     { notApproved: [member('corp'), member('dora')], required: [member('dora')], isAccepted: false },
   ]);
@@ -65,13 +65,13 @@ it.each([
   expect(isAccepted([by([...OLD, 'dora', 'gone'], proposal)])).toBe(false);
 });
 
-it('keeps nothing of a flood by unknown keys, even if they name themselves', () => {
+it('discards a flood of approvals from unknown keys, even if they name themselves', () => {
   const flood = Array.from({ length: 2_000 }, (_, at): Approval => {
     const key = at.toString(16).padStart(64, '0');
     const proposal = { ...ADD, members: [{ name: 'eve', key }] };
     return { key, proposal, text: proposalText(proposal), serial: 1 };
   });
-  const standing = by(['acme', 'dora'], ADD);
-  expect(standingAfter(HISTORY, standing, flood)).toEqual(standing);
-  expect(standingAfter(HISTORY, standing, by(['acme'], KEEP, 2))).toHaveLength(1);
+  const current = by(['acme', 'dora'], ADD);
+  expect(standingAfter(HISTORY, current, flood)).toEqual(current);
+  expect(standingAfter(HISTORY, current, by(['acme'], KEEP, 2))).toHaveLength(1);
 });

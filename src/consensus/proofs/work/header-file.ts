@@ -1,5 +1,5 @@
 import { HEADER_BYTES } from '../../header.js';
-import { checkIsNoRefusal, parseJsonProof } from './json-proof.js';
+import { rejectErrorResponse, parseJsonProof } from './json-proof.js';
 import { plainText } from '../plain-text.js';
 import { ProofError } from '../proof-error.js';
 import type { HeaderSource } from './trusted-headers.js';
@@ -35,7 +35,7 @@ function fromJson(text: string): HeaderSource {
     const { anchor, headers, network } = parseJsonProof(text);
     return { from: anchor.height + 1, headers: headers.map((hex) => Buffer.from(hex, 'hex')), network };
   }
-  checkIsNoRefusal(page);
+  rejectErrorResponse(page);
   const { from, headers } = page;
   if (!Number.isSafeInteger(from) || (from as number) < 0 || !Array.isArray(headers)) {
     throw new ProofError('format', 'it is neither a page of GET /headers nor a proof');
@@ -49,7 +49,7 @@ function headerOf(hex: unknown, at: number): Buffer {
   throw new ProofError('format', `headers[${at}] must be ${HEADER_BYTES} bytes as hex digits`);
 }
 
-/** Buffer leaves out what stands behind the first other character, and half a byte, and says nothing. */
+/** Decodes hex strictly. Buffer.from silently drops a trailing half byte and everything after an invalid character. */
 function fromDigits(hex: string): Buffer | undefined {
   return hex.length % 2 === 0 && /^[0-9a-f]*$/i.test(hex) ? Buffer.from(hex, 'hex') : undefined;
 }

@@ -1,43 +1,46 @@
 import type { Hash } from '../../codec.js';
 import { HEADER_BYTES, decodeHeader } from '../../header.js';
-import { HeaderTree } from './header-tree.js';
+import { HEADERS_IN_STEP, HeaderTree } from './header-tree.js';
 import type { ProofNetwork } from './json-proof.js';
 import { paramsOfNetwork } from './network-rules.js';
 import { ProofError } from '../proof-error.js';
-import { HEADERS_IN_STEP, allSteps, type Steps } from '../pausable-check.js';
+import { finishNow, type Steps } from '../../steps.js';
 
-/** Headers of one chain, from whoever the verifier trusts: a node, a file. */
+/** Headers of one chain from a source that the verifier trusts, such as a node or a file. */
 export interface HeaderSource {
-  /** Height of the first. */
+  /** Height of the first header. */
   readonly from: number;
-  /** 80 bytes each. */
+  /** The headers, 80 bytes each. */
   readonly headers: readonly Uint8Array[];
-  /** Where it says which network it is of. */
+  /** The network, if the source names it. */
   readonly network: ProofNetwork | undefined;
 }
 
-/** Headers that the verifier trusts, linked, and what is known of their network. */
+/** Linked headers that the verifier trusts, and what is known about their network. */
 export interface TrustedHeaders {
   readonly tree: HeaderTree;
-  /** The hash of block 0, where the headers begin with it or the network is known. */
+  /** The hash of block 0, if the headers begin with it or the network is known. */
   readonly genesis: Hash | undefined;
   readonly network: string | undefined;
-  /** Of each block, by its hash. */
+  /** The Merkle root of each block, keyed by block hash. */
   readonly merkleRoots: ReadonlyMap<Hash, Hash>;
 }
 
 /**
- * Links headers from several sources into one tree: parts of one chain, or the chains of several nodes.
- * @throws ProofError `format` without headers; `network` when the sources are of several networks; `link` when there is a gap;
- *   `rules`, `genesis`, `work`, `difficulty`, `time`.
+ * Links headers from several sources into one tree. The sources may be parts of one chain, or the chains of several
+ * nodes.
+ * @throws ProofError `format` without headers; `network` if the sources belong to different networks; `link` if there
+ * is a gap; `rules`, `genesis`, `work`, `difficulty`, `time`.
  */
-export function trustHeaders(given: readonly HeaderSource[]): TrustedHeaders {
-  return allSteps(stepsToTrust(given));
+export function trustHeaders(allSources: readonly HeaderSource[]): TrustedHeaders {
+  return finishNow(stepsToTrust(allSources));
 }
 
-/** As trustHeaders, in steps. */
-export function* stepsToTrust(given: readonly HeaderSource[]): Steps<TrustedHeaders> {
-  const sources = given.filter(({ headers }) => headers.length > 0).toSorted((one, other) => one.from - other.from);
+/** Like trustHeaders, but in steps. */
+export function* stepsToTrust(allSources: readonly HeaderSource[]): Steps<TrustedHeaders> {
+  const sources = allSources
+    .filter(({ headers }) => headers.length > 0)
+    .toSorted((one, other) => one.from - other.from);
   const [lowest] = sources;
   if (lowest === undefined) throw new ProofError('format', 'there are no headers');
   const network = networkOfAll(sources);
@@ -45,11 +48,11 @@ export function* stepsToTrust(given: readonly HeaderSource[]): Steps<TrustedHead
   const root = lowest.from === 0 ? first : { height: lowest.from - 1, hash: first.previousHash };
   const tree = new HeaderTree(root, network && paramsOfNetwork(network));
   const genesis = lowest.from === 0 ? tree.root.hash : network?.genesis;
-  if (network !== undefined && genesis !== network.genesis) throw ofOther(genesis!, network.genesis);
+  if (network !== undefined && genesis !== network.genesis) throw mixedNetworksError(genesis!, network.genesis);
   const merkleRoots = new Map<Hash, Hash>();
   for (const { from, headers } of sources) {
     for (const [index, header] of headers.entries()) {
-      if (index % HEADERS_IN_STEP === 0) yield;
+      if (index % HEADERS_IN_STEP === 0) yield HEADERS_IN_STEP;
       const node = from + index === 0 ? genesisOf(tree, header) : tree.link(header);
       if (node.height !== from + index) {
         throw new ProofError(
@@ -65,19 +68,19 @@ export function* stepsToTrust(given: readonly HeaderSource[]): Steps<TrustedHead
 
 function genesisOf(tree: HeaderTree, header: Uint8Array): HeaderTree['root'] {
   const { hash } = new HeaderTree(readHeader(header)).root;
-  if (hash !== tree.root.hash) throw ofOther(hash, tree.root.hash);
+  if (hash !== tree.root.hash) throw mixedNetworksError(hash, tree.root.hash);
   return tree.root;
 }
 
 function networkOfAll(sources: readonly HeaderSource[]): ProofNetwork | undefined {
   const networks = sources.flatMap(({ network }) => network ?? []);
   const other = networks.find(({ genesis }) => genesis !== networks[0]!.genesis);
-  if (other !== undefined) throw ofOther(other.genesis, networks[0]!.genesis);
+  if (other !== undefined) throw mixedNetworksError(other.genesis, networks[0]!.genesis);
   return networks[0];
 }
 
-function ofOther(one: Hash, other: Hash): ProofError {
-  return new ProofError('network', `the headers are of two networks, with the genesis ${one} and ${other}`);
+function mixedNetworksError(one: Hash, other: Hash): ProofError {
+  return new ProofError('network', `the headers are from two networks, with the genesis ${one} and ${other}`);
 }
 
 function readHeader(bytes: Uint8Array): ReturnType<typeof decodeHeader> {

@@ -4,74 +4,74 @@ import { hash256 } from '../../hash.js';
 import { decodeHeader } from '../../header.js';
 import type { Entry } from '../../transaction.js';
 import { checkData, wrongFile, type ProofData } from '../proof-data.js';
-import { HeaderTree, type BlockPlace } from './header-tree.js';
+import { HEADERS_IN_STEP, HeaderTree, type BlockPlace } from './header-tree.js';
 import { parseJsonProof, type JsonProof } from './json-proof.js';
 import { decodeMerkleBlock } from '../bitcoin/merkle-block.js';
 import { rootOf } from './merkle-branch.js';
 import { paramsOfNetwork } from './network-rules.js';
 import { readOtsProof, type BitcoinTime } from '../bitcoin/ots-proof.js';
 import { ProofError } from '../proof-error.js';
-import { readEntry, readIfAny, translated } from '../read-entry.js';
+import { readEntry, readIfAny, withProofErrors } from '../read-entry.js';
 import { refuseSigners, stepsOfSignatures, type Signatures, type SignersWanted } from '../witness/signatures.js';
-import { HEADERS_IN_STEP, allSteps, type Steps } from '../pausable-check.js';
+import { finishNow, type Steps } from '../../steps.js';
 import type { TrustedHeaders } from './trusted-headers.js';
 
 export interface VerifyOptions {
   readonly data?: ProofData | undefined;
-  /** The hash of a block that the verifier knows to be in the chain; the entry's block has to be at or below it. */
+  /** The hash of a block that the verifier knows to be in the chain. The entry must be in that block or an ancestor. */
   readonly tip?: Hash | undefined;
-  /** Headers from elsewhere. Proofs that carry none need them. */
+  /** Trusted headers from another source. Required for proofs that contain no headers. */
   readonly headers?: TrustedHeaders | undefined;
-  /** Members of whom enough have to have signed. */
+  /** The witnesses whose signatures are required. */
   readonly signers?: SignersWanted | undefined;
 }
 
-/** Who vouches for the chain: nobody but the work in the proof, a block that the verifier named, or headers from elsewhere. */
+/** The reason to trust the chain: only the work in the proof, a block that the verifier named, or trusted headers. */
 export type Basis = 'work' | 'tip' | 'headers';
 
-/** What a proof has shown. */
+/** The result of verifying a proof. */
 export interface Proven {
   readonly id: Hash;
-  /** undefined when its bytes are neither in the proof nor at hand. */
+  /** The entry, or undefined if neither the proof nor the caller supplied its bytes. */
   readonly entry: Entry | undefined;
-  /** Fingerprint of the key whose signature of the entry holds; undefined when it has none, or the network is not known. */
+  /** Fingerprint of the key that signed the entry. Undefined if the entry is unsigned or the network is unknown. */
   readonly author: string | undefined;
   /** SHA-256 of the file that the proof is about, if it is about a file and not an entry. */
   readonly fileSha256: string | undefined;
   readonly network: { readonly name: string | undefined; readonly genesis: Hash } | undefined;
-  /** `timeSeconds` of its header, since the epoch. */
+  /** The entry's block. `timeSeconds` is the time in its header, since the epoch. */
   readonly block: BlockPlace & { readonly timeSeconds: number };
   readonly tip: BlockPlace;
-  /** Blocks from the entry's to the tip, both counted. */
+  /** Number of blocks from the entry's block to the tip, inclusive. */
   readonly confirmations: number;
   /** Expected number of hashes for these blocks. */
   readonly work: bigint;
-  /** Where the headers begin, if it is not the genesis. */
+  /** The base block, which the first header follows, unless that is the genesis. The field's name is released. */
   readonly anchor: BlockPlace | undefined;
   readonly basis: Basis;
-  /** Who has signed the block or a later one; undefined for a proof without signatures. */
+  /** The witnesses that have signed the block or a later one; undefined for a proof without signatures. */
   readonly signatures?: Signatures | undefined;
-  /** What calendars say of Bitcoin, and nothing here can check; undefined for a proof that does not lead there. */
+  /** The calendars' claims about Bitcoin, which are not verified here. Undefined unless the proof is anchored. */
   readonly bitcoin?: BitcoinTime | undefined;
 }
 
-/** Checks a proof as JSON. @throws ProofError */
+/** Verifies a JSON proof. @throws ProofError */
 export function verifyJsonProof(text: string, options: VerifyOptions = {}): Proven {
-  return allSteps(stepsOfJsonProof(parseJsonProof(text), options));
+  return finishNow(stepsOfJsonProof(parseJsonProof(text), options));
 }
 
-/** As verifyJsonProof, of a proof that parseJsonProof has read, in steps. */
+/** Like verifyJsonProof, but in steps, for a proof that parseJsonProof returned. */
 export function* stepsOfJsonProof(proof: JsonProof, options: VerifyOptions = {}): Steps<Proven> {
   const params = paramsOfNetwork(proof.network);
   const bytes = Buffer.from(proof.transaction, 'hex');
   const { entry, author } = readEntry(bytes, proof.id, params.genesis.hash);
   const fileSha256 = checkData(options.data, bytes, entry);
   const root = rootOf(proof.id, { merkle: proof.merkle, pos: proof.pos });
-  const isWhole = proof.anchor.height === 0;
-  if (isWhole && proof.anchor.hash !== params.genesis.hash) {
+  const startsAtGenesis = proof.anchor.height === 0;
+  if (startsAtGenesis && proof.anchor.hash !== params.genesis.hash) {
     throw new ProofError('genesis', `the headers begin after ${proof.anchor.hash}, which is not the genesis`);
   }
-  const tree = new HeaderTree(isWhole ? params.genesis.header : proof.anchor, params);
+  const tree = new HeaderTree(startsAtGenesis ? params.genesis.header : proof.anchor, params);
   const block = yield* linkAll(tree, proof);
   const { merkleRoot } = decodeHeader(Buffer.from(proof.headers[block.height - proof.anchor.height - 1]!, 'hex'));
   checkRoot(root, merkleRoot, block);
@@ -80,11 +80,11 @@ export function* stepsOfJsonProof(proof: JsonProof, options: VerifyOptions = {})
   if (headers?.genesis !== undefined && headers.genesis !== params.genesis.hash) {
     const trusted = headers.network === undefined ? headers.genesis : `${headers.network} (${headers.genesis})`;
     const own = `${proof.network.network} (${params.genesis.hash})`;
-    throw new ProofError('network', `the proof is of network ${own}, the headers are of network ${trusted}`);
+    throw new ProofError('network', `the proof is from network ${own}, the headers are from network ${trusted}`);
   }
   const network = { name: proof.network.network, genesis: params.genesis.hash };
   if (headers === undefined) {
-    const anchor = isWhole ? undefined : proof.anchor;
+    const anchor = startsAtGenesis ? undefined : proof.anchor;
     return {
       id: proof.id,
       entry,
@@ -93,18 +93,18 @@ export function* stepsOfJsonProof(proof: JsonProof, options: VerifyOptions = {})
       network,
       anchor,
       signatures,
-      ...placeOf(block.hash, tree, options.tip, 'work'),
+      ...chainPositionOf(block.hash, tree, options.tip, 'work'),
     };
   }
   checkReach(block.height, headers, tipOf(headers.tree, options.tip));
-  const place = trustedPlace(block.hash, headers, options.tip);
-  return { id: proof.id, entry, author, fileSha256, ...place, network, signatures };
+  const position = trustedPosition(block.hash, headers, options.tip);
+  return { id: proof.id, entry, author, fileSha256, ...position, network, signatures };
 }
 
 /** Checks an OpenTimestamps proof against headers. @throws ProofError */
 export function verifyOtsProof(bytes: Uint8Array, headers: TrustedHeaders, options: VerifyOptions = {}): Proven {
   refuseSigners(options.signers);
-  const proof = translated(() => readOtsProof(bytes));
+  const proof = withProofErrors(() => readOtsProof(bytes));
   const { data, tip } = options;
   if (data !== undefined && !data.sha256.equals(proof.digest)) throw wrongFile(data, proof.digest.toString('hex'));
   const entryBytes = proof.entry ?? data?.bytes;
@@ -112,7 +112,7 @@ export function verifyOtsProof(bytes: Uint8Array, headers: TrustedHeaders, optio
   const fileSha256 = proof.entry === undefined ? undefined : proof.digest.toString('hex');
   if ('header' in proof.block) {
     const { header, bitcoin } = proof.block;
-    return { id: proof.id, entry, author, fileSha256, bitcoin, ...placeOfHeader(header, headers, tip) };
+    return { id: proof.id, entry, author, fileSha256, bitcoin, ...positionOfHeader(header, headers, tip) };
   }
   const { height } = proof.block;
   const root = rootOf(proof.id, proof.branch);
@@ -122,9 +122,9 @@ export function verifyOtsProof(bytes: Uint8Array, headers: TrustedHeaders, optio
   const merkleRoot = headers.merkleRoots.get(block.hash);
   if (root !== merkleRoot) {
     const what = `the proof leads to the Merkle root ${root}, block ${height} has ${merkleRoot}`;
-    throw new ProofError('merkle', `${what}: it is of another network, or a reorganisation has undone its block`);
+    throw new ProofError('merkle', `${what}: it is from another network, or a reorganisation has undone its block`);
   }
-  return { id: proof.id, entry, author, fileSha256, ...trustedPlace(block.hash, headers, tip) };
+  return { id: proof.id, entry, author, fileSha256, ...trustedPosition(block.hash, headers, tip) };
 }
 
 /** Checks a merkleblock against headers. @throws ProofError */
@@ -143,15 +143,18 @@ export function verifyMerkleBlock(bytes: Uint8Array, headers: TrustedHeaders, op
     );
   }
   const { entry, author } = readIfAny(data?.bytes, match.id, headers.genesis);
-  return { id: match.id, entry, author, fileSha256: undefined, ...placeOfHeader(header, headers, tip) };
+  return { id: match.id, entry, author, fileSha256: undefined, ...positionOfHeader(header, headers, tip) };
 }
 
-/** Of a proof that has the header of its block, and does not say at which height that is. @throws ProofError `block`, as placeOf. */
-function placeOfHeader(
+/**
+ * Locates the block of a proof that contains its header but not its height. @throws ProofError `block`, or as
+ * chainPositionOf.
+ */
+function positionOfHeader(
   header: Uint8Array,
   headers: TrustedHeaders,
   tip: Hash | undefined,
-): ReturnType<typeof trustedPlace> {
+): ReturnType<typeof trustedPosition> {
   const { time } = decodeHeader(header);
   const hash = hash256(header);
   const end = tipOf(headers.tree, tip);
@@ -159,10 +162,10 @@ function placeOfHeader(
     throw new ProofError(
       'block',
       `the headers end with block ${end.height} and do not have block ${hash}: give newer headers too. If they do not have ` +
-        'it either, a reorganisation has undone it, or it is of another network',
+        'it either, a reorganisation has undone it, or it is from another network',
     );
   }
-  return trustedPlace(hash, headers, tip);
+  return trustedPosition(hash, headers, tip);
 }
 
 function* linkAll(tree: HeaderTree, proof: JsonProof): Steps<BlockNode> {
@@ -170,7 +173,7 @@ function* linkAll(tree: HeaderTree, proof: JsonProof): Steps<BlockNode> {
   let at = tree.root;
   let block: BlockNode | undefined;
   for (const [index, header] of proof.headers.entries()) {
-    if (index % HEADERS_IN_STEP === 0) yield;
+    if (index % HEADERS_IN_STEP === 0) yield HEADERS_IN_STEP;
     at = tree.linkTo(at, Buffer.from(header, 'hex'));
     if (at.height === proof.block_height) block = at;
   }
@@ -183,7 +186,10 @@ function* linkAll(tree: HeaderTree, proof: JsonProof): Steps<BlockNode> {
   }
   if (block === undefined) {
     const reach = `${anchor.height + 1} to ${at.height}`;
-    throw new ProofError('block', `the headers reach from ${reach}, and the entry is to be in ${proof.block_height}`);
+    throw new ProofError(
+      'block',
+      `the headers cover blocks ${reach}, but the proof puts the entry in block ${proof.block_height}`,
+    );
   }
   if (block.hash !== proof.block_hash) {
     const named = `block ${block.height} is ${block.hash}, the proof names ${proof.block_hash}`;
@@ -192,7 +198,7 @@ function* linkAll(tree: HeaderTree, proof: JsonProof): Steps<BlockNode> {
   return block;
 }
 
-/** @throws ProofError `block` where the headers up to `end` do not have a block at this height. */
+/** @throws ProofError `block` if the headers up to `end` have no block at this height. */
 function checkReach(height: number, { tree }: TrustedHeaders, end: BlockNode): void {
   const begin = tree.root.height;
   if (begin >= height) {
@@ -213,26 +219,26 @@ function checkRoot(root: Hash, merkleRoot: Hash, { height }: BlockNode): void {
   throw new ProofError('merkle', `the branch leads to ${root}, block ${height} has the Merkle root ${merkleRoot}`);
 }
 
-type Place = Pick<Proven, 'block' | 'tip' | 'confirmations' | 'work' | 'basis'>;
+type ChainPosition = Pick<Proven, 'block' | 'tip' | 'confirmations' | 'work' | 'basis'>;
 
-function trustedPlace(
+function trustedPosition(
   block: Hash,
   { tree, genesis, network: name }: TrustedHeaders,
   tip: Hash | undefined,
-): Place & Pick<Proven, 'network' | 'anchor'> {
+): ChainPosition & Pick<Proven, 'network' | 'anchor'> {
   const { height, hash } = tree.root;
-  const place = placeOf(block, tree, tip, 'headers');
-  if (genesis === undefined) return { ...place, network: undefined, anchor: { height, hash } };
-  return { ...place, network: { name, genesis }, anchor: undefined };
+  const position = chainPositionOf(block, tree, tip, 'headers');
+  if (genesis === undefined) return { ...position, network: undefined, anchor: { height, hash } };
+  return { ...position, network: { name, genesis }, anchor: undefined };
 }
 
-/** Where the block stands below the tip. @throws ProofError `tip`, `undone`. */
-function placeOf(hash: Hash, tree: HeaderTree, tip: Hash | undefined, basis: Basis): Place {
+/** Returns the block's position relative to the tip. @throws ProofError `tip`, `undone`. */
+function chainPositionOf(hash: Hash, tree: HeaderTree, tip: Hash | undefined, basis: Basis): ChainPosition {
   const end = tipOf(tree, tip);
   const block = tree.get(hash);
   if (block === undefined || ancestorAt(end, block.height) !== block) {
     const chain = `the chain that ends with block ${end.height} (${end.hash})`;
-    const why = 'a reorganisation has undone it, or it is of another network';
+    const why = 'a reorganisation has undone it, or it is from another network';
     throw new ProofError('undone', `block ${hash} is not part of ${chain}: ${why}`);
   }
   return {
