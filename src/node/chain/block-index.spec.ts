@@ -7,7 +7,7 @@ import { fakeHash, linkTimes } from '../../../test/support/consensus.js';
 import { linkHeader, type BlockNode } from '../../consensus/block-tree.js';
 import { BlockIndex } from './block-index.js';
 
-const BITS = 0x207fffff; // a work of 2
+const BITS = 0x207fffff; // Each block with these bits adds a work of 2.
 
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
@@ -22,7 +22,7 @@ describe('BlockIndex', () => {
     return made;
   }
 
-  it('begins with its genesis', () => {
+  it('starts with only the genesis block', () => {
     const fresh = new BlockIndex(trunk[0]!);
     expect(fresh.genesis).toBe(trunk[0]);
     expect(fresh.get(fakeHash(0))).toBe(trunk[0]);
@@ -30,7 +30,7 @@ describe('BlockIndex', () => {
     expect(fresh.tips).toEqual([trunk[0]]);
   });
 
-  it('finds what was added, by hash, id and height', () => {
+  it('finds added blocks by hash, id and height', () => {
     const full = tree();
     for (const node of [...trunk, side]) {
       expect(full.get(node.hash)).toBe(node);
@@ -48,7 +48,7 @@ describe('BlockIndex', () => {
     expect(full.topHeight).toBe(2);
   });
 
-  it('knows the ends of its branches in the order in which they came', () => {
+  it('lists the branch tips in order of arrival', () => {
     const full = tree();
     expect(full.tips).toEqual([trunk[2], side]);
     const next = linkHeader(fakeHash(12), { time: 5, bits: BITS }, trunk[2], 5);
@@ -56,7 +56,7 @@ describe('BlockIndex', () => {
     expect(full.tips).toEqual([side, next]);
   });
 
-  it('takes no node without a parent in it, none of another tree, none twice', () => {
+  it('rejects a node whose parent is missing or belongs to another tree, and a duplicate', () => {
     const full = tree();
     const [twin] = linkTimes([0], BITS);
     const add = (parent: BlockNode | undefined) => () =>
@@ -69,7 +69,7 @@ describe('BlockIndex', () => {
     expect(full.tips).toEqual([trunk[2], side]);
   });
 
-  it('makes nodes again that nobody holds any more, with the same fields', async () => {
+  it('recreates garbage-collected nodes with the same fields', async () => {
     const bits = fc.constantFrom(BITS, 0x203fffff, 0x1d00ffff);
     const shape = fc.array(fc.record({ back: fc.nat({ max: 30 }), bits }), { minLength: 3_000, maxLength: 6_000 });
     const property = fc.asyncProperty(shape, async (blocks) => {
@@ -83,7 +83,7 @@ describe('BlockIndex', () => {
         full.add(node);
       }
       const held = full.byId(7)!;
-      // What a WeakRef names lives at least until the end of the turn.
+      // The target of a WeakRef stays alive at least until the current event-loop iteration ends.
       await nextTurn();
       collectGarbage();
       for (const fields of expected) expect(fieldsOf(full.get(fields.hash)!)).toEqual(fields);

@@ -3,33 +3,38 @@ import type { Hash } from '../../consensus/codec.js';
 import { workOf } from '../../consensus/target.js';
 import { Column, HASHES_OF_CHUNK, HashColumn, KeyIndex } from './store/columns.js';
 
-/** Blocks with neighbouring ids, whose nodes are kept or dropped together: a WeakRef for each would cost more than the node. */
+/**
+ * Number of consecutive block ids in a Family. Nodes are cached and collected by family, because one WeakRef per node
+ * would cost more memory than the node.
+ */
 const FAMILY = 64;
-/** Families that are kept at hand, so that rules that look at ancestors do not make their nodes anew each time. */
+/**
+ * Number of recently used families kept alive, so that rules that walk ancestors do not recreate their nodes each time.
+ */
 const RECENT = 16;
 const FIRST_SWEEP = 256;
-/** Blocks of a page. */
+/** Number of blocks in a TreePage. */
 export const PAGE = HASHES_OF_CHUNK;
 const LINK_BYTES = 12;
 
-/** Blocks that follow each other with the same bits, in whatever branch: each adds the same work. */
+/** Consecutive blocks, on any branch, that have the same bits and therefore each add the same work. */
 interface WorkRun {
   readonly bits: number;
   readonly blockWork: bigint;
-  /** Of all blocks before the first of the run, which stands at `height`. */
+  /** Chain work of all blocks before the run's first block, which is at `height`. */
   readonly workBefore: bigint;
   readonly height: number;
 }
 
-/** The blocks whose ids are `number` * PAGE and the next ones, as loadPage() takes them. */
+/** Serialised form of the PAGE blocks whose ids start at the page number times PAGE. See page() and loadPage(). */
 export interface TreePage {
-  /** 32 bytes for each block, as they are shown. */
+  /** The 32-byte hash of each block, in display byte order. */
   readonly hashes: Buffer;
-  /** The id of the parent (0: none), time and bits of each; u32, little endian. */
+  /** The parent id (0 if none), time and bits of each block, as little-endian u32 values. */
   readonly links: Buffer;
 }
 
-/** Nodes of neighbouring ids, as far as they were asked for. Each of them holds its family. */
+/** The nodes created so far for one range of consecutive ids. Each node references its family and so keeps it alive. */
 class Family implements Parents {
   readonly nodes: (LinkedNode | undefined)[] = Array.from({ length: FAMILY });
 
@@ -40,8 +45,8 @@ class Family implements Parents {
 }
 
 /**
- * All stored blocks in memory, as a tree. A block takes about 70 bytes. Its node is made when somebody asks for it; as long as
- * anybody holds that node, everybody gets the same one.
+ * The in-memory tree of all stored blocks, at about 70 bytes per block. BlockNode objects are created on demand. As
+ * long as a node is referenced anywhere, every lookup returns that same object.
  */
 export class BlockIndex {
   readonly genesis: BlockNode;
@@ -49,14 +54,14 @@ export class BlockIndex {
   readonly #parents = new Column();
   readonly #heights = new Column();
   readonly #times = new Column();
-  /** The place in `#runs`; 0 for an id that no block has. */
+  /** Each block's index into `#runs`, or 0 for an unused id. */
   readonly #runOf = new Column();
   readonly #runs: (WorkRun | undefined)[] = [undefined];
   readonly #byHash: KeyIndex;
-  /** The first block at each height, and the others where there are any. */
+  /** Id of the first block stored at each height. `#othersAt` has the ids of any later ones. */
   readonly #firstAt = new Column();
   readonly #othersAt = new Map<number, number[]>();
-  /** Ids of blocks without a known child, except the last block that came. */
+  /** Ids of blocks without a known child, except the most recently added block. */
   readonly #otherTips = new Set<number>();
   readonly #live = new Map<number, WeakRef<Family>>();
   readonly #recent: Family[] = [];
@@ -65,8 +70,8 @@ export class BlockIndex {
   #lastId = 0;
 
   /**
-   * @param genesis as all nodes here, it must have been made by linkHeader() with an id of its own, above 0.
-   * @param expected about how many blocks will be added soon.
+   * @param genesis must, like every node in the tree, come from linkHeader() and have a unique id above 0.
+   * @param expected the approximate number of blocks that will be added soon.
    */
   constructor(genesis: BlockNode, expected?: number) {
     this.genesis = genesis;
@@ -74,7 +79,7 @@ export class BlockIndex {
     this.#enter(genesis, 0);
   }
 
-  /** The id of the block that came last: the highest. */
+  /** Id of the most recently added block, which is also the highest id. */
   get lastId(): number {
     return this.#lastId;
   }
@@ -101,18 +106,21 @@ export class BlockIndex {
     return this.#times.get(id);
   }
 
-  /** All blocks at this height, in the order in which they came. */
+  /** All blocks at this height, in order of arrival. */
   at(height: number): BlockNode[] {
     if (height < 0 || height > this.#topHeight) return [];
     return [this.#firstAt.get(height), ...(this.#othersAt.get(height) ?? [])].map((id) => this.byId(id)!);
   }
 
-  /** Ids of a block and its ancestors, from the tip down: for whole chains, of which no nodes are made. */
+  /**
+   * Yields the ids of a block and of its ancestors, from the block down. Creates no nodes, so it is suitable for whole
+   * chains.
+   */
   *lineOf({ id }: BlockNode): Generator<number> {
     for (let at = id; at !== 0; at = this.#parents.get(at)) yield at;
   }
 
-  /** Ends of all branches, the active one included, in the order in which they came. */
+  /** The tips of all branches, including the active one, in order of arrival. */
   get tips(): BlockNode[] {
     return [...this.#otherTips, this.#lastId].map((id) => this.byId(id)!);
   }
@@ -137,7 +145,7 @@ export class BlockIndex {
     return { hashes: this.#hashes.chunk(number), links };
   }
 
-  /** Takes in the next page; the genesis is known already. The caller must not use `hashes` any more. */
+  /** Loads the next page, skipping the genesis block, which is already in the tree. Takes ownership of `hashes`. */
   loadPage(number: number, { hashes, links }: TreePage): void {
     this.#hashes.setChunk(number, hashes);
     for (let at = 0; at < PAGE; at++) {
@@ -215,7 +223,7 @@ export class BlockIndex {
   readonly #parentOf = (id: number): BlockNode | undefined => this.byId(this.#parents.get(id));
 }
 
-/** The chain work of a block of the run that stands at `height`. */
+/** Returns the chain work of the run's block at `height`. */
 function workAt({ blockWork, workBefore, height: first }: WorkRun, height: number): bigint {
   return workBefore + blockWork * BigInt(height - first + 1);
 }

@@ -23,11 +23,11 @@ import type { BlockReader } from './store/block-reader.js';
 import type { ChainStore } from './store/chain.store.js';
 import type { LookAhead } from './store/entry-index.js';
 
-/** The chain does not know who sent a block. */
+/** All refused blocks share one log limit, because the chain does not know which peer sent a block. */
 const REFUSED: LimitedLine = { level: 'info', kind: 'refused blocks', host: 'peers' };
-/** Looking up the entries of a bigger block, and storing it, takes tens of milliseconds. */
+/** Above this many transactions, looking up a block's entries and storing the block takes tens of milliseconds. */
 const BIG_BLOCK_TRANSACTIONS = 1_000;
-/** What looking up entries costs, in steps (see Steps): in a big index each stands on a page of its own. */
+/** Cost of one step of looking up entries (see Steps). In a large index, each entry is on a different database page. */
 const LOOK_UP_COST = 4_000;
 
 export interface BlockJudgeOptions {
@@ -45,8 +45,8 @@ export interface BlockJudgeOptions {
 }
 
 /**
- * Judges blocks: by their headers, by themselves, and in their place in the tree. A broken rule is counted and logged, and
- * remembered where it condemns the block for good.
+ * Validates blocks: the header, the context-free rules, and the rules that depend on the block's branch. Each rule
+ * violation is counted and logged. It is also stored if it makes the block permanently invalid.
  */
 export class BlockJudge {
   readonly #options: BlockJudgeOptions;
@@ -59,8 +59,9 @@ export class BlockJudge {
   }
 
   /**
-   * All that the 80 bytes of a header tell of its block.
-   * @returns undefined where the body has to be looked at. @throws RuleError
+   * Runs every check that needs only the 80-byte header.
+   * @returns the outcome if the block is already known, or undefined if its body must be validated.
+   * @throws RuleError
    */
   header(hash: Hash, header: BlockHeader): AcceptOutcome | undefined {
     const { clock, params, state } = this.#options;
@@ -75,7 +76,10 @@ export class BlockJudge {
     });
   }
 
-  /** All that a block tells by itself; and where the entries of a big one stand already. @throws RuleError */
+  /**
+   * Checks the context-free rules. For a big block, also looks up its entries in the entry index ahead of time. @throws
+   * RuleError
+   */
   *body(block: Block): Steps<VerifiedBlock> {
     const { params, signatures, store } = this.#options;
     const isBig = block.transactions.length > BIG_BLOCK_TRANSACTIONS;
@@ -92,18 +96,21 @@ export class BlockJudge {
       yield LOOK_UP_COST;
       ahead.step();
     }
-    // Room for the caller, who stores it.
+    // Account in advance for the caller's cost of storing the block.
     yield block.transactions.length;
     return verified;
   }
 
-  /** What a verified block may still break on the present tip. @throws RuleError */
+  /** Checks the contextual rules for a verified block as a child of the current tip. @throws RuleError */
   onTip(block: VerifiedBlock): void {
     const { state } = this.#options;
     this.judging(block.hash, () => this.checkPlace(block, state.tip, new Draft(state)));
   }
 
-  /** Every block is checked against its own branch when it is stored, so that a reorganisation later cannot fail. @throws RuleError */
+  /**
+   * Checks a block against its own branch. This happens when the block is stored, so a later reorganisation cannot
+   * fail. @throws RuleError
+   */
   checkPlace(block: VerifiedBlock, parent: BlockNode, draft: Draft): void {
     const { clock, params } = this.#options;
     checkHeaderContext(block.header, block.hash, parent, params, nowSeconds(clock));
@@ -111,7 +118,7 @@ export class BlockJudge {
     this.#checkEntries(block, parent, draft);
   }
 
-  /** Runs a check of a block; a rule that it breaks is counted, logged and remembered. @throws what `check` throws. */
+  /** Runs `check` for a block, and counts, logs and records any rule violation. @throws whatever `check` throws. */
   judging<T>(hash: Hash, check: () => T): T {
     try {
       return check();
@@ -120,7 +127,10 @@ export class BlockJudge {
     }
   }
 
-  /** @throws RuleError when the block was found invalid before. */
+  /**
+   * Returns the outcome for a block that is already stored or in the orphan pool, otherwise undefined.
+   * @throws RuleError if the block was found invalid before.
+   */
   outcomeOfKnown(hash: Hash, node: BlockNode | undefined): AcceptOutcome | undefined {
     if (node !== undefined) return { kind: 'duplicate' };
     const { orphans, store } = this.#options;
@@ -130,7 +140,7 @@ export class BlockJudge {
     return orphan && { kind: 'orphan', missing: orphans.missingAncestor(orphan) };
   }
 
-  /** @throws RuleError `bad-prevblk` */
+  /** @throws RuleError `bad-prevblk` if the parent is known to be invalid. */
   checkParentVerdict({ previousHash }: BlockHeader): void {
     if (this.#options.store.verdicts.codeOf(previousHash) === undefined) return;
     throw new RuleError('bad-prevblk', `parent ${previousHash} is invalid`, { parent: previousHash });
@@ -163,25 +173,26 @@ export class BlockJudge {
       }
     }
     metrics.rejected.inc({ code: error.code });
-    // Does it stand in a checkpoint's place itself, and was not only found invalid for that before?
+    // `expected` is set only if this check found the conflict with a pinned block, not if a stored result was repeated.
     if (error.code === 'checkpoint-mismatch' && error.data['expected'] !== undefined) guard.brokeCheckpoint(error);
     else this.#lines.write(REFUSED, { hash, code: error.code, ...error.data }, `Block refused: ${error.message}`);
     return error;
   }
 }
 
-/** What an Ancestry asks about the active chain. */
+/** The part of the active chain's interface that Ancestry needs. */
 export interface ActiveChain {
   isActive(node: BlockNode): boolean;
 }
 
 /**
- * The chain that ends at one block, of the active chain or of any branch: answers at once whether a block belongs to
- * it. Walks the branch down to the active chain when it is made, and must not be kept while the active chain moves.
+ * Tests in constant time whether a block belongs to the chain that ends at a given block, which may be on any branch.
+ * The constructor walks that branch down to the active chain. An instance becomes invalid when the active chain
+ * changes.
  */
 export class Ancestry {
   readonly #branch = new Set<BlockNode>();
-  /** The highest block that the chain shares with the active one. */
+  /** The highest block that this chain shares with the active chain. */
   readonly #fork: BlockNode;
 
   constructor(

@@ -4,12 +4,14 @@ import type { Hash } from '../../consensus/codec.js';
 import { Column } from './store/columns.js';
 import { planReorg } from '../../consensus/fork-choice.js';
 
-/** The chain in memory: the tree of stored blocks, and which of its branches is active. Never ahead of the disk. */
+/**
+ * The in-memory state of the chain: the tree of stored blocks and its active branch. It is never ahead of the database.
+ */
 export class ChainState {
   readonly tree: BlockIndex;
-  /** Ids of the active chain's blocks; the index is the height. What stands above the tip is left over. */
+  /** Ids of the active chain's blocks, indexed by height. Values above the tip's height are stale. */
   readonly #active = new Column();
-  /** By height, the highest header time of the active chain up to that height. */
+  /** For each height, the highest header time of the active chain up to that height. */
   readonly #monotonicTimes = new Column();
   #tip: BlockNode;
 
@@ -61,7 +63,7 @@ export class ChainState {
     return locatorHeights(this.tip.height).map((height) => this.nodeAt(height)!.hash);
   }
 
-  /** The highest block of the active chain that the locator names; the genesis if it names none. */
+  /** Returns the highest active block listed in the locator, or the genesis block if there is none. */
   findLocatorFork(locator: readonly Hash[]): BlockNode {
     let fork = this.genesis;
     for (const hash of locator) {
@@ -71,7 +73,7 @@ export class ChainState {
     return fork;
   }
 
-  /** Ends of other branches with as much work as the active tip. */
+  /** Tips of other branches that have the same chain work as the active tip. */
   competingTips(): BlockNode[] {
     const { tip } = this;
     return this.tree.tips.filter((other) => other !== tip && other.chainWork === tip.chainWork);

@@ -13,25 +13,28 @@ import type { ChainMetrics } from './chain.metrics.js';
 import { Draft, type StoredOutcome } from './draft.js';
 import type { Orphan } from './orphan-pool.js';
 
-/** After a write that failed. */
+/** Delay before a failed background write is retried. */
 const RETRY_MS = 1_000;
 
-/** Rows of the index of entries that may wait in memory. */
+/** Maximum number of entry index rows that may be buffered in memory. */
 const MOST_INDEX_ROWS = 131_072;
-/** How long they may wait. After a crash their blocks are read again, and one that is damaged then makes every entry doubtful. */
+/**
+ * Maximum time that index rows stay buffered. After a crash their blocks are read again, and if one of those blocks is
+ * corrupt, any entry might be in it.
+ */
 const INDEX_AFTER_MS = 60_000;
 
-/** What became of a batch, one outcome for each block that was taken before the first that broke a rule. */
+/** The result of a batch: one outcome for each block before the first invalid block, and that block's error. */
 export interface BatchResult {
   readonly outcomes: AcceptOutcome[];
   readonly error?: RuleError;
 }
 
-/** What else is known of blocks that are handed in. */
+/** Optional details about the blocks passed to acceptBatch(). */
 export interface Arrival {
-  /** When each of them came, since the epoch; by default now. */
+  /** Arrival time of each block, in milliseconds since the epoch. Defaults to now. */
   readonly receivedMs?: readonly number[];
-  /** By default 'at once'; 'soon' where somebody else has them too. */
+  /** Defaults to 'at once'. Use 'soon' if another node also has the blocks. */
   readonly durability?: Durability;
 }
 
@@ -44,11 +47,11 @@ export interface ChainWriterOptions extends Omit<BlockJudgeOptions, 'params' | '
   readonly events: ChainEvents;
 }
 
-/** Makes every change of the chain: on disk first, then in memory, then it tells the followers. */
+/** Performs every change to the chain: first on disk, then in memory, and then it emits the events. */
 export class ChainWriter {
   forkRule: ForkRule = WORK_DECIDES;
   readonly #options: ChainWriterOptions;
-  /** Writes what is missing in the index of entries, and pages of the tree. */
+  /** Background job that writes buffered entry index rows and unsaved tree pages. */
   readonly #catchingUp: SteppedJob;
   #indexTimer: Timer | undefined;
 
@@ -69,23 +72,24 @@ export class ChainWriter {
   }
 
   /**
-   * Takes in blocks in order, and stops at the first that breaks a rule; what came before it is kept. The only way by
-   * which the chain changes. Effects, in this order:
-   * 1. Before the transaction: orphans that waited too long are dropped.
-   * 2. In one SQLite transaction, for each block: its header in its context and its connection to its own branch are
-   *    checked before anything is written for it; then the block with its index of entries, or the verdict on it. The
-   *    same for orphans that waited for it. Last the tip, if it moves, and `committing`. These effects stay even if the
-   *    transaction fails: blocks whose parent is unknown go into the orphan pool, refused ones are counted and logged, and the
-   *    guard of max_reorg_depth remembers branches that it refused, or forgets all of them when another branch becomes active.
-   * 3. Commit. A fault up to here undoes the transaction: the chain in memory and on disk is as before, the fault is
-   *    reported and thrown.
-   * 4. Memory: tree and active chain; adopted orphans leave the pool.
-   * 5. Events: `committed` and `tip`, if it moved; then `block` for each block stored, `orphan` for each put aside.
-   * 6. The RuleError of the block that broke a rule is handed back.
+   * Accepts blocks in order and stops at the first invalid one. The blocks before it are kept. This is the only way to
+   * add blocks to the chain. The effects, in order:
+   * 1. Expired orphans are dropped, before the transaction begins.
+   * 2. In one SQLite transaction, each block is validated against its own branch before anything is written for it.
+   * Then either the block and its index rows are saved, or it is recorded as invalid. Orphans that waited for the block
+   * are handled the same way. Finally, if the tip moves, it is saved and `committing` is emitted. Some effects remain
+   * even if the transaction fails: blocks with an unknown parent enter the orphan pool, rejected blocks are counted and
+   * logged, and ReorgGuard remembers the branches it refused (or forgets them all if another branch becomes active).
+   * 3. The transaction commits. A fault up to this point rolls it back, leaves the chain unchanged in memory and on
+   * disk, and is reported and thrown.
+   * 4. The in-memory tree and active chain are updated, and adopted orphans leave the pool.
+   * 5. Events are emitted: `committed` and `tip` if the tip moved, then `block` for each stored block and `orphan` for
+   * each new orphan.
+   * 6. The RuleError of the invalid block, if any, is returned.
    */
   acceptBatch(blocks: readonly VerifiedBlock[], { receivedMs = [], durability }: Arrival = {}): BatchResult {
     const { clock, events, metrics, orphans, state, store } = this.#options;
-    if (store.isInTransaction) throw new Error('a listener of `committing` must not hand in blocks');
+    if (store.isInTransaction) throw new Error('a listener of `committing` must not submit blocks');
     const stopTimer = metrics.acceptSeconds.startTimer({ call: blocks.length === 1 ? 'one' : 'batch' });
     const nowMs = clock.nowMs();
     orphans.expire(clock.monotonicMs());
@@ -113,7 +117,7 @@ export class ChainWriter {
     this.#report(outcomes, draft.stored, change);
     events.publish(change, draft.stored);
     for (const orphan of orphaned) events.emit('orphan', orphan);
-    // Whoever stores one batch after another leaves no turn for the steps.
+    // Back-to-back batches would starve the background indexer, so enforce the buffer limit here.
     this.#reporting(() => store.finishIndex(MOST_INDEX_ROWS));
     this.#indexTimer ??= clock.after(INDEX_AFTER_MS, () => {
       this.#indexTimer = undefined;
@@ -124,7 +128,10 @@ export class ChainWriter {
     return error === undefined ? { outcomes } : { outcomes, error };
   }
 
-  /** Ends the active chain before `first`, and takes the best other branch. @param latest the last time that is not too new. */
+  /**
+   * Disconnects `first` and its descendants, then activates the best remaining branch.
+   * @param latest the latest block time that is not too far in the future.
+   */
   leave(first: BlockNode, latest: number, reason: string): void {
     const { log, state } = this.#options;
     const others = state.tree.tips.filter((other) => findForkPoint(other, first) !== first);
@@ -133,15 +140,21 @@ export class ChainWriter {
     this.#moveTo(tip);
   }
 
-  /** Chooses the tip anew among all stored branches, since the rule judges them otherwise than before. @param latest see leave. */
+  /**
+   * Selects the tip again among all stored branches, after the fork rule's preferences have changed.
+   * @param latest see leave().
+   */
   follow(latest: number): void {
     const { tip, tree } = this.#options.state;
-    // After a recovery, the only branch through the final block may be a barred one.
+    // Include the final block itself: after a recovery, the only branch that extends it may be barred.
     const best = this.#best(tip, latest, [...tree.tips, this.forkRule.final() ?? tip]);
     if (best !== tip) this.#moveTo(best);
   }
 
-  /** The best of `from` and all ends of branches, without those from the future that work alone speaks for. */
+  /**
+   * Returns the best of `from` and the tips in `ends`. A tip with a future timestamp is skipped if chain work is the
+   * only reason to prefer it.
+   */
   #best(from: BlockNode, latest: number, ends: readonly BlockNode[] = this.#options.state.tree.tips): BlockNode {
     return ends.reduce((tip, other) => {
       const isTimely = other.time <= latest || this.forkRule.isDecided(other, tip);
@@ -159,11 +172,15 @@ export class ChainWriter {
 
   #isPreferred(node: BlockNode, tip: BlockNode): boolean {
     if (!this.forkRule.isBetter(node, tip)) return false;
-    // With members, the final block limits reorganisations. A second limit could keep them from ever agreeing.
+    // In a network with members, the final block limits reorganisations. A second limit could prevent the members from
+    // ever agreeing.
     return this.forkRule.final() !== undefined || this.#options.guard.admit(node, tip);
   }
 
-  /** Writes what `place` does and the new tip, in one transaction; then memory follows. @returns how the tip moved. */
+  /**
+   * Runs `write` and saves the new tip in one transaction, then applies the draft in memory. @returns the tip change,
+   * if any.
+   */
   #commit(draft: Draft, place: (draft: Draft) => void, durability?: Durability): TipChange | undefined {
     const { events, store } = this.#options;
     let change: TipChange | undefined;
@@ -179,25 +196,30 @@ export class ChainWriter {
     return change;
   }
 
-  /** Puts a fetched block in the place of a stored one that is damaged; does nothing for any other. */
+  /**
+   * Replaces a corrupt stored block with a fetched copy. Does nothing if the stored block is not known to be corrupt.
+   */
   mend(block: VerifiedBlock): void {
     this.#reporting(() => this.#options.reader.mend(block));
     this.#catchingUp.soon();
   }
 
-  /** As mend, for the genesis: every node can derive it. */
+  /** Repairs the genesis block, which every node can derive without fetching it. */
   mendGenesis(): void {
     this.#reporting(() => this.#options.reader.mend(this.#options.genesis));
   }
 
-  /** Writes at once what is missing in the index of entries; otherwise the next start reads the last blocks again. */
+  /** Writes all buffered entry index rows now, so that the next start does not have to read the latest blocks again. */
   finishIndex(): void {
     this.#indexTimer?.cancel();
     this.#indexTimer = undefined;
     this.#options.store.finishIndex();
   }
 
-  /** Places one block, then the orphans whose parent's fate is now known: no recursion, chains can be long. */
+  /**
+   * Stores one block, then every orphan that can be validated as a result. Iterates instead of recursing, because
+   * orphan chains can be long.
+   */
   #takeIn(arrived: Arrived, draft: Draft, adopted: Hash[]): AcceptOutcome | RuleError {
     const result = this.#place(arrived, draft);
     const settled = isSettled(result) ? [arrived.block.hash] : [];
@@ -210,7 +232,10 @@ export class ChainWriter {
     return result;
   }
 
-  /** Checks a block in its place and stores it there. A broken rule is handed back, so that a batch can go on after it. */
+  /**
+   * Validates a block against its branch and stores it. A RuleError is returned instead of thrown, so that the
+   * transaction can continue.
+   */
   #place({ block, receivedMs }: Arrived, draft: Draft): AcceptOutcome | RuleError {
     const { clock, judge, orphans, store } = this.#options;
     const { hash, header } = block;
@@ -237,7 +262,7 @@ export class ChainWriter {
     }
   }
 
-  /** Fork choice: does the stored block become the tip? */
+  /** Applies fork choice: decides whether the newly stored block becomes the tip. */
   #choose(node: BlockNode, draft: Draft): StoredOutcome {
     const { guard } = this.#options;
     if (node.parent === draft.tip) return { kind: 'extended', node };
@@ -246,7 +271,11 @@ export class ChainWriter {
     return { kind: 'reorganised', node, depth: planReorg(draft.tip, node).disconnect.length };
   }
 
-  /** Counts and logs a commit. @param outcomes of the blocks handed in. @param stored these, adopted orphans included. */
+  /**
+   * Updates the metrics and the log for a commit.
+   * @param outcomes the outcomes of the submitted blocks.
+   * @param stored all blocks that the commit stored, including adopted orphans.
+   */
   #report(outcomes: readonly AcceptOutcome[], stored: readonly StoredBlock[], change: TipChange | undefined): void {
     const { log, metrics } = this.#options;
     for (const { kind } of outcomes) {
@@ -263,7 +292,7 @@ export class ChainWriter {
     const { tip, forkPoint, connected, disconnected } = change;
     metrics.connected.inc(connected.length);
     const facts = { height: tip.height, hash: tip.hash, connected: connected.length };
-    // Whoever mined or received a block logs it; only here is a change of branch seen as such.
+    // The miner or the receiving code already logs each block. Only this code can tell that the branch changed.
     if (disconnected.length === 0) log.debug(facts, `Chain extended to block ${tip.height}`);
     else {
       log.info(
@@ -283,7 +312,7 @@ export class ChainWriter {
   }
 }
 
-/** Is it known now what the block is, so that its children can be judged? */
+/** Reports whether the block is now stored or permanently invalid, so that its children can be validated. */
 function isSettled(result: AcceptOutcome | RuleError): boolean {
   return result instanceof RuleError ? result.condemnsBlock : result.kind !== 'orphan';
 }

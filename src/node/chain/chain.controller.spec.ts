@@ -12,7 +12,7 @@ import { createCoinbase } from '../../consensus/coinbase.js';
 import type { Database } from '../storage/database.js';
 import { DATABASE } from '../storage/database-token.js';
 
-/** Blocks enough for an answer of more than one chunk. */
+/** Enough blocks for a response of more than one chunk. */
 const MINED = 200;
 let rest: RestApp;
 
@@ -24,7 +24,7 @@ beforeAll(async () => {
 
 afterAll(() => rest.close());
 
-/** A block beside the active chain's one of its height. */
+/** Mines a block that competes with the active block at `height`. */
 function siblingOf(height: number): Block {
   const parent = rest.node.chain.nodeAt(height - 1)!;
   const coinbase = createCoinbase(height, 1n, 'other');
@@ -45,7 +45,7 @@ const heights = (json: { blocks: { index: number }[] }): number[] => json.blocks
 const range = (first: number, last: number): number[] => Array.from({ length: last - first + 1 }, (_, i) => first + i);
 
 describe('GET /chain', () => {
-  it('gives the newest 100, ascending, and counts the genesis in the length', async () => {
+  it('returns the newest 100 blocks in ascending order, and counts the genesis block in the length', async () => {
     const { status, json } = await rest.get('/chain');
     expect(status).toBe(200);
     expect(json).toMatchObject({ length: MINED + 1, tip: rest.node.chain.tip.hash, from: 101 });
@@ -53,31 +53,31 @@ describe('GET /chain', () => {
     expect(json.blocks.at(-1).hash).toBe(json.tip);
   });
 
-  it('gives pages from a height on', async () => {
+  it('returns a page that starts at a given height', async () => {
     expect(heights((await rest.get('/chain?from=0&limit=3')).json)).toEqual([0, 1, 2]);
     expect(heights((await rest.get('/chain?from=199')).json)).toEqual([199, 200]);
     expect(heights((await rest.get('/chain?from=0&limit=1000')).json)).toEqual(range(0, 200));
     expect(heights((await rest.get('/chain?limit=2')).json)).toEqual([199, 200]);
   });
 
-  it('has nothing above the tip', async () => {
+  it('returns no blocks above the tip', async () => {
     const { status, json } = await rest.get('/chain?from=201');
     expect(status).toBe(200);
     expect(json).toEqual({ length: 201, tip: rest.node.chain.tip.hash, final: null, from: 201, blocks: [] });
   });
 
-  it('links block to block from the genesis', async () => {
+  it('returns blocks that link back to the genesis block', async () => {
     const { json } = await rest.get('/chain?from=0&limit=1000');
     expect(json.blocks[0].previousHash).toBe('0'.repeat(64));
     for (let i = 1; i < json.blocks.length; i++) expect(json.blocks[i].previousHash).toBe(json.blocks[i - 1].hash);
   });
 
-  it('holds what was posted', async () => {
+  it('includes posted entries', async () => {
     const { json } = await rest.get('/chain?from=1&limit=1');
     expect(json.blocks[0].transactions).toMatchObject([{ kind: 'coinbase' }, { kind: 'data', data: 'first entry' }]);
   });
 
-  it('survives a caller who leaves in the middle', async () => {
+  it('keeps serving after a client disconnects in the middle of a response', async () => {
     const controller = new AbortController();
     const response = await fetch(`http://127.0.0.1:${rest.port}/chain?from=0&limit=1000`, {
       signal: controller.signal,
@@ -88,7 +88,7 @@ describe('GET /chain', () => {
   });
 });
 
-describe('GET /chain over a fault', () => {
+describe('GET /chain when a block cannot be read', () => {
   afterEach(() => vi.restoreAllMocks());
 
   /** Makes the block at `height` unreadable. */
@@ -101,14 +101,14 @@ describe('GET /chain over a fault', () => {
     });
   }
 
-  it('is a 500 where nothing was sent yet', async () => {
+  it('returns 500 if nothing has been sent yet', async () => {
     breakBlockAt(0);
     const { status, json } = await rest.get('/chain?from=0');
     expect(status).toBe(500);
     expect(json.code).toBe('internal-error');
   });
 
-  it('breaks the answer off rather than end it as if all were there', async () => {
+  it('aborts the response instead of ending it as if it were complete', async () => {
     breakBlockAt(MINED);
     await expect(rest.get('/chain?from=0&limit=1000')).rejects.toThrow('terminated');
     expect(rest.logged.at(-1)).toMatchObject({ msg: 'GET /chain broken off', err: { message: 'disk I/O error' } });
@@ -118,7 +118,7 @@ describe('GET /chain over a fault', () => {
 });
 
 describe('GET /blocks/:id', () => {
-  it('finds a block by height and by hash, in either case', async () => {
+  it('finds a block by height and by hash, in upper or lower case', async () => {
     const { json } = await rest.get('/blocks/7');
     expect(json).toMatchObject({ index: 7, hash: rest.node.chain.nodeAt(7)!.hash, confirmations: 194, miner: 'rest' });
     expect((await rest.get(`/blocks/${json.hash}`)).json).toEqual(json);
@@ -127,7 +127,7 @@ describe('GET /blocks/:id', () => {
     expect((await rest.get('/blocks/200')).json.confirmations).toBe(1);
   });
 
-  it('shows a side block as one without confirmations', async () => {
+  it('shows a side block with zero confirmations', async () => {
     const side = siblingOf(60);
     expect(rest.node.chain.accept(rest.node.chain.verify(side)).kind).toBe('side');
     const { json } = await rest.get(`/blocks/${side.hash}`);
@@ -135,7 +135,7 @@ describe('GET /blocks/:id', () => {
     expect((await rest.get('/blocks/60')).json.hash).not.toBe(side.hash);
   });
 
-  it('gives 503 for a block that changed on disk, until it is mended', async () => {
+  it('returns 503 for a corrupt block until it is repaired', async () => {
     const { app, chain } = rest.node;
     const block = decodeBlock(chain.getBlockBytes(chain.nodeAt(70)!.hash)!);
     app.get<Database>(DATABASE).exec(changedHeader('height = 70'));
@@ -151,10 +151,10 @@ describe('GET /blocks/:id', () => {
   });
 });
 
-describe('GET /chain for a reader who leaves', () => {
+describe('GET /chain when the client disconnects', () => {
   afterEach(() => vi.restoreAllMocks());
 
-  it('reads no more blocks', async () => {
+  it('stops reading blocks', async () => {
     const { chain } = rest.node;
     const entries = Array.from({ length: 40 }, (_, n) => `${n} ${'x'.repeat(16_000)}`);
     for (const data of entries) await rest.post('/blocks', { data });

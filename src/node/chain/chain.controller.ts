@@ -22,15 +22,15 @@ import { forksSchema } from './views/fork-schemas.js';
 
 const MAX_BLOCKS = 1_000;
 const DEFAULT_BLOCKS = 100;
-/** As many as one message between nodes may hold. */
+/** Equal to the maximum number of headers in one peer-to-peer message. */
 const MAX_HEADERS = 2_000;
 const MAX_PACE_BLOCKS = 10_000;
-/** As many as a chart shows one by one. */
+/** The number of blocks that a chart can show individually. */
 const DEFAULT_PACE_BLOCKS = 50;
 
 const fromSchema = integerText(
   { min: 0 },
-  { description: 'Height to begin at. Without it, the newest are returned.' },
+  { description: 'Height of the first result. If omitted, the newest are returned.' },
 ).optional();
 
 const pageQuerySchema = z.object({
@@ -51,7 +51,7 @@ const headersQuerySchema = z.object({
 
 const forksQuerySchema = z.object({
   from: integerText({ min: 0 }, { description: 'The lowest height.' }).optional(),
-  to: integerText({ min: 0 }, { description: 'The highest height. Without it, up to the highest block.' }).optional(),
+  to: integerText({ min: 0 }, { description: 'The highest height. Defaults to the height of the highest block.' }).optional(),
 });
 
 const paceQuerySchema = z.object({
@@ -79,7 +79,7 @@ export class ChainController {
   @Reads({ query: pageQuerySchema })
   @ApiOperation({
     summary: 'Blocks of the active chain',
-    description: 'The newest `limit` blocks, or with `from` those from that height up (none if it is above the tip).',
+    description: 'Returns the newest `limit` blocks or, if `from` is given, the blocks from that height up (none if it is above the tip).',
   })
   @ApiOkResponse({ description: 'A page of the chain', standardSchema: chainPageSchema })
   getChain(@Query({ schema: pageQuerySchema }) query: z.infer<typeof pageQuerySchema>): StreamableFile {
@@ -90,8 +90,8 @@ export class ChainController {
   @Get('chain/pace')
   @Reads({ query: paceQuerySchema })
   @ApiOperation({
-    summary: 'How fast the newest blocks came, and how hard each was to find',
-    description: 'Of the active chain alone, by the times in the headers, which the difficulty is adjusted by.',
+    summary: 'Intervals and difficulty of the newest blocks',
+    description: 'Covers only the active chain. Intervals are computed from the header times, which also drive the difficulty adjustment.',
   })
   @ApiOkResponse({ description: 'The time between the blocks', standardSchema: paceSchema })
   getPace(@Query({ schema: paceQuerySchema }) query: z.infer<typeof paceQuerySchema>): StreamableFile {
@@ -121,7 +121,7 @@ export class ChainController {
   @ApiOperation({
     summary: 'Headers of the active chain',
     description:
-      'The newest `limit` headers, or with `from` those from that height up (none if it is above the tip). SHA-256d of the 80 bytes, byte-reversed, is the hash of the block.',
+      'Returns the newest `limit` headers or, if `from` is given, the headers from that height up (none if it is above the tip). The hash of a block is the byte-reversed SHA-256d of its 80-byte header.',
   })
   @ApiOkResponse({ description: 'A page of the headers', standardSchema: headerPageSchema })
   getHeaders(@Query({ schema: headersQuerySchema }) query: z.infer<typeof headersQuerySchema>): HeaderPage {
@@ -131,8 +131,8 @@ export class ChainController {
   @Get('network')
   @Reads()
   @ApiOperation({
-    summary: 'The rules of the network, as parameters',
-    description: 'Enough to derive the genesis: see "Genesis" in src/consensus/README.md.',
+    summary: 'The consensus parameters of the network',
+    description: 'These parameters are sufficient to derive the genesis block. See "Genesis" in src/consensus/README.md.',
   })
   @ApiOkResponse({ description: 'The parameters', standardSchema: networkSchema })
   getNetwork(): NetworkView {
@@ -167,12 +167,12 @@ function refusedRange(message: string): HttpProblem {
   return new HttpProblem(400, 'invalid-request', `from: ${message}`, {}, { errors: [{ path: 'from', message }] });
 }
 
-/** The JSON of one block, in pieces; a transaction is decoded when its piece is taken. */
+/** Yields the JSON of one block in chunks. Each transaction is decoded only when its chunk is consumed. */
 function textOfBlock({ transactions, ...head }: LazyBlockView): Iterable<string> {
   return textWithList(head, 'transactions', textsOf(transactions));
 }
 
-/** The JSON of a page of the chain, in pieces; a block is read when its first piece is taken. */
+/** Yields the JSON of a page of the chain in chunks. Each block is read only when its first chunk is consumed. */
 function textOfPage({ blocks, ...head }: LazyChainPage): Iterable<string> {
   return textWithList(head, 'blocks', textsOfBlocks(blocks));
 }

@@ -4,26 +4,32 @@ import type { BlockNode } from '../../consensus/block-tree.js';
 import type { Hash } from '../../consensus/codec.js';
 import type { Orphan } from './orphan-pool.js';
 
-/** How the active chain moved in one commit. One block or a whole batch: the difference between before and after. */
+/** The net change of the active chain in one commit, which may contain one block or a whole batch. */
 export interface TipChange {
   readonly previousTip: BlockNode;
   readonly tip: BlockNode;
   readonly forkPoint: BlockNode;
-  /** What left the active chain, from the old tip down; empty for a plain extension. */
+  /** Blocks that left the active chain, from the old tip down. Empty if the chain was only extended. */
   readonly disconnected: readonly BlockNode[];
-  /** What entered it, from the fork point up; several after a reorganisation, a batch or an adopted orphan. */
+  /**
+   * Blocks that joined the active chain, from the fork point up. There can be several after a reorganisation, a batch
+   * or an adopted orphan.
+   */
   readonly connected: readonly BlockNode[];
-  /** Those of `connected` that this commit stored; the others were stored before, and are read where they are needed. */
+  /**
+   * The blocks in `connected` that this commit stored. The rest were stored earlier and must be read from the store if
+   * needed.
+   */
   readonly arrived: ReadonlyMap<BlockNode, Block>;
 }
 
-/** What became of a block that broke no rule. */
+/** The outcome of accepting a block that violates no rule. */
 export type AcceptOutcome =
   | { readonly kind: 'extended'; readonly node: BlockNode }
-  /** `depth`: how many blocks left the active chain. */
+  /** `depth` is the number of blocks that left the active chain. */
   | { readonly kind: 'reorganised'; readonly node: BlockNode; readonly depth: number }
   | { readonly kind: 'side'; readonly node: BlockNode }
-  /** `missing`: the oldest unknown ancestor, which to ask for. */
+  /** `missing` is the oldest unknown ancestor, which should be requested next. */
   | { readonly kind: 'orphan'; readonly missing: Hash }
   | { readonly kind: 'duplicate' };
 
@@ -32,38 +38,44 @@ export interface StoredBlock {
   readonly outcome: AcceptOutcome;
 }
 
-/** The first four in the order in which they are emitted for one commit. */
+/** The chain's events. For each commit, the first four are emitted in the order listed. */
 export interface ChainEventMap {
-  /** Inside the SQLite transaction that moves the tip: only SQL writes here; a listener that throws undoes it all. */
+  /**
+   * Emitted inside the SQLite transaction that moves the tip. Listeners may only write SQL. A listener that throws
+   * rolls the transaction back.
+   */
   readonly committing: TipChange;
   /**
-   * After that commit: listeners that wrote something in `committing` update their memory now. All of them are done
-   * before the first listener of `tip`, so that the miner and gossip find a mempool that knows the new tip.
+   * Emitted after the commit, so that listeners that wrote in `committing` can update their in-memory state. They all
+   * finish before `tip` is emitted, so the miner and gossip see a mempool that reflects the new tip.
    */
   readonly committed: TipChange;
-  /** After that, once per commit. */
+  /** Emitted after `committed`, once per commit. */
   readonly tip: TipChange;
-  /** After that, for every newly stored block (extended, reorganised, side), adopted orphans included. */
+  /** Emitted after `tip`, for every newly stored block (extended, reorganised or side), including adopted orphans. */
   readonly block: StoredBlock;
-  /** A block whose parent is unknown was put aside, until that arrives or there is no room for it. */
+  /**
+   * A block with an unknown parent entered the orphan pool. It stays there until the parent arrives or it is evicted.
+   */
   readonly orphan: Pick<Orphan, 'block' | 'receivedMs'>;
   /**
-   * A stored block turned out to be damaged: it is not served, and has to be fetched again. Once for each, and once more
-   * if it cannot be mended.
+   * A stored block was found to be corrupt. It is not served and must be fetched again. Emitted once per block, and
+   * once more if the block cannot be repaired.
    */
   readonly damaged: BlockNode;
-  /** A damaged block is whole again. */
+  /** A corrupt block was repaired. */
   readonly mended: BlockNode;
 }
 
-/** The chain's end of its events; it knows none of its followers. */
+/** The emitter of the chain's events. The chain has no other knowledge of its listeners. */
 export class ChainEvents extends EventHub<ChainEventMap> {
   readonly #waiting: (() => void)[] = [];
   #isPublishing = false;
 
   /**
-   * Emits what follows a commit. Every listener hears of commits in their order, also when a listener makes the next
-   * one; one that throws neither undoes the commit nor keeps the others from hearing of it: it is reported as a fault.
+   * Emits the events that follow a commit. Every listener receives commits in order, even if a listener triggers the
+   * next commit. An exception in a listener is reported as a fault. It neither undoes the commit nor affects other
+   * listeners.
    */
   publish(change: TipChange | undefined, stored: readonly StoredBlock[]): void {
     this.#waiting.push(() => {

@@ -19,7 +19,7 @@ function open(options: TestChainOptions = {}): TestChain {
   return node;
 }
 
-/** All that a fault must leave alone: what memory answers, and every row on disk. */
+/** Captures the state that a fault must not change: the in-memory state and every database row. */
 function imageOf({ chain, mempool, database }: TestChain): unknown {
   const tables = database.prepare<[], string>(`SELECT name FROM sqlite_schema WHERE type = 'table'`).pluck().all();
   return {
@@ -32,7 +32,7 @@ function imageOf({ chain, mempool, database }: TestChain): unknown {
   };
 }
 
-/** What `attempt` throws, which must be a fault of our own, not a broken rule. */
+/** Returns the error that `attempt` throws, which must be an internal fault and not a RuleError. */
 function faultOf(attempt: () => unknown): Error {
   try {
     attempt();
@@ -51,7 +51,7 @@ describe('a listener of `committing` that throws', () => {
     ['an extension', mine.blocks.slice(0, 2), [mine.blocks[2]!]],
     ['a reorganisation', [...mine.blocks, ...theirs.blocks.slice(0, 3)], [theirs.blocks[3]!]],
     ['a batch with a reorganisation in it', mine.blocks, theirs.blocks],
-  ])('undoes %s, which works when it is tried again', (_what, before, blocks) => {
+  ])('rolls back %s, which succeeds when retried', (_what, before, blocks) => {
     const node = open();
     const { chain } = node;
     acceptBatch(chain, before);
@@ -87,17 +87,17 @@ describe('a listener of `committing` that throws', () => {
     expect(chain.orphanCount).toBe(0);
   });
 
-  it('may not hand in blocks', () => {
+  it('is not allowed to submit blocks', () => {
     const { chain } = open();
     const { blocks } = mineChain(chain.genesis, 2);
     chain.events.once('committing', () => void accept(chain, blocks[1]!));
-    expect(faultOf(() => accept(chain, blocks[0]!)).message).toMatch(/must not hand in blocks/);
+    expect(faultOf(() => accept(chain, blocks[0]!)).message).toMatch(/must not submit blocks/);
     expect(chain.tip).toBe(chain.genesis);
   });
 });
 
 describe('a full disk', () => {
-  it('is told as a fault, changes nothing, and blocks are taken again when there is room', () => {
+  it('is reported as a fault and changes nothing, and blocks are accepted again once there is space', () => {
     const dataDir = temporaryDirectory();
     const node = open({ dataDir });
     const { chain, database } = node;
@@ -125,7 +125,7 @@ describe('a full disk', () => {
     expect(database.pragma('integrity_check', { simple: true })).toBe('ok');
   });
 
-  it('in the midst of a reorganisation leaves the old branch whole', () => {
+  it('leaves the old branch intact if it interrupts a reorganisation', () => {
     const node = open({ dataDir: temporaryDirectory() });
     const { chain, database } = node;
     const mine = mineChain(chain.genesis, 30, (index) => [`mine ${index} ${'x'.repeat(1_000)}`]);

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { accept, mineOn, openChain, type TestChain } from '../../../test/support/chain-builders.js';
 import { VirtualClock } from '../../../test/support/virtual-clock.js';
 
-/** A full half minute. */
+/** A multiple of 30 seconds. */
 const START_SECONDS = Date.UTC(2026, 5, 1) / 1000;
 
 let clock: VirtualClock;
@@ -21,13 +21,13 @@ async function gauge({ registry }: TestChain, name: string): Promise<number> {
   return (await registry.getSingleMetric(`minichain_chain_${name}`)!.get()).values[0]!.value;
 }
 
-/** The last 12 hex digits of a hash. */
+/** Formats a fingerprint as the last 12 hex digits of its hash. */
 function shown(fingerprint: number): string {
   return fingerprint.toString(16).padStart(12, '0');
 }
 
 describe('fingerprint of the tip', () => {
-  it('is the end of its hash, and survives being a sample', async () => {
+  it('equals the end of the tip\'s hash, without losing precision as a sample', async () => {
     const node = open();
     for (let height = 1; height <= 50; height++) {
       const block = mineOn(node.chain.tip);
@@ -40,7 +40,7 @@ describe('fingerprint of the tip', () => {
 });
 
 describe('settled fingerprint', () => {
-  it('is of the last block before the half minute that is 15 s past', async () => {
+  it('identifies the last block before the latest 30 s boundary that is at least 15 s old', async () => {
     const node = open();
     const { chain } = node;
     const hashes = [-40, -30, -29, -20, -10, 0].map((seconds) => {
@@ -56,7 +56,7 @@ describe('settled fingerprint', () => {
     expect(await settled()).toBe(hashes[5]);
   });
 
-  it('is the same on nodes of which one has the newest blocks already, and another one on another branch', async () => {
+  it('is equal on a node that lacks only the newest blocks, and differs on a node on another branch', async () => {
     const [first, behind, elsewhere] = [open(), open(), open()];
     const old = [-60, -50].map((seconds) => {
       const block = mineOn(first.chain.tip, [], { time: START_SECONDS + seconds });
@@ -74,13 +74,13 @@ describe('settled fingerprint', () => {
     expect(await gauge(first, 'tip_fingerprint')).not.toBe(await gauge(behind, 'tip_fingerprint'));
   });
 
-  it('is of the genesis while there is nothing older', async () => {
+  it('identifies the genesis block while no other block is old enough', async () => {
     const node = open();
     expect(shown(await gauge(node, 'settled_fingerprint'))).toBe(node.chain.genesis.hash.slice(-12));
   });
 });
 
-it('counters begin at 0, so that the first event counts', async () => {
+it('initialises counters to 0, so that the first event is counted', async () => {
   const text = await open().registry.metrics();
   for (const series of [
     'blocks_accepted_total{outcome="orphan"}',

@@ -7,9 +7,12 @@ import type { BlockNode } from '../../consensus/block-tree.js';
 import { RULE_CODES } from '../../consensus/rule-error.js';
 import type { AcceptOutcome } from './chain.events.js';
 
-/** A comparison of nodes leaves out the newest blocks: these may still be on their way. */
+/** Blocks younger than this are left out when nodes are compared, because they may still be propagating. */
 const SETTLING_SECONDS = 15;
-/** Nodes are not scraped all at once, so what they are compared by must stand still for longer than that takes. */
+/**
+ * Nodes are not scraped simultaneously, so the compared value must stay constant for longer than a round of scrapes
+ * takes.
+ */
 const COMPARED_EVERY_SECONDS = 30;
 
 const OUTCOMES = {
@@ -20,7 +23,7 @@ const OUTCOMES = {
   duplicate: true,
 } satisfies Record<AcceptOutcome['kind'], true>;
 
-/** What the gauges show; read at each scrape. */
+/** The values behind the gauges, read at each scrape. */
 export interface ChainGauges {
   readonly tip: BlockNode;
   readonly orphanCount: number;
@@ -32,7 +35,7 @@ export interface ChainGauges {
 export class ChainMetrics {
   readonly accepted: Counter<'outcome'>;
   readonly rejected: Counter<'code'>;
-  /** Blocks that entered the active chain; its rate is the blocks per minute. */
+  /** Counts blocks that joined the active chain. Its rate gives the blocks per minute. */
   readonly connected: Counter;
   readonly reorgDepth: Histogram;
   readonly reorgsRefused: Counter<'reason'>;
@@ -45,13 +48,13 @@ export class ChainMetrics {
     const registers = [registry];
     this.accepted = new Counter({
       name: 'minichain_blocks_accepted_total',
-      help: 'Blocks that broke no rule, by outcome: extended, reorganised, side, orphan, duplicate.',
+      help: 'Blocks that violated no rule, by outcome: extended, reorganised, side, orphan, duplicate.',
       labelNames: ['outcome'],
       registers,
     });
     this.rejected = new Counter({
       name: 'minichain_blocks_rejected_total',
-      help: 'Blocks that broke a rule, by its code.',
+      help: 'Blocks that violated a rule, by error code.',
       labelNames: ['code'],
       registers,
     });
@@ -68,18 +71,18 @@ export class ChainMetrics {
     });
     this.reorgsRefused = new Counter({
       name: 'minichain_reorgs_refused_total',
-      help: 'Branches that were refused by a checkpoint, or with more work because of max_reorg_depth, by reason.',
+      help: 'Branches refused because they conflict with a pinned block or, despite having more work, exceed max_reorg_depth, by reason.',
       labelNames: ['reason'],
       registers,
     });
     this.acceptSeconds = new Histogram({
       name: 'minichain_block_accept_duration_seconds',
-      help: 'Time of one call that takes in one block or a batch of them, commit included.',
+      help: 'Duration of one call that accepts a block or a batch of blocks, including the commit.',
       labelNames: ['call'],
       buckets: [0.0001, 0.0003, 0.001, 0.003, 0.01, 0.03, 0.1, 0.3, 1, 3],
       registers,
     });
-    // A series that begins with its first event hides that event from rate() and increase().
+    // Initialise every series, because rate() and increase() miss the event that creates a series.
     for (const outcome of Object.keys(OUTCOMES)) this.accepted.inc({ outcome }, 0);
     for (const code of RULE_CODES) this.rejected.inc({ code }, 0);
     for (const reason of ['checkpoint', 'max_reorg_depth']) this.reorgsRefused.inc({ reason }, 0);
@@ -89,23 +92,23 @@ export class ChainMetrics {
   /** Registers the gauges that mirror the chain. */
   watch(chain: ChainGauges): void {
     this.#gauge('minichain_chain_height', 'Height of the active tip.', () => chain.tip.height);
-    this.#gauge('minichain_chain_work', 'Expected hashes behind the active chain.', () => Number(chain.tip.chainWork));
-    this.#gauge('minichain_tip_age_seconds', 'Time since the active tip was mined, by its header.', () =>
+    this.#gauge('minichain_chain_work', 'Chain work of the active chain, in expected hashes.', () => Number(chain.tip.chainWork));
+    this.#gauge('minichain_tip_age_seconds', 'Time since the active tip was mined, according to its header.', () =>
       Math.max(0, nowSeconds(this.clock) - chain.tip.time),
     );
     this.#gauge(
       'minichain_chain_tip_fingerprint',
-      'Last 48 bits of the hash of the active tip: the same on two nodes when their tips are.',
+      'Last 48 bits of the hash of the active tip. Equal on nodes that have the same tip.',
       () => fingerprint(chain.tip),
     );
     this.#gauge(
       'minichain_chain_settled_fingerprint',
-      'Fingerprint of what was the tip 15 to 45 s ago, by the times in the headers: the same on nodes that agree, however fast blocks come.',
+      'Fingerprint of the block that was the tip 15 to 45 s ago, according to the header times. Equal on nodes that agree, at any block rate.',
       () => fingerprint(settled(chain.tip, nowSeconds(this.clock))),
     );
-    this.#gauge('minichain_stale_blocks_ratio', 'Stale share at the last 100 heights.', () => chain.staleShare(100));
-    this.#gauge('minichain_orphan_blocks', 'Blocks kept whose parent is unknown.', () => chain.orphanCount);
-    this.#gauge('minichain_orphan_bytes', 'Bytes of the blocks kept whose parent is unknown.', () => chain.orphanBytes);
+    this.#gauge('minichain_stale_blocks_ratio', 'Share of stale blocks at the last 100 heights.', () => chain.staleShare(100));
+    this.#gauge('minichain_orphan_blocks', 'Blocks in the orphan pool, whose parent is unknown.', () => chain.orphanCount);
+    this.#gauge('minichain_orphan_bytes', 'Total size of the blocks in the orphan pool, in bytes.', () => chain.orphanBytes);
   }
 
   #gauge(name: string, help: string, read: () => number): void {
@@ -113,7 +116,7 @@ export class ChainMetrics {
   }
 }
 
-/** As much of a hash as a sample holds exactly: a double has 53 bits. */
+/** Returns the last 48 bits of the hash. A sample is a double, which represents at most 53 bits exactly. */
 function fingerprint({ hash }: BlockNode): number {
   return Number.parseInt(hash.slice(-12), 16);
 }

@@ -33,7 +33,7 @@ beforeEach(() => {
 
 afterEach(() => node.close());
 
-/** Opens another chain in place of the default one. */
+/** Replaces the default chain with one opened with `options`. */
 function use(options: Parameters<typeof openChain>[0]): void {
   node.close();
   node = openChain(options);
@@ -53,7 +53,7 @@ function hashesOf(items: readonly { readonly hash: Hash }[]): Hash[] {
   return items.map(({ hash }) => hash);
 }
 
-/** A change with hashes in place of nodes and blocks. */
+/** Returns the change with nodes and blocks replaced by their hashes. */
 function shapeOf(change: TipChange): unknown {
   const { previousTip, tip, forkPoint, disconnected, connected, arrived } = change;
   return {
@@ -83,7 +83,7 @@ describe('a block on the tip', () => {
     expect(chain.isActive(chain.tip)).toBe(true);
   });
 
-  it('is a duplicate the second time, whatever body comes with it', () => {
+  it('is a duplicate the second time, regardless of its body', () => {
     const block = mineOn(chain.tip, ['a']);
     expect(kinds([block, block, withBody(block, block.transactions.slice(0, 1))])).toEqual([
       'extended',
@@ -92,7 +92,7 @@ describe('a block on the tip', () => {
     ]);
   });
 
-  it('is told to the followers after the commit: the tip first, then the block', () => {
+  it('is announced after the commit, with `tip` before `block`', () => {
     const told: unknown[] = [];
     chain.events.on('tip', (change) => told.push(['tip', change.tip.height, chain.tip.height]));
     chain.events.on('block', ({ block, outcome }) => told.push(['block', block.hash, outcome.kind]));
@@ -104,7 +104,7 @@ describe('a block on the tip', () => {
     ]);
   });
 
-  it('knows nothing of what it does not have', () => {
+  it('is not found by any query before it is accepted', () => {
     const unknown = mineOn(chain.tip).hash;
     expect(chain.node(unknown)).toBeUndefined();
     expect(chain.getBlockBytes(unknown)).toBeUndefined();
@@ -117,7 +117,7 @@ describe('a block on the tip', () => {
 });
 
 describe('fork choice', () => {
-  it('keeps the first seen on a tie, stores the other as a side block', () => {
+  it('keeps the first block seen on a tie, and stores the second as a side block', () => {
     const [first, second] = [mineOn(chain.genesis, ['first']), mineOn(chain.genesis, ['second'])];
     expect(kinds([first, second])).toEqual(['extended', 'side']);
     expect(chain.tip.hash).toBe(first.hash);
@@ -127,7 +127,7 @@ describe('fork choice', () => {
     expect(chainData(chain)).toEqual(['first']);
   });
 
-  it('moves to the branch with more work, and tells exactly what left and what came', () => {
+  it('switches to the branch with more work, and reports exactly the disconnected and connected blocks', () => {
     const mine = mineChain(chain.genesis, 2, (index) => [`mine ${index}`]);
     const theirs = mineChain(chain.genesis, 3, (index) => [`theirs ${index}`]);
     const changes: TipChange[] = [];
@@ -151,7 +151,7 @@ describe('fork choice', () => {
     expect(chain.competingTips()).toEqual([]);
   });
 
-  it('goes by work, not by length', () => {
+  it('compares chain work, not length', () => {
     const params = createParams({ network: 'work', difficulty: 0, retargetInterval: 4, targetSpacingSeconds: 100 });
     use({ params });
     const slow: Block[] = [];
@@ -189,7 +189,7 @@ describe('fork choice', () => {
     ]);
   });
 
-  it('lets an entry stand again on the branch that takes over, at another height', () => {
+  it('allows the same entry at another height on the winning branch', () => {
     const data = entry('in both');
     kinds([mineOn(chain.genesis, [data])]);
     const first = mineOn(chain.genesis);
@@ -209,7 +209,7 @@ describe('an entry twice in one chain', () => {
     expect(chain.tip.height).toBe(1);
   });
 
-  it('makes a side block invalid as soon as it comes, and what stands on it', () => {
+  it('makes a side block and its descendants invalid on arrival', () => {
     const below = entry('below the fork');
     const root = mineOn(chain.genesis, [below]);
     const fork = nodeOf(root, chain.genesis);
@@ -230,13 +230,13 @@ describe('an entry twice in one chain', () => {
       'bad-prevblk',
     ]);
     expect(chain.node(bad.hash)).toBeUndefined();
-    // What stands on the other branch may stand on this one too.
+    // An entry of the other branch may also appear on this branch.
     const mineOnly = mine.blocks[1]!.transactions[1]!;
     expect(kinds([mineOn(goodNode, [mineOnly])])).toEqual(['side']);
     expect(kinds(mineChain(chain.node(good.hash)!, 4).blocks).at(-1)).toBe('reorganised');
   });
 
-  it('is found within one batch, on the active chain and on a branch', () => {
+  it('is detected within one batch, on the active chain and on a side branch', () => {
     const twice = entry('twice');
     const first = mineOn(chain.genesis, [twice]);
     const second = mineOn(nodeOf(first, chain.genesis), [twice]);
@@ -265,7 +265,7 @@ describe('invalid blocks', () => {
     ]);
   });
 
-  it('cost work before they are remembered or kept as orphans', () => {
+  it('need valid proof of work before they are remembered or kept as orphans', () => {
     const hard = createParams({ network: 'hard', difficulty: 8 });
     use({ params: hard });
     const cheap = mineOn(chain.genesis, [], { bits: easyParams.limitBits });
@@ -277,7 +277,7 @@ describe('invalid blocks', () => {
     expect(chain.orphanCount).toBe(0);
   });
 
-  it('do not include a block that is ahead of the clock: it is taken when its time has come', async () => {
+  it('do not include a block that is ahead of the clock, which is accepted once the clock catches up', async () => {
     const clock = new VirtualClock();
     use({ clock });
     const nowSeconds = clock.nowMs() / 1000;
@@ -288,7 +288,7 @@ describe('invalid blocks', () => {
     expect(accept(chain, early).kind).toBe('extended');
   });
 
-  it('do not include an honest block whose body was swapped or mutated on the way', () => {
+  it('do not include a valid block whose body was swapped or mutated in transit', () => {
     const honest = mineOn(chain.tip, ['a', 'b']);
     const [coinbase, a, b] = honest.transactions as [Block['transactions'][0], ...Block['transactions']];
     const mutated = withBody(honest, [coinbase, a!, b!, b!]);
@@ -298,7 +298,7 @@ describe('invalid blocks', () => {
     expect(accept(chain, honest).kind).toBe('extended');
   });
 
-  it('do not take the place of the honest body in the orphan pool either', () => {
+  it('do not displace the genuine body in the orphan pool', () => {
     const parent = mineOn(chain.tip);
     const honest = mineOn(nodeOf(parent, chain.tip), ['a']);
     expect(brokenRule(() => accept(chain, withBody(honest, [honest.transactions[0]!])))).toBe('bad-txnmrklroot');
@@ -306,7 +306,7 @@ describe('invalid blocks', () => {
     expect(chain.tip.hash).toBe(honest.hash);
   });
 
-  it('are found by the body even before the parent is known', () => {
+  it('are detected from the body even before the parent is known', () => {
     const parent = mineOn(chain.tip);
     const coinbase = createCoinbase(2, 1n, 'm');
     const bad = mineTransactions(nodeOf(parent, chain.tip), [coinbase, createCoinbase(2, 2n, 'm')]);
@@ -316,7 +316,7 @@ describe('invalid blocks', () => {
 });
 
 describe('orphans', () => {
-  it('are kept and name the oldest block that is missing', () => {
+  it('are kept, and report the oldest missing ancestor', () => {
     const { blocks } = mineChain(chain.tip, 4);
     expect(accept(chain, blocks[2]!)).toEqual({ kind: 'orphan', missing: blocks[1]!.hash });
     expect(accept(chain, blocks[3]!)).toEqual({ kind: 'orphan', missing: blocks[1]!.hash });
@@ -330,7 +330,7 @@ describe('orphans', () => {
     expect(chain.orphanBytes).toBe(0);
   });
 
-  it('are adopted in any order, branches and all, in one commit', () => {
+  it('are adopted in one commit, in any order and including branches', () => {
     const trunk = mineChain(chain.tip, 150);
     const branch = mineChain(trunk.nodes[20]!, 30);
     const told: AcceptOutcome[] = [];
@@ -348,7 +348,7 @@ describe('orphans', () => {
     expect(chain.orphanCount).toBe(0);
   });
 
-  it('that turn out invalid are remembered with what stands on them, and do not fail their parent', () => {
+  it('are remembered with their descendants if they prove invalid, without affecting their parent', () => {
     const parent = mineOn(chain.tip);
     const parentNode = nodeOf(parent, chain.tip);
     const bad = mineOn(parentNode, [], { coinbaseHeight: 9 });
@@ -361,7 +361,7 @@ describe('orphans', () => {
     expect(chain.orphanCount).toBe(0);
   });
 
-  it('are found invalid when their parent is', () => {
+  it('become invalid when their parent is found invalid', () => {
     const bad = mineOn(chain.tip, [], { coinbaseHeight: 9 });
     const orphan = mineOn(nodeOf(bad, chain.tip));
     expect(kinds([orphan])).toEqual(['orphan']);
@@ -383,7 +383,7 @@ describe('orphans', () => {
 });
 
 describe('acceptBatch', () => {
-  it('commits once, and tells of one move of the tip', () => {
+  it('commits once and emits one tip change', () => {
     const { blocks } = mineChain(chain.tip, 50, (index) => [`entry ${index}`]);
     let commits = 0;
     const changes: TipChange[] = [];
@@ -405,7 +405,7 @@ describe('acceptBatch', () => {
     ]);
   });
 
-  it('keeps what came before the first block that breaks a rule, and leaves the rest', () => {
+  it('keeps the blocks before the first invalid one and ignores the rest', () => {
     const { blocks, nodes } = mineChain(chain.tip, 3);
     const bad = mineOn(nodes[2]!, [], { coinbaseHeight: 1 });
     const after = mineOn(nodes[2]!);
@@ -417,7 +417,7 @@ describe('acceptBatch', () => {
     expect(chain.node(after.hash)).toBeUndefined();
   });
 
-  it('can reorganise in its midst: the change told is the difference between before and after', () => {
+  it('reports the net change if a reorganisation happens within the batch', () => {
     const mine = mineChain(chain.genesis, 2, () => ['mine']);
     const theirs = mineChain(chain.genesis, 5, () => ['theirs']);
     acceptBatch(chain, mine.blocks);
@@ -430,13 +430,13 @@ describe('acceptBatch', () => {
     expect(hashesOf(changes[0]!.connected)).toEqual(hashesOf(theirs.blocks));
   });
 
-  it('with nothing in it does nothing', () => {
+  it('does nothing for an empty batch', () => {
     expect(acceptBatch(chain, [])).toEqual({ outcomes: [] });
   });
 });
 
 describe('max_reorg_depth', () => {
-  it('keeps a better branch aside that would undo more, tells of it once, and takes one that does not', async () => {
+  it('refuses a better branch that exceeds the limit, reports it once, and accepts a branch within the limit', async () => {
     const params = createParams({ network: 'test', difficulty: 0, maxReorgDepth: 3 });
     use({ params });
     const mine = mineChain(chain.genesis, 4);
@@ -454,8 +454,8 @@ describe('max_reorg_depth', () => {
   });
 });
 
-describe('checkpoints', () => {
-  it('refuse another block at their height', () => {
+describe('pinned blocks', () => {
+  it('cause any other block at their height to be rejected', () => {
     const { blocks } = mineChain(chain.genesis, 2);
     use({ params: createParams({ network: 'test', difficulty: 0, checkpoints: new Map([[1, blocks[0]!.hash]]) }) });
     const other = mineOn(chain.genesis);
@@ -465,7 +465,7 @@ describe('checkpoints', () => {
 });
 
 describe('locators', () => {
-  it('name the chain from the tip down, and find the highest block in common', () => {
+  it('list the chain from the tip down, and identify the highest common block', () => {
     const mine = mineChain(chain.genesis, 40);
     const theirs = mineChain(mine.nodes[19]!, 10);
     acceptBatch(chain, [...mine.blocks, ...theirs.blocks]);
@@ -485,7 +485,7 @@ describe('locators', () => {
 });
 
 describe('listeners', () => {
-  it('hear `committed` before any hears `tip`, and `block` last, whoever subscribed first', () => {
+  it('receive `committed`, then `tip`, then `block`, regardless of subscription order', () => {
     const told: string[] = [];
     chain.events.on('block', () => told.push('block'));
     chain.events.on('tip', () => told.push('tip'));
@@ -495,7 +495,7 @@ describe('listeners', () => {
     expect(told).toEqual(['committing', 'committed', 'tip', 'block']);
   });
 
-  it('hear of commits in order, also when one of them makes the next', () => {
+  it('receive commits in order, even if a listener triggers the next commit', () => {
     const { blocks } = mineChain(chain.tip, 2);
     const heights: number[] = [];
     chain.events.once('tip', () => void accept(chain, blocks[1]!));
@@ -504,7 +504,7 @@ describe('listeners', () => {
     expect(heights).toEqual([1, 2]);
   });
 
-  it('that throw after the commit are told as a fault, and change nothing for the others', () => {
+  it('are reported as a fault if they throw after the commit, without affecting other listeners', () => {
     const faults: string[] = [];
     let heard = 0;
     node.faults.on((error) => faults.push(error.message));
@@ -546,7 +546,7 @@ describe('metrics', () => {
   });
 });
 
-it('stores exactly the bytes that came', () => {
+it('stores exactly the bytes that were received', () => {
   const block = decodeBlock(mineOn(chain.tip, ['ünïcode ✓', '\ufeffBOM']).bytes);
   accept(chain, block);
   expect(chain.getBlockBytes(block.hash)).toEqual(block.bytes);

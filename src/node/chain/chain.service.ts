@@ -29,7 +29,7 @@ import { OrphanPool, type Orphan } from './orphan-pool.js';
 import { ReorgGuard } from './reorg-guard.js';
 import { SignatureMemory } from './signature-memory.js';
 
-/** The chain of this node: all that others read of it, and the only way to change it. */
+/** The node's chain. Other modules read and change the chain only through this service. */
 @Injectable()
 export class ChainService implements BeforeApplicationShutdown {
   readonly #events: ChainEvents;
@@ -61,7 +61,7 @@ export class ChainService implements BeforeApplicationShutdown {
         this.#events.emit('damaged', error.node);
       },
       mended: (node) => {
-        log.info({ hash: node.hash, height: node.height }, `Block ${node.height} mended`);
+        log.info({ hash: node.hash, height: node.height }, `Block ${node.height} repaired`);
         this.#events.emit('mended', node);
       },
     });
@@ -97,17 +97,20 @@ export class ChainService implements BeforeApplicationShutdown {
     return this.#orphans.bytes;
   }
 
-  /** Why the last branch was refused, if this node may be alone with its chain for that. */
+  /** Why the last branch was refused, if that refusal may have left this node alone on its chain. */
   get refusedBranch(): string | undefined {
     return this.#guard.problem;
   }
 
-  /** What a checkpoint refused since the tip moved to another branch, in words. */
+  /** Describes the latest conflict with a pinned block since the tip last switched branches, if any. */
   get brokenCheckpoint(): string | undefined {
     return this.#guard.brokenCheckpoint;
   }
 
-  /** The first of the last blocks that this node would refuse as too new: it was made while the clock was ahead. */
+  /**
+   * The first of the recent blocks that this node would now reject as too new, if any. Such a block was mined while the
+   * clock was ahead.
+   */
   get fromFuture(): BlockNode | undefined {
     let first: BlockNode | undefined;
     let left = this.params.medianTimeSpan;
@@ -119,13 +122,13 @@ export class ChainService implements BeforeApplicationShutdown {
     return first;
   }
 
-  /** Takes `fromFuture` and what follows it off the active chain. Their entries wait again. */
+  /** Disconnects `fromFuture` and its descendants, unless it is final. Their entries return to the mempool. */
   leaveFuture(): void {
     const first = this.fromFuture;
     if (first !== undefined && this.isFinal(first) !== true) this.leaveBranch(first, 'are from the future');
   }
 
-  /** Takes a block and its descendants off the active chain, if they are on it. @param reason for the log. */
+  /** Disconnects a block and its descendants, if the block is active. @param reason the explanation to log. */
   leaveBranch(first: BlockNode, reason: string): void {
     if (this.isActive(first)) this.#writer.leave(first, this.#latest, reason);
   }
@@ -134,7 +137,7 @@ export class ChainService implements BeforeApplicationShutdown {
     return nowSeconds(this.clock) + this.params.maxFutureSeconds;
   }
 
-  /** Stored blocks whose bytes changed on disk, and that are not whole again yet. */
+  /** Stored blocks that were found to be corrupt and are not repaired yet. */
   get damagedBlocks(): ReadonlyMap<BlockNode, BlockDamagedError> {
     return this.#reader.damagedBlocks;
   }
@@ -163,22 +166,27 @@ export class ChainService implements BeforeApplicationShutdown {
     return this.#state.isActive(node);
   }
 
-  /** Why the block was found invalid, if it is remembered so; `bad-prevblk` for descendants of such a block. */
+  /** Returns the rule code if the block is recorded as invalid. Descendants of an invalid block have `bad-prevblk`. */
   invalidCode(hash: Hash): RuleCode | undefined {
     return this.#store.verdicts.codeOf(hash);
   }
 
-  /** The transactions of a stored block, decoded as the caller takes them. @throws BlockDamagedError, as getBlockBytes. */
+  /**
+   * Iterates over the transactions of a stored block, decoding them lazily. @throws BlockDamagedError, like
+   * getBlockBytes().
+   */
   transactionsOf(node: BlockNode): Iterator<Transaction> {
     return this.#reader.transactions(node);
   }
 
-  /** For callers that read many blocks at once; see ReadTogether. */
+  /** Runs `read` in one read transaction, for callers that read many blocks. See ReadTogether. */
   readTogether<T>(read: () => T): T {
     return this.#store.readTogether(read);
   }
 
-  /** @throws BlockDamagedError when its bytes changed on disk; it is reported, and fetched again from a peer. */
+  /**
+   * @throws BlockDamagedError if the stored block is corrupt. The block is then reported and fetched again from a peer.
+   */
   getBlockBytes(hash: Hash): Buffer | undefined {
     return this.#reader.blockBytes(hash);
   }
@@ -201,17 +209,17 @@ export class ChainService implements BeforeApplicationShutdown {
     return this.#reader.headers(nodes);
   }
 
-  /** Height of the highest stored block, of the active chain or a side branch. */
+  /** Height of the highest stored block on any branch. */
   get topHeight(): number {
     return this.#state.topHeight;
   }
 
-  /** All stored blocks at this height: those of the active chain and of side branches, in order of arrival. */
+  /** All stored blocks at this height, on any branch, in order of arrival. */
   nodesAt(height: number): readonly BlockNode[] {
     return this.#state.nodesAt(height);
   }
 
-  /** Of the stored blocks at so many of the newest heights, the share that is not in the active chain. */
+  /** Returns the share of stored blocks at the newest `heights` heights that are not on the active chain. */
   staleShare(heights: number): number {
     const active = Math.min(heights, this.tip.height);
     let stale = 0;
@@ -229,35 +237,40 @@ export class ChainService implements BeforeApplicationShutdown {
     return this.#store.loadReceivedMs(node);
   }
 
-  /** An entry of the active chain, and the block that it is in. Coinbases are found by their blocks alone. */
+  /**
+   * Finds an entry and its block on the active chain. Coinbases are not indexed and can be found only through their
+   * blocks.
+   */
   findTransaction(id: Hash): FoundTransaction | undefined {
     return this.#reader.findEntry(id, (node) => this.#state.isActive(node));
   }
 
-  /** An entry of any stored block for which `isWanted` holds, also of one that is not active. */
+  /** Finds an entry in any stored block, active or not, that `isWanted` accepts. */
   findStoredTransaction(id: Hash, isWanted: (node: BlockNode) => boolean): FoundTransaction | undefined {
     return this.#reader.findEntry(id, isWanted);
   }
 
-  /** Does an entry stand in the active chain? */
+  /** Reports whether the entry is on the active chain. */
   hasTransaction(id: Hash): boolean {
     return this.#reader.hasEntry(id, (node) => this.#state.isActive(node));
   }
 
-  /** Those of the entries with these ids that stand in the active chain. */
+  /** Returns the subset of `ids` whose entries are on the active chain. */
   hasTransactions(ids: readonly Hash[]): Set<Hash> {
     return this.#reader.lookUp(ids, (node) => this.#state.isActive(node), Number.POSITIVE_INFINITY).found;
   }
 
   /**
-   * As hasTransactions, for as many of the ids as one turn of the event loop should look up: each may stand in a block of
-   * 1 MiB of its own.
+   * Like hasTransactions(), but looks up only as many ids as fit into one event-loop iteration. Each id may require
+   * reading a different 1 MiB block.
    */
   lookUp(ids: readonly Hash[]): LookedUp {
     return this.#reader.lookUp(ids, (node) => this.#state.isActive(node));
   }
 
-  /** As hasTransactions, in as many turns of the event loop as it should take; the first begins at once. */
+  /**
+   * Like hasTransactions(), but spreads the work over several event-loop iterations. The first part runs immediately.
+   */
   lookUpInTurns(ids: readonly Hash[], turns: Turns, caller?: AbortSignal): Promise<Set<Hash>> {
     return this.#reader.lookUpInTurns(ids, (node) => this.#state.isActive(node), turns, caller);
   }
@@ -266,47 +279,47 @@ export class ChainService implements BeforeApplicationShutdown {
     return this.#state.locator();
   }
 
-  /** The highest block of the active chain that the locator names; the genesis if it names none. */
+  /** Returns the highest active block listed in the locator, or the genesis block if there is none. */
   findLocatorFork(locator: readonly Hash[]): BlockNode {
     return this.#state.findLocatorFork(locator);
   }
 
-  /** Ends of other stored branches that are as good as the active tip. */
+  /** Tips of other stored branches that are as good as the active tip. */
   competingTips(): BlockNode[] {
     return this.#state.competingTips().filter((other) => !this.#writer.forkRule.isBetter(this.tip, other));
   }
 
-  /** Counts and logs headers of a peer that break a checkpoint of ours, once for each such branch. */
+  /** Counts and logs a peer's headers that conflict with a pinned block, once per branch. */
   refusedByCheckpoint(error: RuleError): void {
     this.#guard.brokeCheckpoint(error);
   }
 
   /**
-   * All that the 80 bytes of a header tell of its block, before its body is decoded or hashed.
-   * @returns the outcome, where the block is known already; undefined where its body has to be looked at.
-   * @throws RuleError when the header breaks a rule or was found invalid before.
+   * Runs every check that needs only the 80-byte header, before the body is decoded or hashed.
+   * @returns the outcome if the block is already known, or undefined if its body must be validated.
+   * @throws RuleError if the header violates a rule or was found invalid before.
    */
   judgeHeader(hash: Hash, header: BlockHeader): AcceptOutcome | undefined {
     return this.#judge.header(hash, header);
   }
 
   /**
-   * Checks all context-free rules, which is most of what a block costs, and looks up where the entries of a big one stand.
-   * Nothing is written except the verdict on a block that breaks a rule for good.
+   * Checks all context-free rules, which is most of the cost of a block. For a big block, also looks up its entries
+   * ahead of time. Writes nothing, except to record a block as permanently invalid.
    * @throws RuleError
    */
   verifyInSteps(block: Block): Steps<VerifiedBlock> {
     return this.#judge.body(block);
   }
 
-  /** As verifyInSteps, at once. */
+  /** Runs verifyInSteps() to completion synchronously. */
   verify(block: Block): VerifiedBlock {
     return finishNow(this.verifyInSteps(block));
   }
 
   /**
-   * Checks the rules that a block on the present tip may still break, without storing it: for a block of this node's own
-   * that is to leave before it is stored.
+   * Checks the contextual rules for a child of the current tip without storing it. This lets the node send a block that
+   * it mined before storing it.
    * @throws RuleError
    */
   judgeOnTip(block: VerifiedBlock): void {
@@ -314,8 +327,9 @@ export class ChainService implements BeforeApplicationShutdown {
   }
 
   /**
-   * Takes in one block; see acceptBatch.
-   * @throws RuleError when it breaks a rule; another Error is a fault of our own, and then nothing has changed.
+   * Accepts one block. See acceptBatch().
+   * @throws RuleError if the block violates a rule. Any other error is an internal fault, in which case nothing has
+   * changed.
    */
   accept(block: VerifiedBlock, arrival?: Arrival): AcceptOutcome {
     const { outcomes, error } = this.acceptBatch([block], arrival);
@@ -324,14 +338,14 @@ export class ChainService implements BeforeApplicationShutdown {
   }
 
   /**
-   * Takes in blocks in order, and stops at the first that breaks a rule; what came before it is kept.
-   * @throws faults of our own; then nothing has changed.
+   * Accepts blocks in order and stops at the first invalid one. The blocks before it are kept.
+   * @throws an internal fault, in which case nothing has changed.
    */
   acceptBatch(blocks: readonly VerifiedBlock[], arrival?: Arrival): BatchResult {
     return this.#writer.acceptBatch(blocks, arrival);
   }
 
-  /** By default work alone decides. */
+  /** Replaces the fork rule. The default rule compares only chain work. */
   set forkRule(rule: ForkRule) {
     this.#writer.forkRule = rule;
   }
@@ -341,17 +355,17 @@ export class ChainService implements BeforeApplicationShutdown {
     return this.#writer.forkRule.final() ?? null;
   }
 
-  /** Is this block final? null in a network without members. */
+  /** Reports whether the block is final. Returns null in a network without members. */
   isFinal(node: BlockNode): boolean | null {
     return this.finalBlock && this.contains(this.finalBlock, node);
   }
 
-  /** Chooses the tip anew: call it when the fork rule judges otherwise than before. */
+  /** Selects the tip again. Call this when the fork rule's preferences have changed. */
   follow(): void {
     this.#writer.follow(this.#latest);
   }
 
-  /** Is `ancestor` the block itself, or one before it? */
+  /** Reports whether `ancestor` is `block` itself or one of its ancestors. */
   contains(block: BlockNode, ancestor: BlockNode): boolean {
     let at: BlockNode | undefined = block;
     while (at !== undefined && at.height > ancestor.height && !this.isActive(at)) at = at.parent;
@@ -359,26 +373,28 @@ export class ChainService implements BeforeApplicationShutdown {
     return at.height === ancestor.height ? at.hash === ancestor.hash : this.isActive(ancestor);
   }
 
-  /** Puts a fetched block in the place of a stored one that is damaged; does nothing for any other. */
+  /**
+   * Replaces a corrupt stored block with a fetched copy. Does nothing if the stored block is not known to be corrupt.
+   */
   mend(block: VerifiedBlock): void {
     this.#writer.mend(block);
   }
 
-  /** As mend, for the genesis: every node can derive it. */
+  /** Repairs the genesis block, which every node can derive without fetching it. */
   mendGenesis(): void {
     this.#writer.mendGenesis();
   }
 
-  /** Spares the next start some blocks that it would read again. */
+  /** Flushes the entry index, so that the next start does not have to read the latest blocks again. */
   beforeApplicationShutdown(): void {
     try {
       this.finishIndex();
     } catch {
-      // Nothing is lost.
+      // Nothing is lost: the next start rebuilds the missing rows.
     }
   }
 
-  /** Writes what is missing in the index of entries. */
+  /** Writes all buffered entry index rows. */
   finishIndex(): void {
     this.#writer.finishIndex();
   }

@@ -4,7 +4,7 @@ import { startRestApp, type Answer, type RestApp } from '../../../test/support/r
 import { armourOf } from '../../../test/support/signing.js';
 import { SeededRandom, chooseSeed } from '../../../test/support/seeded-random.js';
 
-// What follows shares no code with the node: it knows src/consensus/README.md and the JSON of REST alone.
+// These helpers share no code with the node. They rely only on src/consensus/README.md and the REST API's JSON.
 
 const sha256 = (bytes: Uint8Array): Buffer => createHash('sha256').update(bytes).digest();
 const shown = (bytes: Uint8Array): string =>
@@ -101,7 +101,7 @@ beforeAll(async () => {
     const salt = saltLength === undefined ? undefined : Buffer.from(random.bytes(saltLength)).toString('hex');
     const timestamp = random.below(2) === 0 ? undefined : random.below(2 ** 47);
     const { status, json } = await rest.post('/blocks', { data, salt, timestamp });
-    // Only what would be 64 bytes long is refused; another string takes its place.
+    // Only a transaction of exactly 64 bytes is rejected. Try again with another string.
     if (json.code === 'bad-txn-64-bytes') count -= 1;
     else {
       if (status !== 202) throw new Error(`seed ${seed}: ${JSON.stringify(json)}`);
@@ -121,7 +121,7 @@ beforeAll(async () => {
 
 afterAll(() => rest.close());
 
-describe('what REST shows', () => {
+describe('the data in REST responses', () => {
   it('is enough to recompute the id of every transaction', async () => {
     const { json } = await rest.get('/chain?from=0&limit=1000');
     const all: ShownTransaction[] = json.blocks.flatMap((block: Answer['json']) => block.transactions);
@@ -148,7 +148,7 @@ describe('what REST shows', () => {
     expect(shown(Buffer.from(json.headers.at(-1), 'hex'))).toBe(json.tip);
   });
 
-  it('holds of entries that wait, too', async () => {
+  it('is enough to recompute the id of a pending entry', async () => {
     await rest.post('/blocks', { data: 'waits' });
     const [entry] = (await rest.get('/mempool')).json.entries;
     expect(shown(bytesOf(entry))).toBe(entry.id);
@@ -202,7 +202,7 @@ describe('GET /network', () => {
   });
 });
 
-describe('raw forms', () => {
+describe('raw formats', () => {
   const binary = async (path: string): Promise<{ type: string | null; bytes: Buffer }> => {
     const response = await fetch(`http://127.0.0.1:${rest.port}${path}`);
     expect([path, response.status]).toEqual([path, 200]);
@@ -227,21 +227,21 @@ describe('raw forms', () => {
   it.each([
     ['/blocks/1', 'json, raw or hex'],
     ['/transactions/', 'json, raw, hex or sig'],
-  ])('of %s are %s and no others', async (route, known) => {
+  ])('of %s are limited to %s', async (route, known) => {
     const path = route === '/transactions/' ? route + posted[0]!.id : route;
     expect((await rest.get(`${path}?format=json`)).json).toEqual((await rest.get(path)).json);
     const { status, json } = await rest.get(`${path}?format=xml`);
     expect([status, json.detail]).toEqual([400, `format: expected ${known}, got "xml"`]);
   });
 
-  it('are not had of what is not there', async () => {
+  it('return a not-found error for an unknown block or transaction', async () => {
     expect((await rest.get('/blocks/77?format=raw')).json.code).toBe('block-not-found');
     expect((await rest.get(`/transactions/${'0'.repeat(64)}?format=hex`)).json.code).toBe('transaction-not-found');
   });
 });
 
 describe('GET /headers', () => {
-  it('gives pages as GET /chain does, at most 2,000', async () => {
+  it('paginates like GET /chain, with a limit of at most 2,000', async () => {
     const all = (await rest.get('/headers')).json.headers;
     expect((await rest.get('/headers?limit=1')).json).toMatchObject({ from: 3, headers: [all[3]] });
     expect((await rest.get('/headers?from=1&limit=2')).json).toMatchObject({ from: 1, headers: [all[1], all[2]] });

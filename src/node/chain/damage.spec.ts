@@ -23,7 +23,7 @@ interface Damaged {
   readonly events: [string, BlockNode][];
 }
 
-/** A chain of ten blocks that was closed, changed on disk by `damage` and opened again. */
+/** Creates a chain of ten blocks, closes it, applies `damage` to its database file and reopens it. */
 function withDamage(damage: (file: string, blocks: readonly Block[]) => void): Damaged {
   const dataDir = temporaryDirectory();
   const before = openChain({ dataDir });
@@ -41,7 +41,7 @@ function withDamage(damage: (file: string, blocks: readonly Block[]) => void): D
 }
 
 describe('a stored body in which one bit flipped', () => {
-  it('is never handed out, in whole or in part, and is reported once', () => {
+  it('is never served, in whole or in part, and is reported once', () => {
     const { node, blocks, faults, events } = withDamage(flippedBit('second of 4'));
     const { chain } = node;
     const damaged = blocks[4]!;
@@ -56,7 +56,7 @@ describe('a stored body in which one bit flipped', () => {
     expect(faults).toEqual([expect.objectContaining({ message: expect.stringContaining('another CRC-32') })]);
     expect(events).toEqual([['damaged', chain.nodeAt(5)]]);
     expect([...chain.damagedBlocks.keys()]).toEqual([chain.nodeAt(5)]);
-    // The others are as good as ever, its header included.
+    // The other blocks are unaffected, and so is the corrupt block's header.
     for (const block of blocks.filter((other) => other !== damaged))
       expect(storedBlock(chain, block.hash)).toEqual(block);
     expect(chain.getHeaderBytes(5, 1)).toEqual([damaged.bytes.subarray(0, 80)]);
@@ -64,7 +64,7 @@ describe('a stored body in which one bit flipped', () => {
     expect(chain.tip.height).toBe(11);
   });
 
-  it('is mended by the right block, and by no other', () => {
+  it('is repaired only by the matching block', () => {
     const { node, blocks, events } = withDamage(flippedBit('first of 7'));
     const { chain } = node;
     const damaged = blocks[7]!;
@@ -91,7 +91,7 @@ describe('a stored body that was changed together with its CRC-32', () => {
         forgedBody(Buffer.concat([first!, second!]), Buffer.concat([second!, first!]))(file);
       },
     ],
-  ])('is never handed out, and is mended by the right block: %s', (_, damage) => {
+  ])('is never served, and is repaired by the matching block: %s', (_, damage) => {
     const { node, blocks, faults } = withDamage(damage);
     const { chain } = node;
     const forged = blocks[4]!;
@@ -109,7 +109,7 @@ describe('a stored body that was changed together with its CRC-32', () => {
   });
 });
 
-describe('a block on a page that SQLite cannot read any more', () => {
+describe('a block on a page that SQLite can no longer read', () => {
   let damagedNode: Damaged;
   beforeEach(() => {
     let databaseFile = '';
@@ -118,25 +118,25 @@ describe('a block on a page that SQLite cannot read any more', () => {
     damagedNode.node.database.pragma('shrink_memory');
   });
 
-  it('is a damaged block too', () => {
+  it('is treated as a corrupt block', () => {
     const { node, blocks } = damagedNode;
     expect(() => storedBlock(node.chain, blocks[9]!.hash)).toThrow(BlockDamagedError);
     expect(() => storedBlock(node.chain, blocks[9]!.hash)).toThrow(/malformed/);
   });
 
-  it('cannot be mended in place, which is reported once, with the way out', () => {
+  it('cannot be repaired in place, which is reported once together with the remedy', () => {
     const { node, blocks, faults, events } = damagedNode;
     const { chain } = node;
     expect(() => storedBlock(chain, blocks[9]!.hash)).toThrow(BlockDamagedError);
     for (let time = 0; time < 3; time++) chain.mend(chain.verify(blocks[9]!));
-    expect(() => storedBlock(chain, blocks[9]!.hash)).toThrow(/cannot be mended .* run `minichain reindex`/);
+    expect(() => storedBlock(chain, blocks[9]!.hash)).toThrow(/cannot be repaired .* run `minichain reindex`/);
     expect(faults.map(({ message }) => message.includes('minichain reindex'))).toEqual([false, true]);
     expect(events.map(([name]) => name)).toEqual(['damaged', 'damaged']);
     expect([...chain.damagedBlocks.values()]).toEqual([expect.objectContaining({ isMendable: false })]);
   });
 });
 
-it('a header that changed on disk while the node runs is never handed out, until it is mended', () => {
+it('does not serve a header that changed on disk while the node was running, until it is repaired', () => {
   const { node, blocks, faults, events } = withDamage(() => undefined);
   const { chain } = node;
   const [damaged, whole] = [chain.nodeAt(4)!, chain.nodeAt(5)!];
@@ -155,7 +155,7 @@ it('a header that changed on disk while the node runs is never handed out, until
   expect(chain.damagedBlocks.size).toBe(0);
 });
 
-it('a header that is gone is a damaged one, and no other takes its place', () => {
+it('treats a missing header as corrupt instead of returning another header', () => {
   const { chain, database } = withDamage(() => undefined).node;
   database.exec('PRAGMA foreign_keys = OFF; DELETE FROM blocks WHERE height = 4');
   expect(() => chain.getHeaderBytes(1, 10)).toThrow(/block 4 .* is missing/);

@@ -5,12 +5,12 @@ import { planReorg } from '../../consensus/fork-choice.js';
 import type { AcceptOutcome, StoredBlock, TipChange } from './chain.events.js';
 import type { ChainState } from './chain-state.js';
 
-/** Outcome of a block that is stored now. */
+/** The outcome of a block that has just been stored. */
 export type StoredOutcome = Extract<AcceptOutcome, { node: BlockNode }>;
 
 /**
- * What one commit is about to change in memory. The blocks of a batch see those before them through it; it becomes
- * true with apply(), after the commit, or is dropped whole when the commit fails.
+ * The in-memory changes of one pending commit. Each block of a batch sees the earlier blocks through the draft. The
+ * draft takes effect with apply() after the commit, and is discarded if the commit fails.
  */
 export class Draft {
   tip: BlockNode;
@@ -21,7 +21,7 @@ export class Draft {
     this.tip = state.tip;
   }
 
-  /** Newly stored blocks in order, with what became of each. */
+  /** The newly stored blocks and their outcomes, in order. */
   get stored(): StoredBlock[] {
     return [...this.#stored.values()];
   }
@@ -34,14 +34,14 @@ export class Draft {
     return this.#byId.get(id) ?? this.state.nodeById(id);
   }
 
-  /** Notes a stored block; one that extended or reorganised the active chain is its new tip. */
+  /** Records a stored block. Unless it is a side block, it becomes the draft's tip. */
   add(block: Block, outcome: StoredOutcome): void {
     this.#stored.set(block.hash, { block, outcome });
     this.#byId.set(outcome.node.id, outcome.node);
     if (outcome.kind !== 'side') this.tip = outcome.node;
   }
 
-  /** How the active chain moves by this draft, or undefined when it does not. */
+  /** Returns the change that this draft makes to the active chain, or undefined if the tip does not move. */
   tipChange(): TipChange | undefined {
     const { tip } = this;
     const previousTip = this.state.tip;

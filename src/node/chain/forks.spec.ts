@@ -38,12 +38,12 @@ it.each([
   ['from=-1', 'from: expected a whole number from 0 up, got "-1"'],
   ['to=x', 'to: expected a whole number from 0 up, got "x"'],
   ['limit=5', 'unknown query parameter "limit"; known here: "from", "to"'],
-])('GET /forks?%s is refused with what would be right', async (query, detail) => {
+])('GET /forks?%s is rejected with a message that says what is expected', async (query, detail) => {
   const { status, json } = await rest.get(`/forks?${query}`);
   expect([status, json.code, json.detail]).toEqual([400, 'invalid-request', detail]);
   expect(json.errors).toEqual([expect.objectContaining({ message: expect.any(String) })]);
 });
 
-it('GET /forks takes as many heights as it says', async () => {
+it('GET /forks accepts the maximum number of heights', async () => {
   expect((await rest.get('/forks?from=0&to=9999')).json.runs).toEqual([{ from: 3, to: 131, count: 129 }]);
 });

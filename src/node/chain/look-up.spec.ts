@@ -11,11 +11,11 @@ import { isEntry } from '../../consensus/transaction.js';
 import { BodyCache } from './store/body-cache.js';
 
 const BLOCKS = 250;
-/** Small blocks that one look-up reads. */
+/** Maximum number of small blocks that one lookup reads. */
 const MOST = 96;
 const PER_BLOCK = 3;
 
-describe('a look-up of many entries', () => {
+describe('a lookup of many entries', () => {
   let node: TestChain;
   let idsOf: string[][];
 
@@ -32,20 +32,20 @@ describe('a look-up of many entries', () => {
     node.close();
   });
 
-  it('reads a bounded number of blocks, and says how far it came', () => {
+  it('reads a bounded number of blocks and reports how many ids it covered', () => {
     const load = vi.spyOn(BodyCache.prototype, 'add');
     const ids = idsOf.map(([first]) => first!);
     const { count, found } = node.chain.lookUp(ids);
     expect(count).toBe(MOST);
     expect(load).toHaveBeenCalledTimes(MOST);
     expect([...found]).toEqual(ids.slice(0, MOST));
-    // What was found is not read again.
+    // Blocks are not read again for entries that were already found.
     expect(node.chain.lookUp(ids).count).toBe(2 * MOST);
     expect(node.chain.hasTransactions(ids)).toEqual(new Set(ids));
     expect(load).toHaveBeenCalledTimes(BLOCKS);
   });
 
-  it('reads each block once, in whatever order its entries are asked for', () => {
+  it('reads each block once, regardless of the order of the ids', () => {
     const load = vi.spyOn(BodyCache.prototype, 'add');
     const near = idsOf.slice(0, 20);
     const ids = Array.from({ length: PER_BLOCK }, (_, position) => near.map((block) => block[position]!)).flat();
@@ -53,7 +53,7 @@ describe('a look-up of many entries', () => {
     expect(load).toHaveBeenCalledTimes(20);
   });
 
-  it('reads each big block once, also where more of them are asked for in turn than are kept in memory', () => {
+  it('reads each big block once, even if the ids alternate between more blocks than the cache can hold', () => {
     const big = openChain();
     const { blocks } = mineChain(genesisNode(), 12, (index) =>
       Array.from({ length: 60 }, (_, position) => `${index} ${position} `.padEnd(16_000, 'x')),
@@ -67,7 +67,7 @@ describe('a look-up of many entries', () => {
     big.close();
   });
 
-  it('finds all of them when asked in one go, and only those of the active chain', () => {
+  it('finds all entries in one call, but only on the active chain', () => {
     const strangers = Array.from({ length: 300 }, (_, index) => entry(`elsewhere ${index}`).id);
     const ids = idsOf.flat();
     expect(node.chain.hasTransactions([...strangers, ...ids])).toEqual(new Set(ids));

@@ -4,12 +4,12 @@ import { verifyBlock } from '../../consensus/verify-block.js';
 import { OrphanPool } from './orphan-pool.js';
 
 const genesis = genesisNode();
-/** Plays no part in how long a block is kept. */
+/** A wall-clock time, which does not affect how long a block is kept. */
 const WALL_MS = Date.UTC(2026, 5, 1);
 const roomy = { maxCount: 100, maxBytes: 1_000_000, maxAgeMs: 1_000 };
 
 describe('OrphanPool', () => {
-  it('keeps a block once, and hands it out by its parent', () => {
+  it('stores a block once and finds it by its parent', () => {
     const pool = new OrphanPool(roomy);
     const [a, b] = [mineOn(genesis), mineOn(genesis)];
     for (const block of [a, b, a]) pool.add(verifyBlock(block, easyParams), WALL_MS, 0);
@@ -31,14 +31,14 @@ describe('OrphanPool', () => {
     expect(pool.missingAncestor(blocks[4]!)).toBe(blocks[1]!.hash);
   });
 
-  it('drops the oldest ones when there are too many', () => {
+  it('evicts the oldest blocks above the count limit', () => {
     const pool = new OrphanPool({ ...roomy, maxCount: 2 });
     const blocks = [mineOn(genesis), mineOn(genesis), mineOn(genesis)];
     for (const block of blocks) pool.add(verifyBlock(block, easyParams), WALL_MS, 0);
     expect(blocks.map(({ hash }) => pool.has(hash))).toEqual([false, true, true]);
   });
 
-  it('drops the oldest ones when they take too many bytes', () => {
+  it('evicts the oldest blocks above the byte limit', () => {
     const blocks = [mineOn(genesis), mineOn(genesis), mineOn(genesis, ['x'.repeat(5_000)])];
     const pool = new OrphanPool({ ...roomy, maxBytes: 6_000 });
     for (const block of blocks) pool.add(verifyBlock(block, easyParams), WALL_MS, 0);
@@ -49,7 +49,7 @@ describe('OrphanPool', () => {
     expect(pool.bytes).toBe(0);
   });
 
-  it('drops what has waited too long', () => {
+  it('drops expired blocks', () => {
     const pool = new OrphanPool(roomy);
     const [early, late] = [mineOn(genesis), mineOn(genesis)];
     pool.add(verifyBlock(early, easyParams), WALL_MS, 0);

@@ -8,21 +8,24 @@ export interface OrphanLimits {
   readonly maxAgeMs: number;
 }
 
-/** Enough for blocks that overtake each other on the way; a longer gap is filled by a sync, which needs no pool. */
+/** Large enough for blocks that arrive out of order. A longer gap is filled by a sync, which does not use the pool. */
 export const ORPHAN_LIMITS: OrphanLimits = { maxCount: 200, maxBytes: 16 * 1024 * 1024, maxAgeMs: 10 * 60_000 };
 
 /** A block that waits for its parent. */
 export interface Orphan {
   readonly block: VerifiedBlock;
-  /** Wall time, as it is stored with the block. */
+  /** Wall-clock arrival time, which is later stored with the block. */
   readonly receivedMs: number;
-  /** Monotonic. */
+  /** Monotonic time at which the block entered the pool. */
   readonly addedAtMs: number;
 }
 
-/** Blocks whose parent is unknown, until it arrives. Bounded in number, bytes and age; the oldest make way. */
+/**
+ * Keeps blocks with an unknown parent until the parent arrives. The pool is bounded by count, bytes and age, and evicts
+ * the oldest blocks first.
+ */
 export class OrphanPool {
-  /** Oldest first. */
+  /** The orphans by hash, oldest first. */
   readonly #orphans = new Map<Hash, Orphan>();
   readonly #byParent = new Map<Hash, Set<Hash>>();
   #bytes = 0;
@@ -37,7 +40,7 @@ export class OrphanPool {
     return this.#bytes;
   }
 
-  /** Oldest first. */
+  /** All orphans, oldest first. */
   get all(): Iterable<Orphan> {
     return this.#orphans.values();
   }
@@ -51,9 +54,9 @@ export class OrphanPool {
   }
 
   /**
-   * Keeps a block (once), and drops the oldest ones that are then too many.
-   * @param receivedMs wall time.
-   * @param addedAtMs monotonic, as in `expire`.
+   * Adds a block unless it is already in the pool, then evicts the oldest blocks until the limits are met.
+   * @param receivedMs wall-clock time.
+   * @param addedAtMs monotonic time, on the same clock as in expire().
    */
   add(block: VerifiedBlock, receivedMs: number, addedAtMs: number): void {
     if (this.#orphans.has(block.hash)) return;
@@ -68,7 +71,7 @@ export class OrphanPool {
     }
   }
 
-  /** Drops what has waited too long. */
+  /** Drops the orphans that have reached the maximum age. */
   expire(nowMs: number): void {
     for (const [hash, { addedAtMs }] of this.#orphans) {
       if (nowMs - addedAtMs < this.limits.maxAgeMs) break;
@@ -81,7 +84,7 @@ export class OrphanPool {
     return [...(this.#byParent.get(hash) ?? [])].map((child) => this.#orphans.get(child)!);
   }
 
-  /** The first ancestor of the block that is not here, seen from the block down. */
+  /** Follows the block's parents through the pool and returns the hash of the first ancestor that is not in it. */
   missingAncestor(block: Block): Hash {
     let missing = block.header.previousHash;
     for (let orphan; (orphan = this.#orphans.get(missing)) !== undefined;) missing = orphan.block.header.previousHash;

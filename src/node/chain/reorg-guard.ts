@@ -6,18 +6,21 @@ import type { ChainMetrics } from './chain.metrics.js';
 const MAX_REPORTED = 1_000;
 
 /**
- * Keeps branches aside that would disconnect more than max_reorg_depth blocks, however much work they have; and reports
- * branches that a checkpoint refuses, once each.
+ * Refuses branches that would disconnect more than max_reorg_depth blocks, however much work they have. Also reports
+ * each branch that conflicts with a pinned block, once.
  */
 export class ReorgGuard {
-  /** Ends of the branches refused so far. While the tip is only extended they get deeper, so they stay refused. */
+  /**
+   * Tips of the branches refused so far. Extending the active chain only deepens their reorganisation, so they stay
+   * refused.
+   */
   readonly #refused = new Set<BlockNode>();
-  /** Messages about blocks at the height of a checkpoint that were reported. */
+  /** Messages of the pinned block conflicts that have already been reported. */
   readonly #reported = new Set<string>();
 
-  /** The last branch that was refused since the tip moved to another one, in words. */
+  /** Describes the last branch refused since the tip last switched branches. */
   problem: string | undefined;
-  /** The same, for a checkpoint alone. */
+  /** Like `problem`, but set only by a conflict with a pinned block. */
   brokenCheckpoint: string | undefined;
 
   constructor(
@@ -26,7 +29,10 @@ export class ReorgGuard {
     private readonly log: Logger,
   ) {}
 
-  /** Lets the branch that ends in `node` become active in place of `tip`, or refuses it, and says so once for each branch. */
+  /**
+   * Reports whether the branch that ends at `node` may replace the one that ends at `tip`. A refusal is logged once per
+   * branch.
+   */
   admit(node: BlockNode, tip: BlockNode): boolean {
     if (this.maxDepth === undefined) return true;
     if (this.#refused.has(node)) return false;
@@ -51,7 +57,10 @@ export class ReorgGuard {
     return false;
   }
 
-  /** A block or header at the height of a checkpoint is another one. */
+  /**
+   * Counts and logs a block or header that differs from the pinned block at its height. The metric label and the
+   * message say "checkpoint", after the setting `blockchain.checkpoints`.
+   */
   brokeCheckpoint({ message, data }: RuleError): void {
     if (this.#reported.has(message)) return;
     if (this.#reported.size >= MAX_REPORTED) this.#reported.clear();
@@ -61,7 +70,7 @@ export class ReorgGuard {
     this.log.warn(data, this.problem);
   }
 
-  /** Call it when the tip moved to another branch: the depths changed. */
+  /** Forgets all refusals. Call this when the tip switches branches, because that changes the depths. */
   reset(): void {
     this.#refused.clear();
     this.problem = this.brokenCheckpoint = undefined;

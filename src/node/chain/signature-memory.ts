@@ -3,12 +3,18 @@ import { MAX_BLOCK_TRANSACTIONS } from '../../consensus/block.js';
 import type { Hash } from '../../consensus/codec.js';
 import type { CheckedSignatures } from '../../consensus/verify-block.js';
 
-/** Signatures that one turn of the event loop checks: about 10 ms on an idle machine. */
+/** Number of signatures checked per event-loop iteration. This takes about 10 ms on an idle machine. */
 export const TURN_SIGNATURES = 100;
-/** Two nodes that mine at once put the same entries into two blocks, and either may come first. */
+/**
+ * Remember two full blocks: two nodes that mine concurrently put the same entries into both blocks, and either may
+ * arrive first.
+ */
 const RECENT = 2 * MAX_BLOCK_TRANSACTIONS;
 
-/** Entries whose signatures need no second check: those of the last blocks, and what others say that they have checked. */
+/**
+ * Tracks entries whose signatures need no second check: the entries of recent blocks, and those in the sources passed
+ * to trust().
+ */
 export class SignatureMemory implements CheckedSignatures {
   readonly #recent = new BoundedMap<Hash, true>(RECENT);
   readonly #others: Pick<CheckedSignatures, 'has'>[] = [];
@@ -21,7 +27,7 @@ export class SignatureMemory implements CheckedSignatures {
     this.#recent.set(id, true);
   }
 
-  /** Entries that `other` has are checked, too. */
+  /** Treats every entry in `other` as checked. */
   trust(other: Pick<CheckedSignatures, 'has'>): void {
     this.#others.push(other);
   }

@@ -1,9 +1,11 @@
 import type { BlockNode } from '../../../consensus/block-tree.js';
 
-/** A stored block is not what was stored: its bytes changed on disk, or the disk does not give them. */
+/**
+ * A stored block is corrupt: its bytes changed on disk or cannot be read. The REST API reports this as `block-damaged`.
+ */
 export class BlockDamagedError extends Error {
   override readonly name = 'BlockDamagedError';
-  /** False where the right bytes cannot take the place of the damaged ones either: only a reindex helps. */
+  /** False if the correct bytes cannot be written over the corrupt ones, so that only a reindex helps. */
   readonly isMendable: boolean;
 
   constructor(
@@ -12,7 +14,7 @@ export class BlockDamagedError extends Error {
     what: string,
     { isMendable = true, ...options }: ErrorOptions & { isMendable?: boolean } = {},
   ) {
-    const wayOut = isMendable ? '' : '. It cannot be mended while the node runs: stop it and run `minichain reindex`';
+    const wayOut = isMendable ? '' : '. It cannot be repaired while the node runs: stop the node and run `minichain reindex`';
     super(`block ${node.height} (${node.hash}) in ${file} is damaged: ${what}${wayOut}`, options);
     this.isMendable = isMendable;
   }

@@ -9,41 +9,44 @@ import { BlockDamagedError } from './block-damaged-error.js';
 import { type ChainStore } from './chain.store.js';
 import type { ChainState } from '../chain-state.js';
 
-/** A stored transaction, and the block that holds it. */
+/** A stored transaction and the block that contains it. */
 export interface FoundTransaction {
   readonly node: BlockNode;
   readonly transaction: Transaction;
 }
 
-/** What became of some of the ids that were asked for. */
+/** The result of looking up a prefix of the requested ids. */
 export interface LookedUp {
-  /** How many of them were looked up, from the first on. */
+  /** Length of the prefix that was looked up. */
   readonly count: number;
   readonly found: Set<Hash>;
 }
 
 const MAX_HOLDERS = 20_000;
-/** Ids that are looked up at once where many are asked for. */
+/** Number of ids per batch in an incremental lookup. */
 const LOOKUP_IDS = 100;
-/** Bytes of blocks that one look-up reads from disk: 1 MiB takes about 5 ms on a busy machine. */
+/** Budget of block bytes that one lookup may read from disk. Reading 1 MiB takes about 5 ms on a busy machine. */
 const LOOKUP_BYTES = 6 * 1024 * 1024;
-/** What finding and reading even the smallest block costs, in bytes that take as long. */
+/** Fixed cost of finding and reading a block of any size, expressed in bytes of the lookup budget. */
 const READ_BYTES = 64 * 1024;
-/** How much longer the first read of a block takes, at most: see ChainStore.isChecked. */
+/** Maximum factor by which the first read of a block is slower than later reads. See ChainStore.isChecked(). */
 const FIRST_READ = 6;
 
 export interface BlockReaderEvents {
-  /** A block was found damaged; told once for each, and once more if it turns out that it cannot be mended. */
+  /** Called once for each block found to be corrupt, and once more if the block cannot be repaired. */
   damaged(error: BlockDamagedError): void;
   mended(node: BlockNode): void;
 }
 
 /**
- * Reads stored blocks by their hashes, and entries by their ids. A block whose bytes changed on disk is never handed out:
- * each attempt throws BlockDamagedError until the right bytes are put in its place.
+ * Reads stored blocks by hash and entries by id. A corrupt block is never returned: every read throws BlockDamagedError
+ * until the block is repaired.
  */
 export class BlockReader {
-  /** The id of the block that holds an entry, of those asked for lately: a stored block never changes. */
+  /**
+   * Maps recently requested entry ids to the id of their block. It needs no invalidation, because stored blocks never
+   * change.
+   */
   readonly #holders = new BoundedMap<Hash, number>(MAX_HOLDERS);
   readonly #damaged = new Map<BlockNode, BlockDamagedError>();
 
@@ -67,12 +70,14 @@ export class BlockReader {
     return this.#guarded(node, () => this.store.loadUncheckedBytes(node, offset, length));
   }
 
-  /** Headers, 80 bytes each, also of blocks whose bodies are damaged. @throws BlockDamagedError */
+  /** Returns the 80-byte headers, even of blocks whose bodies are corrupt. @throws BlockDamagedError */
   headers(nodes: readonly BlockNode[]): Buffer[] {
     return this.#noting(() => this.store.loadHeaderBytes(nodes));
   }
 
-  /** Decodes them as the caller takes them: a full block takes tens of milliseconds. @throws BlockDamagedError */
+  /**
+   * Decodes the block's transactions lazily, because a full block takes tens of milliseconds. @throws BlockDamagedError
+   */
   *transactions(node: BlockNode): Generator<Transaction, undefined> {
     const rest = this.#guarded(node, () => this.store.loadTransactions(node));
     for (;;) {
@@ -83,9 +88,9 @@ export class BlockReader {
   }
 
   /**
-   * The entry with this id in the first block for which `isWanted` holds.
-   * @param nodes finds blocks by their ids, where some are not in memory yet.
-   * @param places where it may be, where that is known already.
+   * Finds the entry with this id in the first block that `isWanted` accepts.
+   * @param nodes resolves block ids. Pass a Draft if some blocks are not in the tree yet.
+   * @param locations the entry's candidate locations, if the caller already has them.
    * @throws BlockDamagedError
    */
   findEntry(
@@ -98,13 +103,16 @@ export class BlockReader {
       const node = nodes.nodeById(blockId);
       if (node === undefined || !isWanted(node)) continue;
       const transaction = this.#guarded(node, () => this.store.loadTransaction(node, offset));
-      // The index knows 48 bits of the id.
+      // The index stores only 48 bits of the id, so compare the full id.
       if (transaction.id === id) return { node, transaction };
     }
     return undefined;
   }
 
-  /** Is there a block with this entry for which `isWanted` holds? Does not read it again soon. @throws BlockDamagedError */
+  /**
+   * Reports whether a block that `isWanted` accepts contains the entry. A positive result is cached. @throws
+   * BlockDamagedError
+   */
   hasEntry(id: Hash, isWanted: (node: BlockNode) => boolean): boolean {
     if (this.#isHeld(id, isWanted)) return true;
     const found = this.findEntry(id, isWanted);
@@ -113,8 +121,8 @@ export class BlockReader {
   }
 
   /**
-   * As hasEntry for several ids. Ends before the id for which it would read on after `mostBytes` from disk, by default as
-   * many as one turn of the event loop should read; looks up the first in any case.
+   * Like hasEntry(), for several ids. After reading `maxBytes` from disk, stops at the first id that needs another
+   * read. The default budget suits one event-loop iteration. The first id is always looked up.
    * @throws BlockDamagedError
    */
   lookUp(ids: readonly Hash[], isWanted: (node: BlockNode) => boolean, mostBytes = LOOKUP_BYTES): LookedUp {
@@ -134,7 +142,8 @@ export class BlockReader {
         const isRead = this.store.bytesAtHand(node) === 0;
         const weight = this.store.isChecked(node) ? 1 : FIRST_READ;
         if (isRead && count > 0 && read >= mostBytes) return { count, found };
-        // All that may be in this block: neighbours can stand in many blocks, and each would be read again for each.
+        // Check all of this block's candidates now. The ids may alternate between many blocks, which would otherwise be
+        // read again for each id.
         for (const candidate of candidates) {
           const transaction = this.#guarded(node, () => this.store.loadTransaction(node, candidate.offset));
           if (transaction.id !== candidate.id) continue;
@@ -150,8 +159,8 @@ export class BlockReader {
   }
 
   /**
-   * As lookUp for all of the ids, in as many turns of the event loop as it should take; the first begins at once.
-   * @throws the reason of `caller` once that is aborted.
+   * Runs lookUp() for all ids, spread over as many event-loop iterations as needed. The first batch runs immediately.
+   * @throws the abort reason of `caller` if it is aborted.
    */
   async lookUpInTurns(
     ids: readonly Hash[],
@@ -169,7 +178,7 @@ export class BlockReader {
     return all;
   }
 
-  /** Puts a block in the place of one that is damaged, if that is possible. */
+  /** Overwrites a corrupt stored block with `block`, if possible. */
   mend(block: Block): void {
     const node = this.state.node(block.hash);
     if (node === undefined || this.#damaged.get(node)?.isMendable !== true) return;
@@ -184,7 +193,7 @@ export class BlockReader {
     this.events.mended(node);
   }
 
-  /** Is it known without a look at the disk that a wanted block holds the entry? */
+  /** Reports whether the cache alone shows that a wanted block contains the entry. */
   #isHeld(id: Hash, isWanted: (node: BlockNode) => boolean): boolean {
     const holder = this.#holders.get(id);
     return holder !== undefined && isWanted(this.state.nodeById(holder)!);

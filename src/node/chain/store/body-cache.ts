@@ -1,15 +1,15 @@
 const MAX_BYTES = 8 * 1024 * 1024;
 
 /**
- * Bodies of blocks that were read lately, by block id: who looks one entry up often looks up its neighbours next, and after a
- * reorganisation neighbours stand in as many blocks as its other side had. Holds 8 MiB; what was not used for longest makes room.
+ * An 8 MiB LRU cache of block bodies, keyed by block id. A caller that looks up one entry often looks up its neighbours
+ * next. After a reorganisation, those neighbours can be spread over all blocks of the other branch.
  */
 export class BodyCache {
-  /** Used longest ago first. */
+  /** The cached bodies, least recently used first. */
   readonly #bodies = new Map<number, Buffer>();
   #bytes = 0;
 
-  /** 0 if it is not here. */
+  /** Returns the size of a cached body, or 0 if it is not cached. */
   bytesOf(id: number): number {
     return this.#bodies.get(id)?.length ?? 0;
   }

@@ -24,18 +24,18 @@ import type { EntryPlace } from './entry-rows.js';
 import { TreePageStore } from './tree-pages.store.js';
 import { VerdictStore } from './verdicts.store.js';
 
-/** The fields of a stored header that place it in the tree. */
+/** The fields of a stored header that determine its position in the tree. */
 export type BlockLink = { readonly id: number; readonly hash: Hash } & Pick<
   BlockHeader,
   'previousHash' | 'time' | 'bits'
 >;
 
-/** Headers that are read at once while a chain is loaded. */
+/** Number of headers read per query while the chain is loaded. */
 const LINKS_AT_ONCE = 4_096;
 
 /**
- * Blocks, the tip and the index of entries in SQLite. All calls are synchronous; writes belong into transact(). Blocks are
- * named by BlockNode.id: the hash of a block is known to the tree in memory alone.
+ * Stores blocks, the tip and the entry index in SQLite. All calls are synchronous, and writes must run inside
+ * transact(). Blocks are identified by BlockNode.id, because only the in-memory tree knows their hashes.
  */
 export class ChainStore {
   readonly #database: Database;
@@ -43,7 +43,7 @@ export class ChainStore {
   readonly #transact: Transact;
   readonly readTogether: ReadTogether;
   readonly #bodies = new BodyCache();
-  /** A bit for each block id: was the body held against its Merkle root since the start? */
+  /** One bit per block id, set if the body has been checked against its Merkle root since the node started. */
   readonly #checked = new Column();
   readonly #index: EntryIndex;
   readonly verdicts: VerdictStore;
@@ -81,31 +81,31 @@ export class ChainStore {
     this.#index.committed();
   }
 
-  /** Is a transaction open? Then transact() must not be called. */
+  /** Whether a transaction is open, in which case transact() must not be called. */
   get isInTransaction(): boolean {
     return this.#database.inTransaction;
   }
 
-  /** Remembers that the block breaks a rule for good: with the open transaction, if there is one. */
+  /** Records the block as permanently invalid, within the open transaction if there is one. */
   condemn(hash: Hash, code: RuleCode): void {
     const save = (): void => this.verdicts.save(hash, code);
     if (this.isInTransaction) save();
     else this.transact(save, 'soon');
   }
 
-  /** The highest id that a block was given. */
+  /** The highest block id assigned so far. */
   get lastId(): number {
     return this.#lastId;
   }
 
-  /** The id for the next block to be stored. Ids rise in the order of arrival; one may be left out. */
+  /** Allocates the id of the next block to be stored. Ids increase in order of arrival and may have gaps. */
   nextId(): number {
     return ++this.#lastId;
   }
 
   /**
-   * What places the stored blocks from this id on in the tree, in order of arrival, so parents first.
-   * @param atOnce how many are read at a time.
+   * Yields the links of the stored blocks from `fromId` on, in order of arrival, so parents precede their children.
+   * @param batchSize the number of rows read per query.
    */
   *loadLinks(fromId = 0, atOnce = LINKS_AT_ONCE): Generator<BlockLink> {
     for (let next = fromId; ;) {
@@ -126,7 +126,7 @@ export class ChainStore {
     }
   }
 
-  /** The block that the active chain ends with; undefined in an empty database. */
+  /** Returns the tip of the active chain, or undefined if the database is empty. */
   loadTip(): { readonly id: number; readonly hash: Hash } | undefined {
     const row = namingDamage(this.file, () => this.#statements.tip.get());
     return row && { id: row.block_id, hash: hashFromBytes(row.hash) };
@@ -136,7 +136,7 @@ export class ChainStore {
     this.#statements.saveTip.run(id, hashToBytes(hash));
   }
 
-  /** @param receivedMs when it arrived, since the epoch. */
+  /** @param receivedMs the block's arrival time, in milliseconds since the epoch. */
   saveBlock({ bytes, transactions }: Block, { id, height }: BlockNode, receivedMs: number): void {
     const body = bytes.subarray(HEADER_BYTES);
     this.#statements.insertBlock.run(id, height, receivedMs, crc32(body), bytes.subarray(0, HEADER_BYTES), body);
@@ -144,7 +144,10 @@ export class ChainStore {
     this.#setChecked(id);
   }
 
-  /** Puts the right bytes in the place of a damaged block's. @throws DatabaseDamagedError when that place is damaged too. */
+  /**
+   * Overwrites a corrupt block with the correct bytes. @throws DatabaseDamagedError if its row is missing or cannot be
+   * written because of corruption.
+   */
   mendBlock({ hash, bytes, transactions }: Block, { id }: BlockNode): void {
     const body = bytes.subarray(HEADER_BYTES);
     this.#bodies.delete(id);
@@ -153,42 +156,48 @@ export class ChainStore {
     this.#index.mended(id, transactions);
   }
 
-  /** Where entries with these ids may be. Only 48 bits of the ids are compared: the caller has to compare the rest. */
+  /**
+   * Returns the candidate locations of these entries. Only 48 bits of each id are compared, so the caller must compare
+   * the full id.
+   */
   findPlaces(ids: readonly Hash[]): ReadonlyMap<Hash, readonly EntryPlace[]> {
     return this.#index.find(ids);
   }
 
-  /** As findPlaces for the entries of a block that is about to be stored, in steps. */
+  /** Like findLocations(), but in steps, for the entries of a block that is about to be stored. */
   lookAhead({ transactions }: Block): LookAhead {
     return this.#index.lookAhead(transactions);
   }
 
-  /** Do so many rows of the index of entries wait that indexStep() should write some? */
+  /** Whether enough entry index rows are buffered that indexStep() should run. */
   get isIndexBehind(): boolean {
     return this.#index.isBehind;
   }
 
-  /** From now on isIndexBehind says so if there are any at all, until they are written. */
+  /** Makes `isIndexBehind` true for any number of buffered rows, until they are written. */
   expediteIndex(): void {
     this.#index.expedite();
   }
 
-  /** Writes a bounded part of the rows that wait. @throws as transact. */
+  /** Writes a bounded number of buffered index rows. @throws the same errors as transact(). */
   indexStep(): void {
     this.#index.writeStep((write) => this.transact(write, 'soon'));
   }
 
-  /** Writes all rows that wait, except as many as `most`. @throws as transact. */
+  /** Writes buffered index rows until at most `maxWaiting` remain. @throws the same errors as transact(). */
   finishIndex(most = 0): void {
     while (this.#index.waiting > most) this.indexStep();
   }
 
-  /** The last block of those whose entries are all in the index on disk. */
+  /** The id of the last block up to which all entries are in the on-disk index. */
   get indexedTo(): number {
     return namingDamage(this.file, () => this.#index.loadIndexed());
   }
 
-  /** Reads the blocks whose rows a former run did not write, one in each step. @param nodeById finds them. */
+  /**
+   * Reads the blocks whose index rows a previous run did not write, one block per step. @param nodeById resolves block
+   * ids.
+   */
   *restoreIndex(nodeById: (id: number) => BlockNode | undefined): Generator<{ done: number; total: number }> {
     const indexed = this.indexedTo;
     for (let id = indexed + 1; id <= this.#lastId; id++) {
@@ -198,7 +207,7 @@ export class ChainStore {
     }
   }
 
-  /** The transaction at a place. @throws BlockDamagedError */
+  /** Reads the transaction at `offset` in the block's body. @throws BlockDamagedError */
   loadTransaction(node: BlockNode, offset: number): Transaction {
     const body = this.#loadBody(node);
     return this.#naming(node, () => readTransaction(new ByteReader(body.subarray(offset), 'bad-txn-encoding')));
@@ -212,17 +221,20 @@ export class ChainStore {
     return bytes ?? Buffer.alloc(0);
   }
 
-  /** When the block arrived, since the epoch. */
+  /** Returns the block's arrival time, in milliseconds since the epoch. */
   loadReceivedMs({ id }: BlockNode): number | undefined {
     return this.#statements.receivedMs.get(id);
   }
 
-  /** Bytes of a body that was read lately, so that loadTransaction() need not read it from disk; 0 for any other. */
+  /**
+   * Returns the size of the block's body if it is cached, otherwise 0. loadTransaction() needs no disk read for a
+   * cached body.
+   */
   bytesAtHand({ id }: BlockNode): number {
     return this.#bodies.bytesOf(id);
   }
 
-  /** Header and body. @throws BlockDamagedError when they are not those that were stored. */
+  /** Returns the header and body. @throws BlockDamagedError if they differ from what was stored. */
   loadBlockBytes(node: BlockNode): Buffer {
     const [bytes, bodyCrc] = this.#naming(node, () => this.#statements.block.get(node.id)) ?? [];
     this.#checkHeader(node, bytes?.subarray(0, HEADER_BYTES));
@@ -236,7 +248,10 @@ export class ChainStore {
     return bytes!;
   }
 
-  /** False where the next read takes longer, since all entries of the block are hashed: a CRC-32 is easily forged. */
+  /**
+   * Reports whether the body has been checked against its Merkle root. If not, the next read is slower: it hashes all
+   * entries, because a CRC-32 is easily forged.
+   */
   isChecked({ id }: BlockNode): boolean {
     return ((this.#checked.get(id >>> 5) >>> (id & 31)) & 1) === 1;
   }
@@ -245,7 +260,7 @@ export class ChainStore {
     this.#checked.set(id >>> 5, this.#checked.get(id >>> 5) | (1 << (id & 31)));
   }
 
-  /** Decodes the transactions as the caller takes them. @throws BlockDamagedError */
+  /** Decodes the block's transactions lazily. @throws BlockDamagedError */
   *loadTransactions(node: BlockNode): Generator<Transaction, undefined> {
     const block = this.#naming(node, () => openBlock(this.loadBlockBytes(node)));
     const rest = block.transactions[Symbol.iterator]();
@@ -273,7 +288,7 @@ export class ChainStore {
     return body;
   }
 
-  /** Headers, 80 bytes each. Blocks with neighbouring ids are read in one go. @throws BlockDamagedError */
+  /** Returns the 80-byte headers. Blocks with consecutive ids are read in one query. @throws BlockDamagedError */
   loadHeaderBytes(nodes: readonly BlockNode[]): Buffer[] {
     const headers: Buffer[] = [];
     for (let start = 0; start < nodes.length;) {
@@ -293,7 +308,7 @@ export class ChainStore {
       return headers;
     } catch (error) {
       if (nodes.length === 1 || !(error instanceof BlockDamagedError)) throw error;
-      // Which of them is damaged shows when the halves are read by themselves.
+      // Bisect the range to find out which block is corrupt.
       const half = nodes.length >> 1;
       return [nodes.slice(0, half), nodes.slice(half)].flatMap((part) => this.#loadHeaderRun(part));
     }
@@ -304,7 +319,10 @@ export class ChainStore {
     if (hash256(header) !== node.hash) throw new BlockDamagedError(node, this.file, 'its header has another hash');
   }
 
-  /** What SQLite or the codec says of a block that was whole when it was stored is damage, never a peer's doing. */
+  /**
+   * Converts SQLite corruption errors and decoding errors to BlockDamagedError. The block was valid when it was stored,
+   * so no peer is at fault.
+   */
   #naming<T>(node: BlockNode, read: () => T): T {
     try {
       return namingDamage(this.file, read);
@@ -318,7 +336,8 @@ export class ChainStore {
 
 function prepareStatements(database: Database) {
   return {
-    // The 80 bytes as hex, then the id in decimal: one text, since Buffers are slow to make here and this is most of a start.
+    // Each row is one string: the header in hex, then the id in decimal. Creating Buffers here is slow, and this query
+    // dominates start-up time.
     links: database
       .prepare<[number, number], string>('SELECT hex(header) || id FROM blocks WHERE id >= ? ORDER BY id LIMIT ?')
       .pluck(),

@@ -4,8 +4,8 @@ const MASK = CHUNK - 1;
 const HASH_BYTES = 32;
 
 /**
- * A long list of numbers 0..2^32-1, at four bytes each. It grows by chunks, so nothing is copied when it does, and the system
- * provides memory only for the part of a chunk that is written. What was never set is 0.
+ * A growable array of u32 values, at four bytes each. It grows in chunks, so growing copies nothing, and the operating
+ * system allocates memory only for the written part of a chunk. Unset elements are 0.
  */
 export class Column {
   readonly #chunks: Uint32Array[] = [];
@@ -21,20 +21,20 @@ export class Column {
   }
 }
 
-/** Hashes that HashColumn keeps together. */
+/** Number of hashes in one chunk of a HashColumn. */
 export const HASHES_OF_CHUNK = 512;
 
-/** As Column, for hashes. */
+/** Like Column, but for 32-byte hashes. */
 export class HashColumn {
   readonly #chunks: Buffer[] = [];
 
-  /** A view on a hash that was set. */
+  /** Returns a view of the hash at `index`, which must have been set. */
   get(index: number): Buffer {
     const start = (index % HASHES_OF_CHUNK) * HASH_BYTES;
     return this.#chunks[Math.floor(index / HASHES_OF_CHUNK)]!.subarray(start, start + HASH_BYTES);
   }
 
-  /** Its last four bytes: of a block's hash as it is shown, these are random. */
+  /** Returns the last four bytes of the hash. In a block hash in display order, these bytes are random. */
   keyOf(index: number): number {
     const start = (index % HASHES_OF_CHUNK) * HASH_BYTES;
     return this.#chunks[Math.floor(index / HASHES_OF_CHUNK)]!.readUInt32BE(start + HASH_BYTES - 4);
@@ -46,12 +46,12 @@ export class HashColumn {
     this.#chunks[chunk]!.set(hash, (index % HASHES_OF_CHUNK) * HASH_BYTES);
   }
 
-  /** The hashes from number * HASHES_OF_CHUNK on, which may still change. */
+  /** Returns the live buffer of the hashes from index number * HASHES_PER_CHUNK on. It is not a copy. */
   chunk(number: number): Buffer {
     return this.#chunks[number]!;
   }
 
-  /** Keeps `hashes` as that chunk, without a copy. Those before it must be there. */
+  /** Uses `hashes` as the given chunk, without copying it. All earlier chunks must exist. */
   setChunk(number: number, hashes: Buffer): void {
     this.#chunks[number] = hashes;
   }
@@ -61,15 +61,16 @@ const PARTS = 256;
 const FIRST_PLACES = 16;
 
 /**
- * Finds numbers (above 0) by keys of 32 random bits, at about six bytes each; several may have one key. It has 256 parts, which
- * grow at different times, so that no addition takes long.
+ * A hash table of positive integers with random 32-bit keys, at about six bytes per value. Several values may share a
+ * key. The table has 256 shards that grow at different times, so that no single insertion is slow.
  */
 export class KeyIndex {
   readonly #parts: { count: number; places: Uint32Array }[];
 
   /**
-   * @param keyOf the key of a number that was added before.
-   * @param expected about how many will be added soon: each time a part grows, all that it holds is placed again.
+   * @param keyOf returns the key of a value.
+   * @param expected the approximate number of values that will be added soon. Presizing avoids rehashing a shard each
+   * time it grows.
    */
   constructor(
     private readonly keyOf: (value: number) => number,
@@ -91,7 +92,7 @@ export class KeyIndex {
     part.count += 1;
   }
 
-  /** The first number under this key for which `isIt` holds. */
+  /** Returns the first value under this key that `matches` accepts. */
   find(key: number, isIt: (value: number) => boolean): number | undefined {
     const { places } = this.#parts[key % PARTS]!;
     for (let at = placeOf(key, places); places[at] !== 0; at = (at + 1) % places.length) {

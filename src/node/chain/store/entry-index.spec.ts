@@ -22,14 +22,14 @@ import { DATABASE_FILE } from '../../storage/data-files.js';
 import { BlockDamagedError } from './block-damaged-error.js';
 
 const MANY = 2_500;
-/** As many blocks with MANY entries as it takes until their rows are written, in steps of STEP. */
+/** Number of blocks with MANY entries that triggers a flush, which writes STEP rows at a time. */
 const BLOCKS = 7;
 const STEP = 2_000;
 
 const entriesOf = ({ transactions }: Block): Entry[] => transactions.filter(isEntry);
 const idsOf = (block: Block): string[] => entriesOf(block).map(({ id }) => id);
 
-/** Runs what waits 0 ms one by one, as turns of the event loop do. */
+/** A clock whose 0 ms timers run one at a time on demand, like event-loop iterations. */
 class TurnClock extends VirtualClock {
   #waiting: (() => void)[] = [];
 
@@ -39,7 +39,7 @@ class TurnClock extends VirtualClock {
     return { cancel: () => (this.#waiting = this.#waiting.filter((other) => other !== run)) };
   }
 
-  /** False: nothing waits. */
+  /** Runs the next 0 ms timer. Returns false if there is none. */
   turn(): boolean {
     const run = this.#waiting.shift();
     run?.();
@@ -47,7 +47,7 @@ class TurnClock extends VirtualClock {
   }
 }
 
-describe('the index of entries', () => {
+describe('the entry index', () => {
   let dataDir: string;
   let clock: TurnClock;
   let node: TestChain;
@@ -65,14 +65,14 @@ describe('the index of entries', () => {
     clock = new TurnClock();
     node = openChain({ dataDir, clock });
   };
-  /** A block on the tip. */
+  /** Mines a block on the tip. */
   const next = (entries: readonly (string | Entry)[]): Block => mineOn(node.chain.tip, entries);
   const many = (name: string): string[] => Array.from({ length: MANY }, (_, index) => `${name} ${index}`);
   const allTurns = (): void => {
     while (clock.turn());
   };
 
-  /** Stores enough for the rows to be written in the next turns. */
+  /** Accepts enough blocks to trigger a flush in the following iterations. */
   const acceptEnough = (): Block[] =>
     Array.from({ length: BLOCKS }, (_, count) => {
       const block = next(many(`block ${count}`));
@@ -80,7 +80,7 @@ describe('the index of entries', () => {
       return block;
     });
 
-  it('writes rows in steps once many wait, and finds all of them at any time', () => {
+  it('writes rows in steps once many are buffered, and finds every entry throughout', () => {
     const ids = acceptEnough().flatMap(idsOf);
     expect(rows()).toBe(0);
     for (let written = 0; written < ids.length; written = Math.min(ids.length, written + STEP)) {
@@ -92,13 +92,13 @@ describe('the index of entries', () => {
     expect(node.chain.hasTransactions(ids).size).toBe(ids.length);
   });
 
-  it('refuses an entry that stands in a block whose rows wait', () => {
+  it('rejects an entry that is already in a block whose rows are still buffered', () => {
     const block = next(many('big'));
     accept(node.chain, block);
     expect(() => accept(node.chain, next([entriesOf(block).at(-1)!]))).toThrow('already stands in this chain');
   });
 
-  it('knows after a crash what was not written, whether some of it was or not', () => {
+  it('recovers unwritten rows after a crash, before or during a flush', () => {
     const ids = acceptEnough().flatMap(idsOf);
     for (const turns of [0, 3]) {
       for (let turn = 0; turn < turns; turn++) clock.turn();
@@ -110,7 +110,7 @@ describe('the index of entries', () => {
     expect(rows()).toBe(ids.length);
   });
 
-  it('is whole on disk where a node is asked to stop', () => {
+  it('is complete on disk after a clean shutdown', () => {
     const block = next(['one', 'two']);
     accept(node.chain, block);
     expect(rows()).toBe(0);
@@ -120,7 +120,7 @@ describe('the index of entries', () => {
     expect(node.chain.hasTransactions(idsOf(block)).size).toBe(2);
   });
 
-  it('knows nothing of a block whose commit failed', () => {
+  it('forgets the entries of a block whose commit failed', () => {
     const off = node.chain.events.on('committing', () => {
       throw new Error('power cut');
     });
@@ -132,7 +132,7 @@ describe('the index of entries', () => {
     expect(rows()).toBe(MANY);
   });
 
-  it('takes no block for indexed that comes after a stop, because the commit of another one failed before', () => {
+  it('does not treat a new block as indexed when it reuses the id from a failed commit after a restart', () => {
     accept(node.chain, next(['before']));
     const off = node.chain.events.on('committing', () => {
       throw new Error('power cut');
@@ -147,7 +147,7 @@ describe('the index of entries', () => {
     expect(node.chain.hasTransactions(idsOf(block)).size).toBe(1);
   });
 
-  it('writes rows at once, rather than keep too many in memory, while one batch follows another', () => {
+  it('flushes synchronously during back-to-back batches instead of buffering too many rows', () => {
     for (let count = 0; count < 14; count++) {
       const names = Array.from({ length: 9_900 }, (_, index) => `${count} ${index}`);
       acceptBatch(node.chain, [next(names)]);
@@ -166,7 +166,7 @@ describe('the index of entries', () => {
     expect(rows()).toBe(2);
   });
 
-  it('tries again later where a step cannot be written', async () => {
+  it('retries later if a step cannot be written', async () => {
     const ids = acceptEnough().flatMap(idsOf);
     const other = new Sqlite(join(dataDir, DATABASE_FILE));
     other.exec('BEGIN IMMEDIATE');
@@ -180,7 +180,7 @@ describe('the index of entries', () => {
     expect(rows()).toBe(ids.length);
   });
 
-  it('takes a block that cannot be read after a crash for one that may hold any entry, until it is mended', () => {
+  it('assumes that a block that is unreadable after a crash may contain any entry, until it is repaired', () => {
     const block = next(many('big'));
     accept(node.chain, block);
     node.database.close();
@@ -197,15 +197,15 @@ describe('the index of entries', () => {
     expect(rows()).toBe(MANY);
   });
 
-  describe('looked up ahead', () => {
-    /** Verifies the block, and looks up its entries in so many steps. */
+  describe('with a look-ahead', () => {
+    /** Verifies the block and runs `lookUps` steps of looking up its entries. */
     const lookingUp = (block: Block, lookUps: number): Steps<VerifiedBlock> => {
       const steps = node.chain.verifyInSteps(block);
-      for (let step = 0; step < 2 + lookUps; step++) if (steps.next().done === true) throw new Error('it is over');
+      for (let step = 0; step < 2 + lookUps; step++) if (steps.next().done === true) throw new Error('verification finished early');
       return steps;
     };
 
-    it('refuses what stood in the chain before, and what came into it meanwhile', () => {
+    it('rejects an entry that was in the chain before the look-ahead or was added during it', () => {
       const before = next(['before']);
       accept(node.chain, before);
       for (const wait of [0, 1, 3]) {
@@ -221,7 +221,7 @@ describe('the index of entries', () => {
       }
     });
 
-    it('takes a block with new entries, whether all of it was looked up or not', () => {
+    it('accepts a block with new entries, whether or not the look-ahead finished', () => {
       for (const steps of [0, 1, 3]) {
         const block = next(many(`steps ${steps}`));
         lookingUp(block, steps);
@@ -231,7 +231,7 @@ describe('the index of entries', () => {
   });
 
   const seed = chooseSeed();
-  it(`finds what a plain list finds, as blocks and steps come in any order (seed ${seed})`, () => {
+  it(`agrees with a plain list when blocks and steps are interleaved at random (seed ${seed})`, () => {
     const random = new SeededRandom(seed);
     const known: { readonly id: string; readonly isActive: () => boolean }[] = [];
     for (let round = 0; round < 25; round++) {

@@ -16,44 +16,44 @@ import {
   type Rows,
 } from './entry-rows.js';
 
-/** Rows that are being written. */
+/** A flush in progress: a batch of rows that is being written in steps. */
 interface Flush {
   readonly waiting: WaitingRows;
   readonly rows: Rows;
-  /** With the last row, those of all blocks up to this one are in the table. */
+  /** Once the last row is written, the table is complete up to this block id. */
   readonly upToBlock: number;
   written: number;
 }
 
-/** Ids that one step looks up. In a big index each is a page of its own. */
+/** Number of ids looked up per step. In a large index, each id is on a different database page. */
 const LOOKUP_IDS = 1_000;
-/** As many rows and blocks wait before they are written. The more there are, the more rows meet in a page. */
+/** Number of buffered rows and blocks that triggers a flush. In a larger flush, more rows share a page. */
 const FLUSH_ROWS = 16_384;
-/** Rows that one commit writes; neighbours, so that they change few pages. */
+/** Number of rows written per commit. They are adjacent in key order, so they touch few pages. */
 const STEP_ROWS = 2_000;
-/** Rows that one statement writes. */
+/** Number of rows per INSERT statement. */
 const BULK = 250;
-/** Row of `meta`: the last block of those whose rows are all in the table. */
+/** Key in `meta` for the id of the last block up to which the table is complete. */
 const INDEXED_KEY: MetaKey = 'entries_indexed_to';
 
 /**
- * Which blocks hold which entries. Ids are random, so the rows of a block change as many pages of the table as it has entries.
- * That would be most of what a block costs. So rows wait in memory, and are written in their order, in steps, once there are
- * many. After a crash the blocks whose rows are missing are read again.
+ * Maps entry ids to the blocks that contain them. Ids are random, so writing a block's rows directly would touch one
+ * table page per entry and dominate the cost of the block. Rows are therefore buffered in memory and, once there are
+ * many, written in key order in several steps. After a crash, the blocks whose rows are missing are read again.
  */
 export class EntryIndex {
   readonly #readTogether: ReadTogether;
   readonly #statements: ReturnType<typeof prepareStatements>;
   #waiting = new WaitingRows();
   #flush: Flush | undefined;
-  /** Came with the transaction that is open. */
+  /** Blocks added in the open transaction. */
   #uncommitted: { readonly blockId: number; readonly transactions: readonly Transaction[] }[] = [];
   #lastBlock = 0;
-  /** Since rows were last taken to be written. */
+  /** Number of blocks added since the last flush began. */
   #blocks = 0;
-  /** Are the rows that wait to be written although they are few? */
+  /** Whether to flush the buffered rows even though there are few. */
   #isDue = false;
-  /** Blocks without rows that cannot be read: each may hold any entry. */
+  /** Ids of unindexed blocks that cannot be read. Each of them may contain any entry. */
   readonly #unreadable = new Set<number>();
   #lookAheads: WeakRef<LookAhead>[] = [];
 
@@ -62,17 +62,20 @@ export class EntryIndex {
     this.#statements = prepareStatements(database);
   }
 
-  /** Should writeStep() be called? */
+  /** Whether writeStep() should be called. */
   get isBehind(): boolean {
     return this.#flush !== undefined || this.#isDue || this.waiting >= FLUSH_ROWS;
   }
 
-  /** From now on writeStep() should be called until all that waits now is written. */
+  /** Keeps `isBehind` true until all currently buffered rows are written. */
   expedite(): void {
     this.#isDue = this.waiting > 0;
   }
 
-  /** What a start would have to do anew: rows in memory alone, and blocks that hold them or have none. */
+  /**
+   * The work that a restart would have to redo: the number of buffered rows plus the number of blocks since the last
+   * flush began.
+   */
   get waiting(): number {
     return this.#waiting.size + this.#blocks + (this.#flush?.waiting.size ?? 0);
   }
@@ -87,14 +90,14 @@ export class EntryIndex {
     this.#uncommitted.push({ blockId, transactions });
   }
 
-  /** The transaction with what was added is on disk. */
+  /** Called after the transaction that added blocks has committed. */
   committed(): void {
     this.#lastBlock = this.#uncommitted.at(-1)?.blockId ?? this.#lastBlock;
     this.#blocks += this.#uncommitted.length;
     this.#uncommitted = [];
   }
 
-  /** The transaction with what was added failed. After a restart, another block may get the id of one of these. */
+  /** Removes the rows of a transaction that failed. After a restart, other blocks may reuse its block ids. */
   rolledBack(): void {
     for (const { blockId, transactions } of this.#uncommitted) {
       eachRow(blockId, transactions, (prefix, place) => this.#waiting.remove(prefix, place));
@@ -102,7 +105,7 @@ export class EntryIndex {
     this.#uncommitted = [];
   }
 
-  /** Writes some of the rows that wait, if there are any. @param transact runs the write, and throws when it fails. */
+  /** Writes the next part of the buffered rows, if any. @param transact runs the write and throws if it fails. */
   writeStep(transact: (write: () => void) => void): void {
     const flush = (this.#flush ??= this.#beginFlush());
     const { rows, written } = flush;
@@ -116,12 +119,15 @@ export class EntryIndex {
     if (isLast) this.#flush = undefined;
   }
 
-  /** The last block of those whose rows are all in the table, as far as a former run has come. */
+  /** Reads the id of the last block up to which the table is complete. */
   loadIndexed(): number {
     return this.#statements.indexed.get(INDEXED_KEY) ?? 0;
   }
 
-  /** Hands in a later block. @param transactions undefined where it cannot be read. */
+  /**
+   * Buffers the rows of a block that a previous run did not index. @param transactions undefined if the block cannot be
+   * read.
+   */
   restore(blockId: number, transactions: readonly Transaction[] | undefined): void {
     this.#lastBlock = Math.max(this.#lastBlock, blockId);
     this.#blocks += 1;
@@ -129,12 +135,15 @@ export class EntryIndex {
     else eachRow(blockId, transactions, (prefix, place) => this.#waiting.add(prefix, place));
   }
 
-  /** The block can be read again. */
+  /** Indexes a block that was unreadable and has been repaired. */
   mended(blockId: number, transactions: readonly Transaction[]): void {
     if (this.#unreadable.delete(blockId)) this.restore(blockId, transactions);
   }
 
-  /** Where entries with these ids may be. Only 48 bits of the ids are compared: the caller has to compare the rest. */
+  /**
+   * Returns the candidate locations of these entries. Only 48 bits of each id are compared, so the caller must compare
+   * the full id.
+   */
   find(ids: readonly Hash[]): Map<Hash, EntryPlace[]> {
     const found = new Map<Hash, EntryPlace[]>();
     const find = (): void => {
@@ -156,14 +165,17 @@ export class EntryIndex {
     return places;
   }
 
-  /** Begins to look up where the entries of a block stand that is about to be stored. */
+  /** Starts looking up the entries of a block that is about to be stored. */
   lookAhead(transactions: readonly Transaction[]): LookAhead {
     const ahead = new LookAhead(transactions, (ids) => this.find(ids));
     this.#lookAheads.push(new WeakRef(ahead));
     return ahead;
   }
 
-  /** Drops the one of the block that is stored now, and those whose blocks were given up. */
+  /**
+   * Returns the live look-aheads of other blocks. Drops the look-ahead of the block being stored, and any that were
+   * garbage-collected.
+   */
   #othersThan(stored: readonly Transaction[]): LookAhead[] {
     if (this.#lookAheads.length === 0) return [];
     const all = this.#lookAheads.flatMap((ref) => ref.deref() ?? []);
@@ -178,7 +190,7 @@ export class EntryIndex {
     this.#waiting = new WaitingRows();
     this.#blocks = 0;
     this.#isDue = false;
-    // What cannot be read now is read again at the next start.
+    // Stop the marker before the first unreadable block, so that the next start reads that block again.
     const upToBlock = Math.min(this.#lastBlock, ...Array.from(this.#unreadable, (blockId) => blockId - 1));
     return { waiting, rows: waiting.inOrder(), upToBlock, written: 0 };
   }
@@ -194,12 +206,12 @@ export class EntryIndex {
 }
 
 /**
- * Where the entries of one block stand in other blocks: looked up in steps before it is stored, and kept up to date as other
- * blocks are stored meanwhile.
+ * Finds the entries of one block in other blocks. The lookup runs in steps before the block is stored, and the result
+ * is kept up to date as other blocks are stored in the meantime.
  */
 export class LookAhead {
   readonly #places = new Map<Hash, EntryPlace[]>();
-  /** In the order of their prefixes. */
+  /** The block's transaction ids, sorted by prefix. */
   readonly #ids: readonly Hash[];
   readonly #prefixes: Float64Array;
   #done = 0;
@@ -217,7 +229,7 @@ export class LookAhead {
     return this.#done >= this.#ids.length;
   }
 
-  /** Places of all that were found. */
+  /** The candidate locations found so far, by entry id. */
   get places(): ReadonlyMap<Hash, readonly EntryPlace[]> {
     return this.#places;
   }
@@ -228,12 +240,15 @@ export class LookAhead {
     for (const [id, places] of this.find(part)) for (const place of places) append(this.#places, id, place);
   }
 
-  /** Its own block is being stored. If that fails, it does not know what others store before the next attempt. */
+  /**
+   * Invalidates the look-ahead when its block is being stored. If that fails, it would miss blocks stored before the
+   * next attempt.
+   */
   end(): void {
     this.#done = -Infinity;
   }
 
-  /** Another block is stored, with this entry. */
+  /** Records an entry of another block that is being stored. */
   see(prefix: number, place: number): void {
     let at = firstOf(this.#prefixes, prefix);
     for (; this.#prefixes[at] === prefix; at++) append(this.#places, this.#ids[at]!, toPlace(place));
@@ -241,7 +256,7 @@ export class LookAhead {
 }
 
 function prepareStatements(database: Database) {
-  // Rows that a crash left of a block which is not whole yet are written again.
+  // OR IGNORE, because rows from a flush that a crash interrupted are written again.
   const insert = 'INSERT OR IGNORE INTO entries (prefix, place) VALUES';
   return {
     insertOne: database.prepare<[number, number]>(`${insert} (?, ?)`),

@@ -1,27 +1,34 @@
 import { varintLength, type Hash } from '../../../consensus/codec.js';
 import { isEntry, type Transaction } from '../../../consensus/transaction.js';
 
-/** Where an entry stands among all stored blocks. */
+/** The location of an entry among all stored blocks. */
 export interface EntryPlace {
   readonly blockId: number;
-  /** Bytes from the start of the body. */
+  /** Byte offset from the start of the block's body. */
   readonly offset: number;
 }
 
 /**
- * Rows in the order of the table, so that neighbours meet in its pages. Of each the last 48 bits of an entry's id, and its
- * block's id * OFFSETS + its offset. Arrays of doubles, because a small object for each of many thousand rows is a lot to collect.
+ * Index rows in key order, so that adjacent rows share table pages. A prefix is the last 48 bits of an entry id. A
+ * packed location (the SQL column `place`) is the block id times OFFSETS plus the offset. Typed arrays spare the
+ * garbage collector thousands of small objects.
  */
 export interface Rows {
   readonly prefixes: Float64Array;
   readonly places: Float64Array;
 }
 
-/** A body of at most 1 MiB leaves an offset of 20 bits, and ids of 33 bits in a number that a double holds exactly. */
+/**
+ * A body is at most 1 MiB, so an offset needs 20 bits. That leaves 33 bits for the block id in a double's exact integer
+ * range.
+ */
 export const OFFSETS = 2 ** 20;
 const PREFIX_DIGITS = 12;
 
-/** Places by prefix. Nearly every prefix has one, so only the others get a list. */
+/**
+ * Buffered rows, as packed locations by prefix. Nearly every prefix has a single location, so only further ones go into
+ * a list.
+ */
 export class WaitingRows {
   readonly #places = new Map<number, number>();
   readonly #more = new Map<number, number[]>();
@@ -42,7 +49,7 @@ export class WaitingRows {
     this.size -= 1;
   }
 
-  /** Adds the places of a prefix to a list. */
+  /** Appends the locations of `prefix` to `locations`. */
   addTo(places: number[], prefix: number): void {
     const first = this.#places.get(prefix);
     if (first !== undefined) places.push(first, ...(this.#more.get(prefix) ?? []));
@@ -68,14 +75,14 @@ export class WaitingRows {
   }
 }
 
-/** Adds to the list of a key. */
+/** Appends `value` to the list under `key`, creating the list if needed. */
 export function append<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
   const list = lists.get(key);
   if (list === undefined) lists.set(key, [value]);
   else list.push(value);
 }
 
-/** Calls `take` with the row of each entry of a block. */
+/** Calls `visit` with the index row of each entry in a block. */
 export function eachRow(
   blockId: number,
   transactions: readonly Transaction[],
@@ -88,14 +95,14 @@ export function eachRow(
   }
 }
 
-/** @returns places in the list by rising prefix, and the prefixes themselves. */
+/** @returns the indexes of the transactions in ascending order of prefix, and the sorted prefixes. */
 export function inOrder(transactions: readonly Transaction[]): { order: number[]; prefixes: Float64Array } {
   const prefixes = Float64Array.from(transactions, ({ id }) => prefixOf(id));
   const order = Array.from(prefixes.keys()).sort((one, other) => prefixes[one]! - prefixes[other]!);
   return { order, prefixes: prefixes.sort() };
 }
 
-/** Where the prefix stands first, or would. */
+/** Returns the index of the first element of the sorted `prefixes` that is not less than `prefix`. */
 export function firstOf(prefixes: Float64Array, prefix: number): number {
   let low = 0;
   for (let high = prefixes.length; low < high;) {
@@ -106,7 +113,7 @@ export function firstOf(prefixes: Float64Array, prefix: number): number {
   return low;
 }
 
-/** What the table has of an entry's id. */
+/** Returns the part of an entry id that the table stores: its last 48 bits. */
 export function prefixOf(id: Hash): number {
   return Number.parseInt(id.slice(-PREFIX_DIGITS), 16);
 }

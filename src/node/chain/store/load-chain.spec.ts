@@ -43,7 +43,7 @@ function imageOf(chain: ChainService): unknown {
   };
 }
 
-/** Changes the closed database by hand. */
+/** Runs SQL directly on the closed database. */
 function tamper(dataDir: string, sql: string): void {
   const database = new Sqlite(join(dataDir, DATABASE_FILE));
   database.exec(sql);
@@ -51,7 +51,7 @@ function tamper(dataDir: string, sql: string): void {
 }
 
 describe('a restart', () => {
-  it('of an empty chain finds the genesis alone', () => {
+  it('finds only the genesis block in an empty chain', () => {
     const dataDir = temporaryDirectory();
     for (let time = 0; time < 2; time++) {
       within({ dataDir }, ({ chain }) => {
@@ -61,7 +61,7 @@ describe('a restart', () => {
     }
   });
 
-  it('finds the chain, its side branches and the verdicts as they were', () => {
+  it('restores the chain, its side branches and the records of invalid blocks', () => {
     const dataDir = temporaryDirectory();
     const bad = mineOn(genesisNode(), [], { coinbaseHeight: 3 });
     const before = within({ dataDir }, ({ chain }) => {
@@ -92,7 +92,7 @@ describe('a restart', () => {
     });
   });
 
-  it('forgets all verdicts that another version of the program stored', () => {
+  it('forgets invalid blocks that another version of the program recorded', () => {
     const dataDir = temporaryDirectory();
     const bad = mineOn(genesisNode(), [], { coinbaseHeight: 3 });
     within({ dataDir }, ({ chain }) => brokenRule(() => accept(chain, bad)));
@@ -105,7 +105,7 @@ describe('a restart', () => {
     within({ dataDir }, ({ chain }) => expect(chain.invalidCode(bad.hash)).toBe('bad-cb-height'));
   });
 
-  it('forgets verdicts that hang on checkpoints, which may be others now', () => {
+  it('forgets blocks that were invalid because of pinned blocks, which may have changed', () => {
     const dataDir = temporaryDirectory();
     const { blocks } = mineChain(genesisNode(), 2);
     const other = mineOn(genesisNode());
@@ -122,8 +122,8 @@ describe('a restart', () => {
   });
 });
 
-describe('a data directory that does not fit', () => {
-  it.each([true, false])('because it was written with fast_blocks = %s names that setting', (fastBlocks) => {
+describe('a mismatched data directory', () => {
+  it.each([true, false])('names the setting if it was written with fast_blocks = %s', (fastBlocks) => {
     const dataDir = temporaryDirectory();
     within({ dataDir, params: createParams({ network: 'test', difficulty: 0, fastBlocks }) }, () => 0);
     const open = (difficulty: number) => (): unknown =>
@@ -133,7 +133,7 @@ describe('a data directory that does not fit', () => {
     expect(open(2)).toThrow(`blockchain.difficulty was 0 and is now 2; ${change}`);
   });
 
-  it('because it is of another network is refused, with both genesis hashes', () => {
+  it('is rejected with both genesis hashes if it belongs to another network', () => {
     const dataDir = temporaryDirectory();
     within({ dataDir }, ({ chain }) => accept(chain, mineOn(chain.tip)));
     const params = createParams({ network: 'other', difficulty: 0 });
@@ -149,7 +149,7 @@ describe('a data directory that does not fit', () => {
     within({ dataDir }, ({ chain }) => expect(chain.tip.height).toBe(1));
   });
 
-  it('because it was written under other rules is refused, with the numbers of both rule sets', () => {
+  it('is rejected with both rule set numbers if it was written under other rules', () => {
     const dataDir = temporaryDirectory();
     const params = paramsOfRules({ ...easyParams, ruleSet: RULE_SET - 1 });
     within({ dataDir, params }, () => 0);
@@ -161,7 +161,7 @@ describe('a data directory that does not fit', () => {
     expect(open).not.toThrow(/settings/);
   });
 
-  it('because its active chain breaks a new checkpoint is refused', () => {
+  it('is rejected if its active chain conflicts with a newly pinned block', () => {
     const dataDir = temporaryDirectory();
     const found = within({ dataDir }, ({ chain }) => {
       accept(chain, mineOn(chain.tip));
@@ -180,11 +180,11 @@ describe('a data directory that does not fit', () => {
     ['a block in the middle is gone', 'DELETE FROM blocks WHERE height = 2'],
     ['the tip is gone', 'DELETE FROM blocks WHERE id = (SELECT block_id FROM chain_tip)'],
     ['the tip is marked as another block', 'UPDATE chain_tip SET block_id = 2'],
-    ['the hash of the tip is another', `UPDATE chain_tip SET hash = x'00'`],
+    ['the tip\'s hash is wrong', `UPDATE chain_tip SET hash = x'00'`],
     ['there are blocks and no tip', 'DELETE FROM chain_tip'],
     ['a bit of a header flipped', changedHeader('height = 2')],
     ['a bit of the header of the tip flipped', changedHeader('id = (SELECT block_id FROM chain_tip)')],
-  ])('because %s is refused as damaged', (_what, sql) => {
+  ])('is rejected as corrupt if %s', (_what, sql) => {
     const dataDir = temporaryDirectory();
     within({ dataDir }, ({ chain }) => {
       acceptBatch(chain, [...mineChain(chain.tip, 5).blocks, ...mineChain(chain.tip, 4).blocks]);

@@ -10,7 +10,10 @@ import { DatabaseDamagedError } from '../../storage/storage-errors.js';
 import { ChainState } from '../chain-state.js';
 import { ChainStore } from './chain.store.js';
 
-/** The stored chain has another genesis than the configured network. The message says why, as far as that shows. */
+/**
+ * The stored chain's genesis block differs from that of the configured network. The message gives the cause if it can
+ * be determined.
+ */
 export class WrongNetworkError extends Error {
   override readonly name = 'WrongNetworkError';
 
@@ -23,7 +26,7 @@ export class WrongNetworkError extends Error {
   }
 }
 
-/** The stored active chain breaks a checkpoint that was configured after it was accepted. */
+/** The stored active chain conflicts with a block that was pinned later. The CLI recognises this error by its name. */
 export class CheckpointConflictError extends Error {
   override readonly name = 'CheckpointConflictError';
 
@@ -35,25 +38,25 @@ export class CheckpointConflictError extends Error {
   }
 }
 
-/** A chain on disk, and what is in memory of it. */
+/** The store of a chain and its in-memory state. */
 export interface StoredChain {
   readonly store: ChainStore;
   readonly state: ChainState;
 }
 
-/** How far the load of a chain is. */
+/** The progress of loading a chain. */
 export interface LoadProgress {
-  /** The headers of all blocks come first, then the entries of those that the index does not have yet. */
+  /** The current phase: first the headers of all blocks, then the entries of the blocks that are not yet indexed. */
   readonly part: 'headers' | 'entries';
-  /** Blocks. */
+  /** Number of blocks processed in this phase. */
   readonly done: number;
   readonly total: number;
 }
 
 /**
- * Reads the tree and the active tip (the stored one, so that the first seen stays on a tie), and writes the genesis
- * into an empty database.
- * @param nowMs when the genesis "arrives", since the epoch.
+ * Loads the block tree and the stored tip, or writes the genesis block if the database is empty. The tip is not
+ * selected again, so the block seen first still wins a tie.
+ * @param nowMs the arrival time to record for the genesis block, in milliseconds since the epoch.
  * @throws WrongNetworkError, CheckpointConflictError, DatabaseDamagedError
  */
 export function loadChain(database: Database, params: ConsensusParams, nowMs: number): StoredChain {
@@ -64,7 +67,7 @@ export function loadChain(database: Database, params: ConsensusParams, nowMs: nu
   }
 }
 
-/** As loadChain, for as many steps as the caller takes. */
+/** Like loadChain(), but as a generator that yields its progress. */
 export function* chainLoading(
   database: Database,
   params: ConsensusParams,
@@ -117,7 +120,10 @@ function startChain(store: ChainStore, params: ConsensusParams, nowMs: number): 
   return new ChainState(new BlockIndex(node), node);
 }
 
-/** A header whose bits changed on disk has another hash. Each block's is named by its child; where there is none, work shows it. */
+/**
+ * Checks the proof of work of each branch tip. A corrupt header has a different hash, which normally breaks the link
+ * from its child, but a tip has no child.
+ */
 function checkLeaves(tree: BlockIndex, store: ChainStore): void {
   for (const leaf of tree.tips) {
     if (leaf === tree.genesis || isHashBelowTarget(leaf.hash, leaf.bits)) continue;
@@ -125,22 +131,28 @@ function checkLeaves(tree: BlockIndex, store: ChainStore): void {
   }
 }
 
-/** Verdicts that hang on what may have changed since: the checkpoints, and the program that judges. */
+/**
+ * Drops the records of invalid blocks that depend on something that may have changed: the pinned blocks or the program
+ * version.
+ */
 function dropVerdicts(store: ChainStore): void {
   const codes = RULE_CODES.filter((code) => RULES[code] === 'until-restart');
   store.transact(() => store.verdicts.drop(codes, `minichain ${VERSION}, rule set ${RULE_SET}`));
 }
 
-/** What differs, and how to keep the chain. */
+/** Explains why the genesis blocks differ and how to keep the stored chain. */
 function differenceOf(params: ConsensusParams, found: { readonly hash: Hash; readonly bits: number }): string {
   const ruleSet = ruleSetOf(found.hash, params);
   return ruleSet === undefined
-    ? `${settingsOf(params, found)}. To keep this chain, set them as they were when it began, or give --join as then`
+    ? `${settingsOf(params, found)}. To keep this chain, restore the settings or the --join text that it was started with`
     : `It was written under rule set ${ruleSet}, this is minichain ${VERSION} with rule set ${RULE_SET}. ` +
         'To keep this chain, start the minichain that wrote it';
 }
 
-/** A genesis shows its difficulty. The other settings are only part of its hash. */
+/**
+ * Lists the settings that may differ. The difficulty can be read from the genesis block, but the other settings only
+ * affect its hash.
+ */
 function settingsOf(params: ConsensusParams, genesis: { readonly hash: Hash; readonly bits: number }): string {
   const [found, configured] = [difficultyOf(genesis.bits), difficultyOf(params.limitBits)];
   const difficultyChange = `blockchain.difficulty was ${found} and is now ${configured}`;

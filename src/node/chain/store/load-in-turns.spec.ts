@@ -16,20 +16,20 @@ beforeEach(() => {
 });
 afterEach(() => void vi.restoreAllMocks());
 
-describe('a long chain that is loaded', () => {
+describe('loading a long chain', () => {
   let database: Database;
   beforeEach(() => {
     const dataDir = temporaryDirectory();
     const node = openChain({ dataDir });
     acceptBatch(node.chain, mineChain(node.chain.genesis, 9, (index) => [`entry ${index}`]).blocks);
-    // A crash: the index does not have the entries yet.
+    // Simulate a crash before the entries are indexed.
     node.database.close();
     database = openDatabase(dataDir, silent);
   });
   afterEach(() => void database.close());
 
-  it('reports each part, lets others have their turn, and says when it is over', async () => {
-    // Each look at the clock finds 30 ms more.
+  it('reports each phase, yields to the event loop, and signals the end', async () => {
+    // The clock advances by 30 ms each time it is read.
     vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 30));
     const told: (string | undefined)[] = [];
     let turns = 0;
@@ -50,7 +50,7 @@ describe('a long chain that is loaded', () => {
     expect(turns).toBeGreaterThanOrEqual(4);
   });
 
-  it('can be broken off, and loaded again', async () => {
+  it('can be aborted and started again', async () => {
     vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 30));
     const stop = new AbortController();
     const told: (string | undefined)[] = [];
@@ -64,7 +64,7 @@ describe('a long chain that is loaded', () => {
     expect(state.tip.height).toBe(9);
   });
 
-  it('tells nothing where it takes no time, except that it is over, also when it fails', async () => {
+  it('signals only the end if it finishes quickly, even on failure', async () => {
     const told: (string | undefined)[] = [];
     await loadChainInTurns(database, easyParams, 0, (text) => told.push(text));
     const other = createParams({ network: 'other', difficulty: 0 });
@@ -74,7 +74,7 @@ describe('a long chain that is loaded', () => {
   });
 });
 
-it('the log has a line after 2 s, and one for each 10 s more', () => {
+it('logs progress after 2 s and then every 10 s', () => {
   const lines: string[] = [];
   const log = pino({}, { write: (line) => void lines.push((JSON.parse(line) as { msg: string }).msg) });
   const report = loadingLog(log);

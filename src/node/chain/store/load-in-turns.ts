@@ -5,21 +5,21 @@ import type { ConsensusParams } from '../../../consensus/params.js';
 import type { Database } from '../../storage/database.js';
 import { chainLoading, type LoadProgress, type StoredChain } from './load-chain.js';
 
-/** Injection token of the chain that was loaded. */
+/** Injection token for the loaded StoredChain. */
 export const STORED_CHAIN = Symbol('StoredChain');
 
 /**
- * Told in words how far the load of a long chain is, some times a second; last, in any case, `undefined`. The start goes on
- * when a promise that it returns then is settled.
+ * Receives a progress message several times per second while a long chain loads. The last call always passes
+ * `undefined`. If that call returns a promise, start-up waits for it.
  */
 export type LoadingReport = (text: string | undefined) => unknown;
 
 const TURN_MS = 100;
-/** A load that takes less time leaves no line in the log. */
+/** A load that finishes within this time logs nothing. */
 const QUIET_MS = 2_000;
 const LOG_EVERY_MS = 10_000;
 
-/** As loadChain, in turns of the event loop: what is reported can only be written between them. */
+/** Like loadChain(), but yields to the event loop regularly so that the progress reports can be written. */
 export async function loadChainInTurns(
   database: Database,
   params: ConsensusParams,
@@ -41,7 +41,10 @@ export async function loadChainInTurns(
   }
 }
 
-/** Breaks the load off, between two reports: it may take a minute, and nothing is lost by that. */
+/**
+ * Wraps `report` so that `signal` aborts the load at the next report. A load can take a minute, and aborting it loses
+ * nothing.
+ */
 export function untilAborted(signal: AbortSignal, report: LoadingReport): LoadingReport {
   return (text) => {
     if (text !== undefined) signal.throwIfAborted();
@@ -49,7 +52,7 @@ export function untilAborted(signal: AbortSignal, report: LoadingReport): Loadin
   };
 }
 
-/** Reports to the log now and then. */
+/** Returns a LoadingReport that logs the progress at intervals. */
 export function loadingLog(log: Logger): LoadingReport {
   let nextMs = performance.now() + QUIET_MS;
   return (text) => {
@@ -59,7 +62,7 @@ export function loadingLog(log: Logger): LoadingReport {
   };
 }
 
-/** "Loading the chain: headers 45 %, 135,000 of 300,000 blocks" */
+/** Formats progress, for example "Loading the chain: headers 45 %, 135,000 of 300,000 blocks". */
 function describe({ part, done, total }: LoadProgress): string {
   return `Loading the chain: ${part} ${percent(done / total)}, ${count(done)} of ${count(total)} blocks`;
 }

@@ -26,7 +26,7 @@ function treeOf({ chain }: TestChain): string[] {
   return [...all, chain.tip, ...chain.competingTips()].map(fieldsOf);
 }
 
-it('pages of the tree stand in for the headers of old blocks, as long as they are whole', async () => {
+it('loads the same tree from pages, and falls back to the headers if a page is corrupt or missing', async () => {
   const dataDir = temporaryDirectory();
   const clock = new VirtualClock();
   const node = openChain({ dataDir, clock });
@@ -56,7 +56,7 @@ it('pages of the tree stand in for the headers of old blocks, as long as they ar
   file.close();
 });
 
-it('a start does not read the headers that are in pages', async () => {
+it('does not read headers that pages cover at start-up', async () => {
   const dataDir = temporaryDirectory();
   const clock = new VirtualClock();
   const node = openChain({ dataDir, clock });

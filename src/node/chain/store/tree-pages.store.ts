@@ -4,13 +4,13 @@ import { namingDamage } from '../../storage/storage-errors.js';
 import { PAGE, type BlockIndex, type TreePage } from '../block-index.js';
 
 /**
- * Pages of the tree of blocks, so that a start need not read and hash the header of each block. They hold nothing that
- * the blocks do not hold: where one is missing or damaged, the headers are read.
+ * Stores the block tree in pages, so that start-up does not have to read and hash every header. The pages are only a
+ * cache: if one is missing or corrupt, the headers are read instead.
  */
 export class TreePageStore {
   readonly #statements: ReturnType<typeof prepareStatements>;
   readonly #file: string;
-  /** How many are saved. */
+  /** Number of saved pages. */
   #count = 0;
 
   constructor(database: Database) {
@@ -18,7 +18,9 @@ export class TreePageStore {
     this.#statements = prepareStatements(database);
   }
 
-  /** Fills the tree as far as pages go. @returns the first id that is missing there. */
+  /**
+   * Loads pages into the tree up to the first missing or corrupt one. @returns the first block id that was not loaded.
+   */
   loadInto(tree: BlockIndex): number {
     for (;;) {
       const page = namingDamage(this.#file, () => this.#statements.load.get(this.#count));
@@ -28,7 +30,7 @@ export class TreePageStore {
     }
   }
 
-  /** Are there blocks enough for another page? */
+  /** Reports whether the tree has enough unsaved blocks to fill another page. */
   isBehind(tree: BlockIndex): boolean {
     return tree.lastId >= (this.#count + 1) * PAGE;
   }

@@ -3,20 +3,23 @@ import type { RuleCode } from '../../../consensus/rule-error.js';
 import type { Database } from '../../storage/database.js';
 import type { MetaKey } from '../../storage/tables.js';
 
-/** Row of `meta`: the program whose verdicts are stored. */
+/** Key in `meta` for the program version that recorded the invalid blocks. */
 const JUDGE_KEY: MetaKey = 'verdicts_of';
 
-/** Hashes of blocks that break a rule for good, in SQLite, so that none is judged twice. Writes belong into a transaction. */
+/**
+ * Stores the hashes of permanently invalid blocks in SQLite, so that none is validated twice. Writes must run inside a
+ * transaction.
+ */
 export class VerdictStore {
   readonly #statements: ReturnType<typeof prepareStatements>;
-  /** Mostly there are none, and every header of a sync asks. */
+  /** False if the table is known to be empty, as it usually is. This saves one query per header during a sync. */
   #areThereAny = true;
 
   constructor(database: Database) {
     this.#statements = prepareStatements(database);
   }
 
-  /** Why the block was found invalid, if it was. */
+  /** Returns the code of the rule that the block violates, if it is recorded as invalid. */
   codeOf(hash: Hash): RuleCode | undefined {
     return this.#areThereAny ? this.#statements.code.get(hashToBytes(hash)) : undefined;
   }
@@ -27,8 +30,8 @@ export class VerdictStore {
   }
 
   /**
-   * Drops the verdicts with these codes, and all of them where another program (`judge`) gave them: it may have judged by
-   * other rules, or wrongly.
+   * Deletes the records with these codes. Deletes all records if a different program `version` wrote them, because it
+   * may have had other rules or a bug.
    */
   drop(codes: readonly RuleCode[], judge: string): void {
     if (this.#statements.judge.get(JUDGE_KEY) !== judge) {

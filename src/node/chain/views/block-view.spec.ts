@@ -8,7 +8,7 @@ import { blockViewSchema } from './chain-schemas.js';
 const entry = (timestampMs: number) => createDataTransaction('Hällo', timestampMs, (length) => Buffer.alloc(length, 3));
 
 describe('viewBlock', () => {
-  it('has the fields that REST promises', () => {
+  it('has the fields that the REST API documents', () => {
     const coinbase = createCoinbase(5, 18_446_744_073_709_551_615n, 'node-1');
     const header = {
       version: 1,
@@ -59,14 +59,14 @@ describe('viewBlock', () => {
 });
 
 describe('viewTransaction', () => {
-  it('shows every time that the rules allow', () => {
+  it('formats the earliest and latest timestamps that the rules allow', () => {
     expect(viewTransaction(entry(MAX_TIMESTAMP_MS)).timestamp).toBe('9999-12-31T23:59:59.999Z');
     expect(viewTransaction(entry(0)).timestamp).toBe('1970-01-01T00:00:00.000Z');
   });
 });
 
 describe('viewWork', () => {
-  it('is 64 hex digits, so that strings compare as the numbers do', () => {
+  it('returns 64 hex digits, so that the strings sort like the numbers', () => {
     expect(viewWork(255n)).toBe('ff'.padStart(64, '0'));
     expect(viewWork(2n ** 256n - 1n)).toBe('f'.repeat(64));
   });

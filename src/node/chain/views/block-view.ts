@@ -8,7 +8,7 @@ import type { BlockView, TransactionView } from './chain-schemas.js';
 
 /** A block whose transactions are decoded one by one, while the caller iterates. */
 export interface LazyBlockView extends Omit<BlockView, 'transactions'> {
-  /** Can be iterated once. */
+  /** This iterable can be consumed only once. */
   readonly transactions: Iterable<TransactionView>;
 }
 
@@ -27,7 +27,7 @@ export function viewTransaction(transaction: Transaction): TransactionView {
   return { id, kind, data: null, timestamp: null, salt: null, height, miner, extraNonce: String(extraNonce) };
 }
 
-/** @param index height of the block. */
+/** @param index the height of the block. */
 export function viewBlock(block: Omit<OpenedBlock, 'count'>, index: number): LazyBlockView {
   const { header } = block;
   const rest = block.transactions[Symbol.iterator]();
@@ -58,7 +58,7 @@ export function placeOf({ height, hash }: BlockNode): { readonly height: number;
   return { height, hash };
 }
 
-/** Chain work as Bitcoin shows it: 64 hex digits. */
+/** Formats chain work as 64 hex digits, as Bitcoin does. */
 export function viewWork(work: bigint): Hash {
   return work.toString(16).padStart(64, '0');
 }

@@ -43,7 +43,7 @@ describe('block', () => {
     expect(queries.height).toBe(5);
   });
 
-  it('has no confirmations on a side branch, and none at all once its branch has lost', () => {
+  it('has no confirmations on a side branch, including after its branch loses a reorganisation', () => {
     const { genesis } = node.chain;
     const [first, rival] = [mineOn(genesis, ['first']), mineOn(genesis, ['rival'])];
     acceptBatch(node.chain, [first, rival]);
@@ -53,14 +53,14 @@ describe('block', () => {
     expect(queries.block(first.hash)!.confirmations).toBe(0);
   });
 
-  it('is undefined for one that is not stored', () => {
+  it('is undefined if it is not stored', () => {
     expect(queries.block(1)).toBeUndefined();
     expect(queries.block('f'.repeat(64))).toBeUndefined();
   });
 });
 
 describe('page', () => {
-  it('gives the newest blocks, or those from a height up', () => {
+  it('returns the newest blocks, or the blocks from a given height up', () => {
     acceptBatch(node.chain, mineChain(node.chain.genesis, 9).blocks);
     const indexes = (from: number | undefined, limit: number) =>
       [...queries.page({ from, limit }).blocks].map(({ index }) => index);
@@ -72,7 +72,7 @@ describe('page', () => {
     expect(queries.page({ limit: 3 })).toMatchObject({ length: 10, tip: node.chain.tip.hash, from: 7 });
   });
 
-  it('reads a block only when it is taken', () => {
+  it('reads each block only when it is consumed', () => {
     acceptBatch(node.chain, mineChain(node.chain.genesis, 9).blocks);
     const read: string[] = [];
     const { chain } = node;
@@ -94,7 +94,7 @@ describe('page', () => {
     expect(read).toEqual([chain.nodeAt(3)!.hash]);
   });
 
-  it('shows one chain although a reorganisation comes while it is read', () => {
+  it('shows one consistent chain even if a reorganisation happens while it is read', () => {
     const { genesis } = node.chain;
     const old = mineChain(genesis, 4, () => [entry('old')]).blocks;
     acceptBatch(node.chain, old);
@@ -108,10 +108,13 @@ describe('page', () => {
   });
 });
 
-/** Retargets every four blocks towards 10 s; one hash in 16 is good at first. */
+/** Retargets every four blocks towards a 10 s spacing. Initially, one hash in 16 meets the target. */
 const RETARGETING = createParams({ network: 'test', difficulty: 1, retargetInterval: 4, targetSpacingSeconds: 10 });
 
-/** A chain whose first block comes a while after the genesis, and each other one so many seconds after its parent. */
+/**
+ * Builds a chain whose first block is 1,000 s after the genesis block. `seconds` are the intervals of the following
+ * blocks.
+ */
 function chainOf(params: ConsensusParams, ...seconds: readonly number[]): void {
   node.close();
   open({ params });
@@ -124,7 +127,7 @@ function chainOf(params: ConsensusParams, ...seconds: readonly number[]): void {
 const gapsOf = ({ blocks }: Pace): (number | null)[] => blocks.map(({ seconds }) => seconds);
 
 describe('the pace of the chain', () => {
-  it('has no blocks before the first, and no time between them before the second', () => {
+  it('is empty before the first block, and has no interval before the second', () => {
     node.close();
     open({ params: RETARGETING });
     const empty = { averageSeconds: null, targetSpacingSeconds: 10, nextRetarget: 4, staleShare: 0, blocks: [] };
@@ -137,11 +140,11 @@ describe('the pace of the chain', () => {
     expect(paceSchema.parse(pace)).toEqual(pace);
   });
 
-  it('shows that blocks get harder to find where they come too fast', () => {
+  it('shows the difficulty rising when blocks arrive too fast', () => {
     chainOf(RETARGETING, ...Array<number>(11).fill(1));
     const { blocks, nextRetarget } = queries.pace(50);
     const hashes = blocks.map((block) => block.hashes);
-    // The first adjustment counts the time since the genesis; the second makes it four times as hard.
+    // The first retarget includes the long gap after the genesis block. The second quadruples the work.
     expect(hashes.slice(0, 7)).toEqual(Array(7).fill(16));
     expect(hashes[7]).toBe(64);
     expect(hashes[11]).toBe(256);
@@ -156,7 +159,7 @@ describe('the pace of the chain', () => {
     expect(pace).toMatchObject({ averageSeconds: 16, targetSpacingSeconds: null, nextRetarget: null });
   });
 
-  it('is that of the newest blocks of the active chain alone', () => {
+  it('covers only the newest blocks of the active chain', () => {
     chainOf(createParams({ network: 'test', difficulty: 0 }), 5, 5, 5);
     const { chain } = node;
     accept(chain, mineOn(chain.nodeAt(2)!, [], { time: chain.nodeAt(2)!.time + 99 }));

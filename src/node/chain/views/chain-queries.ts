@@ -9,7 +9,7 @@ import { placeOf, viewBlock, type LazyBlockView } from './block-view.js';
 import type { ChainPage, HeaderPage, NetworkView, Pace, StoredBlock } from './chain-schemas.js';
 import type { ChainService } from '../chain.service.js';
 
-/** A page: `from` is the height that it begins at; without it, the page holds the newest. */
+/** Selects a page that starts at height `from`, or the newest blocks if `from` is omitted. */
 export interface PageRequest {
   readonly from?: number | undefined;
   readonly limit: number;
@@ -37,7 +37,7 @@ type Chain = Pick<
 > &
   Pick<ChainService, 'staleShare'>;
 
-/** What every API shows of the chain. */
+/** Builds the views of the chain that all APIs share. */
 export class ChainQueries {
   readonly #chain: Chain;
 
@@ -45,7 +45,10 @@ export class ChainQueries {
     this.#chain = chain;
   }
 
-  /** All that the nodes of a network agree on, enough to derive its genesis; and the two policies of this node alone. */
+  /**
+   * Returns the consensus parameters, which suffice to derive the genesis block, and this node's two local policies.
+   * The field `checkpoints` lists the pinned blocks.
+   */
   network(): NetworkView {
     const { params } = this.#chain;
     const { header, hash } = params.genesis;
@@ -82,21 +85,23 @@ export class ChainQueries {
     return node && { ...this.#view(node), confirmations: this.confirmations(node), final: this.#chain.isFinal(node) };
   }
 
-  /** Header and body as they are hashed and stored. @param id as for block(). */
+  /** Returns the header and body as they are hashed and stored. @param id see block(). */
   blockBytes(id: number | Hash): Buffer | undefined {
     const node = this.#find(id);
     return node && this.#bytes(node);
   }
 
-  /** Blocks from this one to the tip, both counted; 0 for a block off the active chain. */
+  /**
+   * Returns the number of blocks from this one to the tip, inclusive, or 0 for a block that is not on the active chain.
+   */
   confirmations(node: BlockNode): number {
     return this.#chain.isActive(node) ? this.#chain.tip.height - node.height + 1 : 0;
   }
 
   /**
-   * At most `limit` blocks from height `from` up; without `from`, the newest. A thousand full blocks are a gigabyte, so
-   * they are read only as the caller takes them. Which blocks they are is settled now: a reorganisation meanwhile does
-   * not mix two chains, because blocks that leave the active chain stay stored.
+   * Returns at most `limit` blocks from height `from` up, or the newest blocks if `from` is omitted. The blocks are
+   * read lazily, because a thousand full blocks are a gigabyte. They are selected now, and disconnected blocks stay
+   * stored, so a reorganisation during the iteration cannot mix two chains.
    */
   page(request: PageRequest): LazyChainPage {
     const { tip, finalBlock } = this.#chain;
@@ -114,7 +119,7 @@ export class ChainQueries {
     return { length: tip.height + 1, tip: tip.hash, final, from: first, blocks: this.#views(nodes) };
   }
 
-  /** Headers of the active chain, as page() gives its blocks. */
+  /** Returns headers of the active chain, selected like the blocks in page(). */
   headers(request: PageRequest): HeaderPage {
     const { tip } = this.#chain;
     const from = this.#firstOf(request);
@@ -122,7 +127,7 @@ export class ChainQueries {
     return { length: tip.height + 1, tip: tip.hash, from, headers };
   }
 
-  /** How fast the newest `limit` blocks of the active chain came, and how hard each was to find. */
+  /** Returns the interval and difficulty of each of the newest `limit` active blocks. */
   pace(limit: number): Pace {
     const { height } = this.#chain.tip;
     const { retargetInterval, targetSpacingSeconds } = this.#chain.params;
@@ -132,7 +137,7 @@ export class ChainQueries {
     for (let index = first; index <= height; index++) {
       const node = this.#chain.nodeAt(index)!;
       const { time, bits } = node;
-      // The time of the genesis is a part of the rules.
+      // The genesis time is fixed by the rules, so the interval after it means nothing.
       const seconds = before.height === 0 ? null : time - before.time;
       blocks.push({ index, time, seconds, difficulty: difficultyOf(bits), hashes: Number(workOf(bits)) });
       before = node;

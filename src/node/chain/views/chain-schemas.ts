@@ -5,19 +5,18 @@ export const hashSchema = z
   .regex(/^[0-9a-f]{64}$/)
   .meta({ id: 'Hash', description: '32 bytes as hex digits, byte-reversed as Bitcoin shows them.' });
 
-/** A block named by its height and hash. */
+/** A block identified by its height and hash. */
 export const placeSchema = z.object({ height: z.int(), hash: hashSchema });
 
-/** The end of what is final. */
 export const finalBlockSchema = placeSchema
   .nullable()
   .meta({ description: 'The highest block that the members made final; null in a network without members.' });
 
-/** Of one block or entry. */
+/** Whether a block or entry is final. */
 export const isFinalSchema = z
   .boolean()
   .nullable()
-  .meta({ description: 'Have the members made its block final? null in a network without members.' });
+  .meta({ description: 'Whether the members have made the block final; null in a network without members.' });
 
 export const transactionViewSchema = z
   .object({
@@ -27,14 +26,14 @@ export const transactionViewSchema = z
     timestamp: z.iso
       .datetime()
       .nullable()
-      .meta({ description: "The poster's clock, in whole milliseconds; null for a coinbase and a signed entry." }),
+      .meta({ description: 'The time on the submitter\'s clock, in whole milliseconds; null for a coinbase and a signed entry.' }),
     salt: z
       .string()
       .regex(/^([0-9a-f]{2}){0,32}$/)
       .nullable()
       .meta({
         description:
-          'Up to 32 bytes as hex digits; null for a coinbase and a signed entry. Kind, timestamp, salt and data are all that the id of a data entry is the hash of.',
+          'Up to 32 bytes as hex digits; null for a coinbase and a signed entry. The id of a data entry is the hash of its kind, timestamp, salt and data, and nothing else.',
       }),
     author: z
       .string()
@@ -43,16 +42,16 @@ export const transactionViewSchema = z
     publicKey: z
       .string()
       .optional()
-      .meta({ description: 'Signed entry only: the key as a line of OpenSSH, `ssh-ed25519 AAAA...`.' }),
+      .meta({ description: 'Signed entry only: the public key in OpenSSH format, `ssh-ed25519 AAAA...`.' }),
     signatureHex: z
       .string()
       .regex(/^[0-9a-f]{128}$/)
       .optional()
       .meta({
         description:
-          'Signed entry only: the 64 bytes of the signature as hex digits. Kind, key, signature and data are all that the id is the hash of. GET /transactions/:id?format=sig gives the SSH signature.',
+          'Signed entry only: the 64-byte signature as hex digits. The id is the hash of the kind, key, signature and data, and nothing else. GET /transactions/:id?format=sig returns the SSH signature.',
       }),
-    height: z.int().optional().meta({ description: 'Coinbase only: the height that it names.' }),
+    height: z.int().optional().meta({ description: 'Coinbase only: the block height that it states.' }),
     miner: z.string().optional().meta({ description: 'Coinbase only: node id of the miner.' }),
     extraNonce: z.string().optional().meta({ description: 'Coinbase only: a number up to 2^64 - 1, in decimal.' }),
   })
@@ -60,13 +59,13 @@ export const transactionViewSchema = z
 
 export const blockViewSchema = z
   .object({
-    index: z.int().meta({ description: 'Height; the genesis has 0.' }),
+    index: z.int().meta({ description: 'Height; 0 for the genesis block.' }),
     hash: hashSchema,
     previousHash: hashSchema,
     merkleRoot: hashSchema,
     version: z.int(),
     time: z.int().meta({ description: 'Seconds since the epoch.' }),
-    timestamp: z.iso.datetime().meta({ description: '`time` for people.' }),
+    timestamp: z.iso.datetime().meta({ description: '`time` in ISO 8601 format.' }),
     bits: z
       .string()
       .regex(/^[0-9a-f]{8}$/)
@@ -74,29 +73,29 @@ export const blockViewSchema = z
     difficulty: z.number().meta({ description: 'Leading zero hex digits that `bits` requires of the hash.' }),
     nonce: z.int(),
     miner: z.string().meta({ description: "Node id, from the block's coinbase." }),
-    size: z.int().meta({ description: 'Bytes of the whole block.' }),
-    transactions: z.array(transactionViewSchema).meta({ description: 'The coinbase first.' }),
+    size: z.int().meta({ description: 'Size of the whole block in bytes.' }),
+    transactions: z.array(transactionViewSchema).meta({ description: 'The transactions, with the coinbase first.' }),
   })
   .meta({ id: 'Block' });
 
-/** GET /blocks/:id */
+/** The response of GET /blocks/:id. */
 export const storedBlockSchema = blockViewSchema
   .extend({
     confirmations: z
       .int()
-      .meta({ description: 'Blocks from this one to the tip, both counted; 0 for a block off the active chain.' }),
+      .meta({ description: 'Number of blocks from this one to the tip, inclusive; 0 for a block that is not on the active chain.' }),
     final: isFinalSchema,
   })
   .meta({ id: 'StoredBlock' });
 
-/** GET /chain */
+/** The response of GET /chain. */
 export const chainPageSchema = z
   .object({
     length: z.int().meta({ description: 'Number of blocks on the active chain, genesis included.' }),
     tip: hashSchema,
     final: finalBlockSchema,
     from: z.int().meta({ description: 'Height of the first block of the page.' }),
-    blocks: z.array(blockViewSchema).meta({ description: 'By ascending height.' }),
+    blocks: z.array(blockViewSchema).meta({ description: 'The blocks in ascending order of height.' }),
   })
   .meta({ id: 'ChainPage' });
 
@@ -105,32 +104,32 @@ const headerHexSchema = z
   .regex(/^[0-9a-f]{160}$/)
   .meta({ description: 'The 80 bytes of a header as hex digits, in the order in which they are hashed.' });
 
-/** GET /headers */
+/** The response of GET /headers. */
 export const headerPageSchema = z
   .object({
     length: z.int().meta({ description: 'Number of blocks on the active chain, genesis included.' }),
     tip: hashSchema,
     from: z.int().meta({ description: 'Height of the first header of the page.' }),
-    headers: z.array(headerHexSchema).meta({ description: 'By ascending height.' }),
+    headers: z.array(headerHexSchema).meta({ description: 'The headers in ascending order of height.' }),
   })
   .meta({ id: 'HeaderPage' });
 
-/** GET /chain/pace */
+/** The response of GET /chain/pace. */
 export const paceSchema = z
   .object({
     averageSeconds: z
       .number()
       .nullable()
-      .meta({ description: 'Average time between these blocks; null before there are two.' }),
+      .meta({ description: 'Average interval between these blocks, in seconds; null if no interval is known yet.' }),
     targetSpacingSeconds: z
       .int()
       .nullable()
-      .meta({ description: 'The goal that the difficulty is adjusted towards; null where the difficulty is fixed.' }),
+      .meta({ description: 'The interval that the difficulty adjustment aims for; null if the difficulty is fixed.' }),
     nextRetarget: z
       .int()
       .nullable()
-      .meta({ description: 'Height of the next block whose difficulty is adjusted; null where it is fixed.' }),
-    staleShare: z.number().meta({ description: 'Of the blocks that this node has at these heights: 0 to 1.' }),
+      .meta({ description: 'Height of the next block whose difficulty is adjusted; null if the difficulty is fixed.' }),
+    staleShare: z.number().meta({ description: 'Share of this node\'s blocks at these heights that are not on the active chain, from 0 to 1.' }),
     blocks: z
       .array(
         z.object({
@@ -138,22 +137,22 @@ export const paceSchema = z
           time: z.int().meta({ description: "Seconds since the epoch, by the miner's clock." }),
           seconds: z.int().nullable().meta({
             description:
-              "Time since the block before, by the headers: below 0 where the miners' clocks differ. Null for block 1, since nobody mined the genesis.",
+              'Seconds since the previous block, according to the headers. Can be negative if the miners\' clocks differ. Null for block 1, because the genesis block was not mined.',
           }),
           difficulty: z.number().meta({ description: 'Leading zero hex digits that the hash needs.' }),
-          hashes: z.number().meta({ description: 'Expected number of hashes that the block takes.' }),
+          hashes: z.number().meta({ description: 'Expected number of hashes needed to mine the block.' }),
         }),
       )
       .meta({ description: 'The newest blocks of the active chain, by ascending height, without the genesis.' }),
   })
   .meta({ id: 'Pace' });
 
-/** GET /network */
+/** The response of GET /network. */
 export const networkSchema = z
   .object({
-    network: z.string().meta({ description: 'Name; the genesis has it as its miner.' }),
-    ruleSet: z.int().meta({ description: 'Number of the rules in src/consensus/README.md.' }),
-    genesis: hashSchema.meta({ description: 'Hash of block 0, which the fields of this answer determine.' }),
+    network: z.string().meta({ description: 'Name of the network. The genesis block has it in place of a miner.' }),
+    ruleSet: z.int().meta({ description: 'Version of the rule set in src/consensus/README.md.' }),
+    genesis: hashSchema.meta({ description: 'Hash of block 0, which is determined by the fields of this response.' }),
     genesisTime: z.int().meta({ description: 'Time of the genesis, in seconds since the epoch.' }),
     blockVersion: z.int().meta({ description: 'Version of the genesis, and of the blocks that this node mines.' }),
     limitBits: z
@@ -171,25 +170,25 @@ export const networkSchema = z
       .optional()
       .meta({ description: "Present only in a network where a header's time may equal the median time past." }),
     maxBlockTransactions: z.int(),
-    maxDataBytes: z.int().meta({ description: 'Of one entry, as UTF-8.' }),
+    maxDataBytes: z.int().meta({ description: 'Maximum size of an entry\'s data, in UTF-8 bytes.' }),
     maxSaltBytes: z.int(),
-    maxTimestamp: z.iso.datetime().meta({ description: 'The latest timestamp of an entry.' }),
+    maxTimestamp: z.iso.datetime().meta({ description: 'The latest timestamp that an entry may have.' }),
     checkpoints: z
       .array(z.object({ index: z.int().meta({ description: 'Height.' }), hash: hashSchema }))
-      .meta({ description: 'Local policy of this node: hashes that its active chain must have.' }),
+      .meta({ description: 'Local policy of this node: the pinned blocks that its active chain must contain.' }),
     maxReorgDepth: z
       .int()
       .nullable()
-      .meta({ description: 'Local policy of this node: the deepest reorganisation it makes; null = any.' }),
+      .meta({ description: 'Local policy of this node: the maximum depth of a reorganisation, in blocks; null = no limit.' }),
   })
   .meta({ id: 'Network' });
 
-/** A block named by its place in the chain. */
+/** A block identified by its height (`index`) and hash. */
 export const blockReferenceSchema = z.object({ index: z.int().meta({ description: 'Height.' }), hash: hashSchema });
 
-/** A transaction as REST shows it. */
+/** A transaction as the REST API returns it. */
 export type TransactionView = z.infer<typeof transactionViewSchema>;
-/** A block as REST shows it in a list. */
+/** A block as the REST API returns it in a list. */
 export type BlockView = z.infer<typeof blockViewSchema>;
 export type StoredBlock = z.infer<typeof storedBlockSchema>;
 export type ChainPage = z.infer<typeof chainPageSchema>;

@@ -25,7 +25,7 @@ beforeEach(() => {
 
 afterEach(() => node.close());
 
-/** All blocks read, as a client gets them. */
+/** Reads all blocks, giving the response that a client would receive. */
 function whole(forks: LazyForks): Forks {
   const answer = { ...forks, blocks: [...forks.blocks] };
   expect(forksSchema.parse(answer)).toEqual(answer);
@@ -37,7 +37,7 @@ function forks(from?: number, to?: number): Forks {
   return whole(queries.forks(range.from, range.to));
 }
 
-/** The answer as a line: runs as "4-9", blocks as "10" or with their status. */
+/** Summarises a response in one line: runs as "4-9", and blocks as "10" followed by the status unless it is active. */
 function shape({ runs, blocks }: Forks): string {
   const parts = [
     ...runs.map(({ from, to, count }) => ({ at: from, text: `${from}-${to}${count === to - from + 1 ? '' : '?'}` })),
@@ -147,7 +147,7 @@ describe('the tree', () => {
     expect(shape(forks())).toBe('0, 1, 2, 3, 4, 5');
   });
 
-  it('shows a block that was damaged on disk without what is in it', () => {
+  it('shows a corrupt block without its miner and entry count', () => {
     const { blocks } = mineChain(node.chain.genesis, 2, () => ['x']);
     acceptBatch(node.chain, blocks);
     node.database.prepare("UPDATE blocks SET body = x'00' WHERE height = 1").run();
@@ -160,7 +160,7 @@ describe('the tree', () => {
 });
 
 describe('runs', () => {
-  it('stand for long stretches without forks, except just below the tip', () => {
+  it('replace long stretches without forks, except just below the tip', () => {
     acceptBatch(node.chain, mineChain(node.chain.genesis, 40).blocks);
     const tail = Array.from({ length: 20 }, (_, i) => i + 21).join(', ');
     expect(shape(forks())).toBe(`0, 1-20, ${tail}`);
@@ -177,7 +177,7 @@ describe('runs', () => {
     expect(shape(forks(5, 39))).toBe('5-19, 20, 21, 21 side, 22, 23-39');
   });
 
-  it('give every block of a range exactly once, whatever the range', () => {
+  it('cover every block of any range exactly once', () => {
     const { nodes, blocks } = mineChain(node.chain.genesis, 80);
     acceptBatch(node.chain, blocks);
     for (const height of [8, 9, 30, 52]) accept(node.chain, mineOn(nodes[height]!));
@@ -196,7 +196,7 @@ describe('runs', () => {
   });
 });
 
-it('means the newest heights where none are given', () => {
+it('defaults to the newest heights', () => {
   acceptBatch(node.chain, mineChain(node.chain.genesis, 250).blocks);
   expect(queries.range({})).toEqual({ from: 251 - DEFAULT_HEIGHTS, to: 250 });
   expect(queries.range({ from: 7 })).toEqual({ from: 7, to: 250 });

@@ -7,15 +7,17 @@ import type { ChainService } from '../chain.service.js';
 import type { Forks, TreeBlock } from './fork-schemas.js';
 import type { Orphan } from '../orphan-pool.js';
 
-/** Heights of one answer. */
+/** Maximum number of heights in one response. */
 export const MAX_HEIGHTS = 10_000;
 export const DEFAULT_HEIGHTS = 100;
 
-/** A stretch without forks is summarised from this length on, */
+/** Minimum length at which a stretch without forks is summarised as a run. */
 const MIN_RUN = 6;
-/** but not so close to the tip, where readers look. */
+/** Number of the newest active blocks that are never summarised, because readers look at them most. */
 const SHOWN_BELOW_TIP = 20;
-/** Blocks whose miner and number of entries are kept in memory: to read them again means to read the whole block. */
+/**
+ * Maximum number of blocks whose miner and entry count are cached. Reading those again means reading the whole block.
+ */
 const MAX_HEADS = 5_000;
 
 const NO_HASH = '0'.repeat(64);
@@ -27,28 +29,30 @@ type Chain = Pick<
 
 type Head = Pick<TreeBlock, 'miner' | 'entries' | 'receivedMs'>;
 
-/** Heights to show; without `to` up to the highest block, without `from` the newest. */
+/**
+ * The range of heights to show. `to` defaults to the highest block. If `from` is omitted, the newest heights are shown.
+ */
 export interface ForksRequest {
   readonly from?: number | undefined;
   readonly to?: number | undefined;
 }
 
-/** The answer, whose blocks are read one by one, while the caller iterates. */
+/** A Forks response whose blocks are read lazily, as the caller iterates. */
 export interface LazyForks extends Omit<Forks, 'blocks'> {
   readonly blocks: Iterable<TreeBlock>;
 }
 
-/** The tree of blocks, side blocks and orphans included, as APIs show it. */
+/** Builds the API view of the block tree, including side blocks and orphans. */
 export class ForkQueries {
   readonly #chain: Chain;
-  /** By BlockNode.id; oldest first. */
+  /** Cached block summaries by BlockNode.id, oldest first. */
   readonly #heads = new Map<number, Head>();
 
   constructor(chain: Chain) {
     this.#chain = chain;
   }
 
-  /** The heights that a request means, both included. */
+  /** Fills in the defaults of a request. Both ends of the range are inclusive. */
   range({ from, to }: ForksRequest): { readonly from: number; readonly to: number } {
     const top = this.#chain.topHeight;
     if (from === undefined) return { from: Math.max(0, (to ?? top) - DEFAULT_HEIGHTS + 1), to: to ?? top };
@@ -56,8 +60,8 @@ export class ForkQueries {
   }
 
   /**
-   * The blocks of these heights. Which they are is settled now; miner and entries are read while the caller iterates. A
-   * block that turns out to be damaged is shown without them.
+   * Returns the blocks at these heights. The blocks are selected now, but each one's miner and entry count are read as
+   * the caller iterates. Both are null for a corrupt block.
    */
   forks(from: number, to: number): LazyForks {
     const { tip } = this.#chain;
@@ -76,7 +80,7 @@ export class ForkQueries {
     return { tip: { height: tip.height, hash: tip.hash }, from, to, runs, blocks: this.#views(shown, orphans) };
   }
 
-  /** A stored block. @param block the block itself, where it is at hand. */
+  /** Returns the view of a stored block. @param block the decoded block, if the caller has it. */
   view(node: BlockNode, status: TreeBlock['status'], block?: Block): TreeBlock {
     return {
       height: node.height,
@@ -100,7 +104,10 @@ export class ForkQueries {
     yield* orphans.slice(next);
   }
 
-  /** Long stretches of heights that have one block, and whose neighbours have one: a fork is shown with where it begins. */
+  /**
+   * Finds long stretches in which each height and both its neighbours have a single block. Checking the neighbours
+   * keeps the block where a fork begins visible.
+   */
   #runs(from: number, to: number, orphanHeights: ReadonlySet<number>): Forks['runs'] {
     const isSingle = (height: number): boolean =>
       this.#chain.nodesAt(height).length === 1 && !orphanHeights.has(height);
@@ -140,7 +147,7 @@ export class ForkQueries {
       this.#heads.set(node.id, head);
       return head;
     } catch (error) {
-      // Whoever met it has reported it, and it is being fetched again.
+      // The reader has already reported the corrupt block, and it is being fetched again.
       if (error instanceof BlockDamagedError) return { miner: null, entries: null, receivedMs };
       throw error;
     }
@@ -154,7 +161,7 @@ export class ForkQueries {
   }
 }
 
-/** A block whose parent is unknown. */
+/** Returns the view of a block whose parent is unknown. */
 export function viewOrphan({ block, receivedMs }: Pick<Orphan, 'block' | 'receivedMs'>): TreeBlock {
   const [coinbase] = block.transactions;
   return {

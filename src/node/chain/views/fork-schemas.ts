@@ -1,40 +1,40 @@
 import { z } from 'zod';
 import { hashSchema, placeSchema } from './chain-schemas.js';
 
-/** A block in its place in the tree: in GET /forks, and in events. */
+/** A block and its position in the tree, as used in GET /forks and in events. */
 export const treeBlockSchema = z
   .object({
-    height: z.int().meta({ description: 'Of an orphan: what its coinbase says.' }),
+    height: z.int().meta({ description: 'Height. For an orphan, the height that its coinbase states.' }),
     hash: hashSchema,
     previousHash: hashSchema,
     status: z.enum(['active', 'side', 'orphan']).meta({
       description:
-        '`active`: on the active chain; `side`: stored, on another branch; `orphan`: its parent is unknown, and it waits for it in memory.',
+        '`active`: on the active chain; `side`: stored, on another branch; `orphan`: kept in memory until its unknown parent arrives.',
     }),
     miner: z
       .string()
       .nullable()
-      .meta({ description: "Node id, from the block's coinbase; null if it is damaged on this node's disk." }),
+      .meta({ description: 'Node id from the block\'s coinbase; null if the block is corrupt on this node\'s disk.' }),
     entries: z
       .int()
       .nullable()
-      .meta({ description: "Number of its entries; null if it is damaged on this node's disk." }),
+      .meta({ description: 'Number of entries; null if the block is corrupt on this node\'s disk.' }),
     receivedMs: z
       .int()
-      .meta({ description: "When it arrived here: milliseconds since the epoch, by this node's clock." }),
+      .meta({ description: 'Arrival time at this node, in milliseconds since the epoch.' }),
     chainWork: z
       .string()
       .nullable()
-      .meta({ description: 'Expected number of hashes behind it, as 64 hex digits; null for an orphan.' }),
+      .meta({ description: 'Chain work up to this block (expected hashes), as 64 hex digits; null for an orphan.' }),
   })
   .meta({ id: 'TreeBlock' });
 
-/** GET /forks */
+/** The response of GET /forks. */
 export const forksSchema = z
   .object({
-    tip: placeSchema.meta({ description: 'The end of the active chain.' }),
-    from: z.int().meta({ description: 'The lowest height of the answer.' }),
-    to: z.int().meta({ description: 'The highest height of the answer.' }),
+    tip: placeSchema.meta({ description: 'The tip of the active chain.' }),
+    from: z.int().meta({ description: 'The lowest height in the response.' }),
+    to: z.int().meta({ description: 'The highest height in the response.' }),
     runs: z
       .array(
         z.object({
@@ -45,11 +45,11 @@ export const forksSchema = z
       )
       .meta({
         description:
-          'Stretches of the active chain without any other block beside them, by ascending height; their blocks are left out of `blocks`. GET /chain has them.',
+          'Stretches of the active chain without forks, in ascending order of height. Their blocks are omitted from `blocks` and are available from GET /chain.',
       }),
     blocks: z.array(treeBlockSchema).meta({
       description:
-        'All other blocks of these heights: by ascending height, at one height in order of arrival, orphans last.',
+        'All other blocks at these heights, in ascending order of height. Blocks of the same height are in order of arrival, with orphans last.',
     }),
   })
   .meta({ id: 'Forks' });
