@@ -10,7 +10,7 @@ describe('parseAddress', () => {
     ['node-1.example.:9091', 'node-1.example.', 9091],
     ['[::1]:9091', '::1', 9091],
     ['[2001:db8::8:800]:9091', '2001:db8::8:800', 9091],
-  ])('reads %s and writes it back', (text, host, port) => {
+  ])('parses %s and formats it back', (text, host, port) => {
     expect(parseAddress(text)).toEqual({ host, port });
     expect(formatAddress({ host, port })).toBe(text);
   });
@@ -20,12 +20,12 @@ describe('parseAddress', () => {
     ...['::1:9091', '[::1]', '[host]:9091', '[127.0.0.1]:1', '[fe80::1%eth0]:1', '256.0.0.1:1', '1.2.3:1', 'a..b:1'],
     ...['.:1', 'a..:1', '1.2.3.4.:1'],
     ...['-a:1', 'a-:1', 'a b:1', `${'a'.repeat(64)}:1`, `${'a.'.repeat(127)}a:1`.padStart(300, 'a')],
-  ])('refuses %s', (text) => {
+  ])('rejects %s', (text) => {
     expect(parseAddress(text)).toBeUndefined();
   });
 
   it.each(['0.0.0.0:9091', '[::]:9091', '[0:0::0]:9091', '[::ffff:0.0.0.0]:9091'])(
-    'refuses %s: nobody can dial it',
+    'rejects %s, which cannot be dialled',
     (text) => {
       expect(parseAddress(text)).toBeUndefined();
     },
@@ -33,18 +33,18 @@ describe('parseAddress', () => {
 });
 
 describe('isListenHost', () => {
-  it('takes addresses, wildcards and names', () => {
+  it('accepts addresses, wildcards and names', () => {
     expect(['127.0.0.1', '0.0.0.0', '::', '::1', 'localhost'].every((host) => isListenHost(host))).toBe(true);
     expect(['', '[::1]', 'a:1', '300.1.1.1', 'a b'].some((host) => isListenHost(host))).toBe(false);
   });
 });
 
 describe('isLoopback', () => {
-  it.each(['127.0.0.1', '127.9.9.9', '::1', 'localhost', 'localhost.', '::ffff:127.0.0.1'])('%s is', (host) => {
+  it.each(['127.0.0.1', '127.9.9.9', '::1', 'localhost', 'localhost.', '::ffff:127.0.0.1'])('is true for %s', (host) => {
     expect(isLoopback(host)).toBe(true);
   });
   it.each(['10.0.0.1', 'node-1', '128.0.0.1', '::2', 'localhost.example', 'example.org', '1.127.0.0'])(
-    '%s is not',
+    'is false for %s',
     (host) => {
       expect(isLoopback(host)).toBe(false);
     },
@@ -60,5 +60,5 @@ describe('unmapAddress', () => {
     ['::ffff:a00:1', '::ffff:a00:1'],
     ['::ffff:10.0.0.1:80', '::ffff:10.0.0.1:80'],
     ['node-2.example.org', 'node-2.example.org'],
-  ])('%s is %s', (host, expected) => expect(unmapAddress(host)).toBe(expected));
+  ])('maps %s to %s', (host, expected) => expect(unmapAddress(host)).toBe(expected));
 });

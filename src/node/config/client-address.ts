@@ -2,8 +2,9 @@ import { isIPv6 } from 'node:net';
 import { unmapAddress } from './address.js';
 
 /**
- * Whose limits a connection or request counts against; of IPv6 the /64, since one host may own all of it. Undefined
- * for this machine itself: 127.0.0.1 and ::1, from which all its ordinary clients come, and none of a forwarded port.
+ * Returns the key under which a connection or request counts against per-client limits. For IPv6 this is the /64,
+ * because one host may own all of it. Returns undefined for 127.0.0.1 and ::1: ordinary local clients use these
+ * addresses, and clients of a forwarded port do not.
  */
 export function clientOf(address: string): string | undefined {
   const host = unmapAddress(address);

@@ -13,7 +13,7 @@ describe('paramsOf', () => {
     ['BLOCKCHAIN_RETARGET_INTERVAL', '10'],
     ['BLOCKCHAIN_TARGET_SPACING_SECONDS', '60'],
     ['BLOCKCHAIN_MAX_BLOCK_BYTES', '65536'],
-  ])('%s makes another network', (key, value) => {
+  ])('%s changes the genesis block', (key, value) => {
     expect(genesisWith({ [`MINICHAIN_${key}`]: value })).not.toBe(genesisWith({}));
   });
 
@@ -23,7 +23,7 @@ describe('paramsOf', () => {
     ['BLOCKCHAIN_MAX_REORG_DEPTH', '10'],
     ['BLOCKCHAIN_THREADS', '3'],
     ['BLOCKCHAIN_AUTO_MINE', 'false'],
-  ])("%s is a node's own affair", (key, value) => {
+  ])('%s does not change the genesis block', (key, value) => {
     expect(genesisWith({ [`MINICHAIN_${key}`]: value })).toBe(genesisWith({}));
   });
 });

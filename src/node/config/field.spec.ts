@@ -22,7 +22,7 @@ describe('a path in a setting', () => {
     ['../$x', '../$x'],
     ['/./srv/$x', '/./srv/$x'],
     ['data~1', 'data~1'],
-  ])('%s is %s', (text, path) => {
+  ])('reads %s as %s', (text, path) => {
     expect(readUserPath(text, nothing)).toEqual({ path });
   });
 
@@ -35,7 +35,7 @@ describe('a path in a setting', () => {
     ['/srv/${NODE}/data', 'variables are not replaced'],
     ['%APPDATA%/minichain', 'variables are not replaced'],
     ['file:///srv/chain', 'not an address'],
-    // "C:\test\new" between the double quotes of TOML.
+    // This is what TOML makes of "C:\test\new" in double quotes.
     ['C:\test\new', 'write backslashes between single quotes'],
     ['-----BEGIN CERTIFICATE-----\nMIIB', 'not its content'],
     ...(process.platform === 'win32'
@@ -44,20 +44,20 @@ describe('a path in a setting', () => {
           ['C:\\minichain', 'with / between its parts'],
           ['data\\node1', 'with / between its parts'],
         ]),
-  ])('%j is refused', (text, reason) => {
+  ])('rejects %j', (text, reason) => {
     expect(readUserPath(text, nothing)).toEqual({ problem: expect.stringContaining(reason) });
   });
 
-  it.each(['~/old', '"old"', 'a$b', '/srv/$x'])('stops where data is at %s as it was read before', (text) => {
+  it.each(['~/old', '"old"', 'a$b', '/srv/$x'])('refuses to reinterpret %s if data exists at the literal path', (text) => {
     const used = (path: string): boolean => path === text;
     const read = readUserPath(text, used);
-    const [, way] = /: to go on with it, write (.*)$/.exec('problem' in read ? read.problem : '')!;
-    // The same place, and no other meaning.
+    const [, way] = /: to keep using it, write (.*)$/.exec('problem' in read ? read.problem : '')!;
+    // The suggested path names the same location and is unambiguous.
     expect(readUserPath(way!, used)).toEqual({ path: way });
     expect(way!.replace(/^(\.|\/\.)\//, text.startsWith('/') ? '/' : '')).toBe(text);
   });
 
-  it.each(['My%20Old%20Files', 'costs $5'])('takes the folder %s, which is there, by its name', (name) => {
+  it.each(['My%20Old%20Files', 'costs $5'])('takes the name %s literally if that folder exists', (name) => {
     const folder = join(temporaryDirectory(), name);
     expect(readUserPath(`${folder}/data/node1`, nothing)).toEqual({ problem: expect.stringContaining('variables') });
     mkdirSync(folder);
@@ -65,7 +65,7 @@ describe('a path in a setting', () => {
     expect(readUserPath(`${folder}/$USER/node1`, nothing)).toEqual({ problem: expect.stringContaining('variables') });
   });
 
-  it('looks on the disk by itself', () => {
+  it('checks the file system by default', () => {
     const literal = `${temporaryDirectory()}/$chain`;
     expect(readUserPath(literal)).toEqual({ problem: expect.not.stringContaining('there is data') });
     mkdirSync(literal);

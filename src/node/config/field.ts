@@ -4,31 +4,34 @@ import { join, resolve } from 'node:path';
 import { z } from 'zod';
 import { isTable, shown } from './shown.js';
 
-/** One setting: its valid values, its form in the environment, its default and its purpose. */
+/** Describes one setting: its valid values, its syntax in the environment, its default and its documentation. */
 export interface Field<T> {
-  /** Checks a value of the TOML file (or one read from the environment); its messages begin with "must be". */
+  /** Validates a value from the TOML file or the environment. Its error messages begin with "must be". */
   readonly schema: z.ZodType<T>;
-  /** Turns the text of an environment variable into the value that a TOML file would hold, if it can; otherwise keeps it. */
+  /**
+   * Converts the text of an environment variable to the equivalent TOML value. Text that cannot be converted is
+   * returned unchanged.
+   */
   readonly fromText: (text: string) => unknown;
-  /** `required` has no default. */
+  /** The default value, or `required` if there is none. */
   readonly fallback: { readonly kind: 'default'; readonly value: T } | { readonly kind: 'required' };
-  /** How help shows the default. */
+  /** The default as shown in the help. */
   readonly shownFallback: string;
   readonly doc: string;
-  /** Never shown in an error message. */
+  /** Whether the value must be kept out of error messages. */
   readonly secret: boolean;
 }
 
 interface Traits<T> {
   readonly doc: string;
-  /** Left out = required. */
+  /** The default value. If omitted, the setting is required. */
   readonly default?: T;
-  /** Shown in place of the default's own text. */
+  /** Text that the help shows instead of the default value. */
   readonly shownDefault?: string;
   readonly secret?: boolean;
 }
 
-/** The type of the values of a field. */
+/** The value type of a Field. */
 export type ValueOf<F> = F extends Field<infer T> ? T : never;
 
 export function wholeNumber(low: number, high: number, traits: Traits<number>): Field<number> {
@@ -44,7 +47,7 @@ export function wholeNumberOrZero(low: number, high: number, traits: Traits<numb
 }
 
 export function flag(traits: Traits<boolean>): Field<boolean> {
-  // PowerShell makes "False" of $false.
+  // Ignore case, because PowerShell converts $false to "False".
   const fromText = (text: string): unknown => {
     const word = text.trim().toLowerCase();
     return word === 'true' ? true : word === 'false' ? false : text;
@@ -58,12 +61,16 @@ export function oneOf<const T extends string>(values: readonly T[], traits: Trai
   return field(z.enum(values, { error }), (text) => text, traits);
 }
 
-/** A string that `isValid`; `expected` finishes the sentence "must be ...". */
+/** A string setting that must satisfy `isValid`. `expected` completes the sentence "must be ...". */
 export function text(expected: string, isValid: (value: string) => boolean, traits: Traits<string>): Field<string> {
   return field(textSchema(expected, isValid), (value) => value, traits);
 }
 
-/** A path, read by readUserPath. @param file that a directory holds if it is in use; undefined for the path of a file. */
+/**
+ * A path setting, parsed by readUserPath().
+ * @param file for a directory, the name of a file whose presence shows that the directory is in use. Pass undefined if
+ * the setting is the path of a file.
+ */
 export function path(file: string | undefined, traits: Traits<string>): Field<string> {
   const isUsed = (at: string): boolean => existsSync(file === undefined ? at : join(at, file));
   const schema = z.string({ error: 'must be a path' }).transform((given, context) => {
@@ -75,22 +82,26 @@ export function path(file: string | undefined, traits: Traits<string>): Field<st
   return field(schema, (value) => value, traits);
 }
 
-/** A path as the system takes it, or the end of a sentence that begins with the setting and says what is wrong. */
+/** Either a usable path or a problem, phrased to follow the setting's name in an error message. */
 type UserPath = { readonly path: string } | { readonly problem: string };
 
-/** ./, ../ and /./ at the beginning. */
+/** A path that starts with ./, ../ or /./ is taken literally. */
 const AS_IT_IS = /^(?:\/\.|\.\.?)\//;
 const QUOTED = /^(["'])(.*)\1$/s;
 const HOME = /^(?:~|\$HOME|\$\{HOME\})(?=\/|$)/;
 const VARIABLE = /\$\{?\w|%\w+%/;
-/** Up to the last folder with such a name. If it is there, it has this name, as My%20Old%20Files does. */
+/**
+ * Matches a path up to the last folder whose name looks like a variable. If that folder exists, the name is literal, as
+ * in My%20Old%20Files.
+ */
 const WITH_VARIABLE = /^.*(?:\$\{?\w|%\w+%)[^/\\]*[/\\]/s;
 const CONTROL = /\p{Cc}/u;
 
 /**
- * Reads a path as people write it in a setting: no shell has replaced `~` and `$HOME`, and `docker --env-file` keeps quotes. What would
- * make a directory with an odd name is refused. A path that begins with ./ or /./ is taken as it is.
- * @param isUsed whether something that must not be lost stands at a path.
+ * Parses a path as users write it in a setting. It expands `~` and `$HOME`, which no shell has done, and removes the
+ * quotes that `docker --env-file` keeps. It rejects text that would create an oddly named directory. A path that starts
+ * with ./ or /./ is taken literally.
+ * @param isUsed reports whether data that must not be lost exists at a path.
  */
 export function readUserPath(text: string, isUsed: (path: string) => boolean = existsSync): UserPath {
   if (AS_IT_IS.test(text)) return { path: text };
@@ -99,7 +110,7 @@ export function readUserPath(text: string, isUsed: (path: string) => boolean = e
   if (text.includes('\0') || !isUsed(text)) return read;
   const meaning = 'path' in read ? `means ${read.path} now` : read.problem;
   return {
-    problem: `${meaning}, but there is data in ${resolve(text)}: to go on with it, write ${text.startsWith('/') ? '/.' : './'}${text}`,
+    problem: `${meaning}, but there is data in ${resolve(text)}: to keep using it, write ${text.startsWith('/') ? '/.' : './'}${text}`,
   };
 }
 
@@ -123,7 +134,10 @@ function interpretPath(text: string): UserPath {
   return { path: inner };
 }
 
-/** A list of texts that `isValid`. In the environment: separated by commas, empty for none. */
+/**
+ * A list of strings that must each satisfy `isValid`. In the environment, the list is comma-separated, and an empty
+ * value is an empty list.
+ */
 export function textList(
   expected: string,
   isValid: (value: string) => boolean,
@@ -133,14 +147,14 @@ export function textList(
   return field(schema, listFromText, traits);
 }
 
-/** Pairs of an environment variable, in which a key can be there twice. */
+/** Key-value pairs from an environment variable. Unlike a TOML table, they may repeat a key. */
 class Pairs {
   constructor(readonly entries: readonly (readonly [string, unknown])[]) {}
 }
 
 /**
- * A table with whole numbers as keys. In the environment: `5=abc,7=def`, empty for none.
- * @param read the value as it is meant, or undefined for a wrong one; `expected` names a right one.
+ * A table with integer keys. In the environment it is written as `5=abc,7=def`, and an empty value is an empty table.
+ * @param read returns the normalised value, or undefined if it is invalid. `expected` describes a valid value.
  */
 export function textByNumber(
   low: number,
@@ -173,7 +187,7 @@ export function textByNumber(
   return field(schema, tableFromText, traits);
 }
 
-/** The same field, but optional: undefined when it is not given. */
+/** Makes a field optional, with undefined as its default. */
 export function optional<T>(given: Field<T>): Field<T | undefined> {
   return { ...given, fallback: { kind: 'default', value: undefined }, shownFallback: 'none' };
 }
@@ -193,7 +207,7 @@ function textSchema(expected: string, isValid: (value: string) => boolean): z.Zo
   return z.string({ error }).refine(isValid, { error });
 }
 
-/** `set PORT=8091 && ...` of Windows leaves a blank at the end. */
+/** Allows surrounding spaces, because `set PORT=8091 && ...` on Windows leaves a trailing one. */
 function numberFromText(value: string): unknown {
   return /^\s*-?\d{1,15}\s*$/.test(value) ? Number(value) : value;
 }

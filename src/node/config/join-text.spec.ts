@@ -17,7 +17,7 @@ describe('the text for --join', () => {
     ['a difficulty', { BLOCKCHAIN_DIFFICULTY: '2' }, /:9091\/minichain\/difficulty-2\/[0-9a-f]{8}$/],
     ['fast blocks', { BLOCKCHAIN_FAST_BLOCKS: 'true' }, /:9091\/minichain\/fast-true\/[0-9a-f]{8}$/],
     [
-      'all that makes a genesis',
+      'every setting that affects the genesis block',
       {
         NETWORK_NAME: 'a.b-c_d',
         BLOCKCHAIN_DIFFICULTY: '3',
@@ -35,11 +35,11 @@ describe('the text for --join', () => {
     const joined = join(text);
     expect(paramsOf(joined).genesis.hash).toBe(paramsOf(config).genesis.hash);
     expect(joined.network.bootstrapNodes).toEqual([ADDRESS]);
-    // Also beside the settings of that network, in any order of sources.
+    // The text also works if the same network settings are configured as well.
     expect(join(text, { ...NODE, ...env }).blockchain).toEqual(config.blockchain);
   });
 
-  it('stays readable: people keep it', () => {
+  it('keeps its format, because users save it', () => {
     const config = join(`${ADDRESS}/our-log/difficulty-5/c0ac5e79`);
     expect([config.network.name, config.blockchain.difficulty]).toEqual(['our-log', 5]);
   });
@@ -66,7 +66,7 @@ describe('the text for --join', () => {
     expect(join('b:9091', env).network.bootstrapNodes).toEqual(['b:9091']);
   });
 
-  it('says nothing of the network if it is an address alone', () => {
+  it('leaves the network settings alone if it is only an address', () => {
     expect(join(ADDRESS, OWN).network.name).toBe('our-log');
   });
 
@@ -77,7 +77,7 @@ describe('the text for --join', () => {
     ]);
   });
 
-  it('is refused at every place where it was cut off or changed', () => {
+  it('is rejected wherever it was truncated or altered', () => {
     const text = formatJoin(ADDRESS, parseConfig({ env: OWN }));
     for (let length = ADDRESS.length + 2; length < text.length; length++) {
       expect([length, problems(text.slice(0, length))]).toEqual([
@@ -96,19 +96,19 @@ describe('the text for --join', () => {
     expect(problems('')).toEqual([expect.stringContaining('copy the whole line')]);
   });
 
-  it('may have parts of later versions, if the genesis is right without them', () => {
+  it('may contain parts from later versions if the genesis block matches without them', () => {
     const text = formatJoin(ADDRESS, parseConfig({ env: OWN }));
     expect(join(text.replace('/difficulty', '/later-part/difficulty')).blockchain.difficulty).toBe(5);
   });
 
-  it('must not contradict the settings: names both places', () => {
+  it('is rejected if it contradicts a setting, and the error names both sources', () => {
     const text = formatJoin(ADDRESS, parseConfig({ env: OWN }));
     const toml = '[network]\nname = "x"\n[blockchain]\ndifficulty = 6\n';
     expect(problemsOf({ toml, source: 'f.toml', env: NODE, flags: { join: text } })).toEqual([
       'f.toml: network.name: is "x", but the network of --join has "our-log": remove one of the two',
       'f.toml: blockchain.difficulty: is 6, but the network of --join has 5: remove one of the two',
     ]);
-    // A wrong setting has one sentence, not two.
+    // An invalid setting produces one message, not two.
     expect(problems(text, { ...NODE, MINICHAIN_BLOCKCHAIN_DIFFICULTY: 'x' })).toHaveLength(1);
   });
 });
@@ -116,12 +116,12 @@ describe('the text for --join', () => {
 describe('--open', () => {
   const opened = (env: Record<string, string>) => parseConfig({ env: { ...NODE, ...env }, flags: { open: true } }).node;
 
-  it('opens the port for other nodes, and REST not', () => {
+  it('opens the peer port but not the REST port', () => {
     expect(opened({})).toMatchObject({ p2pHost: '0.0.0.0', httpHost: '127.0.0.1' });
     expect(opened({ MINICHAIN_NODE_P2P_HOST: '10.0.0.1' })).toMatchObject({ p2pHost: '10.0.0.1' });
   });
 
-  it('contradicts a node that listens on loopback, unless that says where others reach it', () => {
+  it('conflicts with a loopback p2p_host unless an advertised address is set', () => {
     const env = { ...NODE, MINICHAIN_NODE_P2P_HOST: '127.0.0.1' };
     expect(problemsOf({ env, flags: { open: true } })).toEqual([
       'MINICHAIN_NODE_P2P_HOST: is "127.0.0.1", where no other machine can connect, but --open is given: remove one of the two, or set node.advertised_address',

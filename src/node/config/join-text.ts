@@ -11,7 +11,10 @@ const GENESIS_DIGITS = 8;
 const P2P_PORT = settingOf('p2p_port');
 const BOOTSTRAP_NODES = settingOf('bootstrap_nodes');
 
-/** The settings that make a genesis, by the word that stands before their value; the name of the network has none. */
+/**
+ * The settings that determine the genesis block, keyed by the word that precedes their value in a join text. The
+ * network name has no word.
+ */
 const WORDS: ReadonlyMap<string, Setting> = new Map(
   Object.entries({
     '': 'name',
@@ -24,16 +27,16 @@ const WORDS: ReadonlyMap<string, Setting> = new Map(
 );
 
 /**
- * What `minichain start --open` prints for others, and `--join` takes: where a node is, and what makes the genesis of its
- * network, as far as that is not the default.
+ * Formats the join text that `minichain start --open` prints and `--join` accepts. It contains the node's address and
+ * any non-default settings that determine the genesis block.
  *
- *     192.168.1.5:9091
- *     192.168.1.5:9091/our-log/difficulty-5/c0ac5e79
- *     192.168.1.5:9091/our-log/difficulty-1/fast-true/0e1db1a7
+ * - `192.168.1.5:9091`
+ * - `192.168.1.5:9091/our-log/difficulty-5/c0ac5e79`
+ * - `192.168.1.5:9091/our-log/difficulty-1/fast-true/0e1db1a7`
  *
- * No shell and no chat program changes these characters. (zsh would take an IPv6 host in brackets for a pattern, so it has
- * none.) The last part begins the hash of the genesis: a text that was damaged on its way leads to another one. Readers
- * skip parts that they do not know, and that hash tells them whether they may: so there can be new ones.
+ * Shells and chat programs leave these characters alone. An IPv6 host has no brackets, because zsh would treat them as
+ * a pattern. The last part is the start of the genesis hash, which detects a text that was altered in transit. Parsers
+ * skip unknown parts and rely on that hash to detect whether they mattered, so new parts can be added.
  */
 export function formatJoin(address: string, config: NodeConfig): string {
   const parts = [...WORDS].flatMap(([word, setting]) => {
@@ -46,17 +49,17 @@ export function formatJoin(address: string, config: NodeConfig): string {
   return [plain, ...parts, paramsOf(config).genesis.hash.slice(0, GENESIS_DIGITS)].join('/');
 }
 
-/** What a text for --join says. */
+/** A parsed join text. */
 interface JoinText {
-  /** "host:port" */
+  /** The node's address as "host:port". */
   readonly address: string;
-  /** undefined = it does not say which network that is. */
+  /** The network's settings and the start of its genesis hash, or undefined if the text is only an address. */
   readonly network?: { readonly values: ReadonlyMap<Setting, unknown>; readonly genesisStart: string };
 }
 
-/** Undefined when the text is damaged. */
+/** Parses a join text. Returns undefined if it is malformed. */
 function readJoin(text: string): JoinText | undefined {
-  // A chat program may have made a link of it, and its sender a sentence.
+  // A chat program may have turned the text into a link, and the sender may have added punctuation.
   const [place = '', ...parts] = text
     .trim()
     .replace(/^https?:\/\//, '')
@@ -79,14 +82,17 @@ function readJoin(text: string): JoinText | undefined {
   return isWhole ? { address, network: { values, genesisStart } } : undefined;
 }
 
-/** A port may be missing, and the brackets of an IPv6 host if there is a port. */
+/** Parses the address part. The port may be omitted. If it is present, an IPv6 host may omit its brackets. */
 function readPlace(place: string): string | undefined {
   const [, host, port] = /^([^[]*:[^[]*):(\d+)$/.exec(place) ?? [];
   const candidates = [place, `[${host}]:${port}`, `${place}:${String(defaultOf(P2P_PORT))}`];
   return candidates.find((candidate) => parseAddress(candidate) !== undefined);
 }
 
-/** Puts what `--join text` says into `given`, and into `problems` what is wrong with it or contradicts what is there. */
+/**
+ * Adds the settings from `--join text` to `given`. A malformed text, or a conflict with a setting already given, is
+ * added to `problems`.
+ */
 export function applyJoin(text: string, given: GivenSettings, problems: string[]): JoinText | undefined {
   const join = readJoin(text);
   if (join === undefined) {
@@ -109,10 +115,13 @@ export function applyJoin(text: string, given: GivenSettings, problems: string[]
   return join;
 }
 
-/** What is wrong with a text whose settings have made this configuration; undefined if nothing is. */
+/**
+ * Checks that the resulting configuration has the genesis hash in the join text. Returns the problem, or undefined if
+ * it matches.
+ */
 export function findJoinProblem({ network }: JoinText, config: NodeConfig): string | undefined {
   if (network === undefined || paramsOf(config).genesis.hash.startsWith(network.genesisStart)) return undefined;
-  return `${PLACE}: minichain ${VERSION} can make no such network: copy the whole line again, or install the version of the node that printed it`;
+  return `${PLACE}: minichain ${VERSION} cannot create this network: copy the whole line again, or install the version of the node that printed it`;
 }
 
 function settingOf(key: string): Setting {

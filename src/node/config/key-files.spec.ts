@@ -42,11 +42,11 @@ function file(name: string, text: string): string {
 }
 
 describe('[network.tls]', () => {
-  it('off by default', () => {
+  it('is off by default', () => {
     expect(parse({}).network.tls).toBeUndefined();
   });
 
-  it('is read from a file as from the environment', () => {
+  it('is read the same way from a file and from the environment', () => {
     const lines = Object.entries(own).map(
       ([name, path]) => `${name.replace('NETWORK_TLS_', '').toLowerCase()} = ${JSON.stringify(path)}`,
     );
@@ -57,7 +57,7 @@ describe('[network.tls]', () => {
     expect(network.tls!.cert).toBe(parse(own).network.tls!.cert);
   });
 
-  it('shows its key in no dump of the configuration', () => {
+  it('keeps its key out of dumps of the configuration', () => {
     const config = parse(own);
     const pem = String(config.network.tls!.key.export({ type: 'pkcs8', format: 'pem' }));
     const secret = pem.split('\n')[1]!;
@@ -70,14 +70,14 @@ describe('[network.tls]', () => {
       ['CA', 'KEY'],
       'MINICHAIN_NETWORK_TLS_CERT: ca, cert and key are given together or not at all; ca and key are missing',
     ],
-  ])('wants all three: without %s', (left, expected) => {
+  ])('requires all three files: without %s', (left, expected) => {
     const rest = Object.fromEntries(
       Object.entries(own).filter(([name]) => !left.includes(name.replace('NETWORK_TLS_', ''))),
     );
     expect(problems(rest)).toEqual([expected]);
   });
 
-  it('names all files that are of no use, at once, and shows nothing of what is in them', () => {
+  it('reports all unusable files together, without showing their content', () => {
     expect(
       problems({
         NETWORK_TLS_CA: join(directory, 'none'),
@@ -91,14 +91,14 @@ describe('[network.tls]', () => {
     ]);
   });
 
-  it('tells of a file that cannot be read', () => {
+  it('reports a file that cannot be read', () => {
     const path = `${file('no-directory', 'x')}/key.pem`;
     expect(problems({ ...own, NETWORK_TLS_KEY: path })).toEqual([
       `MINICHAIN_NETWORK_TLS_KEY: "${path}" cannot be read (ENOTDIR)`,
     ]);
   });
 
-  it('refuses what does not belong together', () => {
+  it('rejects files that do not belong together', () => {
     expect(problems({ ...own, NETWORK_TLS_KEY: others['NETWORK_TLS_KEY']! })).toEqual([
       'MINICHAIN_NETWORK_TLS_KEY: is not the key of the certificate in network.tls.cert',
     ]);
@@ -110,7 +110,7 @@ describe('[network.tls]', () => {
     ]);
   });
 
-  it('refuses files of the wrong kind', () => {
+  it('rejects files of the wrong kind', () => {
     const { NETWORK_TLS_CA: ca, NETWORK_TLS_CERT: cert, NETWORK_TLS_KEY: key } = own;
     const [first] = problems({ NETWORK_TLS_CA: cert!, NETWORK_TLS_CERT: cert!, NETWORK_TLS_KEY: key! });
     expect(first).toContain("contains a certificate that is not an authority's");
@@ -126,7 +126,7 @@ describe('[network.tls]', () => {
     expect(problems({ ...own, NETWORK_TLS_KEY: locked })[0]).toContain('is protected by a passphrase');
   });
 
-  it('shows nothing of a key that was given in place of its path', () => {
+  it('does not show a key that was given instead of its path', () => {
     const pem = readFileSync(own['NETWORK_TLS_KEY']!, 'utf8');
     for (const given of [pem, Buffer.from(pem).toString('base64'), pem.replaceAll(/-----[^-]+-----|\n/g, '')]) {
       expect(problems({ ...own, NETWORK_TLS_KEY: given })).toEqual([
@@ -135,7 +135,7 @@ describe('[network.tls]', () => {
     }
   });
 
-  it('says how its section is written', () => {
+  it('explains how to write its section header', () => {
     const toml = '[node]\nnode_id = "a"\n[tls]\nca = "x"\n';
     expect(() => parseConfig({ toml, source: 'f.toml' })).toThrow('f.toml: [tls]: is written as [network.tls]');
     expect(() =>
@@ -157,13 +157,13 @@ describe('witness.key', () => {
   const toml = (key: string, name = 'members'): string =>
     `[node]\nnode_id = "a"\n[network]\nname = "${name}"\n[witness]\nkey = ${JSON.stringify(key)}\n`;
 
-  it('reads the key of a witness, and shows it to nobody', () => {
+  it('reads a witness\'s key without exposing the private part', () => {
     const { witness } = parseConfig({ toml: toml(path) });
     expect(Buffer.from(witness.key!.publicKey)).toEqual(testKey('alice').publicKey);
     expect(Object.keys(witness.key!)).toEqual(['publicKey', 'sign']);
   });
 
-  it('names what keeps a witness from signing, and the way out', () => {
+  it('explains why a key cannot be used and how to fix it', () => {
     expect(problemsOf({ toml: toml(path, 'minichain') })).toEqual([expect.stringContaining('set network.name')]);
     expect(problemsOf({ toml: toml(`${path}.pub`) })).toEqual([expect.stringContaining('does not exist')]);
     expect(problemsOf({ toml: toml(keyFileOf(testKey('alice'))) })).toEqual([

@@ -9,16 +9,16 @@ import { whyUnreadable } from './wording.js';
 const KEYS = ['ca', 'cert', 'key'] as const;
 type TlsKey = (typeof KEYS)[number];
 
-/** A longer text is probably a key given by mistake, which must not be shown. A P-256 key takes 184 characters. */
+/** A longer value is probably a key given by mistake, and must not be shown. A P-256 key is 184 characters long. */
 const MAX_PATH_CHARS = 150;
 
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
 /**
- * Reads the files of `[network.tls]` and checks that they belong together: the certificate names this node, the
- * authority issued it, the key is its own. Adds every mistake to `problems`, and never shows the content of a file.
- * @param place where a key is given, for messages; undefined when it is not.
- * @returns undefined when mTLS is off, or something is wrong.
+ * Reads the files of `[network.tls]` and checks that they belong together: the certificate must name this node, be
+ * issued by the authority and match the key. Adds every error to `problems` without showing any file's content.
+ * @param place returns where a setting was given, for messages, or undefined if it was not given.
+ * @returns undefined if mTLS is off or a file cannot be used.
  */
 export function readTls(
   paths: Partial<Record<TlsKey, string | undefined>>,
@@ -66,8 +66,8 @@ export function readTls(
 }
 
 /**
- * Reads the file of `witness.key`. Adds what is wrong with it to `problems`, and never shows its content.
- * @param place where it is given, for messages.
+ * Reads the file named by `witness.key`. Adds any error to `problems` without showing the file's content.
+ * @param place where the setting was given, for messages.
  */
 export function readWitnessKey(
   path: string | undefined,
@@ -83,7 +83,8 @@ export function readWitnessKey(
     const reason = whyOpenToOthers(path);
     if (reason !== undefined) return refuse(`is not used, because ${reason}`);
     if (network !== DEFAULT_NETWORK) return key;
-    // Two test networks share their genesis: a witness of both would seem to sign two blocks of one height.
+    // Networks with the default name can share a genesis block, so a witness of two of them would appear to sign two
+    // blocks at one height.
     problems.push(
       `${place}: needs a network with a name of its own: set network.name (is "${network}", as in all tests)`,
     );
@@ -93,7 +94,7 @@ export function readWitnessKey(
   }
 }
 
-/** Was a key given in place of its path? Then it must not be shown. */
+/** Reports whether a key was given instead of its path. If so, adds a problem that does not show the value. */
 function isContent(path: string, place: string | undefined, problems: string[]): boolean {
   const isKey = path.includes('-----BEGIN') || path.length > MAX_PATH_CHARS;
   if (isKey) problems.push(`${place}: must be the path of a file, not its content`);
@@ -135,7 +136,10 @@ function readKey(pem: string): KeyObject {
   }
 }
 
-/** Does a chain of signatures lead from the first certificate, through others of its file, to an authority? */
+/**
+ * Reports whether a chain of signatures leads from the first certificate, through the others in its file, to an
+ * authority.
+ */
 function isIssuedBy(chain: readonly X509Certificate[], authorities: readonly X509Certificate[]): boolean {
   let current = chain[0]!;
   const intermediates = new Set(chain.slice(1));

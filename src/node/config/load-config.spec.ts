@@ -27,14 +27,14 @@ difficulty = 2
 auto_mine = false
 `;
 
-/** The problems of one line of TOML in the section given, beside a node id. */
+/** Returns the problems of a file that has a node id and `line` in the given section. */
 function problemsIn(section: string, line: string): readonly string[] {
   const toml = section === 'node' ? `${MINIMAL}${line}\n` : `${MINIMAL}[${section}]\n${line}\n`;
   return problemsOf({ toml, source: 'f.toml' });
 }
 
 describe('parseConfig', () => {
-  it('takes a file with the usual settings', () => {
+  it('accepts a file with the usual settings', () => {
     const config = parseConfig({ toml: USUAL_TOML });
     expect(config.node).toMatchObject({ nodeId: 'node-1', httpPort: 8091, p2pPort: 9091, dataDir: 'data/node-1' });
     expect(config.network.bootstrapNodes).toEqual(['127.0.0.1:9092', '127.0.0.1:9093']);
@@ -42,7 +42,7 @@ describe('parseConfig', () => {
     expect(config.blockchain).toMatchObject({ difficulty: 2, autoMine: false });
   });
 
-  it('fills in safe defaults and freezes all of it', () => {
+  it('fills in safe defaults and freezes the result', () => {
     const config = parseConfig({ toml: MINIMAL });
     expect(config).toMatchObject({
       node: { httpHost: '127.0.0.1', p2pHost: '127.0.0.1', advertisedAddress: undefined, logFormat: 'pretty' },
@@ -60,7 +60,7 @@ describe('parseConfig', () => {
     expect(body.length).toBeLessThan(parseConfig({ toml: MINIMAL }).http.bodyLimitBytes);
   });
 
-  it('reads everything off the environment alone', () => {
+  it('can read everything from the environment', () => {
     const config = parseConfig({
       env: {
         PATH: '/bin',
@@ -82,7 +82,7 @@ describe('parseConfig', () => {
     expect(config.http).toMatchObject({ writeToken: 's3cret', corsOrigins: ['*'] });
   });
 
-  it('lets the environment win, also over a mistake of the file, and with an empty list', () => {
+  it('lets the environment override the file, including an invalid value and with an empty list', () => {
     const toml = `${USUAL_TOML}threads = "many"`;
     const env = { MINICHAIN_BLOCKCHAIN_THREADS: '2', MINICHAIN_NETWORK_BOOTSTRAP_NODES: '' };
     const config = parseConfig({ toml, env });
@@ -90,16 +90,16 @@ describe('parseConfig', () => {
     expect(config.network.bootstrapNodes).toEqual([]);
   });
 
-  it('knows a variable for every key', () => {
+  it('has an environment variable for every key', () => {
     for (const { variable, key, section } of SETTINGS) {
-      // A file of network.tls is missing its two companions, and is not there.
-      // Nor are members.txt and the network's own name.
+      // A network.tls setting has two problems: the other two files are not set, and its own file does not exist. So
+      // has members.list: its file does not exist, and the network has the default name.
       const count = key === 'data_dir' ? 0 : section === 'network.tls' || variable === 'MINICHAIN_MEMBERS_LIST' ? 2 : 1;
       expect(problemsOf({ toml: MINIMAL, env: { [variable]: 'ü' } }), `${section}.${key}`).toHaveLength(count);
     }
   });
 
-  it('shows no name as it is that could steer a terminal, or is without end', () => {
+  it('escapes control characters in names and truncates long names', () => {
     expect(problemsOf({ toml: MINIMAL, env: { 'MINICHAIN_\u001b[2J\u009b\u007f': '1' } })).toEqual([
       '"MINICHAIN_\\u001b[2J\\u009b\\u007f": no setting has this name',
     ]);
@@ -107,13 +107,13 @@ describe('parseConfig', () => {
     expect(problem!.length).toBeLessThan(300);
   });
 
-  it('reads checkpoints from their own table', () => {
+  it('reads pinned blocks from their own table', () => {
     const config = parseConfig({ toml: `${MINIMAL}[blockchain.checkpoints]\n10 = "${HASH}"\n200 = "${HASH}"` });
     expect([...config.blockchain.checkpoints.keys()]).toEqual([10, 200]);
     expect(paramsOf(config).checkpoints.get(200)).toBe(HASH);
   });
 
-  it('names all mistakes at once, each with its place', () => {
+  it('reports all errors together, each with its source', () => {
     const toml =
       '[node]\nhttp_port = 70000\n[network]\nmax_peers = "ten"\nbootstrap_nodes = ["a:1", "b", 3]\n[minig]\n';
     const env = { MINICHAIN_BLOCKCHAIN_DIFFICULTY: 'high', MINICHAIN_NODE_HTTP_PROT: '1', MINICHAIN_NODE_P2P_PORT: '' };
@@ -191,16 +191,16 @@ describe('parseConfig', () => {
     [
       'node',
       'http_host = "0.0.0.0"\n[http]\nwrite_token = "x"\n[lab]\nenabled = true\n[class]\nport = 8080',
-      'f.toml: class.port: whoever reaches the REST API could read the names of the guests',
+      'f.toml: class.port: anyone who can reach the REST API could read the names of the guests',
     ],
     ['http', 'cors_origins = ["example.org/"]', 'f.toml: http.cors_origins[0]: must be "*" or an origin such as'],
-  ])('refuses [%s] %s', (section, line, expected) => {
+  ])('rejects [%s] %s', (section, line, expected) => {
     const problems = problemsIn(section, line);
     expect(problems).toHaveLength(1);
     expect(problems[0]).toContain(expected);
   });
 
-  it('says where a key outside its section belongs, and how a section is written', () => {
+  it('explains where a misplaced key belongs and how to write a section', () => {
     expect(problemsOf({ toml: `http_port = 1\nnetwork = 3\n${MINIMAL}`, source: 'f.toml' })).toEqual([
       'f.toml: http_port: belongs under [node]',
       'f.toml: network: must be a section, written as [network]',
@@ -213,9 +213,9 @@ describe('parseConfig', () => {
     ]);
   });
 
-  // The files of mTLS have a spec of their own.
+  // The mTLS files are tested in key-files.spec.ts.
   const alone = SETTINGS.filter(({ section }) => section !== 'network.tls').map(({ variable }) => variable);
-  it.each(alone)('says one thing about a wrong %s, whatever depends on it', (wrong) => {
+  it.each(alone)('reports an invalid %s once, even if other settings depend on it', (wrong) => {
     const env = {
       MINICHAIN_NODE_NODE_ID: 'a',
       MINICHAIN_LAB_ENABLED: 'true',
@@ -225,18 +225,18 @@ describe('parseConfig', () => {
     expect(problemsOf({ env })).toEqual([expect.stringMatching(new RegExp(`^${wrong}(\\[0\\])?: must be `))]);
   });
 
-  it('takes a secret from the environment as a file has it, with a line break at its end', () => {
+  it('strips the trailing line break from a secret in the environment', () => {
     const env = { MINICHAIN_NODE_NODE_ID: 'a', MINICHAIN_HTTP_WRITE_TOKEN: 'secret\n' };
     expect(parseConfig({ env }).http.writeToken).toBe('secret');
   });
 
-  it('never shows a wrong write token', () => {
+  it('never shows an invalid write token', () => {
     expect(problemsIn('http', 'write_token = "two words"')).toEqual([
       'f.toml: http.write_token: must be 1 to 512 visible ASCII characters',
     ]);
   });
 
-  it('gives line and column of what is not TOML, and still names what is wrong in the environment', () => {
+  it('gives the line and column of a TOML syntax error, and still reports errors in the environment', () => {
     const env = { MINICHAIN_NODE_LOG_FORMAT: 'xml' };
     const problems = problemsOf({ toml: '[node]\nnode_id = "a\nhttp_port = 1', source: 'f.toml', env });
     expect(problems).toHaveLength(2);
@@ -244,7 +244,7 @@ describe('parseConfig', () => {
     expect(problems[1]).toBe('MINICHAIN_NODE_LOG_FORMAT: must be "pretty" or "json", got "xml"');
   });
 
-  it('needs neither a file nor a variable: the node is called as its machine, container or pod', () => {
+  it('uses the host name as the node id if none is configured', () => {
     expect(parseConfig({ hostName: 'minichain-0' }).node).toMatchObject({
       nodeId: 'minichain-0',
       dataDir: 'data/minichain-0',
@@ -254,7 +254,7 @@ describe('parseConfig', () => {
   });
 
   it.each(['', 'münchen', 'x'.repeat(65), 'localhost', 'localhost.localdomain', 'a\u001b[2J'])(
-    'asks for the node id where the host name is %j',
+    'asks for a node id if the host name is %j',
     (hostName) => {
       const problems = problemsOf({ env: {}, hostName });
       expect(problems).toEqual([
@@ -263,7 +263,7 @@ describe('parseConfig', () => {
     },
   );
 
-  it('leaves alone the variables of the command, of Compose, and the service links of Kubernetes', () => {
+  it('ignores the variables of the client commands and Compose, and Kubernetes service links', () => {
     const env = {
       MINICHAIN_URL: 'http://localhost:8092',
       MINICHAIN_TOKEN: 'x',
@@ -277,7 +277,7 @@ describe('parseConfig', () => {
     expect(problemsOf({ toml: MINIMAL, env: { MINICHAIN_PORT: '8091' } })).toHaveLength(1);
   });
 
-  it('turns whatever text it is given into a configuration or a ConfigError', () => {
+  it('returns a configuration or throws a ConfigError for any text', () => {
     const word = fc.constantFrom(
       ...[
         '[',
@@ -322,7 +322,7 @@ describe('parseConfig', () => {
     );
   });
 
-  it('turns whatever value a key is given into a configuration or a ConfigError', () => {
+  it('returns a configuration or throws a ConfigError for any value of a key', () => {
     const value = fc.oneof(
       ...[
         fc.string().map((text) => JSON.stringify(text)),
@@ -376,7 +376,7 @@ describe('loadConfig', () => {
     expect(loadConfig({ path, env: { MINICHAIN_NODE_NODE_ID: 'b' } }).node.nodeId).toBe('b');
   });
 
-  it('says why a file cannot be read', () => {
+  it('explains why a file cannot be read', () => {
     const path = join(directory, 'latin1.toml');
     writeFileSync(path, Buffer.from([0x61, 0xff]));
     expect(problemsOfFile(path)).toEqual([`${path}: is not UTF-8 text`]);
@@ -384,7 +384,7 @@ describe('loadConfig', () => {
     expect(problemsOfFile(join(directory, 'none.toml'))).toEqual([`${directory}/none.toml: does not exist`]);
   });
 
-  it.each([1, 2, 3])('takes the shipped config/node%i.toml', (n) => {
+  it.each([1, 2, 3])('accepts the shipped config/node%i.toml', (n) => {
     const config = loadConfig({ path: join(import.meta.dirname, `../../../config/node${n}.toml`), env: {} });
     expect(config.node).toMatchObject({
       nodeId: `node-${n}`,
@@ -398,7 +398,7 @@ describe('loadConfig', () => {
   });
 });
 
-it('refuses fast blocks together with retargeting, and says where each is set', () => {
+it('rejects fast blocks together with retargeting, and says where each is set', () => {
   const env = { MINICHAIN_NODE_NODE_ID: 'a', MINICHAIN_BLOCKCHAIN_RETARGET_INTERVAL: '20' };
   expect(problemsOf({ toml: '[blockchain]\nfast_blocks = true', env })).toEqual([
     expect.stringMatching(

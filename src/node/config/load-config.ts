@@ -14,33 +14,34 @@ import { readTokenFile } from './token-file.js';
 import { whyUnreadable } from './wording.js';
 import { isLoopback } from './address.js';
 
-/** Where the user gave the setting of this section and property, for messages; undefined when it has its default. */
+/** Returns where the user gave a setting, for messages, or undefined if the setting has its default. */
 type PlaceOf = (section: keyof SettingValues, property: string) => string | undefined;
 
 export interface ConfigInput {
   readonly toml?: string | undefined;
   readonly source?: string | undefined;
   readonly env?: Environment | undefined;
-  /** Of this machine, container or pod; by default what the system says. */
+  /** Host name of this machine, container or pod. Defaults to the system's host name. */
   readonly hostName?: string | undefined;
-  /** false: for work without the network. The files of network.tls and witness.key may then be missing, or closed to this user. */
+  /** Pass false for offline commands. The files of network.tls and witness.key may then be missing or unreadable. */
   readonly needsTls?: boolean | undefined;
-  /** Whether the files of [members] are read; by default as `needsTls`. */
+  /** Whether to read the files of [members]. Defaults to `needsTls`. */
   readonly needsMembers?: boolean | undefined;
   readonly flags?: StartFlags | undefined;
 }
 
-/** Of `minichain start`; they add to what the file and the environment say, and must not contradict it. */
+/** Flags of `minichain start`. They add to the file and the environment, and must not contradict them. */
 export interface StartFlags {
-  /** Other machines can connect to this node. */
+  /** Whether other machines may connect to this node. */
   readonly open?: boolean | undefined;
-  /** See formatJoin. */
+  /** The join text. See formatJoin(). */
   readonly join?: string | undefined;
 }
 
 /**
- * Reads a node's configuration from a TOML file (none = defaults, - = standard input) and the environment, which wins.
- * @throws ConfigError that names every mistake.
+ * Reads a node's configuration from a TOML file and the environment, which takes precedence. The file is optional, and
+ * the path `-` means standard input.
+ * @throws ConfigError listing every error.
  */
 export function loadConfig(
   options: { readonly path?: string | undefined } & Pick<
@@ -53,13 +54,13 @@ export function loadConfig(
   let toml: string;
   try {
     const bytes = path === '-' ? readStdinSync() : readFileSync(path);
-    // PowerShell and editors on Windows write UTF-16, with a mark.
+    // PowerShell and some Windows editors write UTF-16 with a byte order mark.
     const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)] ?? 'utf-8';
     toml = new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch (error) {
     throw new ConfigError([`${path}: ${whyUnreadable(error)}`]);
   }
-  // What a failed export leaves would start a node with another name, in another place.
+  // An empty file, such as a failed export leaves behind, would start a node with a different id and data directory.
   if (toml.trim() === '' && path !== '/dev/null') {
     throw new ConfigError([`${path}: is empty; to start with the defaults, leave --config out`]);
   }
@@ -67,8 +68,9 @@ export function loadConfig(
 }
 
 /**
- * Like loadConfig, from text. `source` is the file's name in messages. Without `toml` there is only the environment.
- * @throws ConfigError that names every mistake.
+ * Like loadConfig(), but takes the TOML as text. `source` is the file name used in messages. If `toml` is omitted, only
+ * the environment is read.
+ * @throws ConfigError listing every error.
  */
 export function parseConfig(input: ConfigInput): NodeConfig {
   const { toml = '', source = 'config', env = {}, hostName = hostname(), needsTls = true, flags = {} } = input;
@@ -79,7 +81,7 @@ export function parseConfig(input: ConfigInput): NodeConfig {
   if (flags.open) openToOthers(given, problems);
   const join = flags.join === undefined ? undefined : applyJoin(flags.join, given, problems);
   const nodeId = settingOf('node', 'nodeId');
-  // A file that is not TOML may well hold the node id.
+  // A file with a syntax error may still contain the node id, so do not report it as missing.
   const isNodeIdMissing = isReadable && !given.has(nodeId);
   if (isNodeIdMissing && isOwnName(hostName)) given.set(nodeId, { value: hostName, place: 'host name' });
   const config: Record<string, Record<string, unknown>> = {};
@@ -119,7 +121,7 @@ export function parseConfig(input: ConfigInput): NodeConfig {
   return whole;
 }
 
-/** For --open. A node behind a tunnel or proxy may listen on loopback: then it says where others reach it. */
+/** Applies --open. A node behind a tunnel or proxy may still listen on loopback if it has an advertised address. */
 function openToOthers(given: GivenSettings, problems: string[]): void {
   const p2pHost = settingOf('node', 'p2pHost');
   const present = given.get(p2pHost);
@@ -130,7 +132,7 @@ function openToOthers(given: GivenSettings, problems: string[]): void {
   }
 }
 
-/** The checked value; what is wrong with it goes to `problems`. */
+/** Returns the validated value. If it is invalid, adds the errors to `problems` and returns undefined. */
 function check(field: Field<unknown>, given: Given, problems: string[]): unknown {
   const result = field.schema.safeParse(given.value);
   if (result.success) return result.data;
@@ -140,21 +142,24 @@ function check(field: Field<unknown>, given: Given, problems: string[]): unknown
     const wrong = typeof index === 'number' ? (given.value as unknown[])[index] : given.value;
     const place = typeof index === 'number' ? `${given.place}[${index}]` : given.place;
     const isWhole = field.secret || (issue.code === 'custom' && issue.params?.['isWhole'] === true);
-    // One value may break several parts of its schema; they share one sentence.
+    // One value may fail several checks of its schema. Report it only once.
     if (!seen.has(place)) problems.push(`${place}: ${issue.message}${isWhole ? '' : `, got ${shown(wrong)}`}`);
     seen.add(place);
   }
   return undefined;
 }
 
-/** The node id is the one setting without a default. @param source the file's name; undefined when there is no file. */
+/**
+ * Returns the error for a missing node id, the only setting without a default. @param source the file name, or
+ * undefined if there is no file.
+ */
 function missingNodeId({ section, key, variable }: Setting, source: string | undefined, hostName: string): string {
   const [place, otherPlace] =
     source === undefined ? [variable, `${section}.${key} in a file`] : [`${source}: ${section}.${key}`, variable];
   return `${place}: is missing; set it here or as ${otherPlace} (the host name ${shown(hostName)} cannot be a node id)`;
 }
 
-/** Can the name of a machine be that of its node? Not if every second machine has it. */
+/** Reports whether a host name can serve as the node id. `localhost` cannot, because many machines share it. */
 function isOwnName(hostName: string): boolean {
   return isName(hostName) && !/^localhost(\.|$)/i.test(hostName);
 }
@@ -171,7 +176,7 @@ function freeze(config: NodeConfig): NodeConfig {
   return Object.freeze(config);
 }
 
-/** What is wrong with settings that are right one by one, but not together. Those that are wrong by themselves are left out. */
+/** Finds conflicts between settings that are individually valid. Invalid settings are skipped. */
 function findConflicts({ node, blockchain, http, lab, class: room, rpc }: RightValues, placeOf: PlaceOf): string[] {
   const problems: string[] = [];
   const { httpPort = 0, p2pPort = 0 } = node;
@@ -183,14 +188,14 @@ function findConflicts({ node, blockchain, http, lab, class: room, rpc }: RightV
     if (rpc.port === undefined || rpc.port === 0 || rpc.port !== port) continue;
     problems.push(`${placeOf('rpc', 'port')}: must not be the port of node.${key}, both are ${port}`);
   }
-  // One that is given and wrong has its own problem.
+  // A setting that is present but invalid has already been reported, so it does not count as missing.
   for (const [given, missing] of [
     ['user', 'password'],
     ['password', 'user'],
   ] as const) {
     if (rpc[given] === undefined || placeOf('rpc', missing) !== undefined) continue;
     const place = placeOf('rpc', given);
-    problems.push(`${place}: needs rpc.${missing} too; without both, the file .cookie holds them`);
+    problems.push(`${place}: needs rpc.${missing} too; if neither is set, the credentials are in the file .cookie`);
   }
   const { retargetInterval = 0, targetSpacingSeconds = 0 } = blockchain;
   const retargetSeconds = retargetInterval * targetSpacingSeconds;
@@ -225,7 +230,7 @@ function findConflicts({ node, blockchain, http, lab, class: room, rpc }: RightV
     if (lab.enabled === false) problems.push(`${place}: a class needs lab.enabled = true, which lets its guests mine`);
     if (node.httpHost !== undefined && !isLoopback(node.httpHost)) {
       problems.push(
-        `${place}: whoever reaches the REST API could read the names of the guests: set http_host to "127.0.0.1" (is "${node.httpHost}")`,
+        `${place}: anyone who can reach the REST API could read the names of the guests: set http_host to "127.0.0.1" (is "${node.httpHost}")`,
       );
     }
   }

@@ -9,10 +9,10 @@ import type { MembersSection } from './node-config.js';
 import { DEFAULT_NETWORK } from './schema.js';
 import { whyUnreadable } from './wording.js';
 
-/** In `members.folder`: the key of this node's member, and the record of its votes. */
+/** File names in `members.folder`: the key of this node's member, and the record of its votes. */
 export const MEMBER_KEY = 'key';
 export const MEMBER_VOTES = 'votes.json';
-/** The record of a new key. Where it is missing, the member may have voted. */
+/** The vote record created with a new key. If the record is missing instead, the member may already have voted. */
 export const EMPTY_VOTES = '{}\n';
 
 interface MemberPaths {
@@ -21,8 +21,8 @@ interface MemberPaths {
 }
 
 /**
- * Reads the files of `[members]`, and adds what is wrong with them to `problems`.
- * @param place where a setting is given, for messages.
+ * Reads the files of `[members]` and adds any errors to `problems`.
+ * @param place returns where a setting was given, for messages.
  */
 export function readMembers(
   { list, folder }: MemberPaths,
@@ -49,7 +49,7 @@ export function readMembers(
   };
 }
 
-/** @returns what is wrong with the file, as the rest of a sentence that begins with its name. */
+/** @returns the parsed member list, or a problem phrased to follow the file name in an error message. */
 export function readMemberList(path: string): SignerFile | string {
   try {
     const bytes = readListBytes(path);
@@ -77,7 +77,7 @@ function whyBadLine({ lines, stolen }: SignerFile): string | undefined {
   for (const { names, namespaces = '', lineNumber } of [...lines, ...stolen]) {
     if (!names.every(isMemberName))
       return `has a tab or another control character in the name on line ${lineNumber}: remove it`;
-    // Such a pattern matches nothing, so the member would silently lose its vote.
+    // A pattern with surrounding spaces matches nothing, so the member would silently lose its vote.
     const isPadded = (pattern: string): boolean => pattern !== pattern.trim() && /^\s*(minichain|\*)/.test(pattern);
     if (namespaces.split(',').some(isPadded)) return `has a blank in the namespaces on line ${lineNumber}: remove it`;
   }
@@ -93,7 +93,7 @@ function whyBadVoters({ lines, stolen }: SignerFile): string | undefined {
     const where = `(line ${lineNumber})`;
     if (fingerprint === undefined) {
       if (validBefore !== Infinity) continue;
-      return `has a key of ${names[0]} that cannot vote: make one of Ed25519 with \`minichain member key\` ${where}`;
+      return `has a key of ${names[0]} that cannot vote: create an Ed25519 key with \`minichain member key\` ${where}`;
     }
     if (keys.has(fingerprint)) return `has the key ${fingerprint} twice: each member needs a key of its own ${where}`;
     keys.add(fingerprint);

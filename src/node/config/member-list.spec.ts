@@ -20,7 +20,7 @@ it.each([
   [memberLine('acme', '', 'new'), /two keys of acme.*line 2/],
   [`# stolen ${memberLine('acme')}`, /no member that can vote/],
   ['bolt\n', /line 2 of the list/],
-])('refuses the second line %j', (line, reason) => {
+])('rejects a list whose second line is %j', (line, reason) => {
   writeFileSync(path, memberLine('acme') + line);
   expect(readMemberList(path)).toMatch(reason);
 });

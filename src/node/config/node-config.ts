@@ -7,64 +7,64 @@ type LogLevel = 'debug' | 'info' | 'warn' | 'error' | 'silent';
 type LogFormat = 'pretty' | 'json';
 export type MineEmptyBlocks = 'on_tie' | 'until_settled' | 'never' | 'always';
 
-/** Who this node is and where it listens. Ports: 0 = any free one. */
+/** The node's identity and listening addresses. Port 0 selects any free port. */
 interface NodeSection {
   readonly nodeId: string;
   readonly httpHost: string;
   readonly httpPort: number;
   readonly p2pHost: string;
   readonly p2pPort: number;
-  /** "host:port" that other nodes can dial; undefined = derived by the node from where it listens. */
+  /** The "host:port" that other nodes can dial. If undefined, it is derived from the listening address. */
   readonly advertisedAddress: string | undefined;
   readonly dataDir: string;
   readonly logLevel: LogLevel;
   readonly logFormat: LogFormat;
 }
 
-/** Authenticates this node to others, and others to it. The key is opaque, so that no log or dump can show it. */
+/** Credentials for mutual TLS between nodes. The key is an opaque object, so that no log or dump can reveal it. */
 export interface TlsSection {
-  /** PEM; one or more certificates of the network's authority. */
+  /** One or more PEM certificates of the network's certificate authority. */
   readonly ca: string;
-  /** PEM; the node's own certificate, then intermediate ones. */
+  /** The node's own PEM certificate, followed by any intermediate certificates. */
   readonly cert: string;
   readonly key: KeyObject;
-  /** Where the key was read. */
+  /** Path of the file that the key was read from. */
   readonly keyFile?: string;
 }
 
 interface NetworkSection {
   readonly name: string;
-  /** "host:port" each; dialled again and again, for ever. */
+  /** Addresses as "host:port". The node redials them indefinitely. */
   readonly bootstrapNodes: readonly string[];
   readonly maxPeers: number;
   readonly heartbeatSeconds: number;
   readonly banSeconds: number;
-  /** CIDR ranges whose hosts may take any number of slots and places in the address book; loopback always may. */
+  /** CIDR ranges whose hosts may use any number of peer slots and address book entries. Loopback is always trusted. */
   readonly trustedRanges: readonly string[];
   /** Whether the gRPC server offers server reflection. */
   readonly grpcReflection: boolean;
-  /** undefined = sessions between nodes are neither encrypted nor authenticated. */
+  /** If undefined, sessions between nodes are neither encrypted nor authenticated. */
   readonly tls?: TlsSection | undefined;
 }
 
 export interface BlockchainSection {
-  /** Leading zero hex digits of a block hash. */
+  /** Number of leading zero hex digits required in a block hash. */
   readonly difficulty: number;
   readonly autoMine: boolean;
   readonly mineEmptyBlocks: MineEmptyBlocks;
-  /** Mining threads. */
+  /** Number of mining threads. */
   readonly threads: number;
-  /** Most hashes per second of all of them together; 0 = no limit. */
+  /** Maximum hashes per second of all threads together, or 0 for no limit. */
   readonly maxHashRate: number;
-  /** Blocks between retargets; 0 = fixed difficulty. */
+  /** Number of blocks between retargets, or 0 for a fixed difficulty. */
   readonly retargetInterval: number;
   readonly targetSpacingSeconds: number;
   readonly maxBlockBytes: number;
-  /** A block's time may equal the median time past. */
+  /** Whether a block's time may equal the median time past. */
   readonly fastBlocks: boolean;
-  /** Height to the hash that the active chain must have there. */
+  /** The pinned blocks: the hash that the active chain must have at each listed height. */
   readonly checkpoints: ReadonlyMap<number, Hash>;
-  /** Blocks; undefined = no bound. */
+  /** Maximum number of blocks that a reorganisation may disconnect, or undefined for no limit. */
   readonly maxReorgDepth: number | undefined;
 }
 
@@ -74,76 +74,78 @@ interface MempoolSection {
 }
 
 interface HttpSection {
-  /** Bearer token that writes must carry; undefined = none needed. */
+  /** Bearer token that write requests must carry, or undefined if none is set. */
   readonly writeToken: string | undefined;
   /** The path of a file with named tokens. */
   readonly writeTokensFile: string | undefined;
   readonly corsOrigins: readonly string[];
-  /** Names, besides those that the node has by itself, that a write may call it by; "*" for any. */
+  /** Host names, in addition to the node's own, that a write request may be addressed to. "*" allows any. */
   readonly allowedHosts: readonly string[];
   readonly bodyLimitBytes: number;
-  /** Requests of one client address; 0 = no limit. */
+  /** Maximum requests per second from one client address, or 0 for no limit. */
   readonly rateLimitPerSecond: number;
-  /** Open connections, of all clients. */
+  /** Maximum open connections of all clients together. */
   readonly maxConnections: number;
-  /** Open connections of one client address; loopback has a higher limit. */
+  /** Maximum open connections from one client address. Loopback has a higher limit. */
   readonly maxConnectionsPerAddress: number;
-  /** Requests that wait for an entry, of all clients. */
+  /** Maximum requests, from all clients together, that may wait for an entry. */
   readonly maxWaitingRequests: number;
 }
 
-/** Faults on purpose. */
+/** Settings of the lab, which injects faults deliberately. */
 interface LabSection {
   readonly enabled: boolean;
   /** Origins of the REST APIs of the nodes that are shown together. */
   readonly nodes: readonly string[];
 }
 
-/** Phones that join and mine. */
+/** Settings of a class, in which guests join and mine with their phones. */
 interface ClassSection {
-  /** undefined = off; 0 = any free one. */
+  /** Listening port. Undefined disables the class, and 0 selects any free port. */
   readonly port: number | undefined;
   readonly host: string;
-  /** undefined = a new one at each start. */
+  /** The code that guests need to join. If undefined, a new one is generated at each start. */
   readonly code: string | undefined;
-  /** Between two blocks of all guests together. */
+  /** Target interval between blocks mined by all guests together. */
   readonly spacingSeconds: number;
   readonly maxGuests: number;
 }
 
-/** Bitcoin's JSON-RPC, for Bitcoin's own tools. */
+/** Settings of the Bitcoin-compatible JSON-RPC server, for Bitcoin's own tools. */
 interface RpcSection {
-  /** undefined = off; 0 = any free one. */
+  /** Listening port. Undefined disables the server, and 0 selects any free port. */
   readonly port: number | undefined;
   readonly host: string;
-  /** With `password`; undefined = the file `.cookie` in the data directory holds both. */
+  /** User name that goes with `password`. If undefined, both are in the file `.cookie` in the data directory. */
   readonly user: string | undefined;
   readonly password: string | undefined;
 }
 
-/** Hashes of all blocks, put into Bitcoin. */
+/** Settings for timestamping the chain in Bitcoin. */
 interface AnchorSection {
-  /** Addresses of OpenTimestamps calendars; none = off. */
+  /** URLs of OpenTimestamps calendars. An empty list disables anchoring. */
   readonly calendars: readonly string[];
 }
 
-/** A member that signs settled blocks. */
+/** Settings of a witness, which signs settled blocks. */
 interface WitnessSection {
-  /** undefined = this node signs nothing. */
+  /** The witness's signing key, or undefined if this node is not a witness. */
   readonly key: OwnKey | undefined;
 }
 
-/** Who has a say in the network. */
+/** The members of the network, who vote on blocks. */
 export interface MembersSection {
-  /** members.txt as it was at start-up; undefined = nobody votes, and work alone decides. */
+  /** members.txt as it was at start-up. If undefined, there is no voting and chain work alone decides. */
   readonly list: { readonly path: string; readonly file: SignerFile } | undefined;
-  /** Of this node's member; undefined = the node only watches. */
+  /** The key of this node's member, or undefined if the node does not vote. */
   readonly key: OwnKey | undefined;
-  /** The record of its votes. */
+  /** Path of the record of this member's votes. */
   readonly votesPath: string | undefined;
 }
 
-/** A node's whole configuration, checked and deep-frozen; made by load-config.ts from TOML and the environment. */
+/**
+ * A node's complete configuration, validated and deep-frozen. load-config.ts builds it from TOML and the environment.
+ */
 export interface NodeConfig {
   readonly node: NodeSection;
   readonly network: NetworkSection;
@@ -158,7 +160,7 @@ export interface NodeConfig {
   readonly members: MembersSection;
 }
 
-/** The configuration is wrong. The message names every mistake, with its place and what would be right. */
+/** The configuration is invalid. The message lists every error with its source and what is expected. */
 export class ConfigError extends Error {
   override readonly name = 'ConfigError';
 

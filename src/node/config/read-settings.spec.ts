@@ -7,29 +7,29 @@ import type { NodeConfig } from './node-config.js';
 
 const MINIMAL = '[node]\nnode_id = "a"\n';
 
-describe('settings as people write them', () => {
+describe('settings as users write them', () => {
   it.each([
     ['MINICHAIN_NODE_DATA_DIR', '"/srv/chain"', (config: NodeConfig) => config.node.dataDir, '/srv/chain'],
     ['MINICHAIN_NODE_HTTP_PORT', "'8092'", (config: NodeConfig) => config.node.httpPort, 8092],
     ['MINICHAIN_NETWORK_NAME', '"class"', (config: NodeConfig) => config.network.name, 'class'],
-    // It is right with its quotes, so they belong to it.
+    // The token is valid with its quotes, so they are kept.
     ['MINICHAIN_HTTP_WRITE_TOKEN', '"secret"', (config: NodeConfig) => config.http.writeToken, '"secret"'],
-  ])('takes %s=%s as `docker run --env-file` hands it over', (variable, given, read, value) => {
+  ])('accepts %s=%s as `docker run --env-file` passes it', (variable, given, read, value) => {
     expect(read(parseConfig({ env: { MINICHAIN_NODE_NODE_ID: 'a', [variable]: given } }))).toBe(value);
   });
 
-  it('takes numbers and flags as the shells of Windows set them', () => {
+  it('accepts numbers and flags as Windows shells set them', () => {
     const env = { MINICHAIN_NODE_HTTP_PORT: '8092 ', MINICHAIN_BLOCKCHAIN_AUTO_MINE: 'False' };
     const { node, blockchain } = parseConfig({ env, hostName: 'a' });
     expect([node.httpPort, blockchain.autoMine]).toEqual([8092, false]);
   });
 
-  it('names a setting that is written in small letters', () => {
+  it('reports a variable that is written in lower case', () => {
     const env = { MINICHAIN_NODE_NODE_ID: 'a', minichain_node_http_port: '1', minichain_other: 'x' };
     expect(problemsOf({ env })).toEqual(['minichain_node_http_port: has no effect, write MINICHAIN_NODE_HTTP_PORT']);
   });
 
-  it('wants one hash for each checkpoint, as people paste it', () => {
+  it('accepts a pasted hash for a pinned block, but only one per height', () => {
     const hash = 'ab'.repeat(32);
     const read = (value: string) => ({ MINICHAIN_NODE_NODE_ID: 'a', MINICHAIN_BLOCKCHAIN_CHECKPOINTS: value });
     expect([...parseConfig({ env: read(`5=0x${hash.toUpperCase()}`) }).blockchain.checkpoints]).toEqual([[5, hash]]);
@@ -49,7 +49,7 @@ describe('settings as people write them', () => {
     ['[node]\nhttp_port = 8091; REST', 'a comment begins with #'],
     ['[node]\ndata_dir = "C:\\Users"', 'a path with backslashes between single quotes'],
     ['[blockchain]\nauto_mine = yes', 'write true or false'],
-  ])('says what to write for %j', (toml, hint) => {
+  ])('suggests a correction for %j', (toml, hint) => {
     const problems = problemsOf({ toml, source: 'f.toml', env: { MINICHAIN_NODE_NODE_ID: 'a' } });
     expect(problems).toEqual([expect.stringContaining(hint)]);
   });
@@ -57,14 +57,14 @@ describe('settings as people write them', () => {
   it.each([
     ['with a byte order mark', Buffer.from(`\ufeff${MINIMAL}`)],
     ['in UTF-16, as PowerShell writes it', Buffer.from(`\ufeff${MINIMAL}`, 'utf16le')],
-    ['in UTF-16 with the other order of bytes', Buffer.from(`\ufeff${MINIMAL}`, 'utf16le').swap16()],
+    ['in big-endian UTF-16', Buffer.from(`\ufeff${MINIMAL}`, 'utf16le').swap16()],
   ])('reads a file %s', (_, content) => {
     const path = `${temporaryDirectory()}/node.toml`;
     writeFileSync(path, content);
     expect(loadConfig({ path, env: {} }).node.nodeId).toBe('a');
   });
 
-  it('refuses an empty file, which would start another node', () => {
+  it('rejects an empty file, which would start a different node', () => {
     const path = `${temporaryDirectory()}/node.toml`;
     writeFileSync(path, '\n');
     expect(() => loadConfig({ path, env: {} })).toThrow('is empty; to start with the defaults, leave --config out');

@@ -5,26 +5,26 @@ import { tomlHint, unknownKey, unknownSection, unknownVariable } from './wording
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** A value as it was given, and where: the place begins each error message about it. */
+/** A raw setting value and its origin. Every error message about the value starts with the origin. */
 export interface Given {
   readonly value: unknown;
   readonly place: string;
 }
 
-/** Not yet checked. A setting that was not given has no entry. */
+/** The settings that the user gave, not yet validated. */
 export type GivenSettings = Map<Setting, Given>;
 
-/** Variables that are no settings of a node: for the client commands (which node, which token), and Compose's image. */
+/** Variables that are not node settings: the node URL and token for client commands, and the image for Compose. */
 export const OTHER_VARIABLES = ['MINICHAIN_URL', 'MINICHAIN_TOKEN', 'MINICHAIN_IMAGE'] as const;
 
 /**
- * Kubernetes gives every pod such variables ("service links") for each service of its namespace, so also for services
- * named minichain or minichain-something. They are not meant for the node.
+ * Matches Kubernetes "service link" variables, which every pod receives for each service in its namespace. A service
+ * named minichain or minichain-something produces variables with our prefix that are not meant for the node.
  */
 const SERVICE_LINK = /_SERVICE_(HOST|PORT)(_[A-Z0-9_]+)?$|_PORT_\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?$/;
 const SERVICE_LINK_VALUE = /^(tcp|udp|sctp):\/\//;
 
-/** What the text holds, or one sentence: where it is not TOML, and what to write there. */
+/** Parses TOML. On a syntax error, returns a message with the position and a suggested correction. */
 export function parseDocument(toml: string, source: string): Record<string, unknown> | string {
   try {
     return parseToml(toml);
@@ -37,9 +37,9 @@ export function parseDocument(toml: string, source: string): Record<string, unkn
 }
 
 /**
- * Puts what a TOML file gives into `given`, and what is wrong with its names and structure into `problems`.
- * @param source the file's name in messages.
- * @returns false when the text is not TOML at all.
+ * Adds the settings from a TOML file to `given`, and errors in its names and structure to `problems`.
+ * @param source the file name used in messages.
+ * @returns false if the text has a syntax error.
  */
 export function readToml(toml: string, source: string, given: GivenSettings, problems: string[]): boolean {
   const document = parseDocument(toml, source);
@@ -69,7 +69,10 @@ function readSection(section: string, table: unknown, source: string, given: Giv
   }
 }
 
-/** Puts what the environment gives into `given`, in place of what is there, and unknown names into `problems`. */
+/**
+ * Adds the settings from the environment to `given`, overriding existing values. Unknown variables are added to
+ * `problems`.
+ */
 export function readEnvironment(env: Environment, given: GivenSettings, problems: string[]): void {
   const byVariable = new Map(SETTINGS.map((setting) => [setting.variable, setting]));
   for (const [variable, value] of Object.entries(env)) {
@@ -80,14 +83,17 @@ export function readEnvironment(env: Environment, given: GivenSettings, problems
       if (setting) problems.push(`${variable}: has no effect, write ${name}`);
       continue;
     }
-    // A secret that was made of a file often ends with a line break.
+    // A secret that was created from a file often ends with a line break.
     const text = value.replace(/\r?\n$/, '');
     if (setting) given.set(setting, { value: valueOf(setting, text), place: variable });
     else if (!isForOthers(variable, value)) problems.push(unknownVariable(variable));
   }
 }
 
-/** `docker --env-file` keeps the quotes around a value. They go, unless the value is right with them. */
+/**
+ * Converts a variable's text. Removes the surrounding quotes that `docker --env-file` keeps, unless the value is valid
+ * with them.
+ */
 function valueOf({ field }: Setting, text: string): unknown {
   const value = field.fromText(text);
   const inner = /^(["'])(.*)\1$/s.exec(text)?.[2];

@@ -31,7 +31,7 @@ it.each([
   [`billing ${TWO} 5MB`, 'another quota'],
   [`write_token ${TWO}`, 'reserved'],
   ...['ten', '10.000', '1,5MB', '-1', '5 TB'].map((quota) => [`admin ${TWO} ${quota}`, 'a quota is']),
-])('names the line of an error, and shows no token: %s', (line, reason) => {
+])('reports the line of an error without showing any token: %s', (line, reason) => {
   const problem = read(`billing ${ONE}\n${line}\n`);
   expect(problem).toMatch(new RegExp(`line 2: .*${reason}`));
   expect(problem).not.toMatch(/a1a1|b2b2/);

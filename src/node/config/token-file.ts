@@ -16,13 +16,13 @@ const UNIT_BYTES = new Map(
 export interface NamedToken {
   readonly name: string;
   readonly token: string;
-  /** Undefined: no quota. */
+  /** The daily quota in bytes, or undefined if there is none. */
   readonly dailyBytes: number | undefined;
 }
 
 export type TokenSettings = Pick<NodeConfig['http'], 'writeToken' | 'writeTokensFile'>;
 
-/** Do writes need a token? With a file they do even while it is empty. */
+/** Reports whether writes need a token. If a token file is configured, they do even while it is empty. */
 export function needsToken({ writeToken, writeTokensFile }: TokenSettings): boolean {
   return writeToken !== undefined || writeTokensFile !== undefined;
 }

@@ -2,10 +2,10 @@ import { processUser } from '../../common/process-user.js';
 import { SECTIONS, SETTINGS, TOP_SECTIONS, type Setting } from './schema.js';
 import { shownKey, codePointOf, firstInvisible } from './shown.js';
 
-/** A word with more wrong characters than this is not taken for a typing error. */
+/** Maximum edit distance at which a word is still considered a typo. */
 const LARGEST_SLIP = 3;
 
-/** What to do about a section of the TOML file that does not exist there. */
+/** Returns the error message for an unknown top-level section or key of the TOML file. */
 export function unknownSection(section: string, isTable: boolean): string {
   const near = didYouMean(section, TOP_SECTIONS);
   if (isTable && near !== '') return `[${shownKey(section)}]: no such section${near}`;
@@ -17,7 +17,7 @@ export function unknownSection(section: string, isTable: boolean): string {
   return `[${shownKey(section)}]: no such section${hint}`;
 }
 
-/** What to do about a key that does not exist among the `settings` of its section. */
+/** Returns the error message for a key that is not among the `settings` of its section. */
 export function unknownKey(key: string, settings: readonly Setting[]): string {
   const owner = SETTINGS.find((setting) => setting.key === key)?.section;
   if (owner !== undefined) return `belongs under [${owner}]`;
@@ -25,15 +25,15 @@ export function unknownKey(key: string, settings: readonly Setting[]): string {
   return `no such key${didYouMean(key, names) || `; the keys are ${names.join(', ')}`}`;
 }
 
-/** What to do about an environment variable that is no setting. */
+/** Returns the error message for an environment variable that matches no setting. */
 export function unknownVariable(variable: string): string {
   const names = SETTINGS.map((setting) => setting.variable);
   return `${shownKey(variable)}: no setting has this name${didYouMean(variable, names)}`;
 }
 
 /**
- * What people write who do not know TOML, or copy it from a page: how the text begins that is no TOML, and what to do. Where
- * `reason` is given, only if the parser says so.
+ * Common mistakes of users who do not know TOML or who copy it from a web page. Each rule has a pattern for the text at
+ * the error position, and a hint. A rule with a `reason` applies only if the parser's message contains that text.
  */
 const TOML_SLIPS: readonly (readonly [rest: RegExp, hint: string, reason?: string])[] = [
   [/^[“”„‘’‚«»]|^["'][^"']*[”’]/, 'write straight quotes'],
@@ -54,7 +54,9 @@ const TOML_SLIPS: readonly (readonly [rest: RegExp, hint: string, reason?: strin
   [/^[\w.:/-]+\s*(#|$)/, 'write text between quotes', 'end-of-line'],
 ];
 
-/** What to do about a text that is not TOML, to follow the reason. @param rest of the line, from the place of the mistake. */
+/**
+ * Returns a hint to append to a TOML syntax error, or ''. @param rest the rest of the line from the error position on.
+ */
 export function tomlHint(rest: string, reason: string): string {
   // The parser reports a bad value at its start, so look up to its end.
   const invisible = firstInvisible(/^[ \t]*[^ \t#"']*/.exec(rest)?.[0] ?? '');
@@ -66,7 +68,7 @@ export function tomlHint(rest: string, reason: string): string {
   return hint === undefined ? '' : `; ${hint}`;
 }
 
-/** Why a file could not be read, to follow its name. */
+/** Explains why a file could not be read, phrased to follow the file name. */
 export function whyUnreadable(error: unknown): string {
   const { code } = error as NodeJS.ErrnoException;
   if (code === 'ERR_ENCODING_INVALID_ENCODED_DATA') return 'is not UTF-8 text';
@@ -80,7 +82,7 @@ function didYouMean(word: string, candidates: readonly string[]): string {
   return suggestion === undefined ? '' : `, did you mean ${suggestion}?`;
 }
 
-/** The candidate that `word` was most likely meant to be, or undefined where none is near. */
+/** Returns the candidate that `word` is most likely a typo of, or undefined if none is close. */
 export function closest(word: string, candidates: Iterable<string>): string | undefined {
   let best: string | undefined;
   let bestDistance = Math.min(LARGEST_SLIP, Math.ceil(word.length / 3)) + 1;
@@ -92,7 +94,7 @@ export function closest(word: string, candidates: Iterable<string>): string | un
   return best;
 }
 
-/** Levenshtein: how many characters must be added, dropped or replaced to make `b` of `a`. */
+/** Returns the Levenshtein distance: the number of insertions, deletions and replacements that turn `a` into `b`. */
 function editDistance(a: string, b: string): number {
   let previous = Array.from({ length: b.length + 1 }, (_, j) => j);
   for (let i = 1; i <= a.length; i++) {
