@@ -4,24 +4,24 @@ import { openBlock } from '../../consensus/block.js';
 import { fingerprintOf } from '../../consensus/ssh-signature.js';
 import type { ConfirmedEntry } from './mempool-schemas.js';
 
-/** One search reads no more than this of the chain; the answer says where the next one goes on. */
+/** Limits on how much of the chain one search reads. The response's `next` is the height at which to continue. */
 const MAX_BLOCKS = 1_000;
 const MAX_BYTES = 64 * 1024 * 1024;
 
 export interface AuthorSearch {
   /** SHA256 fingerprint of the key. */
   readonly author: string;
-  /** Height to begin at, downwards; by default the tip. */
+  /** Height at which to start searching downwards. Defaults to the tip. */
   readonly from?: number | undefined;
-  /** The search ends with the block that holds as many entries. */
+  /** The search stops after the block in which this number of entries is reached. */
   readonly limit: number;
 }
 
 type Chain = Pick<ChainService, 'tip' | 'nodeAt' | 'getBlockBytes'>;
 
 /**
- * The JSON of the entries of the active chain that a key signed, the newest block first, in pieces. Blocks are read as the
- * caller takes the pieces; some of these are empty, so that it can pause.
+ * Yields, in chunks, the JSON of the entries on the active chain that a key signed, newest block first. Blocks are read
+ * as the caller consumes the chunks. Some chunks are empty, so that the caller gets a chance to pause.
  */
 export function* textOfAuthorSearch(chain: Chain, { author, from, limit }: AuthorSearch): Generator<string> {
   const { tip } = chain;
@@ -33,7 +33,7 @@ export function* textOfAuthorSearch(chain: Chain, { author, from, limit }: Autho
   let bytes = 0;
   for (; height >= 0 && found < limit && start - height < MAX_BLOCKS && bytes < MAX_BYTES; height--) {
     const node = chain.nodeAt(height);
-    // The chain may have become shorter meanwhile.
+    // The chain may have become shorter since the search began.
     if (node === undefined) continue;
     const raw = chain.getBlockBytes(node.hash)!;
     bytes += raw.length;
@@ -50,7 +50,7 @@ export function* textOfAuthorSearch(chain: Chain, { author, from, limit }: Autho
   yield `],"next":${height >= 0 ? height : null}}`;
 }
 
-/** Few keys sign many entries, and a fingerprint costs a hash. */
+/** Caches `test` per key, because a few keys sign many entries and each fingerprint costs a hash. */
 function memoised(test: (key: Buffer) => boolean): (key: Buffer) => boolean {
   const known = new Map<string, boolean>();
   return (key) => {

@@ -8,12 +8,12 @@ import type { MempoolStore } from './mempool.store.js';
 import type { MempoolLimits } from './policy.js';
 import type { Pool } from './pool.js';
 
-/** One commit takes no more than this, but at least one submission: some tens of milliseconds. */
+/** Limits of one commit, which then takes tens of milliseconds. A commit always includes at least one submission. */
 const COMMIT_ENTRIES = 1_000;
 const COMMIT_BYTES = 2 * 1024 * 1024;
-/** While each turn of the event loop brings more, a commit waits for it, but not longer than this. */
+/** Maximum time that a commit is delayed while each event-loop iteration brings more submissions. */
 const GATHER_MS = 5;
-/** While another program holds a lock on the database: how often a commit is tried, and for how long. */
+/** Retry interval and timeout for a commit while another program has the database locked. */
 const BUSY_RETRY_MS = 50;
 const BUSY_PATIENCE_MS = 1_000;
 
@@ -24,25 +24,25 @@ export interface CommitQueueOptions {
   readonly store: MempoolStore;
   readonly clock: Clock;
   readonly metrics: MempoolMetrics;
-  /** Told of each fault once, however many callers it concerns. */
+  /** Called once per fault, however many submissions it affects. */
   readonly fault: (error: Error) => void;
-  /** After each commit, for each origin. */
+  /** Called after each commit, once per origin. */
   readonly added: (transactions: readonly Entry[], origin: string | undefined) => void;
 }
 
-/** A caller that waits for the commit of what it handed in. */
+/** A submission whose caller is waiting for the commit. */
 interface Request extends Submission {
   readonly bytes: number;
   readonly resolve: (admissions: readonly Admission[]) => void;
   readonly reject: (fault: unknown) => void;
 }
 
-/** Submissions that wait for the next commit: those that come in a burst share one fsync. */
+/** Queues submissions for the next commit, so that a burst of them shares one fsync. */
 export class CommitQueue {
   readonly #options: CommitQueueOptions;
   #waiting: Request[] = [];
   #timer: Timer | undefined;
-  /** Since when the database is locked, in monotonic time. */
+  /** Monotonic time at which the database was first found locked. */
   #busySinceMs: number | undefined;
   #isClosing = false;
 
@@ -50,7 +50,10 @@ export class CommitQueue {
     this.#options = options;
   }
 
-  /** Resolves after the commit, with what became of each. Rejects only for a fault of our own; then none is kept. */
+  /**
+   * Resolves after the commit with the result for each transaction. Rejects only on an internal fault, in which case
+   * none is kept.
+   */
   submit(submission: Submission): Promise<readonly Admission[]> {
     return new Promise((resolve, reject) => {
       const bytes = submission.transactions.reduce((sum, transaction) => sum + transaction.bytes.length, 0);
@@ -59,7 +62,7 @@ export class CommitQueue {
     });
   }
 
-  /** Commits what waits now, each part in one attempt. */
+  /** Commits all queued submissions now, without retrying if the database is locked. */
   close(): void {
     this.#isClosing = true;
     this.#timer?.cancel();
@@ -71,7 +74,10 @@ export class CommitQueue {
     this.#timer ??= this.#options.clock.after(delayMs, () => this.#gather(0, this.#options.clock.monotonicMs()));
   }
 
-  /** @param seen how many submissions waited a turn ago. */
+  /**
+   * Commits once the queue stops growing or GATHER_MS has passed. @param seen the queue length in the previous
+   * event-loop iteration.
+   */
   #gather(seen: number, sinceMs: number): void {
     const { clock } = this.#options;
     const { length } = this.#waiting;
@@ -100,7 +106,7 @@ export class CommitQueue {
     const { pool, limits, chain, store, metrics, added } = this.#options;
     const commit = new GroupedCommit(pool, limits, store);
     const admissions: Admission[][] = [];
-    // Peers keep what they sent; only who posts here is promised anything.
+    // Only entries posted to this node are promised durability. Peers keep their own copy of what they send.
     const isOwed = requests.some(({ origin }) => origin === undefined);
     const startedMs = performance.now();
     try {
@@ -128,7 +134,7 @@ export class CommitQueue {
     if (error instanceof DatabaseBusyError && !this.#isClosing) {
       const nowMs = this.#options.clock.monotonicMs();
       this.#busySinceMs ??= nowMs;
-      // Locks of other programs are mostly short.
+      // Other programs usually hold their locks only briefly, so retry.
       if (nowMs - this.#busySinceMs < BUSY_PATIENCE_MS) {
         this.#tryAgain(requests);
         return;

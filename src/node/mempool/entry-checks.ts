@@ -12,18 +12,18 @@ import {
 } from '../../consensus/transaction.js';
 import type { MempoolMetrics } from './mempool.metrics.js';
 
-/** What became of transactions of a peer that are to be taken in. */
+/** A peer's transactions, classified by the result of checking them. */
 export interface SortedTransactions {
   readonly valid: readonly Entry[];
-  /** Not looked at, because there is no room for them. */
+  /** Ids of transactions that were not checked because the mempool has no capacity for them. */
   readonly unwanted: ReadonlySet<Hash>;
   readonly broken: ReadonlyMap<Hash, RuleCode>;
 }
 
-/** Entries of a peer that are checked, and taken in by one commit, in one turn of the event loop. */
+/** Maximum number of a peer's entries that are checked and committed in one event-loop iteration. */
 const TURN_ENTRIES = 500;
 
-/** Where the part of the list ends that begins at `start` and that one turn may check. */
+/** Returns the end index of the slice, starting at `start`, that one event-loop iteration may check. */
 export function sliceEnd(transactions: readonly Transaction[], start: number): number {
   const most = Math.min(start + TURN_ENTRIES, transactions.length);
   let signatures = 0;
@@ -36,11 +36,11 @@ export function sliceEnd(transactions: readonly Transaction[], start: number): n
 export interface EntryChecksInit {
   readonly chain: Pick<ChainService, 'params' | 'signatures'>;
   readonly metrics: Pick<MempoolMetrics, 'refused'>;
-  /** Has the mempool room for an entry of a peer, as it is now? */
+  /** Reports whether the mempool currently has capacity for this entry from a peer. */
   readonly hasRoom: (entry: Entry) => boolean;
 }
 
-/** Checks all that an entry by itself can break, before it may wait; each signature once. */
+/** Checks an entry's context-free rules before it enters the mempool. Each signature is verified only once. */
 export class EntryChecks {
   readonly #given: EntryChecksInit;
 
@@ -48,7 +48,7 @@ export class EntryChecks {
     this.#given = given;
   }
 
-  /** Makes an entry and checks it; what is refused is counted. @throws RuleError, as `create` too. */
+  /** Creates an entry and checks it. Rejections are counted. @throws RuleError, including one from `create`. */
   checked<T extends Entry>(create: () => T): T {
     try {
       const entry = create();
@@ -60,14 +60,14 @@ export class EntryChecks {
     }
   }
 
-  /** Checks what a peer sent, all of it in this turn of the event loop: no more than sliceEnd says. */
+  /** Checks a peer's transactions synchronously. Use sliceEnd() to limit how many are passed. */
   sort(transactions: readonly Transaction[]): SortedTransactions {
     const { hasRoom, metrics } = this.#given;
     const valid: Entry[] = [];
     const unwanted = new Set<Hash>();
     const broken = new Map<Hash, RuleCode>();
     for (const transaction of transactions) {
-      // A signature costs more than all else, so none is checked in vain.
+      // Verifying a signature costs more than all other checks, so skip it if the entry would not fit anyway.
       if (hasSignature(transaction) && isEntry(transaction) && !hasRoom(transaction)) {
         unwanted.add(transaction.id);
         metrics.refused.inc({ reason: 'full-for-gossip' });
@@ -83,7 +83,7 @@ export class EntryChecks {
     return { valid, unwanted, broken };
   }
 
-  /** Which rule a transaction breaks that travels by itself, outside a block. */
+  /** Returns the code of the rule that a transaction relayed outside a block violates, if any. */
   #ruleBrokenBy(transaction: Transaction): RuleCode | undefined {
     if (!isEntry(transaction)) return 'bad-txn-kind';
     try {

@@ -5,7 +5,7 @@ import { MAX_DATA_BYTES } from '../../consensus/data-field.js';
 import { armourSchema } from './signature-input.js';
 import { timestampSchema } from './timestamp-input.js';
 
-/** Entries that one request may post. */
+/** Maximum number of entries in one request. */
 export const MAX_POSTED_ENTRIES = 1_000;
 
 const WHAT_DATA = `a string of 1 to ${MAX_DATA_BYTES} bytes of UTF-8, or a list of 1 to ${MAX_POSTED_ENTRIES} of them`;
@@ -22,7 +22,7 @@ const saltSchema = z
       type: 'string',
       pattern: '^([0-9a-fA-F]{2}){0,32}$',
       description:
-        'Up to 32 bytes as hex digits; by default random. With `timestamp` it fixes the id: a request that is sent again adds nothing, and gets the same answer.',
+        'Up to 32 bytes as hex digits; random by default. Together with `timestamp` it determines the id, so a repeated request adds nothing and gets the same response.',
     },
   });
 
@@ -33,12 +33,12 @@ const choices = {
   signature: armourSchema.optional(),
 };
 
-/** An entry in a list that has choices of its own. */
+/** A list item given as an object, which can have its own timestamp, salt or signature. */
 const listedSchema = z
   .strictObject({ data: z.string({ error: expected('a string') }), ...choices }, { error: bodyError(KEYS, 'a string') })
   .superRefine(checkSigned);
 
-/** For the API documentation. */
+/** The properties of such a list item, for the OpenAPI document. */
 const LISTED_PROPERTIES = {
   data: TEXT,
   ...Object.fromEntries(
@@ -51,8 +51,8 @@ const LISTED_PROPERTIES = {
 
 type ListedEntry = string | z.infer<typeof listedSchema>;
 
-// By hand: zod would make an issue for each of a hundred thousand wrong items. Length and encoding of the strings are for
-// the mempool to judge, by the rules that hold for every transaction.
+// Validated by hand, because zod would create an issue for each of possibly a hundred thousand invalid items. The
+// mempool checks the length and encoding of the strings, using the rules for all transactions.
 const dataSchema = z
   .unknown()
   .transform((data, context): string | ListedEntry[] => {
@@ -84,7 +84,7 @@ const dataSchema = z
           items: { oneOf: [TEXT, { type: 'object', required: ['data'], properties: LISTED_PROPERTIES }] },
         },
       ],
-      description: `1 to ${MAX_DATA_BYTES} bytes of UTF-8, or a list of up to ${MAX_POSTED_ENTRIES} such strings: an entry each, all of them stored in one commit or none. In the place of a string the list takes an object like this one, with a string as its \`data\`, such as a signed entry.`,
+      description: `1 to ${MAX_DATA_BYTES} bytes of UTF-8, or a list of up to ${MAX_POSTED_ENTRIES} such strings. Each string becomes one entry, and either all are stored in one commit or none is. Instead of a string, a list item may be an object like this request body with a string as its \`data\`, for example a signed entry.`,
       example: 'Hello, chain',
     },
   });

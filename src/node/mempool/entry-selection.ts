@@ -20,8 +20,8 @@ export interface EntrySelectionInit {
 }
 
 /**
- * Chooses what a block should hold. While a reorganisation is being settled, entries may wait that are in the chain already:
- * they are looked up and left out, in as many turns of the event loop as that should take.
+ * Selects the entries for a new block. During reconciliation after a reorganisation, the mempool may contain entries
+ * that are already in the chain. Those are looked up and left out, over as many event-loop iterations as needed.
  */
 export class EntrySelection {
   readonly #given: EntrySelectionInit;
@@ -42,7 +42,7 @@ export class EntrySelection {
       const found = await chain.lookUpInTurns(unknown, turns);
       for (const id of unknown) (found.has(id) ? inChain : free).add(id);
       await turns.next();
-      // What was looked up holds for one tip.
+      // The lookup results are valid for only one tip.
       if (parent === chain.tip) continue;
       parent = chain.tip;
       free.clear();

@@ -7,15 +7,18 @@ import type { Pool, PoolEntry } from './pool.js';
 
 export type Admission = 'accepted' | 'duplicate' | 'full';
 
-/** Valid transactions from one door. `origin`: id of the peer they came from; undefined = posted here. */
+/**
+ * Valid transactions from one source. `origin` is the id of the peer that sent them, or undefined if they were posted
+ * to this node.
+ */
 export interface Submission {
   readonly transactions: readonly Entry[];
   readonly origin: string | undefined;
-  /** Where there is no room for all of them, none is taken. */
+  /** If true, either all of the transactions fit or none is accepted. */
   readonly isAtomic?: boolean;
 }
 
-/** What one SQLite transaction takes into the mempool; memory follows when it is committed. */
+/** The additions to the mempool in one SQLite transaction. They are applied in memory after the commit. */
 export class GroupedCommit {
   readonly #added = new Map<Hash, PoolEntry>();
   readonly #acknowledged: Hash[] = [];
@@ -33,8 +36,8 @@ export class GroupedCommit {
   }
 
   /**
-   * Judges the transactions of one submission in order, and writes those that are accepted.
-   * @param mined those of them that stand in the active chain; others may be among them.
+   * Decides on the transactions of one submission in order, and writes the accepted ones.
+   * @param mined contains the ids of those that are already on the active chain. It may contain other ids too.
    */
   admit({ transactions, origin, isAtomic = false }: Submission, mined: ReadonlySet<Hash>): Admission[] {
     const limits = origin === undefined ? this.limits : this.#gossipLimits;
@@ -44,7 +47,7 @@ export class GroupedCommit {
     const hasRoomForAll = !isAtomic || this.#hasRoom([...fresh.values()], limits);
     return transactions.map((transaction) => {
       if (known.has(transaction.id)) return this.#takeKnown(transaction.id, origin);
-      // It stands in this submission twice.
+      // The transaction appears twice in this submission.
       if (this.#added.has(transaction.id)) return 'duplicate';
       if (hasRoomForAll && (isAtomic || this.#hasRoom([transaction], limits))) return this.#take(transaction, origin);
       this.#refusals.push(origin === undefined ? 'full' : 'full-for-gossip');
@@ -52,13 +55,13 @@ export class GroupedCommit {
     });
   }
 
-  /** Memory follows, after the commit. */
+  /** Updates the in-memory pool. Call this after the commit. */
   apply(): void {
     for (const entry of this.#added.values()) this.pool.append(entry);
     for (const id of this.#acknowledged) this.pool.acknowledge(id);
   }
 
-  /** @param seconds how long it took. */
+  /** Updates the metrics. @param seconds the duration of the commit. */
   report(metrics: MempoolMetrics, seconds: number): void {
     if (this.#added.size > 0) {
       metrics.commitSize.observe(this.#added.size);
@@ -88,7 +91,10 @@ export class GroupedCommit {
     return 'accepted';
   }
 
-  /** A gossiped entry that is also posted here must not be lost. */
+  /**
+   * Handles a duplicate. If it was posted to this node, marks the existing entry as acknowledged, because it must no
+   * longer be lost.
+   */
   #takeKnown(id: Hash, origin: string | undefined): Admission {
     this.#refusals.push('duplicate');
     if (origin !== undefined) return 'duplicate';

@@ -8,37 +8,37 @@ import {
 } from '../chain/views/chain-schemas.js';
 
 const statusSchema = z.enum(['pending', 'confirmed']).meta({
-  description: '`confirmed`: it is in the chain; for a list, all entries are.',
+  description: '`confirmed` if the entry is in the chain; for a list, if all entries are.',
 });
 
 const progressShape = {
-  block: blockReferenceSchema.nullable().meta({ description: 'The block that holds it; null while pending.' }),
+  block: blockReferenceSchema.nullable().meta({ description: 'The block that contains the entry; null while pending.' }),
   confirmations: z
     .int()
-    .meta({ description: 'Blocks from the one that holds it to the tip, both counted; 0 while pending.' }),
+    .meta({ description: 'Number of blocks from the entry\'s block to the tip, inclusive; 0 while pending.' }),
   final: isFinalSchema,
 };
 
-/** Present after a wait. For a list they describe the entry that is furthest from the goal. */
+/** Fields that are present only after a wait. For a list, they describe the entry that is furthest from the goal. */
 const waitedShape = z.object(progressShape).partial().shape;
 
-/** POST /blocks with one entry */
+/** The acknowledgement of POST /blocks with one entry. Its released OpenAPI name is `Receipt`. */
 const receiptSchema = z.object({ id: hashSchema, status: statusSchema, ...waitedShape }).meta({ id: 'Receipt' });
 
-/** POST /blocks with a list */
+/** The acknowledgement of POST /blocks with a list. Its released OpenAPI name is `Receipts`. */
 const receiptsSchema = z
   .object({
-    ids: z.array(hashSchema).meta({ description: 'In the order of the list.' }),
+    ids: z.array(hashSchema).meta({ description: 'The ids of the entries, in the order of the list.' }),
     status: statusSchema,
     ...waitedShape,
     proofs: z.array(z.string()).meta({ description: 'With `wait=proof`: the tlog-proof of each entry.' }).optional(),
   })
   .meta({ id: 'Receipts' });
 
-/** POST /blocks */
+/** The JSON response of POST /blocks. */
 export const anyReceiptSchema = z.union([receiptSchema, receiptsSchema]);
 
-/** Query of GET /transactions/:id */
+/** The query of GET /transactions/:id. */
 export const transactionFormatQuerySchema = z.object({
   format: z
     .enum(['json', 'raw', 'hex', 'sig'], { error: expected('json, raw, hex or sig') })
@@ -50,15 +50,15 @@ export const transactionFormatQuerySchema = z.object({
     .optional(),
 });
 
-/** GET /mempool */
+/** The response of GET /mempool. */
 export const mempoolPageSchema = z
   .object({
     transactions: z.int().meta({ description: 'Number of entries in the mempool.' }),
-    bytes: z.int().meta({ description: 'Total encoded size.' }),
+    bytes: z.int().meta({ description: 'Total encoded size of the entries, in bytes.' }),
     offset: z.int().meta({ description: 'Entries skipped before this page.' }),
     entries: z.array(transactionViewSchema).meta({
       description:
-        'The page, in the order in which blocks take the entries; with `author` only those, and `offset` counts these alone: first those that a reorganisation took out of the chain, then the others as they arrived.',
+        'The entries of this page in mining order: first those that a reorganisation returned from the chain, then the others in order of arrival. With `author`, only that key\'s entries are listed and counted by `offset`.',
     }),
   })
   .meta({ id: 'Mempool' });
@@ -66,21 +66,21 @@ export const mempoolPageSchema = z
 const confirmedEntrySchema = transactionViewSchema
   .extend({
     block: blockReferenceSchema,
-    confirmations: z.int().meta({ description: 'Blocks from the one that holds it to the tip, both counted.' }),
+    confirmations: z.int().meta({ description: 'Number of blocks from the entry\'s block to the tip, inclusive.' }),
   })
   .meta({ id: 'ConfirmedEntry' });
 
-/** GET /transactions */
+/** The response of GET /transactions. */
 export const authorPageSchema = z
   .object({
     author: z.string(),
     from: z.int().meta({ description: 'Height of the highest block that was read.' }),
-    entries: z.array(confirmedEntrySchema).meta({ description: 'Of the active chain: the newest block first.' }),
-    next: z.int().nullable().meta({ description: 'Give it as `from` to go on; null where the genesis was reached.' }),
+    entries: z.array(confirmedEntrySchema).meta({ description: 'Matching entries of the active chain, newest block first.' }),
+    next: z.int().nullable().meta({ description: 'Pass this as `from` to continue the search; null if it reached the genesis block.' }),
   })
   .meta({ id: 'AuthorPage' });
 
-/** GET /transactions/:id */
+/** The response of GET /transactions/:id. */
 export const transactionStatusSchema = transactionViewSchema
   .extend({
     status: z.enum(['pending', 'confirmed']),

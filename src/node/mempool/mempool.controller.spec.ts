@@ -8,7 +8,7 @@ let rest: RestApp;
 afterEach(() => rest.close());
 
 describe('POST /blocks', () => {
-  it('answers 202 with a receipt, and mines nothing', async () => {
+  it('returns 202 with an acknowledgement, and mines nothing', async () => {
     rest = await startRestApp();
     const { status, json } = await rest.post('/blocks', { data: 'Hello' });
     expect(status).toBe(202);
@@ -17,7 +17,7 @@ describe('POST /blocks', () => {
     expect(rest.node.mempool.get(json.id)?.data).toBe('Hello');
   });
 
-  it('takes 1 and 16384 bytes, and the same string twice as two entries', async () => {
+  it('accepts 1 and 16384 bytes, and stores the same string twice as two entries', async () => {
     rest = await startRestApp();
     for (const data of ['x', 'x', 'x'.repeat(16_384), '€'.repeat(5461)]) {
       expect((await rest.post('/blocks', { data })).status).toBe(202);
@@ -25,13 +25,13 @@ describe('POST /blocks', () => {
     expect(new Set(rest.node.mempool.ids()).size).toBe(4);
   });
 
-  it('takes the longest data there is, every character of it escaped', async () => {
+  it('accepts data of the maximum length with every character escaped', async () => {
     rest = await startRestApp();
     const body = `{"data":"${'\\u0001'.repeat(16_384)}"}`;
     expect((await rest.fetch('/blocks', { method: 'POST', body })).status).toBe(202);
   });
 
-  it('says when to come back while the mempool is full', async () => {
+  it('returns 503 with Retry-After while the mempool is full', async () => {
     rest = await startRestApp({ MINICHAIN_MEMPOOL_MAX_TRANSACTIONS: '2' });
     for (let i = 0; i < 2; i++) expect((await rest.post('/blocks', { data: `entry ${i}` })).status).toBe(202);
     const { status, headers, json } = await rest.post('/blocks', { data: 'one too many' });
@@ -45,7 +45,7 @@ describe('POST /blocks', () => {
 });
 
 describe('GET /mempool', () => {
-  it('gives totals, and pages in order of arrival', async () => {
+  it('returns totals and pages in order of arrival', async () => {
     rest = await startRestApp();
     for (let i = 0; i < 5; i++) await rest.post('/blocks', { data: `entry ${i}` });
     const all = (await rest.get('/mempool')).json;
@@ -88,7 +88,7 @@ describe('GET /transactions/:id', () => {
     expect((await rest.get('/mempool')).json.transactions).toBe(0);
   });
 
-  it('says where a coinbase is to be found', async () => {
+  it('explains that a coinbase is found through its block', async () => {
     rest = await startRestApp();
     await rest.post('/mine');
     const [coinbase] = (await rest.get('/blocks/1')).json.transactions;
@@ -99,7 +99,7 @@ describe('GET /transactions/:id', () => {
 });
 
 describe('POST /blocks with a list', () => {
-  it('stores all of them in one commit, and answers with their ids in order', async () => {
+  it('stores all entries in one commit and returns their ids in order', async () => {
     rest = await startRestApp();
     const data = Array.from({ length: 1_000 }, (_, index) => `entry ${index}`);
     const { status, json } = await rest.post('/blocks', { data });
@@ -109,13 +109,13 @@ describe('POST /blocks with a list', () => {
     expect((await rest.get('/metrics')).text).toMatch(/minichain_mempool_commit_transactions_count\S* 1\n/);
   });
 
-  it('takes one entry for each item, equal or not', async () => {
+  it('creates one entry per item, even for equal items', async () => {
     rest = await startRestApp();
     const { ids } = (await rest.post('/blocks', { data: ['same', 'same'] })).json;
     expect(new Set(ids).size).toBe(2);
   });
 
-  it('takes signed entries and those with their own timestamp and salt, beside strings', async () => {
+  it('accepts a mix of strings, signed entries and entries with their own timestamp and salt', async () => {
     rest = await startRestApp();
     const { genesis } = (await rest.get('/network')).json;
     const signed = Array.from({ length: 250 }, (_, at) => ({
@@ -156,7 +156,7 @@ describe('POST /blocks with a list', () => {
       /^data\.1\.data: expected a string, got an array$/,
     ],
     ['an unknown key', () => ({ data: 'x', to: 'me' }), 'invalid-request', /^data\.1: unknown key "to"/],
-  ])('refuses %s, and stores nothing', async (_name, itemOf, code, detail) => {
+  ])('rejects %s, and stores nothing', async (_name, itemOf, code, detail) => {
     rest = await startRestApp();
     const { genesis } = (await rest.get('/network')).json;
     const { json } = await rest.post('/blocks', { data: ['good', itemOf(genesis)] });
@@ -167,7 +167,7 @@ describe('POST /blocks with a list', () => {
   it.each([
     ['none', [], 400, 'invalid-request', /^data: expected a list of 1 to 1000 strings, got 0$/],
     [
-      'too many',
+      'too many items',
       Array(1_001).fill('x'),
       400,
       'invalid-request',
@@ -175,16 +175,16 @@ describe('POST /blocks with a list', () => {
     ],
     ['a number', ['a', 'b', 7], 400, 'invalid-request', /^data\.2: expected a string, got the number 7$/],
     ['a list', ['a', ['b']], 400, 'invalid-request', /^data\.1: expected a string, got an array$/],
-    ['an empty one', ['a', 'b', 'c', ''], 400, 'bad-txn-data-empty', /^data\.3: data is empty/],
-    ['one too long', ['a', 'x'.repeat(16_385)], 413, 'bad-txn-data-length', /^data\.1: data has 16385 bytes/],
-  ])('refuses %s, and stores nothing', async (_name, data, status, code, detail) => {
+    ['an empty string', ['a', 'b', 'c', ''], 400, 'bad-txn-data-empty', /^data\.3: data is empty/],
+    ['a string that is too long', ['a', 'x'.repeat(16_385)], 413, 'bad-txn-data-length', /^data\.1: data has 16385 bytes/],
+  ])('rejects %s, and stores nothing', async (_name, data, status, code, detail) => {
     rest = await startRestApp();
     const answer = await rest.post('/blocks', { data });
     expect(answer.json).toMatchObject({ status, code, detail: expect.stringMatching(detail) });
     expect(rest.node.mempool.size).toBe(0);
   });
 
-  it('stores none where there is no room for all', async () => {
+  it('stores nothing if the whole list does not fit', async () => {
     rest = await startRestApp({ MINICHAIN_MEMPOOL_MAX_TRANSACTIONS: '3' });
     await rest.post('/blocks', { data: 'first' });
     const { json, headers } = await rest.post('/blocks', { data: ['a', 'b', 'c'] });
@@ -199,7 +199,7 @@ describe('POST /blocks with a list', () => {
   });
 });
 
-it('POST /blocks takes a text that looks like a key', async () => {
+it('POST /blocks accepts a text that looks like a JSON key', async () => {
   rest = await startRestApp();
   const data = '"data": "data":';
   const { status, json } = await rest.post('/blocks', { data });
@@ -210,7 +210,7 @@ it('POST /blocks takes a text that looks like a key', async () => {
 describe('POST /blocks with timestamp and salt', () => {
   const choices = { timestamp: '2026-02-03T04:05:06.789Z', salt: 'AB'.repeat(17) };
 
-  it('is the same entry when it is posted again: waiting, and in the chain', async () => {
+  it('yields the same entry when posted again, whether it is pending or confirmed', async () => {
     rest = await startRestApp();
     const { id } = (await rest.post('/blocks', { data: 'Hello', ...choices })).json;
     expect((await rest.get(`/transactions/${id}`)).json).toMatchObject({
@@ -230,7 +230,7 @@ describe('POST /blocks with timestamp and salt', () => {
     expect(rest.node.mempool.size).toBe(1);
   });
 
-  it('is the same entry when many post it at once, and when the mempool is full', async () => {
+  it('yields the same entry for concurrent requests, even if the mempool is full', async () => {
     rest = await startRestApp({ MINICHAIN_MEMPOOL_MAX_TRANSACTIONS: '1' });
     const answers = await Promise.all(
       Array.from({ length: 20 }, () => rest.post('/blocks', { data: 'x', ...choices })),
@@ -239,7 +239,7 @@ describe('POST /blocks with timestamp and salt', () => {
     expect(answers[0]!.status).toBe(202);
   });
 
-  it('owes it to its poster although a peer brought it first', async () => {
+  it('marks the entry as acknowledged even if a peer sent it first', async () => {
     rest = await startRestApp();
     const { mempool } = rest.node;
     const timestampMs = Date.parse(choices.timestamp);
@@ -250,7 +250,7 @@ describe('POST /blocks with timestamp and salt', () => {
     expect(mempool.acknowledgedCount).toBe(1);
   });
 
-  it('takes the first and the last moment, and salts of every length', async () => {
+  it('accepts the earliest and latest timestamps, and salts of every length', async () => {
     rest = await startRestApp();
     for (const timestamp of [0, '1970-01-01T00:00:00Z', 253_402_300_799_999, '9999-12-31T23:59:59.999Z']) {
       const { json } = await rest.post('/blocks', { data: 'x', timestamp });
@@ -278,9 +278,9 @@ describe('POST /blocks with timestamp and salt', () => {
     [{ salt: 'ab'.repeat(33) }, 400, /^salt: /],
     [{ salt: 'xy' }, 400, /^salt: /],
     [{ salt: 7 }, 400, /^salt: /],
-    // 9 bytes before the salt, a byte for each length, and so 64 in all.
+    // 9 bytes before the salt, one byte for each of the two lengths, the salt and the data add up to 64.
     [{ data: 'y'.repeat(37), salt: 'ab'.repeat(16) }, 422, /exactly 64 bytes.*a salt of another length/],
-  ])('refuses %j', async (wrong, status, detail) => {
+  ])('rejects %j', async (wrong, status, detail) => {
     rest = await startRestApp();
     const answer = await rest.post('/blocks', { data: 'x', ...wrong });
     expect(answer.json).toMatchObject({ status, detail: expect.stringMatching(detail) });

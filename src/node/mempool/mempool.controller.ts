@@ -22,10 +22,10 @@ const pageQuerySchema = z.object({
 
 const authorQuerySchema = z.object({
   author: authorText,
-  from: integerText({ min: 0 }, { description: 'Height to begin at, downwards; by default the tip.' }).optional(),
+  from: integerText({ min: 0 }, { description: 'Height at which to start searching downwards. Defaults to the tip.' }).optional(),
   limit: integerText(
     { min: 1, max: MAX_ENTRIES },
-    { description: 'Enough entries to end with their block.', default: DEFAULT_ENTRIES },
+    { description: 'The search stops after the block in which this number of entries is reached.', default: DEFAULT_ENTRIES },
   ).optional(),
 });
 
@@ -36,7 +36,7 @@ export class MempoolController {
 
   @Get('mempool')
   @Reads({ query: pageQuerySchema })
-  @ApiOperation({ summary: 'Entries that wait to be mined' })
+  @ApiOperation({ summary: 'Entries waiting to be mined' })
   @ApiOkResponse({ description: 'Totals, and a page of the entries', standardSchema: mempoolPageSchema })
   getMempool(@Query({ schema: pageQuerySchema }) query: z.infer<typeof pageQuerySchema>): StreamableFile {
     const { offset = 0, limit = DEFAULT_ENTRIES, author } = query;
@@ -50,7 +50,7 @@ export class MempoolController {
   @ApiOperation({
     summary: 'Entries of the active chain that a key signed',
     description:
-      'The newest first. One request reads at most 1,000 blocks and 64 MiB of them, and ends with the block in which `limit` is reached; `next` says where to go on. Those that wait: GET /mempool?author=.',
+      'Returns the newest entries first. One request reads at most 1,000 blocks or 64 MiB, and stops after the block in which `limit` is reached. `next` is the height at which to continue. For pending entries, use GET /mempool?author=.',
   })
   @ApiOkResponse({ description: 'The entries', standardSchema: authorPageSchema })
   getEntriesOf(@Query({ schema: authorQuerySchema }) query: z.infer<typeof authorQuerySchema>): StreamableFile {

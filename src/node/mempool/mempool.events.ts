@@ -2,7 +2,7 @@ import type { Hash } from '../../consensus/codec.js';
 import type { RuleCode } from '../../consensus/rule-error.js';
 import type { Entry } from '../../consensus/transaction.js';
 
-/** The mempool has no room for another entry; what is in it stays. */
+/** The mempool has no capacity for another entry. Existing entries are never evicted. */
 export class MempoolFullError extends Error {
   override readonly name = 'MempoolFullError';
 
@@ -15,19 +15,22 @@ export class MempoolFullError extends Error {
 }
 
 export interface MempoolEventMap {
-  /** After the commit. `isReturned`: given back by a reorg. `origin`: id of the peer they came from, if they came from one. */
+  /**
+   * Entries were added and committed. `isReturned` is true if a reorganisation returned them. `origin` is the id of the
+   * peer that sent them, if any.
+   */
   readonly added: {
     readonly transactions: readonly Entry[];
     readonly origin: string | undefined;
     readonly isReturned: boolean;
   };
-  /** After the commit: mined by anyone. */
+  /** Entries left the mempool because a block from any miner contains them. Emitted after the commit. */
   readonly removed: readonly Hash[];
-  /** The mempool follows the active chain again after a reorganisation (see isSettling). */
+  /** The mempool matches the active chain again after a reorganisation. See MempoolService.isReconciling. */
   readonly settled: undefined;
 }
 
-/** What became of a transaction that came from a peer. */
+/** The result for one transaction that a peer sent. */
 export interface PeerTransactionResult {
   readonly id: Hash;
   readonly result: 'accepted' | 'duplicate' | 'full' | RuleCode;

@@ -5,7 +5,7 @@ import { REGISTRY } from '../common/tokens.js';
 import { RULE_CODES } from '../../consensus/rule-error.js';
 import type { MempoolLimits } from './policy.js';
 
-/** What the gauges show; read at each scrape. */
+/** The values behind the gauges, read at each scrape. */
 export interface MempoolGauges {
   readonly size: number;
   readonly acknowledgedCount: number;
@@ -13,12 +13,15 @@ export interface MempoolGauges {
   readonly limits: MempoolLimits;
 }
 
-/** What is gossiped is refused sooner than what is posted: posts have a share of the room to themselves. */
+/**
+ * Reasons for refusing a valid transaction. Gossip is refused sooner than posts, because part of the capacity is
+ * reserved for posts.
+ */
 const NO_PLACE = ['full', 'full-for-gossip', 'duplicate'] as const;
 
 export type RefusalReason = (typeof NO_PLACE)[number];
 
-/** Why a transaction by itself may not be taken in. */
+/** All reasons for refusing a transaction outside a block. */
 const REFUSALS = [...NO_PLACE, ...RULE_CODES.filter((code) => /^bad-(txn|sig)/.test(code))];
 
 @Injectable()
@@ -33,19 +36,19 @@ export class MempoolMetrics {
     const registers = [registry];
     this.added = new Counter({
       name: 'minichain_mempool_added_total',
-      help: 'Transactions taken in, by source: post, peer, reorg (given back by blocks that left the chain).',
+      help: 'Transactions accepted, by source: post, peer, reorg (returned by blocks that left the chain).',
       labelNames: ['source'],
       registers,
     });
     this.refused = new Counter({
       name: 'minichain_mempool_refused_total',
-      help: 'Transactions not taken in, by reason: full (posts get 503), full-for-gossip, duplicate, or the code of the broken rule.',
+      help: 'Transactions refused, by reason: full (posts get 503), full-for-gossip, duplicate, or the code of the violated rule.',
       labelNames: ['reason'],
       registers,
     });
     this.mined = new Counter({
       name: 'minichain_mempool_mined_total',
-      help: 'Transactions that left because a block holds them.',
+      help: 'Transactions removed because a block contains them.',
       registers,
     });
     this.commitSize = new Histogram({
@@ -56,7 +59,7 @@ export class MempoolMetrics {
     });
     this.commitSeconds = new Histogram({
       name: 'minichain_mempool_commit_duration_seconds',
-      help: 'Time of one commit that writes transactions, fsync included.',
+      help: 'Duration of one commit that writes transactions, including fsync.',
       buckets: [0.0001, 0.0003, 0.001, 0.003, 0.01, 0.03, 0.1, 0.3, 1, 3],
       registers,
     });
@@ -82,12 +85,12 @@ export class MempoolMetrics {
     mirror('minichain_mempool_bytes', 'Encoded bytes of all waiting transactions.', () => mempool.bytes);
     mirror(
       'minichain_mempool_max_transactions',
-      'Most transactions that may wait (max_transactions).',
+      'Maximum number of waiting transactions (max_transactions).',
       () => mempool.limits.maxTransactions,
     );
     mirror(
       'minichain_mempool_max_bytes',
-      'Most encoded bytes that may wait (max_bytes).',
+      'Maximum encoded bytes of waiting transactions (max_bytes).',
       () => mempool.limits.maxBytes,
     );
   }

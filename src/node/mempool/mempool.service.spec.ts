@@ -28,7 +28,7 @@ function open(options: TestChainOptions = {}): TestChain {
   return node;
 }
 
-/** Lets the grouped commit come, and tells what became of each promise. */
+/** Runs the pending grouped commit and returns the result of each promise. */
 async function settle<T>(promises: readonly Promise<T>[]): Promise<PromiseSettledResult<T>[]> {
   const all = Promise.allSettled(promises);
   await clock.advance(0);
@@ -54,7 +54,7 @@ function dataOf(mempool: MempoolService): string[] {
 }
 
 describe('submit', () => {
-  it('takes nothing of a list whose caller leaves while its entries are looked up', async () => {
+  it('stores nothing from a list if the caller aborts while its entries are looked up', async () => {
     const { mempool } = open();
     const caller = new AbortController();
     const data = Array.from({ length: 300 }, (_, n) => `entry ${n}`);
@@ -64,7 +64,7 @@ describe('submit', () => {
     expect(mempool.size).toBe(0);
   });
 
-  it('makes an entry, durable before it is promised, in order of arrival', async () => {
+  it('creates entries in order of arrival, and resolves once they are durable', async () => {
     const dataDir = temporaryDirectory();
     const first = openChain({ clock, dataDir });
     const transactions = await post(first.mempool, 'a', 'b', 'a');
@@ -78,7 +78,7 @@ describe('submit', () => {
     expect(mempool.bytes).toBe(transactions.reduce((sum, { bytes }) => sum + bytes.length, 0));
   });
 
-  it('syncs what it answers for, and leaves it to the system when to write what peers sent', async () => {
+  it('syncs posted entries to disk, but not entries from peers', async () => {
     const { mempool, database } = open();
     const syncs = watchSyncs(database, 'mempool');
     await post(mempool, 'posted');
@@ -86,7 +86,7 @@ describe('submit', () => {
     expect(syncs()).toEqual([true, false]);
   });
 
-  it('is not answered, and not there, before the commit', async () => {
+  it('does not add the entry before the commit', async () => {
     const { mempool } = open();
     const promise = mempool.submit('a');
     expect(mempool.size).toBe(0);
@@ -95,7 +95,7 @@ describe('submit', () => {
     expect(mempool.size).toBe(1);
   });
 
-  it('takes all that comes in one turn of the event loop in one commit', async () => {
+  it('groups all submissions of one event-loop iteration into one commit', async () => {
     const { mempool, registry } = open();
     const told: number[] = [];
     mempool.events.on('added', ({ transactions }) => told.push(transactions.length));
@@ -110,21 +110,21 @@ describe('submit', () => {
     ['x'.repeat(16_385), 'bad-txn-data-length'],
     ['ü'.repeat(8_193), 'bad-txn-data-length'],
     ['lone \ud800 surrogate', 'bad-txn-data-encoding'],
-  ])('refuses %j with its code', async (data, code) => {
+  ])('rejects %j with its code', async (data, code) => {
     const { mempool } = open();
     const [result] = await settle([mempool.submit(data)]);
     expect(result).toMatchObject({ status: 'rejected', reason: { name: 'RuleError', code } });
     expect(mempool.size).toBe(0);
   });
 
-  it('takes what just fits, and any length around the forbidden 64 bytes', async () => {
+  it('accepts the maximum length, and every length around the forbidden 64 bytes', async () => {
     const { mempool } = open();
     const data = ['x'.repeat(16_384), '\u0000', ...Array.from({ length: 60 }, (_, index) => 'y'.repeat(index + 1))];
     await post(mempool, ...data);
     expect(dataOf(mempool)).toEqual(data);
   });
 
-  it('rejects everything of a commit that fails, keeps nothing, and works again afterwards', async () => {
+  it('rejects all submissions of a failed commit, keeps none of them, and recovers afterwards', async () => {
     const node = open({ dataDir: temporaryDirectory(), limits: { maxTransactions: 1_000, maxBytes: 10_000_000 } });
     const { mempool, database } = node;
     await post(mempool, 'before');
@@ -141,7 +141,7 @@ describe('submit', () => {
     expect(dataOf(mempool)).toEqual(['before', 'after']);
   });
 
-  it('flushes what waits when the node shuts down', async () => {
+  it('commits queued submissions when the node shuts down', async () => {
     const { mempool } = open();
     const promise = mempool.submit('a');
     mempool.beforeApplicationShutdown();
@@ -151,7 +151,7 @@ describe('submit', () => {
 });
 
 describe('the limits', () => {
-  it('refuse posts with a time to come back, and drop nothing', async () => {
+  it('reject posts with a retry delay, and evict nothing', async () => {
     const { mempool } = open({ limits: { maxTransactions: 2, maxBytes: 1_000_000 } });
     const results = await settle(['a', 'b', 'c'].map((data) => mempool.submit(data)));
     expect(results.map(({ status }) => status)).toEqual(['fulfilled', 'fulfilled', 'rejected']);
@@ -168,14 +168,14 @@ describe('the limits', () => {
     expect(mempool.bytes).toBeLessThanOrEqual(300);
   });
 
-  it('never let gossip push out anything', async () => {
+  it('never let gossip evict an entry', async () => {
     const { mempool } = open({ limits: { maxTransactions: 2, maxBytes: 1_000_000 } });
     await post(mempool, 'posted');
     expect(await gossip(mempool, entry('x'), entry('y'))).toEqual(['accepted', 'full']);
     expect(dataOf(mempool)).toEqual(['posted', 'x']);
   });
 
-  it('keep a share for posts that no flood of gossip can take', async () => {
+  it('reserve a share for posts that a flood of gossip cannot use', async () => {
     const { mempool, registry } = open({ limits: { maxTransactions: 50, maxBytes: 1_000_000 } });
     const results = await gossip(mempool, ...Array.from({ length: 100 }, (_, index) => entry(`flood ${index}`)));
     expect(results.filter((result) => result === 'accepted')).toHaveLength(40);
@@ -187,7 +187,7 @@ describe('the limits', () => {
     expect(text).toContain('minichain_mempool_refused_total{reason="full"} 1\n');
   });
 
-  it('keep a share of the bytes for posts, too', async () => {
+  it('reserve a share of the bytes for posts, too', async () => {
     const { mempool } = open({ limits: { maxTransactions: 1_000, maxBytes: 10_000 } });
     const big = (): DataTransaction => entry('x'.repeat(1_000));
     const results = await gossip(mempool, ...Array.from({ length: 12 }, big));
@@ -195,7 +195,7 @@ describe('the limits', () => {
     await post(mempool, 'y'.repeat(1_000));
   });
 
-  it('make room again when a block takes entries', async () => {
+  it('allow new entries once a block has mined the old ones', async () => {
     const { mempool, chain } = open({ limits: { maxTransactions: 1, maxBytes: 1_000_000 } });
     const [transaction] = await post(mempool, 'a');
     accept(chain, mineOn(chain.tip, [transaction!]));
@@ -205,7 +205,7 @@ describe('the limits', () => {
 });
 
 describe('acceptFromPeer', () => {
-  it('judges each by itself', async () => {
+  it('returns a separate result for each transaction', async () => {
     const { mempool, chain } = open();
     const [waiting] = await post(mempool, 'waiting');
     const mined = entry('mined');
@@ -233,7 +233,7 @@ describe('acceptFromPeer', () => {
     expect(dataOf(mempool)).toEqual(['waiting', 'fresh']);
   });
 
-  it('takes the same from two peers in one turn once, and tells who brought it', async () => {
+  it('accepts an entry once if two peers send it together, and reports which peer was first', async () => {
     const { mempool } = open();
     const [shared, other] = [entry('shared'), entry('other')];
     const told: unknown[] = [];
@@ -250,7 +250,7 @@ describe('acceptFromPeer', () => {
     ]);
   });
 
-  it('is durable too, and stays told apart from what was posted', async () => {
+  it('persists entries and keeps them distinct from posted ones', async () => {
     const dataDir = temporaryDirectory();
     const first = openChain({ clock, dataDir });
     await post(first.mempool, 'posted');
@@ -261,7 +261,7 @@ describe('acceptFromPeer', () => {
     expect(await registry.metrics()).toContain('minichain_mempool_transactions{kind="gossiped"} 1\n');
   });
 
-  it('of nothing valid needs no commit', async () => {
+  it('needs no commit if nothing is valid', async () => {
     const { mempool } = open();
     expect(await mempool.acceptFromPeer([createCoinbase(1, 1n, 'm')], 'peer-1')).toMatchObject([
       { result: 'bad-txn-kind' },
@@ -270,8 +270,8 @@ describe('acceptFromPeer', () => {
   });
 });
 
-describe('a start', () => {
-  it('drops what the chain already holds', async () => {
+describe('start-up', () => {
+  it('drops entries that are already in the chain', async () => {
     const dataDir = temporaryDirectory();
     const first = openChain({ clock, dataDir });
     const [a] = await post(first.mempool, 'a', 'b');
@@ -285,26 +285,26 @@ describe('a start', () => {
   });
 
   it.each([`x'07'`, "CAST(replace(bytes, CAST('a' AS BLOB), CAST('b' AS BLOB)) AS BLOB)"])(
-    'reports an entry that is not what was stored, with the way out (%s)',
+    'reports a corrupt entry together with the remedy (%s)',
     async (bytes) => {
       const dataDir = temporaryDirectory();
       const first = openChain({ clock, dataDir });
       await post(first.mempool, 'a');
       first.database.exec(`UPDATE mempool SET bytes = ${bytes}`);
       first.close();
-      expect(() => openChain({ clock, dataDir })).toThrow(/is damaged.*not the one that was stored.*Way out/);
+      expect(() => openChain({ clock, dataDir })).toThrow(/is damaged.*not the one that was stored.*To recover/);
     },
   );
 });
 
-it('a start does not fail because a damaged block may hold what waits: only a running node can mend it', async () => {
+it('starts even if a corrupt block may contain pending entries, because only a running node can repair it', async () => {
   const dataDir = temporaryDirectory();
   const first = openChain({ clock, dataDir });
   await post(first.mempool, 'waits');
   const block = mineOn(first.chain.tip, ['mined']);
   accept(first.chain, block);
   first.database.exec('UPDATE blocks SET body = zeroblob(length(body)) WHERE height = 1');
-  // A crash: the index does not have the entries of the block yet.
+  // Simulate a crash before the block's entries are indexed.
   first.database.close();
   const { chain, mempool } = open({ dataDir });
   expect(dataOf(mempool)).toEqual(['waits']);

@@ -34,26 +34,28 @@ import { Pool, type PoolEntry } from './pool.js';
 import { Settlement } from './settlement.js';
 import { TipFollower } from './tip-follower.js';
 
-/** What a poster may choose of its entries; both together fix the ids. */
+/** Optional fields that the submitter of an entry may set. With both set, the id is deterministic. */
 export interface EntryChoices {
-  /** Since the epoch, 0..MAX_TIMESTAMP_MS; by default now. */
+  /** Milliseconds since the epoch, 0..MAX_TIMESTAMP_MS. Defaults to now. */
   readonly timestampMs?: number | undefined;
-  /** By default random. */
+  /** Defaults to random bytes. */
   readonly salt?: Uint8Array | undefined;
 }
 
-/** An entry of a list, with choices of its own, or signed. */
+/** A list item that has its own timestamp and salt, or a signature. */
 interface ListedEntry extends EntryChoices {
   readonly data: string;
   readonly signed?: KeyAndSignature | undefined;
 }
 
-/** Charges a quota with the size of new entries, or throws to refuse them. @returns a function that takes the charge back. */
+/**
+ * Charges the size of new entries to a quota, or throws to refuse them. @returns a function that refunds the charge.
+ */
 export type Charge = (bytes: number) => () => void;
 
 /**
- * Transactions that wait for a block. What it says yes to is on disk; it never drops one that no block holds, and takes
- * back those whose block leaves the active chain.
+ * Keeps the transactions that are waiting for a block. Every accepted transaction is on disk. A transaction is removed
+ * only when a block contains it, and returns if that block leaves the active chain.
  */
 @Injectable()
 export class MempoolService implements BeforeApplicationShutdown {
@@ -128,7 +130,7 @@ export class MempoolService implements BeforeApplicationShutdown {
     return this.#pool.size;
   }
 
-  /** Encoded bytes of all that waits. */
+  /** Total encoded size of the pending entries. */
   get bytes(): number {
     return this.#pool.bytes;
   }
@@ -145,12 +147,15 @@ export class MempoolService implements BeforeApplicationShutdown {
     return this.#pool.get(id);
   }
 
-  /** An entry that waits, or that a reorganisation is about to give back. */
+  /** Returns an entry that is pending, or that a reorganisation is about to return to the mempool. */
   find(id: Hash): Entry | undefined {
     return this.#pool.get(id) ?? this.#settlement.find(id);
   }
 
-  /** In order of arrival. @param author only entries that the key with this fingerprint signed. */
+  /**
+   * Lists pending entries in order of arrival. @param author if given, lists only entries signed by the key with this
+   * fingerprint.
+   */
   list(offset: number, limit: number, author?: string): Entry[] {
     return this.#pool.list(offset, limit, author);
   }
@@ -159,21 +164,27 @@ export class MempoolService implements BeforeApplicationShutdown {
     return this.#pool.ids();
   }
 
-  /** Is it still being brought in line with a reorganisation? Then some entries that wait are in the chain already. */
+  /**
+   * Whether the mempool is still being reconciled after a reorganisation. If so, some pending entries may already be in
+   * the chain.
+   */
   get isSettling(): boolean {
     return this.#settlement.isDue;
   }
 
-  /** What a block with this much room should hold, in order of arrival, and the tip that it is for. */
+  /**
+   * Selects entries, in order of arrival, for a block within these limits. Also returns the tip for which the selection
+   * is valid.
+   */
   select(maxBytes: number, maxEntries: number): Promise<Selection> {
     return this.#selection.select(maxBytes, maxEntries);
   }
 
   /**
-   * Makes an entry of a posted string. Resolves when it is on disk; an entry that is there already, or in the chain, is
-   * the same entry.
-   * @throws RuleError `bad-txn-data-encoding`, `bad-txn-data-empty`, `bad-txn-data-length`, `bad-txn-64-bytes`;
-   *   MempoolFullError; another Error is a fault of our own, and then the entry is not kept.
+   * Creates an entry from a posted string and resolves once it is on disk. An identical entry that is already in the
+   * mempool or the chain is not added again.
+   * @throws RuleError `bad-txn-data-encoding`, `bad-txn-data-empty`, `bad-txn-data-length` or `bad-txn-64-bytes`, or
+   * MempoolFullError. Any other error is an internal fault, in which case the entry is not kept.
    */
   async submit(data: string, choices: EntryChoices = {}, charge?: Charge): Promise<DataTransaction> {
     const transaction = this.#create(data, choices);
@@ -182,8 +193,8 @@ export class MempoolService implements BeforeApplicationShutdown {
   }
 
   /**
-   * As submit, for a string that its author signed: key and signature fix the id.
-   * @throws as submit, and RuleError `bad-sig-key`, `bad-sig-encoding`, `bad-sig`.
+   * Like submit(), for a string signed by its author. The key and signature determine the id.
+   * @throws the errors of submit(), and RuleError `bad-sig-key`, `bad-sig-encoding` or `bad-sig`.
    */
   async submitSigned(data: string, signed: KeyAndSignature, charge?: Charge): Promise<SignedTransaction> {
     const transaction = this.#checks.checked(() => encodeSignedTransaction(data, signed));
@@ -192,9 +203,10 @@ export class MempoolService implements BeforeApplicationShutdown {
   }
 
   /**
-   * As submit, for several strings: one commit takes all of them, or none.
-   * @param caller aborted when the caller has left: if that is before the commit, none is taken.
-   * @throws as submit, and the reason of `caller`; the message and `data.index` of a RuleError say which string it is about.
+   * Like submit(), for several strings. One commit stores all of them or none.
+   * @param caller is aborted when the client disconnects. If that happens before the commit, nothing is stored.
+   * @throws the errors of submit(), or the abort reason of `caller`. A RuleError's message and `data.index` identify
+   * the string.
    */
   async submitAll(
     data: readonly (string | ListedEntry)[],
@@ -215,7 +227,8 @@ export class MempoolService implements BeforeApplicationShutdown {
         throw new RuleError(error.code, `data.${index}: ${error.message}`, { ...error.data, index });
       }
     }
-    // What is posted again may stand in as many blocks, each of which is read to compare it.
+    // Reposted entries may each be in a different block that must be read, so look them up incrementally before the
+    // commit.
     if (entries.some(({ salt, signed }) => salt !== undefined || signed !== undefined)) {
       const ids = transactions.map(({ id }) => id);
       await this.chain.lookUpInTurns(ids, this.#turns, caller);
@@ -225,11 +238,14 @@ export class MempoolService implements BeforeApplicationShutdown {
     return transactions;
   }
 
-  /** Takes in what a peer sent, each by itself, and tells of each what became of it. Rejects only for a fault of our own. */
+  /**
+   * Accepts or refuses each of a peer's transactions individually and returns the results. Rejects only on an internal
+   * fault.
+   */
   async acceptFromPeer(transactions: readonly Transaction[], origin: string): Promise<PeerTransactionResult[]> {
     const results: PeerTransactionResult[] = [];
     for (let start = 0; start < transactions.length;) {
-      // A part of which nothing is valid waits for no commit.
+      // Yield explicitly, because a slice without valid transactions does not wait for a commit.
       if (start > 0) await this.#turns.next();
       const end = sliceEnd(transactions, start);
       results.push(...(await this.#acceptSlice(transactions.slice(start, end), origin)));
@@ -243,7 +259,10 @@ export class MempoolService implements BeforeApplicationShutdown {
     this.#follower.stop();
   }
 
-  /** Known entries are free, so a caller whose response was lost can repeat its request. */
+  /**
+   * Posts entries and charges the new ones to the quota. Known entries are free, so a caller whose response was lost
+   * can repeat its request.
+   */
   async #postCharged(entries: readonly Entry[], charge: Charge | undefined): Promise<void> {
     if (charge === undefined) return this.#post(entries);
     const sizes = new Map(entries.filter(({ id }) => !this.#pool.has(id)).map(({ id, bytes }) => [id, bytes.length]));
@@ -291,7 +310,7 @@ export class MempoolService implements BeforeApplicationShutdown {
     for (const entry of stored) if (!isMined(entry)) this.#pool.append(entry);
     this.#follower.resume();
     if (mined.size > 0 || this.size > 0) {
-      log.info({ transactions: this.size, mined: mined.size }, `Mempool loaded: ${this.size} entries wait`);
+      log.info({ transactions: this.size, mined: mined.size }, `Mempool loaded: ${this.size} entries pending`);
     }
   }
 
@@ -300,7 +319,8 @@ export class MempoolService implements BeforeApplicationShutdown {
       return this.chain.hasTransactions(ids);
     } catch (error) {
       if (!(error instanceof BlockDamagedError)) throw error;
-      // Only a running node can mend the block. Entries that were mined left the mempool with their block, or are settled later.
+      // Only a running node can repair the block, so continue. Mined entries either left the mempool with their block
+      // or will be reconciled later.
       return new Set();
     }
   }

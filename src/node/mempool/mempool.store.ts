@@ -14,14 +14,17 @@ interface Row {
 }
 
 /**
- * The mempool in SQLite. Writes belong into transact(), or into a transaction of the chain. Which entries are there is known
- * to the pool in memory: an index on random ids would cost more than everything else that is written.
+ * Stores the mempool in SQLite. Writes must run inside transact() or a transaction of the chain. Lookups by id use the
+ * in-memory Pool, because an index on random ids would cost more than all other writes together.
  */
 export class MempoolStore {
   readonly #database: Database;
   readonly #statements: ReturnType<typeof prepareStatements>;
   readonly #transact: Transact;
-  /** Lowest and highest sequence that was given out. None is given out twice, also if its commit failed or its entry is gone. */
+  /**
+   * The lowest and highest sequence numbers assigned. A number is never reused, even if its commit failed or its entry
+   * was removed.
+   */
   #first: number;
   #last: number;
 
@@ -39,12 +42,12 @@ export class MempoolStore {
     this.#transact(work, durability);
   }
 
-  /** @throws DataDirLostError when what was written stands where no start looks for it. */
+  /** @throws DataDirLostError if the open files are no longer where the next start will look for them. */
   checkFiles(): void {
     checkFiles(this.#database);
   }
 
-  /** All that waits, in order. */
+  /** Returns all pending entries in mining order. */
   load(): PoolEntry[] {
     return namingDamage(this.#database.name, () => this.#statements.all.all()).map((row) => ({
       transaction: this.#decode(row),
@@ -53,23 +56,29 @@ export class MempoolStore {
     }));
   }
 
-  /** @returns the entry for the pool, which takes it after the commit. */
+  /** Writes an entry after all others. @returns the PoolEntry to add to the pool after the commit. */
   append(transaction: Entry, isAcknowledged: boolean): PoolEntry {
     return this.#insert(++this.#last, transaction, isAcknowledged);
   }
 
-  /** Puts entries that are owed before all others, keeping their order among themselves. @returns as append */
+  /**
+   * Writes acknowledged entries before all others, keeping their relative order. @returns the PoolEntry values to add
+   * after the commit.
+   */
   prepend(transactions: readonly Entry[]): PoolEntry[] {
     this.#first -= transactions.length;
     return transactions.map((transaction, index) => this.#insert(this.#first + index, transaction, true));
   }
 
-  /** Notes that this node owes the entries to somebody. */
+  /** Marks entries as acknowledged, which means that this node has promised to keep them. */
   acknowledge(sequences: readonly number[]): void {
     this.#statements.acknowledge.run(JSON.stringify(sequences));
   }
 
-  /** Ids of blocks that entered or left the active chain, whose entries are still to be looked at. */
+  /**
+   * Returns the ids of blocks that joined or left the active chain and are not reconciled yet. Their table is named
+   * `unsettled_blocks`.
+   */
   loadUnsettled(): number[] {
     return this.#statements.unsettled.all();
   }
@@ -113,7 +122,8 @@ function prepareStatements(database: Database) {
     insert: database.prepare<[number, Buffer, 0 | 1, Buffer]>(
       'INSERT INTO mempool (sequence, id, acknowledged, bytes) VALUES (?, ?, ?, ?)',
     ),
-    // Only rows that this changes: for a commit that writes the same again SQLite syncs nothing (see createTransact).
+    // Update only rows that really change, because SQLite does not sync a commit that rewrites the same values. See
+    // createTransact().
     acknowledge: database.prepare<[string]>(`UPDATE mempool SET acknowledged = 1 WHERE acknowledged = 0 AND ${listed}`),
     delete: database.prepare<[string]>(`DELETE FROM mempool WHERE ${listed}`),
     unsettled: database.prepare<[], number>('SELECT block_id FROM unsettled_blocks').pluck(),

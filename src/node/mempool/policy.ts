@@ -1,7 +1,7 @@
-/** How much may wait in the mempool at once. */
+/** The capacity of the mempool. */
 export interface MempoolLimits {
   readonly maxTransactions: number;
-  /** Of all transactions together, encoded. */
+  /** Maximum total encoded size of all transactions. */
   readonly maxBytes: number;
 }
 
@@ -10,18 +10,21 @@ export interface MempoolUsage {
   readonly bytes: number;
 }
 
-/** When a poster that was refused should try again: blocks come within seconds, and each makes room. */
+/**
+ * Retry delay suggested to a client when the mempool is full. Blocks arrive within seconds, and each one frees
+ * capacity.
+ */
 export const RETRY_AFTER_SECONDS = 10;
 
 /**
- * What comes by gossip may fill four fifths of the mempool; the rest is kept for posts. A flood from the network can
- * so never be the reason why this node turns its own users away, until they have filled that share themselves.
+ * Gossiped entries may fill four fifths of the mempool, and the rest is reserved for posts. A flood from the network
+ * therefore cannot lock out this node's own users until they have filled that share themselves.
  */
 export function limitsForGossip({ maxTransactions, maxBytes }: MempoolLimits): MempoolLimits {
   return { maxTransactions: Math.ceil(maxTransactions * 0.8), maxBytes: Math.ceil(maxBytes * 0.8) };
 }
 
-/** Is there room for `more` beside what is there? What is in the mempool is never pushed out to make some. */
+/** Reports whether `more` fits in addition to `usage`. Existing entries are never evicted to free capacity. */
 export function hasRoom(usage: MempoolUsage, more: MempoolUsage, limits: MempoolLimits): boolean {
   return (
     usage.transactions + more.transactions <= limits.maxTransactions && usage.bytes + more.bytes <= limits.maxBytes

@@ -27,7 +27,7 @@ describe('Pool', () => {
     expect([pool.size, pool.bytes, pool.acknowledgedCount]).toEqual([0, 0, 0]);
   });
 
-  it('puts what is given back before the rest, in its own order', () => {
+  it('puts returned entries before the rest, keeping their order', () => {
     const pool = new Pool();
     for (const item of entriesOf('c', 'd')) pool.append(item);
     pool.prepend(entriesOf('a', 'b'));
@@ -36,7 +36,7 @@ describe('Pool', () => {
     expect(pool.size).toBe(4);
   });
 
-  it('lists by pages', () => {
+  it('lists entries in pages', () => {
     const pool = new Pool();
     for (const item of entriesOf('a', 'b', 'c', 'd')) pool.append(item);
     expect(pool.list(1, 2).map(({ data }) => data)).toEqual(['b', 'c']);
@@ -45,7 +45,7 @@ describe('Pool', () => {
     expect(pool.list(0, 0)).toEqual([]);
   });
 
-  it('selects in order what fits, past one that does not', () => {
+  it('selects entries in order, skipping one that does not fit', () => {
     const pool = new Pool();
     const [small, large, other] = entriesOf('small', 'x'.repeat(500), 'other');
     for (const item of [small!, large!, other!]) pool.append(item);

@@ -2,23 +2,29 @@ import type { Hash } from '../../consensus/codec.js';
 import { fingerprintOf } from '../../consensus/ssh-signature.js';
 import type { Entry } from '../../consensus/transaction.js';
 
-/** A waiting transaction. `isAcknowledged`: this node owes it to somebody (posted here, or mined before a reorg). */
+/**
+ * A pending transaction. `isAcknowledged` means that this node has promised to keep it, because it was posted here or
+ * was mined before a reorganisation.
+ */
 export interface PoolEntry {
   readonly transaction: Entry;
   readonly isAcknowledged: boolean;
-  /** Its row on disk. */
+  /** The primary key of its database row. */
   readonly sequence: number;
 }
 
 interface Held extends PoolEntry {
-  /** The part of the order that it is in. */
+  /** The segment of `#order` that contains the entry. */
   readonly list: Set<Hash>;
 }
 
-/** The mempool in memory, in the order in which blocks take it up. */
+/** The in-memory mempool, in mining order. */
 export class Pool {
   readonly #entries = new Map<Hash, Held>();
-  /** Ids in order. Each prepend puts a list of its own in front, so that it costs no more than what it adds. */
+  /**
+   * The ids in mining order, in segments. Each prepend adds a segment at the front, so its cost depends only on what it
+   * adds.
+   */
   #order: Set<Hash>[] = [new Set()];
   /** Ids of signed entries, by the fingerprints of their keys. */
   readonly #authors = new Map<string, Set<Hash>>();
@@ -45,7 +51,7 @@ export class Pool {
     return this.#entries.get(id)?.transaction;
   }
 
-  /** Where these stand on disk, without those that are not there. */
+  /** Returns the sequence numbers of these entries, skipping ids that are not in the pool. */
   sequencesOf(ids: readonly Hash[]): number[] {
     return ids.flatMap((id) => this.#entries.get(id)?.sequence ?? []);
   }
@@ -54,7 +60,7 @@ export class Pool {
     return [...this.#ids()];
   }
 
-  /** @param author only entries that the key with this fingerprint signed. */
+  /** @param author if given, lists only entries signed by the key with this fingerprint. */
   list(offset: number, limit: number, author?: string): Entry[] {
     const listed: Entry[] = [];
     const theirs = author === undefined ? undefined : (this.#authors.get(author) ?? new Set());
@@ -68,8 +74,8 @@ export class Pool {
   }
 
   /**
-   * The first ones for which `isWanted` holds and that fit into `maxBytes` together, in order; a later one may fill what an
-   * earlier one leaves.
+   * Selects, in order, the first entries that `isWanted` accepts and that together fit into `maxBytes`. An entry that
+   * is too large is skipped, so a later one may use the remaining space.
    */
   select(maxBytes: number, maxEntries: number, isWanted: (entry: Entry) => boolean = () => true): Entry[] {
     const selected: Entry[] = [];
@@ -88,16 +94,16 @@ export class Pool {
     this.#add(entry, this.#order.at(-1)!);
   }
 
-  /** Puts entries before all others, keeping their order among themselves. */
+  /** Puts entries before all others, keeping their relative order. */
   prepend(entries: readonly PoolEntry[]): void {
     if (entries.length === 0) return;
     const front = new Set<Hash>();
-    // The last list takes what is appended, so it stays.
+    // Drop empty segments, except the last one, which append() uses.
     this.#order = [front, ...this.#order.filter((ids, index) => ids.size > 0 || index === this.#order.length - 1)];
     for (const entry of entries) this.#add(entry, front);
   }
 
-  /** Notes that this node owes the entry to somebody; does nothing for one that is not there. */
+  /** Marks the entry as acknowledged. Does nothing if it is not in the pool. */
   acknowledge(id: Hash): void {
     const entry = this.#entries.get(id);
     if (entry === undefined || entry.isAcknowledged) return;
@@ -105,7 +111,7 @@ export class Pool {
     this.#acknowledged++;
   }
 
-  /** @returns whether it was there. */
+  /** @returns whether the entry was in the pool. */
   delete(id: Hash): boolean {
     const entry = this.#entries.get(id);
     if (entry === undefined) return false;
@@ -142,5 +148,5 @@ export class Pool {
   }
 }
 
-/** Kind, timestamp, no salt, one byte of data. */
+/** Size of a transaction with a kind, a timestamp, no salt and one byte of data. */
 const SMALLEST_TRANSACTION_BYTES = 12;

@@ -14,7 +14,9 @@ const LOG = `${DATABASE_FILE}-wal`;
 const choices = { timestampMs: 1_780_000_000_000, salt: Buffer.alloc(16, 7) };
 const clock = new VirtualClock();
 
-/** What a data directory holds if the power goes now: the log ends where it was synced last. */
+/**
+ * Opens a copy of the data directory as a power cut would leave it, with the WAL truncated to its last synced length.
+ */
 function afterPowerCut(dataDir: string, syncedBytes: number): TestChain {
   const left = temporaryDirectory();
   for (const name of [DATABASE_FILE, LOG]) copyFileSync(join(dataDir, name), join(left, name));
@@ -26,10 +28,10 @@ it.each([
   ['by itself', ({ mempool }: TestChain) => mempool.submit('theirs', choices)],
   ['in a list', ({ mempool }: TestChain) => mempool.submitAll(['ours', 'theirs'], choices)],
   [
-    'while others post what was posted',
+    'together with a duplicate of an earlier post',
     ({ mempool }: TestChain) => Promise.all([mempool.submit('ours', choices), mempool.submit('theirs', choices)]),
   ],
-])('an entry that came in the block of a peer, and is posted here %s, outlasts a power cut', async (_how, post) => {
+])('an entry from a peer\'s block that is then posted here %s survives a power cut', async (_how, post) => {
   const dataDir = temporaryDirectory();
   const node = openChain({ clock, dataDir });
   await clock.during('it is stored', node.mempool.submit('ours', choices));
@@ -42,8 +44,8 @@ it.each([
   lost.close();
 
   vi.clearAllMocks();
-  await clock.during('it is answered', Promise.resolve(post(node)));
-  // SQLite syncs what it writes; where it writes nothing, we have to.
+  await clock.during('the post is acknowledged', Promise.resolve(post(node)));
+  // SQLite syncs a commit that writes something. If the commit writes nothing, the node must sync the WAL itself.
   const isSynced =
     [syncFile, syncContent].some((sync) => vi.mocked(sync).mock.calls.length > 0) ||
     statSync(join(dataDir, LOG)).size > written;

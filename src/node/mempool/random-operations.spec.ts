@@ -25,7 +25,7 @@ const OPERATIONS = 150;
 interface Mined {
   readonly block: Block;
   readonly node: BlockNode;
-  /** Its ancestors, itself the last. */
+  /** The block's ancestors, followed by the block itself. */
   readonly branch: readonly Block[];
 }
 
@@ -33,16 +33,18 @@ function entriesOf(blocks: readonly Block[]): Entry[] {
   return blocks.flatMap(({ transactions }) => transactions.filter(isEntry));
 }
 
-/** What chain and mempool must come to, said as plainly as possible: no tree, no index, everything computed anew. */
+/**
+ * A deliberately naive model of the chain and mempool. It has no tree or index, and recomputes everything on demand.
+ */
 class Model {
-  /** Blocks whose ancestors are all here, in the order in which that came about. */
+  /** Blocks whose ancestors have all arrived, in the order in which they were stored. */
   readonly stored: Mined[] = [];
   /** Blocks that wait for an ancestor, in order of arrival. */
   orphans: Mined[] = [];
-  /** All entries that were promised, and those that blocks of the active chain brought. */
+  /** All entries that the mempool accepted or that were ever on the active chain. */
   readonly known = new Map<Hash, Entry>();
 
-  /** Most work, first stored, of those in whose branch no entry stands twice; no more needs saying. */
+  /** The branch with the most work among those without a repeated entry. The one stored first wins a tie. */
   get active(): readonly Block[] {
     let best: Mined | undefined;
     for (const mined of this.stored) {
@@ -67,7 +69,7 @@ class Model {
     }
   }
 
-  /** Everything known is in the active chain or waits, never both. */
+  /** Every known entry is either on the active chain or pending, never both. */
   get waiting(): Set<Hash> {
     const mined = new Set(entriesOf(this.active).map(({ id }) => id));
     return new Set([...this.known.keys()].filter((id) => !mined.has(id)));
@@ -131,7 +133,10 @@ class Run {
     this.model.known.set(transactions[0]!.id, transactions[0]!);
   }
 
-  /** Mines on a recent block with entries of our own, of others, and now and then one that stands there already. */
+  /**
+   * Mines on a recent block. The block has known entries, sometimes a foreign one, and occasionally one that is already
+   * in its branch.
+   */
   mine(): void {
     const parent =
       this.random.next() < 0.04
@@ -167,7 +172,7 @@ class Run {
     }
   }
 
-  /** A commit that fails, on which nothing may hang. */
+  /** Makes a commit fail, which must have no lasting effect. */
   fail(): void {
     const mined = this.withheld.at(-1);
     if (mined === undefined) return;
@@ -187,19 +192,19 @@ class Run {
     }
   }
 
-  /** After a stop or a crash. */
+  /** Restarts the node after either a clean shutdown or a crash. */
   restart(): void {
     if (this.random.next() < 0.5) this.node.close();
     else this.node.database.close();
     this.node = this.open();
-    // Orphans are in memory alone: whoever sent them sends them again.
+    // Orphans are kept only in memory, so they must be delivered again.
     this.withheld.push(...this.model.orphans);
     this.model.orphans = [];
   }
 
-  /** After a reorganisation of many blocks the mempool goes on in later turns. */
+  /** Waits for reconciliation, which takes several event-loop iterations after a deep reorganisation. */
   async settle(): Promise<void> {
-    await this.clock.until('the mempool is settled', () => !this.node.mempool.isSettling, 10_000);
+    await this.clock.until('the mempool is reconciled', () => !this.node.mempool.isSettling, 10_000);
   }
 
   get found(): Image {
@@ -220,16 +225,19 @@ class Run {
     return { tip, height: active.length, waiting: [...waiting].toSorted(), mined: mined.toSorted() };
   }
 
-  /** What a block of the active chain brought is given back like our own when it leaves. */
+  /**
+   * Records the entries of the active chain, which return to the mempool like posted ones if their block is
+   * disconnected.
+   */
   #learn(): void {
     for (const transaction of entriesOf(this.model.active)) this.model.known.set(transaction.id, transaction);
   }
 }
 
-describe('random operations: most work first seen is active, and every entry stands once in chain or mempool', () => {
+describe('random operations', () => {
   const seeds = [1, 2, 3, chooseSeed()];
 
-  it.each(seeds)('seed %d', async (seed) => {
+  it.each(seeds)('keep the first branch with the most work active, and every entry exactly once in the chain or mempool (seed %d)', async (seed) => {
     const run = new Run(seed, temporaryDirectory());
     onTestFinished(() => run.node.close());
     for (let step = 0; step < OPERATIONS; step++) {

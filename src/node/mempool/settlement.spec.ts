@@ -29,7 +29,7 @@ describe('a reorganisation that moves many entries', () => {
     return node;
   }
 
-  /** More than one step settles. */
+  /** More entries than one step reconciles. */
   const PER_BLOCK = 900;
 
   function fullChain(length: number, name: string): Block[] {
@@ -38,12 +38,12 @@ describe('a reorganisation that moves many entries', () => {
     ).blocks;
   }
 
-  it('gives them back step by step, in order, and never offers one that is in the chain', async () => {
+  it('returns them step by step and in order, and never selects one that is in the chain', async () => {
     const { chain, mempool } = open();
     const mine = fullChain(4, 'mine');
     const shared = mine[1]!.transactions.filter(isEntry).slice(0, 500);
     acceptBatch(chain, mine);
-    // Stored as side blocks first: their entries have to be read from disk when they become active.
+    // Store these as side blocks first, so that their entries must be read from disk when they become active.
     const theirs = mineChain(genesisNode(), 5, (index) => (index === 2 ? shared : [])).blocks;
     acceptBatch(chain, theirs.slice(0, 4));
     await clock.during('an entry is stored', mempool.submit('young'));
@@ -53,7 +53,7 @@ describe('a reorganisation that moves many entries', () => {
     expect(chain.tip.hash).toBe(theirs[4]!.hash);
     expect(mempool.isSettling).toBe(true);
     expect(settled).toBe(0);
-    // What is not back yet can be found all the same.
+    // An entry that has not been returned yet can still be found.
     const early = mine[0]!.transactions.find(isEntry)!;
     expect(mempool.has(early.id)).toBe(false);
     expect(mempool.find(early.id)).toEqual(early);
@@ -64,7 +64,7 @@ describe('a reorganisation that moves many entries', () => {
     expect(selected!.parent).toBe(chain.tip);
     expect(selected!.entries.some(({ data }) => data === 'young')).toBe(true);
     for (const { id } of selected!.entries) expect(inChain.has(id)).toBe(false);
-    await clock.until('the mempool is settled', () => !mempool.isSettling, 10_000);
+    await clock.until('the mempool is reconciled', () => !mempool.isSettling, 10_000);
     expect(settled).toBe(1);
     const expected = mine
       .flatMap(({ transactions }) => transactions.filter(isEntry))
@@ -74,15 +74,15 @@ describe('a reorganisation that moves many entries', () => {
     expect(mempool.acknowledgedCount).toBe(mempool.size);
   });
 
-  it('gives back once what two branches held that lost one after the other', async () => {
+  it('returns an entry only once if two successively disconnected branches contained it', async () => {
     const { chain, mempool, database } = open();
     const both = entry('in both');
     acceptBatch(chain, mineChain(genesisNode(), 1, () => [both]).blocks);
-    // Too big to be settled before the next reorganisation.
+    // Too big to be reconciled before the next reorganisation.
     const big = Array.from({ length: 1_100 }, (_, index) => `${index}`);
     acceptBatch(chain, mineChain(genesisNode(), 2, (index) => (index === 0 ? [both] : big)).blocks);
     acceptBatch(chain, mineChain(genesisNode(), 3).blocks);
-    await clock.until('the mempool is settled', () => !mempool.isSettling, 10_000);
+    await clock.until('the mempool is reconciled', () => !mempool.isSettling, 10_000);
     const counts = (): unknown[] => [
       database.prepare('SELECT count(*) FROM mempool').pluck().get(),
       mempool.size,
@@ -91,11 +91,11 @@ describe('a reorganisation that moves many entries', () => {
     expect(counts()).toEqual([1_101, 1_101, 1_101]);
     expect(mempool.bytes).toBe(mempool.list(0, 2_000).reduce((sum, { bytes }) => sum + bytes.length, 0));
     accept(chain, mineOn(chain.tip, mempool.list(0, 2_000)));
-    await clock.until('the mempool is settled', () => !mempool.isSettling, 10_000);
+    await clock.until('the mempool is reconciled', () => !mempool.isSettling, 10_000);
     expect([...counts(), mempool.bytes]).toEqual([0, 0, 0, 0]);
   });
 
-  it('writes as many rows in its commit, however many entries the blocks hold', () => {
+  it('writes the same number of rows in its commit, however many entries the blocks contain', () => {
     const rowsWritten = (entries: number): number => {
       const { chain, database } = open();
       const branchOf = (name: string) => (block: number) =>
@@ -110,11 +110,11 @@ describe('a reorganisation that moves many entries', () => {
       expect(accept(chain, mineOn(theirs.nodes[11]!))).toMatchObject({ kind: 'reorganised', depth: 12 });
       return written;
     };
-    // The new block, the tip, and a note of each of the 24 blocks that moved.
+    // The new block, the tip, and one row for each of the 24 blocks that moved.
     expect([rowsWritten(5), rowsWritten(200)]).toEqual([26, 26]);
   });
 
-  it('goes on after a restart where it stopped', async () => {
+  it('resumes where it stopped after a restart', async () => {
     const dataDir = temporaryDirectory();
     const first = openChain({ clock, dataDir, limits });
     const mine = fullChain(4, 'mine');
@@ -126,14 +126,14 @@ describe('a reorganisation that moves many entries', () => {
     first.close();
     const again = open({ dataDir });
     expect(again.mempool.size).toBe(before);
-    await clock.until('the mempool is settled', () => !again.mempool.isSettling, 10_000);
+    await clock.until('the mempool is reconciled', () => !again.mempool.isSettling, 10_000);
     expect(again.mempool.ids()).toEqual(
       mine.flatMap(({ transactions }) => transactions.filter(isEntry)).map(({ id }) => id),
     );
     expect(again.database.prepare('SELECT count(*) FROM unsettled_blocks').pluck().get()).toBe(0);
   });
 
-  it('decodes a big block in several steps, and gives its entries back in order', async () => {
+  it('decodes a big block in several steps, and returns its entries in order', async () => {
     const { chain, mempool } = open();
     const mine = mineChain(genesisNode(), 3, (block) =>
       Array.from({ length: block === 1 ? 4_500 : 3 }, (_, entry) => `mine ${block} ${entry}`),
@@ -150,20 +150,20 @@ describe('a reorganisation that moves many entries', () => {
         yield next.value;
       }
     });
-    // Each step looks entries up once.
+    // Each step calls lookUp() once.
     vi.spyOn(chain, 'lookUp').mockImplementation((ids) => {
       decodedBefore.push(decoded);
       return lookUp(ids);
     });
     acceptBatch(chain, mineChain(genesisNode(), 4).blocks);
-    await clock.until('the mempool is settled', () => !mempool.isSettling, 10_000);
+    await clock.until('the mempool is reconciled', () => !mempool.isSettling, 10_000);
     expect(mempool.ids()).toEqual(mine.flatMap(({ transactions }) => transactions.filter(isEntry)).map(({ id }) => id));
     const steps = decodedBefore.map((count, step) => count - (decodedBefore[step - 1] ?? 0));
     expect(decoded).toBeGreaterThan(4_500);
     expect(Math.max(...steps)).toBeLessThan(3_000);
   });
 
-  it('may be undone while a big block of it is half decoded', async () => {
+  it('can be undone while one of its big blocks is half decoded', async () => {
     const { chain, mempool } = open();
     const mine = mineChain(genesisNode(), 1, () => Array.from({ length: 4_500 }, (_, entry) => `mine ${entry}`)).blocks;
     acceptBatch(chain, mine);
@@ -171,14 +171,14 @@ describe('a reorganisation that moves many entries', () => {
     expect(mempool.isSettling).toBe(true);
     expect(mempool.size).toBe(0);
     acceptBatch(chain, mineChain(chain.node(mine[0]!.hash)!, 2).blocks);
-    await clock.until('the mempool is settled', () => !mempool.isSettling, 10_000);
+    await clock.until('the mempool is reconciled', () => !mempool.isSettling, 10_000);
     expect(mempool.size).toBe(0);
     acceptBatch(chain, mineChain(genesisNode(), 4, () => ['other']).blocks);
-    await clock.until('the mempool is settled', () => !mempool.isSettling, 10_000);
+    await clock.until('the mempool is reconciled', () => !mempool.isSettling, 10_000);
     expect(mempool.size).toBe(4_500);
   });
 
-  it('whose entries stand in many blocks of the new branch reads only some of these in one step', async () => {
+  it('reads only some blocks per step if the entries are spread over many blocks of the new branch', async () => {
     const { chain, mempool } = open();
     const mine = mineChain(genesisNode(), 2, (index) => Array.from({ length: 100 }, (_, at) => `mine ${index} ${at}`));
     acceptBatch(chain, mine.blocks);
@@ -187,13 +187,13 @@ describe('a reorganisation that moves many entries', () => {
     const theirs = mineChain(genesisNode(), kept.length, (index) => [kept[index]!]).blocks;
     const lookUp = vi.spyOn(chain, 'lookUp');
     acceptBatch(chain, theirs);
-    await clock.until('the mempool is settled', () => !mempool.isSettling, 10_000);
+    await clock.until('the mempool is reconciled', () => !mempool.isSettling, 10_000);
     expect(Math.min(...lookUp.mock.results.map(({ value }) => (value as { count: number }).count))).toBeLessThan(100);
     expect(lookUp.mock.calls.length).toBeGreaterThan(1);
     expect(mempool.ids()).toEqual(entries.filter((_, index) => index % 3 === 0).map(({ id }) => id));
   });
 
-  it('that is undone at once leaves the mempool as it was', async () => {
+  it('leaves the mempool unchanged if it is undone immediately', async () => {
     const { chain, mempool } = open();
     const mine = fullChain(4, 'mine');
     acceptBatch(chain, mine);
@@ -202,20 +202,20 @@ describe('a reorganisation that moves many entries', () => {
     const mineTip = chain.node(mine[3]!.hash)!;
     acceptBatch(chain, mineChain(mineTip, 2).blocks);
     expect(chain.isActive(mineTip)).toBe(true);
-    await clock.until('the mempool is settled', () => !mempool.isSettling, 10_000);
+    await clock.until('the mempool is reconciled', () => !mempool.isSettling, 10_000);
     expect(mempool.size).toBe(0);
   });
 
-  it('owes to its poster what a peer brought again meanwhile', async () => {
+  it('marks an entry as acknowledged even if a peer sent it again in the meantime', async () => {
     const { chain, mempool } = open();
     const mine = fullChain(3, 'mine');
     acceptBatch(chain, mine);
     acceptBatch(chain, mineChain(genesisNode(), 4).blocks);
     const early = mine[0]!.transactions.find(isEntry)!;
     expect(mempool.has(early.id)).toBe(false);
-    const taken = await clock.during('it is judged', mempool.acceptFromPeer([early], 'peer'));
+    const taken = await clock.during('the entry is processed', mempool.acceptFromPeer([early], 'peer'));
     expect(taken).toMatchObject([{ result: 'accepted' }]);
-    await clock.until('the mempool is settled', () => !mempool.isSettling, 10_000);
+    await clock.until('the mempool is reconciled', () => !mempool.isSettling, 10_000);
     expect(mempool.size).toBe(3 * PER_BLOCK);
     expect(mempool.acknowledgedCount).toBe(mempool.size);
   });

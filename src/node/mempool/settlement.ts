@@ -6,49 +6,49 @@ import { isEntry, type Entry, type Transaction } from '../../consensus/transacti
 import type { MempoolStore } from './mempool.store.js';
 import type { Pool, PoolEntry } from './pool.js';
 
-/** Entries that one step looks at, and bytes of blocks that it reads: some tens of milliseconds. */
+/** Limits on the number and size of the entries that one step processes, so that it takes tens of milliseconds. */
 const STEP_ENTRIES = 500;
 const STEP_BYTES = 2 * 1024 * 1024;
-/** Transactions of a block that one step decodes. */
+/** Maximum number of a block's transactions that one step decodes. */
 const STEP_DECODED = 2_000;
 
 interface Work {
   readonly node: BlockNode;
   readonly entries: readonly Entry[];
-  /** How many of them, from the start, are still to be looked at. */
+  /** Number of entries, counted from the start, that still have to be processed. */
   left: number;
 }
 
-/** A block of which one step did not decode all. */
+/** A block that is only partly decoded. */
 interface Reading {
   readonly node: BlockNode;
   readonly entries: Entry[];
   readonly rest: Iterator<Transaction>;
 }
 
-/** What one step changed. */
+/** The changes that one step made to the mempool. */
 export interface SettledStep {
-  /** Ids that left the mempool, since the active chain holds them. */
+  /** Ids of entries that left the mempool because they are on the active chain. */
   readonly mined: readonly Hash[];
-  /** Entries that came back, since it holds them no more; in the order of their blocks. */
+  /** Entries that returned to the mempool because they are no longer on the active chain, in block order. */
   readonly returned: readonly Entry[];
 }
 
 /**
- * Brings the mempool in line with blocks that a reorganisation moved into or out of the active chain. Each of their entries
- * is looked up in the active chain as it is now: what stands there leaves the mempool, what does not comes back to it. The
- * blocks to look at are noted in the commit that moves the tip, and forgotten in the one that settles the last of their
- * entries, so a restart goes on with what was left. Steps are bounded, however many entries were moved.
+ * Reconciles the mempool with the blocks that a reorganisation connected or disconnected. Each of their entries is
+ * looked up in the current active chain: it leaves the mempool if it is found, and returns to the mempool otherwise. A
+ * block is recorded in the commit that moves the tip, and its record is deleted in the commit that reconciles its last
+ * entry, so the work resumes after a restart. Each step is bounded, however many entries moved.
  */
 export class Settlement {
   readonly #blocks = new Set<BlockNode>();
-  /** Blocks that cannot be read until they are mended. */
+  /** Corrupt blocks, which are skipped until they are repaired. */
   readonly #damaged = new Set<BlockNode>();
-  /** Blocks that were read and are not done, the highest first. Each is worked on from its last entry to its first. */
+  /** Decoded blocks that are not finished, highest first. Each is processed from its last entry to its first. */
   #ahead: Work[] = [];
-  /** The next one below them. */
+  /** The block being decoded, which comes after those in `#ahead`. */
   #reading: Reading | undefined;
-  /** All others, the highest last; undefined where they have to be chosen again. */
+  /** The remaining blocks, highest last. Undefined if the list must be recomputed. */
   #unread: BlockNode[] | undefined;
 
   constructor(
@@ -57,17 +57,17 @@ export class Settlement {
     private readonly pool: Pool,
   ) {}
 
-  /** Is there a block that may hold entries which are in the wrong place? */
+  /** Whether any block is unreconciled, including corrupt ones. */
   get isOpen(): boolean {
     return this.#blocks.size > 0;
   }
 
-  /** Is there something that a step can do? */
+  /** Whether step() can make progress. */
   get isDue(): boolean {
     return this.#blocks.size > this.#damaged.size;
   }
 
-  /** An entry of one of these blocks. */
+  /** Finds an entry in the unreconciled blocks. */
   find(id: Hash): Entry | undefined {
     if (!this.isOpen) return undefined;
     const found = this.chain.findStoredTransaction(id, (node) => this.#blocks.has(node))?.transaction;
@@ -76,27 +76,30 @@ export class Settlement {
 
   add(blocks: readonly BlockNode[]): void {
     for (const node of blocks) this.#blocks.add(node);
-    // A block that moved again begins anew. Of the others, the one that is being worked on goes on, and the rest are chosen
-    // again, since a new one may be higher.
+    // A block that moved again starts over. Otherwise, the block in progress continues. The remaining blocks are sorted
+    // again, because a new one may be higher.
     if (blocks.length === 0) return;
     this.#reading = undefined;
     this.#unread = undefined;
     this.#ahead = this.#ahead.slice(0, 1).filter(({ node }) => !blocks.includes(node));
   }
 
-  /** The block can be read again. */
+  /** Retries a block that has been repaired. */
   retry(node: BlockNode): void {
     this.#damaged.delete(node);
     this.#reading = undefined;
     this.#unread = undefined;
   }
 
-  /** Settles some of the entries, on disk and then in memory. @throws faults of our own; then nothing has changed. */
+  /**
+   * Reconciles the next batch of entries, on disk and then in memory. @throws an internal fault, in which case nothing
+   * has changed.
+   */
   step(): SettledStep {
     try {
       return this.#step();
     } catch (fault) {
-      // What was taken begins anew: settling an entry twice changes nothing.
+      // Start the blocks in progress over. Reconciling an entry twice is harmless.
       this.#ahead = [];
       this.#reading = undefined;
       this.#unread = undefined;
@@ -106,20 +109,21 @@ export class Settlement {
 
   #step(): SettledStep {
     const next = this.#nextEntries();
-    // Each of them may stand in a big block of its own now, so perhaps not all are looked up.
+    // Each entry may now be in a different big block, so the lookup may cover only a prefix.
     const { count, found: isMined } = this.chain.lookUp(next.map(({ id }) => id));
-    // The last come first: what is put before all others ends up in the order of the blocks.
+    // `next` is in reverse block order. Prepending each batch in forward order leaves the mempool in block order.
     const entries = next.slice(0, count).toReversed();
     const done = this.#finish(count);
     const mined = entries.filter(({ id }) => isMined.has(id) && this.pool.has(id)).map(({ id }) => id);
     const owed = entries.filter(({ id }) => !isMined.has(id));
-    // Two branches that lost may both have held one.
+    // Remove duplicates, because two disconnected branches may contain the same entry.
     const missing = owed.filter(({ id }) => !this.pool.has(id)).map((entry) => [entry.id, entry] as const);
     const returned = [...new Map(missing).values()];
     let stored: readonly PoolEntry[] = [];
     this.store.transact(() => {
       this.store.delete(this.pool.sequencesOf(mined));
-      // A peer may have brought one of them meanwhile. Somebody saw it confirmed, so this node owes it now, wherever it was posted.
+      // A peer may have sent some of these entries in the meantime. A client may have seen them confirmed, so this node
+      // must now keep them, wherever they were posted.
       this.store.acknowledge(this.pool.sequencesOf(owed.map(({ id }) => id)));
       stored = this.store.prepend(returned);
       for (const node of done) this.store.deleteUnsettled(node.id);
@@ -131,7 +135,7 @@ export class Settlement {
     return { mined, returned };
   }
 
-  /** The entries that one step may look at, in the order in which they are settled: of the highest block the last one first. */
+  /** Returns the entries for one step in processing order, starting with the last entry of the highest block. */
   #nextEntries(): Entry[] {
     const entries: Entry[] = [];
     let decoded = 0;
@@ -139,7 +143,7 @@ export class Settlement {
     let bytes = STEP_BYTES;
     for (let index = 0; room > 0 && bytes > 0; index++) {
       if (index === this.#ahead.length) {
-        // Decoding much of a big block is as much as one step should cost.
+        // Decoding a large part of a big block uses up the budget of a step.
         if (decoded > STEP_ENTRIES) break;
         decoded += this.#readOn();
       }
@@ -153,7 +157,7 @@ export class Settlement {
     return entries;
   }
 
-  /** Notes that so many entries are settled. @returns the blocks of which none is left. */
+  /** Marks the next `count` entries as reconciled. @returns the blocks that are now finished. */
   #finish(count: number): BlockNode[] {
     let rest = count;
     for (const work of this.#ahead) {
@@ -166,7 +170,7 @@ export class Settlement {
     return this.#ahead.splice(0, firstOpen < 0 ? this.#ahead.length : firstOpen).map(({ node }) => node);
   }
 
-  /** Reads the highest block that was not read yet, or a part of it. @returns how many transactions it decoded. */
+  /** Decodes all or part of the highest block not decoded yet. @returns the number of transactions decoded. */
   #readOn(): number {
     for (;;) {
       const reading = (this.#reading ??= this.#nextReading());

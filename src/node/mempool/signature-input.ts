@@ -4,13 +4,13 @@ import { HttpProblem } from '../common/http-problem.js';
 import type { Hash } from '../../consensus/codec.js';
 import { decodeArmour, signatureNamespace, type KeyAndSignature } from '../../consensus/ssh-signature.js';
 
-/** Those of Ed25519 keys have about 400 characters, those of large RSA keys 3,000. */
+/** An armoured signature has about 400 characters for an Ed25519 key, and 3,000 for a large RSA key. */
 const MAX_ARMOUR_CHARS = 8_192;
 const MAX_SHOWN_CHARS = 100;
 
 const armourError = expected(`an SSH signature of at most ${MAX_ARMOUR_CHARS} characters, as ssh-keygen writes it`);
 
-/** `signature` in the body of POST /blocks. */
+/** The `signature` field in the body of POST /blocks. */
 export const armourSchema = z
   .string({ error: armourError })
   .max(MAX_ARMOUR_CHARS, { error: armourError })
@@ -19,7 +19,7 @@ export const armourSchema = z
       type: 'string',
       maxLength: MAX_ARMOUR_CHARS,
       description:
-        'What `ssh-keygen -Y sign -n minichain/<hash of the genesis> -f KEY FILE` writes for a file that holds exactly `data`. The key must be an Ed25519 key. Key and signature fix the id.',
+        'The output of `ssh-keygen -Y sign -n minichain/<hash of the genesis> -f KEY FILE` for a file that contains exactly `data`. The key must be an Ed25519 key. The key and signature determine the id.',
       example: '-----BEGIN SSH SIGNATURE-----\nU1NIU0lHAAAA...\n-----END SSH SIGNATURE-----\n',
     },
   });
@@ -27,7 +27,10 @@ export const armourSchema = z
 const FINGERPRINT = 'the SHA256 fingerprint of a key as `ssh-keygen -l` prints it';
 const fingerprintError = expected(`${FINGERPRINT}, such as SHA256: and 43 characters`);
 
-/** `author` in a query. In a query string "+" means a space, which no fingerprint has. */
+/**
+ * The `author` query parameter. A query string decodes "+" as a space, and fingerprints contain no spaces, so it is
+ * converted back.
+ */
 export const authorText = z
   .string({ error: fingerprintError })
   .transform((text) => text.replaceAll(' ', '+'))
@@ -41,9 +44,9 @@ export const authorText = z
   });
 
 /**
- * Key and signature of an armour that was made for the network with this genesis.
- * @param name of the field, for messages.
- * @throws HttpProblem `bad-signature-armour` (400), `unsupported-signature`, `wrong-namespace` (422).
+ * Extracts the key and signature from an armoured SSH signature, which must be for the network with this genesis hash.
+ * @param name the field name to use in messages.
+ * @throws HttpProblem `bad-signature-armour` (400), `unsupported-signature` or `wrong-namespace` (422).
  */
 export function readArmour(armour: string, genesis: Hash, name = 'signature'): KeyAndSignature {
   const decoded = decodeArmour(armour);

@@ -30,13 +30,13 @@ describe('signed entries in the mempool', () => {
   }
 
   async function gossip({ mempool }: TestChain, transactions: readonly Transaction[]): Promise<string[]> {
-    const results = await clock.during('entries of a peer are taken', mempool.acceptFromPeer(transactions, 'peer'));
+    const results = await clock.during('the peer\'s entries are processed', mempool.acceptFromPeer(transactions, 'peer'));
     return results.map(({ result }) => result);
   }
 
   const forgedOf = (data: string) => encodeSignedTransaction(data, signedEntry('other', GENESIS));
 
-  it('are taken, once for each key and text, and are on disk then', async () => {
+  it('are stored on disk once per key and text', async () => {
     const dataDir = temporaryDirectory();
     const first = openChain({ clock, dataDir });
     const posted = signedEntry('signed', GENESIS);
@@ -48,7 +48,7 @@ describe('signed entries in the mempool', () => {
     expect(open({ dataDir }).mempool.list(0, 10)).toEqual([posted]);
   });
 
-  it('of a peer are judged one by one, in more turns than one', async () => {
+  it('from a peer are validated individually, over several event-loop iterations', async () => {
     const node = open();
     const good = Array.from({ length: 450 }, (_, i) => signedEntry(`entry ${i}`, GENESIS));
     const forged = forgedOf('forged');
@@ -64,7 +64,7 @@ describe('signed entries in the mempool', () => {
     expect(await node.registry.metrics()).toContain('minichain_mempool_refused_total{reason="bad-sig"} 2\n');
   });
 
-  it('of a peer that are all forged, and so need no commit, are not all checked in one turn', async () => {
+  it('from a peer are checked over several event-loop iterations even if all are forged and need no commit', async () => {
     const node = open();
     const genuine = signedEntry('other', GENESIS);
     const forged = Array.from({ length: 250 }, (_, i) => encodeSignedTransaction(`forged ${i}`, genuine));
@@ -74,7 +74,7 @@ describe('signed entries in the mempool', () => {
     expect((await results).map(({ result }) => result)).toEqual(Array(250).fill('bad-sig'));
   });
 
-  it('of a peer are not even checked where there is no room for them', async () => {
+  it('from a peer are not checked if there is no capacity for them', async () => {
     const node = open({ limits: { maxTransactions: 5, maxBytes: 1_000_000 } });
     await gossip(
       node,
@@ -87,7 +87,7 @@ describe('signed entries in the mempool', () => {
     const node = open();
     const entries = Array.from({ length: 30 }, (_, i) => signedEntry(`entry ${i}`, GENESIS));
     await gossip(node, entries.slice(0, 20));
-    // One step is for all other rules.
+    // Subtract the one step that checks all other rules.
     const unchecked = (block: ReturnType<typeof mineOn>): number => [...node.chain.verifyInSteps(block)].length - 1;
     const [first, rival] = [mineOn(genesisNode(), entries), mineOn(genesisNode(), entries)];
     expect(unchecked(first)).toBe(10);
@@ -96,7 +96,7 @@ describe('signed entries in the mempool', () => {
     expect(unchecked(rival)).toBe(0);
   });
 
-  it('come back by a reorganisation, and go into the chain again', async () => {
+  it('return to the mempool after a reorganisation, and can be mined again', async () => {
     const node = open();
     const signed = signedEntry('given back', GENESIS);
     await gossip(node, [signed]);
@@ -117,7 +117,7 @@ describe('signed entries in the mempool', () => {
     const [mined, waiting] = [signedEntry('mined', GENESIS), signedEntry('waiting', GENESIS)];
     await gossip(node, [mined, waiting]);
     accept(node.chain, mineOn(genesisNode(), [mined]));
-    // As a broken disk or a stranger might leave it: a row that decodes, under its right id.
+    // Simulate disk corruption or tampering: a forged row that decodes and has the matching id.
     const forged = forgedOf('forged');
     node.database
       .prepare('INSERT INTO mempool (id, acknowledged, bytes) VALUES (?, 1, ?)')
@@ -161,7 +161,7 @@ describe('signed entries over REST', () => {
     expect((await rest.post('/blocks', body)).json).toEqual({ id, status: 'confirmed' });
   });
 
-  it('give back the SSH signature byte for byte, waiting and mined', async () => {
+  it('return their SSH signature byte for byte, both pending and mined', async () => {
     rest = await startRestApp();
     const armour = armourOf('x', genesis());
     const { id } = (await rest.post('/blocks', { data: 'x', signature: armour.replaceAll('\n', '\r\n') })).json;
@@ -202,7 +202,7 @@ describe('signed entries over REST', () => {
     expect(wrong.json).toMatchObject({ status: 400, detail: expect.stringMatching(/^author: expected the SHA256/) });
   });
 
-  it('are found in the chain by author, the newest block first, in as many requests as it takes', async () => {
+  it('are found in the chain by author, newest block first, with pagination', async () => {
     rest = await startRestApp();
     const author = encodeURIComponent(fingerprintOf(alice.publicKey));
     for (let height = 1; height <= 4; height++) {
@@ -237,7 +237,7 @@ describe('signed entries over REST', () => {
       'bad-sig',
       /not that of this key for this/,
     ],
-    ['a line break more', (g) => ({ data: 'x\n', signature: armourOf('x', g) }), 422, 'bad-sig', /a line break/],
+    ['an extra line break', (g) => ({ data: 'x\n', signature: armourOf('x', g) }), 422, 'bad-sig', /a line break/],
     [
       'another network',
       () => ({ data: 'x', signature: armourOf('x', 'ab'.repeat(32)) }),
@@ -275,7 +275,7 @@ describe('signed entries over REST', () => {
     ],
     ['an RSA key', () => ({ data: 'x', signature: rsa }), 422, 'unsupported-signature', /an RSA key \("ssh-rsa"\)/],
     [
-      'text behind the signature',
+      'text after the signature',
       (g) => ({ data: 'x', signature: `${armourOf('x', g)}x` }),
       400,
       'bad-signature-armour',
@@ -283,7 +283,7 @@ describe('signed entries over REST', () => {
     ],
     ['no armour', () => ({ data: 'x', signature: 'hello' }), 400, 'bad-signature-armour', /not an SSH signature/],
     ['a number', () => ({ data: 'x', signature: 7 }), 400, 'invalid-request', /^signature: expected an SSH signature/],
-    ['a book', () => ({ data: 'x', signature: 'x'.repeat(8_193) }), 400, 'invalid-request', /^signature: expected/],
+    ['an oversized signature', () => ({ data: 'x', signature: 'x'.repeat(8_193) }), 400, 'invalid-request', /^signature: expected/],
     [
       'a list',
       (g) => ({ data: ['x'], signature: armourOf('x', g) }),
@@ -306,7 +306,7 @@ describe('signed entries over REST', () => {
       /^salt: expected none with a signature/,
     ],
     ['empty data', (g) => ({ data: '', signature: armourOf('', g) }), 400, 'bad-txn-data-empty', /empty/],
-  ])('are refused with %s, and nothing is stored', async (_name, bodyOf, status, code, detail) => {
+  ])('are rejected with %s, and nothing is stored', async (_name, bodyOf, status, code, detail) => {
     rest = await startRestApp();
     const { json } = await rest.post('/blocks', bodyOf(genesis()));
     expect(json).toMatchObject({ status, code, detail: expect.stringMatching(detail) });

@@ -7,7 +7,7 @@ it.each([
   ['Go, without trailing zeros', '2026-11-28T10:12:30.4Z', '2026-11-28T10:12:30.400Z'],
   ['PostgreSQL', '2026-11-28 05:12:30.412345-05', '2026-11-28T10:12:30.412Z'],
   ['GNU date', '2026-11-28T15:42:30,412345678+0530', '2026-11-28T10:12:30.412Z'],
-])('takes a time as %s writes it', (_, text, meant) => {
+])('accepts a time as %s writes it', (_, text, meant) => {
   expect(timestampSchema.parse(text)).toBe(Date.parse(meant));
 });
 
@@ -19,6 +19,6 @@ it.each([
   [1_795_860_750.4, /like seconds/],
   [1_795_860_750_412_345, /like microseconds/],
   [1.79e18, /like nanoseconds/],
-])('refuses %s with the reason', (timestamp, reason) => {
+])('rejects %s with the reason', (timestamp, reason) => {
   expect(timestampSchema.safeParse(timestamp).error?.issues[0]?.message).toMatch(reason);
 });

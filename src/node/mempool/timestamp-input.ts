@@ -6,7 +6,7 @@ const WHAT_TIMESTAMP =
   `a time such as "2026-01-01T00:00:00.000Z", or whole milliseconds since 1970, ` +
   `from 1970-01-01T00:00:00.000Z (0) to ${new Date(MAX_TIMESTAMP_MS).toISOString()} (${MAX_TIMESTAMP_MS})`;
 
-/** RFC 3339, and the offsets without a colon or minutes that `date`, Java and PostgreSQL write. */
+/** Matches RFC 3339, plus the offsets without a colon or minutes that `date`, Java and PostgreSQL write. */
 const DATE_TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:[.,](\d{1,9}))?(Z|[+-]\d\d(?::?\d\d)?)?$/i;
 
 /** The time of a posted entry, as milliseconds since the epoch. */
@@ -27,7 +27,7 @@ export const timestampSchema = z
         { type: 'integer', minimum: 0, maximum: MAX_TIMESTAMP_MS },
       ],
       description:
-        'Time of the entry, with `Z` or an offset, or in whole milliseconds since 1970. Digits below a millisecond are dropped. By default the time of this node.',
+        'Time of the entry, either with `Z` or an offset, or in whole milliseconds since 1970. Fractions of a millisecond are dropped. Defaults to this node\'s current time.',
     },
   });
 
@@ -45,7 +45,7 @@ function parseTime(text: string): number | undefined {
   return Date.parse(local + offset);
 }
 
-/** Names a common mistake, to follow the error message. */
+/** Returns a hint about a common mistake to append to the error message, or ''. */
 function hintFor(timestamp: unknown): string {
   if (typeof timestamp === 'string') {
     const match = DATE_TIME.exec(timestamp);
@@ -54,7 +54,7 @@ function hintFor(timestamp: unknown): string {
       : '';
   }
   if (typeof timestamp !== 'number') return '';
-  // The years 2001 to 2286 in each unit.
+  // These ranges cover the years 2001 to 2286 in each unit.
   if (timestamp >= 1e9 && timestamp < 1e10) return ', which looks like seconds';
   if (timestamp >= 1e15 && timestamp < 1e16) return ', which looks like microseconds';
   return timestamp >= 1e18 && timestamp < 1e19 ? ', which looks like nanoseconds' : '';

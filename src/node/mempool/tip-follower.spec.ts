@@ -35,7 +35,7 @@ function post(mempool: MempoolService, ...data: string[]): Promise<DataTransacti
 
 async function gossip(mempool: MempoolService, transaction: Transaction): Promise<string> {
   const taken = mempool.acceptFromPeer([transaction], 'peer-1');
-  const [verdict] = await clock.during('an entry of a peer is judged', taken);
+  const [verdict] = await clock.during('the peer\'s entry is processed', taken);
   return verdict!.result;
 }
 
@@ -44,7 +44,7 @@ function dataOf(mempool: MempoolService): string[] {
 }
 
 describe('blocks', () => {
-  it('take entries out, whoever mined them', async () => {
+  it('remove their entries from the mempool, regardless of the miner', async () => {
     const { mempool, chain } = open();
     const [a, , c] = await post(mempool, 'a', 'b', 'c');
     const removed: (readonly Hash[])[] = [];
@@ -56,7 +56,7 @@ describe('blocks', () => {
     expect(removed).toHaveLength(1);
   });
 
-  it('have taken entries out when the first listener of `tip` hears of them, whoever subscribed first', async () => {
+  it('remove their entries before any `tip` listener runs, regardless of subscription order', async () => {
     const sizes: number[] = [];
     const { mempool, chain } = open({ onChain: ({ events }) => events.on('tip', () => sizes.push(mempool.size)) });
     const waiting = await post(mempool, 'mined by a peer');
@@ -64,7 +64,7 @@ describe('blocks', () => {
     expect(sizes).toEqual([0]);
   });
 
-  it('that stay aside take nothing', async () => {
+  it('on a side branch remove nothing', async () => {
     const { mempool, chain } = open();
     const [a] = await post(mempool, 'a');
     accept(chain, mineOn(chain.genesis));
@@ -72,7 +72,7 @@ describe('blocks', () => {
     expect(dataOf(mempool)).toEqual(['a']);
   });
 
-  it('that are disconnected give back what the new branch does not hold: in order, first, and above the limits', async () => {
+  it('that are disconnected return the entries missing from the new branch, in order, at the front and even above the limits', async () => {
     const dataDir = temporaryDirectory();
     const first = openChain({ clock, dataDir, limits: { maxTransactions: 2, maxBytes: 1_000_000 } });
     const { mempool, chain } = first;
@@ -100,7 +100,7 @@ describe('blocks', () => {
     expect(again.mempool.bytes).toBe(0);
   });
 
-  it('that come back take their entries again', () => {
+  it('that are reconnected remove their entries again', () => {
     const { mempool, chain } = open();
     const mine = mineChain(chain.genesis, 1, () => ['a', 'b']);
     const theirs = mineChain(chain.genesis, 2);
@@ -127,7 +127,7 @@ describe('blocks', () => {
     expect(dataOf(open({ dataDir }).mempool)).toEqual(['a', 'b']);
   });
 
-  it('move entries rightly when a listener of the tip makes the next block', async () => {
+  it('move entries correctly when a `tip` listener submits the next block', async () => {
     const { mempool, chain } = open();
     const [a] = await post(mempool, 'a');
     const first = mineOn(chain.genesis, [a!]);

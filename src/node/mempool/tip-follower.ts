@@ -10,19 +10,19 @@ import type { MempoolStore } from './mempool.store.js';
 import type { Pool } from './pool.js';
 import type { Settlement } from './settlement.js';
 
-/** After a step that a fault broke off. */
+/** Delay before a reconciliation step that failed is retried. */
 const SETTLE_RETRY_MS = 5_000;
 
-/** Storing or deleting more than this takes tens of milliseconds. */
+/** Storing or deleting more entries than this takes tens of milliseconds. */
 const BIG_ENTRIES = 1_000;
 
-/** What a new tip means for the mempool. */
+/** The effect of a tip change on the mempool. */
 interface TipEffect {
   /** Entries that leave the mempool with the commit that moves the tip. */
   readonly mined: readonly Hash[];
-  /** Blocks whose entries are settled afterwards, in bounded steps. */
+  /** Blocks whose entries are reconciled afterwards, in bounded steps. */
   readonly unsettled: readonly BlockNode[];
-  /** Was storing the blocks of this commit a lot of work by itself? */
+  /** Whether storing this commit's blocks was already expensive. */
   readonly isBig: boolean;
 }
 
@@ -34,22 +34,22 @@ export interface TipFollowerOptions {
   readonly settlement: Settlement;
   readonly metrics: MempoolMetrics;
   readonly fault: (error: Error) => void;
-  /** The active chain holds these entries now. As the two below, it is called after the commit. */
+  /** Called with entries that are now on the active chain. Like the next two callbacks, it runs after the commit. */
   readonly removed: (mined: readonly Hash[]) => void;
-  /** It holds these no more, so they wait again. */
+  /** Called with entries that left the active chain and are pending again. */
   readonly returned: (entries: readonly Entry[]) => void;
-  /** The mempool is in line with a reorganisation. */
+  /** Called when reconciliation after a reorganisation has finished. */
   readonly settled: () => void;
 }
 
 /**
- * Brings the mempool in line with each new tip: what the commit of the tip can do at once is done in it, and what a
- * reorganisation moved is settled afterwards, in steps.
+ * Updates the mempool for each new tip. Cheap updates happen in the commit that moves the tip. Blocks that a
+ * reorganisation moved are reconciled afterwards, in steps.
  */
 export class TipFollower {
   readonly #options: TipFollowerOptions;
   readonly #settling: SteppedJob;
-  /** Of tips that are on disk, and still to be told. */
+  /** Effects computed in `committing`, kept until `committed` applies them in memory. */
   readonly #effects = new WeakMap<TipChange, TipEffect>();
 
   constructor(options: TipFollowerOptions) {
@@ -70,7 +70,7 @@ export class TipFollower {
     });
   }
 
-  /** Goes on with what was not settled when the process ended. */
+  /** Resumes the reconciliation that was unfinished when the process last ended. */
   resume(): void {
     const { chain, settlement, store } = this.#options;
     settlement.add(store.loadUnsettled().map((blockId) => chain.nodeById(blockId)!));
@@ -94,7 +94,8 @@ export class TipFollower {
     const { mined, unsettled, isBig } = this.#effects.get(change)!;
     this.#forget(mined.filter((id) => pool.delete(id)));
     settlement.add(unsettled);
-    // Most reorganisations are small, and settled by the first step. Beside big blocks it would make this turn too long.
+    // Most reorganisations are small and finish in the first step. After big blocks, defer that step to keep this
+    // event-loop iteration short.
     if (isBig) this.#settling.soon();
     else this.#settling.now();
   }
@@ -115,8 +116,9 @@ export class TipFollower {
 }
 
 /**
- * Blocks that came with this commit are in memory, so their entries leave the mempool at once, unless they are many. All other
- * blocks that enter or leave the active chain have to be read from disk first.
+ * Plans the effect of a tip change. Blocks that arrived with this commit are in memory, so their entries leave the
+ * mempool immediately, unless there are too many. All other connected or disconnected blocks must first be read from
+ * disk.
  */
 function planTipEffect({ connected, disconnected, arrived }: TipChange, pool: Pick<Pool, 'has'>): TipEffect {
   const mined: Hash[] = [];
@@ -125,7 +127,8 @@ function planTipEffect({ connected, disconnected, arrived }: TipChange, pool: Pi
   for (const node of connected) {
     const block = arrived.get(node);
     stored += block?.transactions.length ?? 0;
-    // What is on disk is in memory too; memory may hold more while an earlier tip is still being told.
+    // The pool contains every entry that is on disk. It may contain more while an earlier tip's events are still being
+    // emitted.
     const waiting = block?.transactions.filter((item) => isEntry(item) && pool.has(item.id)) ?? [];
     if (block === undefined || mined.length + waiting.length > BIG_ENTRIES) unsettled.push(node);
     else for (const { id } of waiting) mined.push(id);

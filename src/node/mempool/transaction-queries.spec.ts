@@ -31,7 +31,7 @@ async function post(data: string) {
 }
 
 describe('status', () => {
-  it('goes from pending to confirmed, and back when a reorganisation takes the block away', async () => {
+  it('changes from pending to confirmed, and back when a reorganisation disconnects the block', async () => {
     const { genesis } = node.chain;
     const transaction = await post('Hello');
     const { id } = transaction;
@@ -50,7 +50,7 @@ describe('status', () => {
     expect(queries.status(id)).toEqual(pending);
   });
 
-  it('is that of the active chain for an entry in two branches', () => {
+  it('refers to the active chain for an entry that is in two branches', () => {
     const { genesis } = node.chain;
     const first = mineOn(genesis, ['twice']);
     const entry = first.transactions[1]!;
@@ -61,7 +61,7 @@ describe('status', () => {
     expect(queries.status(entry.id)).toMatchObject({ block: { index: 1, hash: rival.hash }, confirmations: 2 });
   });
 
-  it('is undefined for coinbases, which are found in their blocks, and for what is nowhere', () => {
+  it('is undefined for a coinbase and for an unknown id', () => {
     const block = mineOn(node.chain.genesis);
     accept(node.chain, block);
     expect(queries.status(block.transactions[0]!.id)).toBeUndefined();
@@ -70,7 +70,7 @@ describe('status', () => {
 });
 
 describe('mempoolPage', () => {
-  it('gives totals and a part of the entries in order of arrival', async () => {
+  it('returns totals and a page of the entries in order of arrival', async () => {
     for (const data of ['a', 'b', 'c', 'd']) await post(data);
     const lazy = queries.mempoolPage({ offset: 1, limit: 2 });
     const page = { ...lazy, entries: [...lazy.entries] };

@@ -25,9 +25,9 @@ export interface TransactionSources {
   readonly mempool: Pick<MempoolService, 'size' | 'bytes' | 'find' | 'has' | 'isSettling' | 'list'>;
 }
 
-/** A page whose entries are shown one by one, while the caller iterates: full ones are megabytes of text. */
+/** A page whose entries are formatted lazily, as the caller iterates, because a full page is megabytes of text. */
 export interface LazyMempoolPage extends Omit<MempoolPage, 'entries'> {
-  /** Can be iterated once. */
+  /** This iterable can be consumed only once. */
   readonly entries: Iterable<TransactionView>;
 }
 
@@ -37,7 +37,7 @@ export interface MempoolPageQuery {
   readonly author?: string | undefined;
 }
 
-/** What every API shows of transactions, mined or waiting. */
+/** Builds the views of mined and pending transactions that all APIs share. */
 export class TransactionQueries {
   readonly #chain: TransactionSources['chain'];
   readonly #mempool: TransactionSources['mempool'];
@@ -47,38 +47,38 @@ export class TransactionQueries {
     this.#mempool = mempool;
   }
 
-  /** Hash of the network's genesis. */
+  /** Hash of the network's genesis block. */
   get genesis(): Hash {
     return this.#chain.genesis.hash;
   }
 
-  /** The SSH signature of an entry, null for one that is not signed; undefined as for status(). */
+  /** Returns the entry's SSH signature, null if it is not signed, or undefined if it is not found (see status()). */
   armour(id: Hash): string | null | undefined {
     const transaction = this.#find(id);
     if (transaction === undefined) return undefined;
     return transaction.kind === 'signed' ? encodeArmour(transaction, signatureNamespace(this.genesis)) : null;
   }
 
-  /** The bytes that a transaction's id is the hash of; undefined as for status(). */
+  /** Returns the bytes whose hash is the transaction's id, or undefined if it is not found (see status()). */
   bytes(id: Hash): Buffer | undefined {
     return this.#find(id)?.bytes;
   }
 
-  /** Where a transaction stands; undefined if it is neither on the active chain nor in the mempool. */
+  /** Returns a transaction and its status, or undefined if it is neither on the active chain nor in the mempool. */
   status(id: Hash): TransactionStatus | undefined {
     return this.#confirmed(id) ?? this.#pending(id);
   }
 
-  /** Of entries that are on disk: 'confirmed' if all of them stand in the chain. */
+  /** Returns 'confirmed' if all of these stored entries are on the active chain, otherwise 'pending'. */
   statusOf(ids: readonly Hash[]): TransactionStatus['status'] {
-    // What the mempool holds is not in the chain, unless it still follows a reorganisation.
+    // An entry in the mempool cannot also be in the chain, except during reconciliation.
     if (!this.#mempool.isSettling && ids.some((id) => this.#mempool.has(id))) return 'pending';
     return this.#chain.hasTransactions(ids).size === new Set(ids).size ? 'confirmed' : 'pending';
   }
 
   /**
-   * Totals of the mempool, and at most `limit` of its entries in order of arrival, the first `offset` skipped.
-   * @param page `author`: only entries that the key with this fingerprint signed.
+   * Returns the mempool's totals and at most `limit` entries in order of arrival, skipping the first `offset`. If
+   * `author` is given, lists only entries signed by the key with that fingerprint.
    */
   mempoolPage({ offset, limit, author }: MempoolPageQuery): LazyMempoolPage {
     const { size: transactions, bytes } = this.#mempool;
@@ -86,10 +86,11 @@ export class TransactionQueries {
     return { transactions, bytes, offset, entries };
   }
 
-  /** The JSON of the entries that a key signed, in pieces. */
+  /** Yields the JSON of the entries that a key signed, in chunks. */
   textOfEntriesBy(search: AuthorSearch): Iterable<string> {
     const pieces = textOfAuthorSearch(this.#chain, search);
-    // Whether the search reaches a corrupt block is known only at its end.
+    // Hold the output back if any block is corrupt, because only the end of the search shows whether it reaches that
+    // block.
     return this.#chain.damagedBlocks.size > 0 ? heldBack(pieces) : pieces;
   }
 
