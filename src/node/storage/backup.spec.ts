@@ -47,7 +47,7 @@ describe('backup and restore', () => {
     acknowledged = [];
   });
 
-  /** A chain with some bulk to it and two waiting entries, one of them posted here; `then` runs while it is open. */
+  /** Runs `then` on an open node that has a sizeable chain and one pending entry, which was posted to it. */
   const withNode = async <T>(then: (node: ReturnType<typeof openChain>) => T | Promise<T>): Promise<T> => {
     const node = openChain({ dataDir });
     try {
@@ -57,7 +57,7 @@ describe('backup and restore', () => {
           mineChain(node.chain.genesis, BLOCKS, (index) => [`${index} ${'x'.repeat(9_000)}`]).blocks,
         );
         const posted = node.mempool.submit('waits');
-        // Has it committed now; the virtual clock stands still.
+        // Force the commit, because the virtual clock does not advance.
         node.mempool.beforeApplicationShutdown();
         acknowledged.push((await posted).id);
       }
@@ -68,8 +68,8 @@ describe('backup and restore', () => {
   };
   it.each([
     ['letters', 'b'.repeat(255)],
-    ['letters of three bytes', '✓'.repeat(85)],
-  ])('have a name as long as the file system allows, of %s', async (_, name) => {
+    ['three-byte characters', '✓'.repeat(85)],
+  ])('supports the longest file name that the file system allows, made of %s', async (_, name) => {
     await withNode(() => undefined);
     const long = join(target, name);
     await backUp({ dataDir, file: long });
@@ -96,7 +96,7 @@ describe('backup and restore', () => {
     return error;
   };
 
-  it('gives back chain and mempool, while the node is open and while it is not', async () => {
+  it('restores the chain and mempool from a running or a stopped node', async () => {
     const image = await withNode(async ({ chain, mempool }) => {
       const summary = await backUp({ dataDir, file });
       expect(summary).toMatchObject({ height: BLOCKS, tip: chain.tip.hash, genesis: chain.genesis.hash });
@@ -114,7 +114,7 @@ describe('backup and restore', () => {
     }
   });
 
-  it('is one file, that a program may read which can write nothing there', async () => {
+  it('writes a single file that can be read without write access', async () => {
     await withNode(() => backUp({ dataDir, file }));
     expect(readdirSync(join(file, '..'))).toEqual(['a.backup']);
     const database = new Sqlite(file, { readonly: true });
@@ -124,7 +124,7 @@ describe('backup and restore', () => {
     expect(readdirSync(join(file, '..'))).toEqual(['a.backup']);
   });
 
-  it('is of the moment when it began, and ends, however busily the node writes', async () => {
+  it('takes a snapshot of the moment it started, and finishes however busily the node writes', async () => {
     await withNode(async ({ chain, database }) => {
       const before = chain.tip.hash;
       const insert = database.prepare('INSERT INTO meta (key, value) VALUES (?, ?)');
@@ -151,7 +151,7 @@ describe('backup and restore', () => {
     });
   });
 
-  it('goes by the names as they are written, with spaces around them too', async () => {
+  it('uses names literally, including surrounding spaces', async () => {
     await withNode(() => undefined);
     const before = process.cwd();
     try {
@@ -165,46 +165,46 @@ describe('backup and restore', () => {
     }
   });
 
-  it('is not made over a file, unless that is wanted', async () => {
+  it('overwrites an existing file only if forced', async () => {
     await withNode(() => undefined);
     writeFileSync(file, 'precious');
     expect(await failure()).toEqual(
-      new BackupError(`${file} is there already: give another name, or --force to replace it`),
+      new BackupError(`${file} already exists: give another name, or --force to replace it`),
     );
     expect(readFileSync(file, 'utf8')).toBe('precious');
     await backUp({ dataDir, file, isForced: true });
     expect((await restore({ file, dataDir: target, params: easyParams })).height).toBe(BLOCKS);
   });
 
-  // As for the journal: SQLite would take it for a spoilt one of the database, and delete it.
+  // A backup named like the journal would be mistaken by SQLite for a corrupt journal and deleted.
   it.each([DATABASE_FILE, `${DATABASE_FILE}-wal`, `${DATABASE_FILE}-journal`, 'node.lock'])(
-    "is not made over the node's own %s",
+    'does not overwrite the node\'s own %s',
     async (name) => {
       await withNode(async () => {
         const own = join(dataDir, '.', name);
         expect(await failure({ file: own, isForced: true })).toEqual(
-          new BackupError(`${own} is the node's own: give the backup another name`),
+          new BackupError(`${own} is one of the node's own files: give the backup another name`),
         );
       });
     },
   );
 
-  it('says what is wrong with where it is to go', async () => {
+  it('explains what is wrong with the destination', async () => {
     await withNode(() => undefined);
-    expect(String(await failure({ file: join(file, 'b', 'c') }))).toMatch(/there is no directory .* for c: make it$/);
+    expect(String(await failure({ file: join(file, 'b', 'c') }))).toMatch(/there is no directory .* for c: create it$/);
     writeFileSync(join(target, 'a'), '');
     expect(String(await failure({ file: join(target, 'a', 'b') }))).toMatch(
-      /there is no directory .*a for b: make it$/,
+      /there is no directory .*a for b: create it$/,
     );
     expect(String(await failure({ file: target, isForced: true }))).toMatch(/is a directory: give the name of a file/);
     execFileSync('mkfifo', [file]);
-    expect(String(await failure({ isForced: true }))).toMatch(/a\.backup is no file: give the name of one$/);
+    expect(String(await failure({ isForced: true }))).toMatch(/a\.backup is not a regular file: give the name of one$/);
     expect(statSync(file).isFIFO()).toBe(true);
     expect(String(await failure({ file: '/proc/node.backup' }))).toMatch(/^BackupError: \/proc\/node\.backup [^\n]+$/);
     expect(String(await failure({ dataDir: join(dataDir, 'none') }))).toMatch(/there is no database .*none\/node\.db/);
   });
 
-  it('when stopped leaves nothing behind', async () => {
+  it('leaves nothing behind when aborted', async () => {
     await withNode(async ({ database }) => {
       const insert = database.prepare('INSERT INTO meta (key, value) VALUES (?, ?)');
       for (let row = 0; row < 6; row++) insert.run(`row ${row}`, Buffer.alloc(2 * 1024 * 1024));
@@ -221,7 +221,7 @@ describe('backup and restore', () => {
     });
   });
 
-  it('of a damaged database is not made', async () => {
+  it('refuses to back up a corrupt database', async () => {
     await withNode(() => undefined);
     const database = join(dataDir, DATABASE_FILE);
     const image = readFileSync(database);
@@ -229,7 +229,7 @@ describe('backup and restore', () => {
     writeFileSync(database, image);
     expect(String(await failure())).toMatch(/^BackupError: no backup was made: .*node\.db is damaged: [^\n]+$/);
     writeFileSync(database, 'garbage '.repeat(1_000));
-    expect(String(await failure())).toMatch(/node\.db is no backup of a minichain node|node\.db [^\n]+$/);
+    expect(String(await failure())).toMatch(/node\.db is not a backup of a minichain node|node\.db [^\n]+$/);
   });
 
   describe('restore', () => {
@@ -246,37 +246,37 @@ describe('backup and restore', () => {
     };
     beforeEach(() => withNode(() => backUp({ dataDir, file })));
 
-    it('tells how much is copied', async () => {
+    it('reports its progress', async () => {
       const told: [number, number][] = [];
       expect(await attempt({ onProgress: (...progress) => told.push(progress) })).toBeUndefined();
       const { size } = statSync(file);
       expect(told.at(-1)).toEqual([size, size]);
     });
 
-    it('makes the data directory', async () => {
+    it('creates the data directory', async () => {
       target = join(target, 'made', 'for', 'it');
       expect(await attempt()).toBeUndefined();
       expect(restored().data).toHaveLength(BLOCKS);
     });
 
-    it('leaves a database alone, and a log that has lost its own', async () => {
+    it('does not overwrite a database, or a WAL or journal without a database', async () => {
       expect(await attempt()).toBeUndefined();
       const image = readFileSync(join(target, DATABASE_FILE));
       expect(await attempt()).toEqual(
         new BackupError(
-          `${join(target, DATABASE_FILE)} is there already: restore into an empty data directory, or move the node.db files away first`,
+          `${join(target, DATABASE_FILE)} already exists: restore into an empty data directory, or move the node.db files away first`,
         ),
       );
       expect(readFileSync(join(target, DATABASE_FILE)).equals(image)).toBe(true);
       target = temporaryDirectory();
       writeFileSync(join(target, 'node.db-wal'), 'x');
-      expect(String(await attempt())).toContain('node.db-wal is there already');
+      expect(String(await attempt())).toContain('node.db-wal already exists');
       target = temporaryDirectory();
       writeFileSync(join(target, 'node.db-journal'), 'x');
-      expect(String(await attempt())).toContain('node.db-journal is there already');
+      expect(String(await attempt())).toContain('node.db-journal already exists');
     });
 
-    it('leaves a running node alone', async () => {
+    it('refuses the data directory of a running node', async () => {
       const running = openDatabase(target, silentLog);
       expect(await attempt()).toBeInstanceOf(DataDirInUseError);
       running.close();
@@ -285,7 +285,7 @@ describe('backup and restore', () => {
     it('refuses a backup of another network', async () => {
       const params = createParams({ network: 'another', difficulty: 0 });
       expect(String(await attempt({ params }))).toMatch(
-        /is of another network: its genesis is [0-9a-f]{64}, network "another"/,
+        /belongs to another network: its genesis is [0-9a-f]{64}, network "another"/,
       );
     });
 
@@ -305,7 +305,7 @@ describe('backup and restore', () => {
     });
 
     it.each([
-      ['is cut off', () => truncateSync(file, 4096 * 30), /is damaged: /],
+      ['is truncated', () => truncateSync(file, 4096 * 30), /is damaged: /],
       [
         'was changed',
         () => {
@@ -315,25 +315,25 @@ describe('backup and restore', () => {
         },
         /is damaged: /,
       ],
-      ['is no database', () => writeFileSync(file, 'garbage '.repeat(1_000)), /is no backup of a minichain node/],
-      ['is empty', () => writeFileSync(file, ''), /is no backup of a minichain node/],
+      ['is not a database', () => writeFileSync(file, 'garbage '.repeat(1_000)), /is not a backup of a minichain node/],
+      ['is empty', () => writeFileSync(file, ''), /is not a backup of a minichain node/],
       [
-        'is of another program',
+        'belongs to another program',
         () => {
           writeFileSync(file, '');
           new Sqlite(file).exec('CREATE TABLE t (x)').close();
         },
-        /is no backup of a minichain node/,
+        /is not a backup of a minichain node/,
       ],
       [
-        'is of another program with versions of its own',
+        'belongs to another program that uses the same schema version',
         () => {
           writeFileSync(file, '');
           const database = new Sqlite(file).exec('CREATE TABLE t (x)');
           database.pragma(`user_version = ${SCHEMA}`);
           database.close();
         },
-        /is no backup of a minichain node/,
+        /is not a backup of a minichain node/,
       ],
       [
         'is a pipe',
@@ -341,10 +341,10 @@ describe('backup and restore', () => {
           rmSync(file);
           execFileSync('mkfifo', [file]);
         },
-        /is no file: put what comes from there into one first$/,
+        /is not a regular file: save its content to a file first$/,
       ],
       [
-        'is of a newer version',
+        'comes from a newer version',
         () => {
           const database = new Sqlite(file);
           database.pragma('user_version = 1000');
@@ -360,28 +360,28 @@ describe('backup and restore', () => {
       expect(String(error)).not.toContain('\n');
     });
 
-    it('refuses what is not there, a directory, and the files of a running node', async () => {
-      expect(String(await attempt({ file: join(file, '..', 'none') }))).toMatch(/none is not there$/);
+    it('refuses a missing file, a directory, and the files of a running node', async () => {
+      expect(String(await attempt({ file: join(file, '..', 'none') }))).toMatch(/none does not exist$/);
       expect(String(await attempt({ file: dataDir }))).toMatch(/is a directory: give the name of a backup in it$/);
       const running = openDatabase(dataDir, silentLog);
       running.exec("INSERT INTO meta VALUES ('k', 1)");
       expect(String(await attempt({ file: join(dataDir, DATABASE_FILE) }))).toMatch(
-        /is no backup but the database of a node/,
+        /is not a backup but a node's database/,
       );
       running.close();
     });
 
-    it('takes a backup that may only be read, and leaves it as it is', async () => {
+    it('accepts a read-only backup and leaves it unchanged', async () => {
       chmodSync(file, 0o440);
       const image = readFileSync(file);
       expect(await attempt()).toBeUndefined();
-      // The node writes to it; nobody gets more rights than there were.
+      // The owner gains write access for the node. Nobody else gains any permission.
       expect(statSync(join(target, DATABASE_FILE)).mode & 0o777).toBe(0o640);
       expect(readFileSync(file).equals(image)).toBe(true);
       expect(restored().waiting).toEqual(acknowledged);
     });
 
-    it('begins anew over what an earlier one left when it was killed', async () => {
+    it('replaces the partial file that a killed restore left behind', async () => {
       mkdirSync(target, { recursive: true });
       cpSync(file, join(target, 'node.db.restore'));
       truncateSync(join(target, 'node.db.restore'), 5_000);

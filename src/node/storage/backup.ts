@@ -15,36 +15,39 @@ import { BackupError, checkBackupFile, plainError, type BackupSummary } from './
 import { Connection, hasDatabase, removeDatabaseFile } from './database-file.js';
 import { DATABASE_FILE, DATA_FILES } from './data-files.js';
 
-/** 4 MiB; between two steps the process does other things, such as heeding a signal. */
+/** Pages copied per step (4 MiB). Between steps the process can do other work, such as handling a signal. */
 const PAGES_A_STEP = 1_024;
 
-/** Names may have 255 bytes, three for each of these at most, and SQLite adds to them. */
+/**
+ * Characters of the backup's name kept in the temporary name. A file name may have 255 bytes, each character takes up
+ * to three, and SQLite adds suffixes.
+ */
 const MAX_NAME_START = 60;
 
-/** Errors of a file system that knows no second names for a file. */
+/** Error codes from a file system that does not support hard links. */
 const NO_LINKS: ReadonlySet<unknown> = new Set(['EPERM', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EMLINK']);
 
 interface BackupOptions {
   readonly dataDir: string;
-  /** Where the backup goes; its directory must be there. */
+  /** Path of the backup file. Its directory must exist. */
   readonly file: string;
-  /** An existing file may be replaced. */
+  /** Whether an existing file may be replaced. */
   readonly isForced?: boolean;
-  /** Told of bytes copied. */
+  /** Called with the number of bytes copied and the total. */
   readonly onProgress?: (done: number, total: number) => void;
   readonly signal?: AbortSignal;
 }
 
 /**
- * Copies a node's database as it is at one moment, whether a node runs on it or not: one read transaction holds that
- * moment while pages are copied, beside which the node goes on writing (its -wal file grows meanwhile). Without that
- * transaction SQLite's backup would begin anew at each commit of the node, and never end on a busy one. The copy is
- * searched for damage, and only then gets its name: `file` is never a half-written backup.
+ * Copies a snapshot of a node's database, whether or not the node is running. One read transaction holds the snapshot
+ * while the node continues to write, which grows its WAL. Without that transaction, SQLite's backup would restart at
+ * each commit and never finish on a busy node. The copy gets its final name only after an integrity check, so `file` is
+ * never a partial backup.
  * @throws BackupError, DatabaseTooNewError
  */
 export async function backUp(options: BackupOptions): Promise<BackupSummary> {
   const { dataDir, isForced = false } = options;
-  // Absolute, since better-sqlite3 trims the names of files.
+  // Use an absolute path, because better-sqlite3 trims spaces from file names.
   const file = resolve(options.file);
   const database = join(resolve(dataDir), DATABASE_FILE);
   if (statOf(database) === undefined) {
@@ -71,16 +74,16 @@ export async function backUp(options: BackupOptions): Promise<BackupSummary> {
 function checkTarget(file: string, dataDir: string, isForced: boolean): void {
   const directory = dirname(resolve(file));
   if (!statOf(directory)?.isDirectory())
-    throw new BackupError(`there is no directory ${directory} for ${basename(file)}: make it`);
+    throw new BackupError(`there is no directory ${directory} for ${basename(file)}: create it`);
   const isBeside = realpathSync(directory) === realpathSync(dataDir);
   if (isBeside && DATA_FILES.some((name) => name === basename(file))) {
-    throw new BackupError(`${file} is the node's own: give the backup another name`);
+    throw new BackupError(`${file} is one of the node's own files: give the backup another name`);
   }
   const present = statOf(file);
   if (present === undefined) return;
   if (present.isDirectory()) throw new BackupError(`${file} is a directory: give the name of a file in it`);
-  // Such as /dev/null or /dev/stdout, in the place of which a file would be put.
-  if (!present.isFile()) throw new BackupError(`${file} is no file: give the name of one`);
+  // A special file such as /dev/null or /dev/stdout would be replaced by a regular file.
+  if (!present.isFile()) throw new BackupError(`${file} is not a regular file: give the name of one`);
   if (!isForced) throw alreadyThere(file);
 }
 
@@ -102,8 +105,9 @@ async function copy(database: string, partial: string, options: BackupOptions): 
 }
 
 /**
- * Opens a node's database to read it, also beside the running node.
- * @param begin SQL to run first; a transaction begins with its first read, which follows.
+ * Opens a node's database read-only. The node may be running.
+ * @param begin SQL to run first. A transaction that it begins takes effect with the read that this function then
+ * performs.
  * @throws BackupError
  */
 export function openToRead(database: string, begin = ''): Connection {
@@ -119,7 +123,7 @@ export function openToRead(database: string, begin = ''): Connection {
   }
 }
 
-/** Undefined where nothing is. @throws BackupError where that cannot be told. */
+/** Returns undefined if the path does not exist. @throws BackupError if that cannot be determined. */
 function statOf(path: string): Stats | undefined {
   try {
     return statSync(path, { throwIfNoEntry: false });
@@ -128,7 +132,10 @@ function statOf(path: string): Stats | undefined {
   }
 }
 
-/** Whoever reads a database with a log has to make files beside it, unless a running node has them there. */
+/**
+ * Explains a failure to open the database. A reader of a WAL database must create files beside it unless a running node
+ * already has, so the directory is checked first.
+ */
 function unreadable(error: unknown, database: string): unknown {
   try {
     accessSync(dirname(database), constants.W_OK);
@@ -138,7 +145,7 @@ function unreadable(error: unknown, database: string): unknown {
   return plainError(error, database);
 }
 
-/** What is wrong with a copy was wrong with its original. */
+/** Checks the copy. Errors name the original database, because any corruption came from there. */
 function checkCopy(partial: string, database: string): BackupSummary {
   try {
     return checkBackupFile(partial, database);
@@ -151,7 +158,7 @@ function checkCopy(partial: string, database: string): BackupSummary {
 function publish(partial: string, file: string, isForced: boolean): void {
   if (isForced) return renameSync(partial, file);
   try {
-    // Unlike a rename it fails if the name was taken meanwhile.
+    // Unlike a rename, a link fails if the name has been taken in the meantime.
     linkSync(partial, file);
     rmSync(partial);
   } catch (error) {
@@ -163,5 +170,5 @@ function publish(partial: string, file: string, isForced: boolean): void {
 }
 
 function alreadyThere(file: string): BackupError {
-  return new BackupError(`${file} is there already: give another name, or --force to replace it`);
+  return new BackupError(`${file} already exists: give another name, or --force to replace it`);
 }

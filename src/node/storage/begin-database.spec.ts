@@ -24,7 +24,7 @@ import { DatabaseDamagedError } from './storage-errors.js';
 interface Rig {
   readonly dataDir: string;
   readonly file: string;
-  /** Opens the database, and says whether it has the row that `ranBefore` has written. */
+  /** Opens the database and reports whether it has the row that `ranBefore` wrote. */
   readonly start: () => boolean;
 }
 
@@ -41,7 +41,7 @@ function rig(): Rig {
   return { dataDir, file: join(dataDir, DATABASE_FILE), start };
 }
 
-/** A data directory as a node leaves it; kill: with what it had not yet copied from its log. */
+/** Creates a data directory as a node leaves it. With `kill`, the data is still in the WAL. */
 function ranBefore({ kill = false } = {}): Rig {
   const left = rig();
   const database = openDatabase(left.dataDir, silentLog);
@@ -54,8 +54,8 @@ function ranBefore({ kill = false } = {}): Rig {
   return left;
 }
 
-describe('a database file that is not there, or empty', () => {
-  it('is a first start, also after one that was killed at any moment, and with a key from elsewhere', () => {
+describe('a missing or empty database file', () => {
+  it('counts as a first start, even after a start that was killed or with a provisioned key', () => {
     expect(rig().start()).toBe(false);
     const emptied = rig();
     writeFileSync(emptied.file, '');
@@ -67,7 +67,7 @@ describe('a database file that is not there, or empty', () => {
     expect(readdirSync(given.dataDir).sort()).toEqual([DATABASE_FILE, NODE_KEY_FILE, 'node.lock']);
   });
 
-  it('never has its name without its first page', () => {
+  it('gets its name only after its first page is written', () => {
     const first = rig();
     expect(first.start()).toBe(false);
     const database = openDatabase(first.dataDir, silentLog);
@@ -75,7 +75,7 @@ describe('a database file that is not there, or empty', () => {
     database.close();
   });
 
-  it.each([0, 1])('is a lost chain where a key shows that the node ran, and names the way out: %i bytes', (bytes) => {
+  it.each([0, 1])('is reported as a lost chain, with the remedy, if a key shows that the node ran: %i bytes', (bytes) => {
     const lost = ranBefore();
     truncateSync(lost.file, bytes);
     for (let time = 0; time < 2; time++) {
@@ -88,24 +88,24 @@ describe('a database file that is not there, or empty', () => {
     expect(lost.start()).toBe(false);
   });
 
-  it.each(['empty', 'missing'])('is refused where its log is there, which SQLite would delete: %s', (state) => {
+  it.each(['empty', 'missing'])('is rejected if its WAL exists, which SQLite would delete: %s', (state) => {
     const lost = ranBefore({ kill: true });
     const whole = `${lost.file}.whole`;
     renameSync(lost.file, whole);
     if (state === 'empty') writeFileSync(lost.file, '');
-    expect(lost.start).toThrow(/node\.db-wal, is there\. Way out: put the file back/);
+    expect(lost.start).toThrow(/node\.db-wal exists\. To recover: put the file back/);
     renameSync(whole, lost.file);
     expect(lost.start()).toBe(true);
   });
 
-  it('is refused where a restore did not finish', () => {
+  it('is rejected if a restore did not finish', () => {
     const half = rig();
     writeFileSync(`${half.file}.restore`, 'half of it');
-    expect(half.start).toThrow(/since a restore did not finish. Way out: run `minichain restore` again/);
+    expect(half.start).toThrow(/since a restore did not finish. To recover: run `minichain restore` again/);
     expect(existsSync(half.file)).toBe(false);
   });
 
-  it.each([2, 100, 4_096, 8_192])('is damaged where it was cut after %i bytes', (bytes) => {
+  it.each([2, 100, 4_096, 8_192])('is reported as corrupt if it was truncated to %i bytes', (bytes) => {
     const cut = ranBefore();
     truncateSync(cut.file, bytes);
     expect(cut.start).toThrow(DatabaseDamagedError);
@@ -114,7 +114,7 @@ describe('a database file that is not there, or empty', () => {
 });
 
 describe('an empty database file', () => {
-  it('is nothing to back up or to reindex, and a restore may take its place', async () => {
+  it('cannot be backed up or reindexed, but can be replaced by a restore', async () => {
     const empty = rig();
     writeFileSync(empty.file, '');
     const { dataDir } = empty;

@@ -5,24 +5,24 @@ import { Connection, hasContent, hasDatabase, removeDatabaseFile } from './datab
 import { DatabaseDamagedError } from './storage-errors.js';
 
 /**
- * Makes the file of a database that is not there yet, and refuses to begin at height 0 where a database was lost. The two can be
- * told apart:
- * - The key of a node is made after its first commit. So an empty file without a key is left by a start that was killed.
- * - The file gets its name with its first page in it. So an empty file with a key, which may have been put there before the
- *   first start, is none of ours. (Only earlier versions could leave one, if they were
- *   killed in their first milliseconds.)
- * - A file that is missing is a first start, or the wish to fetch the chain anew.
- * @param key path of the node's key.
+ * Creates the database file on a first start, but refuses to start at height 0 if a database was lost. The cases are
+ * distinguished as follows:
+ * - The node key is created after the first commit, so an empty file without a key was left by a start that was killed.
+ * - A new file gets its name only after its first page is written. An empty file beside a key therefore did not come
+ * from this program, even if the key was provisioned before the first start. (Only earlier versions could leave such a
+ * file, if killed in their first milliseconds.)
+ * - A missing file means a first start, or that the operator wants to fetch the chain again.
+ * @param key the path of the node key.
  * @throws DatabaseDamagedError
  */
 export function beginDatabase(file: string, key: string, log: Logger): void {
   if (hasDatabase(file)) return;
   const isMissing = !existsSync(file);
   const state = isMissing ? 'it is missing' : 'it is empty';
-  const again = 'and the node begins again with the chain of its peers';
+  const again = 'and the node will fetch the chain from its peers again';
   if (hasContent(`${file}-wal`)) {
     const wayOut = `put the file back, or restore a backup; or delete ${file}-wal${isMissing ? '' : ' and the empty file'}, ${again}`;
-    throw new DatabaseDamagedError(file, `${state}, but a part of it, ${file}-wal, is there`, { wayOut });
+    throw new DatabaseDamagedError(file, `${state}, but its write-ahead log ${file}-wal exists`, { wayOut });
   }
   if (existsSync(`${file}.restore`)) {
     const wayOut = `run \`minichain restore\` again, or delete ${file}.restore, ${again}`;
@@ -42,7 +42,7 @@ export function beginDatabase(file: string, key: string, log: Logger): void {
   create(file);
 }
 
-/** With one page, which says that it has a log (-wal). */
+/** Atomically creates a database with a single page, which records that it uses WAL mode. */
 function create(file: string): void {
   const spare = `${file}.new`;
   removeDatabaseFile(spare);

@@ -4,34 +4,39 @@ import type { Clock } from '../common/clock.js';
 import { FULL_SYNC } from './database-file.js';
 import { LOG_LIMIT_BYTES, type Database } from './database.js';
 
-/** Pages of the log that make copying them worth it; SQLite's own default. */
+/** Number of uncopied WAL pages that triggers a WAL checkpoint. This is SQLite's own default. */
 const DUE_PAGES = 1_000;
-/** SQLite writes the log from its start again once all of it is copied. Where writes never pause, it never is. */
+/**
+ * Length in pages at which the WAL counts as long. SQLite restarts the WAL only once all of it is copied, which never
+ * happens if writes never pause.
+ */
 const LONG_PAGES = 4_000;
 /**
- * Then the event loop copies the rest, if it is no more than this part of the log: 250 pages, a few milliseconds, of one that
- * has just become long. The faster others write, the longer the log gets, and the more is copied, so there is an end to it.
+ * If the uncopied part of a long WAL is at most this fraction, the event loop copies it synchronously. At LONG_PAGES
+ * that is 250 pages, or a few milliseconds. The allowance grows with the WAL, so the WAL is eventually restarted at any
+ * write rate.
  */
 const SMALL_PART = 1 / 16;
-/** After a fault. */
+/** Delay before the next attempt after a fault. */
 const RETRY_MS = 5_000;
 
-/** What the thread is given: it can load no other file of ours. */
+/** The data passed to the worker thread, which cannot import any other file of this project. */
 export interface CheckpointData {
   readonly file: string;
-  /** SQL for the connection. */
+  /** SQL that configures the worker's connection. */
   readonly settings: string;
 }
 
-/** What the log (-wal) holds, in pages, and how much of that is in the database too. */
+/** The length of the WAL in pages, and how many of those have been copied into the database. */
 interface LogState {
   readonly log: number;
   readonly checkpointed: number;
 }
 
 /**
- * Copies the log (-wal) of a database into it (a checkpoint), and keeps the log short. SQLite would do so within a commit: a
- * block of 10,000 entries leaves up to 40 MiB to copy, the end of a long reader even more. So commits never do it, and a thread does.
+ * Runs WAL checkpoints in a worker thread and keeps the WAL short. By default SQLite runs them inside a commit, which
+ * would block the event loop: a block of 10,000 entries leaves up to 40 MiB to copy, and a long-running reader leaves
+ * even more.
  */
 export class Checkpointer {
   #worker: Worker | undefined;
@@ -44,12 +49,12 @@ export class Checkpointer {
     private readonly onFault: (error: Error) => void,
   ) {}
 
-  /** From now on somebody has to call look() every now and then. */
+  /** Disables SQLite's automatic WAL checkpoints. From now on, poll() must be called regularly. */
   start(): void {
     this.database.pragma('wal_autocheckpoint = 0');
   }
 
-  /** Has the log copied or cut, if that is due. */
+  /** Starts a WAL checkpoint or truncates the WAL, if either is due. */
   look(): void {
     if (this.#isCopying || this.clock.monotonicMs() < this.#retryAtMs) return;
     try {
@@ -59,7 +64,7 @@ export class Checkpointer {
     }
   }
 
-  /** Call it before the database is closed. */
+  /** Stops the worker. Call this before closing the database. */
   async stop(): Promise<void> {
     await this.#worker?.terminate();
   }
@@ -102,7 +107,10 @@ export class Checkpointer {
     return worker;
   }
 
-  /** Does not wait for anybody who reads or writes: the next look is another attempt. */
+  /**
+   * Runs `wal_checkpoint` in the given mode. It does not wait for readers or writers, because the next poll tries
+   * again.
+   */
   #state(mode: 'NOOP' | 'PASSIVE' | 'TRUNCATE'): LogState {
     const [state] = this.database.pragma(`wal_checkpoint(${mode})`) as [LogState];
     return state;

@@ -13,7 +13,7 @@ import { FULL_SYNC } from './database-file.js';
 import { openDatabase } from './database.js';
 import { restore } from './restore.js';
 
-/** What each connection that was opened says, when it is closed or looked at, and the thread's port. */
+/** State shared with the mocks: the pragmas of every connection that was opened, and the worker's message port. */
 const seen = vi.hoisted(() => ({
   connections: [] as { readonly name: string; readonly pragmas: () => unknown[] }[],
   onMessage: undefined as (() => void) | undefined,
@@ -58,14 +58,14 @@ vi.mock('node:worker_threads', async (importOriginal) => ({
 const source = join(import.meta.dirname, '../..');
 
 describe('every connection to SQLite', () => {
-  it('waits for the disk also on macOS: node, lock, backup, restore, reindex and the thread that copies the log', async () => {
+  it('uses a full fsync on macOS: node, lock, backup, restore, reindex and the WAL checkpoint worker', async () => {
     const [dataDir, other] = [temporaryDirectory(), temporaryDirectory()];
     const database = openDatabase(dataDir, silentLog);
     loadChain(database, easyParams, systemClock.nowMs());
     seen.workerData = { file: database.name, settings: FULL_SYNC };
     await import('./checkpoint-worker.js');
     seen.onMessage!();
-    await waitFor('the thread has copied the log', () => seen.answers > 0);
+    await waitFor('the worker has copied the WAL', () => seen.answers > 0);
     const file = join(other, 'copy.db');
     await backUp({ dataDir, file });
     database.close();
@@ -78,7 +78,7 @@ describe('every connection to SQLite', () => {
     for (const { name, pragmas } of seen.connections) expect([name, pragmas()]).toEqual([name, [1, 1]]);
   });
 
-  it('is made in one place, or in the thread that can load no other file', () => {
+  it('is created in one place, or in the worker that cannot import other files', () => {
     const files = readdirSync(source, { recursive: true, encoding: 'utf8' }).filter((name) =>
       /(?<!\.spec)\.ts$/.test(name),
     );

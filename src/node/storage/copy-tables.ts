@@ -24,7 +24,7 @@ export interface UnknownData {
 export interface CopyReport {
   readonly lostRows: readonly LostRows[];
   readonly unknown: readonly UnknownData[];
-  /** Places in the source that could not be read. */
+  /** Number of rows and ranges in the source that could not be read. */
   readonly unreadable: number;
 }
 

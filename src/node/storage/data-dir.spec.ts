@@ -5,9 +5,9 @@ import { temporaryDirectory } from '../../../test/support/temp-dir.js';
 import { prepareFiles } from './database.js';
 import { DataDirUnusableError, prepareDataDir } from './data-dir.js';
 
-/** What happens before a look at whether a path exists. */
+/** A hook that runs before each existsSync() call. */
 const before = vi.hoisted(() => ({ look: (_path: fs.PathLike): void => undefined }));
-/** Files on a mount that is read-only. */
+/** Paths that the mock treats as being on a read-only mount. */
 const readOnly = vi.hoisted(() => new Set<fs.PathLike>());
 
 vi.mock('node:fs', async (importOriginal) => {
@@ -28,7 +28,7 @@ vi.mock('node:fs', async (importOriginal) => {
 });
 
 describe('prepareDataDir', () => {
-  it('makes directories that several nodes need while another node makes them', () => {
+  it('tolerates another node creating a shared parent directory at the same time', () => {
     const parent = join(temporaryDirectory(), 'a', 'b');
     before.look = (path) => {
       if (path === parent) fs.mkdirSync(parent, { recursive: true });
@@ -37,7 +37,7 @@ describe('prepareDataDir', () => {
     expect(fs.statSync(join(parent, 'node-1')).isDirectory()).toBe(true);
   });
 
-  it('takes a key that is a mounted secret: a link to a file of a read-only file system', () => {
+  it('accepts a key that is a mounted secret, that is, a link to a file on a read-only file system', () => {
     before.look = () => undefined;
     const dataDir = temporaryDirectory();
     const key = join(dataDir, 'node.key');
@@ -49,7 +49,7 @@ describe('prepareDataDir', () => {
     expect(() => prepareDataDir(dataDir, ['node.key'])).toThrow(/node\.key is on a read-only file system: mount it/);
   });
 
-  it('gives up where the system makes nothing', () => {
+  it('fails if the directory cannot be created', () => {
     before.look = () => undefined;
     expect(() => prepareDataDir('/proc/nope/node-1', [])).toThrow(DataDirUnusableError);
   });

@@ -5,18 +5,21 @@ import { processUser } from '../../common/process-user.js';
 
 const ELSEWHERE = 'set node.data_dir (MINICHAIN_NODE_DATA_DIR) to another directory';
 
-/** A node cannot keep its data there: no permission, no directory, a read-only file system. One line says what to do. */
+/**
+ * The data directory is unusable, for example because of permissions or a read-only file system. The one-line message
+ * says what to do.
+ */
 export class DataDirUnusableError extends Error {
   override readonly name = 'DataDirUnusableError';
 }
 
 /**
- * Makes the data directory if it is missing, and sees to it that this process may write to it and to those of `files`
- * that are there, and read those of `readFiles`: they may be mounted read-only.
+ * Creates the data directory if it is missing. Checks that this process can write to it and to any existing `files`,
+ * and can read any existing `readFiles`, which may be mounted read-only.
  * @throws DataDirUnusableError
  */
 export function prepareDataDir(dataDir: string, files: readonly string[], readFiles: readonly string[] = []): void {
-  checkLink('data directory', dataDir, `make that directory, or ${ELSEWHERE}`);
+  checkLink('data directory', dataDir, `create that directory, or ${ELSEWHERE}`);
   try {
     makeDirectory(dataDir);
   } catch (error) {
@@ -28,13 +31,16 @@ export function prepareDataDir(dataDir: string, files: readonly string[], readFi
 }
 
 function checkFile(kind: string, file: string, mode: number): void {
-  checkLink(kind, file, 'remove the link, or put the file back to where it leads');
+  checkLink(kind, file, 'remove the link, or restore the file that it points to');
   if (!existsSync(file)) return;
   if (!statSync(file).isFile()) throw new DataDirUnusableError(`${kind} ${file} is not a file: move it away`);
   checkAccess(`${kind} ${file}`, file, mode);
 }
 
-/** A link that leads nowhere counts as nothing when it is followed, and as something when a directory is made in its place. */
+/**
+ * Rejects a dangling symbolic link. Such a link appears not to exist when followed, yet prevents creating a directory
+ * in its place.
+ */
 function checkLink(what: string, path: string, wayOut: string): void {
   if (existsSync(path)) return;
   let target: string;
@@ -43,22 +49,22 @@ function checkLink(what: string, path: string, wayOut: string): void {
   } catch {
     return;
   }
-  throw new DataDirUnusableError(`${what} ${path} is a symbolic link to ${target}, which is not there: ${wayOut}`);
+  throw new DataDirUnusableError(`${what} ${path} is a symbolic link to ${target}, which does not exist: ${wayOut}`);
 }
 
 function notMade(dataDir: string, { path = dataDir, code = '' }: NodeJS.ErrnoException): DataDirUnusableError {
   if (code === 'EEXIST') return new DataDirUnusableError(`data directory ${dataDir} is not a directory: ${ELSEWHERE}`);
   const parent = dirname(resolve(path));
   const reasons: Readonly<Record<string, string>> = {
-    EACCES: `${parent} is not writable for ${processUser()}: make ${path} and chown it to that user, or`,
-    EPERM: `${parent} is not writable for ${processUser()}: make ${path} and chown it to that user, or`,
+    EACCES: `${parent} is not writable for ${processUser()}: create ${path} and chown it to that user, or`,
+    EPERM: `${parent} is not writable for ${processUser()}: create ${path} and chown it to that user, or`,
     EROFS: `${parent} is on a read-only file system: mount a volume for it, or`,
     ENOTDIR: `${parent} is not a directory:`,
     ENAMETOOLONG: 'the path is too long:',
     ENOSPC: `no space is left on ${parent}: free some, or`,
   };
   return new DataDirUnusableError(
-    `data directory ${dataDir} cannot be made, ${reasons[code] ?? `mkdir says ${code}:`} ${ELSEWHERE}`,
+    `data directory ${dataDir} cannot be created, ${reasons[code] ?? `mkdir failed with ${code}:`} ${ELSEWHERE}`,
   );
 }
 

@@ -1,8 +1,11 @@
 export const DATABASE_FILE = 'node.db';
 export const LOCK_FILE = 'node.lock';
-/** The node's private key; it stands beside the database, so that no backup holds it. */
+/** The node's private key. It is kept outside the database, so that backups do not contain it. */
 export const NODE_KEY_FILE = 'node.key';
-/** All that a data directory holds of ours; SQLite keeps the ones with an appendix beside an open database. */
+/**
+ * The files that the node keeps in a data directory. SQLite creates the -journal, -wal and -shm files beside an open
+ * database.
+ */
 export const DATA_FILES = [
   LOCK_FILE,
   `${LOCK_FILE}-journal`,

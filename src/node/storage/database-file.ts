@@ -2,12 +2,12 @@ import { rmSync, statSync } from 'node:fs';
 import Sqlite from 'better-sqlite3';
 
 /**
- * On macOS a plain fsync returns before the disk has written, so a power cut could take what a node has answered for. With these
- * SQLite waits for the disk there, too. Elsewhere they change nothing.
+ * On macOS, a plain fsync returns before the data is on disk, so a power cut could lose acknowledged writes. These
+ * pragmas make SQLite wait for the disk. They have no effect on other systems.
  */
 export const FULL_SYNC = 'PRAGMA fullfsync = ON; PRAGMA checkpoint_fullfsync = ON';
 
-/** A connection to SQLite. All of the program are made by this class, so that each of them syncs to the disk itself. */
+/** A connection to SQLite. The program opens its connections through this class, so that they all use FULL_SYNC. */
 export class Connection extends Sqlite {
   constructor(file: string, options?: Sqlite.Options) {
     super(file, options);
@@ -19,7 +19,10 @@ export function hasContent(file: string): boolean {
   return sizeOf(file) > 0;
 }
 
-/** Is there a database in the file? SQLite takes one byte for none: it writes that itself on some file systems of macOS. */
+/**
+ * Reports whether the file contains a database. SQLite treats a one-byte file as empty, because it writes that byte
+ * itself on some macOS file systems.
+ */
 export function hasDatabase(file: string): boolean {
   return sizeOf(file) > 1;
 }
@@ -28,7 +31,7 @@ function sizeOf(file: string): number {
   return statSync(file, { throwIfNoEntry: false })?.size ?? 0;
 }
 
-/** The file, and what SQLite may have put beside it. */
+/** Removes the file and any companion files that SQLite created for it. */
 export function removeDatabaseFile(file: string): void {
   for (const part of ['', '-wal', '-shm', '-journal']) rmSync(file + part, { force: true });
 }

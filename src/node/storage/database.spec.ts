@@ -55,7 +55,7 @@ function fillAndClose(): string {
 }
 
 describe('openDatabase', () => {
-  it('makes a missing directory, and keeps what was committed', () => {
+  it('creates a missing directory, and keeps committed data', () => {
     const directory = join(dataDir, 'a', 'b');
     open(directory).prepare(`INSERT INTO meta VALUES ('answer', 42)`).run();
     opened.pop()!.close();
@@ -69,13 +69,13 @@ describe('openDatabase', () => {
     expect(database.pragma('foreign_keys', { simple: true })).toBe(1);
   });
 
-  it('opens in memory as often as one likes, without a file', () => {
+  it('opens any number of independent in-memory databases without creating a file', () => {
     open(':memory:').exec(`INSERT INTO meta VALUES ('a', 1)`);
     expect(open(':memory:').prepare('SELECT count(*) FROM meta').pluck().get()).toBe(0);
     expect(readdirSync(dataDir)).toEqual([]);
   });
 
-  it('refuses a database of an earlier minichain in one line, and leaves it as it is', () => {
+  it('rejects a database from an earlier minichain with a one-line message, and leaves it unchanged', () => {
     open().pragma('user_version = 1');
     opened.pop()!.close();
     for (let time = 0; time < 2; time++) {
@@ -84,13 +84,13 @@ describe('openDatabase', () => {
     }
   });
 
-  it('has every migration applied once', () => {
+  it('applies every migration once', () => {
     open();
     opened.pop()!.close();
     expect(open().pragma('user_version', { simple: true })).toBe(SCHEMA);
   });
 
-  it('refuses a database of a newer program, and leaves it as it is', () => {
+  it('rejects a database from a newer minichain, and leaves it unchanged', () => {
     open().pragma('user_version = 1000');
     opened.pop()!.close();
     expect(() => open()).toThrow(DatabaseTooNewError);
@@ -99,7 +99,7 @@ describe('openDatabase', () => {
 });
 
 describe('the lock of the data directory', () => {
-  it('refuses a second node of this process, names the directory, and is free after close', () => {
+  it('rejects a second node in the same process, names the directory, and is released by close()', () => {
     open();
     expect(() => open()).toThrow(DataDirInUseError);
     expect(() => open()).toThrow(dataDir);
@@ -107,7 +107,7 @@ describe('the lock of the data directory', () => {
     expect(() => open()).not.toThrow();
   });
 
-  it('is held against other processes, and a kill -9 frees it', async () => {
+  it('excludes this process while another holds it, and is released by kill -9', async () => {
     const child = await holdInChild();
     try {
       expect(() => open()).toThrow(DataDirInUseError);
@@ -118,19 +118,22 @@ describe('the lock of the data directory', () => {
     expect(() => open()).not.toThrow();
   });
 
-  it('is held by us against a child', async () => {
+  it('excludes a child process while this process holds it', async () => {
     open();
     await expect(holdInChild()).rejects.toThrow('SQLITE_BUSY');
   });
 
-  it('is free again when opening failed', () => {
+  it('is released if opening fails', () => {
     writeFileSync(join(dataDir, DATABASE_FILE), 'no database at all'.repeat(100));
     expect(() => open()).toThrow(DatabaseDamagedError);
     rmSync(join(dataDir, DATABASE_FILE));
     expect(() => open()).not.toThrow();
   });
 
-  /** A real second process that takes the lock as openDatabase does (it cannot load TypeScript). */
+  /**
+   * Starts a process that takes the lock the way openDatabase() does. The code is repeated because the child cannot
+   * load TypeScript.
+   */
   async function holdInChild(): Promise<ChildProcess> {
     const script = `
       const Sqlite = require('better-sqlite3');
@@ -148,7 +151,7 @@ describe('the lock of the data directory', () => {
 });
 
 describe('a database that cannot be opened', () => {
-  it.each([DATABASE_FILE, LOCK_FILE])('is told by the name of the file that is in the way: %s', (name) => {
+  it.each([DATABASE_FILE, LOCK_FILE])('is reported with the name of the file that is in the way: %s', (name) => {
     mkdirSync(join(dataDir, name));
     expect(() => open()).toThrow(DataDirUnusableError);
     expect(() => open()).toThrow(join(dataDir, name));
@@ -157,29 +160,29 @@ describe('a database that cannot be opened', () => {
   });
 });
 
-describe('a link that leads nowhere', () => {
-  it('is refused as data directory, with what to do', () => {
+describe('a symbolic link', () => {
+  it('is rejected as the data directory if it dangles, with the remedy', () => {
     const link = join(dataDir, 'link');
     symlinkSync('/not/there', link);
     expect(() => open(link)).toThrow(DataDirUnusableError);
     expect(() => open(link)).toThrow(
-      /^data directory \S+link is a symbolic link to \/not\/there, which is not there: make that directory, or set [^\n]+$/,
+      /^data directory \S+link is a symbolic link to \/not\/there, which does not exist: create that directory, or set [^\n]+$/,
     );
   });
 
-  it.each([DATABASE_FILE, LOCK_FILE])('is refused as %s', (name) => {
+  it.each([DATABASE_FILE, LOCK_FILE])('is rejected as %s if it dangles', (name) => {
     symlinkSync('/not/there', join(dataDir, name));
     expect(() => open()).toThrow(/^database file \S+ is a symbolic link to \/not\/there, .*: remove the link/);
   });
 
-  it('is followed while it leads somewhere', () => {
+  it('is followed if its target exists', () => {
     mkdirSync(join(dataDir, 'real'));
     symlinkSync(join(dataDir, 'real'), join(dataDir, 'link'));
     expect(() => open(join(dataDir, 'link'))).not.toThrow();
   });
 });
 
-it('a data directory whose name begins or ends with a space is opened as it is named', () => {
+it('opens a data directory whose name begins or ends with a space', () => {
   const before = process.cwd();
   try {
     process.chdir(dataDir);
@@ -192,21 +195,21 @@ it('a data directory whose name begins or ends with a space is opened as it is n
   }
 });
 
-describe('a damaged database', () => {
+describe('a corrupt database', () => {
   it.each([
-    ['is no database', (file: string) => writeFileSync(file, 'garbage '.repeat(1_000))],
-    ['is cut off', (file: string) => truncate(file, Math.floor(statSync(file).size / 2))],
+    ['is not a database', (file: string) => writeFileSync(file, 'garbage '.repeat(1_000))],
+    ['is truncated', (file: string) => truncate(file, Math.floor(statSync(file).size / 2))],
     ['was overwritten in the middle', (file: string) => overwrite(file, 4096 * 20, Buffer.alloc(4096 * 40, 0xab))],
-  ])('that %s is refused with its name and the way out', (_what, damage) => {
+  ])('that %s is rejected with its name and the remedy', (_what, damage) => {
     const file = fillAndClose();
     damage(file);
     expect(() => open()).toThrow(DatabaseDamagedError);
     expect(() => open()).toThrow(file);
-    // One line.
-    expect(() => open()).toThrow(/^database \S+ is damaged: [^\n]+\. Way out: run `minichain reindex`[^\n]*$/);
+    // The message must be a single line.
+    expect(() => open()).toThrow(/^database \S+ is damaged: [^\n]+\. To recover: run `minichain reindex`[^\n]*$/);
   });
 
-  it('tells of a damaged lock file by its own name', () => {
+  it('names the lock file if that is the corrupt file', () => {
     writeFileSync(join(dataDir, LOCK_FILE), 'garbage '.repeat(1_000));
     expect(() => open()).toThrow(join(dataDir, LOCK_FILE));
     expect(() => open()).toThrow(/delete it/);

@@ -26,15 +26,18 @@ interface Identity {
 
 export type Database = Sqlite.Database;
 
-/** A bigger file is not searched whole for damage at every start: that would read all of it (about 1 GB/s). */
+/** Larger files skip the corruption check at start-up, because it reads the whole file (at about 1 GB/s). */
 const WHOLE_CHECK_MAX_BYTES = 16 * 1024 * 1024;
 const PAGE_CACHE_KIB = 8 * 1024;
-/** The log (-wal) may grow beyond this while somebody reads, or writes much; afterwards its file is cut to this. */
+/** Size to which the WAL file is truncated. It can temporarily grow larger during a long read or heavy writing. */
 export const LOG_LIMIT_BYTES = 8 * 1024 * 1024;
 
-/** A database that gives its directory's lock back when it is closed, and knows whether its files are still in place. */
+/**
+ * A connection that releases the data directory's lock when it is closed, and can check that its files are still in
+ * place.
+ */
 class LockedDatabase extends Connection {
-  /** Held here, since a connection that is garbage-collected drops its lock. */
+  /** Referenced here because a garbage-collected connection would drop its lock. */
   readonly #lock: Database;
   readonly #dataDir: string;
   #guard: FileGuard | undefined;
@@ -45,7 +48,7 @@ class LockedDatabase extends Connection {
     this.#lock = lock;
   }
 
-  /** From now on `checkFiles` knows the files. */
+  /** Records the identity of the open files for checkFiles(). */
   guard(): void {
     const names = [DATABASE_FILE, `${DATABASE_FILE}-wal`, LOCK_FILE];
     this.#guard = new FileGuard(names.map((name) => join(this.#dataDir, name)));
@@ -64,15 +67,16 @@ class LockedDatabase extends Connection {
 }
 
 /**
- * Opens the node's database in `dataDir` (made if missing; ':memory:' for none), locked for this process alone,
- * durable at each commit (WAL, synchronous=FULL) unless a caller wants less (see Durability), at the newest schema. close() frees the lock, and so does kill -9.
+ * Opens the node's database in `dataDir`, which is created if missing. Pass ':memory:' for an in-memory database. The
+ * directory is locked against other processes until close() is called or the process dies. The schema is migrated to
+ * the newest version. Each commit is durable (WAL, synchronous=FULL) unless the caller asks for less (see Durability).
  * @throws DataDirUnusableError, DataDirInUseError, DatabaseDamagedError, DatabaseTooOldError, DatabaseTooNewError,
- *   DatabaseUnusableError, DatabaseBusyError
+ * DatabaseUnusableError, DatabaseBusyError
  */
 export function openDatabase(dataDir: string, log: Logger): Database {
   if (dataDir === ':memory:') return prepare(new Connection(dataDir), dataDir, log);
   prepareFiles(dataDir);
-  // Absolute, since better-sqlite3 trims the names of files.
+  // Use an absolute path, because better-sqlite3 trims spaces from file names.
   const directory = resolve(dataDir);
   const lock = lockDirectory(directory);
   const file = join(directory, DATABASE_FILE);
@@ -93,15 +97,18 @@ export function openDatabase(dataDir: string, log: Logger): Database {
   }
 }
 
-/** The key is only read, and may be a mounted secret. @throws DataDirUnusableError */
+/**
+ * Prepares the data directory. The key needs only read access, because it may be a mounted secret. @throws
+ * DataDirUnusableError
+ */
 export function prepareFiles(dataDir: string): void {
   const written = DATA_FILES.filter((name) => name !== NODE_KEY_FILE);
   prepareDataDir(dataDir, written, [NODE_KEY_FILE]);
 }
 
 /**
- * Are the files of the database still those in its data directory? What is written to them otherwise is lost with the end
- * of the process.
+ * Checks that the open database files are still the ones in the data directory. Otherwise, anything written to them
+ * would be lost when the process ends.
  * @throws DataDirLostError
  */
 export function checkFiles(database: Database): void {
@@ -109,8 +116,8 @@ export function checkFiles(database: Database): void {
 }
 
 /**
- * Opens (makes) a database file beside the node's own, as durable and at the same schema, for whoever holds the
- * directory's lock.
+ * Opens or creates a second database beside the node's own, with the same durability and schema. The caller must hold
+ * the directory's lock.
  */
 export function openSpareDatabase(file: string, log: Logger): Database {
   const database = new Connection(file);
@@ -123,15 +130,15 @@ export function openSpareDatabase(file: string, log: Logger): Database {
 }
 
 /**
- * Locks a data directory for this process until close() of what it returns. An exclusive SQLite transaction on a file of
- * its own: the operating system ends it with the process, however it dies.
- * @throws DataDirInUseError, DatabaseDamagedError about the lock file.
+ * Locks a data directory for this process until the returned connection is closed. The lock is an exclusive SQLite
+ * transaction on a separate file, so the operating system releases it however the process dies.
+ * @throws DataDirInUseError, or DatabaseDamagedError if the lock file is corrupt.
  */
 export function lockDirectory(dataDir: string): Database {
   const file = join(resolve(dataDir), LOCK_FILE);
   const lock = namingObstacle(file, () => new Connection(file, { timeout: 0 }));
   try {
-    namingObstacle(file, () => namingDamage(file, () => lock.exec('BEGIN EXCLUSIVE'), 'delete it; it holds no data'));
+    namingObstacle(file, () => namingDamage(file, () => lock.exec('BEGIN EXCLUSIVE'), 'delete it; it contains no data'));
     return lock;
   } catch (error) {
     lock.close();
@@ -150,25 +157,28 @@ function prepare(database: Database, file: string, log: Logger): Database {
   database.pragma(`cache_size = -${PAGE_CACHE_KIB}`);
   migrate(database, file, log);
   createOptionalTables(database);
-  // From now on the event loop runs: it must not wait for a lock of another program. Callers try again.
+  // From here on, waiting for another program's lock would block the event loop. Callers retry instead.
   database.pragma('busy_timeout = 0');
   return database;
 }
 
-/** Our promises rest on these: a build or file system that does not grant one must not go unnoticed. */
+/**
+ * Sets a pragma and verifies it. The node's guarantees depend on these settings, and some builds or file systems
+ * silently ignore them.
+ */
 function setPragma(database: Database, name: string, value: string, expected: string | number): void {
   database.pragma(`${name} = ${value}`);
   const found = database.pragma(name, { simple: true });
-  if (found !== expected) throw new Error(`SQLite gives ${name} = ${String(found)}, ${expected} is needed`);
+  if (found !== expected) throw new Error(`SQLite reports ${name} = ${String(found)}, but ${expected} is required`);
 }
 
 function checkDamage(database: Database, file: string): void {
   if (statSync(file).size <= WHOLE_CHECK_MAX_BYTES) checkPages(database, file);
 }
 
-/** Searches the whole file for pages and rows that SQLite cannot read. @throws DatabaseDamagedError */
+/** Checks the whole file for pages and rows that SQLite cannot read. @throws DatabaseDamagedError */
 export function checkPages(database: Database, file: string): void {
-  // It reads each page once, so none need stay in memory.
+  // The check reads each page only once, so caching is useless.
   database.pragma('cache_size = 10');
   const found = database.pragma('quick_check(1)', { simple: true });
   if (found === 'ok') return;
@@ -196,29 +206,32 @@ function migrate(database: Database, file: string, log: Logger): void {
 }
 
 /**
- * Remembers which files are open under these paths. SQLite goes on writing to a file that was deleted or moved, without an
- * error, and what it writes then is lost or stands where no later start looks for it.
+ * Records which files are open under the given paths. SQLite keeps writing to a deleted or moved file without any
+ * error, and the next start would not find that data.
  */
 class FileGuard {
   readonly #files: readonly Identity[];
 
-  /** Call it once the files are open; paths that lead to nothing are left out. */
+  /** Create the guard once the files are open. Paths that do not exist are ignored. */
   constructor(paths: readonly string[]) {
     this.#files = paths.flatMap((path) => identityOf(path) ?? []);
   }
 
-  /** What is wrong, in words; undefined if all of the files are where they were. Takes some microseconds. */
+  /** Describes the first file that was moved, deleted or replaced, or returns undefined. Takes a few microseconds. */
   problem(): string | undefined {
     for (const { path, device, inode } of this.#files) {
       const found = identityOf(path);
       if (found === undefined) return `${basename(path)} is gone`;
-      if (found.device !== device || found.inode !== inode) return `${basename(path)} is another file`;
+      if (found.device !== device || found.inode !== inode) return `${basename(path)} was replaced`;
     }
     return undefined;
   }
 }
 
-/** Undefined also where the path cannot be followed: its directory may be gone, or no longer readable. */
+/**
+ * Returns undefined if the file is missing or unreachable, for example because its directory is gone or no longer
+ * readable.
+ */
 function identityOf(path: string): Identity | undefined {
   try {
     const stats = statSync(path, { bigint: true, throwIfNoEntry: false });

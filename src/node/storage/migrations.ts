@@ -1,6 +1,6 @@
 import { TABLES } from './tables.js';
 
-/** The oldest schema that this program can bring up to date; earlier ones were never released. */
+/** The oldest schema that this program can migrate. Earlier schemas were never released. */
 export const FIRST_SCHEMA = 6;
 
 const REQUIRED_TABLES = TABLES.filter(({ isRequired }) => isRequired);

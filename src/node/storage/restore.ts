@@ -15,25 +15,27 @@ interface RestoreOptions {
   readonly dataDir: string;
   /** The network that the node is configured for. */
   readonly params: ConsensusParams;
-  /** Told of bytes copied. */
+  /** Called with the number of bytes copied and the total. */
   readonly onProgress?: (done: number, total: number) => void;
-  /** Makes the database at this path, if `file` is none that can be copied. */
+  /** Builds the database at the given path, for a `file` that is not a database and cannot simply be copied. */
   readonly build?: ((spare: string) => Promise<void>) | undefined;
 }
 
 const CHUNK_BYTES = 4 * 1024 * 1024;
 
 /**
- * Puts a backup into a data directory that has no database. A copy is searched for damage beside its later place first;
- * then one rename makes it the node's database, so that a crash leaves all of it there or none.
- * @throws BackupError, DataDirInUseError, DataDirUnusableError, DatabaseTooNewError: then there is no database.
+ * Restores a backup into a data directory that has no database. The backup is first copied into that directory and
+ * checked for corruption. A single rename then makes it the node's database, so a crash leaves either the whole
+ * database or none.
+ * @throws BackupError, DataDirInUseError, DataDirUnusableError or DatabaseTooNewError, in which case no database was
+ * created.
  */
 export async function restore({ file, dataDir, params, onProgress, build }: RestoreOptions): Promise<BackupSummary> {
   if (build === undefined) checkSource(file);
   const handOver = keepOwner(dataDir);
   prepareFiles(dataDir);
   const lock = lockDirectory(dataDir);
-  // Absolute, since better-sqlite3 trims the names of files.
+  // Use an absolute path, because better-sqlite3 trims spaces from file names.
   const database = join(resolve(dataDir), DATABASE_FILE);
   const spare = `${database}.restore`;
   try {
@@ -59,7 +61,7 @@ async function copy(file: string, spare: string, onProgress: RestoreOptions['onP
   const total = statSync(file).size;
   let done = 0;
   const source = createReadStream(file, { highWaterMark: CHUNK_BYTES });
-  // Nobody else may read it before it has the rights of the original.
+  // Keep the copy private until it gets the original's permissions.
   const target = createWriteStream(spare, { flags: 'wx', mode: 0o600 });
   await pipeline(
     source,
@@ -71,7 +73,7 @@ async function copy(file: string, spare: string, onProgress: RestoreOptions['onP
     },
     target,
   );
-  // The original may be there to be read only.
+  // Add write permission for the owner, because the original may be read-only.
   chmodSync(spare, statSync(file).mode | 0o600);
 }
 
@@ -79,8 +81,8 @@ function checkSource(file: string): void {
   try {
     const source = statSync(file);
     if (source.isDirectory()) throw new BackupError(`${file} is a directory: give the name of a backup in it`);
-    // Of a pipe nothing would be left to be read after a first look at it.
-    if (!source.isFile()) throw new BackupError(`${file} is no file: put what comes from there into one first`);
+    // A pipe can be read only once, but the source is read more than once.
+    if (!source.isFile()) throw new BackupError(`${file} is not a regular file: save its content to a file first`);
     accessSync(file, constants.R_OK);
   } catch (error) {
     throw plainError(error, file);
@@ -88,36 +90,36 @@ function checkSource(file: string): void {
   const log = `${file}-wal`;
   if (existsSync(log) && statSync(log).size > 0) {
     throw new BackupError(
-      `${file} is no backup but the database of a node, of which ${log} is a part: make one with \`minichain backup\``,
+      `${file} is not a backup but a node's database, and ${log} is part of it: create a backup with \`minichain backup\``,
     );
   }
 }
 
 /**
- * A log or journal without its database counts too: it would be read as a part of the one that is put beside it. Empty files hold
- * nothing that could be lost.
+ * Throws if the directory already has a database. A WAL or journal on its own counts too, because SQLite would apply it
+ * to the restored database. Empty files are ignored, because they contain nothing that could be lost.
  */
 function checkEmpty(database: string): void {
   const log = ['-wal', '-journal'].map((part) => database + part).find(hasContent);
   const present = hasDatabase(database) ? database : log;
   if (present === undefined) return;
   throw new BackupError(
-    `${present} is there already: restore into an empty data directory, or move the node.db files away first`,
+    `${present} already exists: restore into an empty data directory, or move the node.db files away first`,
   );
 }
 
 function otherNetwork(file: string, { genesis }: BackupSummary, params: ConsensusParams): BackupError {
   if (differsOnlyInFastBlocks(genesis, params)) {
     return new BackupError(
-      `${file} is of another network: it was made with blockchain.fast_blocks = ${!params.fastBlocks}, and this ` +
-        `configuration has ${params.fastBlocks}. Give the configuration of the node that it was made of`,
+      `${file} belongs to another network: it was made with blockchain.fast_blocks = ${!params.fastBlocks}, and this ` +
+        `configuration has ${params.fastBlocks}. Use the configuration of the node that it came from`,
     );
   }
   const ruleSet = ruleSetOf(genesis, params);
   return new BackupError(
     ruleSet === undefined
-      ? `${file} is of another network: its genesis is ${genesis}, network "${params.network}" with this configuration has ` +
-          `${params.genesis.hash}. Give the configuration of the node that it was made of`
+      ? `${file} belongs to another network: its genesis is ${genesis}, network "${params.network}" with this configuration has ` +
+          `${params.genesis.hash}. Use the configuration of the node that it came from`
       : `${file} was made under rule set ${ruleSet}, this is minichain ${VERSION} with rule set ${RULE_SET}: restore it with ` +
           'the minichain that made it',
   );

@@ -8,16 +8,16 @@ import { isCorruption, tryRead } from './read-corrupt.js';
 import { checkSchema } from './storage-errors.js';
 import type { Database } from './database.js';
 
-/** A stored block as it was found; whoever takes it up checks it anew. */
+/** A block as it was read from the database. The caller must validate it again. */
 export interface FoundBlock {
   readonly id: number;
-  /** When it arrived, since the epoch. */
+  /** Arrival time, in milliseconds since the epoch. */
   readonly receivedMs: number;
   /** Header and body. */
   readonly bytes: Buffer;
 }
 
-/** `id`: its place in the order of arrival. */
+/** A mempool row as it was read. `id` is its sequence number. */
 interface FoundEntry {
   readonly id: number;
   readonly acknowledged: number;
@@ -40,14 +40,14 @@ interface Statement<Row> {
   get(key: number): Row | undefined;
 }
 
-/** Header and the smallest body: no block takes less of the file. */
+/** Lower bound on the size of a block's row: a header plus the smallest body. */
 const SMALLEST_BLOCK_ROW_BYTES = 160;
 const SMALLEST_ENTRY_ROW_BYTES = 50;
 const HEADERS_PER_REPORT = 5_000;
 
 /**
- * Reads what can still be read of a database that may be damaged anywhere: rows one by one, past those that cannot be
- * reached. Trusts no index but the tables' own keys. Nothing found here is known to be right.
+ * Reads whatever is still readable in a database that may be corrupt anywhere. It reads row by row, skips unreachable
+ * rows, and uses only the tables' primary keys, never an index. The data that it returns is not validated.
  */
 export class Salvage {
   readonly #database: Database;
@@ -59,15 +59,15 @@ export class Salvage {
   constructor(readonly file: string) {
     this.#database = new Connection(file, { fileMustExist: true });
     try {
-      // Else SQLite reads nothing at all of a file that is shorter than it says itself.
+      // Without these settings, SQLite refuses to read a file that is shorter than its header claims.
       this.#database.unsafeMode(true);
       tryRead(() => this.#database.pragma('writable_schema = ON'));
-      // So that the file stands for itself, without a -wal beside it, when another takes its place.
+      // Empty the WAL, so that the file is self-contained when it is later replaced.
       tryRead(() => this.#database.pragma('wal_checkpoint(TRUNCATE)'));
       const version = tryRead(() => this.#database.pragma('user_version', { simple: true }) as number) ?? 0;
       checkSchema(file, version);
       this.#fileBytes = this.#sizeOf();
-      // Else each row that is read takes the lock on the file, and gives it back.
+      // Without a transaction, each row read would acquire and release the file lock.
       tryRead(() => this.#database.exec('BEGIN'));
     } catch (error) {
       this.#database.close();
@@ -75,20 +75,20 @@ export class Salvage {
     }
   }
 
-  /** Stretches of the file that were asked for and could not be read. */
+  /** Number of parts of the file that were requested but could not be read. */
   get unreadable(): number {
     return this.#unreadable;
   }
 
-  /** About how many blocks there are; for a progress display. */
+  /** Approximate number of blocks, for a progress display. */
   get blockCount(): number {
     return this.#highestKey('blocks', 'id', SMALLEST_BLOCK_ROW_BYTES);
   }
 
   /**
-   * Ids of the active chain's blocks, from the lowest up: the tip and its ancestors, as far down as they can be read. It has
-   * to read the headers of all blocks for that.
-   * @param onProgress told now and then of how many it has read, and waited for.
+   * Returns the ids of the tip and of its ancestors as far down as they are readable, lowest first. This reads the
+   * headers of all blocks.
+   * @param onProgress called at intervals with the number of headers read, and awaited.
    */
   async activeBlockIds(onProgress: (done: number) => Promise<void>): Promise<number[]> {
     const links = new Map<Hash, { readonly id: number; readonly previousHash: Hash }>();
@@ -98,7 +98,7 @@ export class Salvage {
       if (tip !== undefined) next = hashFromBytes(tip);
     });
     if (next === undefined) return [];
-    // What cannot be read is counted when the blocks themselves are.
+    // Do not count unreadable rows here. They are counted when the blocks themselves are read.
     const unreadable = this.#unreadable;
     const rows = this.#prepare<HeaderRow>('SELECT id, header FROM blocks NOT INDEXED WHERE id > ? ORDER BY id LIMIT 1');
     for (const { id, header } of this.#scan('blocks', 'id', SMALLEST_BLOCK_ROW_BYTES, rows)) {
@@ -112,7 +112,7 @@ export class Salvage {
     return ids.reverse();
   }
 
-  /** Hashes of the blocks whose entries the mempool has still to look at. */
+  /** Returns the hashes of the blocks that the mempool has not reconciled yet. */
   unsettledBlocks(): Hash[] {
     const headers = tryRead(() =>
       this.#database
@@ -132,7 +132,7 @@ export class Salvage {
     return tryRead(() => toBlock(this.#blockById!.get(id)));
   }
 
-  /** All but those with these ids, in order of arrival, so parents before their children. */
+  /** Yields all blocks whose ids are not in `except`, in order of arrival, so parents precede their children. */
   *blocks(except: ReadonlySet<number>): Generator<FoundBlock> {
     for (const row of this.#scan('blocks', 'id', SMALLEST_BLOCK_ROW_BYTES, this.#blockRows('id > ?'), except)) {
       const block = toBlock(row);
@@ -141,7 +141,7 @@ export class Salvage {
     }
   }
 
-  /** What waited in the mempool, in its order. */
+  /** Yields the mempool's entries in order. */
   *entries(): Generator<FoundEntry> {
     const next = this.#prepare<FoundEntry>(
       'SELECT sequence AS id, acknowledged, bytes FROM mempool WHERE sequence > ? ORDER BY sequence LIMIT 1',
@@ -169,7 +169,7 @@ export class Salvage {
     );
   }
 
-  /** Answers for a table that cannot even be found as if it were empty. */
+  /** Prepares a query. If its table cannot be found, returns a statement that finds no rows. */
   #prepare<Row>(sql: string): Statement<Row> {
     const statement = tryRead(() => this.#database.prepare<[number], Row>(sql));
     if (statement !== undefined) return statement;
@@ -177,7 +177,7 @@ export class Salvage {
     return { get: () => undefined };
   }
 
-  /** Steps over keys that lead to damage, one by one, until there is something to be read again. */
+  /** Yields a table's rows in key order. Skips corrupt parts one key at a time until a row is readable again. */
   *#scan<Row extends { readonly id: number }>(
     table: string,
     key: string,
@@ -197,7 +197,7 @@ export class Salvage {
       let isDamaged: boolean;
       try {
         row = next.get(after);
-        // In a damaged tree the search may end anywhere: going back there would never end.
+        // In a corrupt B-tree a search can end anywhere, and going backwards would loop forever.
         isDamaged = row !== undefined && row.id <= after;
       } catch (error) {
         if (!isCorruption(error)) throw error;
@@ -220,7 +220,7 @@ export class Salvage {
     return tryRead(() => this.#pluck(`SELECT min(${key}) FROM ${table} NOT INDEXED`)) ?? 0;
   }
 
-  /** The highest key of a table; where it cannot be read, no more rows than the file has room for. */
+  /** Returns the table's highest key or, if that is unreadable, the maximum number of rows that fit into the file. */
   #highestKey(table: string, key: string, rowBytes: number): number {
     const room = Math.ceil(this.#fileBytes / rowBytes);
     try {

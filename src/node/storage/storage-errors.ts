@@ -2,7 +2,7 @@ import Sqlite from 'better-sqlite3';
 import { PassingFault } from '../common/faults.js';
 import { FIRST_SCHEMA, SCHEMA } from './migrations.js';
 
-/** Another process (or another node of this one) holds the data directory. */
+/** Another process, or another node in this process, has locked the data directory. */
 export class DataDirInUseError extends Error {
   override readonly name = 'DataDirInUseError';
 
@@ -11,14 +11,14 @@ export class DataDirInUseError extends Error {
   }
 }
 
-/** The database was written by an earlier program, whose data this one cannot take over. */
+/** The database was written by an earlier version whose schema this version cannot migrate. */
 export class DatabaseTooOldError extends Error {
   override readonly name = 'DatabaseTooOldError';
 
   constructor(file: string, found: number, oldest: number) {
     super(
       `database ${file} was written by an earlier minichain (schema ${found}, this one reads ${oldest} and later), whose ` +
-        'data cannot be taken over: move the file away or set another node.data_dir, and a new chain begins',
+        'data cannot be migrated: move the file away or set another node.data_dir to start a new chain',
     );
   }
 }
@@ -29,7 +29,7 @@ export function checkSchema(file: string, found: number): void {
   if (found > 0 && found < FIRST_SCHEMA) throw new DatabaseTooOldError(file, found, FIRST_SCHEMA);
 }
 
-/** The database was written by a newer program, whose schema this one does not know. */
+/** The database was written by a newer version whose schema this version does not know. */
 export class DatabaseTooNewError extends Error {
   override readonly name = 'DatabaseTooNewError';
 
@@ -41,41 +41,43 @@ export class DatabaseTooNewError extends Error {
 }
 
 const REINDEX =
-  'run `minichain reindex` with the configuration of this node: it rebuilds the database from what can still be read ' +
-  'of it and keeps the damaged file aside; what is lost of the chain comes back from the peers';
+  'run `minichain reindex` with this node\'s configuration: it rebuilds the database from what is still readable ' +
+  'and keeps the damaged file; lost blocks are fetched from peers again';
 
-/** A database file cannot be read as what it was. The message names the file and the way out. */
+/** A database file is corrupt. The message names the file and the remedy. */
 export class DatabaseDamagedError extends Error {
   override readonly name = 'DatabaseDamagedError';
 
-  /** @param what is wrong with it. */
+  /** @param what describes the corruption. */
   constructor(
     readonly file: string,
     readonly what: string,
     { wayOut = REINDEX, ...options }: ErrorOptions & { wayOut?: string } = {},
   ) {
-    super(`database ${file} is damaged: ${what}. Way out: ${wayOut}`, options);
+    super(`database ${file} is damaged: ${what}. To recover: ${wayOut}`, options);
   }
 }
 
-/** The database cannot be opened for a reason outside of it: no room, no permission, a failing disk. */
+/** The database cannot be opened for an external reason, such as a full or failing disk or missing permissions. */
 export class DatabaseUnusableError extends Error {
   override readonly name = 'DatabaseUnusableError';
 
   constructor(file: string, cause: Error) {
-    super(`database ${file} cannot be used: ${cause.message}; see to the disk and to the rights on that file`, {
+    super(`database ${file} cannot be used: ${cause.message}; check the disk and the file's permissions`, {
       cause,
     });
   }
 }
 
-/** Another program is writing to the database, or holds a lock on it. Nothing was written; the next attempt may succeed. */
+/**
+ * Another program is writing to the database or has it locked. Nothing was written, and the next attempt may succeed.
+ */
 export class DatabaseBusyError extends PassingFault {
   override readonly name = 'DatabaseBusyError';
 
   constructor(file: string, options?: ErrorOptions) {
     const what = `another program holds a lock on database ${file}`;
-    super(`${what}: end it, or have it end its transaction`, 'database-locked', 1, options);
+    super(`${what}: stop that program, or have it end its transaction`, 'database-locked', 1, options);
   }
 }
 
@@ -95,7 +97,10 @@ export class DataDirLostError extends PassingFault {
   }
 }
 
-/** Runs `open`; what is wrong around the file `file` becomes a DatabaseUnusableError about it, the rest passes. */
+/**
+ * Runs `open` and converts SQLite's disk and permission errors to a DatabaseUnusableError about `file`. Other errors
+ * are rethrown.
+ */
 export function namingObstacle<T>(file: string, open: () => T): T {
   try {
     return open();
@@ -107,14 +112,16 @@ export function namingObstacle<T>(file: string, open: () => T): T {
   }
 }
 
-/** The disk, or the room that the database was given, is used up: nothing was written. */
+/**
+ * Reports whether a write failed because the disk is full or the database reached its size limit. Nothing was written.
+ */
 export function isStorageFull(error: unknown): boolean {
   return error instanceof Sqlite.SqliteError && error.code === 'SQLITE_FULL';
 }
 
 /**
- * Runs `read`; what SQLite reports as damage becomes a DatabaseDamagedError about `file`, a lock of another program a
- * DatabaseBusyError; the rest passes.
+ * Runs `read` and converts SQLite's corruption errors to a DatabaseDamagedError about `file`, and its locking errors to
+ * a DatabaseBusyError. Other errors are rethrown.
  */
 export function namingDamage<T>(file: string, read: () => T, wayOut?: string): T {
   try {

@@ -47,7 +47,7 @@ describe('a data directory', () => {
     ['deleted', () => rmSync(dataDir, { recursive: true }), /node\.db is gone/],
     ['moved', () => renameSync(dataDir, `${dataDir}-away`), /node\.db is gone/],
     [
-      'moved from above',
+      'moved with its parent',
       () => renameSync(join(dataDir, '..'), join(dataDir, '../../minichain-moved-above')),
       /is gone/,
     ],
@@ -58,11 +58,11 @@ describe('a data directory', () => {
         renameSync(dataDir, `${dataDir}-away`);
         renameSync(`${dataDir}-copy`, dataDir);
       },
-      /node\.db is another file/,
+      /node\.db was replaced/,
     ],
-    ['robbed of its log', () => rmSync(`${file()}-wal`), /node\.db-wal is gone/],
-    ['robbed of its lock', () => rmSync(join(dataDir, 'node.lock')), /node\.lock is gone/],
-  ])('that is %s is noticed within a second, logged once, and takes no write', async (_what, act, expected) => {
+    ['missing its WAL', () => rmSync(`${file()}-wal`), /node\.db-wal is gone/],
+    ['missing its lock file', () => rmSync(join(dataDir, 'node.lock')), /node\.lock is gone/],
+  ])('that is %s is noticed within a second, is logged once, and rejects writes', async (_what, act, expected) => {
     insert('before');
     act();
     expect(() => insert('after')).toThrow(DataDirLostError);
@@ -76,7 +76,7 @@ describe('a data directory', () => {
     rmSync(join(dataDir, '../../minichain-moved-above'), { recursive: true, force: true });
   });
 
-  it('that comes back takes writes again', async () => {
+  it('accepts writes again after it is moved back', async () => {
     renameSync(dataDir, `${dataDir}-away`);
     await clock.advance(1_000);
     renameSync(`${dataDir}-away`, dataDir);
@@ -89,7 +89,7 @@ describe('a data directory', () => {
     expect(lines.at(-1)).toMatch(/^Fault of this node: data directory \S+ was moved/);
   });
 
-  it('is not missed where another directory comes in its place', async () => {
+  it('is reported as lost even if another directory takes its place', async () => {
     renameSync(dataDir, `${dataDir}-away`);
     mkdirSync(dataDir);
     await clock.advance(1_000);
@@ -98,7 +98,7 @@ describe('a data directory', () => {
 });
 
 describe("another program's lock", () => {
-  it.each(['BEGIN IMMEDIATE', 'BEGIN EXCLUSIVE'])('(%s) is reported at once, and is over when it ends', (sql) => {
+  it.each(['BEGIN IMMEDIATE', 'BEGIN EXCLUSIVE'])('(%s) is reported immediately, and writes succeed once it is released', (sql) => {
     const other = new Sqlite(file());
     other.exec(sql);
     const startedMs = performance.now();
@@ -110,10 +110,10 @@ describe("another program's lock", () => {
   });
 });
 
-describe('the log (-wal)', () => {
+describe('the WAL', () => {
   const logBytes = (): number => statSync(`${file()}-wal`).size;
 
-  it('is cut within seconds of the end of a long reader', async () => {
+  it('is truncated within seconds after a long-running reader ends', async () => {
     const reader = new Sqlite(file(), { readonly: true });
     reader.exec('BEGIN');
     reader.prepare('SELECT count(*) FROM meta').get();
@@ -121,7 +121,7 @@ describe('the log (-wal)', () => {
     await clock.advance(5_000);
     expect(logBytes()).toBeGreaterThan(60 * 1024 * 1024);
     reader.close();
-    await waitFor('the log is cut', async () => {
+    await waitFor('the WAL is truncated', async () => {
       insert('meanwhile');
       await clock.advance(100);
       return logBytes() <= LOG_LIMIT_BYTES;
@@ -129,13 +129,13 @@ describe('the log (-wal)', () => {
     expect(lines).toEqual([]);
   });
 
-  it('is cut after a long reader also where nobody writes any more', async () => {
+  it('is truncated after a long-running reader even if there are no more writes', async () => {
     const reader = new Sqlite(file(), { readonly: true });
     reader.exec('BEGIN');
     reader.prepare('SELECT count(*) FROM meta').get();
     for (let row = 0; row < 20; row++) insert(`row ${row}`, 1024 * 1024);
     reader.close();
-    await waitFor('the log is cut', async () => {
+    await waitFor('the WAL is truncated', async () => {
       await clock.advance(100);
       return logBytes() <= LOG_LIMIT_BYTES;
     });
@@ -156,7 +156,7 @@ describe('the log (-wal)', () => {
     let longest = 0;
     for (let row = 0; row < 150; row++) {
       insert(`row ${row}`, 1024 * 1024);
-      await waitFor('the thread has had its turn', async () => {
+      await waitFor('the worker has caught up', async () => {
         insert('small');
         await clock.advance(100);
         const [{ log, checkpointed }] = database.pragma('wal_checkpoint(NOOP)') as [
@@ -166,7 +166,7 @@ describe('the log (-wal)', () => {
         return log - checkpointed < 1_000;
       });
     }
-    // 150 MiB were written. It begins anew when it has 4,000 pages (16 MiB).
+    // 150 MiB were written, but the WAL restarts once it reaches 4,000 pages (16 MiB).
     expect(longest).toBeLessThan(8_000);
   });
 });

@@ -9,10 +9,10 @@ import { DATABASE } from './database-token.js';
 import { DATA_DIR_LOST, DataDirLostError } from './storage-errors.js';
 
 const LOOK_EVERY_MS = 1_000;
-/** A sync of full blocks leaves a hundred MiB a second in the log. */
+/** The WAL is polled often, because syncing full blocks adds 100 MiB per second to it. */
 const LOG_EVERY_MS = 100;
 
-/** Looks every second whether the database's files are still in place, and has its log (-wal) copied and cut. */
+/** Checks every second that the database files are still in place, and schedules WAL checkpoints. */
 @Injectable()
 export class StorageWatch implements OnApplicationBootstrap, BeforeApplicationShutdown {
   readonly #log: Logger;
@@ -47,12 +47,12 @@ export class StorageWatch implements OnApplicationBootstrap, BeforeApplicationSh
     await this.#checkpointer.stop();
   }
 
-  /** Calls `listener` when the data directory is lost, with what is wrong, and with undefined when it is back. */
+  /** Calls `listener` with the problem when the data directory is lost, and with undefined when it is back. */
   onChange(listener: (problem: string | undefined) => void): void {
     this.#listeners.add(listener);
   }
 
-  /** Looks now. */
+  /** Checks the files now, and reports any change. */
   look(): void {
     const fault = this.#fault();
     if (fault?.message === this.#problem) return;

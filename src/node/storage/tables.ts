@@ -266,9 +266,9 @@ const META_KEYS = {
   // The program version that filled `invalid_blocks`.
   verdicts_of: 'rebuild',
   health_probe_ms: 'rebuild',
-  // The peers to dial first after a start.
+  // The protected peers, which are dialled first after a start. The key keeps its released name.
   peer_anchors: 'copy',
-  // What each write token has stored today.
+  // The number of bytes that each write token has stored today.
   token_usage: 'copy',
 } as const satisfies Record<string, KeyMaintenance>;
 

@@ -26,7 +26,7 @@ describe('a commit', () => {
   it.each([
     ['at once', FULL],
     ['soon', NORMAL],
-  ] as const)('that is to be safe %s', (durability, expected) => {
+  ] as const)('with durability "%s" uses the matching synchronous mode', (durability, expected) => {
     let within: unknown;
     transact(() => {
       put(42);
@@ -35,7 +35,7 @@ describe('a commit', () => {
     expect({ within, after: synchronous(), answer: answer() }).toEqual({ within: expected, after: FULL, answer: 42 });
   });
 
-  it('is not there when the work throws, and the next one is safe at once', () => {
+  it('is rolled back if the work throws, and full durability is restored', () => {
     put(1);
     const fail = (): void => {
       put(2);
@@ -45,7 +45,7 @@ describe('a commit', () => {
     expect({ answer: answer(), synchronous: synchronous() }).toEqual({ answer: 1, synchronous: FULL });
   });
 
-  it('that changes nothing makes the earlier ones safe, since SQLite does not', () => {
+  it('that changes nothing syncs the earlier commits, because SQLite does not', () => {
     transact(() => put(1), 'soon');
     transact(() => put(2));
     expect(syncFile).not.toHaveBeenCalled();
@@ -55,7 +55,7 @@ describe('a commit', () => {
 });
 
 describe('reads', () => {
-  it('share a transaction, also one that is open already', () => {
+  it('share a transaction, and reuse one that is already open', () => {
     const readTogether = createReadTogether(database);
     put(7);
     const read = (): unknown => [database.inTransaction, answer()];

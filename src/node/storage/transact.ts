@@ -3,26 +3,30 @@ import { checkFiles, type Database } from './database.js';
 import { namingDamage } from './storage-errors.js';
 
 /**
- * When a commit is safe from a power cut: before the call returns, or with the next one that is safe at once, at the latest
- * when the operating system writes what it holds, within a minute. The end of the process, also by kill -9, loses neither.
- * And no power cut leaves a commit without those before it.
+ * When a commit becomes safe from a power cut:
+ * - 'at once': before the call returns.
+ * - 'soon': with the next 'at once' commit, or when the operating system flushes its buffers, within a minute.
+ *
+ * Both kinds survive the end of the process, even by kill -9. A power cut never keeps a commit but loses an earlier
+ * one.
  */
 export type Durability = 'at once' | 'soon';
 
 /**
- * Runs `work` in one transaction: all of its writes are committed when this returns, none when it throws.
- * @param durability by default 'at once'. 'soon' is for what a node can get back, or make anew, and owes to nobody.
- * @throws DataDirLostError, DatabaseBusyError at once, before `work` runs; DatabaseDamagedError; SqliteError.
+ * Runs `work` in one transaction. All of its writes are committed if this returns, and none if it throws.
+ * @param durability defaults to 'at once'. Use 'soon' for data that the node can fetch or derive again and has not
+ * promised to keep.
+ * @throws DataDirLostError or DatabaseBusyError immediately, before `work` runs; DatabaseDamagedError; SqliteError.
  */
 export type Transact = (work: () => void, durability?: Durability) => void;
 
-/** Makes the function by which a store writes. */
+/** Creates the function through which a store writes. */
 export function createTransact(database: Database): Transact {
-  // Takes the lock for writing first, so that another program's is met before any work is done.
+  // Always run as IMMEDIATE, so that another program's lock is detected before any work is done.
   const transact = database.transaction((work: () => void) => work());
   const changes = database.prepare<[], number>('SELECT total_changes()').pluck();
   const soon = (work: () => void): void => {
-    // database.pragma() prepares a statement, which takes ten times as long.
+    // Use exec(), because database.pragma() prepares a statement and takes ten times as long.
     database.exec('PRAGMA synchronous = NORMAL');
     try {
       transact.immediate(work);
@@ -38,8 +42,9 @@ export function createTransact(database: Database): Transact {
   const atOnce = (work: () => void): void => {
     const before = changes.get();
     transact.immediate(work);
-    // Then SQLite syncs nothing. But the caller may answer "it is here already", which an earlier commit has to keep. An UPDATE that
-    // writes the same values again counts as a change here, and still syncs nothing: so no statement may do that.
+    // SQLite syncs nothing for a commit without changes. The caller may still acknowledge data that an earlier 'soon'
+    // commit wrote, so sync the WAL here. An UPDATE that rewrites the same values counts as a change but syncs nothing
+    // either, so no statement may do that.
     if (changes.get() === before && !database.memory) syncLog();
   };
   return (work, durability = 'at once') => {
@@ -48,10 +53,16 @@ export function createTransact(database: Database): Transact {
   };
 }
 
-/** Runs several reads in one transaction: each by itself would take and give back the lock on the file, which costs more than most reads. */
+/**
+ * Runs several reads in one transaction. Otherwise each read would acquire and release the file lock, which costs more
+ * than most reads.
+ */
 export type ReadTogether = <T>(read: () => T) => T;
 
-/** Makes the function by which a store reads many rows. Within a transaction it only calls `read`. */
+/**
+ * Creates the function through which a store reads many rows. Inside an open transaction, that function just calls
+ * `read`.
+ */
 export function createReadTogether(database: Database): ReadTogether {
   const transact = database.transaction((read: () => unknown) => read());
   return <T>(read: () => T) => (database.inTransaction ? read() : (transact.deferred(read) as T));
