@@ -1,7 +1,7 @@
 import { LinkedNode, type BlockNode, type Parents } from '../../consensus/block-tree.js';
 import type { Hash } from '../../consensus/codec.js';
 import { workOf } from '../../consensus/target.js';
-import { Column, HASHES_OF_CHUNK, HashColumn, KeyIndex } from './store/columns.js';
+import { Column, HASHES_PER_CHUNK, HashColumn, KeyIndex } from './store/columns.js';
 
 /**
  * Number of consecutive block ids in a Family. Nodes are cached and collected by family, because one WeakRef per node
@@ -14,7 +14,7 @@ const FAMILY = 64;
 const RECENT = 16;
 const FIRST_SWEEP = 256;
 /** Number of blocks in a TreePage. */
-export const PAGE = HASHES_OF_CHUNK;
+export const PAGE = HASHES_PER_CHUNK;
 const LINK_BYTES = 12;
 
 /** Consecutive blocks, on any branch, that have the same bits and therefore each add the same work. */
@@ -76,7 +76,7 @@ export class BlockIndex {
   constructor(genesis: BlockNode, expected?: number) {
     this.genesis = genesis;
     this.#byHash = new KeyIndex((id) => this.#hashes.keyOf(id), expected);
-    this.#enter(genesis, 0);
+    this.#insert(genesis, 0);
   }
 
   /** Id of the most recently added block, which is also the highest id. */
@@ -98,7 +98,7 @@ export class BlockIndex {
     const run = this.#runs[this.#runOf.get(id)];
     if (run === undefined) return undefined;
     const family = this.#familyOf(id);
-    return (family.nodes[id % FAMILY] ??= this.#make(id, run).findParentIn(family));
+    return (family.nodes[id % FAMILY] ??= this.#createNode(id, run).findParentIn(family));
   }
 
   /** The header time of a stored block, without creating its node. */
@@ -116,7 +116,7 @@ export class BlockIndex {
    * Yields the ids of a block and of its ancestors, from the block down. Creates no nodes, so it is suitable for whole
    * chains.
    */
-  *lineOf({ id }: BlockNode): Generator<number> {
+  *ancestorIds({ id }: BlockNode): Generator<number> {
     for (let at = id; at !== 0; at = this.#parents.get(at)) yield at;
   }
 
@@ -131,7 +131,7 @@ export class BlockIndex {
     if (id <= this.#lastId || this.#idOf(hash) !== undefined) throw new Error(`${hash} is in the tree already`);
     if (parent === undefined || this.byId(parent.id) !== parent)
       throw new Error(`parent of ${hash} is not in the tree`);
-    this.#enter(node, parent.id);
+    this.#insert(node, parent.id);
   }
 
   page(number: number): TreePage {
@@ -152,7 +152,7 @@ export class BlockIndex {
       const parent = links.readUInt32LE(at * LINK_BYTES);
       if (parent === 0) continue;
       const [time, bits] = [links.readUInt32LE(at * LINK_BYTES + 4), links.readUInt32LE(at * LINK_BYTES + 8)];
-      this.#place(number * PAGE + at, parent, time, bits);
+      this.#link(number * PAGE + at, parent, time, bits);
     }
   }
 
@@ -161,15 +161,15 @@ export class BlockIndex {
     return this.#byHash.find(key, (id) => this.#hashes.get(id).toString('hex') === hash);
   }
 
-  #enter(node: BlockNode, parentId: number): void {
+  #insert(node: BlockNode, parentId: number): void {
     const { id, hash, time, bits } = node;
     this.#hashes.set(id, Buffer.from(hash, 'hex'));
-    this.#place(id, parentId, time, bits);
+    this.#link(id, parentId, time, bits);
     const family = this.#familyOf(id);
     family.nodes[id % FAMILY] = (node as LinkedNode).findParentIn(family);
   }
 
-  #place(id: number, parentId: number, time: number, bits: number): void {
+  #link(id: number, parentId: number, time: number, bits: number): void {
     const height = parentId === 0 ? 0 : this.#heights.get(parentId) + 1;
     this.#parents.set(id, parentId);
     this.#heights.set(id, height);
@@ -194,7 +194,7 @@ export class BlockIndex {
     return this.#runs.push({ bits, blockWork: workOf(bits), workBefore, height }) - 1;
   }
 
-  #make(id: number, run: WorkRun): LinkedNode {
+  #createNode(id: number, run: WorkRun): LinkedNode {
     const height = this.#heights.get(id);
     const hash = this.#hashes.get(id).toString('hex');
     const fields = { hash, height, time: this.#times.get(id), bits: run.bits, chainWork: workAt(run, height), id };
@@ -205,12 +205,12 @@ export class BlockIndex {
     const number = Math.floor(id / FAMILY);
     const recent = this.#recent[number % RECENT];
     if (recent?.number === number) return recent;
-    const family = this.#live.get(number)?.deref() ?? this.#found(number);
+    const family = this.#live.get(number)?.deref() ?? this.#createFamily(number);
     this.#recent[number % RECENT] = family;
     return family;
   }
 
-  #found(number: number): Family {
+  #createFamily(number: number): Family {
     const family = new Family(number, this.#parentOf);
     this.#live.set(number, new WeakRef(family));
     if (this.#live.size >= this.#sweepAt) {

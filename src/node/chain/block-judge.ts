@@ -30,7 +30,7 @@ const BIG_BLOCK_TRANSACTIONS = 1_000;
 /** Cost of one step of looking up entries (see Steps). In a large index, each entry is on a different database page. */
 const LOOK_UP_COST = 4_000;
 
-export interface BlockJudgeOptions {
+export interface BlockValidatorOptions {
   readonly params: ConsensusParams;
   readonly clock: Clock;
   readonly log: Logger;
@@ -48,14 +48,14 @@ export interface BlockJudgeOptions {
  * Validates blocks: the header, the context-free rules, and the rules that depend on the block's branch. Each rule
  * violation is counted and logged. It is also stored if it makes the block permanently invalid.
  */
-export class BlockJudge {
-  readonly #options: BlockJudgeOptions;
-  readonly #lines: LogLimiter;
+export class BlockValidator {
+  readonly #options: BlockValidatorOptions;
+  readonly #logLimiter: LogLimiter;
   readonly #lookAheads = new WeakMap<Block, LookAhead>();
 
-  constructor(options: BlockJudgeOptions) {
+  constructor(options: BlockValidatorOptions) {
     this.#options = options;
-    this.#lines = new LogLimiter(options.log, options.clock);
+    this.#logLimiter = new LogLimiter(options.log, options.clock);
   }
 
   /**
@@ -65,7 +65,7 @@ export class BlockJudge {
    */
   header(hash: Hash, header: BlockHeader): AcceptOutcome | undefined {
     const { clock, params, state } = this.#options;
-    return this.judging(hash, () => {
+    return this.validating(hash, () => {
       const known = this.outcomeOfKnown(hash, state.node(hash));
       if (known !== undefined) return known;
       checkProofOfWork(header, hash, params);
@@ -104,14 +104,14 @@ export class BlockJudge {
   /** Checks the contextual rules for a verified block as a child of the current tip. @throws RuleError */
   onTip(block: VerifiedBlock): void {
     const { state } = this.#options;
-    this.judging(block.hash, () => this.checkPlace(block, state.tip, new Draft(state)));
+    this.validating(block.hash, () => this.checkInBranch(block, state.tip, new Draft(state)));
   }
 
   /**
    * Checks a block against its own branch. This happens when the block is stored, so a later reorganisation cannot
    * fail. @throws RuleError
    */
-  checkPlace(block: VerifiedBlock, parent: BlockNode, draft: Draft): void {
+  checkInBranch(block: VerifiedBlock, parent: BlockNode, draft: Draft): void {
     const { clock, params } = this.#options;
     checkHeaderContext(block.header, block.hash, parent, params, nowSeconds(clock));
     checkBlockContext(block, parent.height + 1);
@@ -119,7 +119,7 @@ export class BlockJudge {
   }
 
   /** Runs `check` for a block, and counts, logs and records any rule violation. @throws whatever `check` throws. */
-  judging<T>(hash: Hash, check: () => T): T {
+  validating<T>(hash: Hash, check: () => T): T {
     try {
       return check();
     } catch (error) {
@@ -149,13 +149,13 @@ export class BlockJudge {
   #checkEntries(block: VerifiedBlock, parent: BlockNode, draft: Draft): void {
     const { reader, state, store } = this.#options;
     const ahead = this.#lookAheads.get(block);
-    const places = ahead?.isDone
-      ? ahead.places
+    const locations = ahead?.isDone
+      ? ahead.locations
       : store.findPlaces(block.transactions.filter(isEntry).map(({ id }) => id));
-    if (places.size === 0) return;
+    if (locations.size === 0) return;
     const ancestry = new Ancestry(state, parent);
     checkConnect(block, (id) => {
-      const candidates = places.get(id);
+      const candidates = locations.get(id);
       const isInBranch = (node: BlockNode): boolean => ancestry.includes(node);
       return candidates !== undefined && reader.findEntry(id, isInBranch, draft, candidates) !== undefined;
     });
@@ -166,7 +166,7 @@ export class BlockJudge {
     const { faults, guard, metrics, store } = this.#options;
     if (error.condemnsBlock) {
       try {
-        store.condemn(hash, error.code);
+        store.markInvalid(hash, error.code);
       } catch (fault) {
         if (!store.isInTransaction) faults.report(fault as Error);
         return fault;
@@ -174,8 +174,9 @@ export class BlockJudge {
     }
     metrics.rejected.inc({ code: error.code });
     // `expected` is set only if this check found the conflict with a pinned block, not if a stored result was repeated.
-    if (error.code === 'checkpoint-mismatch' && error.data['expected'] !== undefined) guard.brokeCheckpoint(error);
-    else this.#lines.write(REFUSED, { hash, code: error.code, ...error.data }, `Block refused: ${error.message}`);
+    if (error.code === 'checkpoint-mismatch' && error.data['expected'] !== undefined)
+      guard.reportPinnedBlockConflict(error);
+    else this.#logLimiter.write(REFUSED, { hash, code: error.code, ...error.data }, `Block refused: ${error.message}`);
     return error;
   }
 }

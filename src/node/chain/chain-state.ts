@@ -19,7 +19,7 @@ export class ChainState {
     this.tree = tree;
     this.#tip = tip;
     let { height } = tip;
-    for (const id of tree.lineOf(tip)) this.#active.set(height--, id);
+    for (const id of tree.ancestorIds(tip)) this.#active.set(height--, id);
     this.#updateTimes(0);
   }
 

@@ -7,7 +7,7 @@ import type { VerifiedBlock } from '../../consensus/verify-block.js';
 import type { Durability } from '../storage/transact.js';
 import { findForkPoint, linkHeader, type BlockNode } from '../../consensus/block-tree.js';
 import { WORK_DECIDES, planReorg, type ForkRule } from '../../consensus/fork-choice.js';
-import type { BlockJudge, BlockJudgeOptions } from './block-judge.js';
+import type { BlockValidator, BlockValidatorOptions } from './block-judge.js';
 import type { AcceptOutcome, ChainEventMap, ChainEvents, StoredBlock, TipChange } from './chain.events.js';
 import type { ChainMetrics } from './chain.metrics.js';
 import { Draft, type StoredOutcome } from './draft.js';
@@ -17,7 +17,7 @@ import type { Orphan } from './orphan-pool.js';
 const RETRY_MS = 1_000;
 
 /** Maximum number of entry index rows that may be buffered in memory. */
-const MOST_INDEX_ROWS = 131_072;
+const MAX_INDEX_ROWS = 131_072;
 /**
  * Maximum time that index rows stay buffered. After a crash their blocks are read again, and if one of those blocks is
  * corrupt, any entry might be in it.
@@ -40,8 +40,8 @@ export interface Arrival {
 
 type Arrived = Pick<Orphan, 'block' | 'receivedMs'>;
 
-export interface ChainWriterOptions extends Omit<BlockJudgeOptions, 'params' | 'signatures'> {
-  readonly judge: BlockJudge;
+export interface ChainWriterOptions extends Omit<BlockValidatorOptions, 'params' | 'signatures'> {
+  readonly validator: BlockValidator;
   readonly genesis: Block;
   readonly metrics: ChainMetrics;
   readonly events: ChainEvents;
@@ -98,11 +98,11 @@ export class ChainWriter {
     const outcomes: AcceptOutcome[] = [];
     const orphaned: ChainEventMap['orphan'][] = [];
     let error: RuleError | undefined;
-    const place = (): void => {
+    const write = (): void => {
       for (const [index, block] of blocks.entries()) {
         const isKnownOrphan = orphans.has(block.hash);
         const arrivedMs = receivedMs[index] ?? nowMs;
-        const result = this.#takeIn({ block, receivedMs: arrivedMs }, draft, adopted);
+        const result = this.#acceptWithOrphans({ block, receivedMs: arrivedMs }, draft, adopted);
         if (result instanceof RuleError) {
           error = result;
           break;
@@ -111,14 +111,14 @@ export class ChainWriter {
         if (result.kind === 'orphan' && !isKnownOrphan) orphaned.push({ block, receivedMs: arrivedMs });
       }
     };
-    const change = this.#commit(draft, place, durability);
+    const change = this.#commit(draft, write, durability);
     for (const hash of adopted) orphans.remove(hash);
     stopTimer();
     this.#report(outcomes, draft.stored, change);
     events.publish(change, draft.stored);
     for (const orphan of orphaned) events.emit('orphan', orphan);
     // Back-to-back batches would starve the background indexer, so enforce the buffer limit here.
-    this.#reporting(() => store.finishIndex(MOST_INDEX_ROWS));
+    this.#reporting(() => store.finishIndex(MAX_INDEX_ROWS));
     this.#indexTimer ??= clock.after(INDEX_AFTER_MS, () => {
       this.#indexTimer = undefined;
       store.expediteIndex();
@@ -181,11 +181,11 @@ export class ChainWriter {
    * Runs `write` and saves the new tip in one transaction, then applies the draft in memory. @returns the tip change,
    * if any.
    */
-  #commit(draft: Draft, place: (draft: Draft) => void, durability?: Durability): TipChange | undefined {
+  #commit(draft: Draft, write: (draft: Draft) => void, durability?: Durability): TipChange | undefined {
     const { events, store } = this.#options;
     let change: TipChange | undefined;
     const commit = (): void => {
-      place(draft);
+      write(draft);
       change = draft.tipChange();
       if (change === undefined) return;
       store.saveTip(change.tip);
@@ -199,14 +199,14 @@ export class ChainWriter {
   /**
    * Replaces a corrupt stored block with a fetched copy. Does nothing if the stored block is not known to be corrupt.
    */
-  mend(block: VerifiedBlock): void {
-    this.#reporting(() => this.#options.reader.mend(block));
+  repair(block: VerifiedBlock): void {
+    this.#reporting(() => this.#options.reader.repair(block));
     this.#catchingUp.soon();
   }
 
   /** Repairs the genesis block, which every node can derive without fetching it. */
-  mendGenesis(): void {
-    this.#reporting(() => this.#options.reader.mend(this.#options.genesis));
+  repairGenesis(): void {
+    this.#reporting(() => this.#options.reader.repair(this.#options.genesis));
   }
 
   /** Writes all buffered entry index rows now, so that the next start does not have to read the latest blocks again. */
@@ -220,13 +220,13 @@ export class ChainWriter {
    * Stores one block, then every orphan that can be validated as a result. Iterates instead of recursing, because
    * orphan chains can be long.
    */
-  #takeIn(arrived: Arrived, draft: Draft, adopted: Hash[]): AcceptOutcome | RuleError {
-    const result = this.#place(arrived, draft);
-    const settled = isSettled(result) ? [arrived.block.hash] : [];
-    for (const parent of settled) {
+  #acceptWithOrphans(arrived: Arrived, draft: Draft, adopted: Hash[]): AcceptOutcome | RuleError {
+    const result = this.#validateAndStore(arrived, draft);
+    const decided = isDecided(result) ? [arrived.block.hash] : [];
+    for (const parent of decided) {
       for (const orphan of this.#options.orphans.childrenOf(parent)) {
         adopted.push(orphan.block.hash);
-        if (isSettled(this.#place(orphan, draft))) settled.push(orphan.block.hash);
+        if (isDecided(this.#validateAndStore(orphan, draft))) decided.push(orphan.block.hash);
       }
     }
     return result;
@@ -236,20 +236,20 @@ export class ChainWriter {
    * Validates a block against its branch and stores it. A RuleError is returned instead of thrown, so that the
    * transaction can continue.
    */
-  #place({ block, receivedMs }: Arrived, draft: Draft): AcceptOutcome | RuleError {
-    const { clock, judge, orphans, store } = this.#options;
+  #validateAndStore({ block, receivedMs }: Arrived, draft: Draft): AcceptOutcome | RuleError {
+    const { clock, validator, orphans, store } = this.#options;
     const { hash, header } = block;
     try {
-      return judge.judging(hash, () => {
-        const known = judge.outcomeOfKnown(hash, draft.node(hash));
+      return validator.validating(hash, () => {
+        const known = validator.outcomeOfKnown(hash, draft.node(hash));
         if (known !== undefined && known.kind !== 'orphan') return known;
         const parent = draft.node(header.previousHash);
         if (parent === undefined) {
-          judge.checkParentVerdict(header);
+          validator.checkParentVerdict(header);
           orphans.add(block, receivedMs, clock.monotonicMs());
           return { kind: 'orphan', missing: orphans.missingAncestor(block) };
         }
-        judge.checkPlace(block, parent, draft);
+        validator.checkInBranch(block, parent, draft);
         const node = linkHeader(hash, header, parent, store.nextId());
         store.saveBlock(block, node, receivedMs);
         const outcome = this.#choose(node, draft);
@@ -313,6 +313,6 @@ export class ChainWriter {
 }
 
 /** Reports whether the block is now stored or permanently invalid, so that its children can be validated. */
-function isSettled(result: AcceptOutcome | RuleError): boolean {
+function isDecided(result: AcceptOutcome | RuleError): boolean {
   return result instanceof RuleError ? result.condemnsBlock : result.kind !== 'orphan';
 }

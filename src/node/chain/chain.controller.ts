@@ -51,7 +51,10 @@ const headersQuerySchema = z.object({
 
 const forksQuerySchema = z.object({
   from: integerText({ min: 0 }, { description: 'The lowest height.' }).optional(),
-  to: integerText({ min: 0 }, { description: 'The highest height. Defaults to the height of the highest block.' }).optional(),
+  to: integerText(
+    { min: 0 },
+    { description: 'The highest height. Defaults to the height of the highest block.' },
+  ).optional(),
 });
 
 const paceQuerySchema = z.object({
@@ -79,7 +82,8 @@ export class ChainController {
   @Reads({ query: pageQuerySchema })
   @ApiOperation({
     summary: 'Blocks of the active chain',
-    description: 'Returns the newest `limit` blocks or, if `from` is given, the blocks from that height up (none if it is above the tip).',
+    description:
+      'Returns the newest `limit` blocks or, if `from` is given, the blocks from that height up (none if it is above the tip).',
   })
   @ApiOkResponse({ description: 'A page of the chain', standardSchema: chainPageSchema })
   getChain(@Query({ schema: pageQuerySchema }) query: z.infer<typeof pageQuerySchema>): StreamableFile {
@@ -91,7 +95,8 @@ export class ChainController {
   @Reads({ query: paceQuerySchema })
   @ApiOperation({
     summary: 'Intervals and difficulty of the newest blocks',
-    description: 'Covers only the active chain. Intervals are computed from the header times, which also drive the difficulty adjustment.',
+    description:
+      'Covers only the active chain. Intervals are computed from the header times, which also drive the difficulty adjustment.',
   })
   @ApiOkResponse({ description: 'The time between the blocks', standardSchema: paceSchema })
   getPace(@Query({ schema: paceQuerySchema }) query: z.infer<typeof paceQuerySchema>): StreamableFile {
@@ -132,7 +137,8 @@ export class ChainController {
   @Reads()
   @ApiOperation({
     summary: 'The consensus parameters of the network',
-    description: 'These parameters are sufficient to derive the genesis block. See "Genesis" in src/consensus/README.md.',
+    description:
+      'These parameters are sufficient to derive the genesis block. See "Genesis" in src/consensus/README.md.',
   })
   @ApiOkResponse({ description: 'The parameters', standardSchema: networkSchema })
   getNetwork(): NetworkView {

@@ -57,17 +57,17 @@ describe('a listener of `committing` that throws', () => {
     acceptBatch(chain, before);
     const image = imageOf(node);
     const faults: Error[] = [];
-    const told: string[] = [];
+    const emitted: string[] = [];
     node.faults.on((error) => faults.push(error));
-    chain.events.on('tip', () => told.push('tip'));
-    chain.events.on('block', () => told.push('block'));
+    chain.events.on('tip', () => emitted.push('tip'));
+    chain.events.on('block', () => emitted.push('block'));
     chain.events.once('committing', () => {
       throw new Error('power cut');
     });
     expect(faultOf(() => acceptBatch(chain, blocks)).message).toBe('power cut');
     expect(imageOf(node)).toEqual(image);
     expect(faults.map(({ message }) => message)).toEqual(['power cut']);
-    expect(told).toEqual([]);
+    expect(emitted).toEqual([]);
     expect(acceptBatch(chain, blocks).error).toBeUndefined();
     expect(chain.tip.hash).toBe(blocks.at(-1)!.hash);
   });

@@ -27,7 +27,7 @@ function shown(fingerprint: number): string {
 }
 
 describe('fingerprint of the tip', () => {
-  it('equals the end of the tip\'s hash, without losing precision as a sample', async () => {
+  it("equals the end of the tip's hash, without losing precision as a sample", async () => {
     const node = open();
     for (let height = 1; height <= 50; height++) {
       const block = mineOn(node.chain.tip);

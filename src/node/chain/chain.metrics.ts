@@ -8,7 +8,7 @@ import { RULE_CODES } from '../../consensus/rule-error.js';
 import type { AcceptOutcome } from './chain.events.js';
 
 /** Blocks younger than this are left out when nodes are compared, because they may still be propagating. */
-const SETTLING_SECONDS = 15;
+const PROPAGATION_SECONDS = 15;
 /**
  * Nodes are not scraped simultaneously, so the compared value must stay constant for longer than a round of scrapes
  * takes.
@@ -92,7 +92,9 @@ export class ChainMetrics {
   /** Registers the gauges that mirror the chain. */
   watch(chain: ChainGauges): void {
     this.#gauge('minichain_chain_height', 'Height of the active tip.', () => chain.tip.height);
-    this.#gauge('minichain_chain_work', 'Chain work of the active chain, in expected hashes.', () => Number(chain.tip.chainWork));
+    this.#gauge('minichain_chain_work', 'Chain work of the active chain, in expected hashes.', () =>
+      Number(chain.tip.chainWork),
+    );
     this.#gauge('minichain_tip_age_seconds', 'Time since the active tip was mined, according to its header.', () =>
       Math.max(0, nowSeconds(this.clock) - chain.tip.time),
     );
@@ -104,11 +106,21 @@ export class ChainMetrics {
     this.#gauge(
       'minichain_chain_settled_fingerprint',
       'Fingerprint of the block that was the tip 15 to 45 s ago, according to the header times. Equal on nodes that agree, at any block rate.',
-      () => fingerprint(settled(chain.tip, nowSeconds(this.clock))),
+      () => fingerprint(comparisonBlock(chain.tip, nowSeconds(this.clock))),
     );
-    this.#gauge('minichain_stale_blocks_ratio', 'Share of stale blocks at the last 100 heights.', () => chain.staleShare(100));
-    this.#gauge('minichain_orphan_blocks', 'Blocks in the orphan pool, whose parent is unknown.', () => chain.orphanCount);
-    this.#gauge('minichain_orphan_bytes', 'Total size of the blocks in the orphan pool, in bytes.', () => chain.orphanBytes);
+    this.#gauge('minichain_stale_blocks_ratio', 'Share of stale blocks at the last 100 heights.', () =>
+      chain.staleShare(100),
+    );
+    this.#gauge(
+      'minichain_orphan_blocks',
+      'Blocks in the orphan pool, whose parent is unknown.',
+      () => chain.orphanCount,
+    );
+    this.#gauge(
+      'minichain_orphan_bytes',
+      'Total size of the blocks in the orphan pool, in bytes.',
+      () => chain.orphanBytes,
+    );
   }
 
   #gauge(name: string, help: string, read: () => number): void {
@@ -121,8 +133,9 @@ function fingerprint({ hash }: BlockNode): number {
   return Number.parseInt(hash.slice(-12), 16);
 }
 
-function settled(tip: BlockNode, now: number): BlockNode {
-  const past = now - SETTLING_SECONDS;
+/** Returns the block behind the metric `settled_fingerprint`, whose name has nothing to do with six confirmations. */
+function comparisonBlock(tip: BlockNode, now: number): BlockNode {
+  const past = now - PROPAGATION_SECONDS;
   const until = past - (past % COMPARED_EVERY_SECONDS);
   let node = tip;
   while (node.parent !== undefined && node.time > until) node = node.parent;

@@ -93,12 +93,12 @@ describe('a block on the tip', () => {
   });
 
   it('is announced after the commit, with `tip` before `block`', () => {
-    const told: unknown[] = [];
-    chain.events.on('tip', (change) => told.push(['tip', change.tip.height, chain.tip.height]));
-    chain.events.on('block', ({ block, outcome }) => told.push(['block', block.hash, outcome.kind]));
+    const emitted: unknown[] = [];
+    chain.events.on('tip', (change) => emitted.push(['tip', change.tip.height, chain.tip.height]));
+    chain.events.on('block', ({ block, outcome }) => emitted.push(['block', block.hash, outcome.kind]));
     const block = mineOn(chain.tip);
     accept(chain, block);
-    expect(told).toEqual([
+    expect(emitted).toEqual([
       ['tip', 1, 1],
       ['block', block.hash, 'extended'],
     ]);
@@ -333,16 +333,16 @@ describe('orphans', () => {
   it('are adopted in one commit, in any order and including branches', () => {
     const trunk = mineChain(chain.tip, 150);
     const branch = mineChain(trunk.nodes[20]!, 30);
-    const told: AcceptOutcome[] = [];
+    const emitted: AcceptOutcome[] = [];
     const changes: TipChange[] = [];
     for (const block of [...trunk.blocks.slice(1).toReversed(), ...branch.blocks]) {
       expect(accept(chain, block).kind).toBe('orphan');
     }
-    chain.events.on('block', ({ outcome }) => told.push(outcome));
+    chain.events.on('block', ({ outcome }) => emitted.push(outcome));
     chain.events.on('tip', (change) => changes.push(change));
     expect(accept(chain, trunk.blocks[0]!)).toMatchObject({ kind: 'extended', node: { height: 1 } });
     expect(chain.tip.hash).toBe(trunk.blocks.at(-1)!.hash);
-    expect(told).toHaveLength(180);
+    expect(emitted).toHaveLength(180);
     expect(changes).toHaveLength(1);
     expect(hashesOf(changes[0]!.connected)).toEqual(hashesOf(trunk.blocks));
     expect(chain.orphanCount).toBe(0);
@@ -486,13 +486,13 @@ describe('locators', () => {
 
 describe('listeners', () => {
   it('receive `committed`, then `tip`, then `block`, regardless of subscription order', () => {
-    const told: string[] = [];
-    chain.events.on('block', () => told.push('block'));
-    chain.events.on('tip', () => told.push('tip'));
-    chain.events.on('committed', () => told.push('committed'));
-    chain.events.on('committing', () => told.push('committing'));
+    const emitted: string[] = [];
+    chain.events.on('block', () => emitted.push('block'));
+    chain.events.on('tip', () => emitted.push('tip'));
+    chain.events.on('committed', () => emitted.push('committed'));
+    chain.events.on('committing', () => emitted.push('committing'));
     accept(chain, mineOn(chain.tip));
-    expect(told).toEqual(['committing', 'committed', 'tip', 'block']);
+    expect(emitted).toEqual(['committing', 'committed', 'tip', 'block']);
   });
 
   it('receive commits in order, even if a listener triggers the next commit', () => {
@@ -506,14 +506,14 @@ describe('listeners', () => {
 
   it('are reported as a fault if they throw after the commit, without affecting other listeners', () => {
     const faults: string[] = [];
-    let heard = 0;
+    let received = 0;
     node.faults.on((error) => faults.push(error.message));
     chain.events.on('tip', () => {
       throw new Error('broken listener');
     });
-    chain.events.on('tip', () => heard++);
+    chain.events.on('tip', () => received++);
     expect(accept(chain, mineOn(chain.tip)).kind).toBe('extended');
-    expect(heard).toBe(1);
+    expect(received).toBe(1);
     expect(faults).toEqual(['broken listener']);
   });
 });

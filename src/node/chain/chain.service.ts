@@ -19,7 +19,7 @@ import { BlockReader, type FoundTransaction, type LookedUp } from './store/block
 import { ChainEvents, type AcceptOutcome, type ChainEventMap } from './chain.events.js';
 import { ChainMetrics } from './chain.metrics.js';
 import type { ChainState } from './chain-state.js';
-import { BlockJudge } from './block-judge.js';
+import { BlockValidator } from './block-judge.js';
 import { ChainWriter, type Arrival, type BatchResult } from './chain-writer.js';
 import type { BlockDamagedError } from './store/block-damaged-error.js';
 import type { ChainStore } from './store/chain.store.js';
@@ -38,7 +38,7 @@ export class ChainService implements BeforeApplicationShutdown {
   readonly #reader: BlockReader;
   readonly #orphans = new OrphanPool();
   readonly #guard: ReorgGuard;
-  readonly #judge: BlockJudge;
+  readonly #validator: BlockValidator;
   readonly #writer: ChainWriter;
   /** Entries whose signatures need no second check. */
   readonly signatures = new SignatureMemory();
@@ -66,14 +66,19 @@ export class ChainService implements BeforeApplicationShutdown {
       },
     });
     this.#guard = new ReorgGuard(params.maxReorgDepth, metrics, log);
-    const parts = {
+    const deps = {
       ...{ clock, faults, log, metrics, store, state },
       reader: this.#reader,
       orphans: this.#orphans,
       guard: this.#guard,
     };
-    this.#judge = new BlockJudge({ ...parts, params, signatures: this.signatures });
-    this.#writer = new ChainWriter({ ...parts, judge: this.#judge, events: this.#events, genesis: params.genesis });
+    this.#validator = new BlockValidator({ ...deps, params, signatures: this.signatures });
+    this.#writer = new ChainWriter({
+      ...deps,
+      validator: this.#validator,
+      events: this.#events,
+      genesis: params.genesis,
+    });
     metrics.watch(this);
   }
 
@@ -104,7 +109,7 @@ export class ChainService implements BeforeApplicationShutdown {
 
   /** Describes the latest conflict with a pinned block since the tip last switched branches, if any. */
   get brokenCheckpoint(): string | undefined {
-    return this.#guard.brokenCheckpoint;
+    return this.#guard.pinnedBlockConflict;
   }
 
   /**
@@ -272,7 +277,7 @@ export class ChainService implements BeforeApplicationShutdown {
    * Like hasTransactions(), but spreads the work over several event-loop iterations. The first part runs immediately.
    */
   lookUpInTurns(ids: readonly Hash[], turns: Turns, caller?: AbortSignal): Promise<Set<Hash>> {
-    return this.#reader.lookUpInTurns(ids, (node) => this.#state.isActive(node), turns, caller);
+    return this.#reader.lookUpIncrementally(ids, (node) => this.#state.isActive(node), turns, caller);
   }
 
   locator(): Hash[] {
@@ -291,7 +296,7 @@ export class ChainService implements BeforeApplicationShutdown {
 
   /** Counts and logs a peer's headers that conflict with a pinned block, once per branch. */
   refusedByCheckpoint(error: RuleError): void {
-    this.#guard.brokeCheckpoint(error);
+    this.#guard.reportPinnedBlockConflict(error);
   }
 
   /**
@@ -300,7 +305,7 @@ export class ChainService implements BeforeApplicationShutdown {
    * @throws RuleError if the header violates a rule or was found invalid before.
    */
   judgeHeader(hash: Hash, header: BlockHeader): AcceptOutcome | undefined {
-    return this.#judge.header(hash, header);
+    return this.#validator.header(hash, header);
   }
 
   /**
@@ -309,7 +314,7 @@ export class ChainService implements BeforeApplicationShutdown {
    * @throws RuleError
    */
   verifyInSteps(block: Block): Steps<VerifiedBlock> {
-    return this.#judge.body(block);
+    return this.#validator.body(block);
   }
 
   /** Runs verifyInSteps() to completion synchronously. */
@@ -323,7 +328,7 @@ export class ChainService implements BeforeApplicationShutdown {
    * @throws RuleError
    */
   judgeOnTip(block: VerifiedBlock): void {
-    this.#judge.onTip(block);
+    this.#validator.onTip(block);
   }
 
   /**
@@ -377,12 +382,12 @@ export class ChainService implements BeforeApplicationShutdown {
    * Replaces a corrupt stored block with a fetched copy. Does nothing if the stored block is not known to be corrupt.
    */
   mend(block: VerifiedBlock): void {
-    this.#writer.mend(block);
+    this.#writer.repair(block);
   }
 
   /** Repairs the genesis block, which every node can derive without fetching it. */
   mendGenesis(): void {
-    this.#writer.mendGenesis();
+    this.#writer.repairGenesis();
   }
 
   /** Flushes the entry index, so that the next start does not have to read the latest blocks again. */

@@ -12,7 +12,7 @@ import { BodyCache } from './store/body-cache.js';
 
 const BLOCKS = 250;
 /** Maximum number of small blocks that one lookup reads. */
-const MOST = 96;
+const MAX_BLOCKS_PER_LOOKUP = 96;
 const PER_BLOCK = 3;
 
 describe('a lookup of many entries', () => {
@@ -36,11 +36,11 @@ describe('a lookup of many entries', () => {
     const load = vi.spyOn(BodyCache.prototype, 'add');
     const ids = idsOf.map(([first]) => first!);
     const { count, found } = node.chain.lookUp(ids);
-    expect(count).toBe(MOST);
-    expect(load).toHaveBeenCalledTimes(MOST);
-    expect([...found]).toEqual(ids.slice(0, MOST));
+    expect(count).toBe(MAX_BLOCKS_PER_LOOKUP);
+    expect(load).toHaveBeenCalledTimes(MAX_BLOCKS_PER_LOOKUP);
+    expect([...found]).toEqual(ids.slice(0, MAX_BLOCKS_PER_LOOKUP));
     // Blocks are not read again for entries that were already found.
-    expect(node.chain.lookUp(ids).count).toBe(2 * MOST);
+    expect(node.chain.lookUp(ids).count).toBe(2 * MAX_BLOCKS_PER_LOOKUP);
     expect(node.chain.hasTransactions(ids)).toEqual(new Set(ids));
     expect(load).toHaveBeenCalledTimes(BLOCKS);
   });
@@ -68,9 +68,9 @@ describe('a lookup of many entries', () => {
   });
 
   it('finds all entries in one call, but only on the active chain', () => {
-    const strangers = Array.from({ length: 300 }, (_, index) => entry(`elsewhere ${index}`).id);
+    const unknownIds = Array.from({ length: 300 }, (_, index) => entry(`elsewhere ${index}`).id);
     const ids = idsOf.flat();
-    expect(node.chain.hasTransactions([...strangers, ...ids])).toEqual(new Set(ids));
+    expect(node.chain.hasTransactions([...unknownIds, ...ids])).toEqual(new Set(ids));
     acceptBatch(node.chain, mineChain(genesisNode(), BLOCKS + 1).blocks);
     expect(node.chain.hasTransactions(ids)).toEqual(new Set());
   });

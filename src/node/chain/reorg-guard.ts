@@ -21,7 +21,7 @@ export class ReorgGuard {
   /** Describes the last branch refused since the tip last switched branches. */
   problem: string | undefined;
   /** Like `problem`, but set only by a conflict with a pinned block. */
-  brokenCheckpoint: string | undefined;
+  pinnedBlockConflict: string | undefined;
 
   constructor(
     private readonly maxDepth: number | undefined,
@@ -61,18 +61,18 @@ export class ReorgGuard {
    * Counts and logs a block or header that differs from the pinned block at its height. The metric label and the
    * message say "checkpoint", after the setting `blockchain.checkpoints`.
    */
-  brokeCheckpoint({ message, data }: RuleError): void {
+  reportPinnedBlockConflict({ message, data }: RuleError): void {
     if (this.#reported.has(message)) return;
     if (this.#reported.size >= MAX_REPORTED) this.#reported.clear();
     this.#reported.add(message);
     this.metrics.reorgsRefused.inc({ reason: 'checkpoint' });
-    this.problem = this.brokenCheckpoint = `Branch refused by a checkpoint: ${message}`;
+    this.problem = this.pinnedBlockConflict = `Branch refused by a checkpoint: ${message}`;
     this.log.warn(data, this.problem);
   }
 
   /** Forgets all refusals. Call this when the tip switches branches, because that changes the depths. */
   reset(): void {
     this.#refused.clear();
-    this.problem = this.brokenCheckpoint = undefined;
+    this.problem = this.pinnedBlockConflict = undefined;
   }
 }

@@ -4,7 +4,7 @@ import type { Hash } from '../../consensus/codec.js';
 import type { CheckedSignatures } from '../../consensus/verify-block.js';
 
 /** Number of signatures checked per event-loop iteration. This takes about 10 ms on an idle machine. */
-export const TURN_SIGNATURES = 100;
+export const SIGNATURES_PER_ITERATION = 100;
 /**
  * Remember two full blocks: two nodes that mine concurrently put the same entries into both blocks, and either may
  * arrive first.

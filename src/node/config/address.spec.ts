@@ -40,9 +40,12 @@ describe('isListenHost', () => {
 });
 
 describe('isLoopback', () => {
-  it.each(['127.0.0.1', '127.9.9.9', '::1', 'localhost', 'localhost.', '::ffff:127.0.0.1'])('is true for %s', (host) => {
-    expect(isLoopback(host)).toBe(true);
-  });
+  it.each(['127.0.0.1', '127.9.9.9', '::1', 'localhost', 'localhost.', '::ffff:127.0.0.1'])(
+    'is true for %s',
+    (host) => {
+      expect(isLoopback(host)).toBe(true);
+    },
+  );
   it.each(['10.0.0.1', 'node-1', '128.0.0.1', '::2', 'localhost.example', 'example.org', '1.127.0.0'])(
     'is false for %s',
     (host) => {

@@ -48,14 +48,17 @@ describe('a path in a setting', () => {
     expect(readUserPath(text, nothing)).toEqual({ problem: expect.stringContaining(reason) });
   });
 
-  it.each(['~/old', '"old"', 'a$b', '/srv/$x'])('refuses to reinterpret %s if data exists at the literal path', (text) => {
-    const used = (path: string): boolean => path === text;
-    const read = readUserPath(text, used);
-    const [, way] = /: to keep using it, write (.*)$/.exec('problem' in read ? read.problem : '')!;
-    // The suggested path names the same location and is unambiguous.
-    expect(readUserPath(way!, used)).toEqual({ path: way });
-    expect(way!.replace(/^(\.|\/\.)\//, text.startsWith('/') ? '/' : '')).toBe(text);
-  });
+  it.each(['~/old', '"old"', 'a$b', '/srv/$x'])(
+    'refuses to reinterpret %s if data exists at the literal path',
+    (text) => {
+      const used = (path: string): boolean => path === text;
+      const read = readUserPath(text, used);
+      const [, way] = /: to keep using it, write (.*)$/.exec('problem' in read ? read.problem : '')!;
+      // The suggested path names the same location and is unambiguous.
+      expect(readUserPath(way!, used)).toEqual({ path: way });
+      expect(way!.replace(/^(\.|\/\.)\//, text.startsWith('/') ? '/' : '')).toBe(text);
+    },
+  );
 
   it.each(['My%20Old%20Files', 'costs $5'])('takes the name %s literally if that folder exists', (name) => {
     const folder = join(temporaryDirectory(), name);

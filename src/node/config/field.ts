@@ -86,7 +86,7 @@ export function path(file: string | undefined, traits: Traits<string>): Field<st
 type UserPath = { readonly path: string } | { readonly problem: string };
 
 /** A path that starts with ./, ../ or /./ is taken literally. */
-const AS_IT_IS = /^(?:\/\.|\.\.?)\//;
+const LITERAL_PREFIX = /^(?:\/\.|\.\.?)\//;
 const QUOTED = /^(["'])(.*)\1$/s;
 const HOME = /^(?:~|\$HOME|\$\{HOME\})(?=\/|$)/;
 const VARIABLE = /\$\{?\w|%\w+%/;
@@ -104,7 +104,7 @@ const CONTROL = /\p{Cc}/u;
  * @param isUsed reports whether data that must not be lost exists at a path.
  */
 export function readUserPath(text: string, isUsed: (path: string) => boolean = existsSync): UserPath {
-  if (AS_IT_IS.test(text)) return { path: text };
+  if (LITERAL_PREFIX.test(text)) return { path: text };
   const read = interpretPath(text);
   if ('path' in read && read.path === text) return read;
   if (text.includes('\0') || !isUsed(text)) return read;

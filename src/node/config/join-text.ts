@@ -6,7 +6,7 @@ import type { GivenSettings } from './read-settings.js';
 import { SETTINGS, type Setting } from './schema.js';
 import { shown } from './shown.js';
 
-const PLACE = '--join';
+const ORIGIN = '--join';
 const GENESIS_DIGITS = 8;
 const P2P_PORT = settingOf('p2p_port');
 const BOOTSTRAP_NODES = settingOf('bootstrap_nodes');
@@ -60,12 +60,12 @@ interface JoinText {
 /** Parses a join text. Returns undefined if it is malformed. */
 function readJoin(text: string): JoinText | undefined {
   // A chat program may have turned the text into a link, and the sender may have added punctuation.
-  const [place = '', ...parts] = text
+  const [addressText = '', ...parts] = text
     .trim()
     .replace(/^https?:\/\//, '')
     .replace(/[/.,;]+$/, '')
     .split('/');
-  const address = readPlace(place);
+  const address = readAddress(addressText);
   if (address === undefined) return undefined;
   if (parts.length === 0) return { address };
   const genesisStart = parts.pop()!.toLowerCase();
@@ -83,9 +83,9 @@ function readJoin(text: string): JoinText | undefined {
 }
 
 /** Parses the address part. The port may be omitted. If it is present, an IPv6 host may omit its brackets. */
-function readPlace(place: string): string | undefined {
-  const [, host, port] = /^([^[]*:[^[]*):(\d+)$/.exec(place) ?? [];
-  const candidates = [place, `[${host}]:${port}`, `${place}:${String(defaultOf(P2P_PORT))}`];
+function readAddress(text: string): string | undefined {
+  const [, host, port] = /^([^[]*:[^[]*):(\d+)$/.exec(text) ?? [];
+  const candidates = [text, `[${host}]:${port}`, `${text}:${String(defaultOf(P2P_PORT))}`];
   return candidates.find((candidate) => parseAddress(candidate) !== undefined);
 }
 
@@ -97,20 +97,20 @@ export function applyJoin(text: string, given: GivenSettings, problems: string[]
   const join = readJoin(text);
   if (join === undefined) {
     const expected = 'what `minichain start --open` prints there, or an address such as 192.168.1.5:9091';
-    problems.push(`${PLACE}: must be ${expected}, got ${shown(text)}: copy the whole line again`);
+    problems.push(`${ORIGIN}: must be ${expected}, got ${shown(text)}: copy the whole line again`);
     return undefined;
   }
-  const { value: others = [], place = PLACE } = given.get(BOOTSTRAP_NODES) ?? {};
+  const { value: others = [], origin = ORIGIN } = given.get(BOOTSTRAP_NODES) ?? {};
   if (Array.isArray(others) && !others.includes(join.address)) {
-    given.set(BOOTSTRAP_NODES, { value: [...(others as unknown[]), join.address], place });
+    given.set(BOOTSTRAP_NODES, { value: [...(others as unknown[]), join.address], origin });
   }
   for (const [setting, value] of join.network?.values ?? []) {
     const present = given.get(setting);
-    if (present === undefined) given.set(setting, { value, place: PLACE });
+    if (present === undefined) given.set(setting, { value, origin: ORIGIN });
     const read = setting.field.schema.safeParse(present?.value ?? value);
     if (!read.success || read.data === value) continue;
-    const both = `is ${shown(read.data)}, but the network of ${PLACE} has ${shown(value)}`;
-    problems.push(`${present!.place}: ${both}: remove one of the two`);
+    const both = `is ${shown(read.data)}, but the network of ${ORIGIN} has ${shown(value)}`;
+    problems.push(`${present!.origin}: ${both}: remove one of the two`);
   }
   return join;
 }
@@ -121,7 +121,7 @@ export function applyJoin(text: string, given: GivenSettings, problems: string[]
  */
 export function findJoinProblem({ network }: JoinText, config: NodeConfig): string | undefined {
   if (network === undefined || paramsOf(config).genesis.hash.startsWith(network.genesisStart)) return undefined;
-  return `${PLACE}: minichain ${VERSION} cannot create this network: copy the whole line again, or install the version of the node that printed it`;
+  return `${ORIGIN}: minichain ${VERSION} cannot create this network: copy the whole line again, or install the version of the node that printed it`;
 }
 
 function settingOf(key: string): Setting {

@@ -157,7 +157,7 @@ describe('witness.key', () => {
   const toml = (key: string, name = 'members'): string =>
     `[node]\nnode_id = "a"\n[network]\nname = "${name}"\n[witness]\nkey = ${JSON.stringify(key)}\n`;
 
-  it('reads a witness\'s key without exposing the private part', () => {
+  it("reads a witness's key without exposing the private part", () => {
     const { witness } = parseConfig({ toml: toml(path) });
     expect(Buffer.from(witness.key!.publicKey)).toEqual(testKey('alice').publicKey);
     expect(Object.keys(witness.key!)).toEqual(['publicKey', 'sign']);

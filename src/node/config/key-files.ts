@@ -17,33 +17,33 @@ const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g
 /**
  * Reads the files of `[network.tls]` and checks that they belong together: the certificate must name this node, be
  * issued by the authority and match the key. Adds every error to `problems` without showing any file's content.
- * @param place returns where a setting was given, for messages, or undefined if it was not given.
+ * @param origin returns where a setting was given, for messages, or undefined if it was not given.
  * @returns undefined if mTLS is off or a file cannot be used.
  */
 export function readTls(
   paths: Partial<Record<TlsKey, string | undefined>>,
   nodeId: string | undefined,
-  place: (key: TlsKey) => string | undefined,
+  origin: (key: TlsKey) => string | undefined,
   problems: string[],
 ): TlsSection | undefined {
-  const missing = KEYS.filter((key) => place(key) === undefined);
+  const missing = KEYS.filter((key) => origin(key) === undefined);
   if (missing.length === KEYS.length) return undefined;
   if (missing.length > 0) {
-    const present = KEYS.find((key) => place(key) !== undefined)!;
+    const present = KEYS.find((key) => origin(key) !== undefined)!;
     const verb = missing.length === 1 ? 'is' : 'are';
     problems.push(
-      `${place(present)}: ca, cert and key are given together or not at all; ${missing.join(' and ')} ${verb} missing`,
+      `${origin(present)}: ca, cert and key are given together or not at all; ${missing.join(' and ')} ${verb} missing`,
     );
   }
   const read = <T>(key: TlsKey, parse: (pem: string) => T): T | undefined => {
     const path = paths[key];
     if (path === undefined) return undefined;
-    if (isContent(path, place(key), problems)) return undefined;
+    if (isContent(path, origin(key), problems)) return undefined;
     try {
       return parse(readFileSync(path, 'utf8'));
     } catch (error) {
-      const reason = error instanceof UnfitFileError ? error.message : whyUnreadable(error);
-      problems.push(`${place(key)}: ${JSON.stringify(path)} ${reason}`);
+      const reason = error instanceof UnusableFileError ? error.message : whyUnreadable(error);
+      problems.push(`${origin(key)}: ${JSON.stringify(path)} ${reason}`);
       return undefined;
     }
   };
@@ -53,13 +53,13 @@ export function readTls(
   const own = chain?.[0];
   if (own !== undefined && nodeId !== undefined && subjectName(own) !== nodeId) {
     const name = subjectName(own) ?? 'no single name';
-    problems.push(`${place('cert')}: the certificate is for ${JSON.stringify(name)}, but this node is "${nodeId}"`);
+    problems.push(`${origin('cert')}: the certificate is for ${JSON.stringify(name)}, but this node is "${nodeId}"`);
   }
   if (own !== undefined && key !== undefined && !own.checkPrivateKey(key)) {
-    problems.push(`${place('key')}: is not the key of the certificate in network.tls.cert`);
+    problems.push(`${origin('key')}: is not the key of the certificate in network.tls.cert`);
   }
   if (chain !== undefined && authorities !== undefined && !isIssuedBy(chain, authorities)) {
-    problems.push(`${place('cert')}: the certificate was not issued by the authority in network.tls.ca`);
+    problems.push(`${origin('cert')}: the certificate was not issued by the authority in network.tls.ca`);
   }
   if (missing.length > 0 || !authorities || !chain || !key) return undefined;
   return { ca: toPem(authorities), cert: toPem(chain), key, keyFile: paths.key! };
@@ -67,16 +67,16 @@ export function readTls(
 
 /**
  * Reads the file named by `witness.key`. Adds any error to `problems` without showing the file's content.
- * @param place where the setting was given, for messages.
+ * @param origin where the setting was given, for messages.
  */
 export function readWitnessKey(
   path: string | undefined,
   network: string | undefined,
-  place: string | undefined,
+  origin: string | undefined,
   problems: string[],
 ): OwnKey | undefined {
-  if (path === undefined || isContent(path, place, problems)) return undefined;
-  const refuse = (reason: string): undefined => void problems.push(`${place}: ${JSON.stringify(path)} ${reason}`);
+  if (path === undefined || isContent(path, origin, problems)) return undefined;
+  const refuse = (reason: string): undefined => void problems.push(`${origin}: ${JSON.stringify(path)} ${reason}`);
   try {
     const key = readOwnKey(readFileSync(path, 'latin1'));
     if (typeof key === 'string') return refuse(`cannot be used: ${key}`);
@@ -86,7 +86,7 @@ export function readWitnessKey(
     // Networks with the default name can share a genesis block, so a witness of two of them would appear to sign two
     // blocks at one height.
     problems.push(
-      `${place}: needs a network with a name of its own: set network.name (is "${network}", as in all tests)`,
+      `${origin}: needs a network with a name of its own: set network.name (is "${network}", as in all tests)`,
     );
     return undefined;
   } catch (error) {
@@ -95,9 +95,9 @@ export function readWitnessKey(
 }
 
 /** Reports whether a key was given instead of its path. If so, adds a problem that does not show the value. */
-function isContent(path: string, place: string | undefined, problems: string[]): boolean {
+function isContent(path: string, origin: string | undefined, problems: string[]): boolean {
   const isKey = path.includes('-----BEGIN') || path.length > MAX_PATH_CHARS;
-  if (isKey) problems.push(`${place}: must be the path of a file, not its content`);
+  if (isKey) problems.push(`${origin}: must be the path of a file, not its content`);
   return isKey;
 }
 
@@ -107,32 +107,32 @@ export function subjectName(certificate: X509Certificate): string | undefined {
   return names.length === 1 ? names[0]!.slice('CN='.length) : undefined;
 }
 
-class UnfitFileError extends Error {}
+class UnusableFileError extends Error {}
 
 function readCertificates(pem: string): X509Certificate[] {
   const blocks = pem.match(CERTIFICATE) ?? [];
-  if (blocks.length === 0) throw new UnfitFileError('contains no certificate in PEM form');
+  if (blocks.length === 0) throw new UnusableFileError('contains no certificate in PEM form');
   try {
     return blocks.map((block) => new X509Certificate(block));
   } catch {
-    throw new UnfitFileError('contains a damaged certificate');
+    throw new UnusableFileError('contains a damaged certificate');
   }
 }
 
 function readAuthorities(pem: string): X509Certificate[] {
   const certificates = readCertificates(pem);
   if (certificates.every(({ ca }) => ca)) return certificates;
-  throw new UnfitFileError("contains a certificate that is not an authority's");
+  throw new UnusableFileError("contains a certificate that is not an authority's");
 }
 
 function readKey(pem: string): KeyObject {
   if (/-----BEGIN ENCRYPTED|Proc-Type: 4,ENCRYPTED/.test(pem)) {
-    throw new UnfitFileError('is protected by a passphrase, which a node cannot type');
+    throw new UnusableFileError('is protected by a passphrase, which a node cannot type');
   }
   try {
     return createPrivateKey(pem);
   } catch {
-    throw new UnfitFileError('is not a private key in PEM form');
+    throw new UnusableFileError('is not a private key in PEM form');
   }
 }
 

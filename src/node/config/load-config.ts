@@ -6,7 +6,7 @@ import type { Field } from './field.js';
 import { applyJoin, findJoinProblem } from './join-text.js';
 import { ConfigError, type NodeConfig } from './node-config.js';
 import { readEnvironment, readToml, type Environment, type Given, type GivenSettings } from './read-settings.js';
-import { SETTINGS, isName, type RightValues, type Setting, type SettingValues } from './schema.js';
+import { SETTINGS, isName, type ValidValues, type Setting, type SettingValues } from './schema.js';
 import { readTls, readWitnessKey } from './key-files.js';
 import { readMembers } from './member-files.js';
 import { shown } from './shown.js';
@@ -15,7 +15,7 @@ import { whyUnreadable } from './wording.js';
 import { isLoopback } from './address.js';
 
 /** Returns where the user gave a setting, for messages, or undefined if the setting has its default. */
-type PlaceOf = (section: keyof SettingValues, property: string) => string | undefined;
+type OriginOf = (section: keyof SettingValues, property: string) => string | undefined;
 
 export interface ConfigInput {
   readonly toml?: string | undefined;
@@ -83,7 +83,7 @@ export function parseConfig(input: ConfigInput): NodeConfig {
   const nodeId = settingOf('node', 'nodeId');
   // A file with a syntax error may still contain the node id, so do not report it as missing.
   const isNodeIdMissing = isReadable && !given.has(nodeId);
-  if (isNodeIdMissing && isOwnName(hostName)) given.set(nodeId, { value: hostName, place: 'host name' });
+  if (isNodeIdMissing && isUsableNodeId(hostName)) given.set(nodeId, { value: hostName, origin: 'host name' });
   const config: Record<string, Record<string, unknown>> = {};
   for (const setting of SETTINGS) {
     const { field, section, property } = setting;
@@ -93,24 +93,24 @@ export function parseConfig(input: ConfigInput): NodeConfig {
     else if (isNodeIdMissing)
       problems.push(missingNodeId(setting, input.toml === undefined ? undefined : source, hostName));
   }
-  const right = config as RightValues;
-  const placeOf = (section: string, property: string): string | undefined =>
-    given.get(settingOf(section, property))?.place;
-  problems.push(...findConflicts(right, placeOf));
+  const valid = config as ValidValues;
+  const originOf = (section: string, property: string): string | undefined =>
+    given.get(settingOf(section, property))?.origin;
+  problems.push(...findConflicts(valid, originOf));
   const tls = needsTls
-    ? readTls(right['network.tls'], right.node.nodeId, (key) => placeOf('network.tls', key), problems)
+    ? readTls(valid['network.tls'], valid.node.nodeId, (key) => originOf('network.tls', key), problems)
     : undefined;
   const witnessKey = needsTls
-    ? readWitnessKey(right.witness.key, right.network.name, placeOf('witness', 'key'), problems)
+    ? readWitnessKey(valid.witness.key, valid.network.name, originOf('witness', 'key'), problems)
     : undefined;
   const members =
     (input.needsMembers ?? needsTls)
-      ? readMembers(right.members, right.network.name, (key) => placeOf('members', key), problems)
+      ? readMembers(valid.members, valid.network.name, (key) => originOf('members', key), problems)
       : { list: undefined, key: undefined, votesPath: undefined };
-  const tokensFile = needsTls ? right.http.writeTokensFile : undefined;
+  const tokensFile = needsTls ? valid.http.writeTokensFile : undefined;
   const tokens = tokensFile === undefined ? [] : readTokenFile(tokensFile);
   if (typeof tokens === 'string')
-    problems.push(`${placeOf('http', 'writeTokensFile')}: ${shown(tokensFile)} ${tokens}`);
+    problems.push(`${originOf('http', 'writeTokensFile')}: ${shown(tokensFile)} ${tokens}`);
   if (problems.length > 0) throw new ConfigError(problems);
   const values = config as SettingValues;
   if (values.node.dataDir === '') values.node.dataDir = `data/${values.node.nodeId}`;
@@ -125,10 +125,10 @@ export function parseConfig(input: ConfigInput): NodeConfig {
 function openToOthers(given: GivenSettings, problems: string[]): void {
   const p2pHost = settingOf('node', 'p2pHost');
   const present = given.get(p2pHost);
-  if (present === undefined) given.set(p2pHost, { value: '0.0.0.0', place: '--open' });
+  if (present === undefined) given.set(p2pHost, { value: '0.0.0.0', origin: '--open' });
   else if (isLoopback(String(present.value)) && !given.has(settingOf('node', 'advertisedAddress'))) {
     const why = `is ${shown(present.value)}, where no other machine can connect, but --open is given`;
-    problems.push(`${present.place}: ${why}: remove one of the two, or set node.advertised_address`);
+    problems.push(`${present.origin}: ${why}: remove one of the two, or set node.advertised_address`);
   }
 }
 
@@ -140,11 +140,11 @@ function check(field: Field<unknown>, given: Given, problems: string[]): unknown
   for (const issue of result.error.issues) {
     const index = issue.path[0];
     const wrong = typeof index === 'number' ? (given.value as unknown[])[index] : given.value;
-    const place = typeof index === 'number' ? `${given.place}[${index}]` : given.place;
+    const origin = typeof index === 'number' ? `${given.origin}[${index}]` : given.origin;
     const isWhole = field.secret || (issue.code === 'custom' && issue.params?.['isWhole'] === true);
     // One value may fail several checks of its schema. Report it only once.
-    if (!seen.has(place)) problems.push(`${place}: ${issue.message}${isWhole ? '' : `, got ${shown(wrong)}`}`);
-    seen.add(place);
+    if (!seen.has(origin)) problems.push(`${origin}: ${issue.message}${isWhole ? '' : `, got ${shown(wrong)}`}`);
+    seen.add(origin);
   }
   return undefined;
 }
@@ -154,13 +154,13 @@ function check(field: Field<unknown>, given: Given, problems: string[]): unknown
  * undefined if there is no file.
  */
 function missingNodeId({ section, key, variable }: Setting, source: string | undefined, hostName: string): string {
-  const [place, otherPlace] =
+  const [origin, alternative] =
     source === undefined ? [variable, `${section}.${key} in a file`] : [`${source}: ${section}.${key}`, variable];
-  return `${place}: is missing; set it here or as ${otherPlace} (the host name ${shown(hostName)} cannot be a node id)`;
+  return `${origin}: is missing; set it here or as ${alternative} (the host name ${shown(hostName)} cannot be a node id)`;
 }
 
 /** Reports whether a host name can serve as the node id. `localhost` cannot, because many machines share it. */
-function isOwnName(hostName: string): boolean {
+function isUsableNodeId(hostName: string): boolean {
   return isName(hostName) && !/^localhost(\.|$)/i.test(hostName);
 }
 
@@ -177,60 +177,63 @@ function freeze(config: NodeConfig): NodeConfig {
 }
 
 /** Finds conflicts between settings that are individually valid. Invalid settings are skipped. */
-function findConflicts({ node, blockchain, http, lab, class: room, rpc }: RightValues, placeOf: PlaceOf): string[] {
+function findConflicts(
+  { node, blockchain, http, lab, class: classroom, rpc }: ValidValues,
+  originOf: OriginOf,
+): string[] {
   const problems: string[] = [];
   const { httpPort = 0, p2pPort = 0 } = node;
   if (httpPort > 0 && httpPort === p2pPort) {
-    const place = placeOf('node', 'p2pPort') ?? placeOf('node', 'httpPort');
-    problems.push(`${place}: http_port and p2p_port must differ, both are ${p2pPort}`);
+    const origin = originOf('node', 'p2pPort') ?? originOf('node', 'httpPort');
+    problems.push(`${origin}: http_port and p2p_port must differ, both are ${p2pPort}`);
   }
   for (const [key, port] of Object.entries({ http_port: httpPort, p2p_port: p2pPort })) {
     if (rpc.port === undefined || rpc.port === 0 || rpc.port !== port) continue;
-    problems.push(`${placeOf('rpc', 'port')}: must not be the port of node.${key}, both are ${port}`);
+    problems.push(`${originOf('rpc', 'port')}: must not be the port of node.${key}, both are ${port}`);
   }
   // A setting that is present but invalid has already been reported, so it does not count as missing.
   for (const [given, missing] of [
     ['user', 'password'],
     ['password', 'user'],
   ] as const) {
-    if (rpc[given] === undefined || placeOf('rpc', missing) !== undefined) continue;
-    const place = placeOf('rpc', given);
-    problems.push(`${place}: needs rpc.${missing} too; if neither is set, the credentials are in the file .cookie`);
+    if (rpc[given] === undefined || originOf('rpc', missing) !== undefined) continue;
+    const origin = originOf('rpc', given);
+    problems.push(`${origin}: needs rpc.${missing} too; if neither is set, the credentials are in the file .cookie`);
   }
   const { retargetInterval = 0, targetSpacingSeconds = 0 } = blockchain;
   const retargetSeconds = retargetInterval * targetSpacingSeconds;
   if (retargetSeconds > 0 && retargetSeconds < MIN_RETARGET_SECONDS) {
-    const place = placeOf('blockchain', 'targetSpacingSeconds') ?? placeOf('blockchain', 'retargetInterval');
+    const origin = originOf('blockchain', 'targetSpacingSeconds') ?? originOf('blockchain', 'retargetInterval');
     problems.push(
-      `${place}: retarget_interval times target_spacing_seconds must be at least ${MIN_RETARGET_SECONDS} seconds, ` +
+      `${origin}: retarget_interval times target_spacing_seconds must be at least ${MIN_RETARGET_SECONDS} seconds, ` +
         `is ${retargetSeconds}`,
     );
   }
   if (blockchain.fastBlocks === true && retargetInterval > 0) {
     problems.push(
-      `${placeOf('blockchain', 'fastBlocks')}: fast blocks need a fixed difficulty, but retarget_interval is ` +
-        `${retargetInterval} (${placeOf('blockchain', 'retargetInterval')}): remove one of the two`,
+      `${originOf('blockchain', 'fastBlocks')}: fast blocks need a fixed difficulty, but retarget_interval is ` +
+        `${retargetInterval} (${originOf('blockchain', 'retargetInterval')}): remove one of the two`,
     );
   }
-  if (lab.enabled === true && (placeOf('http', 'writeToken') ?? placeOf('http', 'writeTokensFile')) === undefined) {
-    const place = placeOf('lab', 'enabled');
+  if (lab.enabled === true && (originOf('http', 'writeToken') ?? originOf('http', 'writeTokensFile')) === undefined) {
+    const origin = originOf('lab', 'enabled');
     if (node.httpHost !== undefined && !isLoopback(node.httpHost)) {
       problems.push(
-        `${place}: anyone who can write to the node could kill it: set http.write_token, or http_host to "127.0.0.1" (is "${node.httpHost}")`,
+        `${origin}: anyone who can write to the node could kill it: set http.write_token, or http_host to "127.0.0.1" (is "${node.httpHost}")`,
       );
     }
     if (http.allowedHosts?.includes('*') === true) {
       problems.push(
-        `${place}: with allowed_hosts "*" any page could kill the node: set http.write_token, or name the hosts`,
+        `${origin}: with allowed_hosts "*" any page could kill the node: set http.write_token, or name the hosts`,
       );
     }
   }
-  if (room.port !== undefined) {
-    const place = placeOf('class', 'port');
-    if (lab.enabled === false) problems.push(`${place}: a class needs lab.enabled = true, which lets its guests mine`);
+  if (classroom.port !== undefined) {
+    const origin = originOf('class', 'port');
+    if (lab.enabled === false) problems.push(`${origin}: a class needs lab.enabled = true, which lets its guests mine`);
     if (node.httpHost !== undefined && !isLoopback(node.httpHost)) {
       problems.push(
-        `${place}: anyone who can reach the REST API could read the names of the guests: set http_host to "127.0.0.1" (is "${node.httpHost}")`,
+        `${origin}: anyone who can reach the REST API could read the names of the guests: set http_host to "127.0.0.1" (is "${node.httpHost}")`,
       );
     }
   }

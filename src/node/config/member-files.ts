@@ -22,29 +22,29 @@ interface MemberPaths {
 
 /**
  * Reads the files of `[members]` and adds any errors to `problems`.
- * @param place returns where a setting was given, for messages.
+ * @param origin returns where a setting was given, for messages.
  */
 export function readMembers(
   { list, folder }: MemberPaths,
   network: string | undefined,
-  place: (key: keyof MemberPaths) => string | undefined,
+  origin: (key: keyof MemberPaths) => string | undefined,
   problems: string[],
 ): MembersSection {
   if (list === undefined) {
-    if (folder !== undefined) problems.push(`${place('folder')}: members.list is missing, which names the members`);
+    if (folder !== undefined) problems.push(`${origin('folder')}: members.list is missing, which names the members`);
     return { list: undefined, key: undefined, votesPath: undefined };
   }
   if (network === DEFAULT_NETWORK) {
     const reason = `needs a network with a name of its own: set network.name (is "${network}", as in all tests)`;
-    problems.push(`${place('list')}: ${reason}`);
+    problems.push(`${origin('list')}: ${reason}`);
   }
   const file = readMemberList(list);
-  if (typeof file === 'string') problems.push(`${place('list')}: ${JSON.stringify(list)} ${file}`);
+  if (typeof file === 'string') problems.push(`${origin('list')}: ${JSON.stringify(list)} ${file}`);
   const loaded = typeof file === 'string' ? undefined : { path: list, file };
   if (folder === undefined) return { list: loaded, key: undefined, votesPath: undefined };
   return {
     list: loaded,
-    key: readKey(folder, network, place('folder'), problems),
+    key: readKey(folder, network, origin('folder'), problems),
     votesPath: join(folder, MEMBER_VOTES),
   };
 }
@@ -115,11 +115,12 @@ function whyBadVoters({ lines, stolen }: SignerFile): string | undefined {
 function readKey(
   folder: string,
   network: string | undefined,
-  place: string | undefined,
+  origin: string | undefined,
   problems: string[],
 ): OwnKey | undefined {
   const path = join(folder, MEMBER_KEY);
-  if (existsSync(path)) return readWitnessKey(path, network === DEFAULT_NETWORK ? undefined : network, place, problems);
-  problems.push(`${place}: there is no key in ${JSON.stringify(folder)}: \`minichain member key\` makes one`);
+  if (existsSync(path))
+    return readWitnessKey(path, network === DEFAULT_NETWORK ? undefined : network, origin, problems);
+  problems.push(`${origin}: there is no key in ${JSON.stringify(folder)}: \`minichain member key\` makes one`);
   return undefined;
 }

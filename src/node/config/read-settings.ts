@@ -8,7 +8,7 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 /** A raw setting value and its origin. Every error message about the value starts with the origin. */
 export interface Given {
   readonly value: unknown;
-  readonly place: string;
+  readonly origin: string;
 }
 
 /** The settings that the user gave, not yet validated. */
@@ -62,7 +62,7 @@ function readSection(section: string, table: unknown, source: string, given: Giv
   const settings = SETTINGS.filter((setting) => setting.section === section);
   for (const [key, value] of Object.entries(table)) {
     const setting = settings.find((candidate) => candidate.key === key);
-    if (setting) given.set(setting, { value, place: `${source}: ${section}.${key}` });
+    if (setting) given.set(setting, { value, origin: `${source}: ${section}.${key}` });
     else if (Object.hasOwn(SECTIONS, `${section}.${key}`)) {
       readSection(`${section}.${key}`, value, source, given, problems);
     } else problems.push(`${source}: ${section}.${shownKey(key)}: ${unknownKey(key, settings)}`);
@@ -85,7 +85,7 @@ export function readEnvironment(env: Environment, given: GivenSettings, problems
     }
     // A secret that was created from a file often ends with a line break.
     const text = value.replace(/\r?\n$/, '');
-    if (setting) given.set(setting, { value: valueOf(setting, text), place: variable });
+    if (setting) given.set(setting, { value: valueOf(setting, text), origin: variable });
     else if (!isForOthers(variable, value)) problems.push(unknownVariable(variable));
   }
 }

@@ -57,8 +57,14 @@ export const SECTIONS = {
     httpPort: wholeNumber(0, 65_535, { default: 8091, doc: 'Port of the REST API; 0 = any free port.' }),
     // Defaults to loopback, like http_host, so that a node is never exposed to other machines just because a line is
     // missing.
-    p2pHost: text(LISTEN_HOST, isListenHost, { default: '127.0.0.1', doc: 'Address on which the node listens for peers (gRPC).' }),
-    p2pPort: wholeNumber(0, 65_535, { default: 9091, doc: 'Port on which the node listens for peers (gRPC); 0 = any free port.' }),
+    p2pHost: text(LISTEN_HOST, isListenHost, {
+      default: '127.0.0.1',
+      doc: 'Address on which the node listens for peers (gRPC).',
+    }),
+    p2pPort: wholeNumber(0, 65_535, {
+      default: 9091,
+      doc: 'Port on which the node listens for peers (gRPC); 0 = any free port.',
+    }),
     advertisedAddress: optional(
       text(ADDRESS, isAddress, {
         doc: 'Address (host:port) that peers are told to dial; defaults to the listening address.',
@@ -67,7 +73,7 @@ export const SECTIONS = {
     dataDir: path('node.db', {
       default: '',
       shownDefault: 'data/<node_id>',
-      doc: 'Directory for the node\'s data; a relative path starts at the working directory.',
+      doc: "Directory for the node's data; a relative path starts at the working directory.",
     }),
     logLevel: oneOf(['debug', 'info', 'warn', 'error', 'silent'], {
       default: 'info',
@@ -93,7 +99,10 @@ export const SECTIONS = {
       default: 5,
       doc: 'Interval between pings, in seconds; a peer that misses three is disconnected.',
     }),
-    banSeconds: wholeNumber(1, 31_536_000, { default: 86_400, doc: 'Duration of the ban on a misbehaving peer, in seconds.' }),
+    banSeconds: wholeNumber(1, 31_536_000, {
+      default: 86_400,
+      doc: 'Duration of the ban on a misbehaving peer, in seconds.',
+    }),
     trustedRanges: textList('a range such as "10.0.0.0/8" or "fc00::/7"', isRange, {
       default: PRIVATE_RANGES,
       shownDefault: 'the private ranges',
@@ -107,18 +116,18 @@ export const SECTIONS = {
   'network.tls': {
     ca: optional(
       path(undefined, {
-        doc: 'Path of the certificate of the network\'s authority (PEM); enables mTLS between nodes.',
+        doc: "Path of the certificate of the network's authority (PEM); enables mTLS between nodes.",
       }),
     ),
     cert: optional(
       path(undefined, {
-        doc: 'Path of this node\'s certificate (PEM); its common name must be the node id.',
+        doc: "Path of this node's certificate (PEM); its common name must be the node id.",
       }),
     ),
     key: optional(
       path(undefined, {
         secret: true,
-        doc: 'Path of the private key of this node\'s certificate (PEM).',
+        doc: "Path of the private key of this node's certificate (PEM).",
       }),
     ),
   },
@@ -207,7 +216,10 @@ export const SECTIONS = {
       default: 1000,
       doc: 'Maximum requests per second from one client address, except this machine; 0 = no limit.',
     }),
-    maxConnections: wholeNumber(10, 1_000_000, { default: 1000, doc: 'Maximum number of open connections to the REST API.' }),
+    maxConnections: wholeNumber(10, 1_000_000, {
+      default: 1000,
+      doc: 'Maximum number of open connections to the REST API.',
+    }),
     maxConnectionsPerAddress: wholeNumber(1, 1_000_000, {
       default: 250,
       doc: 'Maximum number of open connections from one client address, except this machine.',
@@ -225,7 +237,7 @@ export const SECTIONS = {
     nodes: textList('the origin of a REST API such as "http://127.0.0.1:8091"', isNodeOrigin, {
       default: [],
       shownDefault: 'none',
-      doc: 'REST origins of all nodes in the lab, including this one; their pages may call this node\'s REST API.',
+      doc: "REST origins of all nodes in the lab, including this one; their pages may call this node's REST API.",
     }),
   },
   class: {
@@ -236,21 +248,39 @@ export const SECTIONS = {
       }),
     ),
     host: text(PHONE_HOST, isPhoneHost, { default: '127.0.0.1', doc: 'Address at which phones reach this machine.' }),
-    code: optional(text('4 to 16 letters and digits', isRoomCode, { doc: 'Access code in the link to the class; by default generated at each start.' })),
-    spacingSeconds: wholeNumber(1, 600, { default: 5, doc: 'Average interval between blocks mined by the class, in seconds.' }),
+    code: optional(
+      text('4 to 16 letters and digits', isRoomCode, {
+        doc: 'Access code in the link to the class; by default generated at each start.',
+      }),
+    ),
+    spacingSeconds: wholeNumber(1, 600, {
+      default: 5,
+      doc: 'Average interval between blocks mined by the class, in seconds.',
+    }),
     maxGuests: wholeNumber(1, 1000, { default: 100, doc: 'Maximum number of phones in the class at a time.' }),
   },
   rpc: {
     port: optional(
-      wholeNumber(0, 65_535, { default: 0, doc: 'Port of the Bitcoin-compatible JSON-RPC server; unset = no server, 0 = any free port.' }),
+      wholeNumber(0, 65_535, {
+        default: 0,
+        doc: 'Port of the Bitcoin-compatible JSON-RPC server; unset = no server, 0 = any free port.',
+      }),
     ),
-    host: text(LISTEN_HOST, isListenHost, { default: '127.0.0.1', doc: 'Address on which the JSON-RPC server listens.' }),
+    host: text(LISTEN_HOST, isListenHost, {
+      default: '127.0.0.1',
+      doc: 'Address on which the JSON-RPC server listens.',
+    }),
     user: optional(
       text('1 to 512 visible ASCII characters without ":"', isUser, {
         doc: 'JSON-RPC user name; requires rpc.password. If unset, the credentials are in .cookie in the data directory.',
       }),
     ),
-    password: optional(text('1 to 512 visible ASCII characters', isToken, { secret: true, doc: 'JSON-RPC password; requires rpc.user.' })),
+    password: optional(
+      text('1 to 512 visible ASCII characters', isToken, {
+        secret: true,
+        doc: 'JSON-RPC password; requires rpc.user.',
+      }),
+    ),
   },
   anchor: {
     calendars: textList(CALENDAR, isCalendar, {
@@ -270,12 +300,12 @@ export const SECTIONS = {
   members: {
     list: optional(
       path(undefined, {
-        doc: 'Path of the member list (members.txt); the members\' votes make blocks final. Must list the same members on all nodes.',
+        doc: "Path of the member list (members.txt); the members' votes make blocks final. Must list the same members on all nodes.",
       }),
     ),
     folder: optional(
       path(undefined, {
-        doc: 'Directory with the key and vote record of this node\'s member; unset = the node does not vote.',
+        doc: "Directory with the key and vote record of this node's member; unset = the node does not vote.",
       }),
     ),
   },
@@ -287,7 +317,7 @@ export type SettingValues = {
 };
 
 /** Like SettingValues, but during validation: an invalid setting is undefined. */
-export type RightValues = {
+export type ValidValues = {
   readonly [S in keyof SettingValues]: {
     readonly [P in keyof SettingValues[S]]: SettingValues[S][P] | undefined;
   };

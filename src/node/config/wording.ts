@@ -3,7 +3,7 @@ import { SECTIONS, SETTINGS, TOP_SECTIONS, type Setting } from './schema.js';
 import { shownKey, codePointOf, firstInvisible } from './shown.js';
 
 /** Maximum edit distance at which a word is still considered a typo. */
-const LARGEST_SLIP = 3;
+const MAX_TYPO_DISTANCE = 3;
 
 /** Returns the error message for an unknown top-level section or key of the TOML file. */
 export function unknownSection(section: string, isTable: boolean): string {
@@ -35,7 +35,7 @@ export function unknownVariable(variable: string): string {
  * Common mistakes of users who do not know TOML or who copy it from a web page. Each rule has a pattern for the text at
  * the error position, and a hint. A rule with a `reason` applies only if the parser's message contains that text.
  */
-const TOML_SLIPS: readonly (readonly [rest: RegExp, hint: string, reason?: string])[] = [
+const TOML_MISTAKES: readonly (readonly [rest: RegExp, hint: string, reason?: string])[] = [
   [/^[“”„‘’‚«»]|^["'][^"']*[”’]/, 'write straight quotes'],
   [/^```/, 'leave out the lines with ```'],
   [/^/, 'close the text with a quote', 'control characters are not allowed in strings'],
@@ -64,7 +64,7 @@ export function tomlHint(rest: string, reason: string): string {
     const name = `U+${codePointOf(invisible)}`;
     return `; the invisible character ${name} is here, perhaps from a web page: delete it, or type an ordinary space`;
   }
-  const hint = TOML_SLIPS.find(([pattern, , only = '']) => pattern.test(rest) && reason.includes(only))?.[1];
+  const hint = TOML_MISTAKES.find(([pattern, , only = '']) => pattern.test(rest) && reason.includes(only))?.[1];
   return hint === undefined ? '' : `; ${hint}`;
 }
 
@@ -85,7 +85,7 @@ function didYouMean(word: string, candidates: readonly string[]): string {
 /** Returns the candidate that `word` is most likely a typo of, or undefined if none is close. */
 export function closest(word: string, candidates: Iterable<string>): string | undefined {
   let best: string | undefined;
-  let bestDistance = Math.min(LARGEST_SLIP, Math.ceil(word.length / 3)) + 1;
+  let bestDistance = Math.min(MAX_TYPO_DISTANCE, Math.ceil(word.length / 3)) + 1;
   for (const candidate of candidates) {
     if (Math.abs(candidate.length - word.length) >= bestDistance) continue;
     const distance = editDistance(word.toLowerCase(), candidate.toLowerCase());

@@ -37,13 +37,13 @@ export function* textOfAuthorSearch(chain: Chain, { author, from, limit }: Autho
     if (node === undefined) continue;
     const raw = chain.getBlockBytes(node.hash)!;
     bytes += raw.length;
-    const place = { block: { index: height, hash: node.hash }, confirmations: tip.height - height + 1 };
+    const position = { block: { index: height, hash: node.hash }, confirmations: tip.height - height + 1 };
     for (const transaction of openBlock(raw).transactions) {
       if (transaction.kind !== 'signed' || !isAuthor(transaction.publicKey)) {
         yield '';
         continue;
       }
-      const entry: ConfirmedEntry = { ...viewTransaction(transaction), ...place };
+      const entry: ConfirmedEntry = { ...viewTransaction(transaction), ...position };
       yield `${found++ > 0 ? ',' : ''}${JSON.stringify(entry)}`;
     }
   }

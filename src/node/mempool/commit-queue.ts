@@ -15,7 +15,7 @@ const COMMIT_BYTES = 2 * 1024 * 1024;
 const GATHER_MS = 5;
 /** Retry interval and timeout for a commit while another program has the database locked. */
 const BUSY_RETRY_MS = 50;
-const BUSY_PATIENCE_MS = 1_000;
+const BUSY_TIMEOUT_MS = 1_000;
 
 export interface CommitQueueOptions {
   readonly pool: Pool;
@@ -107,7 +107,7 @@ export class CommitQueue {
     const commit = new GroupedCommit(pool, limits, store);
     const admissions: Admission[][] = [];
     // Only entries posted to this node are promised durability. Peers keep their own copy of what they send.
-    const isOwed = requests.some(({ origin }) => origin === undefined);
+    const mustBeDurable = requests.some(({ origin }) => origin === undefined);
     const startedMs = performance.now();
     try {
       store.transact(
@@ -115,7 +115,7 @@ export class CommitQueue {
           const mined = chain.hasTransactions(requests.flatMap(({ transactions }) => transactions.map(({ id }) => id)));
           for (const request of requests) admissions.push(commit.admit(request, mined));
         },
-        isOwed ? 'at once' : 'soon',
+        mustBeDurable ? 'at once' : 'soon',
       );
       this.#busySinceMs = undefined;
       store.checkFiles();
@@ -135,7 +135,7 @@ export class CommitQueue {
       const nowMs = this.#options.clock.monotonicMs();
       this.#busySinceMs ??= nowMs;
       // Other programs usually hold their locks only briefly, so retry.
-      if (nowMs - this.#busySinceMs < BUSY_PATIENCE_MS) {
+      if (nowMs - this.#busySinceMs < BUSY_TIMEOUT_MS) {
         this.#tryAgain(requests);
         return;
       }

@@ -1,5 +1,5 @@
 import type { ChainService } from '../chain/chain.service.js';
-import { TURN_SIGNATURES } from '../chain/signature-memory.js';
+import { SIGNATURES_PER_ITERATION } from '../chain/signature-memory.js';
 import type { Hash } from '../../consensus/codec.js';
 import { RuleError, type RuleCode } from '../../consensus/rule-error.js';
 import {
@@ -21,31 +21,31 @@ export interface SortedTransactions {
 }
 
 /** Maximum number of a peer's entries that are checked and committed in one event-loop iteration. */
-const TURN_ENTRIES = 500;
+const ENTRIES_PER_ITERATION = 500;
 
 /** Returns the end index of the slice, starting at `start`, that one event-loop iteration may check. */
 export function sliceEnd(transactions: readonly Transaction[], start: number): number {
-  const most = Math.min(start + TURN_ENTRIES, transactions.length);
+  const limit = Math.min(start + ENTRIES_PER_ITERATION, transactions.length);
   let signatures = 0;
-  for (let end = start; end < most; end++) {
-    if (hasSignature(transactions[end]!) && ++signatures > TURN_SIGNATURES) return end;
+  for (let end = start; end < limit; end++) {
+    if (hasSignature(transactions[end]!) && ++signatures > SIGNATURES_PER_ITERATION) return end;
   }
-  return most;
+  return limit;
 }
 
-export interface EntryChecksInit {
+export interface EntryChecksDeps {
   readonly chain: Pick<ChainService, 'params' | 'signatures'>;
   readonly metrics: Pick<MempoolMetrics, 'refused'>;
   /** Reports whether the mempool currently has capacity for this entry from a peer. */
-  readonly hasRoom: (entry: Entry) => boolean;
+  readonly hasCapacity: (entry: Entry) => boolean;
 }
 
 /** Checks an entry's context-free rules before it enters the mempool. Each signature is verified only once. */
 export class EntryChecks {
-  readonly #given: EntryChecksInit;
+  readonly #deps: EntryChecksDeps;
 
-  constructor(given: EntryChecksInit) {
-    this.#given = given;
+  constructor(deps: EntryChecksDeps) {
+    this.#deps = deps;
   }
 
   /** Creates an entry and checks it. Rejections are counted. @throws RuleError, including one from `create`. */
@@ -55,20 +55,20 @@ export class EntryChecks {
       this.#check(entry);
       return entry;
     } catch (error) {
-      if (error instanceof RuleError) this.#given.metrics.refused.inc({ reason: error.code });
+      if (error instanceof RuleError) this.#deps.metrics.refused.inc({ reason: error.code });
       throw error;
     }
   }
 
   /** Checks a peer's transactions synchronously. Use sliceEnd() to limit how many are passed. */
   sort(transactions: readonly Transaction[]): SortedTransactions {
-    const { hasRoom, metrics } = this.#given;
+    const { hasCapacity, metrics } = this.#deps;
     const valid: Entry[] = [];
     const unwanted = new Set<Hash>();
     const broken = new Map<Hash, RuleCode>();
     for (const transaction of transactions) {
       // Verifying a signature costs more than all other checks, so skip it if the entry would not fit anyway.
-      if (hasSignature(transaction) && isEntry(transaction) && !hasRoom(transaction)) {
+      if (hasSignature(transaction) && isEntry(transaction) && !hasCapacity(transaction)) {
         unwanted.add(transaction.id);
         metrics.refused.inc({ reason: 'full-for-gossip' });
         continue;
@@ -97,7 +97,7 @@ export class EntryChecks {
 
   #check(entry: Entry): void {
     checkTransaction(entry);
-    const { params, signatures } = this.#given.chain;
+    const { params, signatures } = this.#deps.chain;
     if (!signatures.has(entry.id)) checkSignature(entry, params.genesis.hash);
   }
 }

@@ -4,7 +4,7 @@ import type { BlockNode } from '../../consensus/block-tree.js';
 import type { Hash } from '../../consensus/codec.js';
 import type { Entry } from '../../consensus/transaction.js';
 import type { Pool } from './pool.js';
-import type { Settlement } from './settlement.js';
+import type { Reconciler } from './settlement.js';
 
 /** Entries for a block on `parent`, in order of arrival. */
 export interface Selection {
@@ -12,10 +12,10 @@ export interface Selection {
   readonly entries: Entry[];
 }
 
-export interface EntrySelectionInit {
+export interface EntrySelectionDeps {
   readonly chain: Pick<ChainService, 'tip' | 'lookUpInTurns'>;
   readonly pool: Pick<Pool, 'select'>;
-  readonly settlement: Pick<Settlement, 'isOpen'>;
+  readonly reconciler: Pick<Reconciler, 'isOpen'>;
   readonly turns: Turns;
 }
 
@@ -24,20 +24,20 @@ export interface EntrySelectionInit {
  * that are already in the chain. Those are looked up and left out, over as many event-loop iterations as needed.
  */
 export class EntrySelection {
-  readonly #given: EntrySelectionInit;
+  readonly #deps: EntrySelectionDeps;
 
-  constructor(given: EntrySelectionInit) {
-    this.#given = given;
+  constructor(deps: EntrySelectionDeps) {
+    this.#deps = deps;
   }
 
   async select(maxBytes: number, maxEntries: number): Promise<Selection> {
-    const { chain, pool, settlement, turns } = this.#given;
+    const { chain, pool, reconciler, turns } = this.#deps;
     let parent = chain.tip;
     const free = new Set<Hash>();
     const inChain = new Set<Hash>();
     for (;;) {
       const entries = pool.select(maxBytes, maxEntries, ({ id }) => !inChain.has(id));
-      const unknown = settlement.isOpen ? entries.map(({ id }) => id).filter((id) => !free.has(id)) : [];
+      const unknown = reconciler.isOpen ? entries.map(({ id }) => id).filter((id) => !free.has(id)) : [];
       if (unknown.length === 0) return { parent: chain.tip, entries };
       const found = await chain.lookUpInTurns(unknown, turns);
       for (const id of unknown) (found.has(id) ? inChain : free).add(id);

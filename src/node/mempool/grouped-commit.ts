@@ -2,7 +2,7 @@ import type { Hash } from '../../consensus/codec.js';
 import type { Entry } from '../../consensus/transaction.js';
 import type { MempoolMetrics, RefusalReason } from './mempool.metrics.js';
 import type { MempoolStore } from './mempool.store.js';
-import { hasRoom, limitsForGossip, type MempoolLimits } from './policy.js';
+import { hasCapacity, limitsForGossip, type MempoolLimits } from './policy.js';
 import type { Pool, PoolEntry } from './pool.js';
 
 export type Admission = 'accepted' | 'duplicate' | 'full';
@@ -44,12 +44,13 @@ export class GroupedCommit {
     const isKnown = (id: Hash): boolean => mined.has(id) || this.#added.has(id) || this.pool.has(id);
     const known = new Set(transactions.map(({ id }) => id).filter(isKnown));
     const fresh = new Map(transactions.filter(({ id }) => !known.has(id)).map((item) => [item.id, item]));
-    const hasRoomForAll = !isAtomic || this.#hasRoom([...fresh.values()], limits);
+    const hasCapacityForAll = !isAtomic || this.#hasCapacity([...fresh.values()], limits);
     return transactions.map((transaction) => {
-      if (known.has(transaction.id)) return this.#takeKnown(transaction.id, origin);
+      if (known.has(transaction.id)) return this.#acceptDuplicate(transaction.id, origin);
       // The transaction appears twice in this submission.
       if (this.#added.has(transaction.id)) return 'duplicate';
-      if (hasRoomForAll && (isAtomic || this.#hasRoom([transaction], limits))) return this.#take(transaction, origin);
+      if (hasCapacityForAll && (isAtomic || this.#hasCapacity([transaction], limits)))
+        return this.#accept(transaction, origin);
       this.#refusals.push(origin === undefined ? 'full' : 'full-for-gossip');
       return 'full';
     });
@@ -73,16 +74,16 @@ export class GroupedCommit {
     for (const reason of this.#refusals) metrics.refused.inc({ reason });
   }
 
-  #hasRoom(more: readonly Entry[], limits: MempoolLimits): boolean {
+  #hasCapacity(more: readonly Entry[], limits: MempoolLimits): boolean {
     const usage = {
       transactions: this.pool.size + this.#added.size,
       bytes: this.pool.bytes + this.#addedBytes,
     };
     const bytes = more.reduce((sum, transaction) => sum + transaction.bytes.length, 0);
-    return hasRoom(usage, { transactions: more.length, bytes }, limits);
+    return hasCapacity(usage, { transactions: more.length, bytes }, limits);
   }
 
-  #take(transaction: Entry, origin: string | undefined): Admission {
+  #accept(transaction: Entry, origin: string | undefined): Admission {
     this.#added.set(transaction.id, this.store.append(transaction, origin === undefined));
     this.#addedBytes += transaction.bytes.length;
     const sameOrigin = this.addedByOrigin.get(origin);
@@ -95,7 +96,7 @@ export class GroupedCommit {
    * Handles a duplicate. If it was posted to this node, marks the existing entry as acknowledged, because it must no
    * longer be lost.
    */
-  #takeKnown(id: Hash, origin: string | undefined): Admission {
+  #acceptDuplicate(id: Hash, origin: string | undefined): Admission {
     this.#refusals.push('duplicate');
     if (origin !== undefined) return 'duplicate';
     const added = this.#added.get(id);

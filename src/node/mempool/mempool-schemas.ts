@@ -12,10 +12,12 @@ const statusSchema = z.enum(['pending', 'confirmed']).meta({
 });
 
 const progressShape = {
-  block: blockReferenceSchema.nullable().meta({ description: 'The block that contains the entry; null while pending.' }),
+  block: blockReferenceSchema
+    .nullable()
+    .meta({ description: 'The block that contains the entry; null while pending.' }),
   confirmations: z
     .int()
-    .meta({ description: 'Number of blocks from the entry\'s block to the tip, inclusive; 0 while pending.' }),
+    .meta({ description: "Number of blocks from the entry's block to the tip, inclusive; 0 while pending." }),
   final: isFinalSchema,
 };
 
@@ -23,10 +25,12 @@ const progressShape = {
 const waitedShape = z.object(progressShape).partial().shape;
 
 /** The acknowledgement of POST /blocks with one entry. Its released OpenAPI name is `Receipt`. */
-const receiptSchema = z.object({ id: hashSchema, status: statusSchema, ...waitedShape }).meta({ id: 'Receipt' });
+const acknowledgementSchema = z
+  .object({ id: hashSchema, status: statusSchema, ...waitedShape })
+  .meta({ id: 'Receipt' });
 
 /** The acknowledgement of POST /blocks with a list. Its released OpenAPI name is `Receipts`. */
-const receiptsSchema = z
+const listAcknowledgementSchema = z
   .object({
     ids: z.array(hashSchema).meta({ description: 'The ids of the entries, in the order of the list.' }),
     status: statusSchema,
@@ -36,7 +40,7 @@ const receiptsSchema = z
   .meta({ id: 'Receipts' });
 
 /** The JSON response of POST /blocks. */
-export const anyReceiptSchema = z.union([receiptSchema, receiptsSchema]);
+export const anyReceiptSchema = z.union([acknowledgementSchema, listAcknowledgementSchema]);
 
 /** The query of GET /transactions/:id. */
 export const transactionFormatQuerySchema = z.object({
@@ -58,7 +62,7 @@ export const mempoolPageSchema = z
     offset: z.int().meta({ description: 'Entries skipped before this page.' }),
     entries: z.array(transactionViewSchema).meta({
       description:
-        'The entries of this page in mining order: first those that a reorganisation returned from the chain, then the others in order of arrival. With `author`, only that key\'s entries are listed and counted by `offset`.',
+        "The entries of this page in mining order: first those that a reorganisation returned from the chain, then the others in order of arrival. With `author`, only that key's entries are listed and counted by `offset`.",
     }),
   })
   .meta({ id: 'Mempool' });
@@ -66,7 +70,7 @@ export const mempoolPageSchema = z
 const confirmedEntrySchema = transactionViewSchema
   .extend({
     block: blockReferenceSchema,
-    confirmations: z.int().meta({ description: 'Number of blocks from the entry\'s block to the tip, inclusive.' }),
+    confirmations: z.int().meta({ description: "Number of blocks from the entry's block to the tip, inclusive." }),
   })
   .meta({ id: 'ConfirmedEntry' });
 
@@ -75,8 +79,13 @@ export const authorPageSchema = z
   .object({
     author: z.string(),
     from: z.int().meta({ description: 'Height of the highest block that was read.' }),
-    entries: z.array(confirmedEntrySchema).meta({ description: 'Matching entries of the active chain, newest block first.' }),
-    next: z.int().nullable().meta({ description: 'Pass this as `from` to continue the search; null if it reached the genesis block.' }),
+    entries: z
+      .array(confirmedEntrySchema)
+      .meta({ description: 'Matching entries of the active chain, newest block first.' }),
+    next: z
+      .int()
+      .nullable()
+      .meta({ description: 'Pass this as `from` to continue the search; null if it reached the genesis block.' }),
   })
   .meta({ id: 'AuthorPage' });
 
@@ -88,8 +97,8 @@ export const transactionStatusSchema = transactionViewSchema
   })
   .meta({ id: 'TransactionStatus' });
 
-export type Receipt = z.infer<typeof receiptSchema>;
-export type Receipts = z.infer<typeof receiptsSchema>;
+export type Receipt = z.infer<typeof acknowledgementSchema>;
+export type Receipts = z.infer<typeof listAcknowledgementSchema>;
 export type ConfirmedEntry = z.infer<typeof confirmedEntrySchema>;
 export type AuthorPage = z.infer<typeof authorPageSchema>;
 export type Progress = Pick<TransactionStatus, 'status' | keyof typeof progressShape>;

@@ -176,11 +176,17 @@ describe('POST /blocks with a list', () => {
     ['a number', ['a', 'b', 7], 400, 'invalid-request', /^data\.2: expected a string, got the number 7$/],
     ['a list', ['a', ['b']], 400, 'invalid-request', /^data\.1: expected a string, got an array$/],
     ['an empty string', ['a', 'b', 'c', ''], 400, 'bad-txn-data-empty', /^data\.3: data is empty/],
-    ['a string that is too long', ['a', 'x'.repeat(16_385)], 413, 'bad-txn-data-length', /^data\.1: data has 16385 bytes/],
+    [
+      'a string that is too long',
+      ['a', 'x'.repeat(16_385)],
+      413,
+      'bad-txn-data-length',
+      /^data\.1: data has 16385 bytes/,
+    ],
   ])('rejects %s, and stores nothing', async (_name, data, status, code, detail) => {
     rest = await startRestApp();
-    const answer = await rest.post('/blocks', { data });
-    expect(answer.json).toMatchObject({ status, code, detail: expect.stringMatching(detail) });
+    const response = await rest.post('/blocks', { data });
+    expect(response.json).toMatchObject({ status, code, detail: expect.stringMatching(detail) });
     expect(rest.node.mempool.size).toBe(0);
   });
 
@@ -232,11 +238,11 @@ describe('POST /blocks with timestamp and salt', () => {
 
   it('yields the same entry for concurrent requests, even if the mempool is full', async () => {
     rest = await startRestApp({ MINICHAIN_MEMPOOL_MAX_TRANSACTIONS: '1' });
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       Array.from({ length: 20 }, () => rest.post('/blocks', { data: 'x', ...choices })),
     );
-    expect(new Set(answers.map(({ status, json }) => `${status} ${json.id}`)).size).toBe(1);
-    expect(answers[0]!.status).toBe(202);
+    expect(new Set(responses.map(({ status, json }) => `${status} ${json.id}`)).size).toBe(1);
+    expect(responses[0]!.status).toBe(202);
   });
 
   it('marks the entry as acknowledged even if a peer sent it first', async () => {
@@ -282,8 +288,8 @@ describe('POST /blocks with timestamp and salt', () => {
     [{ data: 'y'.repeat(37), salt: 'ab'.repeat(16) }, 422, /exactly 64 bytes.*a salt of another length/],
   ])('rejects %j', async (wrong, status, detail) => {
     rest = await startRestApp();
-    const answer = await rest.post('/blocks', { data: 'x', ...wrong });
-    expect(answer.json).toMatchObject({ status, detail: expect.stringMatching(detail) });
+    const response = await rest.post('/blocks', { data: 'x', ...wrong });
+    expect(response.json).toMatchObject({ status, detail: expect.stringMatching(detail) });
     expect(rest.node.mempool.size).toBe(0);
   });
 });

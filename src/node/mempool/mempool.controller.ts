@@ -22,10 +22,16 @@ const pageQuerySchema = z.object({
 
 const authorQuerySchema = z.object({
   author: authorText,
-  from: integerText({ min: 0 }, { description: 'Height at which to start searching downwards. Defaults to the tip.' }).optional(),
+  from: integerText(
+    { min: 0 },
+    { description: 'Height at which to start searching downwards. Defaults to the tip.' },
+  ).optional(),
   limit: integerText(
     { min: 1, max: MAX_ENTRIES },
-    { description: 'The search stops after the block in which this number of entries is reached.', default: DEFAULT_ENTRIES },
+    {
+      description: 'The search stops after the block in which this number of entries is reached.',
+      default: DEFAULT_ENTRIES,
+    },
   ).optional(),
 });
 

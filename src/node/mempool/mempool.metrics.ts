@@ -17,12 +17,12 @@ export interface MempoolGauges {
  * Reasons for refusing a valid transaction. Gossip is refused sooner than posts, because part of the capacity is
  * reserved for posts.
  */
-const NO_PLACE = ['full', 'full-for-gossip', 'duplicate'] as const;
+const ADMISSION_REFUSALS = ['full', 'full-for-gossip', 'duplicate'] as const;
 
-export type RefusalReason = (typeof NO_PLACE)[number];
+export type RefusalReason = (typeof ADMISSION_REFUSALS)[number];
 
 /** All reasons for refusing a transaction outside a block. */
-const REFUSALS = [...NO_PLACE, ...RULE_CODES.filter((code) => /^bad-(txn|sig)/.test(code))];
+const REFUSALS = [...ADMISSION_REFUSALS, ...RULE_CODES.filter((code) => /^bad-(txn|sig)/.test(code))];
 
 @Injectable()
 export class MempoolMetrics {

@@ -29,14 +29,14 @@ function open(options: TestChainOptions = {}): TestChain {
 }
 
 /** Runs the pending grouped commit and returns the result of each promise. */
-async function settle<T>(promises: readonly Promise<T>[]): Promise<PromiseSettledResult<T>[]> {
+async function runCommit<T>(promises: readonly Promise<T>[]): Promise<PromiseSettledResult<T>[]> {
   const all = Promise.allSettled(promises);
   await clock.advance(0);
   return all;
 }
 
 async function post(mempool: MempoolService, ...data: string[]): Promise<DataTransaction[]> {
-  const results = await settle(data.map((item) => mempool.submit(item)));
+  const results = await runCommit(data.map((item) => mempool.submit(item)));
   return results.map((result) => {
     if (result.status === 'rejected') throw result.reason;
     return result.value;
@@ -44,7 +44,7 @@ async function post(mempool: MempoolService, ...data: string[]): Promise<DataTra
 }
 
 async function gossip(mempool: MempoolService, ...transactions: Parameters<MempoolService['acceptFromPeer']>[0]) {
-  const [result] = await settle([mempool.acceptFromPeer(transactions, 'peer-1')]);
+  const [result] = await runCommit([mempool.acceptFromPeer(transactions, 'peer-1')]);
   if (result!.status === 'rejected') throw result!.reason;
   return result!.value.map(({ result: verdict }) => verdict);
 }
@@ -60,7 +60,7 @@ describe('submit', () => {
     const data = Array.from({ length: 300 }, (_, n) => `entry ${n}`);
     const submitted = mempool.submitAll(data, { salt: Buffer.alloc(16), timestampMs: 1 }, caller.signal);
     caller.abort(new Error('left'));
-    expect(await settle([submitted])).toMatchObject([{ status: 'rejected', reason: { message: 'left' } }]);
+    expect(await runCommit([submitted])).toMatchObject([{ status: 'rejected', reason: { message: 'left' } }]);
     expect(mempool.size).toBe(0);
   });
 
@@ -97,10 +97,10 @@ describe('submit', () => {
 
   it('groups all submissions of one event-loop iteration into one commit', async () => {
     const { mempool, registry } = open();
-    const told: number[] = [];
-    mempool.events.on('added', ({ transactions }) => told.push(transactions.length));
+    const emitted: number[] = [];
+    mempool.events.on('added', ({ transactions }) => emitted.push(transactions.length));
     await post(mempool, ...Array.from({ length: 100 }, (_, index) => `entry ${index}`));
-    expect(told).toEqual([100]);
+    expect(emitted).toEqual([100]);
     expect(await registry.metrics()).toContain('minichain_mempool_commit_transactions_count 1\n');
     expect(await registry.metrics()).toContain('minichain_mempool_commit_duration_seconds_count 1\n');
   });
@@ -112,7 +112,7 @@ describe('submit', () => {
     ['lone \ud800 surrogate', 'bad-txn-data-encoding'],
   ])('rejects %j with its code', async (data, code) => {
     const { mempool } = open();
-    const [result] = await settle([mempool.submit(data)]);
+    const [result] = await runCommit([mempool.submit(data)]);
     expect(result).toMatchObject({ status: 'rejected', reason: { name: 'RuleError', code } });
     expect(mempool.size).toBe(0);
   });
@@ -131,7 +131,7 @@ describe('submit', () => {
     const faults: Error[] = [];
     node.faults.on((error) => faults.push(error));
     database.pragma(`max_page_count = ${(database.pragma('page_count', { simple: true }) as number) + 5}`);
-    const results = await settle(Array.from({ length: 20 }, () => mempool.submit('z'.repeat(10_000))));
+    const results = await runCommit(Array.from({ length: 20 }, () => mempool.submit('z'.repeat(10_000))));
     for (const result of results) expect(result).toMatchObject({ status: 'rejected', reason: { code: 'SQLITE_FULL' } });
     expect(faults).toHaveLength(1);
     expect(dataOf(mempool)).toEqual(['before']);
@@ -153,7 +153,7 @@ describe('submit', () => {
 describe('the limits', () => {
   it('reject posts with a retry delay, and evict nothing', async () => {
     const { mempool } = open({ limits: { maxTransactions: 2, maxBytes: 1_000_000 } });
-    const results = await settle(['a', 'b', 'c'].map((data) => mempool.submit(data)));
+    const results = await runCommit(['a', 'b', 'c'].map((data) => mempool.submit(data)));
     expect(results.map(({ status }) => status)).toEqual(['fulfilled', 'fulfilled', 'rejected']);
     const { reason } = results[2] as PromiseRejectedResult;
     expect(reason).toBeInstanceOf(MempoolFullError);
@@ -163,7 +163,7 @@ describe('the limits', () => {
 
   it('count bytes too, and a smaller entry may still fit', async () => {
     const { mempool } = open({ limits: { maxTransactions: 100, maxBytes: 300 } });
-    const results = await settle(['x'.repeat(200), 'y'.repeat(200), 'z'].map((data) => mempool.submit(data)));
+    const results = await runCommit(['x'.repeat(200), 'y'.repeat(200), 'z'].map((data) => mempool.submit(data)));
     expect(results.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'fulfilled']);
     expect(mempool.bytes).toBeLessThanOrEqual(300);
   });
@@ -179,7 +179,7 @@ describe('the limits', () => {
     const { mempool, registry } = open({ limits: { maxTransactions: 50, maxBytes: 1_000_000 } });
     const results = await gossip(mempool, ...Array.from({ length: 100 }, (_, index) => entry(`flood ${index}`)));
     expect(results.filter((result) => result === 'accepted')).toHaveLength(40);
-    const posts = await settle(Array.from({ length: 11 }, (_, index) => mempool.submit(`post ${index}`)));
+    const posts = await runCommit(Array.from({ length: 11 }, (_, index) => mempool.submit(`post ${index}`)));
     expect(posts.map(({ status }) => status)).toEqual([...Array<string>(10).fill('fulfilled'), 'rejected']);
     expect(await gossip(mempool, entry('more'))).toEqual(['full']);
     const text = await registry.metrics();
@@ -236,14 +236,16 @@ describe('acceptFromPeer', () => {
   it('accepts an entry once if two peers send it together, and reports which peer was first', async () => {
     const { mempool } = open();
     const [shared, other] = [entry('shared'), entry('other')];
-    const told: unknown[] = [];
-    mempool.events.on('added', ({ transactions, origin }) => told.push([origin, transactions.map(({ data }) => data)]));
-    await settle([
+    const emitted: unknown[] = [];
+    mempool.events.on('added', ({ transactions, origin }) =>
+      emitted.push([origin, transactions.map(({ data }) => data)]),
+    );
+    await runCommit([
       mempool.acceptFromPeer([shared], 'peer-1'),
       mempool.acceptFromPeer([shared, other], 'peer-2'),
       mempool.submit('posted').then(() => []),
     ]);
-    expect(told).toEqual([
+    expect(emitted).toEqual([
       ['peer-1', ['shared']],
       ['peer-2', ['other']],
       [undefined, ['posted']],

@@ -1,6 +1,6 @@
 import { Inject, Injectable, type BeforeApplicationShutdown } from '@nestjs/common';
 import { ChainService } from '../chain/chain.service.js';
-import { TURN_SIGNATURES } from '../chain/signature-memory.js';
+import { SIGNATURES_PER_ITERATION } from '../chain/signature-memory.js';
 import { BlockDamagedError } from '../chain/store/block-damaged-error.js';
 import type { Clock } from '../common/clock.js';
 import { EventHub, type EventSource } from '../common/event-hub.js';
@@ -29,9 +29,9 @@ import type { Admission } from './grouped-commit.js';
 import { MempoolFullError, type MempoolEventMap, type PeerTransactionResult } from './mempool.events.js';
 import { MempoolMetrics } from './mempool.metrics.js';
 import { MempoolStore } from './mempool.store.js';
-import { RETRY_AFTER_SECONDS, hasRoom, limitsForGossip, type MempoolLimits } from './policy.js';
+import { RETRY_AFTER_SECONDS, hasCapacity, limitsForGossip, type MempoolLimits } from './policy.js';
 import { Pool, type PoolEntry } from './pool.js';
-import { Settlement } from './settlement.js';
+import { Reconciler } from './settlement.js';
 import { TipFollower } from './tip-follower.js';
 
 /** Optional fields that the submitter of an entry may set. With both set, the id is deterministic. */
@@ -62,7 +62,7 @@ export class MempoolService implements BeforeApplicationShutdown {
   readonly #events: EventHub<MempoolEventMap>;
   readonly #pool = new Pool();
   readonly #store: MempoolStore;
-  readonly #settlement: Settlement;
+  readonly #reconciler: Reconciler;
   readonly #follower: TipFollower;
   readonly limits: MempoolLimits;
   readonly #queue: CommitQueue;
@@ -83,28 +83,28 @@ export class MempoolService implements BeforeApplicationShutdown {
     this.#events = new EventHub(faults.report);
     this.limits = config.mempool;
     this.#store = new MempoolStore(database);
-    this.#settlement = new Settlement(chain, this.#store, this.#pool);
+    this.#reconciler = new Reconciler(chain, this.#store, this.#pool);
     this.#follower = new TipFollower({
       chain,
       clock,
       store: this.#store,
       pool: this.#pool,
-      settlement: this.#settlement,
+      reconciler: this.#reconciler,
       metrics,
       fault: faults.report,
       removed: (mined) => this.#events.emit('removed', mined),
       returned: (transactions) => this.#events.emit('added', { transactions, origin: undefined, isReturned: true }),
-      settled: () => this.#events.emit('settled', undefined),
+      reconciled: () => this.#events.emit('settled', undefined),
     });
     this.#turns = new Turns((task) => void clock.after(0, task));
-    this.#selection = new EntrySelection({ chain, pool: this.#pool, settlement: this.#settlement, turns: this.#turns });
+    this.#selection = new EntrySelection({ chain, pool: this.#pool, reconciler: this.#reconciler, turns: this.#turns });
     const gossipLimits = limitsForGossip(this.limits);
     this.#checks = new EntryChecks({
       chain,
       metrics,
-      hasRoom: ({ bytes }) => {
+      hasCapacity: ({ bytes }) => {
         const usage = { transactions: this.size, bytes: this.bytes };
-        return hasRoom(usage, { transactions: 1, bytes: bytes.length }, gossipLimits);
+        return hasCapacity(usage, { transactions: 1, bytes: bytes.length }, gossipLimits);
       },
     });
     chain.signatures.trust(this.#pool);
@@ -149,7 +149,7 @@ export class MempoolService implements BeforeApplicationShutdown {
 
   /** Returns an entry that is pending, or that a reorganisation is about to return to the mempool. */
   find(id: Hash): Entry | undefined {
-    return this.#pool.get(id) ?? this.#settlement.find(id);
+    return this.#pool.get(id) ?? this.#reconciler.find(id);
   }
 
   /**
@@ -169,7 +169,7 @@ export class MempoolService implements BeforeApplicationShutdown {
    * the chain.
    */
   get isSettling(): boolean {
-    return this.#settlement.isDue;
+    return this.#reconciler.isDue;
   }
 
   /**
@@ -218,7 +218,7 @@ export class MempoolService implements BeforeApplicationShutdown {
     let signatures = 0;
     const entries = data.map((item) => (typeof item === 'string' ? { ...choices, data: item } : item));
     for (const [index, { data: text, signed, ...own }] of entries.entries()) {
-      if (signed !== undefined && ++signatures % TURN_SIGNATURES === 0) await this.#turns.next(caller);
+      if (signed !== undefined && ++signatures % SIGNATURES_PER_ITERATION === 0) await this.#turns.next(caller);
       try {
         const make = (): Entry => encodeSignedTransaction(text, signed!);
         transactions.push(signed === undefined ? this.#create(text, own) : this.#checks.checked(make));

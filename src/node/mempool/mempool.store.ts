@@ -79,16 +79,16 @@ export class MempoolStore {
    * Returns the ids of blocks that joined or left the active chain and are not reconciled yet. Their table is named
    * `unsettled_blocks`.
    */
-  loadUnsettled(): number[] {
-    return this.#statements.unsettled.all();
+  loadUnreconciled(): number[] {
+    return this.#statements.unreconciled.all();
   }
 
   saveUnsettled(blockId: number): void {
-    this.#statements.insertUnsettled.run(blockId);
+    this.#statements.insertUnreconciled.run(blockId);
   }
 
-  deleteUnsettled(blockId: number): void {
-    this.#statements.deleteUnsettled.run(blockId);
+  deleteUnreconciled(blockId: number): void {
+    this.#statements.deleteUnreconciled.run(blockId);
   }
 
   delete(sequences: readonly number[]): void {
@@ -126,8 +126,8 @@ function prepareStatements(database: Database) {
     // createTransact().
     acknowledge: database.prepare<[string]>(`UPDATE mempool SET acknowledged = 1 WHERE acknowledged = 0 AND ${listed}`),
     delete: database.prepare<[string]>(`DELETE FROM mempool WHERE ${listed}`),
-    unsettled: database.prepare<[], number>('SELECT block_id FROM unsettled_blocks').pluck(),
-    insertUnsettled: database.prepare<[number]>('INSERT OR IGNORE INTO unsettled_blocks (block_id) VALUES (?)'),
-    deleteUnsettled: database.prepare<[number]>('DELETE FROM unsettled_blocks WHERE block_id = ?'),
+    unreconciled: database.prepare<[], number>('SELECT block_id FROM unsettled_blocks').pluck(),
+    insertUnreconciled: database.prepare<[number]>('INSERT OR IGNORE INTO unsettled_blocks (block_id) VALUES (?)'),
+    deleteUnreconciled: database.prepare<[number]>('DELETE FROM unsettled_blocks WHERE block_id = ?'),
   };
 }

@@ -25,7 +25,7 @@ export function limitsForGossip({ maxTransactions, maxBytes }: MempoolLimits): M
 }
 
 /** Reports whether `more` fits in addition to `usage`. Existing entries are never evicted to free capacity. */
-export function hasRoom(usage: MempoolUsage, more: MempoolUsage, limits: MempoolLimits): boolean {
+export function hasCapacity(usage: MempoolUsage, more: MempoolUsage, limits: MempoolLimits): boolean {
   return (
     usage.transactions + more.transactions <= limits.maxTransactions && usage.bytes + more.bytes <= limits.maxBytes
   );

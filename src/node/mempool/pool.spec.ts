@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { entry } from '../../../test/support/chain-builders.js';
-import { hasRoom } from './policy.js';
+import { hasCapacity } from './policy.js';
 import { Pool, type PoolEntry } from './pool.js';
 
 function entriesOf(...data: string[]): PoolEntry[] {
@@ -49,9 +49,9 @@ describe('Pool', () => {
     const pool = new Pool();
     const [small, large, other] = entriesOf('small', 'x'.repeat(500), 'other');
     for (const item of [small!, large!, other!]) pool.append(item);
-    const room = small!.transaction.bytes.length + other!.transaction.bytes.length;
-    expect(pool.select(room, 10)).toEqual([small!.transaction, other!.transaction]);
-    expect(pool.select(room - 1, 10)).toEqual([small!.transaction]);
+    const capacity = small!.transaction.bytes.length + other!.transaction.bytes.length;
+    expect(pool.select(capacity, 10)).toEqual([small!.transaction, other!.transaction]);
+    expect(pool.select(capacity - 1, 10)).toEqual([small!.transaction]);
     expect(pool.select(pool.bytes, 10)).toHaveLength(3);
     expect(pool.select(0, 10)).toEqual([]);
     expect(pool.select(pool.bytes, 2)).toEqual([small!.transaction, large!.transaction]);
@@ -69,6 +69,6 @@ describe('hasRoom', () => {
     [1, 41, 60, false],
     [2, 2, 1, false],
   ])('with %d transactions of %d bytes and %d more: %s', (transactions, bytes, more, expected) => {
-    expect(hasRoom({ transactions, bytes }, { transactions: 1, bytes: more }, limits)).toBe(expected);
+    expect(hasCapacity({ transactions, bytes }, { transactions: 1, bytes: more }, limits)).toBe(expected);
   });
 });

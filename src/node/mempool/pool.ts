@@ -13,14 +13,14 @@ export interface PoolEntry {
   readonly sequence: number;
 }
 
-interface Held extends PoolEntry {
+interface PlacedEntry extends PoolEntry {
   /** The segment of `#order` that contains the entry. */
   readonly list: Set<Hash>;
 }
 
 /** The in-memory mempool, in mining order. */
 export class Pool {
-  readonly #entries = new Map<Hash, Held>();
+  readonly #entries = new Map<Hash, PlacedEntry>();
   /**
    * The ids in mining order, in segments. Each prepend adds a segment at the front, so its cost depends only on what it
    * adds.
@@ -79,12 +79,12 @@ export class Pool {
    */
   select(maxBytes: number, maxEntries: number, isWanted: (entry: Entry) => boolean = () => true): Entry[] {
     const selected: Entry[] = [];
-    let room = maxBytes;
+    let remainingBytes = maxBytes;
     for (const id of this.#ids()) {
-      if (room < SMALLEST_TRANSACTION_BYTES || selected.length >= maxEntries) break;
+      if (remainingBytes < SMALLEST_TRANSACTION_BYTES || selected.length >= maxEntries) break;
       const transaction = this.get(id)!;
-      if (transaction.bytes.length > room || !isWanted(transaction)) continue;
-      room -= transaction.bytes.length;
+      if (transaction.bytes.length > remainingBytes || !isWanted(transaction)) continue;
+      remainingBytes -= transaction.bytes.length;
       selected.push(transaction);
     }
     return selected;

@@ -31,7 +31,7 @@ it.each([
     'together with a duplicate of an earlier post',
     ({ mempool }: TestChain) => Promise.all([mempool.submit('ours', choices), mempool.submit('theirs', choices)]),
   ],
-])('an entry from a peer\'s block that is then posted here %s survives a power cut', async (_how, post) => {
+])("an entry from a peer's block that is then posted here %s survives a power cut", async (_how, post) => {
   const dataDir = temporaryDirectory();
   const node = openChain({ clock, dataDir });
   await clock.during('it is stored', node.mempool.submit('ours', choices));

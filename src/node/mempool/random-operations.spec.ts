@@ -203,7 +203,7 @@ class Run {
   }
 
   /** Waits for reconciliation, which takes several event-loop iterations after a deep reorganisation. */
-  async settle(): Promise<void> {
+  async reconcile(): Promise<void> {
     await this.clock.until('the mempool is reconciled', () => !this.node.mempool.isSettling, 10_000);
   }
 
@@ -237,32 +237,35 @@ class Run {
 describe('random operations', () => {
   const seeds = [1, 2, 3, chooseSeed()];
 
-  it.each(seeds)('keep the first branch with the most work active, and every entry exactly once in the chain or mempool (seed %d)', async (seed) => {
-    const run = new Run(seed, temporaryDirectory());
-    onTestFinished(() => run.node.close());
-    for (let step = 0; step < OPERATIONS; step++) {
-      await run.step();
-      await run.settle();
+  it.each(seeds)(
+    'keep the first branch with the most work active, and every entry exactly once in the chain or mempool (seed %d)',
+    async (seed) => {
+      const run = new Run(seed, temporaryDirectory());
+      onTestFinished(() => run.node.close());
+      for (let step = 0; step < OPERATIONS; step++) {
+        await run.step();
+        await run.reconcile();
+        expect(run.found).toEqual(run.expected);
+      }
+      while (run.withheld.length > 0) {
+        run.deliver([run.withheld[0]]);
+        await run.reconcile();
+        expect(run.found).toEqual(run.expected);
+      }
+      run.restart();
+      await run.reconcile();
       expect(run.found).toEqual(run.expected);
-    }
-    while (run.withheld.length > 0) {
-      run.deliver([run.withheld[0]]);
-      await run.settle();
-      expect(run.found).toEqual(run.expected);
-    }
-    run.restart();
-    await run.settle();
-    expect(run.found).toEqual(run.expected);
-    const { chain, database } = run.node;
-    const stored = entriesOf(activeBlocks(chain));
-    expect(new Set(stored.map(({ id }) => id)).size).toBe(stored.length);
-    expect(stored).toEqual(entriesOf(run.model.active));
-    expect(database.pragma('integrity_check', { simple: true })).toBe('ok');
-    const inBlocks = run.mined
-      .filter(({ block }) => chain.node(block.hash) !== undefined)
-      .flatMap(({ block }) => entriesOf([block]));
-    chain.finishIndex();
-    expect(database.prepare('SELECT count(*) FROM entries').pluck().get()).toBe(inBlocks.length);
-    expect(database.prepare('SELECT count(*) FROM unsettled_blocks').pluck().get()).toBe(0);
-  });
+      const { chain, database } = run.node;
+      const stored = entriesOf(activeBlocks(chain));
+      expect(new Set(stored.map(({ id }) => id)).size).toBe(stored.length);
+      expect(stored).toEqual(entriesOf(run.model.active));
+      expect(database.pragma('integrity_check', { simple: true })).toBe('ok');
+      const inBlocks = run.mined
+        .filter(({ block }) => chain.node(block.hash) !== undefined)
+        .flatMap(({ block }) => entriesOf([block]));
+      chain.finishIndex();
+      expect(database.prepare('SELECT count(*) FROM entries').pluck().get()).toBe(inBlocks.length);
+      expect(database.prepare('SELECT count(*) FROM unsettled_blocks').pluck().get()).toBe(0);
+    },
+  );
 });

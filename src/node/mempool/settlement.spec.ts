@@ -47,12 +47,12 @@ describe('a reorganisation that moves many entries', () => {
     const theirs = mineChain(genesisNode(), 5, (index) => (index === 2 ? shared : [])).blocks;
     acceptBatch(chain, theirs.slice(0, 4));
     await clock.during('an entry is stored', mempool.submit('young'));
-    let settled = 0;
-    mempool.events.on('settled', () => settled++);
+    let reconciled = 0;
+    mempool.events.on('settled', () => reconciled++);
     accept(chain, theirs[4]!);
     expect(chain.tip.hash).toBe(theirs[4]!.hash);
     expect(mempool.isSettling).toBe(true);
-    expect(settled).toBe(0);
+    expect(reconciled).toBe(0);
     // An entry that has not been returned yet can still be found.
     const early = mine[0]!.transactions.find(isEntry)!;
     expect(mempool.has(early.id)).toBe(false);
@@ -65,7 +65,7 @@ describe('a reorganisation that moves many entries', () => {
     expect(selected!.entries.some(({ data }) => data === 'young')).toBe(true);
     for (const { id } of selected!.entries) expect(inChain.has(id)).toBe(false);
     await clock.until('the mempool is reconciled', () => !mempool.isSettling, 10_000);
-    expect(settled).toBe(1);
+    expect(reconciled).toBe(1);
     const expected = mine
       .flatMap(({ transactions }) => transactions.filter(isEntry))
       .filter(({ id }) => !inChain.has(id));

@@ -27,7 +27,7 @@ interface Reading {
 }
 
 /** The changes that one step made to the mempool. */
-export interface SettledStep {
+export interface ReconciledStep {
   /** Ids of entries that left the mempool because they are on the active chain. */
   readonly mined: readonly Hash[];
   /** Entries that returned to the mempool because they are no longer on the active chain, in block order. */
@@ -40,7 +40,7 @@ export interface SettledStep {
  * block is recorded in the commit that moves the tip, and its record is deleted in the commit that reconciles its last
  * entry, so the work resumes after a restart. Each step is bounded, however many entries moved.
  */
-export class Settlement {
+export class Reconciler {
   readonly #blocks = new Set<BlockNode>();
   /** Corrupt blocks, which are skipped until they are repaired. */
   readonly #damaged = new Set<BlockNode>();
@@ -95,7 +95,7 @@ export class Settlement {
    * Reconciles the next batch of entries, on disk and then in memory. @throws an internal fault, in which case nothing
    * has changed.
    */
-  step(): SettledStep {
+  step(): ReconciledStep {
     try {
       return this.#step();
     } catch (fault) {
@@ -107,7 +107,7 @@ export class Settlement {
     }
   }
 
-  #step(): SettledStep {
+  #step(): ReconciledStep {
     const next = this.#nextEntries();
     // Each entry may now be in a different big block, so the lookup may cover only a prefix.
     const { count, found: isMined } = this.chain.lookUp(next.map(({ id }) => id));
@@ -115,22 +115,22 @@ export class Settlement {
     const entries = next.slice(0, count).toReversed();
     const done = this.#finish(count);
     const mined = entries.filter(({ id }) => isMined.has(id) && this.pool.has(id)).map(({ id }) => id);
-    const owed = entries.filter(({ id }) => !isMined.has(id));
+    const unmined = entries.filter(({ id }) => !isMined.has(id));
     // Remove duplicates, because two disconnected branches may contain the same entry.
-    const missing = owed.filter(({ id }) => !this.pool.has(id)).map((entry) => [entry.id, entry] as const);
+    const missing = unmined.filter(({ id }) => !this.pool.has(id)).map((entry) => [entry.id, entry] as const);
     const returned = [...new Map(missing).values()];
     let stored: readonly PoolEntry[] = [];
     this.store.transact(() => {
       this.store.delete(this.pool.sequencesOf(mined));
       // A peer may have sent some of these entries in the meantime. A client may have seen them confirmed, so this node
       // must now keep them, wherever they were posted.
-      this.store.acknowledge(this.pool.sequencesOf(owed.map(({ id }) => id)));
+      this.store.acknowledge(this.pool.sequencesOf(unmined.map(({ id }) => id)));
       stored = this.store.prepend(returned);
-      for (const node of done) this.store.deleteUnsettled(node.id);
+      for (const node of done) this.store.deleteUnreconciled(node.id);
     });
     for (const node of done) this.#blocks.delete(node);
     for (const id of mined) this.pool.delete(id);
-    for (const { id } of owed) this.pool.acknowledge(id);
+    for (const { id } of unmined) this.pool.acknowledge(id);
     this.pool.prepend(stored);
     return { mined, returned };
   }
@@ -139,19 +139,19 @@ export class Settlement {
   #nextEntries(): Entry[] {
     const entries: Entry[] = [];
     let decoded = 0;
-    let room = STEP_ENTRIES;
+    let remaining = STEP_ENTRIES;
     let bytes = STEP_BYTES;
-    for (let index = 0; room > 0 && bytes > 0; index++) {
+    for (let index = 0; remaining > 0 && bytes > 0; index++) {
       if (index === this.#ahead.length) {
         // Decoding a large part of a big block uses up the budget of a step.
         if (decoded > STEP_ENTRIES) break;
-        decoded += this.#readOn();
+        decoded += this.#decodeNext();
       }
       const work = this.#ahead[index];
       if (work === undefined || decoded > STEP_ENTRIES) break;
-      const part = work.entries.slice(Math.max(0, work.left - room), work.left);
+      const part = work.entries.slice(Math.max(0, work.left - remaining), work.left);
       entries.push(...part.toReversed());
-      room -= part.length + 1;
+      remaining -= part.length + 1;
       for (const entry of part) bytes -= entry.bytes.length;
     }
     return entries;
@@ -171,7 +171,7 @@ export class Settlement {
   }
 
   /** Decodes all or part of the highest block not decoded yet. @returns the number of transactions decoded. */
-  #readOn(): number {
+  #decodeNext(): number {
     for (;;) {
       const reading = (this.#reading ??= this.#nextReading());
       if (reading === undefined) return 0;

@@ -30,7 +30,10 @@ describe('signed entries in the mempool', () => {
   }
 
   async function gossip({ mempool }: TestChain, transactions: readonly Transaction[]): Promise<string[]> {
-    const results = await clock.during('the peer\'s entries are processed', mempool.acceptFromPeer(transactions, 'peer'));
+    const results = await clock.during(
+      "the peer's entries are processed",
+      mempool.acceptFromPeer(transactions, 'peer'),
+    );
     return results.map(({ result }) => result);
   }
 
@@ -167,8 +170,8 @@ describe('signed entries over REST', () => {
     const { id } = (await rest.post('/blocks', { data: 'x', signature: armour.replaceAll('\n', '\r\n') })).json;
     const unsigned = (await rest.post('/blocks', { data: 'x' })).json.id;
     for (let round = 0; round < 2; round++) {
-      const answer = await rest.get(`/transactions/${id}?format=sig`);
-      expect([answer.text, answer.headers.get('content-type')]).toEqual([armour, 'text/plain; charset=utf-8']);
+      const response = await rest.get(`/transactions/${id}?format=sig`);
+      expect([response.text, response.headers.get('content-type')]).toEqual([armour, 'text/plain; charset=utf-8']);
       expect((await rest.get(`/transactions/${unsigned}?format=sig`)).json).toMatchObject({
         status: 404,
         code: 'entry-not-signed',
@@ -283,7 +286,13 @@ describe('signed entries over REST', () => {
     ],
     ['no armour', () => ({ data: 'x', signature: 'hello' }), 400, 'bad-signature-armour', /not an SSH signature/],
     ['a number', () => ({ data: 'x', signature: 7 }), 400, 'invalid-request', /^signature: expected an SSH signature/],
-    ['an oversized signature', () => ({ data: 'x', signature: 'x'.repeat(8_193) }), 400, 'invalid-request', /^signature: expected/],
+    [
+      'an oversized signature',
+      () => ({ data: 'x', signature: 'x'.repeat(8_193) }),
+      400,
+      'invalid-request',
+      /^signature: expected/,
+    ],
     [
       'a list',
       (g) => ({ data: ['x'], signature: armourOf('x', g) }),

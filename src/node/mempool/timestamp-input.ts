@@ -27,7 +27,7 @@ export const timestampSchema = z
         { type: 'integer', minimum: 0, maximum: MAX_TIMESTAMP_MS },
       ],
       description:
-        'Time of the entry, either with `Z` or an offset, or in whole milliseconds since 1970. Fractions of a millisecond are dropped. Defaults to this node\'s current time.',
+        "Time of the entry, either with `Z` or an offset, or in whole milliseconds since 1970. Fractions of a millisecond are dropped. Defaults to this node's current time.",
     },
   });
 

@@ -35,7 +35,7 @@ function post(mempool: MempoolService, ...data: string[]): Promise<DataTransacti
 
 async function gossip(mempool: MempoolService, transaction: Transaction): Promise<string> {
   const taken = mempool.acceptFromPeer([transaction], 'peer-1');
-  const [verdict] = await clock.during('the peer\'s entry is processed', taken);
+  const [verdict] = await clock.during("the peer's entry is processed", taken);
   return verdict!.result;
 }
 

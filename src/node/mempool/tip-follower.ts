@@ -8,10 +8,10 @@ import { isEntry, type Entry } from '../../consensus/transaction.js';
 import type { MempoolMetrics } from './mempool.metrics.js';
 import type { MempoolStore } from './mempool.store.js';
 import type { Pool } from './pool.js';
-import type { Settlement } from './settlement.js';
+import type { Reconciler } from './settlement.js';
 
 /** Delay before a reconciliation step that failed is retried. */
-const SETTLE_RETRY_MS = 5_000;
+const RECONCILE_RETRY_MS = 5_000;
 
 /** Storing or deleting more entries than this takes tens of milliseconds. */
 const BIG_ENTRIES = 1_000;
@@ -21,7 +21,7 @@ interface TipEffect {
   /** Entries that leave the mempool with the commit that moves the tip. */
   readonly mined: readonly Hash[];
   /** Blocks whose entries are reconciled afterwards, in bounded steps. */
-  readonly unsettled: readonly BlockNode[];
+  readonly unreconciled: readonly BlockNode[];
   /** Whether storing this commit's blocks was already expensive. */
   readonly isBig: boolean;
 }
@@ -31,7 +31,7 @@ export interface TipFollowerOptions {
   readonly clock: Clock;
   readonly store: MempoolStore;
   readonly pool: Pool;
-  readonly settlement: Settlement;
+  readonly reconciler: Reconciler;
   readonly metrics: MempoolMetrics;
   readonly fault: (error: Error) => void;
   /** Called with entries that are now on the active chain. Like the next two callbacks, it runs after the commit. */
@@ -39,7 +39,7 @@ export interface TipFollowerOptions {
   /** Called with entries that left the active chain and are pending again. */
   readonly returned: (entries: readonly Entry[]) => void;
   /** Called when reconciliation after a reorganisation has finished. */
-  readonly settled: () => void;
+  readonly reconciled: () => void;
 }
 
 /**
@@ -48,37 +48,37 @@ export interface TipFollowerOptions {
  */
 export class TipFollower {
   readonly #options: TipFollowerOptions;
-  readonly #settling: SteppedJob;
+  readonly #reconciling: SteppedJob;
   /** Effects computed in `committing`, kept until `committed` applies them in memory. */
   readonly #effects = new WeakMap<TipChange, TipEffect>();
 
   constructor(options: TipFollowerOptions) {
     this.#options = options;
-    const { chain, clock, fault, settlement } = options;
-    this.#settling = new SteppedJob({
+    const { chain, clock, fault, reconciler } = options;
+    this.#reconciling = new SteppedJob({
       clock,
-      isDue: () => settlement.isDue,
-      step: () => this.#settle(),
+      isDue: () => reconciler.isDue,
+      step: () => this.#reconcile(),
       fault,
-      retryMs: SETTLE_RETRY_MS,
+      retryMs: RECONCILE_RETRY_MS,
     });
     chain.events.on('committing', (change) => this.#saveEffect(change));
     chain.events.on('committed', (change) => this.#applyEffect(change));
     chain.events.on('mended', (node) => {
-      settlement.retry(node);
-      this.#settling.soon();
+      reconciler.retry(node);
+      this.#reconciling.soon();
     });
   }
 
   /** Resumes the reconciliation that was unfinished when the process last ended. */
   resume(): void {
-    const { chain, settlement, store } = this.#options;
-    settlement.add(store.loadUnsettled().map((blockId) => chain.nodeById(blockId)!));
-    this.#settling.soon();
+    const { chain, reconciler, store } = this.#options;
+    reconciler.add(store.loadUnreconciled().map((blockId) => chain.nodeById(blockId)!));
+    this.#reconciling.soon();
   }
 
   stop(): void {
-    this.#settling.cancel();
+    this.#reconciling.cancel();
   }
 
   #saveEffect(change: TipChange): void {
@@ -86,30 +86,30 @@ export class TipFollower {
     const effect = planTipEffect(change, pool);
     this.#effects.set(change, effect);
     store.delete(pool.sequencesOf(effect.mined));
-    for (const { id } of effect.unsettled) store.saveUnsettled(id);
+    for (const { id } of effect.unreconciled) store.saveUnsettled(id);
   }
 
   #applyEffect(change: TipChange): void {
-    const { pool, settlement } = this.#options;
-    const { mined, unsettled, isBig } = this.#effects.get(change)!;
-    this.#forget(mined.filter((id) => pool.delete(id)));
-    settlement.add(unsettled);
+    const { pool, reconciler } = this.#options;
+    const { mined, unreconciled, isBig } = this.#effects.get(change)!;
+    this.#reportMined(mined.filter((id) => pool.delete(id)));
+    reconciler.add(unreconciled);
     // Most reorganisations are small and finish in the first step. After big blocks, defer that step to keep this
     // event-loop iteration short.
-    if (isBig) this.#settling.soon();
-    else this.#settling.now();
+    if (isBig) this.#reconciling.soon();
+    else this.#reconciling.now();
   }
 
-  #settle(): void {
-    const { metrics, settlement } = this.#options;
-    const { mined, returned } = settlement.step();
+  #reconcile(): void {
+    const { metrics, reconciler } = this.#options;
+    const { mined, returned } = reconciler.step();
     metrics.added.inc({ source: 'reorg' }, returned.length);
-    this.#forget(mined);
+    this.#reportMined(mined);
     if (returned.length > 0) this.#options.returned(returned);
-    if (!settlement.isDue) this.#options.settled();
+    if (!reconciler.isDue) this.#options.reconciled();
   }
 
-  #forget(mined: readonly Hash[]): void {
+  #reportMined(mined: readonly Hash[]): void {
     this.#options.metrics.mined.inc(mined.length);
     if (mined.length > 0) this.#options.removed(mined);
   }
@@ -122,7 +122,7 @@ export class TipFollower {
  */
 function planTipEffect({ connected, disconnected, arrived }: TipChange, pool: Pick<Pool, 'has'>): TipEffect {
   const mined: Hash[] = [];
-  const unsettled = [...disconnected];
+  const unreconciled = [...disconnected];
   let stored = 0;
   for (const node of connected) {
     const block = arrived.get(node);
@@ -130,8 +130,8 @@ function planTipEffect({ connected, disconnected, arrived }: TipChange, pool: Pi
     // The pool contains every entry that is on disk. It may contain more while an earlier tip's events are still being
     // emitted.
     const waiting = block?.transactions.filter((item) => isEntry(item) && pool.has(item.id)) ?? [];
-    if (block === undefined || mined.length + waiting.length > BIG_ENTRIES) unsettled.push(node);
+    if (block === undefined || mined.length + waiting.length > BIG_ENTRIES) unreconciled.push(node);
     else for (const { id } of waiting) mined.push(id);
   }
-  return { mined, unsettled, isBig: stored > BIG_ENTRIES };
+  return { mined, unreconciled, isBig: stored > BIG_ENTRIES };
 }

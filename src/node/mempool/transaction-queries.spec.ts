@@ -42,8 +42,8 @@ describe('status', () => {
     accept(node.chain, block);
     accept(node.chain, mineOn(node.chain.tip));
     const confirmed = queries.status(id)!;
-    const place = { index: 1, hash: block.hash };
-    expect(confirmed).toEqual({ ...pending, status: 'confirmed', block: place, confirmations: 2 });
+    const reference = { index: 1, hash: block.hash };
+    expect(confirmed).toEqual({ ...pending, status: 'confirmed', block: reference, confirmations: 2 });
     for (const status of [pending, confirmed]) expect(transactionStatusSchema.parse(status)).toEqual(status);
 
     acceptBatch(node.chain, mineChain(genesis, 3).blocks);

@@ -9,7 +9,7 @@ import { textOfAuthorSearch, type AuthorSearch } from './author-search.js';
 import type { MempoolPage, TransactionStatus } from './mempool-schemas.js';
 import type { MempoolService } from './mempool.service.js';
 
-export interface TransactionSources {
+export interface TransactionQueriesDeps {
   readonly chain: Pick<
     ChainService,
     | 'genesis'
@@ -39,10 +39,10 @@ export interface MempoolPageQuery {
 
 /** Builds the views of mined and pending transactions that all APIs share. */
 export class TransactionQueries {
-  readonly #chain: TransactionSources['chain'];
-  readonly #mempool: TransactionSources['mempool'];
+  readonly #chain: TransactionQueriesDeps['chain'];
+  readonly #mempool: TransactionQueriesDeps['mempool'];
 
-  constructor({ chain, mempool }: TransactionSources) {
+  constructor({ chain, mempool }: TransactionQueriesDeps) {
     this.#chain = chain;
     this.#mempool = mempool;
   }

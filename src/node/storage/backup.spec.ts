@@ -178,7 +178,7 @@ describe('backup and restore', () => {
 
   // A backup named like the journal would be mistaken by SQLite for a corrupt journal and deleted.
   it.each([DATABASE_FILE, `${DATABASE_FILE}-wal`, `${DATABASE_FILE}-journal`, 'node.lock'])(
-    'does not overwrite the node\'s own %s',
+    "does not overwrite the node's own %s",
     async (name) => {
       await withNode(async () => {
         const own = join(dataDir, '.', name);
@@ -247,10 +247,10 @@ describe('backup and restore', () => {
     beforeEach(() => withNode(() => backUp({ dataDir, file })));
 
     it('reports its progress', async () => {
-      const told: [number, number][] = [];
-      expect(await attempt({ onProgress: (...progress) => told.push(progress) })).toBeUndefined();
+      const reported: [number, number][] = [];
+      expect(await attempt({ onProgress: (...progress) => reported.push(progress) })).toBeUndefined();
       const { size } = statSync(file);
-      expect(told.at(-1)).toEqual([size, size]);
+      expect(reported.at(-1)).toEqual([size, size]);
     });
 
     it('creates the data directory', async () => {

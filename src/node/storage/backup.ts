@@ -16,7 +16,7 @@ import { Connection, hasDatabase, removeDatabaseFile } from './database-file.js'
 import { DATABASE_FILE, DATA_FILES } from './data-files.js';
 
 /** Pages copied per step (4 MiB). Between steps the process can do other work, such as handling a signal. */
-const PAGES_A_STEP = 1_024;
+const PAGES_PER_STEP = 1_024;
 
 /**
  * Characters of the backup's name kept in the temporary name. A file name may have 255 bytes, each character takes up
@@ -96,7 +96,7 @@ async function copy(database: string, partial: string, options: BackupOptions): 
       progress({ totalPages, remainingPages }) {
         if (signal?.aborted) throw new BackupError('stopped: no backup was made');
         onProgress((totalPages - remainingPages) * pageBytes, totalPages * pageBytes);
-        return PAGES_A_STEP;
+        return PAGES_PER_STEP;
       },
     });
   } finally {

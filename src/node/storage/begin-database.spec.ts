@@ -75,18 +75,21 @@ describe('a missing or empty database file', () => {
     database.close();
   });
 
-  it.each([0, 1])('is reported as a lost chain, with the remedy, if a key shows that the node ran: %i bytes', (bytes) => {
-    const lost = ranBefore();
-    truncateSync(lost.file, bytes);
-    for (let time = 0; time < 2; time++) {
-      expect(lost.start).toThrow(DatabaseDamagedError);
-      expect(lost.start).toThrow(/^database \S+node\.db is damaged: it is empty, but .*node\.key shows/);
-      expect(lost.start).toThrow(/restore a backup with `minichain restore`, or delete the empty file/);
-    }
-    expect(statSync(lost.file).size).toBe(bytes);
-    rmSync(lost.file);
-    expect(lost.start()).toBe(false);
-  });
+  it.each([0, 1])(
+    'is reported as a lost chain, with the remedy, if a key shows that the node ran: %i bytes',
+    (bytes) => {
+      const lost = ranBefore();
+      truncateSync(lost.file, bytes);
+      for (let time = 0; time < 2; time++) {
+        expect(lost.start).toThrow(DatabaseDamagedError);
+        expect(lost.start).toThrow(/^database \S+node\.db is damaged: it is empty, but .*node\.key shows/);
+        expect(lost.start).toThrow(/restore a backup with `minichain restore`, or delete the empty file/);
+      }
+      expect(statSync(lost.file).size).toBe(bytes);
+      rmSync(lost.file);
+      expect(lost.start()).toBe(false);
+    },
+  );
 
   it.each(['empty', 'missing'])('is rejected if its WAL exists, which SQLite would delete: %s', (state) => {
     const lost = ranBefore({ kill: true });

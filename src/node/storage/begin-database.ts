@@ -21,17 +21,17 @@ export function beginDatabase(file: string, key: string, log: Logger): void {
   const state = isMissing ? 'it is missing' : 'it is empty';
   const again = 'and the node will fetch the chain from its peers again';
   if (hasContent(`${file}-wal`)) {
-    const wayOut = `put the file back, or restore a backup; or delete ${file}-wal${isMissing ? '' : ' and the empty file'}, ${again}`;
-    throw new DatabaseDamagedError(file, `${state}, but its write-ahead log ${file}-wal exists`, { wayOut });
+    const remedy = `put the file back, or restore a backup; or delete ${file}-wal${isMissing ? '' : ' and the empty file'}, ${again}`;
+    throw new DatabaseDamagedError(file, `${state}, but its write-ahead log ${file}-wal exists`, { remedy });
   }
   if (existsSync(`${file}.restore`)) {
-    const wayOut = `run \`minichain restore\` again, or delete ${file}.restore, ${again}`;
-    throw new DatabaseDamagedError(file, `${state}, since a restore did not finish`, { wayOut });
+    const remedy = `run \`minichain restore\` again, or delete ${file}.restore, ${again}`;
+    throw new DatabaseDamagedError(file, `${state}, since a restore did not finish`, { remedy });
   }
   if (!isMissing) {
     if (!existsSync(key)) return;
-    const wayOut = `restore a backup with \`minichain restore\`, or delete the empty file, ${again}`;
-    throw new DatabaseDamagedError(file, `${state}, but ${key} shows that this node has run before`, { wayOut });
+    const remedy = `restore a backup with \`minichain restore\`, or delete the empty file, ${again}`;
+    throw new DatabaseDamagedError(file, `${state}, but ${key} shows that this node has run before`, { remedy });
   }
   if (existsSync(key)) {
     log.warn(

@@ -3,23 +3,23 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
 import Sqlite from 'better-sqlite3';
-import type { CheckpointData } from './checkpointer.js';
+import type { WalWorkerData } from './checkpointer.js';
 
 /** Delay after an incomplete WAL checkpoint. Only part of the WAL can be copied while a reader still needs the rest. */
 const RETRY_MS = 500;
 
-const { file, settings } = workerData as CheckpointData;
+const { file, settings } = workerData as WalWorkerData;
 const database = new Sqlite(file, { fileMustExist: true, timeout: 0 });
 database.exec(settings);
 
 async function copy(): Promise<void> {
   // A PASSIVE WAL checkpoint never blocks writers.
-  if (!isWhole(database.pragma('wal_checkpoint(PASSIVE)'))) await wait(RETRY_MS);
+  if (!isComplete(database.pragma('wal_checkpoint(PASSIVE)'))) await wait(RETRY_MS);
   // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a thread, not a window
   parentPort!.postMessage('done');
 }
 
-function isWhole(result: unknown): boolean {
+function isComplete(result: unknown): boolean {
   const [{ busy, log, checkpointed }] = result as [{ busy: number; log: number; checkpointed: number }];
   return busy === 0 && log === checkpointed;
 }

@@ -21,14 +21,14 @@ const SMALL_PART = 1 / 16;
 const RETRY_MS = 5_000;
 
 /** The data passed to the worker thread, which cannot import any other file of this project. */
-export interface CheckpointData {
+export interface WalWorkerData {
   readonly file: string;
   /** SQL that configures the worker's connection. */
   readonly settings: string;
 }
 
 /** The length of the WAL in pages, and how many of those have been copied into the database. */
-interface LogState {
+interface WalState {
   readonly log: number;
   readonly checkpointed: number;
 }
@@ -38,7 +38,7 @@ interface LogState {
  * would block the event loop: a block of 10,000 entries leaves up to 40 MiB to copy, and a long-running reader leaves
  * even more.
  */
-export class Checkpointer {
+export class WalCheckpointer {
   #worker: Worker | undefined;
   #isCopying = false;
   #retryAtMs = -Infinity;
@@ -55,10 +55,10 @@ export class Checkpointer {
   }
 
   /** Starts a WAL checkpoint or truncates the WAL, if either is due. */
-  look(): void {
+  poll(): void {
     if (this.#isCopying || this.clock.monotonicMs() < this.#retryAtMs) return;
     try {
-      this.#look();
+      this.#poll();
     } catch (error) {
       this.#failed(error as Error);
     }
@@ -69,7 +69,7 @@ export class Checkpointer {
     await this.#worker?.terminate();
   }
 
-  #look(): void {
+  #poll(): void {
     const { log, checkpointed } = this.#state('NOOP');
     const rest = log - checkpointed;
     if (rest === 0) {
@@ -95,7 +95,7 @@ export class Checkpointer {
   #startWorker(): Worker {
     const extension = import.meta.url.slice(import.meta.url.lastIndexOf('.'));
     const url = new URL(`./checkpoint-worker${extension}`, import.meta.url);
-    const workerData: CheckpointData = { file: this.database.name, settings: FULL_SYNC };
+    const workerData: WalWorkerData = { file: this.database.name, settings: FULL_SYNC };
     const worker = new Worker(url, { workerData, name: 'checkpoint' })
       .on('message', () => (this.#isCopying = false))
       .on('error', (error) => {
@@ -111,8 +111,8 @@ export class Checkpointer {
    * Runs `wal_checkpoint` in the given mode. It does not wait for readers or writers, because the next poll tries
    * again.
    */
-  #state(mode: 'NOOP' | 'PASSIVE' | 'TRUNCATE'): LogState {
-    const [state] = this.database.pragma(`wal_checkpoint(${mode})`) as [LogState];
+  #state(mode: 'NOOP' | 'PASSIVE' | 'TRUNCATE'): WalState {
+    const [state] = this.database.pragma(`wal_checkpoint(${mode})`) as [WalState];
     return state;
   }
 

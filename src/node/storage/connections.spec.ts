@@ -17,7 +17,7 @@ import { restore } from './restore.js';
 const seen = vi.hoisted(() => ({
   connections: [] as { readonly name: string; readonly pragmas: () => unknown[] }[],
   onMessage: undefined as (() => void) | undefined,
-  answers: 0,
+  replies: 0,
   workerData: undefined as unknown,
 }));
 
@@ -51,7 +51,7 @@ vi.mock('node:worker_threads', async (importOriginal) => ({
   },
   parentPort: {
     on: (_event: string, listener: () => void) => (seen.onMessage = listener),
-    postMessage: () => seen.answers++,
+    postMessage: () => seen.replies++,
   },
 }));
 
@@ -65,7 +65,7 @@ describe('every connection to SQLite', () => {
     seen.workerData = { file: database.name, settings: FULL_SYNC };
     await import('./checkpoint-worker.js');
     seen.onMessage!();
-    await waitFor('the worker has copied the WAL', () => seen.answers > 0);
+    await waitFor('the worker has copied the WAL', () => seen.replies > 0);
     const file = join(other, 'copy.db');
     await backUp({ dataDir, file });
     database.close();

@@ -6,7 +6,7 @@ import { prepareFiles } from './database.js';
 import { DataDirUnusableError, prepareDataDir } from './data-dir.js';
 
 /** A hook that runs before each existsSync() call. */
-const before = vi.hoisted(() => ({ look: (_path: fs.PathLike): void => undefined }));
+const before = vi.hoisted(() => ({ check: (_path: fs.PathLike): void => undefined }));
 /** Paths that the mock treats as being on a read-only mount. */
 const readOnly = vi.hoisted(() => new Set<fs.PathLike>());
 
@@ -21,7 +21,7 @@ vi.mock('node:fs', async (importOriginal) => {
       real.accessSync(path, mode);
     },
     existsSync: (path: fs.PathLike): boolean => {
-      before.look(path);
+      before.check(path);
       return real.existsSync(path);
     },
   };
@@ -30,7 +30,7 @@ vi.mock('node:fs', async (importOriginal) => {
 describe('prepareDataDir', () => {
   it('tolerates another node creating a shared parent directory at the same time', () => {
     const parent = join(temporaryDirectory(), 'a', 'b');
-    before.look = (path) => {
+    before.check = (path) => {
       if (path === parent) fs.mkdirSync(parent, { recursive: true });
     };
     prepareDataDir(join(parent, 'node-1'), []);
@@ -38,7 +38,7 @@ describe('prepareDataDir', () => {
   });
 
   it('accepts a key that is a mounted secret, that is, a link to a file on a read-only file system', () => {
-    before.look = () => undefined;
+    before.check = () => undefined;
     const dataDir = temporaryDirectory();
     const key = join(dataDir, 'node.key');
     fs.mkdirSync(join(dataDir, '..data'));
@@ -50,7 +50,7 @@ describe('prepareDataDir', () => {
   });
 
   it('fails if the directory cannot be created', () => {
-    before.look = () => undefined;
+    before.check = () => undefined;
     expect(() => prepareDataDir('/proc/nope/node-1', [])).toThrow(DataDirUnusableError);
   });
 });

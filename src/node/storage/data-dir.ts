@@ -23,7 +23,7 @@ export function prepareDataDir(dataDir: string, files: readonly string[], readFi
   try {
     makeDirectory(dataDir);
   } catch (error) {
-    throw notMade(dataDir, error as NodeJS.ErrnoException);
+    throw creationError(dataDir, error as NodeJS.ErrnoException);
   }
   checkAccess(`data directory ${dataDir}`, dataDir, constants.R_OK | constants.W_OK | constants.X_OK);
   for (const name of files) checkFile('database file', join(dataDir, name), constants.R_OK | constants.W_OK);
@@ -41,7 +41,7 @@ function checkFile(kind: string, file: string, mode: number): void {
  * Rejects a dangling symbolic link. Such a link appears not to exist when followed, yet prevents creating a directory
  * in its place.
  */
-function checkLink(what: string, path: string, wayOut: string): void {
+function checkLink(what: string, path: string, remedy: string): void {
   if (existsSync(path)) return;
   let target: string;
   try {
@@ -49,10 +49,10 @@ function checkLink(what: string, path: string, wayOut: string): void {
   } catch {
     return;
   }
-  throw new DataDirUnusableError(`${what} ${path} is a symbolic link to ${target}, which does not exist: ${wayOut}`);
+  throw new DataDirUnusableError(`${what} ${path} is a symbolic link to ${target}, which does not exist: ${remedy}`);
 }
 
-function notMade(dataDir: string, { path = dataDir, code = '' }: NodeJS.ErrnoException): DataDirUnusableError {
+function creationError(dataDir: string, { path = dataDir, code = '' }: NodeJS.ErrnoException): DataDirUnusableError {
   if (code === 'EEXIST') return new DataDirUnusableError(`data directory ${dataDir} is not a directory: ${ELSEWHERE}`);
   const parent = dirname(resolve(path));
   const reasons: Readonly<Record<string, string>> = {

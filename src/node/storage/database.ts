@@ -14,7 +14,7 @@ import {
   DatabaseDamagedError,
   checkSchema,
   namingDamage,
-  namingObstacle,
+  translatingDiskErrors,
 } from './storage-errors.js';
 import { createOptionalTables } from './table-schema.js';
 
@@ -82,7 +82,7 @@ export function openDatabase(dataDir: string, log: Logger): Database {
   const file = join(directory, DATABASE_FILE);
   let database: LockedDatabase | undefined;
   try {
-    return namingObstacle(file, () =>
+    return translatingDiskErrors(file, () =>
       namingDamage(file, () => {
         beginDatabase(file, join(directory, NODE_KEY_FILE), log);
         database = new LockedDatabase(directory, lock);
@@ -136,9 +136,11 @@ export function openSpareDatabase(file: string, log: Logger): Database {
  */
 export function lockDirectory(dataDir: string): Database {
   const file = join(resolve(dataDir), LOCK_FILE);
-  const lock = namingObstacle(file, () => new Connection(file, { timeout: 0 }));
+  const lock = translatingDiskErrors(file, () => new Connection(file, { timeout: 0 }));
   try {
-    namingObstacle(file, () => namingDamage(file, () => lock.exec('BEGIN EXCLUSIVE'), 'delete it; it contains no data'));
+    translatingDiskErrors(file, () =>
+      namingDamage(file, () => lock.exec('BEGIN EXCLUSIVE'), 'delete it; it contains no data'),
+    );
     return lock;
   } catch (error) {
     lock.close();

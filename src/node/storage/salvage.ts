@@ -222,12 +222,12 @@ export class Salvage {
 
   /** Returns the table's highest key or, if that is unreadable, the maximum number of rows that fit into the file. */
   #highestKey(table: string, key: string, rowBytes: number): number {
-    const room = Math.ceil(this.#fileBytes / rowBytes);
+    const maxRows = Math.ceil(this.#fileBytes / rowBytes);
     try {
       return this.#pluck(`SELECT max(${key}) FROM ${table} NOT INDEXED`) ?? 0;
     } catch (error) {
       if (!isCorruption(error)) throw error;
-      return room;
+      return maxRows;
     }
   }
 

@@ -41,7 +41,7 @@ export class DatabaseTooNewError extends Error {
 }
 
 const REINDEX =
-  'run `minichain reindex` with this node\'s configuration: it rebuilds the database from what is still readable ' +
+  "run `minichain reindex` with this node's configuration: it rebuilds the database from what is still readable " +
   'and keeps the damaged file; lost blocks are fetched from peers again';
 
 /** A database file is corrupt. The message names the file and the remedy. */
@@ -52,9 +52,9 @@ export class DatabaseDamagedError extends Error {
   constructor(
     readonly file: string,
     readonly what: string,
-    { wayOut = REINDEX, ...options }: ErrorOptions & { wayOut?: string } = {},
+    { remedy = REINDEX, ...options }: ErrorOptions & { remedy?: string } = {},
   ) {
-    super(`database ${file} is damaged: ${what}. To recover: ${wayOut}`, options);
+    super(`database ${file} is damaged: ${what}. To recover: ${remedy}`, options);
   }
 }
 
@@ -101,7 +101,7 @@ export class DataDirLostError extends PassingFault {
  * Runs `open` and converts SQLite's disk and permission errors to a DatabaseUnusableError about `file`. Other errors
  * are rethrown.
  */
-export function namingObstacle<T>(file: string, open: () => T): T {
+export function translatingDiskErrors<T>(file: string, open: () => T): T {
   try {
     return open();
   } catch (error) {
@@ -123,7 +123,7 @@ export function isStorageFull(error: unknown): boolean {
  * Runs `read` and converts SQLite's corruption errors to a DatabaseDamagedError about `file`, and its locking errors to
  * a DatabaseBusyError. Other errors are rethrown.
  */
-export function namingDamage<T>(file: string, read: () => T, wayOut?: string): T {
+export function namingDamage<T>(file: string, read: () => T, remedy?: string): T {
   try {
     return read();
   } catch (error) {
@@ -134,7 +134,7 @@ export function namingDamage<T>(file: string, read: () => T, wayOut?: string): T
       throw new DatabaseDamagedError(
         file,
         error.message,
-        wayOut === undefined ? { cause: error } : { cause: error, wayOut },
+        remedy === undefined ? { cause: error } : { cause: error, remedy },
       );
     }
     throw error;

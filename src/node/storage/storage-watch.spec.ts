@@ -98,16 +98,19 @@ describe('a data directory', () => {
 });
 
 describe("another program's lock", () => {
-  it.each(['BEGIN IMMEDIATE', 'BEGIN EXCLUSIVE'])('(%s) is reported immediately, and writes succeed once it is released', (sql) => {
-    const other = new Sqlite(file());
-    other.exec(sql);
-    const startedMs = performance.now();
-    expect(() => insert('during')).toThrow(DatabaseBusyError);
-    expect(performance.now() - startedMs).toBeLessThan(1_000);
-    other.exec('ROLLBACK');
-    insert('after');
-    other.close();
-  });
+  it.each(['BEGIN IMMEDIATE', 'BEGIN EXCLUSIVE'])(
+    '(%s) is reported immediately, and writes succeed once it is released',
+    (sql) => {
+      const other = new Sqlite(file());
+      other.exec(sql);
+      const startedMs = performance.now();
+      expect(() => insert('during')).toThrow(DatabaseBusyError);
+      expect(performance.now() - startedMs).toBeLessThan(1_000);
+      other.exec('ROLLBACK');
+      insert('after');
+      other.close();
+    },
+  );
 });
 
 describe('the WAL', () => {

@@ -3,20 +3,20 @@ import { every, type Clock, type Timer } from '../common/clock.js';
 import { Faults } from '../common/faults.js';
 import type { Logger } from '../common/logger.js';
 import { CLOCK, LOGGER } from '../common/tokens.js';
-import { Checkpointer } from './checkpointer.js';
+import { WalCheckpointer } from './checkpointer.js';
 import { checkFiles, type Database } from './database.js';
 import { DATABASE } from './database-token.js';
 import { DATA_DIR_LOST, DataDirLostError } from './storage-errors.js';
 
-const LOOK_EVERY_MS = 1_000;
+const CHECK_FILES_EVERY_MS = 1_000;
 /** The WAL is polled often, because syncing full blocks adds 100 MiB per second to it. */
-const LOG_EVERY_MS = 100;
+const POLL_WAL_EVERY_MS = 100;
 
 /** Checks every second that the database files are still in place, and schedules WAL checkpoints. */
 @Injectable()
 export class StorageWatch implements OnApplicationBootstrap, BeforeApplicationShutdown {
   readonly #log: Logger;
-  readonly #checkpointer: Checkpointer;
+  readonly #walCheckpointer: WalCheckpointer;
   readonly #listeners = new Set<(problem: string | undefined) => void>();
   #problem: string | undefined;
   #timers: readonly Timer[] = [];
@@ -28,23 +28,23 @@ export class StorageWatch implements OnApplicationBootstrap, BeforeApplicationSh
     private readonly faults: Faults,
   ) {
     this.#log = log.child({ module: 'storage' });
-    this.#checkpointer = new Checkpointer(database, clock, faults.report);
+    this.#walCheckpointer = new WalCheckpointer(database, clock, faults.report);
   }
 
   onApplicationBootstrap(): void {
     if (this.database.memory) return;
-    this.#checkpointer.start();
+    this.#walCheckpointer.start();
     this.#timers = [
-      every(this.clock, LOOK_EVERY_MS, () => this.look()),
-      every(this.clock, LOG_EVERY_MS, () => {
-        if (this.#problem === undefined) this.#checkpointer.look();
+      every(this.clock, CHECK_FILES_EVERY_MS, () => this.look()),
+      every(this.clock, POLL_WAL_EVERY_MS, () => {
+        if (this.#problem === undefined) this.#walCheckpointer.poll();
       }),
     ];
   }
 
   async beforeApplicationShutdown(): Promise<void> {
     for (const timer of this.#timers) timer.cancel();
-    await this.#checkpointer.stop();
+    await this.#walCheckpointer.stop();
   }
 
   /** Calls `listener` with the problem when the data directory is lost, and with undefined when it is back. */

@@ -34,10 +34,10 @@ export function createTransact(database: Database): Transact {
       database.exec('PRAGMA synchronous = FULL');
     }
   };
-  let isLogNameSynced = false;
-  const syncLog = (): void => {
-    (isLogNameSynced ? syncContent : syncFile)(`${database.name}-wal`);
-    isLogNameSynced = true;
+  let isWalNameSynced = false;
+  const syncWal = (): void => {
+    (isWalNameSynced ? syncContent : syncFile)(`${database.name}-wal`);
+    isWalNameSynced = true;
   };
   const atOnce = (work: () => void): void => {
     const before = changes.get();
@@ -45,7 +45,7 @@ export function createTransact(database: Database): Transact {
     // SQLite syncs nothing for a commit without changes. The caller may still acknowledge data that an earlier 'soon'
     // commit wrote, so sync the WAL here. An UPDATE that rewrites the same values counts as a change but syncs nothing
     // either, so no statement may do that.
-    if (changes.get() === before && !database.memory) syncLog();
+    if (changes.get() === before && !database.memory) syncWal();
   };
   return (work, durability = 'at once') => {
     checkFiles(database);

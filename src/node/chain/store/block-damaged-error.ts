@@ -14,8 +14,10 @@ export class BlockDamagedError extends Error {
     what: string,
     { isMendable = true, ...options }: ErrorOptions & { isMendable?: boolean } = {},
   ) {
-    const wayOut = isMendable ? '' : '. It cannot be repaired while the node runs: stop the node and run `minichain reindex`';
-    super(`block ${node.height} (${node.hash}) in ${file} is damaged: ${what}${wayOut}`, options);
+    const remedy = isMendable
+      ? ''
+      : '. It cannot be repaired while the node runs: stop the node and run `minichain reindex`';
+    super(`block ${node.height} (${node.hash}) in ${file} is damaged: ${what}${remedy}`, options);
     this.isMendable = isMendable;
   }
 }

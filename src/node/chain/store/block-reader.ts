@@ -22,7 +22,7 @@ export interface LookedUp {
   readonly found: Set<Hash>;
 }
 
-const MAX_HOLDERS = 20_000;
+const MAX_CACHED_ENTRIES = 20_000;
 /** Number of ids per batch in an incremental lookup. */
 const LOOKUP_IDS = 100;
 /** Budget of block bytes that one lookup may read from disk. Reading 1 MiB takes about 5 ms on a busy machine. */
@@ -47,7 +47,7 @@ export class BlockReader {
    * Maps recently requested entry ids to the id of their block. It needs no invalidation, because stored blocks never
    * change.
    */
-  readonly #holders = new BoundedMap<Hash, number>(MAX_HOLDERS);
+  readonly #blockIdOfEntry = new BoundedMap<Hash, number>(MAX_CACHED_ENTRIES);
   readonly #damaged = new Map<BlockNode, BlockDamagedError>();
 
   constructor(
@@ -72,7 +72,7 @@ export class BlockReader {
 
   /** Returns the 80-byte headers, even of blocks whose bodies are corrupt. @throws BlockDamagedError */
   headers(nodes: readonly BlockNode[]): Buffer[] {
-    return this.#noting(() => this.store.loadHeaderBytes(nodes));
+    return this.#recordingCorruption(() => this.store.loadHeaderBytes(nodes));
   }
 
   /**
@@ -97,9 +97,9 @@ export class BlockReader {
     id: Hash,
     isWanted: (node: BlockNode) => boolean,
     nodes: Pick<ChainState, 'nodeById'> = this.state,
-    places = this.store.findPlaces([id]).get(id) ?? [],
+    locations = this.store.findPlaces([id]).get(id) ?? [],
   ): FoundTransaction | undefined {
-    for (const { blockId, offset } of places) {
+    for (const { blockId, offset } of locations) {
       const node = nodes.nodeById(blockId);
       if (node === undefined || !isWanted(node)) continue;
       const transaction = this.#guarded(node, () => this.store.loadTransaction(node, offset));
@@ -114,9 +114,9 @@ export class BlockReader {
    * BlockDamagedError
    */
   hasEntry(id: Hash, isWanted: (node: BlockNode) => boolean): boolean {
-    if (this.#isHeld(id, isWanted)) return true;
+    if (this.#isCachedInWantedBlock(id, isWanted)) return true;
     const found = this.findEntry(id, isWanted);
-    if (found !== undefined) this.#holders.set(id, found.node.id);
+    if (found !== undefined) this.#blockIdOfEntry.set(id, found.node.id);
     return found !== undefined;
   }
 
@@ -125,33 +125,33 @@ export class BlockReader {
    * read. The default budget suits one event-loop iteration. The first id is always looked up.
    * @throws BlockDamagedError
    */
-  lookUp(ids: readonly Hash[], isWanted: (node: BlockNode) => boolean, mostBytes = LOOKUP_BYTES): LookedUp {
+  lookUp(ids: readonly Hash[], isWanted: (node: BlockNode) => boolean, maxBytes = LOOKUP_BYTES): LookedUp {
     const found = new Set<Hash>();
     let read = 0;
-    for (const id of ids) if (this.#isHeld(id, isWanted)) found.add(id);
-    const places = this.store.findPlaces(ids.filter((id) => !found.has(id)));
+    for (const id of ids) if (this.#isCachedInWantedBlock(id, isWanted)) found.add(id);
+    const locations = this.store.findPlaces(ids.filter((id) => !found.has(id)));
     const unread = Map.groupBy(
-      [...places].flatMap(([id, all]) => all.map((place) => ({ id, ...place }))),
+      [...locations].flatMap(([id, all]) => all.map((location) => ({ id, ...location }))),
       ({ blockId }) => blockId,
     );
     for (const [count, id] of ids.entries()) {
-      for (const { blockId } of found.has(id) ? [] : (places.get(id) ?? [])) {
+      for (const { blockId } of found.has(id) ? [] : (locations.get(id) ?? [])) {
         const node = this.state.nodeById(blockId);
         const candidates = unread.get(blockId);
         if (node === undefined || candidates === undefined || !isWanted(node)) continue;
-        const isRead = this.store.bytesAtHand(node) === 0;
+        const isRead = this.store.cachedBytes(node) === 0;
         const weight = this.store.isChecked(node) ? 1 : FIRST_READ;
-        if (isRead && count > 0 && read >= mostBytes) return { count, found };
+        if (isRead && count > 0 && read >= maxBytes) return { count, found };
         // Check all of this block's candidates now. The ids may alternate between many blocks, which would otherwise be
         // read again for each id.
         for (const candidate of candidates) {
           const transaction = this.#guarded(node, () => this.store.loadTransaction(node, candidate.offset));
           if (transaction.id !== candidate.id) continue;
-          this.#holders.set(candidate.id, node.id);
+          this.#blockIdOfEntry.set(candidate.id, node.id);
           found.add(candidate.id);
         }
         unread.delete(blockId);
-        if (isRead) read += READ_BYTES + weight * this.store.bytesAtHand(node);
+        if (isRead) read += READ_BYTES + weight * this.store.cachedBytes(node);
         if (found.has(id)) break;
       }
     }
@@ -162,7 +162,7 @@ export class BlockReader {
    * Runs lookUp() for all ids, spread over as many event-loop iterations as needed. The first batch runs immediately.
    * @throws the abort reason of `caller` if it is aborted.
    */
-  async lookUpInTurns(
+  async lookUpIncrementally(
     ids: readonly Hash[],
     isWanted: (node: BlockNode) => boolean,
     turns: Turns,
@@ -179,14 +179,14 @@ export class BlockReader {
   }
 
   /** Overwrites a corrupt stored block with `block`, if possible. */
-  mend(block: Block): void {
+  repair(block: Block): void {
     const node = this.state.node(block.hash);
     if (node === undefined || this.#damaged.get(node)?.isMendable !== true) return;
     try {
-      this.store.transact(() => this.store.mendBlock(block, node));
+      this.store.transact(() => this.store.repairBlock(block, node));
     } catch (cause) {
       if (!(cause instanceof DatabaseDamagedError)) throw cause;
-      this.#note(new BlockDamagedError(node, this.store.file, cause.what, { cause, isMendable: false }));
+      this.#recordCorruption(new BlockDamagedError(node, this.store.file, cause.what, { cause, isMendable: false }));
       return;
     }
     this.#damaged.delete(node);
@@ -194,9 +194,9 @@ export class BlockReader {
   }
 
   /** Reports whether the cache alone shows that a wanted block contains the entry. */
-  #isHeld(id: Hash, isWanted: (node: BlockNode) => boolean): boolean {
-    const holder = this.#holders.get(id);
-    return holder !== undefined && isWanted(this.state.nodeById(holder)!);
+  #isCachedInWantedBlock(id: Hash, isWanted: (node: BlockNode) => boolean): boolean {
+    const blockId = this.#blockIdOfEntry.get(id);
+    return blockId !== undefined && isWanted(this.state.nodeById(blockId)!);
   }
 
   #read<T>(hash: Hash, load: (node: BlockNode) => T): T | undefined {
@@ -207,19 +207,19 @@ export class BlockReader {
   #guarded<T>(node: BlockNode, load: () => T): T {
     const known = this.#damaged.get(node);
     if (known !== undefined) throw known;
-    return this.#noting(load);
+    return this.#recordingCorruption(load);
   }
 
-  #noting<T>(load: () => T): T {
+  #recordingCorruption<T>(load: () => T): T {
     try {
       return load();
     } catch (error) {
-      if (error instanceof BlockDamagedError && !this.#damaged.has(error.node)) this.#note(error);
+      if (error instanceof BlockDamagedError && !this.#damaged.has(error.node)) this.#recordCorruption(error);
       throw error;
     }
   }
 
-  #note(error: BlockDamagedError): void {
+  #recordCorruption(error: BlockDamagedError): void {
     this.#damaged.set(error.node, error);
     this.events.damaged(error);
   }

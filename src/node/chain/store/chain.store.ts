@@ -20,7 +20,7 @@ import { BlockDamagedError } from './block-damaged-error.js';
 import { BodyCache } from './body-cache.js';
 import { Column } from './columns.js';
 import { EntryIndex, type LookAhead } from './entry-index.js';
-import type { EntryPlace } from './entry-rows.js';
+import type { EntryLocation } from './entry-rows.js';
 import { TreePageStore } from './tree-pages.store.js';
 import { VerdictStore } from './verdicts.store.js';
 
@@ -31,7 +31,7 @@ export type BlockLink = { readonly id: number; readonly hash: Hash } & Pick<
 >;
 
 /** Number of headers read per query while the chain is loaded. */
-const LINKS_AT_ONCE = 4_096;
+const LINKS_PER_READ = 4_096;
 
 /**
  * Stores blocks, the tip and the entry index in SQLite. All calls are synchronous, and writes must run inside
@@ -87,7 +87,7 @@ export class ChainStore {
   }
 
   /** Records the block as permanently invalid, within the open transaction if there is one. */
-  condemn(hash: Hash, code: RuleCode): void {
+  markInvalid(hash: Hash, code: RuleCode): void {
     const save = (): void => this.verdicts.save(hash, code);
     if (this.isInTransaction) save();
     else this.transact(save, 'soon');
@@ -107,9 +107,9 @@ export class ChainStore {
    * Yields the links of the stored blocks from `fromId` on, in order of arrival, so parents precede their children.
    * @param batchSize the number of rows read per query.
    */
-  *loadLinks(fromId = 0, atOnce = LINKS_AT_ONCE): Generator<BlockLink> {
+  *loadLinks(fromId = 0, batchSize = LINKS_PER_READ): Generator<BlockLink> {
     for (let next = fromId; ;) {
-      const rows = namingDamage(this.file, () => this.#statements.links.all(next, atOnce));
+      const rows = namingDamage(this.file, () => this.#statements.links.all(next, batchSize));
       for (const row of rows) {
         const header = Buffer.from(row.slice(0, 2 * HEADER_BYTES), 'hex');
         const id = Number(row.slice(2 * HEADER_BYTES));
@@ -122,7 +122,7 @@ export class ChainStore {
           bits: header.readUInt32LE(72),
         };
       }
-      if (rows.length < atOnce) return;
+      if (rows.length < batchSize) return;
     }
   }
 
@@ -148,19 +148,19 @@ export class ChainStore {
    * Overwrites a corrupt block with the correct bytes. @throws DatabaseDamagedError if its row is missing or cannot be
    * written because of corruption.
    */
-  mendBlock({ hash, bytes, transactions }: Block, { id }: BlockNode): void {
+  repairBlock({ hash, bytes, transactions }: Block, { id }: BlockNode): void {
     const body = bytes.subarray(HEADER_BYTES);
     this.#bodies.delete(id);
-    const { changes } = this.#statements.mendBlock.run(crc32(body), bytes.subarray(0, HEADER_BYTES), body, id);
+    const { changes } = this.#statements.repairBlock.run(crc32(body), bytes.subarray(0, HEADER_BYTES), body, id);
     if (changes === 0) throw new DatabaseDamagedError(this.file, `the row of block ${hash} is missing`);
-    this.#index.mended(id, transactions);
+    this.#index.repaired(id, transactions);
   }
 
   /**
    * Returns the candidate locations of these entries. Only 48 bits of each id are compared, so the caller must compare
    * the full id.
    */
-  findPlaces(ids: readonly Hash[]): ReadonlyMap<Hash, readonly EntryPlace[]> {
+  findPlaces(ids: readonly Hash[]): ReadonlyMap<Hash, readonly EntryLocation[]> {
     return this.#index.find(ids);
   }
 
@@ -185,8 +185,8 @@ export class ChainStore {
   }
 
   /** Writes buffered index rows until at most `maxWaiting` remain. @throws the same errors as transact(). */
-  finishIndex(most = 0): void {
-    while (this.#index.waiting > most) this.indexStep();
+  finishIndex(maxWaiting = 0): void {
+    while (this.#index.waiting > maxWaiting) this.indexStep();
   }
 
   /** The id of the last block up to which all entries are in the on-disk index. */
@@ -210,13 +210,16 @@ export class ChainStore {
   /** Reads the transaction at `offset` in the block's body. @throws BlockDamagedError */
   loadTransaction(node: BlockNode, offset: number): Transaction {
     const body = this.#loadBody(node);
-    return this.#naming(node, () => readTransaction(new ByteReader(body.subarray(offset), 'bad-txn-encoding')));
+    return this.#translatingErrors(node, () =>
+      readTransaction(new ByteReader(body.subarray(offset), 'bad-txn-encoding')),
+    );
   }
 
   /** Up to `length` bytes of a body, without any check of their integrity. @throws BlockDamagedError */
   loadUncheckedBytes(node: BlockNode, offset: number, length: number): Buffer {
     const cached = this.#bodies.get(node.id)?.subarray(offset, offset + length);
-    const bytes = cached ?? this.#naming(node, () => this.#statements.bodyPart.get(offset + 1, length, node.id));
+    const bytes =
+      cached ?? this.#translatingErrors(node, () => this.#statements.bodyPart.get(offset + 1, length, node.id));
     if (bytes === undefined) throw new BlockDamagedError(node, this.file, 'it is missing');
     return bytes ?? Buffer.alloc(0);
   }
@@ -230,19 +233,19 @@ export class ChainStore {
    * Returns the size of the block's body if it is cached, otherwise 0. loadTransaction() needs no disk read for a
    * cached body.
    */
-  bytesAtHand({ id }: BlockNode): number {
+  cachedBytes({ id }: BlockNode): number {
     return this.#bodies.bytesOf(id);
   }
 
   /** Returns the header and body. @throws BlockDamagedError if they differ from what was stored. */
   loadBlockBytes(node: BlockNode): Buffer {
-    const [bytes, bodyCrc] = this.#naming(node, () => this.#statements.block.get(node.id)) ?? [];
+    const [bytes, bodyCrc] = this.#translatingErrors(node, () => this.#statements.block.get(node.id)) ?? [];
     this.#checkHeader(node, bytes?.subarray(0, HEADER_BYTES));
     if (crc32(bytes!.subarray(HEADER_BYTES)) !== bodyCrc) {
       throw new BlockDamagedError(node, this.file, 'its body has another CRC-32');
     }
     if (!this.isChecked(node)) {
-      this.#naming(node, () => checkBody(bytes!));
+      this.#translatingErrors(node, () => checkBody(bytes!));
       this.#setChecked(node.id);
     }
     return bytes!;
@@ -262,10 +265,10 @@ export class ChainStore {
 
   /** Decodes the block's transactions lazily. @throws BlockDamagedError */
   *loadTransactions(node: BlockNode): Generator<Transaction, undefined> {
-    const block = this.#naming(node, () => openBlock(this.loadBlockBytes(node)));
+    const block = this.#translatingErrors(node, () => openBlock(this.loadBlockBytes(node)));
     const rest = block.transactions[Symbol.iterator]();
     for (;;) {
-      const next = this.#naming(node, () => rest.next());
+      const next = this.#translatingErrors(node, () => rest.next());
       if (next.done === true) return;
       yield next.value;
     }
@@ -273,7 +276,7 @@ export class ChainStore {
 
   #readable(node: BlockNode): Block | undefined {
     try {
-      return this.#naming(node, () => decodeBlock(this.loadBlockBytes(node)));
+      return this.#translatingErrors(node, () => decodeBlock(this.loadBlockBytes(node)));
     } catch (error) {
       if (error instanceof BlockDamagedError) return undefined;
       throw error;
@@ -303,7 +306,7 @@ export class ChainStore {
   #loadHeaderRun(nodes: readonly BlockNode[]): Buffer[] {
     const first = nodes[0]!;
     try {
-      const headers = this.#naming(first, () => this.#statements.headers.all(first.id, nodes.at(-1)!.id));
+      const headers = this.#translatingErrors(first, () => this.#statements.headers.all(first.id, nodes.at(-1)!.id));
       for (const [index, node] of nodes.entries()) this.#checkHeader(node, headers[index]);
       return headers;
     } catch (error) {
@@ -323,7 +326,7 @@ export class ChainStore {
    * Converts SQLite corruption errors and decoding errors to BlockDamagedError. The block was valid when it was stored,
    * so no peer is at fault.
    */
-  #naming<T>(node: BlockNode, read: () => T): T {
+  #translatingErrors<T>(node: BlockNode, read: () => T): T {
     try {
       return namingDamage(this.file, read);
     } catch (cause) {
@@ -347,7 +350,7 @@ function prepareStatements(database: Database) {
     insertBlock: database.prepare<[number, number, number, number, Buffer, Buffer]>(
       'INSERT INTO blocks (id, height, received_ms, body_crc, header, body) VALUES (?, ?, ?, ?, ?, ?)',
     ),
-    mendBlock: database.prepare<[number, Buffer, Buffer, number]>(
+    repairBlock: database.prepare<[number, Buffer, Buffer, number]>(
       'UPDATE blocks SET body_crc = ?, header = ?, body = ? WHERE id = ?',
     ),
     receivedMs: database.prepare<[number], number>('SELECT received_ms FROM blocks WHERE id = ?').pluck(),

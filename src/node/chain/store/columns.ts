@@ -22,7 +22,7 @@ export class Column {
 }
 
 /** Number of hashes in one chunk of a HashColumn. */
-export const HASHES_OF_CHUNK = 512;
+export const HASHES_PER_CHUNK = 512;
 
 /** Like Column, but for 32-byte hashes. */
 export class HashColumn {
@@ -30,20 +30,20 @@ export class HashColumn {
 
   /** Returns a view of the hash at `index`, which must have been set. */
   get(index: number): Buffer {
-    const start = (index % HASHES_OF_CHUNK) * HASH_BYTES;
-    return this.#chunks[Math.floor(index / HASHES_OF_CHUNK)]!.subarray(start, start + HASH_BYTES);
+    const start = (index % HASHES_PER_CHUNK) * HASH_BYTES;
+    return this.#chunks[Math.floor(index / HASHES_PER_CHUNK)]!.subarray(start, start + HASH_BYTES);
   }
 
   /** Returns the last four bytes of the hash. In a block hash in display order, these bytes are random. */
   keyOf(index: number): number {
-    const start = (index % HASHES_OF_CHUNK) * HASH_BYTES;
-    return this.#chunks[Math.floor(index / HASHES_OF_CHUNK)]!.readUInt32BE(start + HASH_BYTES - 4);
+    const start = (index % HASHES_PER_CHUNK) * HASH_BYTES;
+    return this.#chunks[Math.floor(index / HASHES_PER_CHUNK)]!.readUInt32BE(start + HASH_BYTES - 4);
   }
 
   set(index: number, hash: Uint8Array): void {
-    const chunk = Math.floor(index / HASHES_OF_CHUNK);
-    while (this.#chunks.length <= chunk) this.#chunks.push(Buffer.alloc(HASHES_OF_CHUNK * HASH_BYTES));
-    this.#chunks[chunk]!.set(hash, (index % HASHES_OF_CHUNK) * HASH_BYTES);
+    const chunk = Math.floor(index / HASHES_PER_CHUNK);
+    while (this.#chunks.length <= chunk) this.#chunks.push(Buffer.alloc(HASHES_PER_CHUNK * HASH_BYTES));
+    this.#chunks[chunk]!.set(hash, (index % HASHES_PER_CHUNK) * HASH_BYTES);
   }
 
   /** Returns the live buffer of the hashes from index number * HASHES_PER_CHUNK on. It is not a copy. */
@@ -57,15 +57,15 @@ export class HashColumn {
   }
 }
 
-const PARTS = 256;
-const FIRST_PLACES = 16;
+const SHARDS = 256;
+const INITIAL_SLOTS = 16;
 
 /**
  * A hash table of positive integers with random 32-bit keys, at about six bytes per value. Several values may share a
  * key. The table has 256 shards that grow at different times, so that no single insertion is slow.
  */
 export class KeyIndex {
-  readonly #parts: { count: number; places: Uint32Array }[];
+  readonly #shards: { count: number; slots: Uint32Array }[];
 
   /**
    * @param keyOf returns the key of a value.
@@ -76,38 +76,38 @@ export class KeyIndex {
     private readonly keyOf: (value: number) => number,
     expected = 0,
   ) {
-    const places = Math.max(FIRST_PLACES, 2 ** Math.ceil(Math.log2((expected / PARTS) * 1.5)));
-    this.#parts = Array.from({ length: PARTS }, () => ({ count: 0, places: new Uint32Array(places) }));
+    const slots = Math.max(INITIAL_SLOTS, 2 ** Math.ceil(Math.log2((expected / SHARDS) * 1.5)));
+    this.#shards = Array.from({ length: SHARDS }, () => ({ count: 0, slots: new Uint32Array(slots) }));
   }
 
   add(value: number): void {
     const key = this.keyOf(value);
-    const part = this.#parts[key % PARTS]!;
-    if (part.count * 4 >= part.places.length * 3) {
-      const old = part.places;
-      part.places = new Uint32Array(old.length * 2);
-      for (const each of old) if (each !== 0) put(part.places, this.keyOf(each), each);
+    const shard = this.#shards[key % SHARDS]!;
+    if (shard.count * 4 >= shard.slots.length * 3) {
+      const old = shard.slots;
+      shard.slots = new Uint32Array(old.length * 2);
+      for (const each of old) if (each !== 0) put(shard.slots, this.keyOf(each), each);
     }
-    put(part.places, key, value);
-    part.count += 1;
+    put(shard.slots, key, value);
+    shard.count += 1;
   }
 
   /** Returns the first value under this key that `matches` accepts. */
-  find(key: number, isIt: (value: number) => boolean): number | undefined {
-    const { places } = this.#parts[key % PARTS]!;
-    for (let at = placeOf(key, places); places[at] !== 0; at = (at + 1) % places.length) {
-      if (isIt(places[at]!)) return places[at];
+  find(key: number, matches: (value: number) => boolean): number | undefined {
+    const { slots } = this.#shards[key % SHARDS]!;
+    for (let at = slotOf(key, slots); slots[at] !== 0; at = (at + 1) % slots.length) {
+      if (matches(slots[at]!)) return slots[at];
     }
     return undefined;
   }
 }
 
-function placeOf(key: number, places: Uint32Array): number {
-  return (key >>> 8) % places.length;
+function slotOf(key: number, slots: Uint32Array): number {
+  return (key >>> 8) % slots.length;
 }
 
-function put(places: Uint32Array, key: number, value: number): void {
-  let at = placeOf(key, places);
-  while (places[at] !== 0) at = (at + 1) % places.length;
-  places[at] = value;
+function put(slots: Uint32Array, key: number, value: number): void {
+  let at = slotOf(key, slots);
+  while (slots[at] !== 0) at = (at + 1) % slots.length;
+  slots[at] = value;
 }

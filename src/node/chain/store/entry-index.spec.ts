@@ -30,7 +30,7 @@ const entriesOf = ({ transactions }: Block): Entry[] => transactions.filter(isEn
 const idsOf = (block: Block): string[] => entriesOf(block).map(({ id }) => id);
 
 /** A clock whose 0 ms timers run one at a time on demand, like event-loop iterations. */
-class TurnClock extends VirtualClock {
+class SteppingClock extends VirtualClock {
   #waiting: (() => void)[] = [];
 
   override after(delayMs: number, run: () => void): Timer {
@@ -40,7 +40,7 @@ class TurnClock extends VirtualClock {
   }
 
   /** Runs the next 0 ms timer. Returns false if there is none. */
-  turn(): boolean {
+  runNext(): boolean {
     const run = this.#waiting.shift();
     run?.();
     return run !== undefined;
@@ -49,12 +49,12 @@ class TurnClock extends VirtualClock {
 
 describe('the entry index', () => {
   let dataDir: string;
-  let clock: TurnClock;
+  let clock: SteppingClock;
   let node: TestChain;
 
   beforeEach(() => {
     dataDir = temporaryDirectory();
-    clock = new TurnClock();
+    clock = new SteppingClock();
     node = openChain({ dataDir, clock });
   });
   afterEach(() => node.close());
@@ -62,14 +62,14 @@ describe('the entry index', () => {
   const rows = (): unknown => node.database.prepare('SELECT count(*) FROM entries').pluck().get();
   const restartAfterCrash = (): void => {
     node.database.close();
-    clock = new TurnClock();
+    clock = new SteppingClock();
     node = openChain({ dataDir, clock });
   };
   /** Mines a block on the tip. */
   const next = (entries: readonly (string | Entry)[]): Block => mineOn(node.chain.tip, entries);
   const many = (name: string): string[] => Array.from({ length: MANY }, (_, index) => `${name} ${index}`);
-  const allTurns = (): void => {
-    while (clock.turn());
+  const runAll = (): void => {
+    while (clock.runNext());
   };
 
   /** Accepts enough blocks to trigger a flush in the following iterations. */
@@ -86,9 +86,9 @@ describe('the entry index', () => {
     for (let written = 0; written < ids.length; written = Math.min(ids.length, written + STEP)) {
       expect(rows()).toBe(written);
       expect(node.chain.hasTransactions(ids).size).toBe(ids.length);
-      clock.turn();
+      clock.runNext();
     }
-    expect([rows(), clock.turn()]).toEqual([ids.length, false]);
+    expect([rows(), clock.runNext()]).toEqual([ids.length, false]);
     expect(node.chain.hasTransactions(ids).size).toBe(ids.length);
   });
 
@@ -100,13 +100,13 @@ describe('the entry index', () => {
 
   it('recovers unwritten rows after a crash, before or during a flush', () => {
     const ids = acceptEnough().flatMap(idsOf);
-    for (const turns of [0, 3]) {
-      for (let turn = 0; turn < turns; turn++) clock.turn();
+    for (const stepCount of [0, 3]) {
+      for (let runNext = 0; runNext < stepCount; runNext++) clock.runNext();
       restartAfterCrash();
-      expect(rows()).toBe(turns * STEP);
+      expect(rows()).toBe(stepCount * STEP);
       expect(node.chain.hasTransactions(ids).size).toBe(ids.length);
     }
-    allTurns();
+    runAll();
     expect(rows()).toBe(ids.length);
   });
 
@@ -158,11 +158,11 @@ describe('the entry index', () => {
   it('writes rows after a minute, however few they are', async () => {
     accept(node.chain, next(['a']));
     accept(node.chain, next(['b']));
-    allTurns();
+    runAll();
     await clock.advance(59_000);
     expect(rows()).toBe(0);
     await clock.advance(1_000);
-    allTurns();
+    runAll();
     expect(rows()).toBe(2);
   });
 
@@ -170,13 +170,13 @@ describe('the entry index', () => {
     const ids = acceptEnough().flatMap(idsOf);
     const other = new Sqlite(join(dataDir, DATABASE_FILE));
     other.exec('BEGIN IMMEDIATE');
-    allTurns();
+    runAll();
     await clock.advance(500);
     expect(rows()).toBe(0);
     other.exec('ROLLBACK');
     other.close();
     await clock.advance(1_000);
-    allTurns();
+    runAll();
     expect(rows()).toBe(ids.length);
   });
 
@@ -188,10 +188,10 @@ describe('the entry index', () => {
     file.exec('UPDATE blocks SET body = zeroblob(length(body)) WHERE id = (SELECT max(id) FROM blocks)');
     file.close();
     node = openChain({ dataDir, clock });
-    const stranger = entry('elsewhere');
-    expect(() => node.chain.hasTransaction(stranger.id)).toThrow(BlockDamagedError);
+    const unknown = entry('elsewhere');
+    expect(() => node.chain.hasTransaction(unknown.id)).toThrow(BlockDamagedError);
     node.chain.mend(node.chain.verify(block));
-    expect(node.chain.hasTransaction(stranger.id)).toBe(false);
+    expect(node.chain.hasTransaction(unknown.id)).toBe(false);
     expect(node.chain.hasTransactions(idsOf(block)).size).toBe(MANY);
     node.chain.finishIndex();
     expect(rows()).toBe(MANY);
@@ -201,7 +201,8 @@ describe('the entry index', () => {
     /** Verifies the block and runs `lookUps` steps of looking up its entries. */
     const lookingUp = (block: Block, lookUps: number): Steps<VerifiedBlock> => {
       const steps = node.chain.verifyInSteps(block);
-      for (let step = 0; step < 2 + lookUps; step++) if (steps.next().done === true) throw new Error('verification finished early');
+      for (let step = 0; step < 2 + lookUps; step++)
+        if (steps.next().done === true) throw new Error('verification finished early');
       return steps;
     };
 
@@ -246,7 +247,7 @@ describe('the entry index', () => {
         acceptBatch(node.chain, [block]);
         const { hash } = block;
         for (const id of idsOf(block)) known.push({ id, isActive: () => node.chain.isActive(node.chain.node(hash)!) });
-      } else if (dice < 0.9) clock.turn();
+      } else if (dice < 0.9) clock.runNext();
       else restartAfterCrash();
       const ids = known.map(({ id }) => id);
       const active = known.filter(({ isActive }) => isActive()).map(({ id }) => id);

@@ -8,11 +8,11 @@ import {
   WaitingRows,
   append,
   eachRow,
-  firstOf,
+  lowerBound,
   inOrder,
   prefixOf,
-  toPlace,
-  type EntryPlace,
+  unpackLocation,
+  type EntryLocation,
   type Rows,
 } from './entry-rows.js';
 
@@ -83,9 +83,9 @@ export class EntryIndex {
   /** Adds the entries of a block, within the transaction that stores it. */
   add(blockId: number, transactions: readonly Transaction[]): void {
     const others = this.#othersThan(transactions);
-    eachRow(blockId, transactions, (prefix, place) => {
-      this.#waiting.add(prefix, place);
-      for (const ahead of others) ahead.see(prefix, place);
+    eachRow(blockId, transactions, (prefix, location) => {
+      this.#waiting.add(prefix, location);
+      for (const ahead of others) ahead.observe(prefix, location);
     });
     this.#uncommitted.push({ blockId, transactions });
   }
@@ -100,7 +100,7 @@ export class EntryIndex {
   /** Removes the rows of a transaction that failed. After a restart, other blocks may reuse its block ids. */
   rolledBack(): void {
     for (const { blockId, transactions } of this.#uncommitted) {
-      eachRow(blockId, transactions, (prefix, place) => this.#waiting.remove(prefix, place));
+      eachRow(blockId, transactions, (prefix, location) => this.#waiting.remove(prefix, location));
     }
     this.#uncommitted = [];
   }
@@ -109,8 +109,8 @@ export class EntryIndex {
   writeStep(transact: (write: () => void) => void): void {
     const flush = (this.#flush ??= this.#beginFlush());
     const { rows, written } = flush;
-    const end = Math.min(rows.places.length, written + STEP_ROWS);
-    const isLast = end === rows.places.length;
+    const end = Math.min(rows.locations.length, written + STEP_ROWS);
+    const isLast = end === rows.locations.length;
     transact(() => {
       this.#write(rows, written, end);
       if (isLast) this.#statements.saveIndexed.run(INDEXED_KEY, flush.upToBlock);
@@ -132,11 +132,11 @@ export class EntryIndex {
     this.#lastBlock = Math.max(this.#lastBlock, blockId);
     this.#blocks += 1;
     if (transactions === undefined) this.#unreadable.add(blockId);
-    else eachRow(blockId, transactions, (prefix, place) => this.#waiting.add(prefix, place));
+    else eachRow(blockId, transactions, (prefix, location) => this.#waiting.add(prefix, location));
   }
 
   /** Indexes a block that was unreadable and has been repaired. */
-  mended(blockId: number, transactions: readonly Transaction[]): void {
+  repaired(blockId: number, transactions: readonly Transaction[]): void {
     if (this.#unreadable.delete(blockId)) this.restore(blockId, transactions);
   }
 
@@ -144,12 +144,12 @@ export class EntryIndex {
    * Returns the candidate locations of these entries. Only 48 bits of each id are compared, so the caller must compare
    * the full id.
    */
-  find(ids: readonly Hash[]): Map<Hash, EntryPlace[]> {
-    const found = new Map<Hash, EntryPlace[]>();
+  find(ids: readonly Hash[]): Map<Hash, EntryLocation[]> {
+    const found = new Map<Hash, EntryLocation[]>();
     const find = (): void => {
       for (const id of ids) {
-        const places = this.#placesOf(prefixOf(id));
-        if (places.length > 0) found.set(id, places.map(toPlace));
+        const locations = this.#locationsOf(prefixOf(id));
+        if (locations.length > 0) found.set(id, locations.map(unpackLocation));
       }
     };
     if (ids.length > 1) this.#readTogether(find);
@@ -157,12 +157,12 @@ export class EntryIndex {
     return found;
   }
 
-  #placesOf(prefix: number): number[] {
-    const places = this.#statements.placesOf.all(prefix);
-    this.#flush?.waiting.addTo(places, prefix);
-    this.#waiting.addTo(places, prefix);
-    for (const blockId of this.#unreadable) places.push(blockId * OFFSETS);
-    return places;
+  #locationsOf(prefix: number): number[] {
+    const locations = this.#statements.locationsOf.all(prefix);
+    this.#flush?.waiting.addTo(locations, prefix);
+    this.#waiting.addTo(locations, prefix);
+    for (const blockId of this.#unreadable) locations.push(blockId * OFFSETS);
+    return locations;
   }
 
   /** Starts looking up the entries of a block that is about to be stored. */
@@ -195,13 +195,13 @@ export class EntryIndex {
     return { waiting, rows: waiting.inOrder(), upToBlock, written: 0 };
   }
 
-  #write({ prefixes, places }: Rows, start: number, end: number): void {
+  #write({ prefixes, locations }: Rows, start: number, end: number): void {
     let row = start;
     for (; row + BULK <= end; row += BULK) {
-      const many = Array.from({ length: BULK }, (_, index) => [prefixes[row + index]!, places[row + index]!]);
+      const many = Array.from({ length: BULK }, (_, index) => [prefixes[row + index]!, locations[row + index]!]);
       this.#statements.insertMany.run(...many.flat());
     }
-    for (; row < end; row++) this.#statements.insertOne.run(prefixes[row]!, places[row]!);
+    for (; row < end; row++) this.#statements.insertOne.run(prefixes[row]!, locations[row]!);
   }
 }
 
@@ -210,7 +210,7 @@ export class EntryIndex {
  * is kept up to date as other blocks are stored in the meantime.
  */
 export class LookAhead {
-  readonly #places = new Map<Hash, EntryPlace[]>();
+  readonly #locations = new Map<Hash, EntryLocation[]>();
   /** The block's transaction ids, sorted by prefix. */
   readonly #ids: readonly Hash[];
   readonly #prefixes: Float64Array;
@@ -218,7 +218,7 @@ export class LookAhead {
 
   constructor(
     readonly transactions: readonly Transaction[],
-    private readonly find: (ids: readonly Hash[]) => ReadonlyMap<Hash, readonly EntryPlace[]>,
+    private readonly find: (ids: readonly Hash[]) => ReadonlyMap<Hash, readonly EntryLocation[]>,
   ) {
     const { order, prefixes } = inOrder(transactions);
     this.#ids = order.map((index) => transactions[index]!.id);
@@ -230,14 +230,15 @@ export class LookAhead {
   }
 
   /** The candidate locations found so far, by entry id. */
-  get places(): ReadonlyMap<Hash, readonly EntryPlace[]> {
-    return this.#places;
+  get locations(): ReadonlyMap<Hash, readonly EntryLocation[]> {
+    return this.#locations;
   }
 
   step(): void {
     const part = this.#ids.slice(this.#done, this.#done + LOOKUP_IDS);
     this.#done += LOOKUP_IDS;
-    for (const [id, places] of this.find(part)) for (const place of places) append(this.#places, id, place);
+    for (const [id, locations] of this.find(part))
+      for (const location of locations) append(this.#locations, id, location);
   }
 
   /**
@@ -249,9 +250,9 @@ export class LookAhead {
   }
 
   /** Records an entry of another block that is being stored. */
-  see(prefix: number, place: number): void {
-    let at = firstOf(this.#prefixes, prefix);
-    for (; this.#prefixes[at] === prefix; at++) append(this.#places, this.#ids[at]!, toPlace(place));
+  observe(prefix: number, location: number): void {
+    let at = lowerBound(this.#prefixes, prefix);
+    for (; this.#prefixes[at] === prefix; at++) append(this.#locations, this.#ids[at]!, unpackLocation(location));
   }
 }
 
@@ -261,7 +262,7 @@ function prepareStatements(database: Database) {
   return {
     insertOne: database.prepare<[number, number]>(`${insert} (?, ?)`),
     insertMany: database.prepare<number[]>(`${insert} ${Array(BULK).fill('(?, ?)').join(', ')}`),
-    placesOf: database.prepare<[number], number>('SELECT place FROM entries WHERE prefix = ?').pluck(),
+    locationsOf: database.prepare<[number], number>('SELECT place FROM entries WHERE prefix = ?').pluck(),
     indexed: database.prepare<[string], number>('SELECT value FROM meta WHERE key = ?').pluck(),
     saveIndexed: database.prepare<[string, number]>('REPLACE INTO meta (key, value) VALUES (?, ?)'),
   };

@@ -2,7 +2,7 @@ import { varintLength, type Hash } from '../../../consensus/codec.js';
 import { isEntry, type Transaction } from '../../../consensus/transaction.js';
 
 /** The location of an entry among all stored blocks. */
-export interface EntryPlace {
+export interface EntryLocation {
   readonly blockId: number;
   /** Byte offset from the start of the block's body. */
   readonly offset: number;
@@ -15,7 +15,7 @@ export interface EntryPlace {
  */
 export interface Rows {
   readonly prefixes: Float64Array;
-  readonly places: Float64Array;
+  readonly locations: Float64Array;
 }
 
 /**
@@ -30,47 +30,47 @@ const PREFIX_DIGITS = 12;
  * a list.
  */
 export class WaitingRows {
-  readonly #places = new Map<number, number>();
+  readonly #locations = new Map<number, number>();
   readonly #more = new Map<number, number[]>();
   size = 0;
 
-  add(prefix: number, place: number): void {
-    if (this.#places.has(prefix)) append(this.#more, prefix, place);
-    else this.#places.set(prefix, place);
+  add(prefix: number, location: number): void {
+    if (this.#locations.has(prefix)) append(this.#more, prefix, location);
+    else this.#locations.set(prefix, location);
     this.size += 1;
   }
 
-  remove(prefix: number, place: number): void {
-    const [first, ...more] = this.#placesOf(prefix).filter((other) => other !== place);
-    this.#places.delete(prefix);
+  remove(prefix: number, location: number): void {
+    const [first, ...more] = this.#locationsOf(prefix).filter((other) => other !== location);
+    this.#locations.delete(prefix);
     this.#more.delete(prefix);
-    if (first !== undefined) this.#places.set(prefix, first);
+    if (first !== undefined) this.#locations.set(prefix, first);
     if (more.length > 0) this.#more.set(prefix, more);
     this.size -= 1;
   }
 
   /** Appends the locations of `prefix` to `locations`. */
-  addTo(places: number[], prefix: number): void {
-    const first = this.#places.get(prefix);
-    if (first !== undefined) places.push(first, ...(this.#more.get(prefix) ?? []));
+  addTo(locations: number[], prefix: number): void {
+    const first = this.#locations.get(prefix);
+    if (first !== undefined) locations.push(first, ...(this.#more.get(prefix) ?? []));
   }
 
   inOrder(): Rows {
-    const prefixes = Float64Array.from(this.#places.keys()).sort();
+    const prefixes = Float64Array.from(this.#locations.keys()).sort();
     const all = new Float64Array(this.size);
-    const places = new Float64Array(this.size);
+    const locations = new Float64Array(this.size);
     let row = 0;
     for (const prefix of prefixes) {
-      for (const place of this.#placesOf(prefix)) {
+      for (const location of this.#locationsOf(prefix)) {
         all[row] = prefix;
-        places[row++] = place;
+        locations[row++] = location;
       }
     }
-    return { prefixes: all, places };
+    return { prefixes: all, locations };
   }
 
-  #placesOf(prefix: number): number[] {
-    const first = this.#places.get(prefix);
+  #locationsOf(prefix: number): number[] {
+    const first = this.#locations.get(prefix);
     return first === undefined ? [] : [first, ...(this.#more.get(prefix) ?? [])];
   }
 }
@@ -86,12 +86,12 @@ export function append<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
 export function eachRow(
   blockId: number,
   transactions: readonly Transaction[],
-  take: (prefix: number, place: number) => void,
+  visit: (prefix: number, location: number) => void,
 ): void {
-  let place = blockId * OFFSETS + varintLength(transactions.length);
+  let location = blockId * OFFSETS + varintLength(transactions.length);
   for (const transaction of transactions) {
-    if (isEntry(transaction)) take(prefixOf(transaction.id), place);
-    place += transaction.bytes.length;
+    if (isEntry(transaction)) visit(prefixOf(transaction.id), location);
+    location += transaction.bytes.length;
   }
 }
 
@@ -103,7 +103,7 @@ export function inOrder(transactions: readonly Transaction[]): { order: number[]
 }
 
 /** Returns the index of the first element of the sorted `prefixes` that is not less than `prefix`. */
-export function firstOf(prefixes: Float64Array, prefix: number): number {
+export function lowerBound(prefixes: Float64Array, prefix: number): number {
   let low = 0;
   for (let high = prefixes.length; low < high;) {
     const middle = (low + high) >>> 1;
@@ -118,6 +118,6 @@ export function prefixOf(id: Hash): number {
   return Number.parseInt(id.slice(-PREFIX_DIGITS), 16);
 }
 
-export function toPlace(place: number): EntryPlace {
-  return { blockId: Math.floor(place / OFFSETS), offset: place % OFFSETS };
+export function unpackLocation(location: number): EntryLocation {
+  return { blockId: Math.floor(location / OFFSETS), offset: location % OFFSETS };
 }

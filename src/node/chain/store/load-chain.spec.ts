@@ -167,20 +167,20 @@ describe('a mismatched data directory', () => {
       accept(chain, mineOn(chain.tip));
       return chain.tip.hash;
     });
-    const checkpointAt = (height: number, hash: string): TestChainOptions => ({
+    const pinnedAt = (height: number, hash: string): TestChainOptions => ({
       dataDir,
       params: createParams({ network: 'test', difficulty: 0, checkpoints: new Map([[height, hash]]) }),
     });
-    expect(() => within(checkpointAt(1, 'ab'.repeat(32)), () => 0)).toThrow(CheckpointConflictError);
-    within(checkpointAt(1, found), ({ chain }) => expect(chain.tip.hash).toBe(found));
-    within(checkpointAt(2, 'ab'.repeat(32)), ({ chain }) => expect(chain.tip.hash).toBe(found));
+    expect(() => within(pinnedAt(1, 'ab'.repeat(32)), () => 0)).toThrow(CheckpointConflictError);
+    within(pinnedAt(1, found), ({ chain }) => expect(chain.tip.hash).toBe(found));
+    within(pinnedAt(2, 'ab'.repeat(32)), ({ chain }) => expect(chain.tip.hash).toBe(found));
   });
 
   it.each([
     ['a block in the middle is gone', 'DELETE FROM blocks WHERE height = 2'],
     ['the tip is gone', 'DELETE FROM blocks WHERE id = (SELECT block_id FROM chain_tip)'],
     ['the tip is marked as another block', 'UPDATE chain_tip SET block_id = 2'],
-    ['the tip\'s hash is wrong', `UPDATE chain_tip SET hash = x'00'`],
+    ["the tip's hash is wrong", `UPDATE chain_tip SET hash = x'00'`],
     ['there are blocks and no tip', 'DELETE FROM chain_tip'],
     ['a bit of a header flipped', changedHeader('height = 2')],
     ['a bit of the header of the tip flipped', changedHeader('id = (SELECT block_id FROM chain_tip)')],

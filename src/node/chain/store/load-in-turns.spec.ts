@@ -31,46 +31,46 @@ describe('loading a long chain', () => {
   it('reports each phase, yields to the event loop, and signals the end', async () => {
     // The clock advances by 30 ms each time it is read.
     vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 30));
-    const told: (string | undefined)[] = [];
-    let turns = 0;
+    const reported: (string | undefined)[] = [];
+    let iterations = 0;
     const count = (): void => {
-      turns++;
-      if (told.at(-1) !== undefined || told.length === 0) setImmediate(count);
+      iterations++;
+      if (reported.at(-1) !== undefined || reported.length === 0) setImmediate(count);
     };
     setImmediate(count);
-    const { state } = await loadChainInTurns(database, easyParams, 0, (text) => told.push(text));
+    const { state } = await loadChainInTurns(database, easyParams, 0, (text) => reported.push(text));
     expect(state.tip.height).toBe(9);
-    expect(told).toEqual([
+    expect(reported).toEqual([
       'Loading the chain: headers 50 %, 5 of 10 blocks',
       'Loading the chain: headers 90 %, 9 of 10 blocks',
       'Loading the chain: entries 30 %, 3 of 10 blocks',
       'Loading the chain: entries 70 %, 7 of 10 blocks',
       undefined,
     ]);
-    expect(turns).toBeGreaterThanOrEqual(4);
+    expect(iterations).toBeGreaterThanOrEqual(4);
   });
 
   it('can be aborted and started again', async () => {
     vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 30));
     const stop = new AbortController();
-    const told: (string | undefined)[] = [];
+    const reported: (string | undefined)[] = [];
     const report = untilAborted(stop.signal, (text) => {
-      told.push(text);
+      reported.push(text);
       stop.abort();
     });
     await expect(loadChainInTurns(database, easyParams, 0, report)).rejects.toThrow('aborted');
-    expect(told).toEqual(['Loading the chain: headers 50 %, 5 of 10 blocks', undefined]);
+    expect(reported).toEqual(['Loading the chain: headers 50 %, 5 of 10 blocks', undefined]);
     const { state } = await loadChainInTurns(database, easyParams, 0, () => undefined);
     expect(state.tip.height).toBe(9);
   });
 
   it('signals only the end if it finishes quickly, even on failure', async () => {
-    const told: (string | undefined)[] = [];
-    await loadChainInTurns(database, easyParams, 0, (text) => told.push(text));
+    const reported: (string | undefined)[] = [];
+    await loadChainInTurns(database, easyParams, 0, (text) => reported.push(text));
     const other = createParams({ network: 'other', difficulty: 0 });
-    const failing = loadChainInTurns(database, other, 0, (text) => told.push(text));
+    const failing = loadChainInTurns(database, other, 0, (text) => reported.push(text));
     await expect(failing).rejects.toThrow(WrongNetworkError);
-    expect(told).toEqual([undefined, undefined]);
+    expect(reported).toEqual([undefined, undefined]);
   });
 });
 

@@ -14,7 +14,7 @@ export const STORED_CHAIN = Symbol('StoredChain');
  */
 export type LoadingReport = (text: string | undefined) => unknown;
 
-const TURN_MS = 100;
+const SLICE_MS = 100;
 /** A load that finishes within this time logs nothing. */
 const QUIET_MS = 2_000;
 const LOG_EVERY_MS = 10_000;
@@ -28,13 +28,13 @@ export async function loadChainInTurns(
 ): Promise<StoredChain> {
   const loading = chainLoading(database, params, nowMs);
   try {
-    for (let endMs = performance.now() + TURN_MS; ;) {
+    for (let endMs = performance.now() + SLICE_MS; ;) {
       const { done, value } = loading.next();
       if (done === true) return value;
       if (performance.now() < endMs) continue;
       report(describe(value));
       await nextTurn();
-      endMs = performance.now() + TURN_MS;
+      endMs = performance.now() + SLICE_MS;
     }
   } finally {
     await report(undefined);

@@ -4,7 +4,7 @@ import type { Database } from '../../storage/database.js';
 import type { MetaKey } from '../../storage/tables.js';
 
 /** Key in `meta` for the program version that recorded the invalid blocks. */
-const JUDGE_KEY: MetaKey = 'verdicts_of';
+const VERSION_KEY: MetaKey = 'verdicts_of';
 
 /**
  * Stores the hashes of permanently invalid blocks in SQLite, so that none is validated twice. Writes must run inside a
@@ -13,7 +13,7 @@ const JUDGE_KEY: MetaKey = 'verdicts_of';
 export class VerdictStore {
   readonly #statements: ReturnType<typeof prepareStatements>;
   /** False if the table is known to be empty, as it usually is. This saves one query per header during a sync. */
-  #areThereAny = true;
+  #mayHaveRows = true;
 
   constructor(database: Database) {
     this.#statements = prepareStatements(database);
@@ -21,11 +21,11 @@ export class VerdictStore {
 
   /** Returns the code of the rule that the block violates, if it is recorded as invalid. */
   codeOf(hash: Hash): RuleCode | undefined {
-    return this.#areThereAny ? this.#statements.code.get(hashToBytes(hash)) : undefined;
+    return this.#mayHaveRows ? this.#statements.code.get(hashToBytes(hash)) : undefined;
   }
 
   save(hash: Hash, code: RuleCode): void {
-    this.#areThereAny = true;
+    this.#mayHaveRows = true;
     this.#statements.insert.run(hashToBytes(hash), code);
   }
 
@@ -33,13 +33,13 @@ export class VerdictStore {
    * Deletes the records with these codes. Deletes all records if a different program `version` wrote them, because it
    * may have had other rules or a bug.
    */
-  drop(codes: readonly RuleCode[], judge: string): void {
-    if (this.#statements.judge.get(JUDGE_KEY) !== judge) {
+  drop(codes: readonly RuleCode[], version: string): void {
+    if (this.#statements.version.get(VERSION_KEY) !== version) {
       this.#statements.deleteAll.run();
-      this.#statements.saveJudge.run(JUDGE_KEY, judge);
+      this.#statements.saveVersion.run(VERSION_KEY, version);
     }
     for (const code of codes) this.#statements.deleteOf.run(code);
-    this.#areThereAny = this.#statements.any.get() !== undefined;
+    this.#mayHaveRows = this.#statements.any.get() !== undefined;
   }
 }
 
@@ -50,7 +50,7 @@ function prepareStatements(database: Database) {
     any: database.prepare<[], Buffer>('SELECT hash FROM invalid_blocks LIMIT 1'),
     deleteAll: database.prepare<[]>('DELETE FROM invalid_blocks'),
     deleteOf: database.prepare<[RuleCode]>('DELETE FROM invalid_blocks WHERE code = ?'),
-    judge: database.prepare<[string], string>('SELECT value FROM meta WHERE key = ?').pluck(),
-    saveJudge: database.prepare<[string, string]>('REPLACE INTO meta (key, value) VALUES (?, ?)'),
+    version: database.prepare<[string], string>('SELECT value FROM meta WHERE key = ?').pluck(),
+    saveVersion: database.prepare<[string, string]>('REPLACE INTO meta (key, value) VALUES (?, ?)'),
   };
 }

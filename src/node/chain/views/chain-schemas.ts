@@ -23,10 +23,9 @@ export const transactionViewSchema = z
     id: hashSchema,
     kind: z.enum(['coinbase', 'data', 'signed']),
     data: z.string().nullable().meta({ description: 'The entry; null for a coinbase.' }),
-    timestamp: z.iso
-      .datetime()
-      .nullable()
-      .meta({ description: 'The time on the submitter\'s clock, in whole milliseconds; null for a coinbase and a signed entry.' }),
+    timestamp: z.iso.datetime().nullable().meta({
+      description: "The time on the submitter's clock, in whole milliseconds; null for a coinbase and a signed entry.",
+    }),
     salt: z
       .string()
       .regex(/^([0-9a-f]{2}){0,32}$/)
@@ -81,9 +80,10 @@ export const blockViewSchema = z
 /** The response of GET /blocks/:id. */
 export const storedBlockSchema = blockViewSchema
   .extend({
-    confirmations: z
-      .int()
-      .meta({ description: 'Number of blocks from this one to the tip, inclusive; 0 for a block that is not on the active chain.' }),
+    confirmations: z.int().meta({
+      description:
+        'Number of blocks from this one to the tip, inclusive; 0 for a block that is not on the active chain.',
+    }),
     final: isFinalSchema,
   })
   .meta({ id: 'StoredBlock' });
@@ -129,7 +129,9 @@ export const paceSchema = z
       .int()
       .nullable()
       .meta({ description: 'Height of the next block whose difficulty is adjusted; null if the difficulty is fixed.' }),
-    staleShare: z.number().meta({ description: 'Share of this node\'s blocks at these heights that are not on the active chain, from 0 to 1.' }),
+    staleShare: z.number().meta({
+      description: "Share of this node's blocks at these heights that are not on the active chain, from 0 to 1.",
+    }),
     blocks: z
       .array(
         z.object({
@@ -137,7 +139,7 @@ export const paceSchema = z
           time: z.int().meta({ description: "Seconds since the epoch, by the miner's clock." }),
           seconds: z.int().nullable().meta({
             description:
-              'Seconds since the previous block, according to the headers. Can be negative if the miners\' clocks differ. Null for block 1, because the genesis block was not mined.',
+              "Seconds since the previous block, according to the headers. Can be negative if the miners' clocks differ. Null for block 1, because the genesis block was not mined.",
           }),
           difficulty: z.number().meta({ description: 'Leading zero hex digits that the hash needs.' }),
           hashes: z.number().meta({ description: 'Expected number of hashes needed to mine the block.' }),
@@ -170,16 +172,15 @@ export const networkSchema = z
       .optional()
       .meta({ description: "Present only in a network where a header's time may equal the median time past." }),
     maxBlockTransactions: z.int(),
-    maxDataBytes: z.int().meta({ description: 'Maximum size of an entry\'s data, in UTF-8 bytes.' }),
+    maxDataBytes: z.int().meta({ description: "Maximum size of an entry's data, in UTF-8 bytes." }),
     maxSaltBytes: z.int(),
     maxTimestamp: z.iso.datetime().meta({ description: 'The latest timestamp that an entry may have.' }),
     checkpoints: z
       .array(z.object({ index: z.int().meta({ description: 'Height.' }), hash: hashSchema }))
       .meta({ description: 'Local policy of this node: the pinned blocks that its active chain must contain.' }),
-    maxReorgDepth: z
-      .int()
-      .nullable()
-      .meta({ description: 'Local policy of this node: the maximum depth of a reorganisation, in blocks; null = no limit.' }),
+    maxReorgDepth: z.int().nullable().meta({
+      description: 'Local policy of this node: the maximum depth of a reorganisation, in blocks; null = no limit.',
+    }),
   })
   .meta({ id: 'Network' });
 

@@ -27,9 +27,9 @@ afterEach(() => node.close());
 
 /** Reads all blocks, giving the response that a client would receive. */
 function whole(forks: LazyForks): Forks {
-  const answer = { ...forks, blocks: [...forks.blocks] };
-  expect(forksSchema.parse(answer)).toEqual(answer);
-  return answer;
+  const response = { ...forks, blocks: [...forks.blocks] };
+  expect(forksSchema.parse(response)).toEqual(response);
+  return response;
 }
 
 function forks(from?: number, to?: number): Forks {

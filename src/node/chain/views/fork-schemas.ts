@@ -14,14 +14,12 @@ export const treeBlockSchema = z
     miner: z
       .string()
       .nullable()
-      .meta({ description: 'Node id from the block\'s coinbase; null if the block is corrupt on this node\'s disk.' }),
+      .meta({ description: "Node id from the block's coinbase; null if the block is corrupt on this node's disk." }),
     entries: z
       .int()
       .nullable()
-      .meta({ description: 'Number of entries; null if the block is corrupt on this node\'s disk.' }),
-    receivedMs: z
-      .int()
-      .meta({ description: 'Arrival time at this node, in milliseconds since the epoch.' }),
+      .meta({ description: "Number of entries; null if the block is corrupt on this node's disk." }),
+    receivedMs: z.int().meta({ description: 'Arrival time at this node, in milliseconds since the epoch.' }),
     chainWork: z
       .string()
       .nullable()
