@@ -77,8 +77,8 @@ export class BlockValidator {
   }
 
   /**
-   * Checks the context-free rules. For a big block, also looks up its entries in the entry index ahead of time. @throws
-   * RuleError
+   * Checks the context-free rules. For a big block, also looks up its entries in the entry index ahead of time.
+   * @throws RuleError
    */
   *body(block: Block): Steps<VerifiedBlock> {
     const { params, signatures, store } = this.#options;
@@ -109,7 +109,8 @@ export class BlockValidator {
 
   /**
    * Checks a block against its own branch. This happens when the block is stored, so a later reorganisation cannot
-   * fail. @throws RuleError
+   * fail.
+   * @throws RuleError
    */
   checkInBranch(block: VerifiedBlock, parent: BlockNode, draft: Draft): void {
     const { clock, params } = this.#options;

@@ -76,15 +76,16 @@ export class ChainWriter {
    * add blocks to the chain. The effects, in order:
    * 1. Expired orphans are dropped, before the transaction begins.
    * 2. In one SQLite transaction, each block is validated against its own branch before anything is written for it.
-   * Then either the block and its index rows are saved, or it is recorded as invalid. Orphans that waited for the block
-   * are handled the same way. Finally, if the tip moves, it is saved and `committing` is emitted. Some effects remain
-   * even if the transaction fails: blocks with an unknown parent enter the orphan pool, rejected blocks are counted and
-   * logged, and ReorgGuard remembers the branches it refused (or forgets them all if another branch becomes active).
+   *    Then either the block and its index rows are saved, or it is recorded as invalid. Orphans that waited for the
+   *    block are handled the same way. Finally, if the tip moves, it is saved and `committing` is emitted. Some effects
+   *    remain even if the transaction fails: blocks with an unknown parent enter the orphan pool, rejected blocks are
+   *    counted and logged, and ReorgGuard remembers the branches it refused (or forgets them all if another branch
+   *    becomes active).
    * 3. The transaction commits. A fault up to this point rolls it back, leaves the chain unchanged in memory and on
-   * disk, and is reported and thrown.
+   *    disk, and is reported and thrown.
    * 4. The in-memory tree and active chain are updated, and adopted orphans leave the pool.
    * 5. Events are emitted: `committed` and `tip` if the tip moved, then `block` for each stored block and `orphan` for
-   * each new orphan.
+   *    each new orphan.
    * 6. The RuleError of the invalid block, if any, is returned.
    */
   acceptBatch(blocks: readonly VerifiedBlock[], { receivedMs = [], durability }: Arrival = {}): BatchResult {
@@ -178,8 +179,8 @@ export class ChainWriter {
   }
 
   /**
-   * Runs `write` and saves the new tip in one transaction, then applies the draft in memory. @returns the tip change,
-   * if any.
+   * Runs `write` and saves the new tip in one transaction, then applies the draft in memory.
+   * @returns the tip change, if any.
    */
   #commit(draft: Draft, write: (draft: Draft) => void, durability?: Durability): TipChange | undefined {
     const { events, store } = this.#options;

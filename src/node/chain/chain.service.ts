@@ -177,8 +177,8 @@ export class ChainService implements BeforeApplicationShutdown {
   }
 
   /**
-   * Iterates over the transactions of a stored block, decoding them lazily. @throws BlockDamagedError, like
-   * getBlockBytes().
+   * Iterates over the transactions of a stored block, decoding them lazily.
+   * @throws BlockDamagedError, like getBlockBytes().
    */
   transactionsOf(node: BlockNode): Iterator<Transaction> {
     return this.#reader.transactions(node);

@@ -150,8 +150,8 @@ function check(field: Field<unknown>, given: Given, problems: string[]): unknown
 }
 
 /**
- * Returns the error for a missing node id, the only setting without a default. @param source the file name, or
- * undefined if there is no file.
+ * Returns the error for a missing node id, the only setting without a default.
+ * @param source the file name, or undefined if there is no file.
  */
 function missingNodeId({ section, key, variable }: Setting, source: string | undefined, hostName: string): string {
   const [origin, alternative] =

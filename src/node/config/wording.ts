@@ -55,7 +55,8 @@ const TOML_MISTAKES: readonly (readonly [rest: RegExp, hint: string, reason?: st
 ];
 
 /**
- * Returns a hint to append to a TOML syntax error, or ''. @param rest the rest of the line from the error position on.
+ * Returns a hint to append to a TOML syntax error, or ''.
+ * @param rest the rest of the line from the error position on.
  */
 export function tomlHint(rest: string, reason: string): string {
   // The parser reports a bad value at its start, so look up to its end.

@@ -75,8 +75,8 @@ export class CommitQueue {
   }
 
   /**
-   * Commits once the queue stops growing or GATHER_MS has passed. @param seen the queue length in the previous
-   * event-loop iteration.
+   * Commits once the queue stops growing or GATHER_MS has passed.
+   * @param seen the queue length in the previous event-loop iteration.
    */
   #gather(seen: number, sinceMs: number): void {
     const { clock } = this.#options;

@@ -49,7 +49,8 @@ interface ListedEntry extends EntryChoices {
 }
 
 /**
- * Charges the size of new entries to a quota, or throws to refuse them. @returns a function that refunds the charge.
+ * Charges the size of new entries to a quota, or throws to refuse them.
+ * @returns a function that refunds the charge.
  */
 export type Charge = (bytes: number) => () => void;
 
@@ -153,8 +154,8 @@ export class MempoolService implements BeforeApplicationShutdown {
   }
 
   /**
-   * Lists pending entries in order of arrival. @param author if given, lists only entries signed by the key with this
-   * fingerprint.
+   * Lists pending entries in order of arrival.
+   * @param author if given, lists only entries signed by the key with this fingerprint.
    */
   list(offset: number, limit: number, author?: string): Entry[] {
     return this.#pool.list(offset, limit, author);

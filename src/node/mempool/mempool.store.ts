@@ -62,8 +62,8 @@ export class MempoolStore {
   }
 
   /**
-   * Writes acknowledged entries before all others, keeping their relative order. @returns the PoolEntry values to add
-   * after the commit.
+   * Writes acknowledged entries before all others, keeping their relative order.
+   * @returns the PoolEntry values to add after the commit.
    */
   prepend(transactions: readonly Entry[]): PoolEntry[] {
     this.#first -= transactions.length;

@@ -92,8 +92,8 @@ export class Reconciler {
   }
 
   /**
-   * Reconciles the next batch of entries, on disk and then in memory. @throws an internal fault, in which case nothing
-   * has changed.
+   * Reconciles the next batch of entries, on disk and then in memory.
+   * @throws an internal fault, in which case nothing has changed.
    */
   step(): ReconciledStep {
     try {

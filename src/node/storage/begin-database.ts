@@ -9,8 +9,8 @@ import { DatabaseDamagedError } from './storage-errors.js';
  * distinguished as follows:
  * - The node key is created after the first commit, so an empty file without a key was left by a start that was killed.
  * - A new file gets its name only after its first page is written. An empty file beside a key therefore did not come
- * from this program, even if the key was provisioned before the first start. (Only earlier versions could leave such a
- * file, if killed in their first milliseconds.)
+ *   from this program, even if the key was provisioned before the first start. (Only earlier versions could leave such
+ *   a file, if killed in their first milliseconds.)
  * - A missing file means a first start, or that the operator wants to fetch the chain again.
  * @param key the path of the node key.
  * @throws DatabaseDamagedError

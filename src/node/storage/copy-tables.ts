@@ -29,8 +29,9 @@ export interface CopyReport {
 }
 
 /**
- * Copies the tables and `meta` keys that the registry marks as `copy` from a database that may be corrupt, and reports what it
- * left behind. @throws SqliteError if the target cannot be written.
+ * Copies the tables and `meta` keys that the registry marks as `copy` from a database that may be corrupt, and reports
+ * what it left behind.
+ * @throws SqliteError if the target cannot be written.
  */
 export function copyTables(source: Database, target: Database): CopyReport {
   // If the list of tables is unreadable, every table is tried, and those that fail are reported.

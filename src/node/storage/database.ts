@@ -98,8 +98,8 @@ export function openDatabase(dataDir: string, log: Logger): Database {
 }
 
 /**
- * Prepares the data directory. The key needs only read access, because it may be a mounted secret. @throws
- * DataDirUnusableError
+ * Prepares the data directory. The key needs only read access, because it may be a mounted secret.
+ * @throws DataDirUnusableError
  */
 export function prepareFiles(dataDir: string): void {
   const written = DATA_FILES.filter((name) => name !== NODE_KEY_FILE);

@@ -7,8 +7,8 @@ import { namingDamage } from './storage-errors.js';
  * - 'at once': before the call returns.
  * - 'soon': with the next 'at once' commit, or when the operating system flushes its buffers, within a minute.
  *
- * Both kinds survive the end of the process, even by kill -9. A power cut never keeps a commit but loses an earlier
- * one.
+ * Both kinds survive the end of the process, even by kill -9. If a commit survives a power cut, so do all
+ * earlier commits.
  */
 export type Durability = 'at once' | 'soon';
 

@@ -76,7 +76,8 @@ export class BlockReader {
   }
 
   /**
-   * Decodes the block's transactions lazily, because a full block takes tens of milliseconds. @throws BlockDamagedError
+   * Decodes the block's transactions lazily, because a full block takes tens of milliseconds.
+   * @throws BlockDamagedError
    */
   *transactions(node: BlockNode): Generator<Transaction, undefined> {
     const rest = this.#guarded(node, () => this.store.loadTransactions(node));
@@ -110,8 +111,8 @@ export class BlockReader {
   }
 
   /**
-   * Reports whether a block that `isWanted` accepts contains the entry. A positive result is cached. @throws
-   * BlockDamagedError
+   * Reports whether a block that `isWanted` accepts contains the entry. A positive result is cached.
+   * @throws BlockDamagedError
    */
   hasEntry(id: Hash, isWanted: (node: BlockNode) => boolean): boolean {
     if (this.#isCachedInWantedBlock(id, isWanted)) return true;

@@ -145,8 +145,8 @@ export class ChainStore {
   }
 
   /**
-   * Overwrites a corrupt block with the correct bytes. @throws DatabaseDamagedError if its row is missing or cannot be
-   * written because of corruption.
+   * Overwrites a corrupt block with the correct bytes.
+   * @throws DatabaseDamagedError if its row is missing or cannot be written because of corruption.
    */
   repairBlock({ hash, bytes, transactions }: Block, { id }: BlockNode): void {
     const body = bytes.subarray(HEADER_BYTES);
@@ -195,8 +195,8 @@ export class ChainStore {
   }
 
   /**
-   * Reads the blocks whose index rows a previous run did not write, one block per step. @param nodeById resolves block
-   * ids.
+   * Reads the blocks whose index rows a previous run did not write, one block per step.
+   * @param nodeById resolves block ids.
    */
   *restoreIndex(nodeById: (id: number) => BlockNode | undefined): Generator<{ done: number; total: number }> {
     const indexed = this.indexedTo;

@@ -125,8 +125,8 @@ export class EntryIndex {
   }
 
   /**
-   * Buffers the rows of a block that a previous run did not index. @param transactions undefined if the block cannot be
-   * read.
+   * Buffers the rows of a block that a previous run did not index.
+   * @param transactions undefined if the block cannot be read.
    */
   restore(blockId: number, transactions: readonly Transaction[] | undefined): void {
     this.#lastBlock = Math.max(this.#lastBlock, blockId);

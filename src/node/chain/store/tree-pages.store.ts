@@ -19,7 +19,8 @@ export class TreePageStore {
   }
 
   /**
-   * Loads pages into the tree up to the first missing or corrupt one. @returns the first block id that was not loaded.
+   * Loads pages into the tree up to the first missing or corrupt one.
+   * @returns the first block id that was not loaded.
    */
   loadInto(tree: BlockIndex): number {
     for (;;) {
