@@ -6,12 +6,15 @@ import type { GivenSettings } from './read-settings.js';
 import { SETTINGS, type Setting } from './schema.js';
 import { shown } from './shown.js';
 
-const PLACE = '--join';
+const ORIGIN = '--join';
 const GENESIS_DIGITS = 8;
 const P2P_PORT = settingOf('p2p_port');
 const BOOTSTRAP_NODES = settingOf('bootstrap_nodes');
 
-/** The settings that make a genesis, by the word that stands before their value; the name of the network has none. */
+/**
+ * The settings that determine the genesis block, keyed by the word that precedes their value in a join text. The
+ * network name has no word.
+ */
 const WORDS: ReadonlyMap<string, Setting> = new Map(
   Object.entries({
     '': 'name',
@@ -24,16 +27,16 @@ const WORDS: ReadonlyMap<string, Setting> = new Map(
 );
 
 /**
- * What `minichain start --open` prints for others, and `--join` takes: where a node is, and what makes the genesis of its
- * network, as far as that is not the default.
+ * Formats the join text that `minichain start --open` prints and `--join` accepts. It contains the node's address and
+ * any non-default settings that determine the genesis block.
  *
- *     192.168.1.5:9091
- *     192.168.1.5:9091/our-log/difficulty-5/c0ac5e79
- *     192.168.1.5:9091/our-log/difficulty-1/fast-true/0e1db1a7
+ * - `192.168.1.5:9091`
+ * - `192.168.1.5:9091/our-log/difficulty-5/c0ac5e79`
+ * - `192.168.1.5:9091/our-log/difficulty-1/fast-true/0e1db1a7`
  *
- * No shell and no chat program changes these characters. (zsh would take an IPv6 host in brackets for a pattern, so it has
- * none.) The last part begins the hash of the genesis: a text that was damaged on its way leads to another one. Readers
- * skip parts that they do not know, and that hash tells them whether they may: so there can be new ones.
+ * Shells and chat programs leave these characters alone. An IPv6 host has no brackets, because zsh would treat them as
+ * a pattern. The last part is the start of the genesis hash, which detects a text that was altered in transit. Parsers
+ * skip unknown parts and rely on that hash to detect whether they mattered, so new parts can be added.
  */
 export function formatJoin(address: string, config: NodeConfig): string {
   const parts = [...WORDS].flatMap(([word, setting]) => {
@@ -46,23 +49,23 @@ export function formatJoin(address: string, config: NodeConfig): string {
   return [plain, ...parts, paramsOf(config).genesis.hash.slice(0, GENESIS_DIGITS)].join('/');
 }
 
-/** What a text for --join says. */
+/** A parsed join text. */
 interface JoinText {
-  /** "host:port" */
+  /** The node's address as "host:port". */
   readonly address: string;
-  /** undefined = it does not say which network that is. */
+  /** The network's settings and the start of its genesis hash, or undefined if the text is only an address. */
   readonly network?: { readonly values: ReadonlyMap<Setting, unknown>; readonly genesisStart: string };
 }
 
-/** Undefined when the text is damaged. */
+/** Parses a join text. Returns undefined if it is malformed. */
 function readJoin(text: string): JoinText | undefined {
-  // A chat program may have made a link of it, and its sender a sentence.
-  const [place = '', ...parts] = text
+  // A chat program may have turned the text into a link, and the sender may have added punctuation.
+  const [addressText = '', ...parts] = text
     .trim()
     .replace(/^https?:\/\//, '')
     .replace(/[/.,;]+$/, '')
     .split('/');
-  const address = readPlace(place);
+  const address = readAddress(addressText);
   if (address === undefined) return undefined;
   if (parts.length === 0) return { address };
   const genesisStart = parts.pop()!.toLowerCase();
@@ -79,40 +82,46 @@ function readJoin(text: string): JoinText | undefined {
   return isWhole ? { address, network: { values, genesisStart } } : undefined;
 }
 
-/** A port may be missing, and the brackets of an IPv6 host if there is a port. */
-function readPlace(place: string): string | undefined {
-  const [, host, port] = /^([^[]*:[^[]*):(\d+)$/.exec(place) ?? [];
-  const candidates = [place, `[${host}]:${port}`, `${place}:${String(defaultOf(P2P_PORT))}`];
+/** Parses the address part. The port may be omitted. If it is present, an IPv6 host may omit its brackets. */
+function readAddress(text: string): string | undefined {
+  const [, host, port] = /^([^[]*:[^[]*):(\d+)$/.exec(text) ?? [];
+  const candidates = [text, `[${host}]:${port}`, `${text}:${String(defaultOf(P2P_PORT))}`];
   return candidates.find((candidate) => parseAddress(candidate) !== undefined);
 }
 
-/** Puts what `--join text` says into `given`, and into `problems` what is wrong with it or contradicts what is there. */
+/**
+ * Adds the settings from `--join text` to `given`. A malformed text, or a conflict with a setting already given, is
+ * added to `problems`.
+ */
 export function applyJoin(text: string, given: GivenSettings, problems: string[]): JoinText | undefined {
   const join = readJoin(text);
   if (join === undefined) {
     const expected = 'what `minichain start --open` prints there, or an address such as 192.168.1.5:9091';
-    problems.push(`${PLACE}: must be ${expected}, got ${shown(text)}: copy the whole line again`);
+    problems.push(`${ORIGIN}: must be ${expected}, got ${shown(text)}: copy the whole line again`);
     return undefined;
   }
-  const { value: others = [], place = PLACE } = given.get(BOOTSTRAP_NODES) ?? {};
+  const { value: others = [], origin = ORIGIN } = given.get(BOOTSTRAP_NODES) ?? {};
   if (Array.isArray(others) && !others.includes(join.address)) {
-    given.set(BOOTSTRAP_NODES, { value: [...(others as unknown[]), join.address], place });
+    given.set(BOOTSTRAP_NODES, { value: [...(others as unknown[]), join.address], origin });
   }
   for (const [setting, value] of join.network?.values ?? []) {
     const present = given.get(setting);
-    if (present === undefined) given.set(setting, { value, place: PLACE });
+    if (present === undefined) given.set(setting, { value, origin: ORIGIN });
     const read = setting.field.schema.safeParse(present?.value ?? value);
     if (!read.success || read.data === value) continue;
-    const both = `is ${shown(read.data)}, but the network of ${PLACE} has ${shown(value)}`;
-    problems.push(`${present!.place}: ${both}: remove one of the two`);
+    const both = `is ${shown(read.data)}, but the network of ${ORIGIN} has ${shown(value)}`;
+    problems.push(`${present!.origin}: ${both}: remove one of the two`);
   }
   return join;
 }
 
-/** What is wrong with a text whose settings have made this configuration; undefined if nothing is. */
+/**
+ * Checks that the resulting configuration has the genesis hash in the join text. Returns the problem, or undefined if
+ * it matches.
+ */
 export function findJoinProblem({ network }: JoinText, config: NodeConfig): string | undefined {
   if (network === undefined || paramsOf(config).genesis.hash.startsWith(network.genesisStart)) return undefined;
-  return `${PLACE}: minichain ${VERSION} can make no such network: copy the whole line again, or install the version of the node that printed it`;
+  return `${ORIGIN}: minichain ${VERSION} cannot create this network: copy the whole line again, or install the version of the node that printed it`;
 }
 
 function settingOf(key: string): Setting {

@@ -9,41 +9,41 @@ import { whyUnreadable } from './wording.js';
 const KEYS = ['ca', 'cert', 'key'] as const;
 type TlsKey = (typeof KEYS)[number];
 
-/** A longer text is probably a key given by mistake, which must not be shown. A P-256 key takes 184 characters. */
+/** A longer value is probably a key given by mistake, and must not be shown. A P-256 key is 184 characters long. */
 const MAX_PATH_CHARS = 150;
 
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
 /**
- * Reads the files of `[network.tls]` and checks that they belong together: the certificate names this node, the
- * authority issued it, the key is its own. Adds every mistake to `problems`, and never shows the content of a file.
- * @param place where a key is given, for messages; undefined when it is not.
- * @returns undefined when mTLS is off, or something is wrong.
+ * Reads the files of `[network.tls]` and checks that they belong together: the certificate must name this node, be
+ * issued by the authority and match the key. Adds every error to `problems` without showing any file's content.
+ * @param origin returns where a setting was given, for messages, or undefined if it was not given.
+ * @returns undefined if mTLS is off or a file cannot be used.
  */
 export function readTls(
   paths: Partial<Record<TlsKey, string | undefined>>,
   nodeId: string | undefined,
-  place: (key: TlsKey) => string | undefined,
+  origin: (key: TlsKey) => string | undefined,
   problems: string[],
 ): TlsSection | undefined {
-  const missing = KEYS.filter((key) => place(key) === undefined);
+  const missing = KEYS.filter((key) => origin(key) === undefined);
   if (missing.length === KEYS.length) return undefined;
   if (missing.length > 0) {
-    const present = KEYS.find((key) => place(key) !== undefined)!;
+    const present = KEYS.find((key) => origin(key) !== undefined)!;
     const verb = missing.length === 1 ? 'is' : 'are';
     problems.push(
-      `${place(present)}: ca, cert and key are given together or not at all; ${missing.join(' and ')} ${verb} missing`,
+      `${origin(present)}: ca, cert and key are given together or not at all; ${missing.join(' and ')} ${verb} missing`,
     );
   }
   const read = <T>(key: TlsKey, parse: (pem: string) => T): T | undefined => {
     const path = paths[key];
     if (path === undefined) return undefined;
-    if (isContent(path, place(key), problems)) return undefined;
+    if (isContent(path, origin(key), problems)) return undefined;
     try {
       return parse(readFileSync(path, 'utf8'));
     } catch (error) {
-      const reason = error instanceof UnfitFileError ? error.message : whyUnreadable(error);
-      problems.push(`${place(key)}: ${JSON.stringify(path)} ${reason}`);
+      const reason = error instanceof UnusableFileError ? error.message : whyUnreadable(error);
+      problems.push(`${origin(key)}: ${JSON.stringify(path)} ${reason}`);
       return undefined;
     }
   };
@@ -53,39 +53,40 @@ export function readTls(
   const own = chain?.[0];
   if (own !== undefined && nodeId !== undefined && subjectName(own) !== nodeId) {
     const name = subjectName(own) ?? 'no single name';
-    problems.push(`${place('cert')}: the certificate is for ${JSON.stringify(name)}, but this node is "${nodeId}"`);
+    problems.push(`${origin('cert')}: the certificate is for ${JSON.stringify(name)}, but this node is "${nodeId}"`);
   }
   if (own !== undefined && key !== undefined && !own.checkPrivateKey(key)) {
-    problems.push(`${place('key')}: is not the key of the certificate in network.tls.cert`);
+    problems.push(`${origin('key')}: is not the key of the certificate in network.tls.cert`);
   }
   if (chain !== undefined && authorities !== undefined && !isIssuedBy(chain, authorities)) {
-    problems.push(`${place('cert')}: the certificate was not issued by the authority in network.tls.ca`);
+    problems.push(`${origin('cert')}: the certificate was not issued by the authority in network.tls.ca`);
   }
   if (missing.length > 0 || !authorities || !chain || !key) return undefined;
   return { ca: toPem(authorities), cert: toPem(chain), key, keyFile: paths.key! };
 }
 
 /**
- * Reads the file of `witness.key`. Adds what is wrong with it to `problems`, and never shows its content.
- * @param place where it is given, for messages.
+ * Reads the file named by `witness.key`. Adds any error to `problems` without showing the file's content.
+ * @param origin where the setting was given, for messages.
  */
 export function readWitnessKey(
   path: string | undefined,
   network: string | undefined,
-  place: string | undefined,
+  origin: string | undefined,
   problems: string[],
 ): OwnKey | undefined {
-  if (path === undefined || isContent(path, place, problems)) return undefined;
-  const refuse = (reason: string): undefined => void problems.push(`${place}: ${JSON.stringify(path)} ${reason}`);
+  if (path === undefined || isContent(path, origin, problems)) return undefined;
+  const refuse = (reason: string): undefined => void problems.push(`${origin}: ${JSON.stringify(path)} ${reason}`);
   try {
     const key = readOwnKey(readFileSync(path, 'latin1'));
     if (typeof key === 'string') return refuse(`cannot be used: ${key}`);
     const reason = whyOpenToOthers(path);
     if (reason !== undefined) return refuse(`is not used, because ${reason}`);
     if (network !== DEFAULT_NETWORK) return key;
-    // Two test networks share their genesis: a witness of both would seem to sign two blocks of one height.
+    // Networks with the default name can share a genesis block, so a witness of two of them would appear to sign two
+    // blocks at one height.
     problems.push(
-      `${place}: needs a network with a name of its own: set network.name (is "${network}", as in all tests)`,
+      `${origin}: needs a network with a name of its own: set network.name (is "${network}", as in all tests)`,
     );
     return undefined;
   } catch (error) {
@@ -93,10 +94,10 @@ export function readWitnessKey(
   }
 }
 
-/** Was a key given in place of its path? Then it must not be shown. */
-function isContent(path: string, place: string | undefined, problems: string[]): boolean {
+/** Reports whether a key was given instead of its path. If so, adds a problem that does not show the value. */
+function isContent(path: string, origin: string | undefined, problems: string[]): boolean {
   const isKey = path.includes('-----BEGIN') || path.length > MAX_PATH_CHARS;
-  if (isKey) problems.push(`${place}: must be the path of a file, not its content`);
+  if (isKey) problems.push(`${origin}: must be the path of a file, not its content`);
   return isKey;
 }
 
@@ -106,36 +107,39 @@ export function subjectName(certificate: X509Certificate): string | undefined {
   return names.length === 1 ? names[0]!.slice('CN='.length) : undefined;
 }
 
-class UnfitFileError extends Error {}
+class UnusableFileError extends Error {}
 
 function readCertificates(pem: string): X509Certificate[] {
   const blocks = pem.match(CERTIFICATE) ?? [];
-  if (blocks.length === 0) throw new UnfitFileError('contains no certificate in PEM form');
+  if (blocks.length === 0) throw new UnusableFileError('contains no certificate in PEM form');
   try {
     return blocks.map((block) => new X509Certificate(block));
   } catch {
-    throw new UnfitFileError('contains a damaged certificate');
+    throw new UnusableFileError('contains a damaged certificate');
   }
 }
 
 function readAuthorities(pem: string): X509Certificate[] {
   const certificates = readCertificates(pem);
   if (certificates.every(({ ca }) => ca)) return certificates;
-  throw new UnfitFileError("contains a certificate that is not an authority's");
+  throw new UnusableFileError("contains a certificate that is not an authority's");
 }
 
 function readKey(pem: string): KeyObject {
   if (/-----BEGIN ENCRYPTED|Proc-Type: 4,ENCRYPTED/.test(pem)) {
-    throw new UnfitFileError('is protected by a passphrase, which a node cannot type');
+    throw new UnusableFileError('is protected by a passphrase, which a node cannot type');
   }
   try {
     return createPrivateKey(pem);
   } catch {
-    throw new UnfitFileError('is not a private key in PEM form');
+    throw new UnusableFileError('is not a private key in PEM form');
   }
 }
 
-/** Does a chain of signatures lead from the first certificate, through others of its file, to an authority? */
+/**
+ * Reports whether a chain of signatures leads from the first certificate, through the others in its file, to an
+ * authority.
+ */
 function isIssuedBy(chain: readonly X509Certificate[], authorities: readonly X509Certificate[]): boolean {
   let current = chain[0]!;
   const intermediates = new Set(chain.slice(1));

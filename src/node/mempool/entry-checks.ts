@@ -1,5 +1,5 @@
 import type { ChainService } from '../chain/chain.service.js';
-import { TURN_SIGNATURES } from '../chain/signature-memory.js';
+import { SIGNATURES_PER_ITERATION } from '../chain/signature-memory.js';
 import type { Hash } from '../../consensus/codec.js';
 import { RuleError, type RuleCode } from '../../consensus/rule-error.js';
 import {
@@ -12,63 +12,63 @@ import {
 } from '../../consensus/transaction.js';
 import type { MempoolMetrics } from './mempool.metrics.js';
 
-/** What became of transactions of a peer that are to be taken in. */
+/** A peer's transactions, classified by the result of checking them. */
 export interface SortedTransactions {
   readonly valid: readonly Entry[];
-  /** Not looked at, because there is no room for them. */
+  /** Ids of transactions that were not checked because the mempool has no capacity for them. */
   readonly unwanted: ReadonlySet<Hash>;
   readonly broken: ReadonlyMap<Hash, RuleCode>;
 }
 
-/** Entries of a peer that are checked, and taken in by one commit, in one turn of the event loop. */
-const TURN_ENTRIES = 500;
+/** Maximum number of a peer's entries that are checked and committed in one event-loop iteration. */
+const ENTRIES_PER_ITERATION = 500;
 
-/** Where the part of the list ends that begins at `start` and that one turn may check. */
+/** Returns the end index of the slice, starting at `start`, that one event-loop iteration may check. */
 export function sliceEnd(transactions: readonly Transaction[], start: number): number {
-  const most = Math.min(start + TURN_ENTRIES, transactions.length);
+  const limit = Math.min(start + ENTRIES_PER_ITERATION, transactions.length);
   let signatures = 0;
-  for (let end = start; end < most; end++) {
-    if (hasSignature(transactions[end]!) && ++signatures > TURN_SIGNATURES) return end;
+  for (let end = start; end < limit; end++) {
+    if (hasSignature(transactions[end]!) && ++signatures > SIGNATURES_PER_ITERATION) return end;
   }
-  return most;
+  return limit;
 }
 
-export interface EntryChecksInit {
+export interface EntryChecksDeps {
   readonly chain: Pick<ChainService, 'params' | 'signatures'>;
   readonly metrics: Pick<MempoolMetrics, 'refused'>;
-  /** Has the mempool room for an entry of a peer, as it is now? */
-  readonly hasRoom: (entry: Entry) => boolean;
+  /** Reports whether the mempool currently has capacity for this entry from a peer. */
+  readonly hasCapacity: (entry: Entry) => boolean;
 }
 
-/** Checks all that an entry by itself can break, before it may wait; each signature once. */
+/** Checks an entry's context-free rules before it enters the mempool. Each signature is verified only once. */
 export class EntryChecks {
-  readonly #given: EntryChecksInit;
+  readonly #deps: EntryChecksDeps;
 
-  constructor(given: EntryChecksInit) {
-    this.#given = given;
+  constructor(deps: EntryChecksDeps) {
+    this.#deps = deps;
   }
 
-  /** Makes an entry and checks it; what is refused is counted. @throws RuleError, as `create` too. */
+  /** Creates an entry and checks it. Rejections are counted. @throws RuleError, including one from `create`. */
   checked<T extends Entry>(create: () => T): T {
     try {
       const entry = create();
       this.#check(entry);
       return entry;
     } catch (error) {
-      if (error instanceof RuleError) this.#given.metrics.refused.inc({ reason: error.code });
+      if (error instanceof RuleError) this.#deps.metrics.refused.inc({ reason: error.code });
       throw error;
     }
   }
 
-  /** Checks what a peer sent, all of it in this turn of the event loop: no more than sliceEnd says. */
+  /** Checks a peer's transactions synchronously. Use sliceEnd() to limit how many are passed. */
   sort(transactions: readonly Transaction[]): SortedTransactions {
-    const { hasRoom, metrics } = this.#given;
+    const { hasCapacity, metrics } = this.#deps;
     const valid: Entry[] = [];
     const unwanted = new Set<Hash>();
     const broken = new Map<Hash, RuleCode>();
     for (const transaction of transactions) {
-      // A signature costs more than all else, so none is checked in vain.
-      if (hasSignature(transaction) && isEntry(transaction) && !hasRoom(transaction)) {
+      // Verifying a signature costs more than all other checks, so skip it if the entry would not fit anyway.
+      if (hasSignature(transaction) && isEntry(transaction) && !hasCapacity(transaction)) {
         unwanted.add(transaction.id);
         metrics.refused.inc({ reason: 'full-for-gossip' });
         continue;
@@ -83,7 +83,7 @@ export class EntryChecks {
     return { valid, unwanted, broken };
   }
 
-  /** Which rule a transaction breaks that travels by itself, outside a block. */
+  /** Returns the code of the rule that a transaction relayed outside a block violates, if any. */
   #ruleBrokenBy(transaction: Transaction): RuleCode | undefined {
     if (!isEntry(transaction)) return 'bad-txn-kind';
     try {
@@ -97,7 +97,7 @@ export class EntryChecks {
 
   #check(entry: Entry): void {
     checkTransaction(entry);
-    const { params, signatures } = this.#given.chain;
+    const { params, signatures } = this.#deps.chain;
     if (!signatures.has(entry.id)) checkSignature(entry, params.genesis.hash);
   }
 }

@@ -2,20 +2,23 @@ import type { Hash } from '../../consensus/codec.js';
 import type { Entry } from '../../consensus/transaction.js';
 import type { MempoolMetrics, RefusalReason } from './mempool.metrics.js';
 import type { MempoolStore } from './mempool.store.js';
-import { hasRoom, limitsForGossip, type MempoolLimits } from './policy.js';
+import { hasCapacity, limitsForGossip, type MempoolLimits } from './policy.js';
 import type { Pool, PoolEntry } from './pool.js';
 
 export type Admission = 'accepted' | 'duplicate' | 'full';
 
-/** Valid transactions from one door. `origin`: id of the peer they came from; undefined = posted here. */
+/**
+ * Valid transactions from one source. `origin` is the id of the peer that sent them, or undefined if they were posted
+ * to this node.
+ */
 export interface Submission {
   readonly transactions: readonly Entry[];
   readonly origin: string | undefined;
-  /** Where there is no room for all of them, none is taken. */
+  /** If true, either all of the transactions fit or none is accepted. */
   readonly isAtomic?: boolean;
 }
 
-/** What one SQLite transaction takes into the mempool; memory follows when it is committed. */
+/** The additions to the mempool in one SQLite transaction. They are applied in memory after the commit. */
 export class GroupedCommit {
   readonly #added = new Map<Hash, PoolEntry>();
   readonly #acknowledged: Hash[] = [];
@@ -33,32 +36,33 @@ export class GroupedCommit {
   }
 
   /**
-   * Judges the transactions of one submission in order, and writes those that are accepted.
-   * @param mined those of them that stand in the active chain; others may be among them.
+   * Decides on the transactions of one submission in order, and writes the accepted ones.
+   * @param mined contains the ids of those that are already on the active chain. It may contain other ids too.
    */
   admit({ transactions, origin, isAtomic = false }: Submission, mined: ReadonlySet<Hash>): Admission[] {
     const limits = origin === undefined ? this.limits : this.#gossipLimits;
     const isKnown = (id: Hash): boolean => mined.has(id) || this.#added.has(id) || this.pool.has(id);
     const known = new Set(transactions.map(({ id }) => id).filter(isKnown));
     const fresh = new Map(transactions.filter(({ id }) => !known.has(id)).map((item) => [item.id, item]));
-    const hasRoomForAll = !isAtomic || this.#hasRoom([...fresh.values()], limits);
+    const hasCapacityForAll = !isAtomic || this.#hasCapacity([...fresh.values()], limits);
     return transactions.map((transaction) => {
-      if (known.has(transaction.id)) return this.#takeKnown(transaction.id, origin);
-      // It stands in this submission twice.
+      if (known.has(transaction.id)) return this.#acceptDuplicate(transaction.id, origin);
+      // The transaction appears twice in this submission.
       if (this.#added.has(transaction.id)) return 'duplicate';
-      if (hasRoomForAll && (isAtomic || this.#hasRoom([transaction], limits))) return this.#take(transaction, origin);
+      if (hasCapacityForAll && (isAtomic || this.#hasCapacity([transaction], limits)))
+        return this.#accept(transaction, origin);
       this.#refusals.push(origin === undefined ? 'full' : 'full-for-gossip');
       return 'full';
     });
   }
 
-  /** Memory follows, after the commit. */
+  /** Updates the in-memory pool. Call this after the commit. */
   apply(): void {
     for (const entry of this.#added.values()) this.pool.append(entry);
     for (const id of this.#acknowledged) this.pool.acknowledge(id);
   }
 
-  /** @param seconds how long it took. */
+  /** Updates the metrics. @param seconds the duration of the commit. */
   report(metrics: MempoolMetrics, seconds: number): void {
     if (this.#added.size > 0) {
       metrics.commitSize.observe(this.#added.size);
@@ -70,16 +74,16 @@ export class GroupedCommit {
     for (const reason of this.#refusals) metrics.refused.inc({ reason });
   }
 
-  #hasRoom(more: readonly Entry[], limits: MempoolLimits): boolean {
+  #hasCapacity(more: readonly Entry[], limits: MempoolLimits): boolean {
     const usage = {
       transactions: this.pool.size + this.#added.size,
       bytes: this.pool.bytes + this.#addedBytes,
     };
     const bytes = more.reduce((sum, transaction) => sum + transaction.bytes.length, 0);
-    return hasRoom(usage, { transactions: more.length, bytes }, limits);
+    return hasCapacity(usage, { transactions: more.length, bytes }, limits);
   }
 
-  #take(transaction: Entry, origin: string | undefined): Admission {
+  #accept(transaction: Entry, origin: string | undefined): Admission {
     this.#added.set(transaction.id, this.store.append(transaction, origin === undefined));
     this.#addedBytes += transaction.bytes.length;
     const sameOrigin = this.addedByOrigin.get(origin);
@@ -88,8 +92,11 @@ export class GroupedCommit {
     return 'accepted';
   }
 
-  /** A gossiped entry that is also posted here must not be lost. */
-  #takeKnown(id: Hash, origin: string | undefined): Admission {
+  /**
+   * Handles a duplicate. If it was posted to this node, marks the existing entry as acknowledged, because it must no
+   * longer be lost.
+   */
+  #acceptDuplicate(id: Hash, origin: string | undefined): Admission {
     this.#refusals.push('duplicate');
     if (origin !== undefined) return 'duplicate';
     const added = this.#added.get(id);

@@ -20,22 +20,22 @@ import { BlockDamagedError } from './block-damaged-error.js';
 import { BodyCache } from './body-cache.js';
 import { Column } from './columns.js';
 import { EntryIndex, type LookAhead } from './entry-index.js';
-import type { EntryPlace } from './entry-rows.js';
+import type { EntryLocation } from './entry-rows.js';
 import { TreePageStore } from './tree-pages.store.js';
 import { VerdictStore } from './verdicts.store.js';
 
-/** The fields of a stored header that place it in the tree. */
+/** The fields of a stored header that determine its position in the tree. */
 export type BlockLink = { readonly id: number; readonly hash: Hash } & Pick<
   BlockHeader,
   'previousHash' | 'time' | 'bits'
 >;
 
-/** Headers that are read at once while a chain is loaded. */
-const LINKS_AT_ONCE = 4_096;
+/** Number of headers read per query while the chain is loaded. */
+const LINKS_PER_READ = 4_096;
 
 /**
- * Blocks, the tip and the index of entries in SQLite. All calls are synchronous; writes belong into transact(). Blocks are
- * named by BlockNode.id: the hash of a block is known to the tree in memory alone.
+ * Stores blocks, the tip and the entry index in SQLite. All calls are synchronous, and writes must run inside
+ * transact(). Blocks are identified by BlockNode.id, because only the in-memory tree knows their hashes.
  */
 export class ChainStore {
   readonly #database: Database;
@@ -43,7 +43,7 @@ export class ChainStore {
   readonly #transact: Transact;
   readonly readTogether: ReadTogether;
   readonly #bodies = new BodyCache();
-  /** A bit for each block id: was the body held against its Merkle root since the start? */
+  /** One bit per block id, set if the body has been checked against its Merkle root since the node started. */
   readonly #checked = new Column();
   readonly #index: EntryIndex;
   readonly verdicts: VerdictStore;
@@ -81,35 +81,35 @@ export class ChainStore {
     this.#index.committed();
   }
 
-  /** Is a transaction open? Then transact() must not be called. */
+  /** Whether a transaction is open, in which case transact() must not be called. */
   get isInTransaction(): boolean {
     return this.#database.inTransaction;
   }
 
-  /** Remembers that the block breaks a rule for good: with the open transaction, if there is one. */
-  condemn(hash: Hash, code: RuleCode): void {
+  /** Records the block as permanently invalid, within the open transaction if there is one. */
+  markInvalid(hash: Hash, code: RuleCode): void {
     const save = (): void => this.verdicts.save(hash, code);
     if (this.isInTransaction) save();
     else this.transact(save, 'soon');
   }
 
-  /** The highest id that a block was given. */
+  /** The highest block id assigned so far. */
   get lastId(): number {
     return this.#lastId;
   }
 
-  /** The id for the next block to be stored. Ids rise in the order of arrival; one may be left out. */
+  /** Allocates the id of the next block to be stored. Ids increase in order of arrival and may have gaps. */
   nextId(): number {
     return ++this.#lastId;
   }
 
   /**
-   * What places the stored blocks from this id on in the tree, in order of arrival, so parents first.
-   * @param atOnce how many are read at a time.
+   * Yields the links of the stored blocks from `fromId` on, in order of arrival, so parents precede their children.
+   * @param batchSize the number of rows read per query.
    */
-  *loadLinks(fromId = 0, atOnce = LINKS_AT_ONCE): Generator<BlockLink> {
+  *loadLinks(fromId = 0, batchSize = LINKS_PER_READ): Generator<BlockLink> {
     for (let next = fromId; ;) {
-      const rows = namingDamage(this.file, () => this.#statements.links.all(next, atOnce));
+      const rows = namingDamage(this.file, () => this.#statements.links.all(next, batchSize));
       for (const row of rows) {
         const header = Buffer.from(row.slice(0, 2 * HEADER_BYTES), 'hex');
         const id = Number(row.slice(2 * HEADER_BYTES));
@@ -122,11 +122,11 @@ export class ChainStore {
           bits: header.readUInt32LE(72),
         };
       }
-      if (rows.length < atOnce) return;
+      if (rows.length < batchSize) return;
     }
   }
 
-  /** The block that the active chain ends with; undefined in an empty database. */
+  /** Returns the tip of the active chain, or undefined if the database is empty. */
   loadTip(): { readonly id: number; readonly hash: Hash } | undefined {
     const row = namingDamage(this.file, () => this.#statements.tip.get());
     return row && { id: row.block_id, hash: hashFromBytes(row.hash) };
@@ -136,7 +136,7 @@ export class ChainStore {
     this.#statements.saveTip.run(id, hashToBytes(hash));
   }
 
-  /** @param receivedMs when it arrived, since the epoch. */
+  /** @param receivedMs the block's arrival time, in milliseconds since the epoch. */
   saveBlock({ bytes, transactions }: Block, { id, height }: BlockNode, receivedMs: number): void {
     const body = bytes.subarray(HEADER_BYTES);
     this.#statements.insertBlock.run(id, height, receivedMs, crc32(body), bytes.subarray(0, HEADER_BYTES), body);
@@ -144,51 +144,60 @@ export class ChainStore {
     this.#setChecked(id);
   }
 
-  /** Puts the right bytes in the place of a damaged block's. @throws DatabaseDamagedError when that place is damaged too. */
-  mendBlock({ hash, bytes, transactions }: Block, { id }: BlockNode): void {
+  /**
+   * Overwrites a corrupt block with the correct bytes.
+   * @throws DatabaseDamagedError if its row is missing or cannot be written because of corruption.
+   */
+  repairBlock({ hash, bytes, transactions }: Block, { id }: BlockNode): void {
     const body = bytes.subarray(HEADER_BYTES);
     this.#bodies.delete(id);
-    const { changes } = this.#statements.mendBlock.run(crc32(body), bytes.subarray(0, HEADER_BYTES), body, id);
+    const { changes } = this.#statements.repairBlock.run(crc32(body), bytes.subarray(0, HEADER_BYTES), body, id);
     if (changes === 0) throw new DatabaseDamagedError(this.file, `the row of block ${hash} is missing`);
-    this.#index.mended(id, transactions);
+    this.#index.repaired(id, transactions);
   }
 
-  /** Where entries with these ids may be. Only 48 bits of the ids are compared: the caller has to compare the rest. */
-  findPlaces(ids: readonly Hash[]): ReadonlyMap<Hash, readonly EntryPlace[]> {
+  /**
+   * Returns the candidate locations of these entries. Only 48 bits of each id are compared, so the caller must compare
+   * the full id.
+   */
+  findPlaces(ids: readonly Hash[]): ReadonlyMap<Hash, readonly EntryLocation[]> {
     return this.#index.find(ids);
   }
 
-  /** As findPlaces for the entries of a block that is about to be stored, in steps. */
+  /** Like findLocations(), but in steps, for the entries of a block that is about to be stored. */
   lookAhead({ transactions }: Block): LookAhead {
     return this.#index.lookAhead(transactions);
   }
 
-  /** Do so many rows of the index of entries wait that indexStep() should write some? */
+  /** Whether enough entry index rows are buffered that indexStep() should run. */
   get isIndexBehind(): boolean {
     return this.#index.isBehind;
   }
 
-  /** From now on isIndexBehind says so if there are any at all, until they are written. */
+  /** Makes `isIndexBehind` true for any number of buffered rows, until they are written. */
   expediteIndex(): void {
     this.#index.expedite();
   }
 
-  /** Writes a bounded part of the rows that wait. @throws as transact. */
+  /** Writes a bounded number of buffered index rows. @throws the same errors as transact(). */
   indexStep(): void {
     this.#index.writeStep((write) => this.transact(write, 'soon'));
   }
 
-  /** Writes all rows that wait, except as many as `most`. @throws as transact. */
-  finishIndex(most = 0): void {
-    while (this.#index.waiting > most) this.indexStep();
+  /** Writes buffered index rows until at most `maxWaiting` remain. @throws the same errors as transact(). */
+  finishIndex(maxWaiting = 0): void {
+    while (this.#index.waiting > maxWaiting) this.indexStep();
   }
 
-  /** The last block of those whose entries are all in the index on disk. */
+  /** The id of the last block up to which all entries are in the on-disk index. */
   get indexedTo(): number {
     return namingDamage(this.file, () => this.#index.loadIndexed());
   }
 
-  /** Reads the blocks whose rows a former run did not write, one in each step. @param nodeById finds them. */
+  /**
+   * Reads the blocks whose index rows a previous run did not write, one block per step.
+   * @param nodeById resolves block ids.
+   */
   *restoreIndex(nodeById: (id: number) => BlockNode | undefined): Generator<{ done: number; total: number }> {
     const indexed = this.indexedTo;
     for (let id = indexed + 1; id <= this.#lastId; id++) {
@@ -198,45 +207,54 @@ export class ChainStore {
     }
   }
 
-  /** The transaction at a place. @throws BlockDamagedError */
+  /** Reads the transaction at `offset` in the block's body. @throws BlockDamagedError */
   loadTransaction(node: BlockNode, offset: number): Transaction {
     const body = this.#loadBody(node);
-    return this.#naming(node, () => readTransaction(new ByteReader(body.subarray(offset), 'bad-txn-encoding')));
+    return this.#translatingErrors(node, () =>
+      readTransaction(new ByteReader(body.subarray(offset), 'bad-txn-encoding')),
+    );
   }
 
   /** Up to `length` bytes of a body, without any check of their integrity. @throws BlockDamagedError */
   loadUncheckedBytes(node: BlockNode, offset: number, length: number): Buffer {
     const cached = this.#bodies.get(node.id)?.subarray(offset, offset + length);
-    const bytes = cached ?? this.#naming(node, () => this.#statements.bodyPart.get(offset + 1, length, node.id));
+    const bytes =
+      cached ?? this.#translatingErrors(node, () => this.#statements.bodyPart.get(offset + 1, length, node.id));
     if (bytes === undefined) throw new BlockDamagedError(node, this.file, 'it is missing');
     return bytes ?? Buffer.alloc(0);
   }
 
-  /** When the block arrived, since the epoch. */
+  /** Returns the block's arrival time, in milliseconds since the epoch. */
   loadReceivedMs({ id }: BlockNode): number | undefined {
     return this.#statements.receivedMs.get(id);
   }
 
-  /** Bytes of a body that was read lately, so that loadTransaction() need not read it from disk; 0 for any other. */
-  bytesAtHand({ id }: BlockNode): number {
+  /**
+   * Returns the size of the block's body if it is cached, otherwise 0. loadTransaction() needs no disk read for a
+   * cached body.
+   */
+  cachedBytes({ id }: BlockNode): number {
     return this.#bodies.bytesOf(id);
   }
 
-  /** Header and body. @throws BlockDamagedError when they are not those that were stored. */
+  /** Returns the header and body. @throws BlockDamagedError if they differ from what was stored. */
   loadBlockBytes(node: BlockNode): Buffer {
-    const [bytes, bodyCrc] = this.#naming(node, () => this.#statements.block.get(node.id)) ?? [];
+    const [bytes, bodyCrc] = this.#translatingErrors(node, () => this.#statements.block.get(node.id)) ?? [];
     this.#checkHeader(node, bytes?.subarray(0, HEADER_BYTES));
     if (crc32(bytes!.subarray(HEADER_BYTES)) !== bodyCrc) {
       throw new BlockDamagedError(node, this.file, 'its body has another CRC-32');
     }
     if (!this.isChecked(node)) {
-      this.#naming(node, () => checkBody(bytes!));
+      this.#translatingErrors(node, () => checkBody(bytes!));
       this.#setChecked(node.id);
     }
     return bytes!;
   }
 
-  /** False where the next read takes longer, since all entries of the block are hashed: a CRC-32 is easily forged. */
+  /**
+   * Reports whether the body has been checked against its Merkle root. If not, the next read is slower: it hashes all
+   * entries, because a CRC-32 is easily forged.
+   */
   isChecked({ id }: BlockNode): boolean {
     return ((this.#checked.get(id >>> 5) >>> (id & 31)) & 1) === 1;
   }
@@ -245,12 +263,12 @@ export class ChainStore {
     this.#checked.set(id >>> 5, this.#checked.get(id >>> 5) | (1 << (id & 31)));
   }
 
-  /** Decodes the transactions as the caller takes them. @throws BlockDamagedError */
+  /** Decodes the block's transactions lazily. @throws BlockDamagedError */
   *loadTransactions(node: BlockNode): Generator<Transaction, undefined> {
-    const block = this.#naming(node, () => openBlock(this.loadBlockBytes(node)));
+    const block = this.#translatingErrors(node, () => openBlock(this.loadBlockBytes(node)));
     const rest = block.transactions[Symbol.iterator]();
     for (;;) {
-      const next = this.#naming(node, () => rest.next());
+      const next = this.#translatingErrors(node, () => rest.next());
       if (next.done === true) return;
       yield next.value;
     }
@@ -258,7 +276,7 @@ export class ChainStore {
 
   #readable(node: BlockNode): Block | undefined {
     try {
-      return this.#naming(node, () => decodeBlock(this.loadBlockBytes(node)));
+      return this.#translatingErrors(node, () => decodeBlock(this.loadBlockBytes(node)));
     } catch (error) {
       if (error instanceof BlockDamagedError) return undefined;
       throw error;
@@ -273,7 +291,7 @@ export class ChainStore {
     return body;
   }
 
-  /** Headers, 80 bytes each. Blocks with neighbouring ids are read in one go. @throws BlockDamagedError */
+  /** Returns the 80-byte headers. Blocks with consecutive ids are read in one query. @throws BlockDamagedError */
   loadHeaderBytes(nodes: readonly BlockNode[]): Buffer[] {
     const headers: Buffer[] = [];
     for (let start = 0; start < nodes.length;) {
@@ -288,12 +306,12 @@ export class ChainStore {
   #loadHeaderRun(nodes: readonly BlockNode[]): Buffer[] {
     const first = nodes[0]!;
     try {
-      const headers = this.#naming(first, () => this.#statements.headers.all(first.id, nodes.at(-1)!.id));
+      const headers = this.#translatingErrors(first, () => this.#statements.headers.all(first.id, nodes.at(-1)!.id));
       for (const [index, node] of nodes.entries()) this.#checkHeader(node, headers[index]);
       return headers;
     } catch (error) {
       if (nodes.length === 1 || !(error instanceof BlockDamagedError)) throw error;
-      // Which of them is damaged shows when the halves are read by themselves.
+      // Bisect the range to find out which block is corrupt.
       const half = nodes.length >> 1;
       return [nodes.slice(0, half), nodes.slice(half)].flatMap((part) => this.#loadHeaderRun(part));
     }
@@ -304,8 +322,11 @@ export class ChainStore {
     if (hash256(header) !== node.hash) throw new BlockDamagedError(node, this.file, 'its header has another hash');
   }
 
-  /** What SQLite or the codec says of a block that was whole when it was stored is damage, never a peer's doing. */
-  #naming<T>(node: BlockNode, read: () => T): T {
+  /**
+   * Converts SQLite corruption errors and decoding errors to BlockDamagedError. The block was valid when it was stored,
+   * so no peer is at fault.
+   */
+  #translatingErrors<T>(node: BlockNode, read: () => T): T {
     try {
       return namingDamage(this.file, read);
     } catch (cause) {
@@ -318,7 +339,8 @@ export class ChainStore {
 
 function prepareStatements(database: Database) {
   return {
-    // The 80 bytes as hex, then the id in decimal: one text, since Buffers are slow to make here and this is most of a start.
+    // Each row is one string: the header in hex, then the id in decimal. Creating Buffers here is slow, and this query
+    // dominates start-up time.
     links: database
       .prepare<[number, number], string>('SELECT hex(header) || id FROM blocks WHERE id >= ? ORDER BY id LIMIT ?')
       .pluck(),
@@ -328,7 +350,7 @@ function prepareStatements(database: Database) {
     insertBlock: database.prepare<[number, number, number, number, Buffer, Buffer]>(
       'INSERT INTO blocks (id, height, received_ms, body_crc, header, body) VALUES (?, ?, ?, ?, ?, ?)',
     ),
-    mendBlock: database.prepare<[number, Buffer, Buffer, number]>(
+    repairBlock: database.prepare<[number, Buffer, Buffer, number]>(
       'UPDATE blocks SET body_crc = ?, header = ?, body = ? WHERE id = ?',
     ),
     receivedMs: database.prepare<[number], number>('SELECT received_ms FROM blocks WHERE id = ?').pluck(),

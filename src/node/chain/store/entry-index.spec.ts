@@ -22,15 +22,15 @@ import { DATABASE_FILE } from '../../storage/data-files.js';
 import { BlockDamagedError } from './block-damaged-error.js';
 
 const MANY = 2_500;
-/** As many blocks with MANY entries as it takes until their rows are written, in steps of STEP. */
+/** Number of blocks with MANY entries that triggers a flush, which writes STEP rows at a time. */
 const BLOCKS = 7;
 const STEP = 2_000;
 
 const entriesOf = ({ transactions }: Block): Entry[] => transactions.filter(isEntry);
 const idsOf = (block: Block): string[] => entriesOf(block).map(({ id }) => id);
 
-/** Runs what waits 0 ms one by one, as turns of the event loop do. */
-class TurnClock extends VirtualClock {
+/** A clock whose 0 ms timers run one at a time on demand, like event-loop iterations. */
+class SteppingClock extends VirtualClock {
   #waiting: (() => void)[] = [];
 
   override after(delayMs: number, run: () => void): Timer {
@@ -39,22 +39,22 @@ class TurnClock extends VirtualClock {
     return { cancel: () => (this.#waiting = this.#waiting.filter((other) => other !== run)) };
   }
 
-  /** False: nothing waits. */
-  turn(): boolean {
+  /** Runs the next 0 ms timer. Returns false if there is none. */
+  runNext(): boolean {
     const run = this.#waiting.shift();
     run?.();
     return run !== undefined;
   }
 }
 
-describe('the index of entries', () => {
+describe('the entry index', () => {
   let dataDir: string;
-  let clock: TurnClock;
+  let clock: SteppingClock;
   let node: TestChain;
 
   beforeEach(() => {
     dataDir = temporaryDirectory();
-    clock = new TurnClock();
+    clock = new SteppingClock();
     node = openChain({ dataDir, clock });
   });
   afterEach(() => node.close());
@@ -62,17 +62,17 @@ describe('the index of entries', () => {
   const rows = (): unknown => node.database.prepare('SELECT count(*) FROM entries').pluck().get();
   const restartAfterCrash = (): void => {
     node.database.close();
-    clock = new TurnClock();
+    clock = new SteppingClock();
     node = openChain({ dataDir, clock });
   };
-  /** A block on the tip. */
+  /** Mines a block on the tip. */
   const next = (entries: readonly (string | Entry)[]): Block => mineOn(node.chain.tip, entries);
   const many = (name: string): string[] => Array.from({ length: MANY }, (_, index) => `${name} ${index}`);
-  const allTurns = (): void => {
-    while (clock.turn());
+  const runAll = (): void => {
+    while (clock.runNext());
   };
 
-  /** Stores enough for the rows to be written in the next turns. */
+  /** Accepts enough blocks to trigger a flush in the following iterations. */
   const acceptEnough = (): Block[] =>
     Array.from({ length: BLOCKS }, (_, count) => {
       const block = next(many(`block ${count}`));
@@ -80,37 +80,37 @@ describe('the index of entries', () => {
       return block;
     });
 
-  it('writes rows in steps once many wait, and finds all of them at any time', () => {
+  it('writes rows in steps once many are buffered, and finds every entry throughout', () => {
     const ids = acceptEnough().flatMap(idsOf);
     expect(rows()).toBe(0);
     for (let written = 0; written < ids.length; written = Math.min(ids.length, written + STEP)) {
       expect(rows()).toBe(written);
       expect(node.chain.hasTransactions(ids).size).toBe(ids.length);
-      clock.turn();
+      clock.runNext();
     }
-    expect([rows(), clock.turn()]).toEqual([ids.length, false]);
+    expect([rows(), clock.runNext()]).toEqual([ids.length, false]);
     expect(node.chain.hasTransactions(ids).size).toBe(ids.length);
   });
 
-  it('refuses an entry that stands in a block whose rows wait', () => {
+  it('rejects an entry that is already in a block whose rows are still buffered', () => {
     const block = next(many('big'));
     accept(node.chain, block);
     expect(() => accept(node.chain, next([entriesOf(block).at(-1)!]))).toThrow('already stands in this chain');
   });
 
-  it('knows after a crash what was not written, whether some of it was or not', () => {
+  it('recovers unwritten rows after a crash, before or during a flush', () => {
     const ids = acceptEnough().flatMap(idsOf);
-    for (const turns of [0, 3]) {
-      for (let turn = 0; turn < turns; turn++) clock.turn();
+    for (const stepCount of [0, 3]) {
+      for (let runNext = 0; runNext < stepCount; runNext++) clock.runNext();
       restartAfterCrash();
-      expect(rows()).toBe(turns * STEP);
+      expect(rows()).toBe(stepCount * STEP);
       expect(node.chain.hasTransactions(ids).size).toBe(ids.length);
     }
-    allTurns();
+    runAll();
     expect(rows()).toBe(ids.length);
   });
 
-  it('is whole on disk where a node is asked to stop', () => {
+  it('is complete on disk after a clean shutdown', () => {
     const block = next(['one', 'two']);
     accept(node.chain, block);
     expect(rows()).toBe(0);
@@ -120,7 +120,7 @@ describe('the index of entries', () => {
     expect(node.chain.hasTransactions(idsOf(block)).size).toBe(2);
   });
 
-  it('knows nothing of a block whose commit failed', () => {
+  it('forgets the entries of a block whose commit failed', () => {
     const off = node.chain.events.on('committing', () => {
       throw new Error('power cut');
     });
@@ -132,7 +132,7 @@ describe('the index of entries', () => {
     expect(rows()).toBe(MANY);
   });
 
-  it('takes no block for indexed that comes after a stop, because the commit of another one failed before', () => {
+  it('does not treat a new block as indexed when it reuses the id from a failed commit after a restart', () => {
     accept(node.chain, next(['before']));
     const off = node.chain.events.on('committing', () => {
       throw new Error('power cut');
@@ -147,7 +147,7 @@ describe('the index of entries', () => {
     expect(node.chain.hasTransactions(idsOf(block)).size).toBe(1);
   });
 
-  it('writes rows at once, rather than keep too many in memory, while one batch follows another', () => {
+  it('flushes synchronously during back-to-back batches instead of buffering too many rows', () => {
     for (let count = 0; count < 14; count++) {
       const names = Array.from({ length: 9_900 }, (_, index) => `${count} ${index}`);
       acceptBatch(node.chain, [next(names)]);
@@ -158,29 +158,29 @@ describe('the index of entries', () => {
   it('writes rows after a minute, however few they are', async () => {
     accept(node.chain, next(['a']));
     accept(node.chain, next(['b']));
-    allTurns();
+    runAll();
     await clock.advance(59_000);
     expect(rows()).toBe(0);
     await clock.advance(1_000);
-    allTurns();
+    runAll();
     expect(rows()).toBe(2);
   });
 
-  it('tries again later where a step cannot be written', async () => {
+  it('retries later if a step cannot be written', async () => {
     const ids = acceptEnough().flatMap(idsOf);
     const other = new Sqlite(join(dataDir, DATABASE_FILE));
     other.exec('BEGIN IMMEDIATE');
-    allTurns();
+    runAll();
     await clock.advance(500);
     expect(rows()).toBe(0);
     other.exec('ROLLBACK');
     other.close();
     await clock.advance(1_000);
-    allTurns();
+    runAll();
     expect(rows()).toBe(ids.length);
   });
 
-  it('takes a block that cannot be read after a crash for one that may hold any entry, until it is mended', () => {
+  it('assumes that a block that is unreadable after a crash may contain any entry, until it is repaired', () => {
     const block = next(many('big'));
     accept(node.chain, block);
     node.database.close();
@@ -188,24 +188,25 @@ describe('the index of entries', () => {
     file.exec('UPDATE blocks SET body = zeroblob(length(body)) WHERE id = (SELECT max(id) FROM blocks)');
     file.close();
     node = openChain({ dataDir, clock });
-    const stranger = entry('elsewhere');
-    expect(() => node.chain.hasTransaction(stranger.id)).toThrow(BlockDamagedError);
+    const unknown = entry('elsewhere');
+    expect(() => node.chain.hasTransaction(unknown.id)).toThrow(BlockDamagedError);
     node.chain.mend(node.chain.verify(block));
-    expect(node.chain.hasTransaction(stranger.id)).toBe(false);
+    expect(node.chain.hasTransaction(unknown.id)).toBe(false);
     expect(node.chain.hasTransactions(idsOf(block)).size).toBe(MANY);
     node.chain.finishIndex();
     expect(rows()).toBe(MANY);
   });
 
-  describe('looked up ahead', () => {
-    /** Verifies the block, and looks up its entries in so many steps. */
+  describe('with a look-ahead', () => {
+    /** Verifies the block and runs `lookUps` steps of looking up its entries. */
     const lookingUp = (block: Block, lookUps: number): Steps<VerifiedBlock> => {
       const steps = node.chain.verifyInSteps(block);
-      for (let step = 0; step < 2 + lookUps; step++) if (steps.next().done === true) throw new Error('it is over');
+      for (let step = 0; step < 2 + lookUps; step++)
+        if (steps.next().done === true) throw new Error('verification finished early');
       return steps;
     };
 
-    it('refuses what stood in the chain before, and what came into it meanwhile', () => {
+    it('rejects an entry that was in the chain before the look-ahead or was added during it', () => {
       const before = next(['before']);
       accept(node.chain, before);
       for (const wait of [0, 1, 3]) {
@@ -221,7 +222,7 @@ describe('the index of entries', () => {
       }
     });
 
-    it('takes a block with new entries, whether all of it was looked up or not', () => {
+    it('accepts a block with new entries, whether or not the look-ahead finished', () => {
       for (const steps of [0, 1, 3]) {
         const block = next(many(`steps ${steps}`));
         lookingUp(block, steps);
@@ -231,7 +232,7 @@ describe('the index of entries', () => {
   });
 
   const seed = chooseSeed();
-  it(`finds what a plain list finds, as blocks and steps come in any order (seed ${seed})`, () => {
+  it(`agrees with a plain list when blocks and steps are interleaved at random (seed ${seed})`, () => {
     const random = new SeededRandom(seed);
     const known: { readonly id: string; readonly isActive: () => boolean }[] = [];
     for (let round = 0; round < 25; round++) {
@@ -246,7 +247,7 @@ describe('the index of entries', () => {
         acceptBatch(node.chain, [block]);
         const { hash } = block;
         for (const id of idsOf(block)) known.push({ id, isActive: () => node.chain.isActive(node.chain.node(hash)!) });
-      } else if (dice < 0.9) clock.turn();
+      } else if (dice < 0.9) clock.runNext();
       else restartAfterCrash();
       const ids = known.map(({ id }) => id);
       const active = known.filter(({ isActive }) => isActive()).map(({ id }) => id);

@@ -16,65 +16,65 @@ beforeEach(() => {
 });
 afterEach(() => void vi.restoreAllMocks());
 
-describe('a long chain that is loaded', () => {
+describe('loading a long chain', () => {
   let database: Database;
   beforeEach(() => {
     const dataDir = temporaryDirectory();
     const node = openChain({ dataDir });
     acceptBatch(node.chain, mineChain(node.chain.genesis, 9, (index) => [`entry ${index}`]).blocks);
-    // A crash: the index does not have the entries yet.
+    // Simulate a crash before the entries are indexed.
     node.database.close();
     database = openDatabase(dataDir, silent);
   });
   afterEach(() => void database.close());
 
-  it('reports each part, lets others have their turn, and says when it is over', async () => {
-    // Each look at the clock finds 30 ms more.
+  it('reports each phase, yields to the event loop, and signals the end', async () => {
+    // The clock advances by 30 ms each time it is read.
     vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 30));
-    const told: (string | undefined)[] = [];
-    let turns = 0;
+    const reported: (string | undefined)[] = [];
+    let iterations = 0;
     const count = (): void => {
-      turns++;
-      if (told.at(-1) !== undefined || told.length === 0) setImmediate(count);
+      iterations++;
+      if (reported.at(-1) !== undefined || reported.length === 0) setImmediate(count);
     };
     setImmediate(count);
-    const { state } = await loadChainInTurns(database, easyParams, 0, (text) => told.push(text));
+    const { state } = await loadChainInTurns(database, easyParams, 0, (text) => reported.push(text));
     expect(state.tip.height).toBe(9);
-    expect(told).toEqual([
+    expect(reported).toEqual([
       'Loading the chain: headers 50 %, 5 of 10 blocks',
       'Loading the chain: headers 90 %, 9 of 10 blocks',
       'Loading the chain: entries 30 %, 3 of 10 blocks',
       'Loading the chain: entries 70 %, 7 of 10 blocks',
       undefined,
     ]);
-    expect(turns).toBeGreaterThanOrEqual(4);
+    expect(iterations).toBeGreaterThanOrEqual(4);
   });
 
-  it('can be broken off, and loaded again', async () => {
+  it('can be aborted and started again', async () => {
     vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 30));
     const stop = new AbortController();
-    const told: (string | undefined)[] = [];
+    const reported: (string | undefined)[] = [];
     const report = untilAborted(stop.signal, (text) => {
-      told.push(text);
+      reported.push(text);
       stop.abort();
     });
     await expect(loadChainInTurns(database, easyParams, 0, report)).rejects.toThrow('aborted');
-    expect(told).toEqual(['Loading the chain: headers 50 %, 5 of 10 blocks', undefined]);
+    expect(reported).toEqual(['Loading the chain: headers 50 %, 5 of 10 blocks', undefined]);
     const { state } = await loadChainInTurns(database, easyParams, 0, () => undefined);
     expect(state.tip.height).toBe(9);
   });
 
-  it('tells nothing where it takes no time, except that it is over, also when it fails', async () => {
-    const told: (string | undefined)[] = [];
-    await loadChainInTurns(database, easyParams, 0, (text) => told.push(text));
+  it('signals only the end if it finishes quickly, even on failure', async () => {
+    const reported: (string | undefined)[] = [];
+    await loadChainInTurns(database, easyParams, 0, (text) => reported.push(text));
     const other = createParams({ network: 'other', difficulty: 0 });
-    const failing = loadChainInTurns(database, other, 0, (text) => told.push(text));
+    const failing = loadChainInTurns(database, other, 0, (text) => reported.push(text));
     await expect(failing).rejects.toThrow(WrongNetworkError);
-    expect(told).toEqual([undefined, undefined]);
+    expect(reported).toEqual([undefined, undefined]);
   });
 });
 
-it('the log has a line after 2 s, and one for each 10 s more', () => {
+it('logs progress after 2 s and then every 10 s', () => {
   const lines: string[] = [];
   const log = pino({}, { write: (line) => void lines.push((JSON.parse(line) as { msg: string }).msg) });
   const report = loadingLog(log);
