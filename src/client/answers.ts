@@ -1,6 +1,6 @@
 /**
- * What nodes answer, and what they are sent: the one place through which the types of REST leave a node. The schemas beside
- * its controllers define them.
+ * Request and response types of the REST API. This file is the only place where the client imports them from the node.
+ * The schemas next to the node's controllers define them.
  */
 export type {
   BlockView,

@@ -3,12 +3,12 @@ import { defineConfig } from 'vite';
 
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
-/** Builds the client with all that it needs into one file for browsers, dist/client/browser.js. */
+/** Bundles the client and its dependencies into one file for browsers, dist/client/browser.js. */
 export default defineConfig({
   root: here('.'),
-  // The rules of consensus/ use Node's Buffer and hash; in a browser these stand in for them.
+  // The code in consensus/ uses Node's Buffer and hash functions. The bundle substitutes browser versions.
   resolve: { alias: { 'node:crypto': here('../consensus/browser/crypto.ts') } },
-  // Lets the build drop the transport for Node.js.
+  // Lets the bundler drop the Node.js transport.
   define: { 'globalThis.process': 'undefined' },
   build: {
     outDir: here('../../dist/client'),

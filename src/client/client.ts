@@ -1,4 +1,4 @@
-// What `minichain/client` exports.
+// The public API of `minichain/client`.
 export type { ChainPage, HeaderPage, NetworkView, StoredBlock, TransactionView } from './answers.js';
 export type { Forks, TreeBlock } from './answers.js';
 export type { FeedEvent } from './answers.js';
@@ -48,7 +48,7 @@ export type { HistoryProof } from './answers.js';
 export type { HistoryProven } from '../consensus/proofs/history/history-proof.js';
 export type { Confirmed, WaitOptions } from './wait-for.js';
 
-// Parts of the types above. A declaration file of the user's own can only name what is exported here.
+// Types that the exports above refer to. A user's own declaration files can name only types that are exported here.
 export type { Block } from '../consensus/block.js';
 export type { BlockNode } from '../consensus/block-tree.js';
 export type { Hash } from '../consensus/codec.js';

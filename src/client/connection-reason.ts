@@ -9,8 +9,8 @@ const WORDS: Readonly<Record<string, string>> = {
   UND_ERR_SOCKET: 'connection lost',
   ENOTFOUND: 'no such host name',
   EAI_AGAIN: 'no such host name',
-  EHOSTUNREACH: 'no way to this host',
-  ENETUNREACH: 'no way to this network',
+  EHOSTUNREACH: 'no route to this host',
+  ENETUNREACH: 'no route to this network',
   DEPTH_ZERO_SELF_SIGNED_CERT: UNTRUSTED,
   SELF_SIGNED_CERT_IN_CHAIN: UNTRUSTED,
   UNABLE_TO_GET_ISSUER_CERT: UNTRUSTED,
@@ -22,7 +22,10 @@ const WORDS: Readonly<Record<string, string>> = {
   EPROTO: 'the TLS handshake failed',
 };
 
-/** Why a connection failed, in a few words: `fetch` hides it in a cause, and a name with several addresses in a list. */
+/**
+ * Describes in a few words why a connection failed. `fetch` wraps the real error in `cause`, and a host name with
+ * several addresses produces a list of errors. The command line matches these phrases to choose a hint.
+ */
 export function connectionReason(error: unknown): string {
   if (!isError(error)) return String(error);
   const { code, cause, message, errors } = error;
@@ -34,7 +37,7 @@ export function connectionReason(error: unknown): string {
   return isError(cause) ? connectionReason(cause) : message;
 }
 
-/** Also one of another realm, such as those of `fetch` in Jest. */
+/** Unlike `instanceof Error`, also recognises errors from another realm, such as those of `fetch` in Jest. */
 function isError(value: unknown): value is Error & { readonly code?: unknown; readonly errors?: readonly unknown[] } {
   return typeof (value as Error | undefined)?.message === 'string';
 }

@@ -20,7 +20,7 @@ async function start(): Promise<MinichainClient> {
   return new MinichainClient(`http://127.0.0.1:${rest.port}`);
 }
 
-/** A server whose answer to the n-th request the test writes. */
+/** Starts a server whose responses the test writes, and returns a client for it. `at` counts requests from 0. */
 async function serve(answer: (response: ServerResponse, path: string, at: number) => void): Promise<MinichainClient> {
   let requests = 0;
   server = createServer((request, response) => answer(response, request.url!, requests++));
@@ -35,7 +35,7 @@ async function take(events: AsyncIterable<ReceivedEvent>, count: number): Promis
 }
 
 describe('events', () => {
-  it('follow on what was read, with nothing between missed', async () => {
+  it('continue from the event id of a response without a gap', async () => {
     const client = await start();
     const { eventId } = await client.ask('GET /status', {});
     const { id } = await client.submit('seen');
@@ -47,7 +47,7 @@ describe('events', () => {
     expect(first).toMatchObject({ state: 'pending', ids: [id], from: null });
   });
 
-  it('resume after the last one that was read', async () => {
+  it('resume after the last event that was read', async () => {
     const client = await start();
     const { eventId } = await client.ask('GET /status', {});
     for (const text of ['a', 'b', 'c']) await client.submit(text);
@@ -57,13 +57,13 @@ describe('events', () => {
     expect(numbers).toEqual([numbers[0], numbers[0]! + 1, numbers[0]! + 2]);
   });
 
-  it('begin with a reset where the node does not have what came in between', async () => {
+  it('start with a reset if the node no longer has the missed events', async () => {
     const client = await start();
     const [reset] = await take(client.events({ lastEventId: 'another-7' }), 1);
     expect(reset!.event).toMatchObject({ type: 'reset', id: reset!.id });
   });
 
-  it('end with their signal, and their stream with them', async () => {
+  it('stop and close the stream when the signal is aborted', async () => {
     const client = await start();
     const stop = new AbortController();
     const streams = async (): Promise<string | undefined> =>
@@ -76,7 +76,7 @@ describe('events', () => {
     expect(await take(client.events({ signal: stop.signal }), 1)).toEqual([]);
   });
 
-  it('go on where they broke off, whether the stream ends, breaks or is refused for a while', async () => {
+  it('resume after the stream ends, breaks or is temporarily refused', async () => {
     const paths: string[] = [];
     const client = await serve((response, path, at) => {
       paths.push(path);
@@ -86,7 +86,7 @@ describe('events', () => {
       }
       response.writeHead(200, { 'content-type': 'text/event-stream' });
       response.write(`retry: 1\nid: boot-${at}\n\n: still here\n\n`);
-      // In pieces, as a network may deliver them.
+      // Write the event in fragments, as a network may deliver it.
       for (const piece of [`id: boot-${at + 10}\nev`, 'ent: lab\ndata: {"type":', '"lab","text":"ä"}\n', '\n'])
         response.write(piece);
       if (at === 0) response.end();
@@ -101,7 +101,7 @@ describe('events', () => {
     expect(broken).toEqual(['unreachable', 'unreachable', 'http-503']);
   });
 
-  it('wait, if they are asked to, for a node that is not there or refuses, and tell each time the stream is open', async () => {
+  it('retry every failure with isPatient, and call onOpen each time the stream opens', async () => {
     const client = await serve((response, _path, at) => {
       if (at < 2) response.writeHead([503, 404][at]!).end('{}');
       else response.writeHead(200).end(`retry: 1\nid: boot-${at}\ndata: {"type":"lab"}\n\n`);
@@ -116,12 +116,12 @@ describe('events', () => {
     expect(told).toEqual(['http-503', 'http-404', 'open', 'unreachable', 'open']);
   });
 
-  it('fail with an error of the library where what comes is no event', async () => {
+  it('throw a MinichainError if the stream contains something other than events', async () => {
     const client = await serve((response) => response.writeHead(200).end('data: {oops\n\n'));
     await expect(take(client.events(), 1)).rejects.toMatchObject({ name: 'MinichainError', code: 'not-a-node' });
   });
 
-  it('fail where the first stream cannot be opened, and where the node refuses for good', async () => {
+  it('throw if the first stream cannot be opened or a later one is permanently refused', async () => {
     const full = await serve((response, _path, at) => {
       const [status, body] = [
         [503, '{"code":"too-many-streams"}'],

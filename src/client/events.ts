@@ -4,36 +4,43 @@ import { MinichainError } from './minichain-error.js';
 import { backOff, pause } from './retry.js';
 import { readMessages, SILENCE_MS } from './server-sent.js';
 
-/** A node that does not say when to come back. */
+/** Delay before reconnecting if the node does not specify one. */
 const RETRY_MS = 1_000;
-/** Who watches a node wants to see soon that it is back. */
+/** Upper limit of the back-off. It is low so that a user who watches a node soon sees that the node is back. */
 const MAX_RETRY_MS = 2_000;
 
-/** An event, and the id with which a stream resumes after it. */
+/** An event and its id. Pass the id as `lastEventId` to resume after this event. */
 export interface ReceivedEvent {
   readonly id: string;
   readonly event: FeedEvent;
 }
 
 export interface EventsOptions {
-  /** Begin with what came after this event, such as the `eventId` of an answer. Without it: with what comes from now on. */
+  /**
+   * Start after the event with this id, such as the `eventId` of a response. By default only new events are yielded.
+   */
   readonly lastEventId?: string | undefined;
-  /** Ends the iteration, which then is simply over. */
+  /** Ends the iteration without an error. */
   readonly signal?: AbortSignal | undefined;
-  /** Told each time the stream is open, before its events. */
+  /** Called each time the stream opens, before any of its events is yielded. */
   readonly onOpen?: (() => void) | undefined;
-  /** Told each time the stream has broken off. It is opened again. */
+  /** Called each time the stream is interrupted. The client then reconnects. */
   readonly onBreak?: ((error: MinichainError) => void) | undefined;
-  /** Try again also where the first stream cannot be opened, or the node refuses it for good. Then only `signal` ends it. */
+  /**
+   * Keep retrying even if the first stream cannot be opened or the node refuses it permanently. Only `signal` then ends
+   * the iteration.
+   */
   readonly isPatient?: boolean | undefined;
-  /** A stream that brings nothing for so long is dead, and is opened again. A node says every 15 s that it is there. By default 45 s. */
+  /**
+   * Reconnect if the stream delivers nothing for this long. A node sends a keep-alive every 15 s. The default is 45 s.
+   */
   readonly silenceMs?: number | undefined;
 }
 
 /**
- * The events of a node, one after the other. A stream that breaks off is resumed where it ended. A `reset` event says that the
- * node no longer has what came in between: fetch anew what you show.
- * @throws MinichainError when the first stream cannot be opened, or a later one is refused for good.
+ * Yields the events of a node in order, and resumes an interrupted stream after the last event. A `reset` event means
+ * that the node no longer has the missed events, so the caller must fetch its state again.
+ * @throws MinichainError if the first stream cannot be opened, or a later one is refused permanently.
  */
 export async function* readEvents(
   http: Pick<Http, 'stream' | 'url'>,

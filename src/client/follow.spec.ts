@@ -33,8 +33,8 @@ const byWord = (one: string | number, other: string | number): number => (one < 
 
 const wordOf = (item: Followed): string | number => (item.type === 'entry' ? item.entry.data : item.height);
 
-describe('following the entries of a chain', () => {
-  it('gives each once and in order, whatever position it goes on from', async () => {
+describe('follow', () => {
+  it('yields each entry once and in order, from any position', async () => {
     await mine(one, ['a', 'b', 'c'], [], ['d'], ['e', 'f']);
     const all = await take(one, 6);
     expect(all.map(wordOf).toSorted(byWord)).toEqual(['a', 'b', 'c', 'd', 'e', 'f']);
@@ -55,8 +55,8 @@ describe('following the entries of a chain', () => {
     expect((await next).map(wordOf)).toEqual(['g']);
   });
 
-  it('reports what a reorganisation has undone, and gives the entries of the new branch', async () => {
-    // Both have blocks 1 and 2; then `two` mines more than `one` has.
+  it('reports a reorganisation and yields the entries of the new branch', async () => {
+    // Both nodes share blocks 1 and 2. Node `two` then mines a longer chain than node `one` has.
     await copyBlocks(one!, two!, 1, 2);
     const branch = ['v', 'w', 'x', 'y', 'z'];
     await mine(two, ...branch.map((text) => [text]));
@@ -67,19 +67,22 @@ describe('following the entries of a chain', () => {
       if (item.type === 'entry' && item.entry.data === 'z') break;
     }
     expect(seen.slice(7).map(wordOf)).toEqual([2, ...branch]);
-    // A reader that was away meanwhile hears the same, also if it stopped in the middle of an undone block.
+    // A reader that resumes later receives the same items, even if it stopped in the middle of an undone block.
     for (const { position } of seen.slice(3, 7)) {
       expect((await take(one, 6, { from: position })).map(wordOf)).toEqual([2, ...branch]);
     }
   });
 
-  it('gives the time of the block', async () => {
+  it('includes the time of the block', async () => {
     const [item] = await take(one, 1);
     const { time } = await clientOf(one).block(1);
     expect(item).toMatchObject({ type: 'entry', block: { height: 1, time } });
   });
 
-  /** A client whose requests are first answered so, then by the node. `undefined`: by the node too. */
+  /**
+   * Returns a client that receives the given responses first and the node's afterwards. `undefined` passes a request to
+   * the node.
+   */
   const behindProxy = (...answers: (Response | Error | undefined)[]): MinichainClient =>
     new MinichainClient(clientOf(one).url, {
       fetch: async (url, init) => {
@@ -96,19 +99,19 @@ describe('following the entries of a chain', () => {
     return told;
   };
 
-  it('goes on when a node is down or starts, and a proxy answers with a page of its own', async () => {
+  it('retries while the node is down or starting and a proxy serves its own page', async () => {
     const page = new Response('<h1>Back soon</h1>');
     const client = behindProxy(undefined, new Response('', { status: 503 }), new TypeError('fetch failed'), page);
     expect(await firstOf(client, {})).toEqual(['http-503', 'unreachable', 'not-a-node']);
   });
 
-  it('asks again after every refusal if it is to be patient, and else throws it', async () => {
+  it('retries every refusal with isPatient, and otherwise throws it', async () => {
     const refusals = (): Response[] => [404, 500].map((status) => new Response('{}', { status }));
     expect(await firstOf(behindProxy(...refusals()), { isPatient: true })).toEqual(['http-404', 'http-500']);
     await expect(firstOf(behindProxy(...refusals()), {})).rejects.toMatchObject({ code: 'http-404' });
   });
 
-  it('refuses a position of a chain that is gone, and one that is cut off', async () => {
+  it('rejects a position from another chain, and a truncated position', async () => {
     const { position } = (await take(one, 6)).at(-1)!;
     await expect(take(fresh, 1, { from: position })).rejects.toMatchObject({ code: 'position-gone' });
     await expect(take(one, 1, { from: position.slice(0, -1) })).rejects.toMatchObject({ code: 'bad-position' });

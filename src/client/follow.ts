@@ -16,17 +16,26 @@ const START_MS = 30_000;
 const UNKNOWN_BLOCK = 'block-not-found';
 
 export interface FollowOptions {
-  /** Go on after an item with this `position`, or begin with the block at this height. By default with the first entry of the chain. */
+  /**
+   * Continue after the item with this `position`, or start with the block at this height. The default is the start of
+   * the chain.
+   */
   readonly from?: string | number | undefined;
-  /** Blocks from an entry's to the tip, both counted, before it is given. By default 1; with 6 reorganisations hardly ever show. */
+  /**
+   * Confirmations that an entry needs before it is yielded; its own block counts as one. The default is 1. With 6,
+   * reorganisations are very rarely visible.
+   */
   readonly confirmations?: number | undefined;
-  /** Ends the iteration, which then is simply over. */
+  /** Ends the iteration without an error. */
   readonly signal?: AbortSignal | undefined;
-  /** Ask again also if no node answers in the first 30 s, or one refuses for good. Then only `signal` ends it, and a wrong position. */
+  /**
+   * Keep retrying even if no node responds in the first 30 s or a node refuses permanently. Only `signal` or an invalid
+   * position then ends the iteration.
+   */
   readonly isPatient?: boolean | undefined;
-  /** Told each time that no node answers. It is asked again. */
+  /** Called before a failed request is repeated. */
   readonly onRetry?: ((error: MinichainError) => void) | undefined;
-  /** Told when an entry waits for its `confirmations` and no new block comes, once for each reason. */
+  /** Called once per reason when an entry is waiting for its `confirmations` and no new block arrives. */
   readonly onNoBlocks?: ((told: NoBlocks) => void) | undefined;
 }
 
@@ -34,13 +43,19 @@ export interface FollowOptions {
 export interface FollowedEntry {
   readonly type: 'entry';
   readonly entry: TransactionView & { readonly data: string };
-  /** `time`: seconds since the epoch, by the miner's clock. */
+  /** The entry's block. `time` is in seconds since the epoch, by the miner's clock. */
   readonly block: { readonly height: number; readonly hash: string; readonly time: number };
-  /** A short text: store it with what you made of the entry, and go on `from` it. */
+  /**
+   * A short text that marks this item. Store it together with the result of processing the entry, and pass it as `from`
+   * to resume.
+   */
   readonly position: string;
 }
 
-/** A reorganisation: the entries of all blocks above `height` are undone. Those that stay in the chain are given again. */
+/**
+ * A reorganisation undid the entries of all blocks above `height`. Entries that the new branch contains are yielded
+ * again.
+ */
 export interface FollowedUndone {
   readonly type: 'undone';
   readonly height: number;
@@ -57,10 +72,11 @@ interface Node {
 }
 
 /**
- * Every entry of the active chain in its order, then new ones as they come. Blocks are asked for by their height, each has to follow
- * the last one: so nothing is missed or given twice when a node restarts or another one answers.
- * @throws MinichainError `bad-position`; `position-gone` when the chain of the position is no more; the last failure when no node
- *   answers for 30 s at the start.
+ * Yields every entry of the active chain in order, then new entries as they arrive. Blocks are requested by height, and
+ * each must link to the previous one. No entry is therefore missed or repeated when a node restarts or another node
+ * takes over.
+ * @throws MinichainError `bad-position`; `position-gone` if the position belongs to a chain that the nodes do not have;
+ * the last failure if no node responds in the first 30 s.
  */
 export async function* followEntries(
   node: Node,
@@ -120,7 +136,9 @@ export async function* followEntries(
   }
 }
 
-/** Asks again for as long as it takes, once there was an answer. */
+/**
+ * Reads blocks and headers from a node. After the first response, transient failures are retried without a time limit.
+ */
 class ChainReader {
   #hasAnswered = false;
 
@@ -135,13 +153,16 @@ class ChainReader {
     return this.#ask(() => this.node.chain({ from, limit: PAGE_BLOCKS }, { signal: this.signal }));
   }
 
-  /** @throws MinichainError `bad-position` when the chain does not reach it. */
+  /**
+   * Returns the position just before the block at `height`.
+   * @throws MinichainError `bad-position` if the chain is too short.
+   */
   async positionBelow(height: number): Promise<Position> {
     const marks: { height: number; hash: string }[] = [];
     for (const marked of heightsToMark(Math.max(0, height - 1))) {
       const hash = await this.#hashAt(marked);
       if (hash === undefined) {
-        const detail = `\`from\` is block ${height}, and the chain does not have block ${marked} before it yet`;
+        const detail = `\`from\` is block ${height}, but the chain has not reached block ${marked} yet`;
         throw new MinichainError({ code: 'bad-position', detail });
       }
       marks.push({ height: marked, hash });
@@ -150,8 +171,9 @@ class ChainReader {
   }
 
   /**
-   * The highest marked block that the node has too; undefined when it has all, as far as its chain reaches: then it is behind.
-   * @param isKnown a node has had this position before.
+   * Returns the position of the highest marked block that the node also has. Returns undefined if the node's chain
+   * matches every mark that it reaches, which means that the node is merely behind.
+   * @param isKnown whether a node has accepted this position before.
    * @throws MinichainError `position-gone`
    */
   async forkOf({ marks }: Position, newest: number, isKnown: boolean): Promise<Position | undefined> {
@@ -165,8 +187,8 @@ class ChainReader {
       if (isBehind || index === 0) return undefined;
       return { entries: 0, marks: marks.slice(index) as unknown as Position['marks'] };
     }
-    const detail = `the position is of a chain with block ${last.height} (${last.hash}), and the nodes have another chain, up to block ${newest}`;
-    throw new MinichainError({ code: 'position-gone', detail: `${detail}: begin anew, without \`from\`` });
+    const detail = `the position belongs to a chain with block ${last.height} (${last.hash}), but the nodes have another chain, up to block ${newest}`;
+    throw new MinichainError({ code: 'position-gone', detail: `${detail}: start again without \`from\`` });
   }
 
   async #hashAt(height: number): Promise<string | undefined> {
@@ -186,7 +208,7 @@ class ChainReader {
 
   async #ask<T>(request: () => Promise<T>): Promise<T> {
     const timeoutMs = this.#hasAnswered || this.isPatient ? Infinity : START_MS;
-    // While a node restarts, a proxy may answer with a page of its own.
+    // While a node restarts, a proxy may respond with its own error page.
     const isWorthIt = ({ code, isTransient }: MinichainError): boolean =>
       isTransient || (this.#hasAnswered && code === 'not-a-node') || (this.isPatient && code !== UNKNOWN_BLOCK);
     const answer = await retry(request, { timeoutMs, signal: this.signal, onRetry: this.onRetry }, isWorthIt);

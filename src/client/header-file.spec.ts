@@ -2,11 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { continueHeaders } from './header-file.js';
 import { hexOf } from './bytes.js';
 
-/** Headers that only have to be told apart. */
+/** Returns fake headers, which only need to be distinct. */
 const chain = (...marks: readonly number[]): Uint8Array[] => marks.map((mark) => new Uint8Array(80).fill(mark));
 const fileOf = (headers: readonly Uint8Array[]): Uint8Array => new Uint8Array(Buffer.concat(headers));
 
-/** A node with this chain, and the heights that it was asked for. */
+/** Returns a fake node that serves these headers and records the requested heights. */
 function nodeWith(headers: readonly Uint8Array[]) {
   const asked: number[] = [];
   const page = async ({ from = 0, limit = 1 } = {}) => {
@@ -17,11 +17,11 @@ function nodeWith(headers: readonly Uint8Array[]) {
   return { asked, headers: page };
 }
 
-describe('a file of headers', () => {
+describe('a header file', () => {
   const numbers = Array.from({ length: 40 }, (_, at) => at);
   const whole = chain(...numbers);
 
-  it('is read in pages, and later only what is new', async () => {
+  it('is downloaded in pages, and later extended by only the new headers', async () => {
     const node = nodeWith(whole);
     expect(await continueHeaders(node, new Uint8Array(), {})).toEqual(fileOf(whole));
     expect(node.asked).toEqual([0, 10, 20, 30]);
@@ -35,7 +35,7 @@ describe('a file of headers', () => {
     expect(await continueHeaders(nodeWith(whole), fileOf(old), {})).toEqual(fileOf(whole));
   });
 
-  it('loses nothing to a node that is behind, and is not mixed with another network', async () => {
+  it('is not shortened by a node that is behind, nor mixed with headers of another network', async () => {
     const kept = fileOf(whole);
     expect(await continueHeaders(nodeWith(whole.slice(0, 30)), kept, {})).toBe(kept);
     const other = continueHeaders(nodeWith(chain(99, 98)), kept, {});

@@ -6,7 +6,7 @@ import type { QueryOf } from './routes.js';
 
 const HEADER_BYTES = 80;
 const PAGE_HEADERS = 2_000;
-/** How far back a changed chain is looked for at first. */
+/** Number of blocks to step back first when searching for the fork point. The step then doubles. */
 const FIRST_STEP = 6;
 
 interface HeaderNode {
@@ -14,9 +14,9 @@ interface HeaderNode {
 }
 
 /**
- * The headers of the active chain as one file, 80 bytes each from the genesis on. Of `kept`, an older file, only what a
- * reorganisation has undone is replaced, and only newer headers are asked for.
- * @throws MinichainError `other-network` when the genesis of the kept file is another one.
+ * Returns the headers of the active chain as one file, 80 bytes each, starting with the genesis block. `kept` is an
+ * older file. Only newer headers are downloaded, plus replacements for any that a reorganisation has undone.
+ * @throws MinichainError `other-network` if `kept` starts with a different genesis block.
  */
 export async function continueHeaders(
   node: HeaderNode,
@@ -31,7 +31,7 @@ export async function continueHeaders(
   const isOther = (): boolean => count > 0 && page.headers[0] !== keptAt(from);
   for (let step = FIRST_STEP; isOther(); step *= 2) {
     if (from === 0) {
-      const detail = 'the headers that were kept are of another network than the node: begin a new file';
+      const detail = 'the saved headers belong to a different network than the node: start a new file';
       throw new MinichainError({ code: 'other-network', detail });
     }
     from = Math.max(0, from - step);
@@ -44,7 +44,7 @@ export async function continueHeaders(
     if (height >= page.length) break;
   }
   const file = joined(parts);
-  // A node that is behind takes nothing away.
+  // A node that is behind must not shorten the file.
   const isBehind = file.length < kept.length && file.every((byte, at) => byte === kept[at]);
   return isBehind ? kept : file;
 }

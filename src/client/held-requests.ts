@@ -1,6 +1,6 @@
 import { MinichainError } from './minichain-error.js';
 
-/** A node that cannot wait is polled for this long. It may have been upgraded by then. */
+/** How long to poll a node that cannot hold requests before trying again. The node may have been upgraded by then. */
 const OLD_NODE_MS = 60_000;
 
 /** The query parameters that make a node delay its response. */
@@ -19,9 +19,12 @@ export class HeldRequests {
   constructor(private readonly nodeCount: number) {}
 
   /**
-   * @param requestMs the time for the whole request. The node may hold it for half of its share.
-   * @param send is given the time for which the node may hold the request.
-   * @returns undefined if the node is too old to wait, or has too many waiting requests. The request then had no effect.
+   * Sends one request that the node may hold.
+   * @param requestMs the time limit for the whole request. Each node may hold the request for half of its share of that
+   * time.
+   * @param send receives the time for which the node may hold the request.
+   * @returns undefined if the node is too old to wait, or has too many waiting requests. The request then had no
+   * effect.
    */
   async attempt<T>(requestMs: number, send: (holdMs: number) => Promise<T>): Promise<T | undefined> {
     if (performance.now() < this.#pollUntilMs) return undefined;

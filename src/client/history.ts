@@ -8,7 +8,7 @@ import { queryText } from './routes.js';
 const FIRST_POLL_MS = 100;
 const MAX_POLL_MS = 1_000;
 const POLL_GROWTH = 1.5;
-/** How long a reader that does not follow waits for a node that has stopped responding. */
+/** How long to retry a node that has stopped responding, unless `follow` is set. */
 const OUTAGE_MS = 30_000;
 
 export interface HistoryOptions {
@@ -88,7 +88,7 @@ export async function* readHistory(
   }
 }
 
-/** The path of a request for one page. */
+/** Returns the request path for one page of a history. */
 export function historyPath({ key, authors, since, until }: HistoryQuery, after?: string, limit?: number): string {
   return `/history${queryText({ key, since, until, after, limit, author: authors })}`;
 }

@@ -2,13 +2,13 @@ import { connectionReason } from './connection-reason.js';
 import { joined } from './bytes.js';
 import { MinichainError, ResponseCutError } from './minichain-error.js';
 
-/** Reading answers from the node's memory or its SQLite: far below this even on a busy machine. */
+/** Default request timeout. A node serves reads from memory or SQLite, which takes far less even on a busy machine. */
 const TIMEOUT_MS = 10_000;
-/** A longer timer would end at once. */
+/** Longest delay that setTimeout supports. A longer timer would fire immediately. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
-/** A body of this size arrives in one piece, and is read without the cost of a stream. */
+/** A body up to this size arrives in one piece, so it is read without the overhead of a stream. */
 const SHORT_BODY_BYTES = 1_024;
-/** Names the last event of the node before it wrote the answer. */
+/** Response header with the id of the last event that the node emitted before it built the response. */
 const LAST_EVENT_HEADER = 'x-event-id';
 
 export interface FetchInit {
@@ -33,34 +33,40 @@ export type Fetch = (url: string, init: FetchInit) => Promise<FetchAnswer>;
 export interface HttpOptions {
   /** The node's write token, if it has one. */
   readonly token?: string | undefined;
-  /** By default the global `fetch`, and node:http from Node.js to a node on the same machine. */
+  /**
+   * Replaces the transport. The default is the global `fetch`, or node:http when Node.js connects to a node on the same
+   * machine.
+   */
   readonly fetch?: Fetch | undefined;
   /**
-   * For one request; Infinity: as long as it takes. By default 10 s until the answer begins, and after each part of it: a long proof
-   * may take minutes on a slow line.
+   * Time limit for one request, or Infinity for none. By default the client waits 10 s for the response to start and 10
+   * s for each further chunk, because a long proof may take minutes on a slow link.
    */
   readonly timeoutMs?: number | undefined;
 }
 
 export interface RequestOptions {
-  /** Ends the request; what is thrown is the signal's reason. */
+  /** Aborts the request, which then throws the signal's reason. */
   readonly signal?: AbortSignal | undefined;
-  /** For this request; Infinity: as long as it takes. */
+  /** Time limit for this request, or Infinity for none. */
   readonly timeoutMs?: number | undefined;
 }
 
-/** What a node answered. */
+/** A node's response. */
 export interface Answer<T> {
   readonly body: T;
-  /** The body as it came. */
+  /** The body as it was received. */
   readonly text: string;
-  /** Reads only: id of the newest event when the request came. Events after it may not be in the answer. */
+  /**
+   * Id of the newest event when the node received the request; set only for reads. The response may not reflect later
+   * events.
+   */
   readonly eventId: string | undefined;
 }
 
-/** Requests to the REST API of one node. What goes wrong becomes a MinichainError. */
+/** Sends requests to the REST API of one node, and converts every failure to a MinichainError. */
 export class Http {
-  /** Without a slash at its end. */
+  /** The node's address, without a trailing slash. */
   readonly url: string;
   readonly #token: string | undefined;
   readonly #fetch: Fetch;
@@ -68,10 +74,10 @@ export class Http {
 
   /** @throws MinichainError `bad-url`, `bad-token` */
   constructor(url: string, { token: given, fetch, timeoutMs }: HttpOptions = {}) {
-    // Files of secrets often end with a line break.
+    // A token that was read from a secret file often ends with a line break.
     const token = given?.replace(/\r?\n$/, '');
     if (token !== undefined && !/^[\x20-\x7e\xa0-\xff]*$/.test(token)) {
-      throw new MinichainError({ code: 'bad-token', detail: 'no token has such characters' });
+      throw new MinichainError({ code: 'bad-token', detail: 'the token contains invalid characters' });
     }
     this.url = parseUrl(url);
     this.#token = token;
@@ -88,7 +94,10 @@ export class Http {
     return { text, body: parsed as T, eventId: headers.get(LAST_EVENT_HEADER) ?? undefined };
   }
 
-  /** An answer that is not JSON, or too long to be read as text. @throws MinichainError */
+  /**
+   * Fetches a body that is not JSON, or is too long to decode as text.
+   * @throws MinichainError
+   */
   async bytes(path: string, options: RequestOptions = {}): Promise<Uint8Array> {
     return (await this.#exchange('GET', path, undefined, options)).bytes;
   }
@@ -98,7 +107,10 @@ export class Http {
     return new TextDecoder().decode(await this.bytes(path, options));
   }
 
-  /** An answer that goes on until one side ends it; only its beginning has a time limit. @throws MinichainError */
+  /**
+   * Opens a response that continues until either side closes it. The timeout applies only to the start of the response.
+   * @throws MinichainError
+   */
   async stream(path: string, signal: AbortSignal): Promise<ReadableStream<Uint8Array>> {
     const { body } = await this.#within({ signal }, (joint) => this.#open('GET', path, undefined, joint));
     if (body === null) throw this.#stranger();
@@ -112,8 +124,8 @@ export class Http {
     options: RequestOptions,
   ): Promise<{ bytes: Uint8Array; headers: FetchAnswer['headers'] }> {
     return this.#within(options, async (signal, onPart) => {
-      // A node that meets a corrupt block in the middle of a response can only close the connection. It reports the
-      // block when the request is repeated, which is safe for GET.
+      // A node that finds a corrupt block in the middle of a response can only close the connection. The node reports
+      // the block when the request is repeated, which is safe for GET.
       for (let mayRepeat = method === 'GET'; ; mayRepeat = false) {
         const answer = await this.#open(method, path, body, signal);
         try {
@@ -127,12 +139,16 @@ export class Http {
     });
   }
 
-  /** @throws MinichainError `timeout`, `unreachable`, or what `request` throws; the reason of the signal once it is aborted. */
+  /**
+   * Runs a request under its timeout and signal.
+   * @throws MinichainError `timeout` or `unreachable`, a MinichainError from `request`, or the reason of the aborted
+   * signal.
+   */
   async #within<T>(
     { signal, timeoutMs = this.#timeoutMs }: RequestOptions,
     request: (signal: AbortSignal, onPart: () => void) => Promise<T>,
   ): Promise<T> {
-    // Not AbortSignal.timeout(): joined with another signal, it may be collected before it fires.
+    // AbortSignal.timeout() is avoided: combined with another signal, it may be garbage-collected before it fires.
     const late = new AbortController();
     const limitMs = timeoutMs ?? TIMEOUT_MS;
     let timer: ReturnType<typeof setTimeout> | undefined;
@@ -161,7 +177,7 @@ export class Http {
     if (body !== undefined) headers['content-type'] = 'application/json';
     if (this.#token !== undefined) headers['authorization'] = `Bearer ${this.#token}`;
     const content = body === undefined ? {} : { body: JSON.stringify(body) };
-    // No node redirects.
+    // A node never redirects, so redirects are not followed.
     const init = { method, headers, redirect: 'manual', signal, ...content } as const;
     const answer = await this.#fetch(this.url + path, init);
     if (answer.status >= 200 && answer.status <= 299) return answer;
@@ -175,11 +191,11 @@ export class Http {
   }
 
   #stranger(): MinichainError {
-    return new MinichainError({ code: 'not-a-node', detail: `what answers at ${this.url} is not a minichain node` });
+    return new MinichainError({ code: 'not-a-node', detail: `the server at ${this.url} is not a minichain node` });
   }
 }
 
-/** @param onPart called after each part. */
+/** @param onPart called after each chunk of the body. */
 async function readBytes(answer: FetchAnswer, onPart: () => void): Promise<Uint8Array> {
   const isShort = Number(answer.headers.get('content-length') ?? Infinity) <= SHORT_BODY_BYTES;
   const reader = isShort ? undefined : answer.body?.getReader();
@@ -194,14 +210,17 @@ async function readBytes(answer: FetchAnswer, onPart: () => void): Promise<Uint8
   return joined(parts);
 }
 
-/** Characters that come along when an address is copied, and that nobody sees. */
+/** Characters outside printable ASCII. A copied address may contain invisible ones, so error messages escape them. */
 const UNSEEN = /[^\x20-\x7e]/g;
 
 function escaped(character: string): string {
   return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }
 
-/** Reads an address as people paste it: with blanks, quotes or brackets around it, or that of a page. */
+/**
+ * Parses an address as users paste it: surrounded by spaces, quotes or angle brackets, or copied from the node's web
+ * page.
+ */
 function parseUrl(given: string): string {
   const text = given.trim().replace(/^(["'<])(.*)["'>]$/, '$2');
   const [, port] = /^(?:https?:\/\/)?:?(\d+)\/?$/.exec(text) ?? [];
@@ -217,7 +236,7 @@ function parseUrl(given: string): string {
   const shown = JSON.stringify(given).replace(UNSEEN, escaped);
   throw new MinichainError({
     code: 'bad-url',
-    detail: `the address of a node is like http://127.0.0.1:8091, got ${shown}`,
+    detail: `a node's address looks like http://127.0.0.1:8091, got ${shown}`,
   });
 }
 
@@ -236,7 +255,9 @@ function refusal({ status, statusText, headers }: FetchAnswer, body: unknown): M
   });
 }
 
-/** A number of seconds, or a date (RFC 9110, section 10.2.3). */
+/**
+ * Converts a Retry-After header, which is a number of seconds or a date (RFC 9110, section 10.2.3), to milliseconds.
+ */
 function retryAfter(value: string | null): number | undefined {
   if (value === null) return undefined;
   const ms = /^\d+$/.test(value) ? Number(value) * 1_000 : Date.parse(value) - Date.now();

@@ -2,7 +2,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { accept, run, serve } from '../../test/support/cli-rig.js';
 import { MinichainClient } from './minichain-client.js';
 
-it('warns once for each kind of wrong key, in lists too', async () => {
+it('warns once for each kind of invalid key, including keys in lists', async () => {
   const url = await serve({ 'POST /blocks': accept });
   const warnings: string[] = [];
   const client = new MinichainClient(url, { onWarning: (warning) => warnings.push(warning) });

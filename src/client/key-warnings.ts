@@ -1,7 +1,7 @@
 import { keyWarningOf } from '../consensus/history/keys.js';
 import type { PostedEntry, PostedList } from './routes.js';
 
-/** Shared by all clients, because some programs create one for each request. */
+/** Warnings already printed. All clients share the set, because some programs create a client for each request. */
 const printed = new Set<string>();
 
 function printOnce(warning: string): void {

@@ -1,11 +1,13 @@
-/** The limits of a lab. Its node checks them, and so do the command line and scenarios before they ask. */
+/**
+ * The limits of a lab. The node enforces them, and the command line and scenarios check them before sending a request.
+ */
 export const MAX = {
   /** How long a fault may last. */
   seconds: 86_400,
-  /** Far below the 15 s of silence after which a peer counts as lost, both ways together. */
+  /** Delay of a link. Even a round trip stays well below the 15 s of silence after which a peer counts as lost. */
   delayMs: 5_000,
   hashRate: 1_000_000_000_000,
-  /** Between two blocks. */
+  /** Interval between two blocks. */
   blockSeconds: 600,
 };
 

@@ -19,11 +19,14 @@ const heights = ({ blocks }: { blocks: { index: number }[] }): number[] => block
 
 interface Proxy {
   readonly url: string;
-  /** Connections that it has cut. */
+  /** Number of connections that the proxy has cut. */
   readonly cuts: number;
 }
 
-/** Stands before the node, and cuts connections on which nothing comes for so long; `losing` answers reach nobody. */
+/**
+ * Starts a proxy in front of the node that cuts connections after `idleMs` of silence. The first `losing` responses are
+ * dropped.
+ */
 async function startProxy(idleMs: number, losing = 0): Promise<Proxy> {
   const proxy = { url: '', cuts: 0 };
   let answersToLose = losing;
@@ -55,7 +58,7 @@ async function startProxy(idleMs: number, losing = 0): Promise<Proxy> {
   return proxy;
 }
 
-/** Makes the limits of Node's fetch short, until the test ends. */
+/** Shortens the timeouts of Node's fetch until the test ends. */
 function limitFetch(headersTimeout: number): void {
   const symbol = Symbol.for('undici.globalDispatcher.1');
   const place = globalThis as unknown as Record<symbol, { constructor: new (options: object) => never }>;
@@ -65,7 +68,7 @@ function limitFetch(headersTimeout: number): void {
 }
 
 describe('mine', () => {
-  it('goes on where fetch ends a request without headers', async () => {
+  it('continues after fetch times out waiting for headers', async () => {
     await rest.get('/status');
     limitFetch(500);
     pause(true);
@@ -78,35 +81,35 @@ describe('mine', () => {
     expect(rest.node.chain.tip.height).toBe(2);
   });
 
-  it('goes on where a proxy cuts quiet connections', async () => {
+  it('continues after a proxy cuts an idle connection', async () => {
     const proxy = await startProxy(300);
     pause(true);
     const mining = new MinichainClient(proxy.url).mine(3);
-    await waitFor('the proxy has cut one', () => proxy.cuts > 0);
+    await waitFor('the proxy has cut a connection', () => proxy.cuts > 0);
     pause(false);
     expect(heights(await mining)).toEqual([1, 2, 3]);
     expect(rest.node.chain.tip.height).toBe(3);
   });
 
-  it('mines nothing twice where the answer was lost', async () => {
+  it('mines no extra blocks if a response is lost', async () => {
     const proxy = await startProxy(60_000, 1);
     expect(heights(await new MinichainClient(proxy.url).mine(3))).toEqual([1, 2, 3]);
     expect([proxy.cuts, rest.node.chain.tip.height]).toEqual([1, 3]);
   });
 
-  it("ends the search at the node with the caller's signal", async () => {
+  it("stops the node's mining when the caller aborts", async () => {
     const slow = await startRestApp({ MINICHAIN_BLOCKCHAIN_DIFFICULTY: '16' });
     onTestFinished(() => slow.close());
     const stop = new AbortController();
     const mining = new MinichainClient(urlOf(slow.port)).mine(1_000, { signal: stop.signal });
     mining.catch(() => undefined);
-    await waitFor('the node searches', () => slow.node.miner.status.active);
+    await waitFor('the node is mining', () => slow.node.miner.status.active);
     stop.abort(new Error('enough'));
     await expect(mining).rejects.toThrow('enough');
     await waitFor('the node has stopped', () => !slow.node.miner.status.active);
   });
 
-  it('asks an older node once for all', async () => {
+  it('requests all blocks in one call from an older node', async () => {
     const bodies: string[] = [];
     const block = { index: 1, hash: 'ab'.repeat(32) };
     const url = await serve({
@@ -123,7 +126,7 @@ describe('mine', () => {
     expect(bodies[1]).toBe('{"blocks":1}');
   });
 
-  it('fails at once where nobody listens, and tells what was mined where a node refuses later', async () => {
+  it('fails immediately if the node is unreachable, and reports the mined blocks after a later refusal', async () => {
     await expect(new MinichainClient('http://127.0.0.1:1').mine()).rejects.toMatchObject({ code: 'unreachable' });
     const blocks = [{ index: 1, hash: 'ab'.repeat(32) }];
     vi.useFakeTimers({ toFake: ['performance'] });

@@ -5,18 +5,21 @@ import { MinichainError } from './minichain-error.js';
 import { backOff, pause } from './retry.js';
 import type { BodyOf } from './routes.js';
 
-/** Shorter than the time after which proxies (30 to 60 s), Safari (60 s) and fetch of Node.js (300 s) end a quiet request. */
+/**
+ * How long the node may hold one request. This is shorter than the idle timeouts of proxies (30 to 60 s), Safari (60 s)
+ * and Node's fetch (300 s).
+ */
 const WAIT_MS = 20_000;
 const LEAST_WAIT_MS = 100;
-/** One after the other. Where nobody has listened yet, a second attempt is enough. */
+/** Consecutive failures that are retried. Until a node has accepted a request, only one failure is retried. */
 const MAX_FAILURES = 5;
 
 type Post = (body: BodyOf<'POST /mine'>, options: RequestOptions) => Promise<MinedBlocks>;
 
 /**
- * Asks for blocks in requests that end by themselves, until all are mined. Each has an id, so that it can be repeated when its answer
- * was lost, and mines nothing twice. An older node does not know such requests: it is asked once for all.
- * @throws MinichainError; if blocks were mined before, they are in its `problem`.
+ * Mines blocks through a series of time-limited requests. Each request has an id, so repeating it after a lost response
+ * mines no extra blocks. An older node does not support such requests and receives a single request for all blocks.
+ * @throws MinichainError, whose `problem.blocks` lists any blocks that were mined before the failure.
  */
 export async function mineBlocks(
   post: Post,
@@ -35,7 +38,7 @@ export async function mineBlocks(
     try {
       const answer = await post({ blocks: blocks - mined.length, waitMs, requestId }, options);
       mined.push(...answer.blocks);
-      // What answers with less before its time will not have more later.
+      // A node that responds early with too few blocks will not mine more on the next request.
       const isOver = performance.now() - startMs < waitMs / 2;
       if (mined.length >= blocks || isOver) return { blocks: mined };
       requestId = newId();
@@ -64,7 +67,7 @@ function isOfOlderNode({ status, detail }: MinichainError): boolean {
   return status === 400 && /unknown key.*waitMs/.test(detail);
 }
 
-/** By fetch or a proxy, and not refused by a node. */
+/** Reports whether fetch or a proxy ended the request, as opposed to a node refusing it. */
 function isCut({ status, code }: MinichainError): boolean {
   return code === 'unreachable' || status === 502 || status === 504;
 }

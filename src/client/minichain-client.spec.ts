@@ -26,7 +26,7 @@ beforeAll(async () => {
 
 afterAll(() => rest.close());
 
-/** What is thrown, as the codes and the status. */
+/** Returns the code and HTTP status of the error with which the promise rejects. */
 async function failure(promise: Promise<unknown>): Promise<unknown[]> {
   try {
     await promise;
@@ -38,7 +38,7 @@ async function failure(promise: Promise<unknown>): Promise<unknown[]> {
 }
 
 describe('entries', () => {
-  it('have an id before they are sent, and are one entry however often they are sent', async () => {
+  it('have an id before they are sent, and are stored once however often they are sent', async () => {
     const entry = prepareEntry('known before');
     expect(await client.submit(entry)).toEqual({ id: entry.id, status: 'pending' });
     await client.submit(entry);
@@ -47,14 +47,14 @@ describe('entries', () => {
     expect(Buffer.from(await client.transactionBytes(entry.id))).toEqual(Buffer.from(entry.bytes));
   });
 
-  it('of the same text are two, unless timestamp and salt are chosen', async () => {
+  it('with the same text differ unless the timestamp and salt are fixed', async () => {
     const ids = [await client.submit('twice'), await client.submit('twice')].map(({ id }) => id);
     expect(new Set(ids).size).toBe(2);
     const chosen = { timestampMs: 1_700_000_000_000, salt: new Uint8Array([1, 2]) };
     expect((await client.submit('chosen', chosen)).id).toBe((await client.submit('chosen', chosen)).id);
   });
 
-  it('of every length get an id that the node agrees on, none of them 64 bytes long', async () => {
+  it('of any length get the same id as on the node, and are never 64 bytes long', async () => {
     const texts = Array.from({ length: 60 }, (_, length) => 'x'.repeat(length + 1));
     for (const text of texts.slice(30, 45)) await client.submit(text);
     const entries = prepareEntries(texts.slice(34, 38));
@@ -71,7 +71,7 @@ describe('entries', () => {
     expect(await failure(nowhere.submit('x', { signature: 'none' }))).toEqual(['bad-signature-armour', undefined]);
   });
 
-  it('that a key has signed have their id before they are sent', async () => {
+  it('that are signed have an id before they are sent', async () => {
     const { genesis } = await client.network();
     const signed = signedEntry('by me', genesis);
     const armour = encodeArmour(signed, signatureNamespace(genesis));
@@ -83,7 +83,7 @@ describe('entries', () => {
   });
 });
 
-it('a list takes texts, prepared entries and signed ones', async () => {
+it('submitAll accepts texts, prepared entries and signed entries', async () => {
   const { genesis } = await client.network();
   const signed = prepareSigned('listed', armourOf('listed', genesis));
   const prepared = prepareEntry('prepared');
@@ -94,7 +94,7 @@ it('a list takes texts, prepared entries and signed ones', async () => {
 });
 
 describe('reads', () => {
-  it('are typed answers; ask also gives the text and the newest event', async () => {
+  it('return typed responses, and ask also returns the text and the newest event id', async () => {
     const { nodeId, height } = await client.status();
     expect([nodeId, height]).toEqual(['rest', 0]);
     const { body, text, eventId } = await client.ask('GET /chain', { query: { from: 0, limit: 1 } });
@@ -107,7 +107,7 @@ describe('reads', () => {
     expect((await client.blockBytes(0)).length).toBe((await client.block(0)).size);
   });
 
-  it('that the node refuses throw its code, status and sentence', async () => {
+  it('that the node refuses throw its code, status and detail', async () => {
     const refused = client.block(99);
     await expect(refused).rejects.toMatchObject({
       name: 'MinichainError',
@@ -123,7 +123,7 @@ describe('reads', () => {
 });
 
 describe('proofs', () => {
-  it('are got in three forms, and checked here', async () => {
+  it('are fetched in three formats and verified locally', async () => {
     const { id } = await client.submit('proven');
     const waiting = client.waitFor(id, { confirmations: 2 });
     await client.mine(2);
@@ -146,7 +146,7 @@ describe('proofs', () => {
 });
 
 describe('waitFor', () => {
-  it('says when the time is up, and that the node does not know the entry', async () => {
+  it('throws on timeout, and for an entry that the node does not know', async () => {
     const { id } = await client.submit('never mined');
     const seen: string[] = [];
     const waiting = client.waitFor(id, { timeoutMs: 1, onProgress: ({ status }) => seen.push(status) });
@@ -155,7 +155,7 @@ describe('waitFor', () => {
     expect(await failure(client.waitFor('ab'.repeat(32)))).toEqual(['transaction-not-found', 404]);
   });
 
-  it('ends with its signal', async () => {
+  it('stops when its signal is aborted', async () => {
     const { id } = await client.submit('never mined either');
     const stop = new AbortController();
     const waiting = client.waitFor(id, { signal: stop.signal, onProgress: () => stop.abort(new Error('enough')) });
@@ -164,10 +164,12 @@ describe('waitFor', () => {
 });
 
 describe('a client', () => {
-  it('is not made for what is no address or no token', () => {
+  it('rejects an invalid address or token', () => {
     for (const url of ['ftp://x', 'http://', 'http://a?b', 'http://a:b@c']) {
-      expect(() => new MinichainClient(url)).toThrow('the address of a node is like');
+      expect(() => new MinichainClient(url)).toThrow("a node's address looks like");
     }
-    expect(() => new MinichainClient('http://x', { token: 'caf\uFFFD' })).toThrow('no token has such characters');
+    expect(() => new MinichainClient('http://x', { token: 'caf\uFFFD' })).toThrow(
+      'the token contains invalid characters',
+    );
   });
 });

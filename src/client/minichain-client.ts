@@ -55,37 +55,43 @@ import { SharedPosts, type SharedEntry } from './shared-posts.js';
 import { noMembers, waitForEntry, type Confirmed, type WaitOptions } from './wait-for.js';
 
 const SUBMIT_TIMEOUT_MS = 30_000;
-/** For the one attempt to post the entries of several callers as a list. */
+/** Timeout of the single attempt to post the entries of several callers as one list. */
 const SHARED_POST_MS = 10_000;
-/** For a request that the node holds until the proof is signed, which is at most half of this time. */
+/** Timeout of a request that waits for a signed proof. The node holds the request for at most half of this time. */
 const HELD_PROOF_MS = 10_000;
-/** Calendars may be slow, and the first time the node hashes its whole chain. */
+/** Calendars may be slow, and the node hashes its whole chain for the first anchor. */
 const ANCHOR_TIMEOUT_MS = 60_000;
 
 type TimedRequest = RequestOptions & { readonly timeoutMs: number };
 type Post = (query: WaitQuery, request: RequestOptions) => Promise<Receipt | Receipts>;
 
-/** How a post is repeated, and what is chosen of its entry. */
+/** Options for building an entry and for retrying its submission. */
 export interface SubmitOptions extends EntryChoices, Partial<RetryOptions> {
   /** An SSH signature of the text, as `ssh-keygen -Y sign` writes it. The entry then has no timestamp and no salt. */
   readonly signature?: string | undefined;
-  /** Resolve only once the members have made the entry final; `timeoutMs` is for this, too. */
+  /** Resolve only after the members have made the entry final. `timeoutMs` includes this wait. */
   readonly final?: boolean | undefined;
 }
 
-/** Where the headers of a proof begin, and of which block it has to be. */
+/** Selects where the headers of a proof start, and which block the entry must be in. */
 export type ProofOptions = QueryOf<'GET /transactions/:id/proof'> & RequestOptions;
 
 export interface OtsOptions extends RequestOptions {
-  /** `file`: of the file whose SHA-256 is the salt of the entry. By default of the entry itself. */
+  /** What the proof timestamps: the entry itself (the default), or the `file` whose SHA-256 is the entry's salt. */
   readonly stamped?: 'entry' | 'file' | undefined;
-  /** The file leads on to Bitcoin, for `ots verify`. Refused with `block-unanchored` until an anchor of the node reaches the block. */
+  /**
+   * Extend the proof to Bitcoin, for `ots verify`. Fails with `block-unanchored` until one of the node's anchors covers
+   * the block.
+   */
   readonly anchor?: 'bitcoin' | undefined;
-  /** The block of an older proof: refused with `block-undone` unless the entry is in it still. */
+  /** The block hash from an earlier proof. Fails with `block-undone` if the entry is no longer in that block. */
   readonly block?: string | undefined;
 }
 
-/** The REST API of one node, or of several as if they were one. Every method throws a MinichainError when the node refuses or cannot be reached. */
+/**
+ * Client for the REST API of one node, or of several nodes with failover. Every method throws a MinichainError if the
+ * node refuses the request or cannot be reached.
+ */
 export class MinichainClient {
   readonly #http: Http | Nodes;
   readonly #held: HeldRequests;
@@ -93,8 +99,9 @@ export class MinichainClient {
   readonly #shared = new SharedPosts((entries) => this.#postListForFinal(entries));
 
   /**
-   * @param url such as http://127.0.0.1:8091. Of a list, the next node is asked when one does not answer; a post never becomes two
-   *   entries by that, and nodes of other networks are not used.
+   * @param url a node's address, such as http://127.0.0.1:8091, or a list of addresses. With a list, the client fails
+   * over to the next node when one does not respond. Failover never duplicates an entry and never uses a node of
+   * another network.
    * @throws MinichainError `bad-url`, `bad-token`
    */
   constructor(url: string | readonly string[], options: ClientOptions = {}) {
@@ -110,7 +117,10 @@ export class MinichainClient {
     return this.#http.url;
   }
 
-  /** Any route that answers JSON, with the body as it came and the id of the event that the answer is not older than. */
+  /**
+   * Calls any route that returns JSON. Returns the parsed body, its text, and the id of an event that the response
+   * already reflects.
+   */
   ask<R extends Route>(route: R, input: InputOf<R>, options?: RequestOptions): Promise<Answer<AnswerOf<R>>> {
     const { method, path, body } = requestOf(route, input);
     return this.#http.json(method, path, body, options);
@@ -120,17 +130,17 @@ export class MinichainClient {
     return this.#ask('GET /status', {}, options);
   }
 
-  /** The rules of the network, as parameters. */
+  /** Returns the consensus parameters of the network. */
   network(options?: RequestOptions): Promise<NetworkView> {
     return this.#ask('GET /network', {}, options);
   }
 
-  /** The newest blocks of the active chain, or those from a height up. */
+  /** Returns the newest blocks of the active chain, or the blocks starting at a given height. */
   chain(query: QueryOf<'GET /chain'> = {}, options?: RequestOptions): Promise<ChainPage> {
     return this.#ask('GET /chain', { query }, options);
   }
 
-  /** How fast the newest blocks came, and how hard each was to find. */
+  /** Returns the intervals between the newest blocks, and the difficulty of each block. */
   pace(query: QueryOf<'GET /chain/pace'> = {}, options?: RequestOptions): Promise<Pace> {
     return this.#ask('GET /chain/pace', { query }, options);
   }
@@ -139,20 +149,21 @@ export class MinichainClient {
     return this.#ask('GET /headers', { query }, options);
   }
 
-  /** All headers of the active chain, for verifyOtsProof and verifyMerkleBlock. */
+  /** Returns all headers of the active chain, for verifyOtsProof and verifyMerkleBlock. */
   allHeaders(options?: RequestOptions): Promise<HeaderSource> {
     return readHeaders({ network: () => this.network(options), headers: (query) => this.headers(query, options) });
   }
 
   /**
-   * The same as a file, 80 bytes a block, for verifyReceipt and `minichain verify --headers`.
-   * @param kept an older file: only what is new is asked for.
+   * Returns all headers of the active chain as a file of 80 bytes per block, for verifyReceipt and `minichain verify
+   * --headers`.
+   * @param kept an older header file. Only the headers that it lacks are downloaded.
    */
   headerFile(kept: Uint8Array = new Uint8Array(), options: RequestOptions = {}): Promise<Uint8Array> {
     return continueHeaders(this, kept, options);
   }
 
-  /** The tree of blocks: the active chain, side blocks and orphans. */
+  /** Returns the block tree: the active chain, side blocks and orphans. */
   forks(query: QueryOf<'GET /forks'> = {}, options?: RequestOptions): Promise<Forks> {
     return this.#ask('GET /forks', { query }, options);
   }
@@ -170,55 +181,63 @@ export class MinichainClient {
     return this.#ask('GET /transactions/:id', { params: { id } }, options);
   }
 
-  /** The bytes that the id is the hash of. */
+  /** Returns the encoded transaction. Its id is the hash of these bytes. */
   transactionBytes(id: string, options?: RequestOptions): Promise<Uint8Array> {
     return this.#http.bytes(`/transactions/${encodeURIComponent(id)}?format=raw`, options);
   }
 
-  /** The SSH signature of a signed entry, as `ssh-keygen -Y sign` wrote it. */
+  /** Returns the SSH signature of a signed entry, as `ssh-keygen -Y sign` wrote it. */
   signature(id: string, options?: RequestOptions): Promise<string> {
     return this.#http.text(`/transactions/${encodeURIComponent(id)}?format=sig`, options);
   }
 
-  /** What the entry is worth: the work on it, and what it would take to undo it. */
+  /** Returns how much work protects an entry, and what it would take to undo the entry. */
   safety(id: string, options?: RequestOptions): Promise<EntrySafety> {
     return this.#ask('GET /transactions/:id/safety', { params: { id } }, options);
   }
 
-  /** Entries of the active chain that a key signed, the newest first. */
+  /** Returns the entries of the active chain that a key signed, newest first. */
   entriesBy(query: QueryOf<'GET /transactions'>, options?: RequestOptions): Promise<AuthorPage> {
     return this.#ask('GET /transactions', { query }, options);
   }
 
-  /** Hashes of all blocks that the node has given to OpenTimestamps calendars. */
+  /**
+   * Returns the node's anchors. An anchor is a hash over all blocks that the node submitted to OpenTimestamps
+   * calendars.
+   */
   anchors(options?: RequestOptions): Promise<Anchors> {
     return this.#ask('GET /anchors', {}, options);
   }
 
-  /** Lets the node anchor all blocks up to its tip in Bitcoin now. `no-calendars` where it has none. */
+  /**
+   * Makes the node anchor all blocks up to its tip in Bitcoin now. Fails with `no-calendars` if the node has no
+   * calendars.
+   */
   anchor(options: RequestOptions = {}): Promise<AnchorView> {
     return this.#ask('POST /anchors', {}, { timeoutMs: ANCHOR_TIMEOUT_MS, ...options });
   }
 
-  /** Keys that have signed blocks, and what does not fit this chain. */
+  /** Returns the witness keys that have signed blocks, and any statements that conflict with this chain. */
   witnesses(query: QueryOf<'GET /witnesses'> = {}, options?: RequestOptions): Promise<Witnesses> {
     return this.#ask('GET /witnesses', { query }, options);
   }
 
-  /** Whose votes make blocks final, and who of them is missing. */
+  /** Returns the members, whose votes make blocks final, and reports which of them are missing. */
   members(options?: RequestOptions): Promise<Members> {
     return this.#ask('GET /members', {}, options);
   }
 
   /**
-   * Every version of the member list, as the text that verifyTlogProof takes.
+   * Returns every version of the member list, in the text format that verifyTlogProof accepts.
    * @throws MinichainError 409 `not-migrated` while the list is not in the log, `no-members` without a list.
    */
   memberExport(options?: RequestOptions): Promise<string> {
     return this.#http.text('/members/export', options);
   }
 
-  /** Lets the node approve version 1 of the member list without waiting for older peers. Migration cannot be undone. */
+  /**
+   * Makes the node approve version 1 of the member list without waiting for older peers. Migration cannot be undone.
+   */
   migrateMembers(options?: RequestOptions): Promise<Members> {
     return this.#ask('POST /members/migrate', {}, options);
   }
@@ -231,7 +250,7 @@ export class MinichainClient {
     return this.#ask('GET /peers', {}, options);
   }
 
-  /** Ends the session with a node, and refuses links with it until connectPeer. */
+  /** Ends the session with a peer, and refuses new connections with that peer until connectPeer is called. */
   disconnectPeer(id: string, options?: RequestOptions): Promise<PeerLink> {
     return this.#ask('POST /peers/:id/disconnect', { params: { id } }, options);
   }
@@ -249,22 +268,26 @@ export class MinichainClient {
     return this.#ask('DELETE /peers/bans/:subject', { params: { subject } }, options);
   }
 
-  /** Makes the node ask its peers for a better chain, and shows how far it is. */
+  /** Makes the node ask its peers for a better chain, and returns the progress of the synchronisation. */
   sync(options?: RequestOptions): Promise<SyncView> {
     return this.#ask('GET /sync', {}, options);
   }
 
-  /** Mines blocks, however long it takes; `timeoutMs` is for all together. @throws as mineBlocks. */
+  /**
+   * Mines blocks. There is no time limit by default; `timeoutMs` covers all blocks together.
+   * @throws MinichainError, whose `problem.blocks` lists any blocks that were mined before the failure.
+   */
   mine(blocks = 1, options?: RequestOptions): Promise<MinedBlocks> {
     return mineBlocks((body, request) => this.#ask('POST /mine', { body }, request), blocks, options);
   }
 
   /**
-   * Posts an entry, and resolves once it is on the node's disk. Timestamp and salt are chosen here, so a request that is
-   * repeated, because the node is busy or the answer was lost, never makes a second entry.
-   * @param entry a text, or what prepareEntry or prepareSigned made.
-   * @param options with `timeoutMs` for all attempts, by default 30 s.
-   * @throws MinichainError: the node's refusal, the last failure when the time is up, or as prepareEntry; with `final` as waitForEntry.
+   * Posts an entry, and resolves once the node has written it to disk. The client chooses the timestamp and salt, so a
+   * retry after a busy node or a lost response never creates a second entry.
+   * @param entry a text, or the result of prepareEntry or prepareSigned.
+   * @param options `timeoutMs` covers all attempts and defaults to 30 s.
+   * @throws MinichainError: the node's refusal, the last failure when the timeout expires, or an error of prepareEntry.
+   * With `final`, also the errors of waitFor.
    */
   async submit(entry: string | Pick<PreparedEntry, 'id' | 'body'>, options: SubmitOptions = {}): Promise<Receipt> {
     const { final = false, signature, timeoutMs = SUBMIT_TIMEOUT_MS } = options;
@@ -279,7 +302,7 @@ export class MinichainClient {
     const receipt = await this.#post<Receipt>(
       (request) => (final ? this.#postForFinal(post, request) : post({}, request)),
       mayShare ? { ...options, timeoutMs: endMs - performance.now() } : options,
-      (made) => (made.id === id ? undefined : `the node made entry ${made.id} of it, not ${id}`),
+      (made) => (made.id === id ? undefined : `the node created entry ${made.id} instead of ${id}`),
     );
     if (!final) return receipt;
     if (receipt.final !== true) {
@@ -288,7 +311,10 @@ export class MinichainClient {
     return { id, status: 'confirmed' };
   }
 
-  /** As submit, of up to 1,000 texts or entries, signed ones too: all of them or none. The same text twice is one entry. */
+  /**
+   * Like submit, but posts up to 1,000 texts, prepared entries or signed entries. The node accepts all of them or none.
+   * A repeated text becomes one entry.
+   */
   async submitAll(
     list: readonly (string | Pick<PreparedEntry, 'id' | 'body'>)[] | PreparedEntries,
     options: Omit<SubmitOptions, 'signature' | 'final'> = {},
@@ -299,11 +325,15 @@ export class MinichainClient {
       this.#ask('POST /blocks', { body: entries.body }, request);
     return this.#post<Receipts>(post, options, ({ ids }) => {
       const at = entries.ids.findIndex((id, index) => ids[index] !== id);
-      return at < 0 ? undefined : `the node made entry ${ids[at]} of item ${at}, not ${entries.ids[at]}`;
+      return at < 0 ? undefined : `the node created entry ${ids[at]} for item ${at} instead of ${entries.ids[at]}`;
     });
   }
 
-  /** Resolves once the entry has its confirmations, or is final. @throws as waitForEntry. */
+  /**
+   * Resolves once the entry has the requested confirmations, or is final.
+   * @throws MinichainError `not-confirmed` after the timeout, `no-members` for `final` in a network without members, or
+   * the node's refusal, such as `transaction-not-found`.
+   */
   waitFor(id: string, options?: WaitOptions): Promise<Confirmed> {
     const node = {
       held: this.#held,
@@ -314,24 +344,37 @@ export class MinichainClient {
     return waitForEntry(node, id, options);
   }
 
-  /** What happens on the node, for `for await`. @throws as readEvents. */
+  /**
+   * Yields the node's events, for use with `for await`. An interrupted stream is resumed.
+   * @throws MinichainError if the first stream cannot be opened, or a later one is refused permanently.
+   */
   events(options: EventsOptions = {}): AsyncGenerator<ReceivedEvent, void, void> {
     return readEvents(this.#http, options);
   }
 
-  /** Every entry of the chain once and in order, then new ones, for `for await`. @throws as followEntries. */
+  /**
+   * Yields every entry of the chain once and in order, then new entries as they arrive, for use with `for await`.
+   * @throws MinichainError `bad-position`, `position-gone`, or the last failure if no node responds in the first 30 s.
+   */
   follow(options: FollowOptions = {}): AsyncGenerator<Followed, void, void> {
     return followEntries(this, options);
   }
 
-  /** The entries with a key, by authors or in a time range, oldest first, for `for await`. @throws as readHistory. */
+  /**
+   * Yields the entries that match a key, authors or a time range, oldest first, for use with `for await`.
+   * @throws MinichainError `no-history` if the node is too old, `no-members` for `final` in a network without members,
+   * the node's refusal, or a connection failure.
+   */
   history(query: HistoryQuery, options: HistoryOptions = {}): AsyncGenerator<HistoryItem, void, void> {
     return readHistory(this.#http, query, options);
   }
 
   /**
-   * Asks the members to sign that the history of a query is complete, for verifyHistoryProof. The query becomes a permanent, public entry.
-   * @param options with `timeoutMs` for the members' signatures, by default 60 s. @throws as requestHistoryProof.
+   * Asks the members to sign that the history of a query is complete, for verifyHistoryProof. The query becomes a
+   * permanent, public entry.
+   * @param options `timeoutMs` limits the wait for the members' signatures and defaults to 60 s.
+   * @throws MinichainError `bad-query`, `not-proven` after the timeout, `other-history` if the response does not match
+   * the query, `no-history` if the node is too old, or the node's refusal.
    */
   proveHistory(query: HistoryQuery, options: Partial<RetryOptions> = {}): Promise<HistoryProof> {
     const routes: ProofRoutes = {
@@ -347,19 +390,24 @@ export class MinichainClient {
     return requestHistoryProof(routes, query, options);
   }
 
-  /** A proof that the entry is in the chain, for verifyProof. 409 `entry-pending` while it is in no block. */
+  /**
+   * Returns a proof that the entry is in the chain, for verifyProof. Fails with 409 `entry-pending` until the entry is
+   * in a block.
+   */
   proof(id: string, { headers, signers, block, ...options }: ProofOptions = {}): Promise<JsonProof> {
     return this.#ask('GET /transactions/:id/proof', { params: { id }, query: { headers, signers, block } }, options);
   }
 
-  /** A proof of about 1 kB, however long the chain is, for verifyReceipt. Errors as for `proof`. */
+  /** Returns a proof of about 1 kB, however long the chain is, for verifyReceipt. Throws the same errors as `proof`. */
   async receipt(id: string, options?: RequestOptions): Promise<JsonProof> {
     return receiptOf(await this.proof(id, { headers: 'block', ...options }));
   }
 
   /**
-   * The proof that members have signed, for verifyTlogProof. They sign a moment after the entry is final.
-   * @param options with `timeoutMs` for which it waits for that, by default 10 s; then 409 `block-unsigned` or `entry-pending`.
+   * Returns the proof that the members have signed, for verifyTlogProof. Members sign shortly after the entry becomes
+   * final.
+   * @param options `timeoutMs` limits the wait for the signatures and defaults to 10 s. The call then fails with 409
+   * `block-unsigned` or `entry-pending`.
    */
   tlogProof(id: string, { timeoutMs = 10_000, signal }: RequestOptions = {}): Promise<string> {
     const entry = `/transactions/${encodeURIComponent(id)}`;
@@ -378,20 +426,20 @@ export class MinichainClient {
           throw failure instanceof MinichainError && failure.status === 404 ? error : failure;
         });
         if (held === undefined) throw error;
-        // After a timeout the node responds with JSON. The route for proofs then says what is missing.
+        // After a timeout the node responds with JSON. The proof route then reports what is missing.
         return held.startsWith('{') ? read() : held;
       }
     };
     return retry(attempt, { timeoutMs, signal }, isEarly);
   }
 
-  /** An OpenTimestamps proof, as it stands in an `.ots` file. */
+  /** Returns an OpenTimestamps proof: the content of an `.ots` file. */
   otsProof(id: string, { stamped, anchor, block, ...options }: OtsOptions = {}): Promise<Uint8Array> {
     const query = queryText({ format: 'ots', stamped, anchor, block });
     return this.#http.bytes(`/transactions/${encodeURIComponent(id)}/proof${query}`, options);
   }
 
-  /** A merkleblock as hex digits, as gettxoutproof of Bitcoin Core gives it. */
+  /** Returns a merkleblock in hex, in the format of Bitcoin Core's gettxoutproof. */
   merkleBlock(id: string, { block, ...options }: Omit<OtsOptions, 'stamped' | 'anchor'> = {}): Promise<string> {
     const query = queryText({ format: 'merkleblock', block });
     return this.#http.text(`/transactions/${encodeURIComponent(id)}/proof${query}`, options);
@@ -401,7 +449,10 @@ export class MinichainClient {
     return (await this.ask(route, input, options)).body;
   }
 
-  /** One request if the node can wait. In no case is an entry posted where it cannot become final. */
+  /**
+   * Posts an entry that must become final, in a single request if the node can wait. Never posts to a network without
+   * members.
+   */
   async #postForFinal(post: Post, request: TimedRequest): Promise<Receipt | Receipts> {
     try {
       const hold = (timeoutMs: number): Promise<Receipt | Receipts> => post({ wait: 'final', timeoutMs }, request);
@@ -414,7 +465,7 @@ export class MinichainClient {
     return post({}, request);
   }
 
-  /** @returns whether all entries are final. */
+  /** Posts the entries as one list, and reports whether all of them became final. */
   async #postListForFinal(entries: readonly SharedEntry[]): Promise<boolean> {
     const body = { data: entries.map((entry) => entry.body) };
     const hold = (timeoutMs: number): Promise<Receipt | Receipts> =>

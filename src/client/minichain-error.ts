@@ -1,15 +1,15 @@
 /**
- * What went wrong where no node refused:
- * - `unreachable`: nobody answered, or the response ended early. Whether a request arrived is not known.
- * - `timeout`: as `unreachable`, after the time for one request.
- * - `not-a-node`: what answered is not a minichain node.
- * - `bad-url`, `bad-token`: no request can be made with these.
- * - `other-id`: the node made another entry of a post than it was sent.
- * - `not-confirmed`: the time of a wait was up; `cause` is the last failure, if there was one.
- * - `no-members`: somebody wants an entry to be final, and the network has no members to vote.
+ * Codes of errors that the client detects itself, as opposed to a node's refusals:
+ * - `unreachable`: no node responded, or the response ended early. The request may or may not have arrived.
+ * - `timeout`: the request timed out. It may or may not have arrived.
+ * - `not-a-node`: the server is not a minichain node.
+ * - `bad-url`, `bad-token`: the address or token cannot be used in a request.
+ * - `other-id`: the node created a different entry than the one that was posted.
+ * - `not-confirmed`: a wait timed out. `cause` is the last failure, if any.
+ * - `no-members`: the caller asked for a final entry, but the network has no members to vote.
  * - `no-history`: the node is too old to have `GET /history`.
- * - `no-blocks`: entries of an outbox wait for confirmations, and no new block comes. Never thrown.
- * - `not-final`: the same where members do not vote.
+ * - `no-blocks`: entries of an outbox are waiting for confirmations, and no new block arrives. Never thrown.
+ * - `not-final`: entries of an outbox are waiting to become final, and the members are not voting. Never thrown.
  */
 export type ClientCode =
   | 'unreachable'
@@ -34,7 +34,7 @@ export type ClientCode =
   | 'bad-position'
   | 'position-gone';
 
-/** Statuses with which a node, or a proxy before it, says that it cannot at this moment. */
+/** HTTP statuses with which a node, or a proxy in front of it, reports that it is temporarily unavailable. */
 const BUSY = new Set([429, 502, 503, 504]);
 
 export interface ErrorFacts {
@@ -46,18 +46,18 @@ export interface ErrorFacts {
   readonly cause?: unknown;
 }
 
-/** Every failure of the client. */
+/** The error type for every failure of the client. */
 export class MinichainError extends Error {
   override readonly name = 'MinichainError';
-  /** The code of the node's problem or of the broken rule, `http-<status>` for an answer without one, or a ClientCode. */
+  /** The node's error code, the code of a broken rule, a ClientCode, or `http-<status>` if the response has no code. */
   readonly code: string;
-  /** What is wrong, for people. Text of others: escape it before it is shown in a terminal. */
+  /** A human-readable description. It may contain untrusted text, so escape it before printing it to a terminal. */
   readonly detail: string;
-  /** The HTTP status; undefined when no node has refused. */
+  /** The HTTP status of the refusal, or undefined if the error is not a refusal. */
   readonly status: number | undefined;
-  /** When to try again, as the node says. */
+  /** The delay that the node requested before a retry. */
   readonly retryAfterMs: number | undefined;
-  /** The whole body of the refusal (RFC 9457): facts about the problem stand beside the standard fields. */
+  /** The whole body of the refusal (RFC 9457), with problem-specific fields next to the standard ones. */
   readonly problem: Readonly<Record<string, unknown>>;
 
   constructor({ code, detail, status, retryAfterMs, problem = {}, cause }: ErrorFacts) {
@@ -69,7 +69,7 @@ export class MinichainError extends Error {
     this.problem = problem;
   }
 
-  /** May the same request succeed later? */
+  /** Whether the same request may succeed later. */
   get isTransient(): boolean {
     if (this.status !== undefined) return BUSY.has(this.status);
     return this.code === 'unreachable' || this.code === 'timeout';

@@ -5,7 +5,7 @@ import { waitFor } from '../../test/support/wait.js';
 import { MinichainClient, openOutbox, type NoBlocks, type OutboxStore } from './client.js';
 import { whyNoBlocks } from './no-blocks.js';
 
-describe('why no new block comes', () => {
+describe('whyNoBlocks', () => {
   const why = (confirmations: number, mining: Partial<typeof STATUS.mining>): string | undefined =>
     whyNoBlocks({ ...STATUS, mining: { ...STATUS.mining, ...mining } }, confirmations);
 
@@ -19,20 +19,20 @@ describe('why no new block comes', () => {
     expect(why(confirmations, mining)).toContain(reason);
   });
 
-  it('has no answer while the node mines, or will', () => {
+  it('returns undefined if the node is mining or about to mine', () => {
     expect(why(0, { auto: false, active: true })).toBeUndefined();
     expect(why(1, { emptyBlocks: 'until_settled', settles: true })).toBeUndefined();
     expect(why(9, { emptyBlocks: 'always', settles: true })).toBeUndefined();
   });
 
-  it('is known of older nodes too', () => {
+  it('handles the status of an older node', () => {
     const { auto, active, hashRate, maxHashRate } = STATUS.mining;
     const mining = { auto, active, hashRate, maxHashRate } as typeof STATUS.mining;
     expect(whyNoBlocks({ ...STATUS, mining }, 1)).toContain('when no entry waits');
   });
 });
 
-describe('whoever waits for confirmations on a node that rests', () => {
+describe('waiting for confirmations on an idle node', () => {
   let rest: RestApp;
   let client: MinichainClient;
   beforeEach(async () => {
@@ -41,20 +41,23 @@ describe('whoever waits for confirmations on a node that rests', () => {
   });
   afterEach(() => rest.close());
 
-  const resting = expect.stringContaining('nodes rest when no entry waits');
+  const resting = expect.stringContaining('nodes stop mining when no entry waits');
 
-  it('is told why by waitFor, follow and an outbox, and can have the blocks mined', async () => {
+  it('reports the reason through waitFor, follow and an outbox, and ends once the missing blocks are mined', async () => {
     const kept: OutboxStore = { keep: async () => {}, waiting: async () => [], done: async () => {} };
     const errors: unknown[] = [];
     const outbox = await openOutbox(client, kept, { onError: (error) => errors.push(error) });
     const id = await outbox.add('to be settled');
-    await waitFor('it is in a block', async () => (await client.status()).height === 1);
+    await waitFor('the entry is in a block', async () => (await client.status()).height === 1);
 
     const followed: NoBlocks[] = [];
     const first = client.follow({ confirmations: 4, onNoBlocks: (told) => followed.push(told) }).next();
     const waited: NoBlocks[] = [];
     const waiting = client.waitFor(id, { confirmations: 6, onNoBlocks: (told) => waited.push(told) });
-    await waitFor('all are told', () => waited.length > 0 && followed.length > 0 && errors.length > 0);
+    await waitFor(
+      'all three have reported a reason',
+      () => waited.length > 0 && followed.length > 0 && errors.length > 0,
+    );
     expect(errors).toEqual([expect.objectContaining({ code: 'no-blocks', detail: resting })]);
     expect(followed).toEqual([{ confirmations: 1, missing: 3, reason: resting }]);
     expect(waited).toEqual([{ confirmations: 1, missing: 5, reason: resting }]);

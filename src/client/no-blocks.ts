@@ -2,22 +2,25 @@ import { SETTLED } from '../consensus/params.js';
 import type { Status } from './answers.js';
 import type { RequestOptions } from './http.js';
 
-/** Without a new block for so long, the node is asked for the reason; and again after the longer time. */
+/** Time without a new block after which the node is asked for the reason. ASK_AGAIN_MS separates later requests. */
 const QUIET_MS = 2_000;
 const ASK_AGAIN_MS = 10_000;
 const REQUEST_MS = 1_000;
 
-/** Somebody waits for confirmations, and no new block comes; or for a final entry, and members do not vote. */
+/**
+ * Explains a stalled wait: no new block arrives to add confirmations, or the members are not voting to make the entry
+ * final.
+ */
 export interface NoBlocks {
-  /** Those that the entry has. */
+  /** Number of confirmations that the entry has. */
   readonly confirmations: number;
-  /** Blocks that `mine` would have to mine; 0 where votes are missing. */
+  /** Number of blocks that `mine` would have to mine, or 0 if the entry is waiting for votes. */
   readonly missing: number;
-  /** For people. */
+  /** A human-readable explanation. */
   readonly reason: string;
 }
 
-/** Notices that no new block comes, and asks the node why. */
+/** Detects that no new block arrives, and asks the node why. */
 export class NoBlocksWatch {
   readonly #told = new Set<string>();
   #state = '';
@@ -27,9 +30,10 @@ export class NoBlocksWatch {
   constructor(private readonly node: { status(options: RequestOptions): Promise<Status> }) {}
 
   /**
-   * Call it at each look at the chain. Resolves with the reason why no block comes, once for each reason.
-   * @param confirmations of the entry that waits. @param height of the tip, where it is known.
-   * @param final wait for the votes of the members, once the entry is in a block.
+   * Must be called after each poll of the chain. Resolves with the reason why no block arrives, once per reason.
+   * @param confirmations the confirmations of the waiting entry.
+   * @param height the height of the tip, if known.
+   * @param final whether the entry needs the members' votes once it is in a block.
    */
   async look(
     confirmations: number,
@@ -45,7 +49,8 @@ export class NoBlocksWatch {
       this.#reason = undefined;
       return undefined;
     }
-    // A block may have come while the node was asked. So a reason counts if nothing has changed at the look after it.
+    // A block may have arrived during the status request, so a reason is reported only if the next poll shows no
+    // change.
     const reason = this.#reason;
     this.#reason = undefined;
     if (reason !== undefined && !this.#told.has(reason)) {
@@ -58,7 +63,7 @@ export class NoBlocksWatch {
       const status = await this.node.status({ signal, timeoutMs: REQUEST_MS });
       this.#reason = needsVotes ? whyNotFinal(status) : whyNoBlocks(status, confirmations);
     } catch {
-      // Whoever waits hears of a node that does not answer by its own questions.
+      // The caller's own requests will report a node that does not respond.
     }
     return undefined;
   }
@@ -68,7 +73,10 @@ function whyNotFinal({ final, height, members }: Status): string | undefined {
   return final?.height === height ? undefined : members;
 }
 
-/** Undefined if the node mines, or will. One that does not say when it mines empty blocks is older, and rests. */
+/**
+ * Explains why the node mines no block, or returns undefined if it is mining or about to. An older node does not report
+ * `emptyBlocks` and mines no empty blocks.
+ */
 export function whyNoBlocks(
   { mining, sync }: Pick<Status, 'mining' | 'sync'>,
   confirmations: number,
@@ -80,9 +88,9 @@ export function whyNoBlocks(
   if (confirmations === 0) {
     return sync.state === 'idle'
       ? 'this node cannot mine at present, and its log says why'
-      : 'this node first fetches the blocks of the others';
+      : 'this node is still downloading blocks from its peers';
   }
-  if (emptyBlocks !== 'until_settled') return 'nodes rest when no entry waits';
-  if (confirmations >= SETTLED) return `nodes rest when the newest entry has ${SETTLED} confirmations`;
+  if (emptyBlocks !== 'until_settled') return 'nodes stop mining when no entry waits';
+  if (confirmations >= SETTLED) return `nodes stop mining when the newest entry has ${SETTLED} confirmations`;
   return settles ? undefined : 'this node is connected to too few of its bootstrap nodes to settle entries';
 }

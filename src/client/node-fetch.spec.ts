@@ -13,13 +13,13 @@ async function loadDefaultFetch(): Promise<() => Promise<unknown>> {
   return () => defaultFetch(`http://127.0.0.1:${rest.port}/status`, init);
 }
 
-it('a node on this machine is reached without fetch', async () => {
+it('bypasses fetch for a node on the same machine', async () => {
   const answer = await (await loadDefaultFetch())();
   expect(answer).toMatchObject({ status: 200 });
   expect(answer).not.toBeInstanceOf(Response);
 });
 
-it('a global fetch that the program has replaced is used, before or after the import', async () => {
+it('uses a global fetch that the program replaced before or after the import', async () => {
   const loadedBefore = await loadDefaultFetch();
   vi.stubGlobal('fetch', () => Promise.resolve('replaced'));
   const loadedAfter = await loadDefaultFetch();

@@ -3,17 +3,21 @@ import { joined } from './bytes.js';
 import type { Fetch, FetchAnswer } from './http.js';
 
 const LOOPBACK = /^http:\/\/(localhost|127(\.\d+){3}|\[::1\])(:\d+)?(\/|$)/;
-/** Shorter than the time for which servers and proxies keep an idle connection. */
+/** How long an idle connection is kept. Servers and proxies keep theirs for longer. */
 const IDLE_MS = 4_000;
 
 /** Node's own `fetch`; undefined in browsers, and if the program has replaced it before this module was loaded. */
 const builtInFetch = String(globalThis.fetch).includes('undici') ? globalThis.fetch : undefined;
-/** For this machine without a proxy, whatever NODE_USE_ENV_PROXY says. Elsewhere Node's own agents are used. */
+/**
+ * Agent for loopback requests, which bypasses any proxy regardless of NODE_USE_ENV_PROXY. Other hosts use Node's
+ * default agents.
+ */
 let direct: Agent | undefined;
 
 /**
- * The global `fetch`, except from Node.js to this machine, where node:http takes a fraction of the CPU time. Requests to other
- * hosts may depend on a proxy or on certificates that the program has set up for `fetch`, and tests may have replaced it.
+ * Uses node:http for loopback requests from Node.js, which takes a fraction of the CPU time of `fetch`, and the global
+ * `fetch` otherwise. Requests to other hosts may depend on a proxy or certificates that the program configured for
+ * `fetch`. A `fetch` that was replaced, as tests do, is always used.
  */
 export const defaultFetch: Fetch = (address, init) => {
   const isNode = globalThis.process?.getBuiltinModule !== undefined;
@@ -25,7 +29,7 @@ export const defaultFetch: Fetch = (address, init) => {
 export const nodeFetch: Fetch = (address, { method, headers, body, signal }) =>
   new Promise((resolve, reject) => {
     signal.throwIfAborted();
-    // Not imported, because this file is also bundled for browsers.
+    // The module is not imported statically, because this file is also bundled for browsers.
     const http = globalThis.process.getBuiltinModule('node:http');
     const { request } = address.startsWith('https:') ? globalThis.process.getBuiltinModule('node:https') : http;
     const options: RequestOptions = { method, headers: { accept: 'application/json', ...headers } };
@@ -33,7 +37,7 @@ export const nodeFetch: Fetch = (address, { method, headers, body, signal }) =>
       options.agent = direct ??= new http.Agent({ keepAlive: true, maxFreeSockets: Infinity, timeout: IDLE_MS });
     }
     const outgoing = request(address, options, (incoming) => resolve(answerOf(incoming)));
-    // Cheaper than the `signal` option, which watches the whole stream.
+    // A listener is cheaper than the `signal` option, which watches the whole stream.
     const abort = (): void => void outgoing.destroy(new Error('the request was aborted'));
     signal.addEventListener('abort', abort);
     outgoing.on('close', () => signal.removeEventListener('abort', abort));

@@ -19,13 +19,13 @@ beforeAll(async () => {
 afterAll(() => Promise.all([one, two, stranger].map((rest) => rest!.close())));
 
 describe('a client of several nodes', () => {
-  it('goes on with the next node when one is away, and stays with it', async () => {
+  it('fails over to the next node when one is down, and keeps using it', async () => {
     const client = new MinichainClient([dead, addressOf(two!), addressOf(one!)]);
     expect((await client.status()).height).toBe(0);
     expect(client.url).toBe(addressOf(two!));
   });
 
-  it('makes one entry of a post whose answer was lost', async () => {
+  it('creates only one entry if the response to a post is lost', async () => {
     const lossy = addressOf(one!);
     const client = new MinichainClient([lossy, addressOf(two!)], {
       fetch: async (url, init) => {
@@ -42,14 +42,14 @@ describe('a client of several nodes', () => {
     }
   });
 
-  it('looks for an entry on the other nodes too', async () => {
+  it('searches the other nodes for an unknown entry', async () => {
     const { id } = await new MinichainClient(addressOf(two!)).submit('only there');
     const client = new MinichainClient([addressOf(one!), addressOf(two!)]);
     expect((await client.transaction(id)).data).toBe('only there');
     await expect(client.transaction('ab'.repeat(32))).rejects.toMatchObject({ code: 'transaction-not-found' });
   });
 
-  it('mines on one node only, even if its answer is lost', async () => {
+  it('mines on one node only, even if the response is lost', async () => {
     const client = new MinichainClient([dead, addressOf(one!), addressOf(two!)]);
     await client.mine(1);
     expect(await Promise.all([one!, two!].map((rest) => new MinichainClient(addressOf(rest)).status()))).toMatchObject([
@@ -58,7 +58,7 @@ describe('a client of several nodes', () => {
     ]);
   });
 
-  it('says of each node why it cannot be used', async () => {
+  it('reports for each node why it cannot be used', async () => {
     const client = new MinichainClient([dead, addressOf(stranger!)], {
       genesis: (await one!.get('/network')).json.genesis,
     });
@@ -68,10 +68,10 @@ describe('a client of several nodes', () => {
     await expect(client.status()).rejects.toMatchObject({ code: 'unreachable', detail });
   });
 
-  it('never uses one that serves another network than most', async () => {
+  it("does not use a node whose network differs from the majority's", async () => {
     const client = new MinichainClient([stranger!, one!, two!].map(addressOf));
     expect((await client.network()).network).toBe('minichain');
-    // While it is the only one that is up, nobody can know.
+    // The client cannot detect the wrong network while that node is the only one running.
     let isAlone = true;
     const early = new MinichainClient([stranger!, one!, two!].map(addressOf), {
       fetch: (url, init) =>

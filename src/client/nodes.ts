@@ -3,15 +3,18 @@ import { Http, type Answer, type HttpOptions, type RequestOptions } from './http
 import { MinichainError } from './minichain-error.js';
 import type { PostedEntry } from './routes.js';
 
-/** When the nodes are first asked for their network, those that take longer are not waited for. */
+/** How long to wait for each node when asking all nodes which network they serve. */
 const MEETING_MS = 2_000;
-/** They are asked again so often, until more than half of them have agreed. */
+/** Interval for asking again, until more than half of the nodes agree on the network. */
 const MEET_AGAIN_MS = 10_000;
-/** Statuses that speak of the request itself: every node would refuse it. */
+/** HTTP statuses that fault the request itself. Every node would refuse it, so there is no failover. */
 const REFUSALS: ReadonlySet<number | undefined> = new Set([400, 409, 413, 422]);
 
 export interface ClientOptions extends HttpOptions {
-  /** The hash of the network's block 0. Nodes of any other network are not used. By default that of most of the nodes. */
+  /**
+   * The hash of the network's block 0. Nodes of any other network are not used. The default is the network that most
+   * nodes serve.
+   */
   readonly genesis?: string | undefined;
   /** Receives each kind of warning once, such as that an entry's `key` is ignored. By default `console.warn`. */
   readonly onWarning?: ((warning: string) => void) | undefined;
@@ -19,15 +22,15 @@ export interface ClientOptions extends HttpOptions {
 
 interface Member {
   readonly http: Http;
-  /** It has answered for the right network, and not failed since. */
+  /** Whether the node has confirmed that it serves the right network, and has not failed since. */
   isChecked: boolean;
 }
 
 type Network = Pick<NetworkView, 'genesis' | 'network'>;
 
 /**
- * Several nodes of one network, asked as if they were one. One of them is in use; when it cannot answer, the next is asked and
- * stays in use. What a second node could do a second time, such as mining, is sent to one node only.
+ * Presents several nodes of one network as a single node. One node is in use. When it fails, the next node is tried and
+ * then stays in use. A request that is not idempotent, such as mining, is sent to one node only.
  */
 export class Nodes {
   readonly #members: readonly Member[];
@@ -44,7 +47,7 @@ export class Nodes {
     this.#meetAtMs = genesis === undefined ? 0 : Infinity;
   }
 
-  /** Of the node in use. */
+  /** The address of the node in use. */
   get url(): string {
     return this.#members[this.#inUse]!.http.url;
   }
@@ -99,8 +102,9 @@ export class Nodes {
   }
 
   /**
-   * Asks all nodes at once which network most of them serve. The first that is up may be the only one of another network.
-   * @throws MinichainError `other-network` when that is undecided.
+   * Asks all nodes concurrently for their network, and adopts the most common one. The first node to respond cannot be
+   * trusted, because it may be the only one from another network.
+   * @throws MinichainError `other-network` if there is a tie.
    */
   async #meet(): Promise<void> {
     const answers = await Promise.all(
@@ -122,12 +126,15 @@ export class Nodes {
     if (!isUndecided) this.#genesis = most[0]!.genesis;
     const right = answers.flat().filter(({ genesis }) => genesis === this.#genesis);
     for (const member of this.#members) member.isChecked = right.some(({ url }) => url === member.http.url);
-    // Who was silent now would only be waited for again.
+    // Switch to a node that responded, to avoid waiting for a silent node again.
     const able = this.#members.findIndex(({ isChecked }) => isChecked);
     if (able >= 0 && !this.#members[this.#inUse]!.isChecked) this.#inUse = able;
   }
 
-  /** @throws MinichainError `other-network`, or why it does not answer. */
+  /**
+   * Checks that a node serves the right network.
+   * @throws MinichainError `other-network`, or the failure of the request.
+   */
   async #check(member: Member, options: RequestOptions): Promise<void> {
     const { body } = await member.http.json<Network>('GET', '/network', undefined, options);
     this.#genesis ??= body.genesis;
@@ -141,12 +148,15 @@ function otherNetwork({ url, network, genesis }: Network & { url: string }, want
   return new MinichainError({ code: 'other-network', detail: `${found}, and not the one with ${wanted}${who}` });
 }
 
-/** The same post again makes no second entry. */
+/** Reports whether the post determines the entry's id, so that repeating it cannot create a second entry. */
 function hasFixedId({ signature, salt, timestamp }: PostedEntry): boolean {
   return signature !== undefined || (salt !== undefined && timestamp !== undefined);
 }
 
-/** What a caller can act on: a node that may answer later counts more than one that does not have what is asked for. */
+/**
+ * Combines the failures of all nodes into one error. A transient failure takes precedence, because a retry may still
+ * succeed.
+ */
 function joined(failures: readonly MinichainError[]): MinichainError {
   const main = failures.find(({ isTransient }) => isTransient) ?? failures[0]!;
   const isSame = failures.every(({ code }) => code === main.code) && main.status !== undefined;

@@ -2,48 +2,56 @@ import type { JsonProof } from '../consensus/proofs/work/json-proof.js';
 import { MinichainError } from './minichain-error.js';
 import type { PreparedEntry } from './prepare-entry.js';
 
-/** An entry as it is kept: plain JSON. */
+/** The stored form of an entry, which is plain JSON. */
 export type KeptEntry = Pick<PreparedEntry, 'id' | 'body'>;
 
-/** Where entries wait for their receipts, such as a table of your database. */
+/** Storage for entries that are waiting for their receipts, such as a table in your database. */
 export interface OutboxStore {
-  /** Keeps an entry, unless one with this id is there or has its receipt. Resolves once a crash does not lose it. */
+  /**
+   * Stores an entry, unless the store already has the entry or its receipt. Must resolve only once the entry would
+   * survive a crash.
+   */
   keep(entry: KeptEntry): Promise<void>;
-  /** All entries that have no receipt. */
+  /** Returns all entries that have no receipt. */
   waiting(): Promise<readonly KeptEntry[]>;
   /**
-   * Puts a receipt in the place of the entry with its `id`. The same one may come again after a crash.
-   * @param tlogProof what the members have signed, where there are any.
+   * Replaces the entry that has the receipt's `id` with the receipt. May be called again for the same entry after a
+   * crash.
+   * @param tlogProof the proof that the members signed, if the network has members.
    */
   done(receipt: JsonProof, tlogProof?: string): Promise<void>;
-  /** Puts the entry back in the place of its receipt, which a reorganisation has undone. Without it the receipt stays until the next. */
+  /**
+   * Replaces a receipt that a reorganisation has undone with its entry. Without this method, the old receipt stays
+   * until `done` is called again.
+   */
   undone?(entry: KeptEntry): Promise<void>;
 }
 
-/** No file takes so long to be written. */
+/** Age after which a temporary file counts as abandoned. No write takes this long. */
 const DRAFT_MS = 60_000;
 
 const REASONS: Readonly<Record<string, string>> = {
   ENOSPC: 'the disk is full',
-  EDQUOT: 'its owner has no space left',
+  EDQUOT: 'the disk quota is exceeded',
   EROFS: 'it is on a read-only disk',
   EACCES: 'this user may not write there',
   EPERM: 'this user may not write there',
   ENOTDIR: 'a part of the path is a file',
-  ENOENT: 'it cannot be made there, or was taken away',
+  ENOENT: 'it cannot be created there, or was removed',
 };
 
 /**
- * An outbox in a folder: `waiting/ID.json` for each entry, `receipts/ID.json` for each receipt. `proofs/ID.tlog-proof` has a
- * folder of its own, since programs read all of `receipts` as JSON. Files appear whole or not at all.
+ * Returns an outbox store in a folder, with `waiting/ID.json` for each entry and `receipts/ID.json` for each receipt.
+ * `proofs/ID.tlog-proof` has its own folder, because programs parse every file in `receipts` as JSON. Files are written
+ * atomically.
  * @throws MinichainError `outbox-folder`
  */
 export async function outboxFolder(folder: string): Promise<OutboxStore> {
-  // Not imported: the library also runs in browsers, which have no folders.
+  // The modules are not imported statically, because the library also runs in browsers.
   const fs = globalThis.process?.getBuiltinModule?.('fs/promises');
   const paths = globalThis.process?.getBuiltinModule?.('path');
   if (fs === undefined || paths === undefined) {
-    const detail = 'there are no folders here: give an object with `keep`, `waiting` and `done`';
+    const detail = 'this environment has no file system: pass an object with `keep`, `waiting` and `done`';
     throw new MinichainError({ code: 'outbox-folder', detail });
   }
   const { open, mkdir, readFile, readdir, rename, rm, stat } = fs;
@@ -53,7 +61,7 @@ export async function outboxFolder(folder: string): Promise<OutboxStore> {
       return await work();
     } catch (cause) {
       const { code = '', message } = cause as NodeJS.ErrnoException;
-      const detail = `the outbox ${folder} cannot be used: ${REASONS[code] ?? message}; what was kept before is not lost`;
+      const detail = `the outbox ${folder} cannot be used: ${REASONS[code] ?? message}; entries stored earlier are not lost`;
       throw new MinichainError({ code: 'outbox-folder', detail, cause });
     }
   };
@@ -62,7 +70,7 @@ export async function outboxFolder(folder: string): Promise<OutboxStore> {
       () => true,
       () => false,
     );
-  /** Makes the names of new files in a folder last through a power cut. Windows does so by itself, and refuses this. */
+  /** Makes new directory entries survive a power failure. Windows does this itself, and rejects a sync of a folder. */
   const syncFolder = async (path: string): Promise<void> => {
     if (globalThis.process.platform === 'win32') return;
     const handle = await open(path, 'r');
@@ -72,7 +80,10 @@ export async function outboxFolder(folder: string): Promise<OutboxStore> {
       await handle.close();
     }
   };
-  /** With those above it. The `recursive` of Node.js never returns where a system makes no folders, such as below /proc. */
+  /**
+   * Creates a folder and its parents. Node's `recursive` option hangs on file systems that allow no new folders, such
+   * as /proc.
+   */
   const makeFolder = async (path: string): Promise<void> => {
     try {
       await mkdir(path);
@@ -120,13 +131,13 @@ export async function outboxFolder(folder: string): Promise<OutboxStore> {
         const entries: KeptEntry[] = [];
         for (const name of names.filter((each) => each.endsWith('.draft'))) {
           const path = `${places.waiting}/${name}`;
-          // A crash left it behind. A young one may be of another process that uses the folder.
+          // Remove temporary files left by a crash. A recent file may belong to another process that uses the folder.
           const { mtimeMs } = await stat(path).catch(() => ({ mtimeMs: Infinity }));
           if (Date.now() - mtimeMs > DRAFT_MS) await rm(path, { force: true });
         }
         for (const name of names.filter((each) => /^[0-9a-f]{64}\.json$/.test(each))) {
           const path = `${places.waiting}/${name}`;
-          // A crash came between the receipt and this.
+          // An entry that has a receipt is left over from a crash between writing the receipt and removing the entry.
           if (await exists(`${places.receipts}/${name}`)) await rm(path, { force: true });
           else entries.push(entryOf(await readFile(path, 'utf8'), path));
         }
@@ -134,7 +145,7 @@ export async function outboxFolder(folder: string): Promise<OutboxStore> {
       }),
     done: (receipt, tlogProof) =>
       inWords(async () => {
-        // First: with its receipt an entry is done.
+        // Write the proof first, because the receipt marks the entry as done.
         if (tlogProof !== undefined) await write(places.proofs, receipt.id, tlogProof);
         await write(places.receipts, receipt.id, receipt);
         await rm(`${places.waiting}/${receipt.id}.json`, { force: true });
@@ -152,6 +163,6 @@ function entryOf(text: string, path: string): KeptEntry {
   try {
     return JSON.parse(text) as KeptEntry;
   } catch (cause) {
-    throw new Error(`${path} is damaged: move it away, or put back a copy`, { cause });
+    throw new Error(`${path} is corrupt: move it away, or restore it from a backup`, { cause });
   }
 }

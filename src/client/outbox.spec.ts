@@ -29,14 +29,14 @@ afterAll(() => rest.close());
 const receiptsIn = (folder: string): string[] => readdirSync(`${folder}/receipts`).sort();
 
 describe('an outbox in a folder', () => {
-  it('keeps entries while no node answers, and has a receipt of each once they are settled', async () => {
+  it('keeps entries while no node responds, and stores a receipt for each once it is settled', async () => {
     const folder = `${temporaryDirectory()}/new/outbox`;
     const errors: unknown[] = [];
     const early = await openOutbox(nowhere, folder, { onError: (error) => errors.push(error) });
     const ids = [await early.add('one'), await early.add('two')];
     const entry = prepareEntry('three');
     ids.push(await early.add(entry), await early.add(entry));
-    await waitFor('it says that no node answers', () => errors.length > 0);
+    await waitFor('the outbox reports an error', () => errors.length > 0);
     expect(errors[0]).toMatchObject({ code: 'unreachable' });
     expect(early.waiting).toBe(3);
     await early.close();
@@ -59,14 +59,14 @@ describe('an outbox in a folder', () => {
     expect(Math.max(...texts.map(({ length }) => length))).toBeLessThan(1_400);
   });
 
-  it('does not send an entry again that has its receipt, also after a crash before that was noted', async () => {
+  it("does not resend an entry that has a receipt, even if a crash left the entry's file behind", async () => {
     const folder = temporaryDirectory();
     const entry = prepareEntry('once');
     const first = await openOutbox(client, folder, { confirmations: 1 });
     await first.add(entry);
-    await waitFor('it is sent', async () => (await client.mempool()).entries.length === 1);
+    await waitFor('the entry is sent', async () => (await client.mempool()).entries.length === 1);
     await client.mine(1);
-    await waitFor('it has its receipt', () => first.waiting === 0);
+    await waitFor('the entry has a receipt', () => first.waiting === 0);
     await first.close();
     writeFileSync(`${folder}/waiting/${entry.id}.json`, JSON.stringify({ id: entry.id, body: entry.body }));
     const second = await openOutbox(nowhere, folder);
@@ -74,10 +74,10 @@ describe('an outbox in a folder', () => {
     await second.close();
   });
 
-  it('says in one sentence why its folder cannot be used, and loses nothing', async () => {
+  it('explains why its folder cannot be used, and loses no entry', async () => {
     const folder = temporaryDirectory();
     writeFileSync(`${folder}/file`, 'x');
-    const detail = expect.stringMatching(/cannot be used: .* a file.*; what was kept before is not lost/);
+    const detail = expect.stringMatching(/cannot be used: .* a file.*; entries stored earlier are not lost/);
     await expect(openOutbox(nowhere, `${folder}/file`)).rejects.toMatchObject({ code: 'outbox-folder', detail });
 
     if (process.platform === 'linux') {
@@ -92,7 +92,7 @@ describe('an outbox in a folder', () => {
     await outbox.close();
     renameSync(`${folder}/away`, `${folder}/waiting`);
     writeFileSync(`${folder}/waiting/${'ab'.repeat(32)}.json`, '{"id');
-    const damaged = expect.stringContaining('abab.json is damaged: move it away');
+    const damaged = expect.stringContaining('abab.json is corrupt: move it away');
     await expect(openOutbox(nowhere, folder)).rejects.toMatchObject({ code: 'outbox-folder', detail: damaged });
   });
 });
@@ -119,20 +119,20 @@ describe('in a network with members', () => {
     return member;
   }
 
-  it('an entry has its receipt, and submit and waitFor end, once it is final', async () => {
+  it('the outbox stores a receipt, and submit and waitFor resolve, once the entry is final', async () => {
     const member = await startMember('alice');
     const outbox = await openOutbox(member, temporaryDirectory());
     const id = await outbox.add('final');
     const submitted = member.submit('also final', { final: true });
     await waitFor('both are sent', async () => (await member.mempool()).entries.length === 2);
     await member.mine(1);
-    await waitFor('it has its receipt', () => outbox.waiting === 0);
+    await waitFor('the entry has a receipt', () => outbox.waiting === 0);
     expect((await submitted).status).toBe('confirmed');
     expect(await member.waitFor(id, { final: true })).toMatchObject({ confirmations: 1, final: true });
     await outbox.close();
   });
 
-  it('an entry has its receipt also from a node that does not know the format tlog', async () => {
+  it('the outbox stores a receipt even if the node does not support the tlog format', async () => {
     const member = await startMember('alice');
     const old = new MinichainClient(member.url, {
       fetch: (url, init) => fetch(url.replace('format=tlog', 'format=unknown'), init),
@@ -140,14 +140,14 @@ describe('in a network with members', () => {
     const errors: unknown[] = [];
     const outbox = await openOutbox(old, temporaryDirectory(), { onError: (error) => errors.push(error) });
     await outbox.add('final');
-    await waitFor('it is sent', async () => (await member.mempool()).entries.length === 1);
+    await waitFor('the entry is sent', async () => (await member.mempool()).entries.length === 1);
     await member.mine(1);
-    await waitFor('it has its receipt', () => outbox.waiting === 0);
+    await waitFor('the entry has a receipt', () => outbox.waiting === 0);
     await outbox.close();
     expect(errors).toEqual([]);
   });
 
-  it('no number of blocks is enough while too few members vote, unless the program asks for it', async () => {
+  it('confirmations do not replace missing votes, unless the program asks for confirmations', async () => {
     const member = await startMember('alice', 'bob');
     const receipts: JsonProof[] = [];
     const errors: unknown[] = [];
@@ -159,15 +159,15 @@ describe('in a network with members', () => {
     const entry = prepareEntry('not final');
     await outbox.add(entry);
     await counting.add(entry);
-    await waitFor('it is sent', async () => (await member.mempool()).entries.length === 1);
+    await waitFor('the entry is sent', async () => (await member.mempool()).entries.length === 1);
     await member.mine(7);
-    await waitFor('the one that counts has its receipt', () => counting.waiting === 0);
+    await waitFor('the outbox that counts confirmations has a receipt', () => counting.waiting === 0);
     const waiting = member.waitFor(entry.id, { final: true, timeoutMs: 1_500 });
     await expect(waiting).rejects.toMatchObject({
       code: 'not-confirmed',
       detail: expect.stringContaining('not final'),
     });
-    await waitFor('it is told why', () => errors.length > 0);
+    await waitFor('the outbox reports the reason', () => errors.length > 0);
     expect(errors).toEqual([
       expect.objectContaining({ code: 'not-final', detail: expect.stringContaining('block 7') }),
     ]);
@@ -176,7 +176,7 @@ describe('in a network with members', () => {
     await counting.close();
   });
 
-  it('without members nothing is posted that has to become final, and nothing waits for it', async () => {
+  it('submit and waitFor reject `final` without posting if the network has no members', async () => {
     const submitted = client.submit('never final', { final: true });
     await expect(submitted).rejects.toMatchObject({ code: 'no-members' });
     expect((await client.mempool()).transactions).toBe(0);
@@ -190,7 +190,7 @@ describe('an entry that is added while many others wait', () => {
   const backlog = Array.from({ length: 300 }, (_, at) => prepareEntry(`old ${at}`));
   const urgent = prepareEntry('urgent');
   const store = { keep: async () => {}, waiting: async () => backlog, done: async () => {} };
-  /** Entries that are sent or asked for, in their order. */
+  /** Returns a client that records, in order, each entry that it posts or requests a proof for. */
   const watched = (asked: string[]): MinichainClient =>
     new MinichainClient(client.url, {
       fetch: (url, init) => {
@@ -200,7 +200,7 @@ describe('an entry that is added while many others wait', () => {
       },
     });
 
-  it('is sent before those that were not sent, and before those that wait for a receipt', async () => {
+  it('is sent before older entries are sent or have their receipts fetched', async () => {
     for (const what of ['not sent', 'sent']) {
       const asked: string[] = [];
       const outbox = await openOutbox(watched(asked), store);
@@ -209,7 +209,7 @@ describe('an entry that is added while many others wait', () => {
         await client.mine(1);
         asked.length = 0;
       }
-      await waitFor('the outbox is at work', () => asked.length > 0);
+      await waitFor('the outbox has sent a request', () => asked.length > 0);
       const before = asked.length;
       await outbox.add(urgent);
       await waitFor('the new entry is sent', () => asked.includes('urgent'));
@@ -224,7 +224,7 @@ describe('a receipt that a reorganisation has undone', () => {
   const nodes: RestApp[] = [];
   afterEach(() => Promise.all(nodes.splice(0).map((node) => node.close())));
 
-  it('is replaced, also if the outbox is closed before the entry is in a block again', async () => {
+  it('is replaced, even if the outbox is closed before the entry is mined again', async () => {
     const [here, others] = [await startRestApp(settings), await startRestApp(settings)];
     nodes.push(here, others);
     const [node, network] = [here, others].map(({ port }) => new MinichainClient(`http://127.0.0.1:${port}`));
@@ -233,9 +233,9 @@ describe('a receipt that a reorganisation has undone', () => {
     const ids: string[] = [];
     for (const text of ['one', 'two', 'three']) {
       ids.push(await outbox.add(text));
-      await waitFor('it is sent', async () => (await node!.mempool()).entries.length === 1);
+      await waitFor('the entry is sent', async () => (await node!.mempool()).entries.length === 1);
       await node!.mine(1);
-      await waitFor('it has its receipt', () => outbox.waiting === 0);
+      await waitFor('the entry has a receipt', () => outbox.waiting === 0);
       // The first block is in both chains.
       if (ids.length === 1) await copyBlocks(here, others, 1, 1);
     }
@@ -259,7 +259,7 @@ describe('a receipt that a reorganisation has undone', () => {
 });
 
 describe('waitFor', () => {
-  it('waits for an entry that only an outbox has yet, until the outbox is closed', async () => {
+  it('waits for an entry that is still only in an outbox, until the outbox is closed', async () => {
     const port = await freePort();
     const outbox = await openOutbox(new MinichainClient(`http://127.0.0.1:${port}`), temporaryDirectory());
     const entry = prepareEntry('not sent yet');
@@ -276,7 +276,7 @@ describe('waitFor', () => {
   });
 });
 
-it('an outbox of own functions gives them each entry and its receipt', async () => {
+it('an outbox passes each entry and its receipt to a custom store', async () => {
   const rows = new Map<string, { entry: KeptEntry; receipt?: JsonProof }>();
   const outbox = await openOutbox(
     client,
@@ -288,9 +288,9 @@ it('an outbox of own functions gives them each entry and its receipt', async () 
     { confirmations: 1 },
   );
   const id = await outbox.add('in a table');
-  await waitFor('it is sent', async () => (await client.mempool()).entries.length === 1);
+  await waitFor('the entry is sent', async () => (await client.mempool()).entries.length === 1);
   await client.mine(1);
-  await waitFor('it has its receipt', () => outbox.waiting === 0);
+  await waitFor('the entry has a receipt', () => outbox.waiting === 0);
   await outbox.close();
   expect(verifyReceipt(rows.get(id)!.receipt!, await client.headerFile()).entry?.data).toBe('in a table');
 });

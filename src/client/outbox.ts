@@ -13,42 +13,48 @@ import { backOff, pause } from './retry.js';
 import { verifyProof } from './verify.js';
 import { keptEntries } from './wait-for.js';
 
-/** Entries that are sent or asked for at once. */
+/** Number of entries that are submitted or checked concurrently. */
 const AT_ONCE = 8;
 const SUBMIT_MS = 10_000;
 const POLL_MS = 500;
-/** While all entries have their receipts. */
+/** Poll interval while every entry has a receipt. */
 const IDLE_POLL_MS = 5_000;
-/** The newest receipts are watched: a reorganisation may undo them. */
+/** Number of recent receipts that are checked after a reorganisation, which may have undone them. */
 const WATCHED_RECEIPTS = 10_000;
-/** An entry that the nodes refuse is not sent all the time. */
+/** Delay before an entry that the node refused is sent again. */
 const REFUSED_MS = 30_000;
 
 export interface OutboxOptions {
-  /** Blocks from the entry's to the tip, both counted, before an entry has its receipt. By default it has to be final, and without members 6: settled. */
+  /**
+   * Confirmations that an entry needs to get its receipt; its own block counts as one. By default the entry must be
+   * final, or settled (6 confirmations) if the network has no members.
+   */
   readonly confirmations?: number | undefined;
-  /** Told of each receipt once it is stored. An entry gets a new one if a reorganisation has undone the first. */
+  /** Called with each receipt after it is stored. An entry gets a new receipt if a reorganisation undoes the first. */
   readonly onReceipt?: ((receipt: JsonProof) => void) | undefined;
-  /** Told of each failure, and with the code `no-blocks` why confirmations do not come. The entries stay, and are tried again. */
+  /**
+   * Called with each failure, and with a `no-blocks` error that explains why confirmations do not arrive. The entries
+   * stay in the outbox and are retried.
+   */
   readonly onError?: ((error: unknown) => void) | undefined;
 }
 
-/** An entry on its way. */
+/** An entry that has no receipt yet, and its delivery state. */
 interface Letter {
   readonly entry: KeptEntry;
   isSent: boolean;
-  /** The height of its block, once it is in one. */
+  /** Height of the entry's block, or undefined if the entry is not known to be in a block. */
   block: number | undefined;
-  /** While it is in no block: nothing will have changed for it at a lower height of the chain. */
+  /** While the entry is in no block, the chain height at which to check it again. */
   dueHeight: number;
-  /** It was refused, and is not sent again before. */
+  /** After a refusal, the earliest time at which to send the entry again. */
   dueMs: number;
 }
 
 /**
- * Opens an outbox: entries are kept until they are safe in the chain, also when this program or the nodes crash.
- * @param store a folder, which is made if it is not there, or your own functions.
- * @throws MinichainError `outbox-folder` when the folder cannot be read or written.
+ * Opens an outbox, which keeps entries until they are safely in the chain, even if this program or the nodes crash.
+ * @param store a folder, which is created if necessary, or your own OutboxStore.
+ * @throws MinichainError `outbox-folder` if the folder cannot be read or written.
  */
 export async function openOutbox(
   client: MinichainClient,
@@ -61,23 +67,28 @@ export async function openOutbox(
 
 export class Outbox {
   readonly #letters = new Map<string, Letter>();
-  /** Those that nobody has tried to send. */
+  /** Newly added entries, for which no submission has been attempted. */
   readonly #added = new Set<Letter>();
   /** The entries of the newest receipts, with their blocks. */
   readonly #settled = new Map<string, JsonProof['tip'] & { readonly entry: KeptEntry }>();
   readonly #stop = new AbortController();
   #wake = Promise.withResolvers<void>();
   readonly #end: Promise<void>;
-  /** The node and the tip for which the letters are due, and the receipts were checked. */
+  /**
+   * The node and tip of the last round. The entries' due heights and the receipt checks are valid only for this chain.
+   */
   #seen = { url: '', height: 0, tip: '' };
-  /** Up to this height the entries of blocks get their receipts. */
+  /** Entries in blocks up to this height can get their receipts. */
   #safeHeight = 0;
-  /** The members' votes decide about receipts. */
+  /** Whether an entry must be final to get its receipt. */
   #needsFinal = false;
-  /** The members did not sign the last entry in time, so the next one does not wait for them. */
+  /**
+   * Whether the members failed to sign the last entry in time. If so, the next entry does not wait for their
+   * signatures.
+   */
   #isUnsigned = false;
   readonly #watch: NoBlocksWatch;
-  /** The letter that the node was last asked to wait for. */
+  /** The entry that the node was last asked to wait for. */
   #awaited: Letter | undefined;
 
   /** @internal */
@@ -99,10 +110,11 @@ export class Outbox {
   }
 
   /**
-   * Keeps an entry, and sends it as soon as a node takes it. Resolves with its id once no crash loses it. The same prepared entry
-   * again changes nothing.
-   * @param entry a text, or what prepareEntry or signEntry made.
-   * @throws MinichainError `outbox-folder` when it could not be kept; what your own `keep` throws; as prepareEntry.
+   * Stores an entry, and sends it as soon as a node accepts it. Resolves with the entry's id once the entry would
+   * survive a crash. Adding the same prepared entry again has no effect.
+   * @param entry a text, or the result of prepareEntry or signEntry.
+   * @throws MinichainError `outbox-folder` if the entry could not be stored, an error of your own `keep`, or an error
+   * of prepareEntry.
    */
   async add(entry: string | KeptEntry): Promise<string> {
     const { id, body } = typeof entry === 'string' ? prepareEntry(entry) : entry;
@@ -112,7 +124,7 @@ export class Outbox {
     return id;
   }
 
-  /** Stops sending. What waits stays kept, for the next time that the outbox is opened. */
+  /** Stops sending. Waiting entries stay in the store and are sent when the outbox is next opened. */
   async close(): Promise<void> {
     this.#stop.abort();
     this.#wake.resolve();
@@ -140,20 +152,23 @@ export class Outbox {
         const { retryAfterMs = 0 } = error as Partial<MinichainError>;
         restMs = Math.max(retryAfterMs, backOff(failures++));
       }
-      // While no entry waits, the program can end.
+      // An idle outbox does not keep the process alive.
       const isIdle = this.#letters.size === 0;
       const rest = pause(isIdle ? IDLE_POLL_MS : restMs, signal, !isIdle).catch(() => undefined);
       await (failures > 0 && !isIdle ? rest : Promise.race([this.#wake.promise, rest]));
     }
   }
 
-  /** Brings all letters as far as they get now. @throws what keeps all of them from getting further. */
+  /**
+   * Advances every pending entry as far as currently possible.
+   * @throws an error that blocks all entries, such as an unreachable node.
+   */
   async #round(): Promise<void> {
     const { signal } = this.#stop;
     const { length, tip, headers } = await this.client.headers({ from: this.#seen.height, limit: 1 }, { signal });
     const height = length - 1;
     const { url } = this.client;
-    // Another node, or one that has another chain now, may not know them.
+    // A different node, or a node that switched chains, may not know the entries.
     const isOther = url !== this.#seen.url || hash256(bytesOfHex(headers[0] ?? '')) !== this.#seen.tip;
     if (isOther) await this.#checkReceipts();
     this.#seen = { url, height, tip };
@@ -161,7 +176,7 @@ export class Outbox {
     const asksFinal = confirmations === undefined && this.#letters.size > 0;
     const final = asksFinal ? (await this.client.status({ signal })).final : null;
     if (asksFinal) this.#needsFinal = Boolean(final);
-    // Only a block up to the tip that was seen is missed if a reorganisation undoes it.
+    // Stay at or below the tip seen above: the next round would not notice that a higher block was undone.
     this.#safeHeight = final ? Math.min(final.height, height) : height - (confirmations ?? SETTLED) + 1;
     const now = performance.now();
     const isDue = (letter: Letter): boolean => {
@@ -172,7 +187,7 @@ export class Outbox {
     };
     const letters = [...this.#letters.values()].filter(isDue);
     const due = letters.sort((one, other) => Number(one.isSent) - Number(other.isSent)).values();
-    // An entry that is added meanwhile does not wait for all others.
+    // An entry that is added during the round goes ahead of the backlog.
     const next = (): Letter | undefined => {
       const [added] = this.#added;
       if (added === undefined) return due.next().value;
@@ -189,7 +204,10 @@ export class Outbox {
     this.#awaitOldest();
   }
 
-  /** Starts the next round as soon as the oldest letter can get its receipt. Regular rounds continue, and report failures. */
+  /**
+   * Starts the next round as soon as the oldest sent entry can get its receipt. Regular rounds continue, and report
+   * failures.
+   */
   #awaitOldest(): void {
     if (this.#awaited?.isSent === true && this.#letters.has(this.#awaited.entry.id)) return;
     this.#awaited = this.#letters.values().find(({ isSent }) => isSent);
@@ -202,7 +220,7 @@ export class Outbox {
     );
   }
 
-  /** Lets entries wait again whose receipts are not of this chain. */
+  /** Makes entries pending again if the blocks of their receipts are no longer in the active chain. */
   async #checkReceipts(): Promise<void> {
     const hashes = new Map<number, string | undefined>();
     for (const { entry, height, hash } of this.#settled.values()) {
@@ -218,7 +236,7 @@ export class Outbox {
     }
   }
 
-  /** Reports why no block comes that would bring the letters further. */
+  /** Reports why the pending entries are not gaining confirmations or becoming final. */
   async #lookForBlocks(height: number): Promise<void> {
     let confirmations = Infinity;
     for (const { isSent, block = height + 1 } of this.#letters.values()) {
@@ -234,7 +252,10 @@ export class Outbox {
     this.#report(new MinichainError({ code, detail: `entries wait ${what}: ${reason}` }));
   }
 
-  /** Sends a letter, or fetches its receipt. @throws MinichainError when no node can answer at this moment. */
+  /**
+   * Submits an entry, or fetches its receipt if it was already submitted.
+   * @throws MinichainError if no node is currently available.
+   */
   async #bring(letter: Letter, height: number): Promise<void> {
     const { signal } = this.#stop;
     const { id } = letter.entry;
@@ -246,7 +267,7 @@ export class Outbox {
       }
       const proof = await this.client.proof(id, { headers: 'block', signal });
       letter.block = proof.block_height;
-      // Another node may have answered, which is behind.
+      // After a failover, the proof may come from a node that is behind.
       if (letter.block > this.#safeHeight - Math.max(0, height - proof.tip.height)) return;
       const receipt = receiptOf(proof);
       if (verifyProof(receipt).id !== id) throw new MinichainError({ code: 'other-id', detail: `no proof of ${id}` });
@@ -264,7 +285,7 @@ export class Outbox {
         letter.block = undefined;
         return;
       }
-      // The node that had it may be the one that is away. Sent again, it is still one entry.
+      // The node that had the entry may be the one that failed. Sending the entry again cannot duplicate it.
       letter.isSent = false;
       if (isTransient) throw error;
       if (code === 'transaction-not-found') return;
@@ -273,7 +294,10 @@ export class Outbox {
     }
   }
 
-  /** Undefined where the node or too many members are of a release that signs none: the receipt must not wait for ever. */
+  /**
+   * Returns the members' proof, or undefined if the node or too many members run a release that does not sign proofs.
+   * The receipt must not wait indefinitely in that case.
+   */
   async #tlogProofOf(id: string): Promise<string | undefined> {
     try {
       const proof = await this.client.tlogProof(id, {

@@ -1,34 +1,40 @@
 import { MinichainError } from './minichain-error.js';
 
-/** The end of a block's hash is enough; its beginning is zeros. */
+/** Hex digits kept from the end of a block hash. The start of a hash is mostly zeros. */
 const TAIL_DIGITS = 12;
-/** As deep as most reorganisations go, each block is marked. Below, the gaps grow. */
+/**
+ * Depth down to which every block is marked, which covers most reorganisations. Deeper marks are increasingly far
+ * apart.
+ */
 const DENSE = 6;
 const GROWTH = 4;
 
 /** A block that was read. */
 interface Mark {
   readonly height: number;
-  /** All digits of the hash, or its last ones. */
+  /** The whole hash, or its last digits. */
   readonly hash: string;
 }
 
-/** A place in a chain. */
+/** A reader's position in a chain. */
 export interface Position {
-  /** How many entries of the block were read; 0: all. */
+  /** Number of entries read from the current block, or 0 if the whole block was read. */
   readonly entries: number;
-  /** The block, then some below it down to the genesis: where a reorganisation has undone the block, they show the fork. */
+  /**
+   * The current block, then selected ancestors down to the genesis block. The ancestors locate the fork after a
+   * reorganisation.
+   */
   readonly marks: readonly [Mark, ...Mark[]];
 }
 
-/** Heights to mark for a place in the chain, from this one down. */
+/** Returns the heights to mark for a position at `height`, in descending order. */
 export function heightsToMark(height: number): number[] {
   const heights: number[] = [];
   for (let depth = 0; depth < height; depth = depth < DENSE ? depth + 1 : depth * GROWTH) heights.push(height - depth);
   return [...heights, 0];
 }
 
-/** The place at the end of the next block. */
+/** Returns the position at the end of `block`, which must be the next block. */
 export function after({ marks }: Position, block: Mark): Position {
   const kept: [Mark, ...Mark[]] = [block];
   for (const [index, mark] of marks.entries()) {
@@ -39,7 +45,7 @@ export function after({ marks }: Position, block: Mark): Position {
   return { entries: 0, marks: kept };
 }
 
-/** A text of some 250 characters. */
+/** Encodes a position as a text of about 250 characters. */
 export function positionText({ entries, marks: [block, ...lower] }: Position): string {
   const shown = [block, ...lower.map(({ height, hash }) => ({ height, hash: hash.slice(-TAIL_DIGITS) }))];
   return [entries.toString(36), ...shown.map(({ height, hash }) => `${height.toString(36)}.${hash}`)].join('-');
@@ -48,7 +54,7 @@ export function positionText({ entries, marks: [block, ...lower] }: Position): s
 /** @throws MinichainError `bad-position` */
 export function parsePosition(text: string): Position {
   if (!/^[0-9a-z]{1,9}-[0-9a-z]{1,9}\.[0-9a-f]{64}(-[0-9a-z]{1,9}\.[0-9a-f]{12})*$/.test(text)) {
-    const detail = `${JSON.stringify(text.slice(0, 40))} is not a position that \`follow\` gave: it is changed or cut off`;
+    const detail = `${JSON.stringify(text.slice(0, 40))} is not a position from \`follow\`: it was changed or truncated`;
     throw new MinichainError({ code: 'bad-position', detail });
   }
   const [entries, ...marks] = text.split('-');

@@ -22,26 +22,26 @@ export interface EntryChoices {
   readonly salt?: Uint8Array | undefined;
 }
 
-/** An entry that can be posted any number of times, and is one entry. */
+/** An entry with a fixed id. Posting it any number of times creates one entry. */
 export interface PreparedEntry {
   readonly id: Hash;
-  /** What the id is the hash of. */
+  /** The encoded entry. The id is the hash of these bytes. */
   readonly bytes: Uint8Array;
-  /** For POST /blocks. */
+  /** The request body for POST /blocks. */
   readonly body: PostedEntry;
 }
 
-/** Entries that are posted together, all of them or none. */
+/** Entries that are posted together. The node accepts all of them or none. */
 export interface PreparedEntries {
-  /** In the order of the texts. The same text twice is one entry, with one id. */
+  /** The ids, in the order of the texts. A repeated text is one entry and repeats its id. */
   readonly ids: readonly Hash[];
   readonly body: PostedEntry;
 }
 
 /**
- * Makes an entry here, by the rules of the network, so that its id is known before it is sent.
- * @throws MinichainError with the code of a broken rule, such as `bad-txn-data-length`; RangeError for a timestamp that is not a
- *   whole number from 0 to the end of the year 9999.
+ * Builds and validates an entry locally, so that its id is known before it is sent.
+ * @throws MinichainError with the code of a broken rule, such as `bad-txn-data-length`; RangeError for a timestamp that
+ * is not a whole number from 0 to the end of the year 9999.
  */
 export function prepareEntry(data: string, { timestampMs = Date.now(), salt }: EntryChoices = {}): PreparedEntry {
   const entry = checked(() =>
@@ -53,8 +53,9 @@ export function prepareEntry(data: string, { timestampMs = Date.now(), salt }: E
 }
 
 /**
- * As prepareEntry, of an entry that an SSH key has signed. Only the node checks the signature: it knows its network.
- * @param signature as `ssh-keygen -Y sign` writes it.
+ * Like prepareEntry, for a text that an SSH key has signed. Only the node verifies the signature, because that requires
+ * knowing the network.
+ * @param signature the output of `ssh-keygen -Y sign`.
  * @throws MinichainError `bad-signature-armour`, `unsupported-signature`, or the code of a broken rule.
  */
 export function prepareSigned(data: string, signature: string): PreparedEntry {
@@ -67,7 +68,7 @@ export function prepareSigned(data: string, signature: string): PreparedEntry {
   return { id, bytes, body: { data, signature } };
 }
 
-/** As prepareEntry, of several entries with one timestamp and one salt. @throws as prepareEntry. */
+/** Like prepareEntry, for several texts that share one timestamp and one salt. Throws the same errors. */
 export function prepareEntries(
   texts: readonly string[],
   { timestampMs = Date.now(), salt = randomBytes(saltBytesFor(texts)) }: EntryChoices = {},
@@ -76,7 +77,7 @@ export function prepareEntries(
   return { ids: entries.map(({ id }) => id), body: { data: texts, timestamp: timestampMs, salt: hexOf(salt) } };
 }
 
-/** As prepareEntries, of a list that may have prepared and signed entries too. @throws as prepareEntry. */
+/** Like prepareEntries, for a list that may also contain prepared and signed entries. Throws the same errors. */
 export function prepareList(
   list: readonly (string | Pick<PreparedEntry, 'id' | 'body'>)[],
   choices: EntryChoices,
@@ -90,10 +91,10 @@ export function prepareList(
   };
 }
 
-/** A length of the salt with which none of the texts comes to the forbidden 64 bytes. */
+/** Returns a salt length with which none of the texts encodes to the forbidden size of 64 bytes. */
 function saltBytesFor(texts: readonly string[]): number {
   const used = new Set(texts.map((text) => new TextEncoder().encode(text).length));
-  // Kind, time, and the two lengths take 11 bytes of such a short transaction.
+  // In a transaction this short, the kind, the time and the two lengths take 11 bytes.
   const isFree = (saltBytes: number): boolean => !used.has(FORBIDDEN_TRANSACTION_BYTES - 11 - saltBytes);
   const candidates = [...Array(MAX_SALT_BYTES + 1).keys()].slice(SALT_BYTES);
   return candidates.find(isFree) ?? SALT_BYTES;

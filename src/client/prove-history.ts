@@ -11,13 +11,13 @@ import { pause, retry, type RetryOptions } from './retry.js';
 const PROOF_TIMEOUT_MS = 60_000;
 /** How long the node may hold one request. */
 const HOLD_MS = 2_000;
-/** The least time for one request, which may have to transfer a history of several megabytes. */
+/** Timeout of one request, which may have to transfer a history of several megabytes. */
 const REQUEST_MS = 30_000;
 const POLL_MS = 100;
 
 type Outcome = HistoryProof | PendingHistoryProof;
 
-/** The two routes of a node. */
+/** The node's two routes for history proofs. */
 export interface ProofRoutes {
   post(query: HistoryQuery, holdMs: number, request: RequestOptions): Promise<Outcome>;
   get(id: string, holdMs: number, request: RequestOptions): Promise<Outcome>;

@@ -7,11 +7,11 @@ let rest: RestApp;
 beforeAll(async () => void (rest = await startRestApp({ MINICHAIN_BLOCKCHAIN_DIFFICULTY: '1' })));
 afterAll(() => rest.close());
 
-/** As `readFile` gives them in Jest, where the library has a Uint8Array of its own. */
+/** Copies bytes into another realm. In Jest, `readFile` returns a different Uint8Array class than the library sees. */
 const foreign = runInNewContext('(bytes) => Uint8Array.from(bytes)') as (bytes: Uint8Array) => Uint8Array;
 
 describe('with objects of another realm, as in Jest', () => {
-  it('receipts and proofs are checked', async () => {
+  it('the client verifies receipts and proofs', async () => {
     const client = new MinichainClient(`http://127.0.0.1:${rest.port}`);
     const { id } = await client.submit('kept', { salt: foreign(new Uint8Array(8)) });
     await client.mine(1);
@@ -23,7 +23,7 @@ describe('with objects of another realm, as in Jest', () => {
     expect(verifyOtsProof(foreign(await client.otsProof(id)), trustHeaders([headers])).id).toBe(id);
   });
 
-  it('the reason why a connection failed is found', async () => {
+  it('the client finds the reason why a connection failed', async () => {
     const failure = runInNewContext(`
       const refused = Object.assign(new Error('connect'), { code: 'ECONNREFUSED' });
       new TypeError('fetch failed', { cause: new AggregateError([refused]) })`) as Error;

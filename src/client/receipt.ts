@@ -3,7 +3,7 @@ import type { TrustedHeaders } from '../consensus/proofs/work/trusted-headers.js
 import type { Proven } from '../consensus/proofs/work/verify-proof.js';
 import { trustHeaders, verifyProof } from './verify.js';
 
-/** The proof with the header of its own block alone: about 1 kB, however long the chain is. */
+/** Reduces a proof to the header of the entry's own block. The result is about 1 kB, however long the chain is. */
 export function receiptOf(proof: JsonProof): JsonProof {
   const { block_height: height, block_hash: hash, anchor, headers } = proof;
   const [own, before] = [height - anchor.height - 1, height - anchor.height - 2];
@@ -12,11 +12,12 @@ export function receiptOf(proof: JsonProof): JsonProof {
 }
 
 /**
- * Checks a receipt here, against headers that you keep. It shows that the entry is in a block of that chain; `confirmations` and
- * `work` count up to its newest header. Compare `id` or `entry.data` with yours.
- * @param receipt what `receipt` of the client or an outbox gave, or the text of its file.
- * @param headers what `headerFile` gave, or for many receipts: `trustHeaders([file])`.
- * @throws ProofError, whose `check` names what does not hold.
+ * Verifies a receipt offline against headers that you keep, which proves that the entry is in a block of that chain.
+ * `confirmations` and `work` are counted up to the newest header. Compare the result's `id` or `entry.data` with the
+ * entry that you expect.
+ * @param receipt a receipt from the client's `receipt` method or from an outbox, or the text of a receipt file.
+ * @param headers the result of `headerFile`. To verify many receipts, pass `trustHeaders([file])`.
+ * @throws ProofError, whose `check` names the check that failed.
  */
 export function verifyReceipt(receipt: JsonProof | string, headers: Uint8Array | TrustedHeaders): Proven {
   return verifyProof(receipt, { headers: ArrayBuffer.isView(headers) ? trustHeaders([headers]) : headers });

@@ -7,7 +7,10 @@ interface Reply {
   readonly body?: unknown;
 }
 
-/** A client of a node that gives these answers in turn, the last again and again; an Error is a broken connection. */
+/**
+ * Returns a client whose node gives these responses in order and then repeats the last. An Error simulates a broken
+ * connection.
+ */
 function clientOf(...replies: readonly (Reply | Error)[]): { client: MinichainClient; sent: string[] } {
   const sent: string[] = [];
   const fetch: Fetch = async (_url, { body }) => {
@@ -31,7 +34,7 @@ const limited: Reply = {
 const broken = new TypeError('fetch failed', { cause: Object.assign(new Error('reset'), { code: 'ECONNRESET' }) });
 
 describe('submit', () => {
-  it('sends exactly the same again after 503, 429, a proxy and a lost answer', async () => {
+  it('resends the identical request after a 503, a 429, a proxy error and a lost response', async () => {
     const { client, sent } = clientOf(full, limited, { status: 502 }, broken, accepted);
     const told: string[] = [];
     await client.submit(entry, { onRetry: ({ code }) => told.push(code) });
@@ -39,14 +42,14 @@ describe('submit', () => {
     expect(told).toEqual(['mempool-full', 'too-many-requests', 'http-502', 'unreachable']);
   });
 
-  it('chooses timestamp and salt once, not for each attempt', async () => {
+  it('chooses the timestamp and salt once for all attempts', async () => {
     const { client, sent } = clientOf(full, broken, { status: 202, body: { id: 'other' } });
     await expect(client.submit('text')).rejects.toMatchObject({ code: 'other-id' });
     expect(new Set(sent).size).toBe(1);
     expect(JSON.parse(sent[0]!)).toMatchObject({ data: 'text', salt: expect.stringMatching(/^[0-9a-f]{32}$/) });
   });
 
-  it('sends nothing again that the node has refused', async () => {
+  it('does not retry a permanent refusal', async () => {
     for (const status of [400, 401, 404, 413, 422, 500]) {
       const { client, sent } = clientOf({ status, body: { code: 'no', detail: 'no' } });
       await expect(client.submit(entry)).rejects.toMatchObject({ code: 'no', status });
@@ -54,7 +57,7 @@ describe('submit', () => {
     }
   });
 
-  it('gives up with the last error when the next attempt would come too late', async () => {
+  it('throws the last error if the next attempt would start after the timeout', async () => {
     const { client, sent } = clientOf({ ...full, headers: { 'retry-after': '60' } });
     const refused = client.submit(entry, { timeoutMs: 59_000 });
     await expect(refused).rejects.toMatchObject({ code: 'mempool-full', retryAfterMs: 60_000 });
@@ -70,7 +73,7 @@ describe('submit', () => {
     expect(gone.sent.length).toBeGreaterThan(1);
   });
 
-  it('ends with its signal, also in a pause', async () => {
+  it('stops when its signal is aborted, even between attempts', async () => {
     const stop = new AbortController();
     const { client, sent } = clientOf({ ...full, headers: { 'retry-after': '20' } });
     const onRetry = (): void => void setTimeout(() => stop.abort(new Error('enough')));
@@ -79,7 +82,7 @@ describe('submit', () => {
     await expect(client.submit(entry, { signal: stop.signal })).rejects.toThrow('enough');
   });
 
-  it('ends with what its listener throws', async () => {
+  it('rethrows an error from onRetry and stops', async () => {
     const { client, sent } = clientOf(full);
     const onRetry = (): void => {
       throw new Error('not now');
@@ -88,7 +91,7 @@ describe('submit', () => {
     expect(sent).toHaveLength(1);
   });
 
-  it('of a list checks every id', async () => {
+  it('checks every id of a list', async () => {
     const { client } = clientOf({ status: 202, body: { ids: ['a', 'b'], status: 'pending' } });
     await expect(client.submitAll(['one', 'two'])).rejects.toMatchObject({ code: 'other-id' });
   });
@@ -99,7 +102,7 @@ describe('waitFor', () => {
   const unknown = { status: 404, body: { code: 'transaction-not-found', detail: 'unknown' } };
   const confirmed = { body: { status: 'confirmed', block: { index: 1, hash: 'h' }, confirmations: 2 } };
 
-  it('goes on while the node is away, and while a reorganisation moves the entry', async () => {
+  it('keeps waiting while the node is down or a reorganisation moves the entry', async () => {
     const { client, sent } = clientOf(
       pending,
       broken,
@@ -113,7 +116,7 @@ describe('waitFor', () => {
     expect([block.index, away, sent.length]).toEqual([1, ['unreachable', 'mempool-full'], 6]);
   });
 
-  it('names the last failure when the time is up', async () => {
+  it('reports the last failure as the cause of a timeout', async () => {
     const { client } = clientOf(pending, broken);
     const waiting = client.waitFor('id', { timeoutMs: 300 });
     await expect(waiting).rejects.toMatchObject({ code: 'not-confirmed', cause: expect.any(MinichainError) });
@@ -121,7 +124,7 @@ describe('waitFor', () => {
 });
 
 describe('a request', () => {
-  it('has its own time, and none if it asks for none', async () => {
+  it('times out after timeoutMs, except for mining, which has no default limit', async () => {
     const fetch: Fetch = (_url, { signal }) =>
       new Promise((resolve, reject) => {
         signal.addEventListener('abort', () => reject(signal.reason as Error));
@@ -132,7 +135,7 @@ describe('a request', () => {
     expect(await client.mine(3)).toEqual({ blocks: [] });
   });
 
-  it('may be answered slowly, as long as something comes; a time that was given is for all of it', async () => {
+  it('tolerates a slow response that keeps arriving, unless an explicit timeout covers the whole request', async () => {
     vi.useFakeTimers();
     onTestFinished(() => void vi.useRealTimers());
     const parts = ['{"height"', ':', '7', '}'];
@@ -149,11 +152,11 @@ describe('a request', () => {
     expect(await new MinichainClient('http://node', { fetch }).status()).toEqual({ height: 7 });
     const limited = new MinichainClient('http://node', { fetch, timeoutMs: 10_000 });
     await expect(limited.status()).rejects.toMatchObject({ code: 'timeout' });
-    // More than a timer can hold.
+    // This timeout exceeds the maximum delay of a timer.
     expect(await limited.status({ timeoutMs: 2 ** 32 })).toEqual({ height: 7 });
   });
 
-  it('carries a token as a file has it, with a line break at its end', async () => {
+  it('strips a trailing line break from the token', async () => {
     const sent: unknown[] = [];
     const fetch: Fetch = async (_url, { headers }) => (sent.push(headers['authorization']), new Response('{}'));
     for (const token of ['secret\n', 'secret\r\n']) await new MinichainClient('http://node', { fetch, token }).status();
@@ -161,13 +164,13 @@ describe('a request', () => {
     expect(() => new MinichainClient('http://node', { fetch, token: 'two\nlines' })).toThrow(/bad-token/);
   });
 
-  it('that something else answers says so', async () => {
+  it('fails with not-a-node if another kind of server responds', async () => {
     const fetch: Fetch = async () => new Response('<html>');
     await expect(new MinichainClient('http://node', { fetch }).status()).rejects.toMatchObject({ code: 'not-a-node' });
   });
 });
 
-it('repeats a read once if its response ends early, and then says so', async () => {
+it('repeats a read once if its response ends early, and then reports the failure', async () => {
   const fetch = vi.fn<Fetch>(async () => new Response(new ReadableStream({ pull: (body) => body.error(broken) })));
   await expect(new MinichainClient('http://node', { fetch }).chain()).rejects.toMatchObject({
     code: 'unreachable',

@@ -2,22 +2,23 @@ import { MinichainError } from './minichain-error.js';
 
 const FIRST_DELAY_MS = 100;
 const MAX_DELAY_MS = 5_000;
-/** A node that does not answer in this time is asked again. */
+/** Timeout of a single attempt. */
 const ATTEMPT_MS = 10_000;
 
 export interface RetryOptions {
-  /** For all attempts together. */
+  /** Time limit for all attempts together. */
   readonly timeoutMs: number;
-  /** Ends the attempts and the pauses; what is thrown is the signal's reason. */
+  /** Aborts the current attempt or delay. The call then throws the signal's reason. */
   readonly signal?: AbortSignal | undefined;
-  /** Told before each pause. What it throws ends the attempts. */
+  /** Called before the delay that precedes each retry. If it throws, the call fails with that error. */
   readonly onRetry?: ((error: MinichainError, delayMs: number) => void) | undefined;
 }
 
 /**
- * Does again what failed because a node cannot be reached or is busy: after a growing pause, or when the node says.
- * @param attempt is given the time that it has.
- * @throws the last error, when the next attempt would come after `timeoutMs`.
+ * Repeats an attempt that failed because a node is unreachable or busy. The delay grows exponentially, and is at least
+ * the node's Retry-After.
+ * @param attempt receives its own timeout.
+ * @throws the last error, if the next attempt would start after `timeoutMs`.
  */
 export async function retry<T>(
   attempt: (timeoutMs: number) => Promise<T>,
@@ -38,12 +39,18 @@ export async function retry<T>(
   }
 }
 
-/** Twice as long after each failure, with a random part, so that many clients do not come back together. */
+/**
+ * Returns a delay that doubles with each failure. Random jitter keeps many clients from retrying at the same moment.
+ */
 export function backOff(failures: number, mostMs = MAX_DELAY_MS): number {
   return Math.min(mostMs, FIRST_DELAY_MS * 2 ** failures) * (0.5 + Math.random() / 2);
 }
 
-/** @param keepsAlive false: Node.js may end meanwhile. @throws the signal's reason once it is aborted. */
+/**
+ * Resolves after a delay.
+ * @param keepsAlive whether the timer keeps the Node.js process running.
+ * @throws the signal's reason once it is aborted.
+ */
 export function pause(delayMs: number, signal: AbortSignal | undefined, keepsAlive = true): Promise<void> {
   return new Promise((resolve, reject) => {
     if (signal?.aborted) return reject(signal.reason as Error);
@@ -51,7 +58,7 @@ export function pause(delayMs: number, signal: AbortSignal | undefined, keepsAli
       clearTimeout(timer);
       reject(signal!.reason as Error);
     };
-    // A longer timer would end at once.
+    // The delay is capped because a longer timer would fire immediately.
     const timer = setTimeout(
       () => {
         signal?.removeEventListener('abort', end);

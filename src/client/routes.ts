@@ -43,29 +43,29 @@ import type {
 import type { JsonProof } from '../consensus/proofs/work/json-proof.js';
 import type { WaitQuery } from './held-requests.js';
 
-/** What POST /blocks takes. */
+/** The request body of POST /blocks. */
 export interface PostedEntry {
-  /** The text; a list posts an entry for each text, all of them or none. */
+  /** The text. A list posts one entry per text, and the node accepts all of them or none. */
   readonly data: string | readonly string[];
   /** Milliseconds since the epoch. */
   readonly timestamp?: number | undefined;
-  /** As hex digits. */
+  /** The salt, in hex. */
   readonly salt?: string | undefined;
   /** An SSH signature of the text. */
   readonly signature?: string | undefined;
 }
 
-/** A list for POST /blocks: an entry that is no plain text has its own choices or signature. */
+/** A list for POST /blocks. An item that is an object has its own timestamp and salt, or a signature. */
 export interface PostedList extends Omit<PostedEntry, 'data' | 'signature'> {
   readonly data: readonly (string | PostedEntry)[];
 }
 
-/** What POST /mine takes. */
+/** The request body of POST /mine. */
 export interface MineInput {
   readonly blocks: number;
-  /** Answer after so long at the latest, with what was mined until then. */
+  /** The node responds after at most this time, with the blocks mined so far. */
   readonly waitMs?: number | undefined;
-  /** The same request again goes on with the first one, and has its blocks. */
+  /** Makes the request idempotent: a repeated request with the same id continues the first and returns its blocks. */
   readonly requestId?: string | undefined;
 }
 
@@ -75,8 +75,8 @@ export interface PageQuery {
 }
 
 /**
- * The routes of a node that answer JSON: what each takes in its query and its body, and what it answers, by the types of the
- * node's own schemas. Other forms (`format=`) and the event stream are methods of the client.
+ * The query, body and response types of every route that returns JSON, taken from the node's own schemas. Other formats
+ * (`format=`) and the event stream have their own client methods.
  */
 export interface Routes {
   'GET /status': { answer: Status };
@@ -153,7 +153,7 @@ export interface Routes {
   'POST /class/end': { body: ClassEnd; answer: ClassView };
 }
 
-/** Such as "GET /chain". */
+/** A method and path, such as "GET /chain". */
 export type Route = keyof Routes;
 
 export type AnswerOf<R extends Route> = Routes[R]['answer'];
@@ -169,7 +169,7 @@ type ParamsOf<Names extends string> = [Names] extends [never]
   ? unknown
   : { readonly params: Readonly<Record<Names, string | number>> };
 
-/** What a request of the route has to be given. */
+/** The path parameters, query and body of a request to the route. */
 export type InputOf<R extends Route> = ParamsOf<NamesIn<R>> &
   (Routes[R] extends { readonly query: infer Query }
     ? Partial<Query> extends Query
@@ -186,7 +186,7 @@ interface AnyInput {
   readonly body?: unknown;
 }
 
-/** The request that asks for a route. */
+/** Builds the method, path and body of a request to a route. */
 export function requestOf<R extends Route>(
   route: R,
   input: InputOf<R>,
@@ -197,7 +197,7 @@ export function requestOf<R extends Route>(
   return { method, path: path + queryText(query), body };
 }
 
-/** "?from=1&limit=2"; nothing for what is undefined. A list repeats its parameter. */
+/** Builds a query string such as "?from=1&limit=2". Undefined values are omitted, and a list repeats its parameter. */
 export function queryText(query: QueryValues): string {
   const pairs = Object.entries(query).flatMap(([name, values = []]) =>
     [values].flat().map((value) => `${name}=${encodeURIComponent(value)}`),

@@ -1,12 +1,12 @@
 import { connectionReason } from './connection-reason.js';
 import { MinichainError } from './minichain-error.js';
 
-/** A node sends a comment every 15 s. */
+/** Silence after which a stream counts as dead. A node sends a keep-alive comment every 15 s. */
 export const SILENCE_MS = 45_000;
-/** The largest event of a node has about 10,000. */
+/** A node's largest event has about 10,000 characters. */
 const MAX_MESSAGE_CHARS = 1_048_576;
 
-/** A message of a stream of server-sent events. */
+/** One message in a stream of server-sent events. */
 interface ServerSent {
   readonly id: string | undefined;
   readonly data: string | undefined;
@@ -14,9 +14,9 @@ interface ServerSent {
 }
 
 /**
- * Reads server-sent events (https://html.spec.whatwg.org/multipage/server-sent-events.html), lines ending in LF, as nodes write
- * them. Comments are left out.
- * @throws MinichainError `unreachable` when the stream breaks off, `timeout` when nothing comes for `silenceMs`.
+ * Reads server-sent events (https://html.spec.whatwg.org/multipage/server-sent-events.html). Lines must end in LF, as
+ * nodes write them. Comments are skipped.
+ * @throws MinichainError `unreachable` if the stream is interrupted, `timeout` if nothing arrives for `silenceMs`.
  */
 export async function* readMessages(
   body: ReadableStream<Uint8Array>,
@@ -33,7 +33,7 @@ export async function* readMessages(
       const messages = rest.split('\n\n');
       rest = messages.pop()!;
       if (rest.length > MAX_MESSAGE_CHARS) {
-        throw new MinichainError({ code: 'not-a-node', detail: 'an event without an end' });
+        throw new MinichainError({ code: 'not-a-node', detail: 'the stream contains an event that does not end' });
       }
       for (const text of messages) {
         const message = messageOf(text);
@@ -52,14 +52,14 @@ async function readSoon(
 ): Promise<Awaited<ReturnType<typeof reader.read>>> {
   let timer: ReturnType<typeof setTimeout> | undefined;
   const silence = new Promise<never>((_, reject) => {
-    const detail = `nothing came for ${silenceMs / 1_000} s`;
+    const detail = `nothing arrived for ${silenceMs / 1_000} s`;
     timer = setTimeout(() => reject(new MinichainError({ code: 'timeout', detail })), silenceMs);
   });
   try {
     return await Promise.race([reader.read(), silence]);
   } catch (cause) {
     if (cause instanceof MinichainError) throw cause;
-    const detail = `the stream broke off (${connectionReason(cause)})`;
+    const detail = `the stream was interrupted (${connectionReason(cause)})`;
     throw new MinichainError({ code: 'unreachable', detail, cause });
   } finally {
     clearTimeout(timer);

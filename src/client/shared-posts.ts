@@ -1,6 +1,8 @@
 import type { PreparedEntry } from './prepare-entry.js';
 
-/** A node accepts 1,000 entries in a list. The characters stay far below its default limit for a request body. */
+/**
+ * A node accepts 1,000 entries in a list. MAX_CHARS keeps a list far below the node's default limit for a request body.
+ */
 const MAX_ENTRIES = 1_000;
 const MAX_CHARS = 100_000;
 
@@ -13,8 +15,9 @@ interface Group {
 }
 
 /**
- * Posts the entries of one event-loop iteration as one list. A request costs the client and the node more than an entry does.
- * A list is only a first attempt: if it fails, each caller posts its own entry, and gets its own retries and errors.
+ * Posts the entries of one event-loop iteration as one list, because a request costs the client and the node more than
+ * an entry does. The list is only a first attempt. If it fails, each caller posts its own entry, with its own retries
+ * and errors.
  */
 export class SharedPosts {
   #open: Group | undefined;

@@ -11,14 +11,14 @@ const TEXT = 'I owe you 5 ✓\n';
 
 const keygen = needOf('ssh-keygen');
 
-describe.skipIf(keygen.isMissing)(`an entry signed with a file of ssh-keygen${keygen.note}`, () => {
+describe.skipIf(keygen.isMissing)(`signEntry with a key file from ssh-keygen${keygen.note}`, () => {
   const keyFile = (...args: string[]): string => {
     const path = `${temporaryDirectory()}/key`;
     execFileSync('ssh-keygen', ['-q', '-N', '', '-f', path, ...args]);
     return path;
   };
 
-  it('has the signature that ssh-keygen makes of it', async () => {
+  it('produces the same signature as ssh-keygen', async () => {
     const path = keyFile('-t', 'ed25519');
     const { body } = await signEntry(TEXT, readFileSync(path, 'utf8'), GENESIS);
     const own = execFileSync('ssh-keygen', ['-q', '-Y', 'sign', '-n', `minichain/${GENESIS}`, '-f', path], {
@@ -34,9 +34,9 @@ describe.skipIf(keygen.isMissing)(`an entry signed with a file of ssh-keygen${ke
       ['-t', 'ed25519', '-N', 'secret'],
       'it has a passphrase: remove it from a copy with `ssh-keygen -p`',
     ],
-    ['of another kind', ['-t', 'rsa', '-b', '2048'], 'a key of type ssh-rsa, and only Ed25519 keys can sign'],
-    ['of another kind, as PEM', ['-t', 'ecdsa', '-m', 'PKCS8'], 'a key of type ECDSA, and only Ed25519 keys can sign'],
-  ])('is refused for a key %s, with the way out', async (_, args, detail) => {
+    ['of another type', ['-t', 'rsa', '-b', '2048'], 'a key of type ssh-rsa, and only Ed25519 keys can sign'],
+    ['of another type, as PEM', ['-t', 'ecdsa', '-m', 'PKCS8'], 'a key of type ECDSA, and only Ed25519 keys can sign'],
+  ])('rejects a key %s, and says what to do', async (_, args, detail) => {
     const text = readFileSync(keyFile(...args), 'utf8');
     await expect(signEntry(TEXT, text, GENESIS)).rejects.toMatchObject({
       code: 'bad-key',
@@ -45,12 +45,12 @@ describe.skipIf(keygen.isMissing)(`an entry signed with a file of ssh-keygen${ke
   });
 });
 
-describe('an entry signed with another form of a key', () => {
+describe('signEntry with other forms of key', () => {
   const { privateKey, publicKey } = generateKeyPairSync('ed25519');
   const pem = privateKey.export({ format: 'pem', type: 'pkcs8' }).toString();
   const raw = publicKey.export({ format: 'der', type: 'spki' }).subarray(-32);
 
-  it('is the same for PEM, a function, and WebCrypto', async () => {
+  it('produces the same entry from PEM, a signing function and WebCrypto', async () => {
     const subtle = await webcrypto.subtle.importKey(
       'pkcs8',
       privateKey.export({ format: 'der', type: 'pkcs8' }),
@@ -71,7 +71,7 @@ describe('an entry signed with another form of a key', () => {
     expect(new Set(entries.map(({ id }) => id)).size).toBe(1);
   });
 
-  it('is refused for a text that could vouch for a block, before the key is asked', async () => {
+  it('rejects a text that could be a witness statement, without calling the key', async () => {
     const key = { publicKey: raw, sign: () => Promise.reject(new Error('asked')) };
     await expect(signEntry('minichain witness: block 1', key, GENESIS)).rejects.toMatchObject({
       code: 'witness-statement',
@@ -79,7 +79,7 @@ describe('an entry signed with another form of a key', () => {
     });
   });
 
-  it('is refused when the function signs something else, or the network is not named', async () => {
+  it('rejects a wrong signature, an invalid genesis and a truncated key', async () => {
     const wrong = { publicKey: raw, sign: () => sign(null, Buffer.from('other'), privateKey) };
     await expect(signEntry(TEXT, wrong, GENESIS)).rejects.toMatchObject({ code: 'bad-sig' });
     await expect(signEntry(TEXT, pem, 'minichain')).rejects.toMatchObject({ code: 'bad-genesis' });

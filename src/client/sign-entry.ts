@@ -9,18 +9,19 @@ import { MinichainError } from './minichain-error.js';
 import { prepareSigned, type PreparedEntry } from './prepare-entry.js';
 import { readKeyFile } from '../consensus/private-key.js';
 
-/** An Ed25519 key that is somewhere else: in WebCrypto, a key service, an agent. */
+/** An Ed25519 key that is stored elsewhere, such as in WebCrypto, a key service or an agent. */
 export interface SigningKey {
-  /** 32 bytes, or the line of its .pub file. */
+  /** The 32 bytes of the public key, or the line in its .pub file. */
   readonly publicKey: Uint8Array | string;
-  /** Gives the 64 bytes of the plain Ed25519 signature. */
+  /** Returns the plain Ed25519 signature of the bytes, which is 64 bytes long. */
   sign(bytes: Uint8Array<ArrayBuffer>): Uint8Array | ArrayBuffer | Promise<Uint8Array | ArrayBuffer>;
 }
 
 /**
- * As prepareEntry, of an entry that is signed here, as `ssh-keygen -Y sign` does it. The same key and text are always the same entry.
- * @param key the text of a private key file, of OpenSSH or PEM, or a key that is somewhere else.
- * @param genesis the network for which it is signed: `genesis` of GET /network.
+ * Like prepareEntry, but signs the text locally, as `ssh-keygen -Y sign` does. The same key and text always produce the
+ * same entry.
+ * @param key the content of a private key file in OpenSSH or PEM format, or an external SigningKey.
+ * @param genesis identifies the network for which the entry is signed. Use `genesis` from GET /network.
  * @throws MinichainError `bad-key`, `bad-genesis`, `witness-statement`, `bad-sig`, or the code of a broken rule.
  */
 export async function signEntry(data: string, key: string | SigningKey, genesis: string): Promise<PreparedEntry> {
@@ -42,7 +43,7 @@ export async function signEntry(data: string, key: string | SigningKey, genesis:
   const signature = new Uint8Array(await signer.sign(bytes));
   const publicKey = typeof signer.publicKey === 'string' ? keyOfLine(signer.publicKey) : signer.publicKey;
   const entry = prepareSigned(data, encodeArmour({ publicKey, signature }, namespace));
-  // The function may have signed with another key, or signed a hash.
+  // The caller's `sign` function may have used another key, or signed a hash of the bytes.
   try {
     checkSignature(decodeTransaction(entry.bytes), genesis);
   } catch (error) {
@@ -62,7 +63,7 @@ function keyOfFile(text: string): SigningKey {
     file.kind === 'refused'
       ? file.reason
       : file.kind === 'public'
-        ? 'it is the public half: give the file without .pub'
+        ? 'it is the public key: give the file without .pub'
         : 'it has a passphrase: remove it from a copy with `ssh-keygen -p`, or give the `signature` that `ssh-keygen -Y sign` makes',
   );
 }

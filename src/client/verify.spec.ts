@@ -16,8 +16,8 @@ describe('verifyProof with a list of signers', () => {
     expect(verifyProof(proof).signatures).toMatchObject({ members: undefined });
   });
 
-  it('takes no check for granted that it cannot make', () => {
-    expect(() => verifyProof(proof, { need: 1 })).toThrow('`need` goes with `signers`');
+  it('throws instead of skipping a check that it cannot perform', () => {
+    expect(() => verifyProof(proof, { need: 1 })).toThrow('`need` requires `signers`');
     expect(() => verifyProof(proof, { signers, need: 0 })).toThrow('from 1 up');
     const other = chain.merkleBlock(2, 1).toString('hex');
     expect(() => verifyMerkleBlock(other, chain.trusted(), { signers })).toThrow(

@@ -22,61 +22,76 @@ import { checkTlogProof, type TlogProven } from '../consensus/proofs/log/tlog-pr
 import { bytesOfHex } from './bytes.js';
 
 export interface ProofChecks {
-  /** The hash of a block that you know to be in the chain; the proof has to be of the chain up to it. */
+  /**
+   * The hash of a block that you know to be in the chain. The proof must belong to the chain that leads to this block.
+   */
   readonly tip?: string | undefined;
-  /** Headers that you trust, by trustHeaders. */
+  /** Headers that you trust, from trustHeaders. */
   readonly headers?: TrustedHeaders | undefined;
   /** The bytes of the stamped file or of the entry. */
   readonly file?: Uint8Array | undefined;
   /**
-   * The text of a list of members, as `ssh-keygen -Y verify -f` takes it: enough of them must have signed the block of the entry or
-   * a later one. For proofs with `headers: 'signed'`.
+   * The content of a member list, in the format of `ssh-keygen -Y verify -f`. Enough members must have signed the
+   * entry's block or a later one. Use it for proofs requested with `headers: 'signed'`.
    */
   readonly signers?: string | undefined;
-  /** So many members; by default more than half of them. */
+  /** The number of members that must have signed. The default is more than half. */
   readonly need?: number | undefined;
 }
 
 /**
- * Links headers that you trust: what `allHeaders` gave, or files of `headerFile`; of several nodes too.
+ * Links headers that you trust into a chain. Each source is a result of `allHeaders` or `headerFile`, and the sources
+ * may come from different nodes.
  * @throws ProofError
  */
 export function trustHeaders(given: readonly (HeaderSource | Uint8Array)[]): TrustedHeaders {
-  // `instanceof` does not know the bytes of another realm, such as those of `readFile` in Jest.
+  // `instanceof` fails for bytes from another realm, such as those that `readFile` returns in Jest.
   return trust(given.map((source) => (ArrayBuffer.isView(source) ? parseHeaderFile(source) : source)));
 }
 
 /**
- * Checks a proof as JSON here, by the rules alone. A proof shows that its text is under so much work, and not which text that
- * is: compare `entry.data` and `id` with yours, and `network.genesis` with that of your network.
- * @param proof what `proof` of the client gave, or the text of a file.
- * @throws ProofError, whose `check` names what does not hold.
+ * Verifies a JSON proof offline, using only the consensus rules. A valid proof shows how much work covers the entry
+ * that it contains, which may not be the entry that you expect. Compare `entry.data` and `id` with your own, and
+ * `network.genesis` with your network's.
+ * @param proof the result of the client's `proof` method, or the text of a proof file.
+ * @throws ProofError, whose `check` names the check that failed.
  */
 export function verifyProof(proof: JsonProof | string, checks: ProofChecks = {}): Proven {
   return verifyJsonProof(typeof proof === 'string' ? proof : JSON.stringify(proof), optionsOf(checks));
 }
 
-/** Checks an OpenTimestamps proof against headers. @throws ProofError */
+/**
+ * Verifies an OpenTimestamps proof against trusted headers.
+ * @throws ProofError
+ */
 export function verifyOtsProof(proof: Uint8Array, headers: TrustedHeaders, checks: ProofChecks = {}): Proven {
   return checkOtsProof(proof, headers, optionsOf(checks));
 }
 
-/** Checks a merkleblock against headers. @param proof as hex digits. @throws ProofError */
+/**
+ * Verifies a merkleblock against trusted headers.
+ * @param proof the merkleblock in hex.
+ * @throws ProofError
+ */
 export function verifyMerkleBlock(proof: string, headers: TrustedHeaders, checks: ProofChecks = {}): Proven {
   return checkMerkleBlock(bytesOfHex(proof), headers, optionsOf(checks));
 }
 
 export interface TlogChecks extends Pick<ProofChecks, 'file' | 'need'> {
-  /** Name or genesis of the network that the proof has to be of. */
+  /** The name or genesis hash of the network to which the proof must belong. */
   readonly network?: string | undefined;
-  /** The fingerprint of the member list, as the members have confirmed it. Without it, `isPinned` of the result is false. */
+  /**
+   * The fingerprint of the member list, as confirmed to you by the members. Without it, the result's `isPinned` is
+   * false.
+   */
   readonly fingerprint?: string | undefined;
 }
 
 /**
- * Checks a `.tlog-proof` here: a quorum of the members must have signed it. Without `file`, compare `id` or `entry.data` with yours.
- * A weak proof does not throw: check `grade`.
- * @param members the content of members.txt, or of `minichain member export`. @throws ProofError
+ * Verifies offline that a quorum of the members signed a `.tlog-proof`. Unless you pass `file`, compare the result's
+ * `id` or `entry.data` with your own. A weak proof does not throw, so check `grade`.
+ * @param members the content of members.txt, or the output of `minichain member export`.
+ * @throws ProofError
  */
 export function verifyTlogProof(
   proof: string | Uint8Array,
@@ -88,12 +103,15 @@ export function verifyTlogProof(
   return checkTlogProof(proof, { members, need, network, fingerprint, data: optionsOf({ file }).data });
 }
 
-/** What a `.tlog-proof` shows, in sentences. @param fileName of the file that was checked with it. */
+/**
+ * Describes in sentences what a verified `.tlog-proof` shows.
+ * @param fileName the name of the file that was checked against the proof.
+ */
 export function describeTlogProof(proof: TlogProven, fileName?: string): string[] {
   return verdictOf(proof, fileName, Date.now() / 1000).map(textOf);
 }
 
-/** What `proveHistory` of the client returns, or the content of a history's files. */
+/** The result of the client's `proveHistory` method, or the content of a history proof's files. */
 export interface HistoryProofParts {
   readonly statement: string | Uint8Array;
   readonly history: string | Uint8Array;
@@ -101,10 +119,11 @@ export interface HistoryProofParts {
 }
 
 /**
- * Checks offline that a history is complete. Compare `query` of the result with the one that you expect. A weak proof does not
- * throw: check `grade`.
- * @param members the content of members.txt, or of `minichain member export`.
- * @param checks `network` must be a genesis. @throws ProofError
+ * Verifies offline that a history is complete. Compare the result's `query` with the query that you expect. A weak
+ * proof does not throw, so check `grade`.
+ * @param members the content of members.txt, or the output of `minichain member export`.
+ * @param checks `network` must be a genesis hash here.
+ * @throws ProofError
  */
 export function verifyHistoryProof(
   proof: HistoryProofParts,
@@ -123,7 +142,7 @@ export function verifyHistoryProof(
   return checkHistoryProof(files, { members, need, network, fingerprint });
 }
 
-/** What the proof of a history shows and does not show, in sentences. */
+/** Describes in sentences what a verified history proof does and does not show. */
 export function describeHistoryProof(proof: HistoryProven): string[] {
   return historySentencesOf(proof, Date.now() / 1000).map(textOf);
 }
@@ -138,6 +157,6 @@ function optionsOf({ tip, headers, file, signers, need }: ProofChecks): VerifyOp
   checkNeed(need);
   const wanted = signers === undefined ? undefined : { lines: readSigners(signers), need };
   if (wanted === undefined && need !== undefined)
-    throw new RangeError('`need` goes with `signers`, the list of members');
+    throw new RangeError('`need` requires `signers`, the list of members');
   return { tip, headers, data: file && { sha256: sha256(file), bytes: file }, signers: wanted };
 }

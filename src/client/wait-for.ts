@@ -5,7 +5,10 @@ import { MinichainError } from './minichain-error.js';
 import { NoBlocksWatch, type NoBlocks } from './no-blocks.js';
 import { pause } from './retry.js';
 
-/** For nodes that cannot wait. The interval grows, so that a long wait costs the node little. */
+/**
+ * First poll interval for a node that cannot hold requests. The interval grows, so that a long wait costs the node
+ * little.
+ */
 const FIRST_POLL_MS = 100;
 const MAX_POLL_MS = 1_000;
 const POLL_GROWTH = 1.5;
@@ -13,27 +16,30 @@ const POLL_GROWTH = 1.5;
 const MAX_HOLD_MS = 1_000;
 /** An entry that was just posted to another node may take this long to arrive. */
 const GOSSIP_MS = 1_000;
-/** A question for which the time is nearly up has so long. */
+/** Minimum timeout of one request, which applies when the wait is nearly over. */
 const LEAST_REQUEST_MS = 1_000;
 const MOST_REQUEST_MS = 10_000;
 
-/** The entries of all outboxes that are open, by their ids: nodes may not have them yet. */
+/** The pending entries of all open outboxes, by id. Nodes may not have these entries yet. */
 export const keptEntries = new Set<ReadonlyMap<string, unknown>>();
 
 export interface WaitOptions {
-  /** Blocks from the entry's to the tip, both counted. By default 1: its own block. */
+  /** Confirmations to wait for; the entry's own block counts as one. The default is 1. */
   readonly confirmations?: number | undefined;
   /** Wait until the members have made the entry's block final, instead of for a number of confirmations. */
   readonly final?: boolean | undefined;
-  /** By default a minute. */
+  /** Time limit for the whole wait. The default is one minute. */
   readonly timeoutMs?: number | undefined;
-  /** Ends the wait; what is thrown is the signal's reason. */
+  /** Aborts the wait, which then throws the signal's reason. */
   readonly signal?: AbortSignal | undefined;
-  /** Told each time the node has answered and the entry is not safe enough yet. */
+  /** Called after each response that shows that the entry has not reached the goal yet. */
   readonly onProgress?: ((status: TransactionStatus) => void) | undefined;
-  /** Told each time the node cannot be reached or is busy. It is asked again. */
+  /** Called each time the node is unreachable or busy. The request is then repeated. */
   readonly onRetry?: ((error: MinichainError) => void) | undefined;
-  /** Told when no new block comes, or members do not vote, once for each reason. The wait goes on; `mine` gives the missing blocks. */
+  /**
+   * Called once per reason when no new block arrives or the members are not voting. The wait continues. Call `mine` to
+   * add the missing blocks.
+   */
   readonly onNoBlocks?: ((told: NoBlocks) => void) | undefined;
 }
 
@@ -46,15 +52,16 @@ interface Node {
 /** An entry in a block of the active chain. */
 export type Confirmed = TransactionStatus & { readonly block: NonNullable<TransactionStatus['block']> };
 
-/** What somebody hears who waits for a final entry where nothing becomes final. */
+/** Returns the error for a caller that waits for a final entry in a network without members. */
 export function noMembers(): MinichainError {
   return new MinichainError({ code: 'no-members', detail: 'this network has no members, so no entry becomes final' });
 }
 
 /**
- * Waits until the entry has its confirmations, or is final. A node that does not answer for a while, because it restarts, has kept the entry.
- * A reorganisation may take the entry out of its block meanwhile: it goes back to the mempool, and is waited for.
- * @throws MinichainError `not-confirmed` when the time is up; `no-members` where nothing becomes final; `transaction-not-found` when neither the node nor an open outbox has it.
+ * Waits until the entry has its confirmations, or is final. The wait survives a restart of the node, which keeps the
+ * entry. It also survives a reorganisation, which returns the entry to the mempool.
+ * @throws MinichainError `not-confirmed` after the timeout; `no-members` for `final` in a network without members;
+ * `transaction-not-found` if neither the node nor an open outbox has the entry.
  */
 export async function waitForEntry(
   node: Node,
@@ -67,7 +74,7 @@ export async function waitForEntry(
   let last: TransactionStatus | undefined;
   let reason: string | undefined;
   let isKept = false;
-  // `onProgress` receives the present state without delay.
+  // The first request is not held if `onProgress` is set, so that it receives the current state immediately.
   let mayHold = onProgress === undefined;
   const wait = final ? 'final' : confirmations;
   const isValidGoal = final || (Number.isInteger(confirmations) && confirmations >= 1 && confirmations < 1e9);
@@ -86,7 +93,7 @@ export async function waitForEntry(
       };
       const held = isHeld ? await node.held.attempt(requestMs, hold) : undefined;
       last = held ?? (await node.transaction(id, {}, request));
-      // Nodes of older versions do not say it.
+      // Older nodes omit `final`.
       if (final && typeof last.final !== 'boolean') throw noMembers();
       const isSafe = final ? last.final : confirmations === 1 || last.confirmations >= confirmations;
       if (isConfirmed(last) && isSafe) return last;
@@ -100,7 +107,8 @@ export async function waitForEntry(
     } catch (error) {
       if (!(error instanceof MinichainError)) throw error;
       if (error.code === 'no-members') throw noMembers();
-      // While a reorganisation gives back the entries of its old branch, one may be in no block and not yet in the mempool.
+      // While a reorganisation returns the entries of the old branch to the mempool, an entry may briefly be in neither
+      // a block nor the mempool.
       const mayArrive = isKept || last !== undefined || performance.now() + pollMs < gossipEndMs;
       const isOnItsWay = error.code === 'transaction-not-found' && mayArrive;
       if (!error.isTransient && !isOnItsWay) throw error;
