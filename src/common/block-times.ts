@@ -1,6 +1,6 @@
 import { locale, t } from './texts.js';
 
-/** What GET /chain/pace says, as far as a chart needs it. */
+/** The fields of the GET /chain/pace response that a chart needs. */
 export interface BlockTimes {
   readonly averageSeconds: number | null;
   readonly targetSpacingSeconds: number | null;
@@ -13,17 +13,20 @@ export interface BlockTimes {
   }[];
 }
 
-/** This part of the blocks decides how high a chart is; slower ones would press all others to its foot. */
+/** Quantile of block times that sets a chart's height. Scaling to the slowest blocks would flatten all other bars. */
 const USUAL_PART = 0.9;
 
-/** The longest time that a chart has room for, in seconds. The goal is in its middle or below. */
+/** Returns the upper limit of a chart's time axis, in seconds. The limit is at least twice the target spacing. */
 export function longestShown({ blocks, targetSpacingSeconds }: BlockTimes): number {
   const times = blocks.flatMap(({ seconds }) => seconds ?? []).sort((a, b) => a - b);
   const usual = times[Math.floor(USUAL_PART * (times.length - 1))] ?? 0;
   return Math.max(2, 2 * (targetSpacingSeconds ?? 0), Math.ceil(usual * 1.2));
 }
 
-/** The pace in a few sentences. @param duration says a time in milliseconds. */
+/**
+ * Describes the pace of blocks in a few sentences.
+ * @param duration formats a time given in milliseconds.
+ */
 export function describePace(pace: BlockTimes, duration: (ms: number) => string): string {
   const { averageSeconds, targetSpacingSeconds: goal, nextRetarget, staleShare, blocks } = pace;
   const [first, last] = [blocks[0], blocks.at(-1)];

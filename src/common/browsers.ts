@@ -1,7 +1,10 @@
-/** The oldest browsers in which the pages have to work: docs/page.md names them, and test/web/old-browsers.spec.ts checks it. */
+/**
+ * The oldest supported browsers. docs/page.md lists them, and test/web/old-browsers.spec.ts checks the pages against
+ * them.
+ */
 export const BROWSERS = {
-  /** The page of a node. Its newest functions came with these. */
+  /** A node's web page. These versions introduced the newest features that the page uses. */
   page: ['chrome120', 'firefox125', 'safari17.4'],
-  /** Phones at a school are some years old. */
+  /** The page for phones. Phones at a school are often several years old. */
   phones: ['chrome91', 'firefox114', 'safari15'],
 };

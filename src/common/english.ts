@@ -1,4 +1,4 @@
-// The command line shares some sentences with the page, and always says them in English.
+// Loads the English texts. The command line shares some sentences with the page, and always prints them in English.
 import { readFileSync } from 'node:fs';
 import { addTexts } from './texts.js';
 

@@ -1,18 +1,24 @@
-/** Okabe and Ito's, which people with any colour vision can tell apart, in an order that keeps neighbours apart. */
+/**
+ * Number of colours in the Okabe-Ito palette, which is distinguishable with any colour vision. The palette is ordered
+ * so that adjacent colours contrast.
+ */
 export const COLOURS = 7;
 
-/** As blocks name a guest of a class. Its own name is not written into the chain. */
+/** Returns the label that identifies a class guest in blocks. The guest's real name is never written to the chain. */
 export function guestLabel(number: number): string {
   return `guest ${number}`;
 }
 
-/** The number of the guest that a coinbase names; undefined for a node, whose id has no blanks. */
+/** Returns the guest number in a coinbase's miner label, or undefined for a node. Node ids contain no spaces. */
 export function guestNumber(miner: string): number | undefined {
   const digits = /^guest (\d{1,9})$/i.exec(miner)?.[1];
   return digits === undefined ? undefined : Number(digits);
 }
 
-/** The number of its colour, on the page and on the phone: one of the last four, since the first nodes have the others. */
+/**
+ * Returns the index of a guest's colour on the page and on the phone. Guests use the last four colours, because the
+ * first nodes use the others.
+ */
 export function guestColour(number: number): number {
   return COLOURS - 1 - (number % 4);
 }

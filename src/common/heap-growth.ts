@@ -1,8 +1,8 @@
 import { setFlagsFromString } from 'node:v8';
 
 /**
- * By default the heap may grow to several times of what is in use. Call this when the modules are loaded: with a flag of its
- * own, V8 refuses the compiled code that Node.js brings, and compiles each built-in module anew.
+ * Limits heap growth. By default V8 lets the heap grow to several times the live data. Call this after the modules are
+ * loaded: once a flag has changed, V8 rejects Node's precompiled code and compiles each built-in module again.
  */
 export function limitHeapGrowth(): void {
   setFlagsFromString('--heap-growing-percent=30');

@@ -1,14 +1,14 @@
 import { accessSync, constants } from 'node:fs';
 
 /**
- * Ends this process with `code`, at once and whatever still runs in it.
+ * Ends this process with `code` immediately, regardless of what is still running.
  *
- * `process.exit()` waits for libuv's threads, and one of them may hang: a write to a pipe that nobody reads, or a lookup
- * of a name that no DNS server answers. Nothing can break these off. A signal would, but then the code is 143 and not the
- * one that a service manager takes for a clean end. So the process is replaced by one that does nothing but end.
+ * `process.exit()` waits for libuv's threads. A thread may hang, with no way to cancel it, on a write to a pipe that
+ * nobody reads or on a DNS lookup that gets no response. A signal would end the process, but with code 143, which a
+ * service manager does not treat as a clean exit. The process therefore replaces itself with one that only exits.
  */
 export function leave(code: number): never {
-  // On Windows it is there, and throws.
+  // On Windows, process.execve exists but throws.
   if (process.platform !== 'win32' && process.execve !== undefined && isExecutable(process.execPath)) {
     const { NODE_OPTIONS: _, ...env } = process.env;
     process.execve(process.execPath, [process.execPath, '--eval', `process.exitCode=${code}`], env);
@@ -16,7 +16,10 @@ export function leave(code: number): never {
   process.exit(code);
 }
 
-/** Has this process end as SIGTERM does. On Windows a signal would kill it at once, unheard. */
+/**
+ * Shuts this process down as SIGTERM would. On Windows a real signal would kill the process without running its
+ * handlers.
+ */
 export function stopSelf(): void {
   if (process.platform !== 'win32' || !process.emit('SIGTERM', 'SIGTERM')) process.kill(process.pid, 'SIGTERM');
 }

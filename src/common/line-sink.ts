@@ -2,15 +2,15 @@ import { spawnSync } from 'node:child_process';
 import { write, writeSync } from 'node:fs';
 import { isatty } from 'node:tty';
 
-/** What waits for a reader may be this long; further lines are dropped. */
+/** Capacity of the buffer for lines that are not written yet. Further lines are dropped. */
 const MAX_WAITING_CHARS = 1024 * 1024;
-/** Bytes in one write: enough that a burst costs few of them. */
+/** Maximum size of one write, large enough that a burst needs few writes. */
 const WRITE_BYTES = 64 * 1024;
-/** After a write that failed, for example on a full disk or a closed pipe. */
+/** Delay after a failed write, for example on a full disk or a closed pipe. */
 const RETRY_MS = 1_000;
-/** After a write for which a pipe or terminal had no room. */
+/** Delay after a write that found a pipe or terminal full (EAGAIN). */
 const NO_ROOM_RETRY_MS = 50;
-/** A write that takes longer is taken to hang. */
+/** A write that takes longer than this is considered hung. */
 const HANGING_MS = 250;
 const NOTHING = Buffer.alloc(0);
 
@@ -21,22 +21,22 @@ export interface DroppedLines {
 }
 
 /**
- * Writes lines to a file descriptor, and never makes its caller wait: sonic-boom, which does the same for pino, hangs at the
- * end of a process whose log has no room. The writes are left to libuv's threads, one at a time. Lines wait in memory
- * meanwhile; those above 1 MiB are dropped and counted, and so are those whose write fails (full disk, closed pipe). A later
- * line is tried again, so the log goes on once there is room.
+ * Writes lines to a file descriptor without ever blocking the caller. Pino's sonic-boom is not used, because it hangs
+ * at process exit if the destination is full. Writes run on libuv's threads, one at a time, while further lines are
+ * buffered in memory. Lines beyond 1 MiB, and lines whose write fails (full disk, closed pipe), are dropped and
+ * counted. Later lines are still attempted, so logging resumes once the destination accepts data.
  */
 export class LineSink {
-  /** Whole lines. */
+  /** Whole lines that are waiting to be written. */
   #waiting = '';
-  /** What is left of the lines that are being written. */
+  /** The unwritten remainder of the lines that are being written. */
   #begun = NOTHING;
   #writeStartedMs: number | undefined;
   #retry: NodeJS.Timeout | undefined;
   #dropped = 0;
   #reported = 0;
   #reason = '';
-  /** The last byte written did not end a line. */
+  /** Whether the output so far ends in the middle of a line. */
   #isTorn = false;
 
   /**
@@ -46,7 +46,7 @@ export class LineSink {
     private readonly fd: number,
     private readonly onRecovered: (dropped: DroppedLines) => void = () => {},
   ) {
-    // A console of Windows reads bytes in the code page of its country, if nobody tells it to read UTF-8.
+    // A Windows console decodes bytes with the regional code page unless it is switched to UTF-8.
     if (process.platform === 'win32' && isatty(fd)) spawnSync('chcp.com', ['65001'], { stdio: 'ignore' });
   }
 
@@ -55,10 +55,10 @@ export class LineSink {
     return this.#dropped;
   }
 
-  /** Takes one or more whole lines. Never throws, never waits. */
+  /** Queues one or more whole lines. Never throws or blocks. */
   write(text: string): void {
     if (this.#waiting.length + text.length > MAX_WAITING_CHARS) {
-      // While a failed write waits to be tried again, its error is the reason.
+      // While a retry is pending, keep the failed write's error as the reason.
       this.#drop(text, this.#retry === undefined ? 'nobody reads it' : this.#reason);
       return;
     }
@@ -67,8 +67,8 @@ export class LineSink {
   }
 
   /**
-   * Writes what waits, for the end of the process: no write by another thread comes back after it. Gives up where a write
-   * hangs, because this one would hang as well.
+   * Writes the buffered lines synchronously. Call it only at process exit, when no asynchronous write can complete any
+   * more. Does nothing if a write is hung, because this write would hang too.
    */
   writeRest(): void {
     const isWriting = this.#writeStartedMs !== undefined;
@@ -78,7 +78,7 @@ export class LineSink {
     try {
       if (rest.length > 0) writeSync(this.fd, rest);
     } catch {
-      // The process ends; nobody is left to be told.
+      // The process is exiting, so there is nowhere to report the error.
     }
   }
 
@@ -86,7 +86,7 @@ export class LineSink {
     if (this.#writeStartedMs !== undefined || this.#retry !== undefined) return;
     if (this.#begun.length === 0) {
       if (this.#waiting === '') return;
-      // What is left of a line that could not be written whole must not run into the next one.
+      // Terminate a partly written line, so that it does not run into the next one.
       this.#begun = Buffer.from((this.#isTorn ? '\n' : '') + this.#waiting);
       this.#waiting = '';
     }

@@ -11,12 +11,15 @@ export type Line =
   | { readonly kind: 'text'; readonly number: number; readonly text: string }
   | { readonly kind: 'empty' | 'too-long' | 'invalid-utf8'; readonly number: number };
 
-/** Splits bytes at LF or CRLF and drops a leading byte order mark. It retains at most one line of the allowed length. */
+/**
+ * Splits bytes at LF or CRLF and drops a leading byte order mark. The splitter buffers at most one line of the allowed
+ * length.
+ */
 export class LineSplitter {
   readonly #pending: Buffer;
   #length = 0;
   #number = 1;
-  /** The current line was reported as too long, and its remainder is discarded. */
+  /** Whether the current line was reported as too long, so that its remainder is being discarded. */
   #isDiscarding = false;
 
   constructor(private readonly maxBytes: number) {

@@ -4,13 +4,13 @@ import { expect, it } from 'vitest';
 import { temporaryDirectory } from '../../test/support/temp-dir.js';
 import { makeDirectory } from './make-directory.js';
 
-it('makes what is missing above a directory, and leaves one that is there', () => {
+it('creates missing parent directories, and leaves an existing directory unchanged', () => {
   const path = join(temporaryDirectory(), 'a', 'b', 'c');
   makeDirectory(path, 0o700);
   makeDirectory(path);
   expect(statSync(path).mode & 0o777).toBe(0o700);
 });
 
-it('gives up where the system makes nothing, and names the path', () => {
+it('fails with the path if the file system allows no new directories', () => {
   expect(() => makeDirectory('/proc/nope/certs')).toThrow(expect.objectContaining({ path: '/proc/nope' }));
 });

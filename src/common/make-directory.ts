@@ -2,9 +2,9 @@ import { existsSync, mkdirSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 
 /**
- * Makes a directory and those above it, as far as they are missing. Step by step, since Node's own recursive mkdir never
- * returns from where the system makes nothing, such as /proc.
- * @throws the error of mkdir, with the `path` that could not be made.
+ * Creates a directory and any missing parents. Node's recursive mkdir is avoided, because it hangs on file systems that
+ * allow no new directories, such as /proc.
+ * @throws the error of mkdir, with the `path` that could not be created.
  */
 export function makeDirectory(path: string, mode?: number): void {
   if (madeOrThere(path, mode)) return;
@@ -13,7 +13,10 @@ export function makeDirectory(path: string, mode?: number): void {
   if (!madeOrThere(path, mode)) mkdirSync(path, { mode });
 }
 
-/** False: a directory above is missing, or another process made it at this moment. */
+/**
+ * Returns true if the directory was created or already exists. Returns false if a parent was missing, although another
+ * process may have created the parent since.
+ */
 function madeOrThere(path: string, mode: number | undefined): boolean {
   try {
     mkdirSync(path, { mode });

@@ -2,7 +2,9 @@ import { describe, expect, it } from 'vitest';
 import './english.js';
 import { sentence, type Network, type NodeTip } from './network-sentence.js';
 
-/** Hashes "a3" (height 3 of branch a) whose parent is a2; branch b leaves branch a after height 9. */
+/**
+ * A fake hash such as "a3" means height 3 of branch a, whose parent is a2. Branch b forks from branch a after height 9.
+ */
 const parentOf = (hash: string): string | undefined => {
   const height = Number(hash.slice(1));
   if (hash.startsWith('?') || height === 0) return undefined;
@@ -69,7 +71,7 @@ describe('sentence', () => {
     );
   });
 
-  it('says how far a node has caught up', () => {
+  it('reports the progress of a node that is catching up', () => {
     const nodes = [on('node-1', 'a1200'), on('node-2', 'a9000')];
     expect(say(nodes, { height: 1200, targetHeight: 9000 })).toBe('node-1 is catching up: block 1,200 of 9,000.');
   });

@@ -1,20 +1,20 @@
 import { count, list, t } from './texts.js';
 
-/** A node as the sentence sees it. */
+/** The state of one node, as far as the summary needs it. */
 export interface NodeTip {
   readonly nodeId: string;
   readonly isDown: boolean;
-  /** Undefined until it is known. */
+  /** The node's tip, or undefined if it is not known yet. */
   readonly tip: { readonly hash: string; readonly height: number } | undefined;
 }
 
 export interface Network {
-  /** The node that was asked comes first. */
+  /** All nodes, starting with the node that was queried. */
   readonly nodes: readonly NodeTip[];
-  /** Hash to its parent and height, as far as they are known. */
+  /** Returns the hash of a block's parent, or undefined if it is not known. */
   parentOf(hash: string): string | undefined;
   readonly sync: { readonly height: number; readonly targetHeight: number } | undefined;
-  /** Whether somebody has cut it on purpose, so that parts of it do not hear each other. */
+  /** Whether the network was partitioned on purpose. */
   readonly isCut?: boolean;
 }
 
@@ -31,7 +31,7 @@ export interface Sentence {
   readonly mood: Mood;
 }
 
-/** The state of the network in one sentence; the page and the command line both begin with it. */
+/** Summarises the state of the network in one sentence, which the page and the command line both show first. */
 export function sentence(network: Network): Sentence {
   const [home] = network.nodes;
   if (home === undefined || (home.tip === undefined && !home.isDown)) return { text: t('state.looking'), mood: 'wait' };
@@ -62,15 +62,15 @@ export function sentence(network: Network): Sentence {
 }
 
 /**
- * Is it on the genesis, or on a lower block of which nothing is known, while others have a longer chain? It is about to load
- * that chain, and is no side of a split.
+ * Reports whether a node is joining: others have a longer chain, and the node's tip is the genesis block or a block
+ * with unknown ancestry. A joining node is about to download that chain, so it does not count as a side of a split.
  */
 function isJoining({ tip }: NodeTip, highest: NodeTip, network: Network): boolean {
   if (tip!.height >= highest.tip!.height) return false;
   return tip!.height === 0 ? highest.tip!.height > 1 : forkHeight([tip!, highest.tip!], network) === undefined;
 }
 
-/** @param others that are not among `up`, but connected. */
+/** @param others the number of connected nodes that are not in `up`. */
 function describe(up: readonly NodeTip[], network: Network, others: number): Sentence {
   const groups = groupByTip(up);
   const [first] = groups;
@@ -98,7 +98,7 @@ function describeDelay(groups: readonly Group[], ahead: Group, up: readonly Node
   return { text: t('state.ahead', { who: ahead.nodeIds, all: up.length, height: ahead.height, late }), mood: 'wait' };
 }
 
-/** "Split: node-1 against node-2 and node-3; 3 and 5 blocks since block 9." */
+/** Returns a sentence such as "Split: node-1 against node-2 and node-3; 3 and 5 blocks since block 9." */
 function describeSplit(groups: readonly Group[], leaves: readonly Group[], network: Network): Sentence {
   const sides = leaves
     .map((leaf) => groups.filter((group) => group === leaf || isBelow(group, leaf, network)))
@@ -130,7 +130,7 @@ function isBelow(low: Group, high: Group, network: Network): boolean {
   return low.height < high.height && at === low.hash;
 }
 
-/** Height of the last block that all of them have; undefined where the blocks between are not known. */
+/** Returns the height of the last common ancestor of the blocks, or undefined if some ancestors are not known. */
 export function forkHeight(
   leaves: readonly { readonly hash: string; readonly height: number }[],
   network: Pick<Network, 'parentOf'>,

@@ -3,7 +3,7 @@ import { fitsHash, foldText, readPastedHash, readPastedHeight } from './pasted.j
 
 const HASH = '00008e01e0b92fd2a1b2c3d4e5f60718293a4b5c6d7e8f901a2b3c4d5e6f0548';
 
-describe('a hash as people paste it', () => {
+describe('a pasted hash', () => {
   it.each([
     HASH,
     HASH.toUpperCase(),
@@ -16,12 +16,12 @@ describe('a hash as people paste it', () => {
     `(${HASH}).`,
     `block ${HASH},`,
     `http://localhost:8091/#/block/${HASH}`,
-  ])('is the whole hash: %j', (text) => {
+  ])('is read as the whole hash: %j', (text) => {
     expect(readPastedHash(text)).toEqual({ start: HASH, end: '', isWhole: true });
   });
 
   it.each(['00008e01', '00008e01…', '00008e01…0548', '00008e01...0548', '00008E01..0548', '0x00008e01'])(
-    'fits where it is shortened: %s',
+    'matches the whole hash if it is shortened: %s',
     (text) => {
       const part = readPastedHash(text)!;
       expect(part.isWhole).toBe(false);
@@ -30,12 +30,15 @@ describe('a hash as people paste it', () => {
     },
   );
 
-  it.each(['', 'abc', 'hello', '…0548', `${HASH}0`, 'dead beef cafe g', `${HASH} ${HASH}`])('is none: %j', (text) => {
-    expect(readPastedHash(text)).toBeUndefined();
-  });
+  it.each(['', 'abc', 'hello', '…0548', `${HASH}0`, 'dead beef cafe g', `${HASH} ${HASH}`])(
+    'is rejected: %j',
+    (text) => {
+      expect(readPastedHash(text)).toBeUndefined();
+    },
+  );
 });
 
-describe('a height as people paste it', () => {
+describe('a pasted height', () => {
   it.each([
     ['812', 812],
     [' 812 ', 812],
@@ -62,6 +65,6 @@ it.each([
   ['accents', 'Mu\u0308ller.pdf', 'M\u00dcLLER.pdf'],
   ['blanks', 'Hello\u00a0 chain\n', 'hello chain '],
   ['quotes', 'it\u2019s \u201cright\u201d', `it's "right"`],
-])('compares texts whatever a system makes of their %s', (_, one, other) => {
+])('foldText ignores differences in %s', (_, one, other) => {
   expect(foldText(one)).toBe(foldText(other));
 });

@@ -1,23 +1,23 @@
 /** Invisible characters that chats, web pages and word processors put into texts. */
 const INVISIBLE = /[\u00ad\u200b-\u200f\u202a-\u202e\u2060-\u2069\ufeff]/g;
-/** One whole hash in a sentence, an address of the page, quotes or brackets. */
+/** Matches a whole hash inside a sentence, a page URL, quotes or brackets. */
 const WHOLE = /(?<![\da-z])(?:0x)?([\da-f]{64})(?![\da-z])/g;
-/** A hash, its beginning, or its beginning and its end with dots between them, as pages and tables shorten it. */
+/** Matches a hash, its start, or its start and end separated by dots, as pages and tables shorten it. */
 const SHORTENED = /^([\da-f]{4,64})(?:\.{2,3}([\da-f]{1,60})?)?$/;
 const HASH_DIGITS = 64;
 
-/** What is known of a hash that somebody gave. */
+/** The known digits of a hash that a user entered. */
 export interface HashPart {
   readonly start: string;
-  /** Empty where only the beginning was given. */
+  /** The last digits, or an empty string if only the start was given. */
   readonly end: string;
   readonly isWhole: boolean;
 }
 
 /**
- * Reads a hash as people paste it: with 0x, blanks, line breaks, quotes or upper-case digits, with words around it, or shortened
- * ("00008e01…0548").
- * @returns undefined for what is none.
+ * Parses a hash as users paste it: with 0x, spaces, line breaks, quotes or upper-case digits, with words around it, or
+ * shortened ("00008e01…0548").
+ * @returns undefined if the text is not a hash.
  */
 export function readPastedHash(text: string): HashPart | undefined {
   const seen = text.replace(INVISIBLE, '').toLowerCase();
@@ -35,7 +35,7 @@ export function fitsHash({ start, end }: HashPart, hash: string): boolean {
   return hash.startsWith(start) && hash.endsWith(end);
 }
 
-/** A whole number as people paste it, and as tables and spreadsheets print it: "1,204", "1'204", "1 204". */
+/** Parses a whole number as users paste it from tables and spreadsheets: "1,204", "1'204", "1 204". */
 export function readPastedNumber(text: string): number | undefined {
   const [, digits] =
     /^(\d{1,16}|\d{1,3}(?:([,'’\s])\d{3})(?:\2\d{3})*)$/.exec(text.replace(INVISIBLE, '').trim()) ?? [];
@@ -43,12 +43,15 @@ export function readPastedNumber(text: string): number | undefined {
   return Number.isSafeInteger(number) ? number : undefined;
 }
 
-/** A height as people paste it: a number, "#812", "block 812", or the address of its page. */
+/** Parses a height as users paste it: a number, "#812", "block 812", or the URL of the block's page. */
 export function readPastedHeight(text: string): number | undefined {
   return readPastedNumber(text.replace(INVISIBLE, '').replace(/^\s*(?:\S*#\/block\/|block\s*)?#?/i, ''));
 }
 
-/** For comparing texts: one form for letters that can be written in several ways (macOS writes ü as u and two dots), and for blanks and quotes. */
+/**
+ * Normalises a text for comparison: case, white space, quotes, and letters with several encodings (macOS stores ü as u
+ * plus a combining mark).
+ */
 export function foldText(text: string): string {
   return text
     .normalize('NFKC')

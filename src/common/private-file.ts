@@ -5,9 +5,9 @@ const GROUP_BITS = 0o070;
 const OTHER_BITS = 0o007;
 
 /**
- * Checks a private key or another secret as ssh does: a file of this user must be closed to others. The owner of any other
- * file, such as a mounted secret, decides who has access to it.
- * @returns what is wrong, and what to do.
+ * Checks the permissions of a private key or another secret as ssh does: a file that this user owns must be
+ * inaccessible to others. Files with another owner, such as mounted secrets, are not checked.
+ * @returns the problem and how to fix it, or undefined if there is none.
  */
 export function whyOpenToOthers(path: string): string | undefined {
   const { mode: type, uid, gid } = statSync(path);

@@ -1,4 +1,6 @@
-/** Who needs the rights on a file, for messages about one that is refused to us: containers often run as another user. */
+/**
+ * Names the user of this process, for messages about denied file access. Containers often run as an unexpected user.
+ */
 export function processUser(): string {
   const uid = process.getuid?.();
   return uid === undefined ? 'this user' : `uid ${uid}`;

@@ -13,7 +13,7 @@ function pipeGives(...steps: (string | { code: string })[]): void {
   });
 }
 
-it('waits while a non-blocking pipe is empty, and loses nothing that came before', () => {
+it('waits while a non-blocking pipe is empty, and keeps the data already read', () => {
   pipeGives('[node]\n', { code: 'EAGAIN' }, { code: 'EAGAIN' }, 'node_id = "acme"');
   expect(readStdinSync().toString()).toBe('[node]\nnode_id = "acme"');
 });

@@ -17,7 +17,7 @@ interface Matcher {
   readonly matchesEntry: (entry: SearchedEntry) => boolean;
 }
 
-/** Decides what a query finds, for the `search` command and the page. */
+/** Returns the predicates that decide what a query matches, for the `search` command and the page. */
 export function matcherOf(query: string): Matcher {
   const text = foldText(query).trim();
   const part = readPastedHash(text.replace(/^sha-?256[:=]/, ''));

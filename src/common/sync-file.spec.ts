@@ -5,7 +5,7 @@ import { temporaryDirectory } from '../../test/support/temp-dir.js';
 import { writeCerts } from '../cli/certs/write-certs.js';
 import { writeOut } from '../cli/files/out-file.js';
 
-/** What reached the disk, and names that changed, in order; and files that are open. */
+/** Records syncs and renames in order, and tracks open files. */
 const disk = vi.hoisted(() => ({ steps: [] as string[], open: new Map<number, string>(), directoryFault: '' }));
 
 vi.mock('node:fs', async (importOriginal) => {
@@ -37,8 +37,8 @@ beforeEach(() => {
   disk.directoryFault = '';
 });
 
-describe('after a power cut', () => {
-  it('a file that took the place of another is whole: its content is on disk before its name, and then the name', () => {
+describe('durability across a power failure', () => {
+  it("syncs a replacement file's content before the rename, and its directory afterwards", () => {
     const directory = join(temporaryDirectory(), '.');
     writeOut(join(directory, 'proof.ots'), Buffer.from('proof'));
     const folder = `sync ${basename(directory).replace(/\d+$/, 'N')}`;
@@ -50,13 +50,13 @@ describe('after a power cut', () => {
     ]);
   });
 
-  it('the key of an authority is there', async () => {
+  it('syncs the keys and certificates of an authority and its nodes', async () => {
     await writeCerts({ directory: temporaryDirectory(), nodeIds: ['a'], hosts: [], days: 9, nowMs: Date.now() });
     expect(disk.steps).toEqual(expect.arrayContaining(['sync ca.key', 'sync ca.crt', 'sync a.key', 'sync a.crt']));
   });
 });
 
-it('a file system that cannot sync directories is no fault, one that fails is', () => {
+it('tolerates a file system that cannot sync directories, but reports an I/O error', () => {
   const path = join(temporaryDirectory(), 'file');
   disk.directoryFault = 'EINVAL';
   writeOut(path, Buffer.from('x'));

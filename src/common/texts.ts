@@ -1,11 +1,11 @@
-// What the pages say, in the reader's language. Each text has a name, and stands in languages/ (docs/languages.md).
+// Translated texts for the pages. Each text has a name and is defined in languages/ (docs/languages.md).
 import type english from './languages/en.json';
 
 export type TextName = keyof typeof english;
-/** Numbers and lists are written as the language does it. */
+/** A value for a placeholder. Numbers and lists are formatted for the current language. */
 type Value = string | number | readonly string[];
 
-/** `{name}`, or `{name, plural, =0 {none} one {# block} other {# blocks}}`: a part of ICU's MessageFormat. */
+/** Matches `{name}` or `{name, plural, =0 {none} one {# block} other {# blocks}}`, a subset of ICU's MessageFormat. */
 export const PLACE = /\{(\w+)(?:, plural,((?: =?\w+ \{(?:[^{}]|\{\w+\})*\})+))?\}/g;
 export const FORM = / (=?\w+) \{((?:[^{}]|\{\w+\})*)\}/g;
 
@@ -17,10 +17,10 @@ export function addTexts(more: Readonly<Record<string, string>>): void {
   rules = undefined;
 }
 
-/** For `Intl`. */
+/** Returns the locale tag of the current language, for `Intl`. */
 export const locale = (): string => texts['language.locale']!;
 
-/** Made when first needed, since the data of languages takes a process 20 ms. */
+/** Creates the formatters on first use, because loading locale data takes 20 ms. */
 function intl(): NonNullable<typeof rules> {
   const tag = locale();
   return (rules ??= {
@@ -33,12 +33,12 @@ function intl(): NonNullable<typeof rules> {
 export const count = (value: number): string => intl().numbers.format(value);
 export const list = (words: readonly string[]): string => intl().lists.format(words);
 
-/** The text of this name, with its places filled. The plural of a list goes by its length. */
+/** Returns the named text with its placeholders filled. For a list, the length selects the plural form. */
 export function t(name: TextName, values: Readonly<Record<string, Value>> = {}): string {
   return rich<never>(name, values).join('');
 }
 
-/** As t, for a sentence with links or other elements in its places. */
+/** Like t, for a sentence whose placeholders contain links or other elements. */
 export function rich<T extends object>(name: TextName, values: Readonly<Record<string, Value | T>>): (string | T)[] {
   const chosen = (texts[name] ?? name).replaceAll(PLACE, (whole, place: string, forms?: string) => {
     if (forms === undefined) return whole;

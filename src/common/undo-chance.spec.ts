@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { howOften, undoChance } from './undo-chance.js';
 
 describe('the chance to undo an entry', () => {
-  // Computed with fractions of whole numbers from the formula of Grunspan and Perez-Marco.
+  // The expected values were computed with exact fractions from the formula of Grunspan and Perez-Marco.
   it.each([
     [0.1, 0, 1],
     [0.1, 1, 0.2],
@@ -20,12 +20,12 @@ describe('the chance to undo an entry', () => {
     expect(undoChance(share, confirmations).toFixed(7)).toBe(chance.toFixed(7));
   });
 
-  it('is 1 from half of the power on, and 0 without any', () => {
+  it('is 1 with at least half of the hash rate, and 0 with none', () => {
     for (const share of [0.5, 0.7, 1]) expect(undoChance(share, 1_000)).toBe(1);
     expect(undoChance(0, 1)).toBe(0);
   });
 
-  it('goes on falling where a subtraction would leave nothing or less', () => {
+  it('keeps decreasing at values that a subtraction would round to zero or below', () => {
     expect(undoChance(0.3, 1_000) / 8.461850073815669e-78).toBeCloseTo(1, 9);
     let before = 1;
     for (const confirmations of [60, 200, 1_000, 2_000]) {
@@ -38,7 +38,7 @@ describe('the chance to undo an entry', () => {
     expect(undoChance(0.4999999, 1_000_000)).toBeCloseTo(1, 2);
   });
 
-  it('is said in words', () => {
+  it('is described in words', () => {
     expect([1, 0.1564, 0.056, 0.0005914, 1e-12].map(howOften)).toEqual([
       'always',
       '16 times in 100',

@@ -1,13 +1,14 @@
 import { count } from './words.js';
 
-/** Below this logarithm a chance is smaller than any number above 0. */
+/** A probability whose natural logarithm is below this underflows to 0. */
 const LEAST_LOG = -745;
 
 /**
- * The chance that somebody with this share of all hashing ever undoes `confirmations` blocks, exactly: Grunspan and
- * Perez-Marco, "Double spend races" (2017). Bitcoin's white paper has an estimate, which is too low. It holds only while all
- * others mine without a pause. Their formula subtracts, and loses a tiny chance in rounding; this one is equal to it: twice
- * the chance to find so many blocks before the others do.
+ * Returns the exact probability that an attacker with this share of the hash rate ever undoes `confirmations` blocks,
+ * following Grunspan and Perez-Marco, "Double spend races" (2017). The estimate in Bitcoin's white paper is too low.
+ * The result is valid only while all other miners mine continuously. The published formula subtracts, which rounds tiny
+ * probabilities away. This function uses an equivalent form: twice the probability of finding that many blocks before
+ * the other miners do.
  * @param share from 0 to 1.
  */
 export function undoChance(share: number, confirmations: number): number {
@@ -16,7 +17,7 @@ export function undoChance(share: number, confirmations: number): number {
   if (share <= 0 || confirmations * Math.log(4 * share * others) < LEAST_LOG) return 0;
   let chance = 0;
   let logTerm = Math.log(2) + confirmations * Math.log(share);
-  // The others have found `found` blocks by then.
+  // Each term covers the case that the other miners have found `found` blocks by then.
   for (let found = 0; found < confirmations; found++) {
     chance += Math.exp(logTerm);
     logTerm += Math.log((others * (confirmations + found)) / (found + 1));
@@ -24,10 +25,10 @@ export function undoChance(share: number, confirmations: number): number {
   return Math.min(1, chance);
 }
 
-/** Rarer is never, for people. */
+/** Smaller probabilities are described as "practically never". */
 const RAREST = 1e-9;
 
-/** "13 times in 100", "once in 1,700 attempts" */
+/** Describes a probability in words, such as "13 times in 100" or "once in 1,700 attempts". */
 export function howOften(chance: number): string {
   if (chance >= 0.995) return 'always';
   if (chance >= 0.095) return `${Math.round(chance * 100)} times in 100`;

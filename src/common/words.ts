@@ -1,19 +1,25 @@
-/** "1,204", of a whole number. The first toLocaleString() of a process takes 20 ms and 6 MiB for the data of languages. */
+/**
+ * Formats a whole number as "1,204". toLocaleString() is avoided because its first call loads locale data, which takes
+ * 20 ms and 6 MiB.
+ */
 export function count(value: number): string {
   return String(value).replaceAll(/\B(?=(\d{3})+$)/g, ',');
 }
 
-/** "45 %". Never 100 % before all is done. @param share from 0 to 1. */
+/**
+ * Formats a share as "45 %". Rounds down, so that 100 % appears only on completion.
+ * @param share from 0 to 1.
+ */
 export function percent(share: number): string {
   return `${Math.floor(share * 100)} %`;
 }
 
-/** "1 block", "2 blocks", "3 entries" */
+/** Formats a count with its noun: "1 block", "2 blocks", "3 entries". */
 export function plural(value: number, one: string, many = `${one}s`): string {
   return `${count(value)} ${value === 1 ? one : many}`;
 }
 
-/** "node-1", "node-1 and node-2", "node-1, node-2 and node-3" */
+/** Joins words as an English list: "node-1", "node-1 and node-2", "node-1, node-2 and node-3". */
 export function list(words: readonly string[]): string {
   return words.length < 2 ? words.join('') : `${words.slice(0, -1).join(', ')} and ${words.at(-1)}`;
 }
@@ -22,25 +28,25 @@ export function capital(sentence: string): string {
   return sentence.charAt(0).toUpperCase() + sentence.slice(1);
 }
 
-/** What stands for a node where there is no room for its name. */
+/** A short label for a node, used if its id does not fit. */
 export interface NodeLetter {
   readonly letter: string;
-  /** From 0: chooses a colour. */
+  /** The zero-based index of the letter, which also selects the node's colour. */
   readonly place: number;
 }
 
-/** Numbers up to this are those of a cluster's nodes. */
+/** An id that ends in a number up to this is treated as a numbered cluster node. */
 const MOST_NUMBERED = 26;
 
 /**
- * A letter for each node, which it keeps when others join. A name that ends in a number has the letter of that place (node-2: B),
- * so that the page and the terminal agree; other names take the first free one.
+ * Assigns each node a letter that does not change when other nodes join. An id that ends in a number gets the
+ * corresponding letter (node-2 is B), so that the page and the terminal agree. Other ids get the first free letter.
  */
 export class NodeLetters {
   readonly #letters = new Map<string, NodeLetter>();
   readonly #taken = new Set<number>();
 
-  /** @returns the letters of these nodes and of all that were named before. */
+  /** Assigns letters to any new nodes, and returns the letters of all nodes seen so far. */
   name(nodeIds: Iterable<string>): ReadonlyMap<string, NodeLetter> {
     const fresh = [...new Set(nodeIds)].filter((nodeId) => !this.#letters.has(nodeId));
     if (fresh.length === 0) return this.#letters;
@@ -70,7 +76,7 @@ function isNumbered(nodeId: string): boolean {
   return numberOf(nodeId) >= 1 && numberOf(nodeId) <= MOST_NUMBERED;
 }
 
-/** A to Z, then AA and so on. */
+/** Returns the letter for an index: A to Z, then AA and so on. */
 function letterAt(place: number): string {
   const last = String.fromCodePoint(65 + (place % 26));
   return place < 26 ? last : letterAt(Math.floor(place / 26) - 1) + last;
