@@ -7,10 +7,13 @@ import { skipTransaction } from '../../consensus/transaction.js';
 import type { ChainService } from '../chain/chain.service.js';
 import type { LogStore } from './log.store.js';
 
-/** A step ends with the block that reaches this. */
+/** One call of `grow` stops after the block that brings its leaves to this many bytes. */
 const STEP_BYTES = 256 * 1024;
 
-/** The chain as a transparency log: the entries of each block, then its coinbase and header. So a root names one block. */
+/**
+ * Presents the chain as a transparency log. Each block contributes one leaf per entry, then one leaf with its coinbase
+ * and header. A root therefore identifies exactly one block.
+ */
 export class ChainLog {
   #last: BlockNode | undefined;
 
@@ -22,7 +25,7 @@ export class ChainLog {
     this.#last = hash === undefined ? undefined : chain.node(hash);
   }
 
-  /** Of its last block; -1 while it is empty. */
+  /** Height of the last block in the log, or -1 if the log is empty. */
   get height(): number {
     return this.#last?.height ?? -1;
   }
@@ -35,12 +38,18 @@ export class ChainLog {
     return this.store.sizeAt(height);
   }
 
-  /** Has the node left the last block? People make it do so after final blocks have contradicted each other. */
+  /**
+   * Whether the log's last block is no longer in the active chain. This happens when operators switch branches to
+   * resolve conflicting final blocks.
+   */
   get isAstray(): boolean {
     return this.#last !== undefined && !this.chain.isActive(this.#last);
   }
 
-  /** Takes in some more blocks of the active chain, up to this height. @throws faults of storage; then nothing has changed. */
+  /**
+   * Appends a bounded number of blocks of the active chain, up to height `to`.
+   * @throws a storage error, in which case nothing has changed.
+   */
   grow(to: number): void {
     const { chain, store } = this;
     let last = this.#last;
@@ -64,7 +73,7 @@ export class ChainLog {
     this.#last = last;
   }
 
-  /** What members sign of the log at this size. */
+  /** Returns the checkpoint text that members sign for the log at this size. */
   textAt(size: number): string {
     const { network: name, genesis } = this.chain.params;
     return checkpointText({ name, genesis: genesis.hash }, size, treeRoot(this.store, size));
@@ -77,7 +86,7 @@ export class ChainLog {
     return [...entries, Buffer.concat([coinbase!, header])];
   }
 
-  /** Of the block with this leaf. */
+  /** Returns the height of the block that contains the leaf with this index. */
   heightOf(index: number): number {
     let [low, high] = [0, this.height];
     while (low < high) {

@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '../common/clock.js';
 
-/** Blocks that become final at shorter intervals are a burst. */
+/** Blocks that become final less than this far apart form a burst. */
 export const BURST_GAP_MS = 100;
 /** During a burst, members sign the blocks whose height is a multiple of this. */
 export const BURST_STRIDE = 16;
@@ -19,10 +19,10 @@ export interface LogSizes {
  */
 export class CheckpointSchedule {
   #lastFinalMs = -Infinity;
-  /** Pending during a burst. */
+  /** The timer that ends the current burst, or undefined outside a burst. */
   #burstEnd: Timer | undefined;
   #isTipWanted = false;
-  /** The largest checkpoint of each other key. */
+  /** The size of the largest checkpoint that each other key has signed. */
   readonly #othersSizes = new Map<string, number>();
 
   constructor(
@@ -45,18 +45,18 @@ export class CheckpointSchedule {
     this.#lastFinalMs = this.clock.monotonicMs();
   }
 
-  /** A caller of this node waits for a proof. */
+  /** Makes the last block due even during a burst, because a caller of this node is waiting for a proof. */
   hurry(): void {
     this.#isTipWanted = true;
     this.onDue();
   }
 
-  /** A caller of that member may wait for a proof, which needs this member's signature too. */
+  /** Records another member's checkpoint. A caller of that member may be waiting for this member to sign it too. */
   noteSignature(key: string, size: number): void {
     this.#othersSizes.set(key, Math.max(size, this.#othersSizes.get(key) ?? 0));
   }
 
-  /** The size of the largest checkpoint that is due; 0 if there is none. It may be signed already. */
+  /** Returns the size of the largest due checkpoint, or 0 if none is due. That checkpoint may already be signed. */
   takeDueSize(log: LogSizes, signedSize: number): number {
     const end = log.sizeAt(log.height);
     const isTipDue = this.#burstEnd === undefined || this.#isTipWanted;

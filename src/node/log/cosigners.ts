@@ -4,7 +4,7 @@ import { fingerprintOfKey } from '../../consensus/membership/version.js';
 import type { Member } from '../../consensus/proofs/allowed-signers.js';
 import { isCosignedBy, keyOf, type Cosignature } from '../../consensus/proofs/log/checkpoint.js';
 
-/** A cosignature that was checked, with the key that made it. */
+/** A verified cosignature, with the key that created it. */
 export type CheckedCosignature = Cosignature & Signature;
 
 /** Checks cosignatures against a set of keys. */
@@ -27,7 +27,7 @@ export class Cosigners {
     );
   }
 
-  /** @returns undefined unless one of the keys has signed the text. */
+  /** Returns the verified cosignature, or undefined unless one of the keys signed the text. */
   check(signature: Cosignature, text: string): CheckedCosignature | undefined {
     const signer = keyOf(signature, this.#members);
     if (signer === undefined || !isCosignedBy(signature, text, signer)) return undefined;

@@ -15,7 +15,7 @@ it.each([undefined, '', 'br', 'gzip;q=0', 'gzip; Q=0.000, *', '*;q=0', 'gzip;q=x
   (header) => expect(acceptsGzip(header)).toBe(false),
 );
 
-it('only entry bundles are compressed, and only on request', async () => {
+it('compresses only entry bundles, and only on request', async () => {
   const directory = temporaryDirectory();
   const rest = await startRestApp({
     MINICHAIN_NETWORK_NAME: 'members',

@@ -3,7 +3,7 @@ import { constants, gzip } from 'node:zlib';
 
 const gzipAsync = promisify(gzip);
 
-/** Whether an Accept-Encoding header allows gzip (RFC 9110, section 12.5.3). A missing header does not. */
+/** Reports whether an Accept-Encoding header allows gzip (RFC 9110, section 12.5.3). A missing header does not. */
 export function acceptsGzip(header = ''): boolean {
   const weights = new Map(
     header.split(',').map((item): [string, number] => {
@@ -16,7 +16,7 @@ export function acceptsGzip(header = ''): boolean {
   return weight > 0 && weight >= (weights.get('identity') ?? 0);
 }
 
-/** Runs on the thread pool. It uses the fastest level, because anybody can request a bundle of several megabytes. */
+/** Compresses on the thread pool at the fastest level, because any client can request a bundle of several megabytes. */
 export function gzipped(bytes: Buffer): Promise<Buffer> {
   return gzipAsync(bytes, { level: constants.Z_BEST_SPEED });
 }

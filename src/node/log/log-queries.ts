@@ -8,10 +8,13 @@ import { MembersService } from '../members/members.service.js';
 import { LogService } from './log.service.js';
 import type { SignedLog } from './signed-log.js';
 
-/** Level, number in groups of three digits, and the width of a tile that is not full: 0/x001/234.p/56. */
+/**
+ * Matches a tile path such as 0/x001/234.p/56: the level, the index in groups of three digits, and the width of a
+ * partial tile.
+ */
 const TILE = /^(entries|[0-7])\/(?!x000)((?:x\d{3}\/){0,4}\d{3})(?:\.p\/([1-9]\d{0,2}))?$/;
 
-/** Reads the log in the forms of C2SP. All throw HttpProblem 409 `no-members` in a network without members. */
+/** Reads the log in the C2SP formats. Every method throws HttpProblem 409 `no-members` in a network without members. */
 @Injectable()
 export class LogQueries {
   constructor(
@@ -19,7 +22,10 @@ export class LogQueries {
     private readonly members: MembersService,
   ) {}
 
-  /** The newest, or the first with the block at this height. @throws HttpProblem 409 `block-unsigned` */
+  /**
+   * Returns the newest signed checkpoint, or the first one that covers the block at `height`.
+   * @throws HttpProblem 409 `block-unsigned`
+   */
   checkpoint(height?: number): string {
     const { log } = this.#signedLog;
     const note =
@@ -29,24 +35,30 @@ export class LogQueries {
     throw new HttpProblem(409, 'block-unsigned', `too few members have signed ${what} yet; ${this.members.summary}`);
   }
 
-  /** @throws as checkpoint. */
+  /**
+   * Returns the `.tlog-proof` of an entry.
+   * @throws HttpProblem 409 `block-unsigned`
+   */
   proof({ node: { height }, transaction: { bytes } }: FoundTransaction): string {
     const [log, note] = [this.#signedLog.log, this.checkpoint(height)];
     const index = log.store.sizeAt(height - 1) + log.leavesAt(height).findIndex((leaf) => leaf.equals(bytes));
     const proof = writeTlogProof(bytes, index, pathOf(log.store, index, Number(note.split('\n')[1])), note);
-    // A damaged tile is a fault now, and no surprise for an auditor in years.
+    // Verify the proof, so that a corrupt tile causes a fault now instead of surprising an auditor years later.
     readTlogProof(proof);
     return proof;
   }
 
-  /** Hashes, or leaves with two bytes of length before each. @throws HttpProblem 404 `tile-not-found` */
+  /**
+   * Returns a tile of hashes, or an entry bundle in which each leaf has a two-byte length prefix.
+   * @throws HttpProblem 404 `tile-not-found`
+   */
   async tile(path: string, caller?: AbortSignal): Promise<Buffer> {
     const { log } = this.#signedLog;
     const [, level, digits = '', part] = TILE.exec(path) ?? [];
     const [number, width] = [Number(digits.replaceAll(/\D/g, '')), Number(part ?? TILE_WIDTH)];
     const [first, end] = [number * TILE_WIDTH, number * TILE_WIDTH + width];
     if (level === undefined || Number(part) >= TILE_WIDTH || end * TILE_WIDTH ** (Number(level) || 0) > log.size) {
-      const detail = `the log has ${log.size} leaves, and no such tile; its first leaf is /log/tile/entries/000.p/1`;
+      const detail = `the log has ${log.size} leaves and no such tile; its first leaf is /log/tile/entries/000.p/1`;
       throw new HttpProblem(404, 'tile-not-found', detail);
     }
     if (level !== 'entries') return log.store.readTile(Number(level), number).subarray(0, width * 32);

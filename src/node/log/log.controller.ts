@@ -17,7 +17,8 @@ export class LogController {
   @Header('Cache-Control', 'no-cache')
   @ApiOperation({
     summary: 'The newest state of the log that a quorum of members has signed',
-    description: 'Hashes and entries are below /log/tile/, as c2sp.org/tlog-tiles says. Docs: docs/proof-formats.md.',
+    description:
+      'Hashes and entries are under /log/tile/, as specified by c2sp.org/tlog-tiles. Docs: docs/proof-formats.md.',
   })
   @ApiOkResponse({ description: 'A signed note', content: { 'text/plain': { schema: { type: 'string' } } } })
   getCheckpoint(): StreamableFile {
@@ -26,7 +27,7 @@ export class LogController {
 
   @Get('tile/*')
   @Reads()
-  // OpenAPI has no parameters with slashes.
+  // OpenAPI cannot describe a path parameter that contains slashes.
   @ApiExcludeEndpoint()
   async getTile(
     @Param('*') path: string,
@@ -38,7 +39,7 @@ export class LogController {
     const isBundle = path.startsWith('entries/');
     const isCompressed = isBundle && acceptsGzip(reply.request.headers['accept-encoding']);
     const body = isCompressed ? await gzipped(tile) : tile;
-    // Not for a 404: that tile may come.
+    // Set the header only after the tile was found. A 404 must not be cached, because the tile may exist later.
     void reply.header('Cache-Control', 'public, max-age=31536000, immutable');
     if (isBundle) void reply.header('Vary', [reply.getHeader('Vary') ?? [], 'Accept-Encoding'].flat().join(', '));
     if (isCompressed) void reply.header('Content-Encoding', 'gzip');

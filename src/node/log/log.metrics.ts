@@ -6,7 +6,7 @@ import { CLOCK, REGISTRY } from '../common/tokens.js';
 import { LogService } from './log.service.js';
 import type { SignedTime } from './log.store.js';
 
-/** A network without members has none of these series. */
+/** Exports metrics about signed checkpoints. A network without members has none of these series. */
 @Injectable()
 export class LogMetrics {
   constructor(@Inject(REGISTRY) registry: Registry, @Inject(CLOCK) clock: Clock, { signedLog }: LogService) {

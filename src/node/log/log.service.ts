@@ -13,7 +13,7 @@ import { SignedLog } from './signed-log.js';
 /** Starts and stops the signed log. */
 @Injectable()
 export class LogService implements OnApplicationBootstrap, BeforeApplicationShutdown {
-  /** Undefined in a network without members. */
+  /** The signed log, or undefined in a network without members. */
   readonly signedLog: SignedLog | undefined;
 
   constructor(

@@ -4,7 +4,7 @@ import type { Database } from '../storage/database.js';
 import type { MetaKey } from '../storage/tables.js';
 import { createTransact, type Transact } from '../storage/transact.js';
 
-/** The signature lines of the checkpoint of this size. */
+/** A stored checkpoint: the log size and its signature lines. */
 export interface Signed {
   readonly size: number;
   readonly lines: string;
@@ -15,27 +15,33 @@ export interface SignedTime {
   readonly time: number;
 }
 
-/** The hash of the last block in the log. */
+/** Key in the `meta` table for the hash of the last block in the log. */
 const READ_TO_KEY: MetaKey = 'log_read_to';
-/** Part of the stored format. A level covers 8 bits of a leaf index, so 8 levels suffice for any log. */
+/** This value is part of the stored format. A level covers 8 bits of a leaf index, so 8 levels suffice for any log. */
 const TILE_LEVELS = 8;
 const MAX_SIGNED_ROWS = 8;
 
-/** The hashes of the log, its size after each block, and the checkpoints that a quorum has signed. */
+/** Stores the log's hashes, its size after each block, and the checkpoints that a quorum has signed. */
 export interface LogStore extends Tiles {
   readonly transact: Transact;
   lastBlock(): Hash | undefined;
-  /** 0 below the genesis. */
+  /** Returns the number of leaves up to and including the block at this height, or 0 for a negative height. */
   sizeAt(height: number): number;
   setSize(height: number, size: number): void;
   setLastBlock(hash: Hash): void;
-  /** The first few checkpoints of at least this size. */
+  /** Returns the first few checkpoints of at least this size. */
   signedFrom(size: number): Signed[];
-  /** The last checkpoint of at most this size, if there is one. */
+  /** Returns the last checkpoint of at most this size, as a list of zero or one rows. */
   signedUpTo(size: number): Signed[];
-  /** Of the same checkpoint: its size, and when a quorum had signed it, in seconds since the epoch. */
+  /**
+   * Returns the size of the last checkpoint of at most this size, and the time at which it reached a quorum, in seconds
+   * since the epoch.
+   */
   signedTimeUpTo(size: number): SignedTime | undefined;
-  /** Also deletes a neighbouring checkpoint if the next larger one proves the same time or an earlier one. */
+  /**
+   * Stores a checkpoint. Of two adjacent checkpoints, the smaller is deleted if the larger proves the same or an
+   * earlier time.
+   */
   saveSigned(signed: Signed, time: number): void;
   dropSignedAbove(size: number): void;
 }

@@ -7,7 +7,11 @@ import { HEADER_BYTES } from '../../consensus/header.js';
 import { TILE_WIDTH } from '../../consensus/proofs/log/log-tree.js';
 import { plainError } from '../storage/backup-file.js';
 
-/** The blocks in a copy of /log/, tile by tile. @param size leaves to read. @throws BackupError, RuleError */
+/**
+ * Yields the blocks in a mirror of /log/, one entry bundle at a time.
+ * @param size the number of leaves to read.
+ * @throws BackupError, RuleError
+ */
 export async function* readMirror(folder: string, size: number): AsyncGenerator<Block[]> {
   const entries: Buffer[] = [];
   for (let first = 0; first < size; first += TILE_WIDTH) {
@@ -20,7 +24,8 @@ export async function* readMirror(folder: string, size: number): AsyncGenerator<
     const tile = await readFile(path).catch((error: unknown) => Promise.reject(plainError(error, path)));
     const reader = new ByteReader(tile, 'bad-blk-encoding');
     yield Array.from({ length: width }, () => reader.bytes(reader.bytes(2).readUInt16BE())).flatMap((leaf) => {
-      // Only a coinbase begins with 0. Its leaf ends the block, and has the header too.
+      // Only a coinbase starts with a zero byte. The coinbase leaf is the last of its block and also contains the
+      // header.
       if (leaf[0] === 0) {
         const head = [leaf.subarray(-HEADER_BYTES), encodeVarint(entries.length + 1), leaf.subarray(0, -HEADER_BYTES)];
         return decodeBlock(Buffer.concat([...head, ...entries.splice(0)]));

@@ -11,7 +11,7 @@ import { CheckpointSchedule } from './checkpoint-schedule.js';
 import { Cosigners, type CheckedCosignature } from './cosigners.js';
 import type { Signed } from './log.store.js';
 
-/** Signatures kept in memory for each member, while they wait for those of others or for their blocks. */
+/** Number of signatures kept in memory per member while they wait for a quorum or for their blocks. */
 const RECENT = 16;
 const RETRY_MS = 5_000;
 
@@ -19,9 +19,9 @@ type Received = CheckedCosignature & Pick<Checkpoint, 'text' | 'size'> & { isSto
 
 interface Keys {
   readonly roster: Roster;
-  /** The version in force, which signs new checkpoints. */
+  /** The keys of the list version in force, which sign new checkpoints. */
   readonly current: Cosigners;
-  /** With the earlier lists, which signed stored checkpoints. */
+  /** The current keys plus those of earlier versions, which may have signed stored checkpoints. */
   readonly all: Cosigners;
 }
 
@@ -29,12 +29,12 @@ interface Keys {
  * Keeps the log of final blocks up to date, signs it, and collects the signatures of the other members.
  */
 export class SignedLog {
-  /** Called with each signature of this member, as a note. */
+  /** Called with a signed note each time this member signs a checkpoint. */
   onSigned: ((note: string) => void) | undefined;
   /** Called when a checkpoint with a quorum of signatures has been stored. */
   onQuorum: (() => void) | undefined;
   readonly schedule: CheckpointSchedule;
-  /** By key, the newest first. */
+  /** Recent signatures by signer, newest first. */
   readonly #recent = new Map<string, Received[]>();
   readonly #job: SteppedJob;
   #keys: Keys;
@@ -61,13 +61,16 @@ export class SignedLog {
     this.schedule.stop();
   }
 
-  /** What a peer needs: the newest checkpoint with a quorum, and the last signature of each member. */
+  /** The notes to send to a peer: the newest checkpoint with a quorum, and the latest signature of each member. */
   get view(): string[] {
     const last = [...this.#recent.values()].flatMap(([newest]) => (newest ? `${newest.text}\n${newest.line}` : []));
     return [this.signedNote() ?? [], last].flat();
   }
 
-  /** A checkpoint whose signatures are not weak today: the newest, or the first with at least `from` leaves. */
+  /**
+   * Returns the newest checkpoint, or the first with at least `from` leaves. Checkpoints whose signatures are now
+   * graded weak are skipped.
+   */
   signedNote(from?: number): string | undefined {
     for (const row of this.#candidates(from)) {
       if (row.size > this.log.size || row.size < (from ?? 0)) continue;
@@ -80,8 +83,9 @@ export class SignedLog {
   }
 
   /**
-   * Takes the signatures of the members in force.
-   * @param onCheck called before each signature check. @returns those that were new, as a note to relay.
+   * Accepts the signatures that current members made on a checkpoint.
+   * @param onCheck called before each signature check.
+   * @returns a note with the unseen signatures, to be relayed, or undefined if there are none.
    */
   take({ text, size, signatures, network }: Checkpoint, onCheck: () => void): string | undefined {
     if (network.genesis !== this.chain.genesis.hash) return undefined;
@@ -101,13 +105,13 @@ export class SignedLog {
     return `${text}\n${linesOf(unseen)}`;
   }
 
-  /** There may be blocks to append, or a checkpoint to sign. */
+  /** Schedules a step, because there may be blocks to append or a checkpoint to sign. */
   wake(): void {
     this.#isDue = true;
     this.#job.soon();
   }
 
-  /** Another list is in force, which signs the log again. */
+  /** Called when a new list version takes effect. Its members sign the log again. */
   onVersion(): void {
     this.#keys = keysOf(this.membership);
     this.#recent.clear();
@@ -122,7 +126,10 @@ export class SignedLog {
     this.#recent.set(signerOf(received), all.slice(0, RECENT));
   }
 
-  /** If the signers of an early checkpoint have left, the first checkpoint of a later version proves the earliest time. */
+  /**
+   * Yields stored checkpoints in order of preference. If the signers of an early checkpoint have left, the first
+   * checkpoint of a later version proves the earliest time.
+   */
   *#candidates(from: number | undefined): Generator<Signed> {
     const { store } = this.log;
     if (from !== undefined) {
@@ -168,7 +175,7 @@ export class SignedLog {
     this.onSigned?.(note);
   }
 
-  /** Stores the checkpoints of this log that have a quorum now, or one more signature. */
+  /** Stores each checkpoint of this log that has just reached a quorum, or has a quorum and gained a signature. */
   #storeQuorums(): void {
     const { store, size: end } = this.log;
     const recent = [...this.#recent.values()].flat();
@@ -186,13 +193,16 @@ export class SignedLog {
     }
   }
 
-  /** When a quorum of the list in force had signed. */
+  /** Returns the time at which a quorum of the list in force had signed, or undefined if there is no quorum. */
   #timeOfQuorum(sorted: readonly CheckedCosignature[]): number | undefined {
     const { members } = this.membership.version;
     return timeOfQuorum(members, quorumOf(members.length), sorted);
   }
 
-  /** Checked again, because a key may have been declared stolen, or the row may be corrupt. */
+  /**
+   * Returns the valid signatures of a stored checkpoint. They are verified again, because a key may have been declared
+   * stolen or the row may be corrupt.
+   */
   #stored({ lines }: Signed, text: string): CheckedCosignature[] {
     try {
       return readCheckpoint(`${text}\n${lines}`).signatures.flatMap((signature) => {
@@ -202,7 +212,7 @@ export class SignedLog {
         return known ?? this.#keys.all.check(signature, text) ?? [];
       });
     } catch {
-      // A later checkpoint serves instead of a corrupt one.
+      // The row is corrupt. Callers fall back to a later checkpoint.
       return [];
     }
   }
@@ -214,7 +224,7 @@ function keysOf({ roster, version }: Membership): Keys {
   return { roster, current: new Cosigners(version.members), all: new Cosigners([...distinct.values()]) };
 }
 
-/** In the order of their times. */
+/** Returns the earliest signature of each key, sorted by time. */
 function earliestOfEachKey(signatures: readonly CheckedCosignature[]): CheckedCosignature[] {
   const sorted = signatures.toSorted((one, other) => one.time - other.time);
   return sorted.filter(({ key }, at) => sorted.findIndex((other) => other.key === key) === at);

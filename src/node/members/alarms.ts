@@ -12,13 +12,13 @@ export class Alarms {
     private readonly events: MembersEvents,
   ) {}
 
-  /** A contradiction first, then in the order in which they were raised. */
+  /** All alarms in the order in which they were raised, except that a contradiction comes first. */
   get all(): readonly string[] {
     return [...new Set([this.#contradiction ?? [], ...this.#texts].flat())];
   }
 
   raiseContradiction(block: Hash): void {
-    this.#contradiction = `other members made block ${block} final, which contradicts the final block of this node: people have to decide`;
+    this.#contradiction = `other members made block ${block} final, which contradicts the final block of this node: the operators have to decide`;
     this.raise(this.#contradiction);
   }
 

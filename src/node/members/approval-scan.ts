@@ -11,13 +11,13 @@ import { PROPOSAL_PREFIX, inForce, type History, type Proposal } from '../../con
 import type { ChainService } from '../chain/chain.service.js';
 import type { StoredText } from '../storage/stored-text.js';
 
-/** The work of one event-loop iteration. */
+/** Limits on the blocks and bytes that are read in one event-loop iteration. */
 const STEP_BLOCKS = 128;
 const STEP_BYTES = 2 * 1024 * 1024;
-/** The position is saved after this many final blocks, so a restart reads no more than that again. */
+/** The position is saved every this many final blocks, which bounds what a restart has to read again. */
 const SAVE_EVERY_BLOCKS = 500;
 
-/** The approvals that count from this block on. */
+/** The set of approvals that is in effect from this block on. */
 interface Mark {
   readonly block: BlockNode;
   readonly standing: readonly Approval[];
@@ -29,7 +29,7 @@ interface SavedPosition {
   readonly approvals: readonly { readonly key: string; readonly data: string }[];
 }
 
-/** The first block of the active chain with enough approvals of one successor. */
+/** The first block of the active chain in which one proposal for the next version has enough approvals. */
 export interface Handover {
   readonly block: BlockNode;
   readonly proposal: Proposal;
@@ -37,13 +37,16 @@ export interface Handover {
 
 /** Reads the approvals in the active chain, from the start of the version in force to the tip or the handover block. */
 export class ApprovalScan {
-  /** In the order of the chain. Empty while the block at which the version starts is not in the active chain. */
+  /** The marks in chain order. The list is empty while the version's first block is not in the active chain. */
   #marks: Mark[] = [];
   #position: BlockNode | undefined;
   #handover: Handover | undefined;
   #savedHeight = 0;
 
-  /** @param list identifies the list in force. Version 0 can change without a new id. */
+  /**
+   * @param list identifies the list in force. The version id is not enough, because version 0 can change and keep its
+   * id.
+   */
   constructor(
     private readonly chain: ChainService,
     private readonly history: History,
@@ -51,7 +54,7 @@ export class ApprovalScan {
     private readonly saved: StoredText,
   ) {}
 
-  /** The last block that was read. Members must not vote past it, because a later one may be past the handover. */
+  /** The last block that was read. Members must not vote for later blocks, which may be past the handover block. */
   get position(): BlockNode | undefined {
     return this.#position;
   }
@@ -64,14 +67,17 @@ export class ApprovalScan {
     return this.#marks.at(-1)?.standing ?? [];
   }
 
-  /** Are there blocks left to read? */
+  /** Whether there are blocks left to read. */
   get isBehind(): boolean {
     return (
       this.#position !== undefined && this.#handover === undefined && this.#position.height < this.chain.tip.height
     );
   }
 
-  /** Follows the active chain by one bounded step. @throws BlockDamagedError */
+  /**
+   * Follows the active chain by one bounded step.
+   * @throws BlockDamagedError
+   */
   step(): void {
     this.#leaveInactiveBlocks();
     if (this.#position === undefined) this.#begin();
@@ -82,7 +88,7 @@ export class ApprovalScan {
     }
   }
 
-  /** Saves the position now and then, and forgets what no reorganisation can bring back. */
+  /** Periodically saves the position, and discards marks that no reorganisation can need again. */
   noteFinal(final: BlockNode): void {
     const isRead = this.#position !== undefined && this.#position.height >= final.height;
     if (!isRead || final.height < this.#savedHeight + SAVE_EVERY_BLOCKS || this.#handover !== undefined) return;
@@ -118,7 +124,7 @@ export class ApprovalScan {
     return { block, standing: saved.approvals.flatMap(({ key, data }) => readApproval(key, data) ?? []) };
   }
 
-  /** @returns the size of the block. */
+  /** Applies the approvals in a block, and returns the block's size in bytes. */
   #read(block: BlockNode): number {
     const bytes = this.chain.getBlockBytes(block.hash) ?? Buffer.alloc(0);
     const added = bytes.includes(PROPOSAL_PREFIX) ? approvalsIn(bytes) : [];
@@ -135,7 +141,7 @@ export class ApprovalScan {
   }
 }
 
-/** The signatures were checked when the block was stored. */
+/** Returns the approvals in an encoded block. Their signatures were verified when the block was stored. */
 function approvalsIn(block: Buffer): Approval[] {
   return decodeBlock(block).transactions.flatMap((entry) => {
     if (entry.kind !== 'signed' || !entry.data.startsWith(PROPOSAL_PREFIX)) return [];

@@ -21,7 +21,7 @@ const MAX_REPEAT_DELAY_MS = 3_600_000;
 interface Posted {
   readonly id: string;
   readonly text: string;
-  /** How often the same proposal was posted just before. */
+  /** Number of consecutive earlier posts of the same proposal. */
   readonly repeats: number;
   readonly atMs: number;
 }
@@ -34,7 +34,7 @@ export interface ApproverDeps {
   readonly mempool: MempoolService;
 }
 
-/** Posts this node's approval of what its members.txt asks for. */
+/** Posts this node's approval of the member list that its members.txt describes. */
 export class Approver {
   readonly #deps: ApproverDeps;
   #posted: Posted | undefined;
@@ -51,7 +51,7 @@ export class Approver {
     return this.#failure;
   }
 
-  /** Call this after any change of the file, the chain or the gate. */
+  /** Posts an approval if one is due. Call this after any change of the file, the chain or the signing gate. */
   update(): void {
     const { clock, membership } = this.#deps;
     const { gate, scan } = membership.parts;
@@ -64,7 +64,10 @@ export class Approver {
     if (own?.text !== text && !this.#isTooEarlyFor(text)) void this.#post(proposal, (own?.serial ?? 0) + 1);
   }
 
-  /** Repeats back off, or two nodes with one key and different files would fill the chain by overruling each other. */
+  /**
+   * Reports whether a repeated approval must wait. Without this back-off, two nodes with the same key and different
+   * files would fill the chain by overruling each other.
+   */
   #isTooEarlyFor(text: string): boolean {
     const { clock, mempool } = this.#deps;
     if (this.#posted?.text !== text) return false;
@@ -84,7 +87,11 @@ export class Approver {
     return wish.kind === 'change' || isMigration || own !== undefined ? wish.proposal : undefined;
   }
 
-  /** A new key joins an approval by a member that names it. It may not know the lists that version 1 has to record. */
+  /**
+   * Returns the proposal that a new key should approve: one that lists the key and that a member has already approved.
+   * The new node cannot build the proposal itself, because it may not know the earlier lists that version 1 must
+   * record.
+   */
   #invitation(key: MemberKey, wished: Proposal): Proposal | undefined {
     const { file, history, parts } = this.#deps.membership;
     if (!hasKey(wished.members, key)) return undefined;
@@ -99,7 +106,8 @@ export class Approver {
     const { gate, voting } = membership.parts;
     this.#isPosting = true;
     try {
-      // The chain may have the same entry from a time when it did not count. An entry is never accepted twice.
+      // The chain may already contain the same entry from a time when it did not count. An entry is never accepted
+      // twice, so try the next serial number.
       for (let serial = firstSerial; ; serial++) {
         const data = approvalText(proposal, serial);
         const signed = membership.isNewcomer ? gate.approveAsNewcomer(data) : gate.approve(data, voting.state);

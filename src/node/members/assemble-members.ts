@@ -30,7 +30,7 @@ export interface MemberDeps {
   readonly log: Logger;
 }
 
-/** The parts of a node that belong to one version of the member list. Each new version gets new ones. */
+/** The components that belong to one version of the member list. They are recreated for each new version. */
 export interface MemberParts {
   readonly gate: SigningGate;
   readonly obstacles: Obstacles;
@@ -49,7 +49,7 @@ export interface VersionContext {
   /** Called when voting has processed all changes. */
   readonly onIdle: () => void;
   readonly recoveryState: RecoveryState;
-  /** In version 0: what the next save pins. */
+  /** The list that the next save pins in the vote record. Undefined after version 0. */
   readonly zero: PinnedList | undefined;
 }
 

@@ -3,7 +3,7 @@ import { isEndorsementOf, isVouchedFor, type Endorsement } from '../../consensus
 import type { FileKey } from '../../consensus/membership/member-file.js';
 import { hasKey, inForce, type History, type MemberKey } from '../../consensus/membership/version.js';
 
-/** The latest endorsement of each key that this node cares about, whichever version it names. */
+/** Keeps the latest endorsement by each relevant key, regardless of which list version it endorses. */
 export class Endorsements {
   readonly #byKey = new Map<MemberKey, Endorsement & { readonly versionId: string }>();
 
@@ -11,7 +11,10 @@ export class Endorsements {
     return [...this.#byKey.values()].filter((known) => known.versionId === versionId);
   }
 
-  /** @param onCheck called before each signature check. */
+  /**
+   * Verifies and stores endorsements of a version.
+   * @param onCheck called before each signature check.
+   */
   take(versionId: string, endorsements: readonly Endorsement[], onCheck: () => void): void {
     for (const endorsement of endorsements) {
       if (this.#byKey.get(endorsement.key)?.versionId === versionId) continue;
@@ -20,13 +23,13 @@ export class Endorsements {
     }
   }
 
-  /** May a node with the history `own` take `offered` on the word of its endorsers? */
+  /** Reports whether enough trusted keys have endorsed `offered` for a node with the history `own` to adopt it. */
   vouchFor(offered: History, own: History, file: readonly FileKey[], ownKey: MemberKey | undefined): boolean {
     const endorsers = this.of(inForce(offered).id).map(({ key }) => key);
     const { id, members, number } = inForce(own);
     if (offered.length <= own.length || offered[number]?.id !== id) return false;
     if (number === 0) return isVouchedFor(inForce(offered), endorsers, file, ownKey);
-    // A node that knows a version trusts that, however old its file is.
+    // From version 1 on, the node trusts the members of its current version, however old its file is.
     return endorsers.filter((key) => hasKey(members, key)).length >= quorumOf(members.length);
   }
 }

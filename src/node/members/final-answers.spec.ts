@@ -10,7 +10,7 @@ import { systemClock } from '../common/clock.js';
 const clock = new SettableClock(systemClock);
 afterEach(() => (clock.offsetMs = 0));
 
-/** The node of the first member; the others never vote. Without names, a node of a network without members. */
+/** Starts the node of the first member; the other members never vote. Without names, the network has no members. */
 async function startNode(...names: readonly string[]): Promise<RestApp> {
   const directory = temporaryDirectory();
   const settings = names[0] && {
@@ -31,7 +31,7 @@ async function mined(rest: RestApp): Promise<{ readonly id: string; readonly has
 const bodies = async (rest: RestApp, ...paths: readonly string[]): Promise<unknown[]> =>
   (await Promise.all(paths.map((path) => rest.get(path)))).map(({ json }) => json);
 
-it('entries and blocks are final once the members have voted, and the chain says up to where', async () => {
+it('reports entries and blocks as final once the members have voted, along with the last final block', async () => {
   const rest = await startNode('alice');
   const { id, hash } = await mined(rest);
   const { json: waiting } = await rest.post('/blocks', { data: 'more' });
@@ -45,7 +45,7 @@ it('entries and blocks are final once the members have voted, and the chain says
   ]);
 });
 
-it('events say that a block became final, after the tip that it is', async () => {
+it("emits a block's final event after its tip event", async () => {
   const rest = await startNode('alice');
   const client = await EventClient.open(`http://127.0.0.1:${rest.port}`);
   onTestFinished(() => client.close());
@@ -73,7 +73,7 @@ it('nothing after the genesis is final while too few members vote', async () => 
   });
 });
 
-it('a network without members does not know final', async () => {
+it('reports `final` as null in a network without members', async () => {
   const rest = await startNode();
   const { id } = await mined(rest);
   for (const body of await bodies(rest, '/status', '/chain', `/transactions/${id}`, '/blocks/1'))
@@ -84,14 +84,14 @@ it('a network without members does not know final', async () => {
   });
 });
 
-/** Of members and what is final, by name and label. */
+/** Returns the metrics about members and finality, keyed by metric name plus member label. */
 async function metrics(rest: RestApp): Promise<Record<string, number>> {
   const { text } = await rest.get('/metrics');
   const samples = text.matchAll(/^minichain_((?:final_|not_final|member)\w+)\{(?:member="(\w+)",)?.*\} (.*)$/gm);
   return Object.fromEntries(Array.from(samples, ([, name, member = '', value]) => [name + member, Number(value)]));
 }
 
-it('metrics say what is final, how long a block has waited, and who is missing', async () => {
+it('metrics report the final height, how long a block has waited, and missing members', async () => {
   const rest = await startNode('alice', 'bob');
   expect(await metrics(rest)).toMatchObject({ final_height: 0, not_final_seconds: 0, members_alarms: 0 });
   await mined(rest);

@@ -13,15 +13,21 @@ export function barredBlocks(chain: ChainService, history: History): BlockNode[]
   return hashes.flatMap((hash) => chain.node(hash) ?? []);
 }
 
-/** The last final block of an earlier version. A node that was away learns a version before it has that version's block. */
+/**
+ * Returns the last final block of an earlier list version. A node that was offline can learn of a version before it has
+ * that version's first block.
+ */
 export function earlierFinalBlock(chain: ChainService, history: History, pastVotes: PastVotes): BlockNode {
-  // A recovery may have given up what was final before it.
+  // A recovery may have abandoned blocks that were final before it.
   const lastRecovery = history.findLastIndex(({ recovery }) => recovery !== undefined);
   const hash = pastVotes.lastFinalIn(history.slice(Math.max(0, lastRecovery)).map(({ id }) => id));
   return chain.node(hash ?? chain.genesis.hash) ?? chain.genesis;
 }
 
-/** Fork choice with members: never a barred branch, then what the votes decide, then work. */
+/**
+ * Returns the fork choice rule for a network with members. A barred branch always loses. Otherwise the votes decide,
+ * and then chain work.
+ */
 export function forkRuleOf(
   chain: ChainService,
   history: History,
@@ -45,7 +51,10 @@ export function forkRuleOf(
   };
 }
 
-/** The part of the chain that a member may vote for: nothing past the handover block, and nothing from the future. */
+/**
+ * Returns the part of the chain that a member may vote for, which excludes blocks past the handover block and blocks
+ * dated in the future.
+ */
 export function votablePartOf(chain: ChainService, scan: ApprovalScan): VotedChain {
   return {
     get tip() {

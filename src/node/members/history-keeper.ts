@@ -27,19 +27,22 @@ const schema = z.object({
 
 export interface KeptHistory {
   readonly history: History;
-  /** By the id of a version: the commits that made its handover block final, for peers that are still in it. */
+  /**
+   * Maps a version id to the commits that made its handover block final. Peers that are still in that version need
+   * them.
+   */
   readonly commits: Readonly<Record<string, readonly SignedVote[]>>;
 }
 
 /**
- * Stores the versions of the member list in the database, and for a member also beside its key. Then neither a restored
- * backup nor a new key takes the node back to an earlier version.
+ * Stores the versions of the member list in the database and, on a member's node, also next to the key. With two
+ * copies, neither a restored backup nor a new key returns the node to an earlier version.
  */
 export class HistoryKeeper {
   readonly #stored: StoredText;
   readonly #path: string | undefined;
 
-  /** @param votesPath the vote record of this node's member. */
+  /** @param votesPath the path of the vote record of this node's member. */
   constructor(
     database: Database,
     private readonly genesis: Hash,
@@ -49,7 +52,10 @@ export class HistoryKeeper {
     this.#path = votesPath && join(dirname(votesPath), HISTORY_FILE);
   }
 
-  /** @returns the newer of the two copies; undefined in version 0. @throws ConfigError if one is corrupt. */
+  /**
+   * Returns the newer of the two copies, or undefined in version 0.
+   * @throws ConfigError if either copy is corrupt.
+   */
   load(): KeptHistory | undefined {
     const inDatabase = this.#parse(this.#stored.load(), 'the member list in the database', 'restore a backup');
     const inFile = this.#parse(
@@ -58,7 +64,7 @@ export class HistoryKeeper {
       'give each network a folder of its own, or move this file away',
     );
     if (inFile === undefined || inDatabase === undefined) return inFile ?? inDatabase;
-    // A recovery can replace a longer history of an abandoned branch.
+    // A later recovery wins over length, because it can replace the longer history of an abandoned branch.
     const lead =
       lastRecoveryTime(inFile.history) - lastRecoveryTime(inDatabase.history) ||
       inFile.history.length - inDatabase.history.length;

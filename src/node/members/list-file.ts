@@ -32,7 +32,7 @@ export class ListFile {
     this.#watch = new FileWatch(path);
   }
 
-  /** Of the last version of the file that was usable. */
+  /** The keys in the last usable content of the file. */
   get keys(): readonly FileKey[] {
     return this.#content.keys;
   }
@@ -41,12 +41,12 @@ export class ListFile {
     return this.#content.fingerprint;
   }
 
-  /** Why the file is unusable now. */
+  /** Why the file is currently unusable, or undefined if it is usable. */
   get problem(): string | undefined {
     return this.#problem;
   }
 
-  /** @returns whether the keys have changed. */
+  /** Rereads the file if it has changed, and reports whether the keys have changed. */
   poll(): boolean {
     if (!this.#watch.hasChanged()) return false;
     const file = readMemberList(this.path);

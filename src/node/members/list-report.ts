@@ -26,7 +26,7 @@ const namesOf = (members: readonly ListedMember[]): string => list([...new Set(m
 
 /** Describes the member list for operators: its versions, pending changes, and what needs attention. */
 export class ListReport {
-  /** By the id of the version. */
+  /** Cache of fingerprints by version id. */
   readonly #fingerprints = new Map<string, string>();
 
   constructor(
@@ -34,7 +34,7 @@ export class ListReport {
     private readonly approver: Approver,
   ) {}
 
-  /** Version 0 is listed only while it is in force, because it is not part of the log. */
+  /** The known versions. Version 0 is listed only while it is in force, because it is not part of the log. */
   get versions(): VersionView[] {
     const { history } = this.membership;
     return (history.length === 1 ? history : history.slice(1)).map((version) => ({
@@ -122,7 +122,7 @@ export class ListReport {
     if (!isProvisional || !(needsConfirmation || hasOtherList)) return undefined;
     const { needed } = confirmersOf(file.keys, parts.gate.key);
     const advice =
-      'If they run, start this node with the current list, which `minichain member export` writes on theirs';
+      'If their nodes are running, start this node with the current list, which `minichain member export` writes on their nodes';
     return `this node waits until ${needed} of the members in ${file.path} confirm which list is in force. ${advice}`;
   }
 

@@ -5,26 +5,41 @@ const voteSchema = z.object({
   member: z.string(),
   kind: z.enum(['prepare', 'commit']),
   round: z.int(),
-  source: z.int().meta({ description: 'The highest round of which the member knew that others agreed.' }),
+  source: z.int().meta({ description: 'The highest round in which the member knew that others had agreed.' }),
   hash: hashSchema,
   key: z.string(),
-  signature: z.string().meta({ description: 'Of the bytes that peer.proto describes.' }),
+  signature: z.string().meta({ description: 'The signature over the bytes that peer.proto describes.' }),
 });
 
 const memberSchema = z.object({
   name: z.string(),
-  verifierKey: z.string().optional().meta({ description: 'Its key as monitors of transparency logs take it.' }),
-  isOwn: z.boolean().meta({ description: 'Is it the member of this node?' }),
-  lastSeen: z.iso.datetime().nullable().meta({ description: 'null: not since the start of this node.' }),
-  missingSince: z.iso.datetime().nullable().meta({ description: 'null: its node can be reached.' }),
-  hasSameList: z.boolean().nullable().meta({ description: 'Has its node the same list as this one? null: unknown.' }),
+  verifierKey: z
+    .string()
+    .optional()
+    .meta({ description: "The member's key in the format that monitors of transparency logs accept." }),
+  isOwn: z.boolean().meta({ description: 'Whether this is the member that runs this node.' }),
+  lastSeen: z.iso
+    .datetime()
+    .nullable()
+    .meta({ description: "The time of the member's last response; null if there was none since this node started." }),
+  missingSince: z.iso
+    .datetime()
+    .nullable()
+    .meta({ description: 'Since when the member has been unreachable; null if it is reachable.' }),
+  hasSameList: z
+    .boolean()
+    .nullable()
+    .meta({ description: "Whether the member's node has the same list as this node; null if unknown." }),
   hasFinalBlock: z.boolean().nullable().meta({
-    description: 'Has it the same list, and a block that is final by it? Only then may the list change again.',
+    description:
+      "Whether the member's node has the same list and a block that became final under it. Only then may the list change again.",
   }),
   evidence: z
     .array(voteSchema)
     .nullable()
-    .meta({ description: 'Two votes that no honest member signs both, with their signatures.' }),
+    .meta({
+      description: 'Two conflicting votes by the member, with their signatures. An honest member never signs both.',
+    }),
 });
 
 export const OBSTACLE_REASONS = [
@@ -42,44 +57,53 @@ const obstacleSchema = z.object({ reason: z.enum(OBSTACLE_REASONS), text: z.stri
 
 const listedSchema = z.object({
   name: z.string(),
-  key: z.string().meta({ description: 'The fingerprint of its key, as `ssh-keygen -l` prints it.' }),
+  key: z.string().meta({ description: "The fingerprint of the member's key, as `ssh-keygen -l` prints it." }),
 });
 
 const versionSchema = z.object({
-  number: z.int().meta({ description: '0: the list is not in the log yet.' }),
-  id: hashSchema.meta({ description: 'What votes sign. The id of version 0 is the genesis.' }),
+  number: z.int().meta({ description: 'The version number; 0 while the list is not in the log.' }),
+  id: hashSchema.meta({ description: 'The id that votes sign. The id of version 0 is the genesis hash.' }),
   fingerprint: z.string().meta({
-    description: "Of the export that ends with this version. For version 0: of this node's members.txt.",
+    description:
+      "The fingerprint of the export that ends with this version, or of this node's members.txt for version 0.",
   }),
   fileFingerprint: z.string().optional().meta({
-    description: 'Of a plain list that has exactly the members of this version and no dates.',
+    description: 'The fingerprint of a plain list that has exactly the members of this version and no dates.',
   }),
-  block: hashSchema.meta({ description: 'The block at which it took effect.' }),
+  block: hashSchema.meta({ description: 'The block at which this version took effect.' }),
   since: z.iso.datetime().nullable().meta({ description: 'The time of that block; null for version 0.' }),
   members: z.array(listedSchema),
-  stolen: z.array(z.string()).optional().meta({ description: 'Fingerprints of the keys that it declares stolen.' }),
-  isRecovery: z.boolean().meta({ description: 'Was it installed with `minichain member recover`?' }),
+  stolen: z
+    .array(z.string())
+    .optional()
+    .meta({ description: 'Fingerprints of the keys that this version declares stolen.' }),
+  isRecovery: z.boolean().meta({ description: 'Whether this version was installed with `minichain member recover`.' }),
 });
 
 const changeSchema = z.object({
-  version: z.int().meta({ description: 'The number that it will have.' }),
+  version: z.int().meta({ description: 'The number that the new version will have.' }),
   added: z.array(listedSchema),
   removed: z.array(listedSchema),
-  stolen: z.array(z.string()).meta({ description: 'Fingerprints of the keys that it declares stolen.' }),
+  stolen: z.array(z.string()).meta({ description: 'Fingerprints of the keys that the change declares stolen.' }),
   approved: z.array(listedSchema),
-  notApproved: z.array(listedSchema).meta({ description: 'Of the old and the new list.' }),
-  required: z.array(listedSchema).meta({ description: 'Those in `notApproved` whose approval is indispensable.' }),
-  isOwn: z.boolean().meta({ description: "Is it what this node's members.txt asks for?" }),
+  notApproved: z
+    .array(listedSchema)
+    .meta({ description: 'The members of the old and the new list that have not approved.' }),
+  required: z
+    .array(listedSchema)
+    .meta({ description: 'The members in `notApproved` without whose approval the change cannot pass.' }),
+  isOwn: z.boolean().meta({ description: "Whether this node's members.txt asks for this change." }),
   summary: z.string().meta({ description: 'The change and whose approval is missing, in words.' }),
 });
 
 const fileSchema = z.object({
   state: z.enum(['same', 'change', 'stale', 'broken']).meta({
-    description: 'Compared with the list in force. A stale or broken file approves nothing.',
+    description: 'How the file compares with the list in force. A stale or broken file approves nothing.',
   }),
-  problem: z.string().nullable().meta({ description: 'Why it is stale or broken.' }),
+  problem: z.string().nullable().meta({ description: 'Why the file is stale or broken.' }),
   fingerprint: z.string().optional().meta({
-    description: 'Of its keys and dates as a plain list. For a broken file: of its last usable content.',
+    description:
+      "The fingerprint of the file's keys and dates as a plain list. A broken file keeps that of its last usable content.",
   }),
 });
 
@@ -90,7 +114,7 @@ export const listSummarySchema = z.object({
   notes: z.array(z.string()).meta({ description: 'As in GET /members.' }),
 });
 
-/** GET /members */
+/** The response of GET /members. */
 export const membersSchema = z
   .object({
     summary: z
@@ -124,7 +148,7 @@ export const membersSchema = z
     }),
     alarms: z
       .array(z.string())
-      .meta({ description: 'Final blocks that contradict each other, first; then members that cannot be trusted.' }),
+      .meta({ description: 'Conflicting final blocks come first, then members that cannot be trusted.' }),
   })
   .meta({ id: 'Members' });
 

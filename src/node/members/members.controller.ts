@@ -27,7 +27,8 @@ export class MembersController {
   @Header('Cache-Control', 'no-cache')
   @ApiOperation({
     summary: 'All versions of the member list, for auditors',
-    description: 'The same on all nodes. 409 `not-migrated` before version 1, `no-members` without a list.',
+    description:
+      'The export is the same on all nodes. 409 `not-migrated` before version 1, `no-members` without a list.',
   })
   @ApiOkResponse({ description: 'An allowed_signers file', content: { 'text/plain': { schema: { type: 'string' } } } })
   getExport(): StreamableFile {

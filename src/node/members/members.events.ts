@@ -4,7 +4,7 @@ import type { MiningClaim, SignedVote } from '../../consensus/vote.js';
 import type { EventHub } from '../common/event-hub.js';
 
 export interface MembersEventMap {
-  /** New votes of this node's member. They are on disk. */
+  /** This node's member has cast these votes, and they are on disk. */
   readonly votes: readonly SignedVote[];
   /** The tip has not become final in time, or it is time for the periodic roll call. */
   readonly overdue: undefined;
@@ -12,11 +12,11 @@ export interface MembersEventMap {
   readonly final: BlockNode;
   /** This node's member may vote and sign again. */
   readonly recovered: undefined;
-  /** This version is in force now, or the node has another reason to request the votes of its peers again. */
+  /** This version has taken effect, or the node needs to request its peers' votes again for another reason. */
   readonly version: Version;
-  /** A new claim of this node's member to mine everybody's entries. */
+  /** This node's member has signed a new claim to be the mining member. */
   readonly claim: MiningClaim;
-  /** The member with this name mines from now on. */
+  /** The member with this name is now the mining member. */
   readonly miner: string;
   /** The text of a new alarm. */
   readonly alarm: string;

@@ -8,7 +8,7 @@ import { CLOCK, REGISTRY } from '../common/tokens.js';
 import { OBSTACLE_REASONS } from './members-schemas.js';
 import { MembersService } from './members.service.js';
 
-/** A network without members has none of these series. */
+/** Exports metrics about members and finality. A network without members has none of these series. */
 @Injectable()
 export class MembersMetrics {
   constructor(

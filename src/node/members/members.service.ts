@@ -19,7 +19,10 @@ import type { MembersEventMap } from './members.events.js';
 import type { Membership } from './membership.js';
 import type { Voters } from './voters.js';
 
-/** The members of the network as other modules see them. Without a member list nothing votes, and work alone decides. */
+/**
+ * The interface of the members module for other modules. Without a member list nobody votes, and chain work alone
+ * selects the chain.
+ */
 @Injectable()
 export class MembersService implements OnApplicationBootstrap, BeforeApplicationShutdown {
   readonly events: EventSource<MembersEventMap>;
@@ -41,7 +44,7 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     this.#watch = list && new ListWatch(list, { chain, clock, config, database, events, faults, log }, mempool);
   }
 
-  /** Undefined in a network without members, like the following. */
+  /** Undefined in a network without members, as are the getters below. */
   get membership(): Membership | undefined {
     return this.#watch?.membership;
   }
@@ -76,7 +79,7 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     };
   }
 
-  /** Do the members follow a block that this node still has to fetch? */
+  /** Whether the members follow a block that this node has yet to fetch. */
   get lacksBlocks(): boolean {
     return this.membership?.parts.voting.missingBlock !== undefined;
   }
@@ -100,7 +103,7 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     }));
   }
 
-  /** For GET /members. */
+  /** Returns the response of GET /members. */
   view(): Members {
     const { finalBlock, problem = null, summary = null } = this;
     const report = this.#watch?.report;
@@ -117,7 +120,10 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     };
   }
 
-  /** The auditor's file. @throws HttpProblem 409 `no-members`, `not-migrated` */
+  /**
+   * Returns all versions of the member list as a file for auditors.
+   * @throws HttpProblem 409 `no-members`, `not-migrated`
+   */
   export(): string {
     const { history } = this.#required;
     if (history.length > 1) return writeExport(history);
@@ -125,7 +131,10 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     throw new HttpProblem(409, 'not-migrated', detail);
   }
 
-  /** Approves version 1 without waiting for old peers. @throws HttpProblem 409 `no-members` */
+  /**
+   * Approves version 1 without waiting for old peers.
+   * @throws HttpProblem 409 `no-members`
+   */
   migrate(): void {
     this.#required.migration.force();
     this.#watch?.update();

@@ -22,13 +22,16 @@ import { digestOf } from './voters.js';
 /** A member's signed response to this node's request for votes. */
 export interface MemberResponse extends ListStatus {
   readonly key: MemberKey;
-  /** The id of the version that the member is in. */
+  /** The id of the list version in force on the member's node. */
   readonly versionId: string;
-  /** Of its members.txt. Undefined from minichain 0.2. */
+  /** The fingerprint of the member's members.txt. Minichain 0.2 does not send it. */
   readonly fileFingerprint: string | undefined;
 }
 
-/** Decides which version of the member list is in force on this node, and replaces the voting parts when that changes. */
+/**
+ * Decides which version of the member list is in force on this node, and replaces the voting components when the
+ * version changes.
+ */
 export class Membership {
   readonly alarms: Alarms;
   readonly migration: Migration;
@@ -37,11 +40,14 @@ export class Membership {
   readonly #histories: HistoryKeeper;
   readonly #keeper: RecordKeeper;
   readonly #endorsements = new Endorsements();
-  /** In version 0: the keys whose nodes have responded with the same list. */
+  /** The keys whose nodes have responded with the same list. Used only in version 0. */
   readonly #confirmers = new Set<MemberKey>();
   #kept: KeptHistory;
   #isReleased = false;
-  /** Has a key of the file endorsed a later version? Then new keys must not found a second history among themselves. */
+  /**
+   * Whether a key in the file has endorsed a later version. If so, new keys must not start a second history among
+   * themselves.
+   */
   #hasSeenLaterVersion = false;
   #parts: MemberParts;
   #wish: Wish;
@@ -81,12 +87,12 @@ export class Membership {
     return inForce(this.history);
   }
 
-  /** What members.txt asks for. */
+  /** The list that members.txt asks for, and how it relates to the list in force. */
   get wish(): Wish {
     return this.#wish;
   }
 
-  /** All lists whose signatures of the log count. */
+  /** All member lists whose checkpoint signatures count. */
   get roster(): Roster {
     if (this.version.number > 0) return rosterOfHistory(this.history);
     const dated = rosterOfFile(this.file.keys);
@@ -97,17 +103,23 @@ export class Membership {
     return this.version.number === 0 && this.#isReleased && this.migration.isWaiting;
   }
 
-  /** Does the node have only its file to go by? Then version 0 follows that file. */
+  /** Whether no list is pinned yet, so that version 0 follows the content of members.txt. */
   get isProvisional(): boolean {
     return this.version.number === 0 && !isPinned(this.#keeper.record);
   }
 
-  /** Is this a new key that cannot take part in version 0, because the other members have another list? */
+  /**
+   * Whether this node has a new key that cannot take part in version 0, because the other members have a different
+   * list.
+   */
   get isNewcomer(): boolean {
     return this.isProvisional && !this.#parts.recovery.isComplete;
   }
 
-  /** Does the node ignore votes until members confirm its list? A file with retired keys is not that of a new network. */
+  /**
+   * Whether the node ignores votes until members confirm its list. A file with retired keys cannot belong to a new
+   * network, so a later list may be in force.
+   */
   get needsConfirmation(): boolean {
     if (!this.isProvisional || votersIn(this.file.keys).length === this.file.keys.length) return false;
     return this.#confirmers.size < confirmersOf(this.file.keys, this.#parts.gate.key).needed;
@@ -118,7 +130,7 @@ export class Membership {
     return this.#uninstalledRecovery;
   }
 
-  /** The endorsements of the version in force, with that of this node's member. */
+  /** The endorsements of the version in force, including the one by this node's member. */
   get endorsements(): Endorsement[] {
     const { gate } = this.#parts;
     if (this.version.number === 0) return [];
@@ -128,7 +140,7 @@ export class Membership {
     return this.#endorsements.of(this.version.id);
   }
 
-  /** The commits that ended an earlier version. */
+  /** Returns the commits that made the handover block of an earlier version final. */
   commitsThatEnded(versionId: string): readonly SignedVote[] {
     return this.#kept.commits[versionId] ?? [];
   }
@@ -141,14 +153,14 @@ export class Membership {
     this.#parts.voting.stop();
   }
 
-  /** Looks at the file, and repeats a handover that could not be saved. */
+  /** Checks members.txt for changes, and retries a handover that could not be saved. */
   poll(): void {
     if (this.version.number === 0) this.migration.look();
     if (this.file.poll()) {
       this.#deps.log.info(`${this.file.path} has changed`);
       this.#wish = wishOf(this.history, this.file.keys);
       if (this.isProvisional) this.#enter(this.#versionZero(votersIn(this.file.keys)));
-      // The responses show whether members of minichain 0.2 have changed their list already.
+      // Request votes again. The responses show whether members on minichain 0.2 have already changed their list.
       else if (this.version.number === 0) this.#deps.events.emit('version', this.version);
     }
     this.#handOver();
@@ -171,8 +183,9 @@ export class Membership {
   }
 
   /**
-   * Takes a peer's endorsements, and its history if enough of them vouch for it.
-   * @param texts of the peer's versions; empty if it is in the same version. @param onCheck called before each signature check.
+   * Stores a peer's endorsements, and adopts the peer's history if enough trusted keys have endorsed it.
+   * @param texts the texts of the peer's versions, or an empty list if the peer is in the same version.
+   * @param onCheck called before each signature check.
    */
   takeOffer(
     versionId: string,
@@ -201,7 +214,10 @@ export class Membership {
     }
   }
 
-  /** A member of minichain 0.2 changes its list at a restart. Staying behind could lock both on different certificates. */
+  /**
+   * Reports whether the responding member already uses the list in this node's file. A member on minichain 0.2 switches
+   * lists at a restart. If this node kept the old list, the two could lock on different certificates.
+   */
   #isOvertakenBy({ digest }: MemberResponse): boolean {
     if (this.version.number > 0 || this.#parts.voting.isChangingList) return false;
     const wished = votersIn(this.file.keys);
@@ -240,7 +256,7 @@ export class Membership {
     this.#parts = this.#assemble(recovery.state);
     const { voters, voting: next } = this.#parts;
     log.info(`Version ${this.version.number} of the member list is in force: ${voters.names.join(', ')}`);
-    // A node that has just learnt the version may have its block only on a side branch.
+    // A node that has just learnt of the version may have the version's first block only on a side branch.
     if (!chain.isActive(next.finalBlock)) chain.follow();
     events.emit('version', this.version);
     if (next.finalBlock.height > voting.finalBlock.height) events.emit('final', next.finalBlock);

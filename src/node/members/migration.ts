@@ -4,11 +4,11 @@ import type { Clock } from '../common/clock.js';
 const QUIET_MS = 10 * 60_000;
 
 /**
- * Delays version 1 in a network that minichain 0.2 has run. Nodes of that release get no finality after it, so this node
- * approves version 1 only when it has seen none of them for ten minutes.
+ * Delays version 1 in a network that has run minichain 0.2. Nodes of that release get no finality after version 1, so
+ * this node approves it only after seeing no such node for ten minutes.
  */
 export class Migration {
-  /** The node ids of the connected peers that follow votes, but not versions of the list. */
+  /** Returns the node ids of connected peers that support votes but not list versions. */
   oldPeers: () => readonly string[] = () => [];
   #quietSinceMs: number;
   #isForced = false;
@@ -21,7 +21,7 @@ export class Migration {
     return !this.#isForced && this.#remainingMs > 0;
   }
 
-  /** What the node waits for. */
+  /** Describes what the migration is waiting for. */
   get reason(): string {
     const start = 'the member list moves into the log';
     const skip = '`minichain member migrate` skips the wait';
@@ -31,7 +31,7 @@ export class Migration {
     return `${start} 10 min after the last old node is gone: upgrade ${list(oldPeers)}; ${skip}`;
   }
 
-  /** Starts the wait again if an old peer is connected. */
+  /** Restarts the wait if an old peer is connected. */
   look(): void {
     if (this.oldPeers().length > 0) this.#quietSinceMs = this.clock.monotonicMs();
   }

@@ -10,7 +10,7 @@ const NETWORK = 'ab'.repeat(32);
 const HOUR_MS = 3_600_000;
 let clock: VirtualClock;
 let names: string[];
-/** Of bob's node. */
+/** The instance under test, which runs on bob's node. */
 let lead: MiningLead;
 
 const keyOf = (name: string): string => Buffer.from(ownKey(name).publicKey).toString('hex');
@@ -43,12 +43,12 @@ it('follows the latest claim, and ranks the successors by name', () => {
   expect([lead.member, lead.rank]).toEqual(['carol', 1]);
 });
 
-it('gives equal terms to the lower key', () => {
+it('prefers the lower key if terms are equal', () => {
   const [lower, higher] = [claimOf('alice'), claimOf('carol')].sort((a, b) => (a.key < b.key ? -1 : 1));
   expect([higher!, lower!, higher!].map(offer)).toEqual(['relay', 'relay', 'ignore']);
 });
 
-it('refuses claims of other keys, other networks, changed terms and the far future', () => {
+it('rejects claims from unknown keys or other networks, and terms that are altered or far in the future', () => {
   expect(offer(claimOf('mallory'))).toBe('ignore');
   expect(offer(claimOf('alice', 0, 'cd'.repeat(32)))).toBe('forged');
   expect(offer({ ...claimOf('alice'), term: clock.nowMs() + 1 })).toBe('forged');
@@ -56,7 +56,7 @@ it('refuses claims of other keys, other networks, changed terms and the far futu
   expect(lead.member).toBeUndefined();
 });
 
-it('outbids a member whose clock is ahead, and renews its own claim only when that is due', async () => {
+it('supersedes the claim of a member whose clock is ahead, and renews its own claim only when due', async () => {
   const ahead = claimOf('alice', HOUR_MS);
   offer(ahead);
   lead.take();

@@ -7,24 +7,29 @@ import type { MembersEvents } from './members.events.js';
 import type { SigningGate } from './signing-gate.js';
 import type { Voters } from './voters.js';
 
-/** The mining member renews its claim at this interval while it mines, for nodes that missed it or gave up on it. */
+/**
+ * Interval at which the mining member renews its claim, for nodes that missed the claim or marked the member as failed.
+ */
 const RENEWAL_MS = 10_000;
-/** Faster renewals are neither checked nor relayed. */
+/** Renewals that arrive faster than this are neither verified nor relayed. */
 const MIN_RENEWAL_MS = 1_000;
-/** Without a bound, a member could claim the last term and keep the role. */
+/**
+ * How far a term may be ahead of this node's clock. Without a bound, a member could claim the highest possible term and
+ * keep the role permanently.
+ */
 const MAX_TERM_AHEAD_MS = 2 * 3_600_000;
-/** A member that fails twice within this time is ignored for IGNORE_MS. One failure may be an accident. */
+/** A member that fails twice within this time is ignored for IGNORE_MS. A single failure may be an accident. */
 const FAILURE_MEMORY_MS = 600_000;
 const IGNORE_MS = 60_000;
 
-/** `relay`: it is the latest claim now. `forged`: the signature is wrong. */
+/** `relay` means that the claim is now the latest. `forged` means that its signature is invalid. */
 export type ClaimOutcome = 'relay' | 'ignore' | 'forged';
 
 export interface MiningLeadDeps {
   readonly clock: Clock;
   readonly events: MembersEvents;
   readonly network: Hash;
-  /** Those of the version in force. */
+  /** Returns the components of the list version in force. */
   readonly parts: () => {
     readonly gate: Pick<SigningGate, 'key' | 'member' | 'signMiningClaim'>;
     readonly voters: Pick<Voters, 'names' | 'voterOf'>;
@@ -33,12 +38,15 @@ export interface MiningLeadDeps {
 
 interface Latest {
   readonly claim: MiningClaim;
-  /** Monotonic. */
+  /** When the claim was accepted, by the monotonic clock. */
   readonly sinceMs: number;
   hasFailed: boolean;
 }
 
-/** Tracks which member mines: the one with the latest claim. It is local policy, and no block is invalid because of it. */
+/**
+ * Tracks the mining member, which is the member with the latest claim. This is local policy and never makes a block
+ * invalid.
+ */
 export class MiningLead {
   readonly #deps: MiningLeadDeps;
   readonly #failures = new Map<MemberKey, { readonly atMs: number; readonly isRepeated: boolean }>();
@@ -48,7 +56,7 @@ export class MiningLead {
     this.#deps = deps;
   }
 
-  /** The claim of the mining member. Undefined if there is none, or if this node has given up on that member. */
+  /** The claim of the mining member, or undefined if there is none or this node has marked that member as failed. */
   get claim(): MiningClaim | undefined {
     return this.member === undefined ? undefined : this.#latest?.claim;
   }
@@ -65,7 +73,7 @@ export class MiningLead {
     return member !== undefined && member === this.#deps.parts().gate.member;
   }
 
-  /** This node's position among the successors of the mining member, from 0. Undefined on a follower. */
+  /** This member's zero-based position among the successors of the mining member, or undefined on a follower. */
   get rank(): number | undefined {
     const { gate, voters } = this.#deps.parts();
     if (gate.member === undefined) return undefined;
@@ -88,7 +96,10 @@ export class MiningLead {
     this.#announce(previous);
   }
 
-  /** @param onCheck called before the signature is checked. */
+  /**
+   * Processes a claim received from a peer.
+   * @param onCheck called before the signature is checked.
+   */
   accept(claim: MiningClaim, onCheck: () => void): ClaimOutcome {
     const { clock, network } = this.#deps;
     if (!this.#isWanted(claim)) return 'ignore';
@@ -100,7 +111,7 @@ export class MiningLead {
     return 'relay';
   }
 
-  /** The mining member was silent or left entries out. Its claim no longer counts on this node. */
+  /** Records that the mining member was silent or omitted entries. Its claim no longer counts on this node. */
   noteFailure(): void {
     if (this.#latest === undefined) return;
     const { key } = this.#latest.claim;
@@ -114,7 +125,10 @@ export class MiningLead {
     return this.#deps.clock.monotonicMs() - (this.#latest?.sinceMs ?? -Infinity);
   }
 
-  /** A claim that was made while this node's clock was far ahead does not block later ones. */
+  /**
+   * The claim that a new claim must exceed. A claim accepted while this node's clock was far ahead is disregarded, so
+   * that it does not block later claims.
+   */
   get #claimToBeat(): MiningClaim | undefined {
     const claim = this.#latest?.claim;
     return claim === undefined || this.#isTooFarAhead(claim) ? undefined : claim;

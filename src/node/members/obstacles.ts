@@ -21,14 +21,14 @@ const RUNBOOK = 'see docs/alerts.md';
 /** Explains why blocks do not become final on this node, and why its member does not vote. */
 export class Obstacles {
   readonly #deps: ObstaclesDeps;
-  /** The latest time of a block that this node refused as too new, in seconds since the epoch. */
+  /** The time of the block that this node last rejected as too far in the future, in seconds since the epoch. */
   #refusedTime = 0;
 
   constructor(deps: ObstaclesDeps) {
     this.#deps = deps;
   }
 
-  /** A peer has offered a block that is too far ahead of this node's clock. */
+  /** Records that a peer offered a block whose time is too far ahead of this node's clock. */
   noteFutureBlock(time: number): void {
     this.#refusedTime = time;
   }
@@ -39,7 +39,7 @@ export class Obstacles {
     return this.#ownObstacles()[0]?.text;
   }
 
-  /** The most serious first. Empty while blocks become final in time. */
+  /** All obstacles, most serious first. The list is empty while blocks become final in time. */
   get all(): Obstacle[] {
     const own = [...this.#ownObstacles(), ...this.#futureBlock()];
     return this.#deps.voting.isOverdue ? [...own, ...this.#whyOverdue(own.length > 0)] : own;
@@ -73,7 +73,10 @@ export class Obstacles {
     return obstacles;
   }
 
-  /** Nobody can mine on such a block until its time has come, so this is an obstacle even if the tip is final. */
+  /**
+   * Reports a block dated in the future. No node can mine on that block until its time arrives, so it is an obstacle
+   * even if the tip is final.
+   */
   #futureBlock(): Obstacle[] {
     const { chain, voting } = this.#deps;
     const block = chain.fromFuture;
@@ -101,7 +104,7 @@ export class Obstacles {
     return [{ reason: 'missing-block', text: `this node lacks block ${hash}, which the members have voted for` }];
   }
 
-  /** @param isExplained this node has an obstacle of its own. */
+  /** @param isExplained whether an obstacle on this node already explains the delay. */
   #whyOverdue(isExplained: boolean): Obstacle[] {
     const { gate, recovery, rollCall, voting } = this.#deps;
     const missing = this.#missingBlock();

@@ -9,7 +9,10 @@ import { openSaveCounter } from './save-counter.store.js';
 import { UnfinishedInstall } from './unfinished-install.js';
 import { VoteFile, type KeptVotes } from './vote-file.js';
 
-/** A follower keeps its record in the data directory. */
+/**
+ * Returns the file of the vote record. A follower keeps its record in the data directory, and has none with an
+ * in-memory database.
+ */
 export function voteFileOf({ members: { votesPath }, node: { dataDir } }: NodeConfig): VoteFile | undefined {
   if (votesPath !== undefined) return new VoteFile(votesPath);
   return dataDir === ':memory:' ? undefined : new VoteFile(join(dataDir, 'final.json'));
@@ -17,7 +20,8 @@ export function voteFileOf({ members: { votesPath }, node: { dataDir } }: NodeCo
 
 /**
  * Loads the vote record, and decides whether the member can rely on it.
- * @param history undefined in version 0. @throws ConfigError if the record is corrupt, or a recovery is half installed.
+ * @param history undefined in version 0.
+ * @throws ConfigError if the record is corrupt, or a recovery is only partly installed.
  */
 export function openRecord(
   deps: MemberDeps,
@@ -37,7 +41,8 @@ export function openRecord(
     // Minichain 0.2 wrote no counter, but its database has the last final block.
     const lastFinal = openPastVotes(database, record.genesis, network).lastFinal();
     if (lastFinal.some(({ round }) => round > record.final.round)) return false;
-    // A downgrade drops the counter from the record. Other members then supply the votes, but a lone member has nobody to ask.
+    // A downgrade drops the counter from the record. Normally other members then supply the votes, but a sole member
+    // has no one to ask.
     const isLoneAndReleased = record.saves === undefined && record.lists.flat().length === 1;
     return isLoneAndReleased || (record.saves ?? 0) >= counter.load();
   };

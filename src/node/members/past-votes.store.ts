@@ -4,7 +4,7 @@ import type { SignedVote } from '../../consensus/vote.js';
 import type { Database } from '../storage/database.js';
 import { createTransact } from '../storage/transact.js';
 
-/** About 15 MB with three members. */
+/** Number of rounds whose certificates are kept, which takes about 15 MB with three members. */
 const KEPT_ROUNDS = 10_000;
 
 /** The stored format: each round has two consecutive ids, the first for its prepares and the second for its commits. */
@@ -12,12 +12,12 @@ const IDS_PER_ROUND = 2;
 const ID_OFFSETS: Readonly<Record<SignedVote['kind'], number>> = { prepare: 0, commit: 1 };
 
 /**
- * Certificates of earlier rounds. When an equivocating member has split the network, one side is several rounds ahead, and these
- * certificates contain the evidence.
+ * Stores the certificates of earlier rounds. If an equivocating member has split the network, one side may be several
+ * rounds ahead, and these certificates contain the evidence.
  */
 export interface PastVotes {
   keep(certificate: Certificate<SignedVote>): void;
-  /** The votes of the first two certificates from this round on. */
+  /** Returns the votes of the first two certificates at or after this round. */
   from(round: number): SignedVote[];
   /** The commits of the last final block. */
   lastFinal(): SignedVote[];
@@ -25,7 +25,10 @@ export interface PastVotes {
   lastFinalIn(versionIds: readonly string[]): Hash | undefined;
 }
 
-/** Rounds start again with each version of the member list, so the table holds the certificates of one version only. */
+/**
+ * Opens the store for one list version. Round numbers restart with each version, so the table contains the certificates
+ * of only one version.
+ */
 export function openPastVotes(database: Database, versionId: string, genesis: Hash): PastVotes {
   const statements = prepareStatements(database);
   const transact = createTransact(database);

@@ -16,7 +16,7 @@ export class RecordKeeper {
   readonly #deps: RecordKeeperDeps;
   #record: KeptVotes | undefined;
   #saves: number;
-  /** Blocks are numbered in order of arrival. All up to this one are on disk. */
+  /** Blocks up to this id are known to be on disk. Block ids increase in order of arrival. */
   #syncedBlockId = -1;
   #failure: string | undefined;
   #isLastSaveComplete: boolean;
@@ -47,11 +47,12 @@ export class RecordKeeper {
     return this.#isLastSaveComplete;
   }
 
-  /** @returns whether the record and its blocks are on disk. */
+  /** Saves the record, and reports whether the record and its blocks are on disk. */
   save(record: Omit<KeptVotes, 'saves'>): boolean {
     const { counter, file } = this.#deps;
     const saves = ++this.#saves;
-    // The counter goes last. If it were ahead of the record after a crash, the record would look like an old copy.
+    // The counter is written last. If it were ahead of the record after a crash, the record would look like an old
+    // copy.
     const isSaved =
       this.#attempt('the database', () => this.#syncBlocks()) &&
       this.#attempt(file?.path, () => file?.save({ ...record, saves })) &&
@@ -65,7 +66,10 @@ export class RecordKeeper {
     return isSaved;
   }
 
-  /** Votes are only for blocks of the active chain, and those arrived no later than its tip. */
+  /**
+   * Syncs the database if the tip is newer than the last sync. Members vote only for blocks of the active chain, and
+   * none of those arrived later than the tip.
+   */
   #syncBlocks(): void {
     const { chain, counter } = this.#deps;
     if (chain.tip.id <= this.#syncedBlockId) return;

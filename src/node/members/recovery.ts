@@ -1,7 +1,9 @@
 import { quorumOf } from '../../consensus/finality.js';
 import type { Voters } from './voters.js';
 
-/** Why the vote record may lack votes of this member. A new key may have replaced one that has voted. */
+/**
+ * The reason why the vote record may lack votes of this member. Even a new key may have replaced a key that has voted.
+ */
 export type RecordGap = 'new' | 'missing or old';
 
 export type RecoveryState =
@@ -35,7 +37,7 @@ export class Recovery {
     return this.#state.name === 'complete';
   }
 
-  /** Does the record lack votes, as far as this node knows? */
+  /** Whether the record is known or assumed to lack votes. */
   get hasGap(): boolean {
     return this.#state.name === 'recovering';
   }
@@ -49,7 +51,7 @@ export class Recovery {
     return `${what}. It votes once ${this.#responsesNeeded} of the ${others} others have answered`;
   }
 
-  /** A peer has sent a vote of this member that the record lacks. */
+  /** Records that a peer sent a vote by this member that the record lacks. */
   noteUnknownVote(): void {
     this.#state = { name: 'recovering', gap: 'missing or old' };
   }
@@ -60,8 +62,9 @@ export class Recovery {
 
   /**
    * Moves to `complete` if enough members have responded.
-   * @param lacksBlocks without the blocks that the others certified, the member would ignore its own commits.
-   * @returns the state that it left; undefined if the state did not change.
+   * @param lacksBlocks whether blocks that the others certified are missing. Without them the member would ignore its
+   * own commits.
+   * @returns the previous state, or undefined if the state did not change.
    */
   tryToComplete(lacksBlocks: boolean): RecoveryState | undefined {
     if (this.isComplete || this.#responded.size < this.#responsesNeeded) return undefined;
@@ -71,7 +74,10 @@ export class Recovery {
     return left;
   }
 
-  /** While recovering: enough that one of them is in every quorum, and therefore knows this member's last commit. */
+  /**
+   * Responses required before this member may vote. During recovery the responders must overlap every quorum, so that
+   * one of them knows this member's last commit.
+   */
   get #responsesNeeded(): number {
     const members = this.voters.names.length;
     const isAlone = members === 1 && this.member !== undefined;

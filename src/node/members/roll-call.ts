@@ -5,14 +5,14 @@ import type { MemberView, Obstacle } from './members-schemas.js';
 import { Voters } from './voters.js';
 
 interface Reported extends ListStatus {
-  /** Of the member's members.txt. */
+  /** The fingerprint of the member's members.txt. */
   readonly fileFingerprint?: string | undefined;
 }
 
 interface Response extends Reported {
-  /** Wall time, since the epoch. */
+  /** When the response arrived, in milliseconds since the epoch. */
   readonly atMs: number;
-  /** How many requests this node had sent by then. */
+  /** The number of requests that this node had sent when the response arrived. */
   readonly requests: number;
 }
 
@@ -20,10 +20,10 @@ interface Response extends Reported {
 export class RollCall {
   readonly #responses = new Map<string, Response>();
   readonly #startMs: number;
-  /** Requests are counted, not timed, because the clock may be set between two of them. */
+  /** Number of requests sent. Absence is measured in requests instead of time, because the clock may be adjusted. */
   #requests = 0;
 
-  /** @param hasFinalBlock whether a block is final by this node's present list. */
+  /** @param hasFinalBlock reports whether a block has become final under this node's current list. */
   constructor(
     private readonly voters: Voters,
     private readonly self: string | undefined,
@@ -33,7 +33,7 @@ export class RollCall {
     this.#startMs = clock.nowMs();
   }
 
-  /** What this node reports in its own responses. */
+  /** The status that this node reports in its own responses. */
   get ownStatus(): ListStatus {
     return { digest: this.voters.digest, hasFinalBlock: this.hasFinalBlock() };
   }
@@ -52,7 +52,7 @@ export class RollCall {
       const { name } = member;
       const response = this.#responses.get(name);
       const seen = new Date(response?.atMs ?? this.#startMs).toISOString();
-      // The response to the last request may still be on its way.
+      // Allow one unanswered request, because its response may still be in transit.
       const isMissing = this.#requests - (response?.requests ?? 0) > 1;
       const hasSameList = response === undefined ? null : response.digest === this.voters.digest;
       return {
@@ -73,7 +73,7 @@ export class RollCall {
     );
   }
 
-  /** Who is missing and whose list differs. */
+  /** Returns an obstacle for unreachable members and one for members with a different list. */
   troubles(): Obstacle[] {
     const members = this.members();
     const away = members.filter(({ missingSince }) => missingSince !== null);

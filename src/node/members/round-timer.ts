@@ -3,7 +3,7 @@ import type { Clock, Timer } from '../common/clock.js';
 /** A round times out after this long. Each further timeout is longer, until a block becomes final. */
 const FIRST_TIMEOUT_MS = 2_000;
 const TIMEOUT_GROWTH = 1.5;
-/** Also the poll interval while idle, to detect missing members. */
+/** Upper limit of the round timeout. Also the poll interval while idle, to detect missing members. */
 const MAX_TIMEOUT_MS = 60_000;
 
 /** The timeout of a voting round. */
@@ -16,7 +16,10 @@ export class RoundTimer {
     private readonly onTimeout: () => void,
   ) {}
 
-  /** Makes sure that a timeout is pending. A node that stops being idle replaces its long timeout by a short one. */
+  /**
+   * Ensures that a timeout is pending. When the node stops being idle, the long idle timeout is replaced by the round
+   * timeout.
+   */
   watch(isIdle: boolean): void {
     if (this.#timeout !== undefined && (isIdle || !this.#timeout.isIdle)) return;
     this.#timeout?.timer.cancel();

@@ -4,7 +4,10 @@ import { createTransact } from '../storage/transact.js';
 /** The database's copy of the vote record's save counter. A record with a lower count is an old copy. */
 export interface SaveCounter {
   load(): number;
-  /** Survives the end of the process. It reaches the disk with the next sync, at the latest before a vote for a new block. */
+  /**
+   * Saves the count so that it survives a process crash. The count reaches the disk with the next sync, at the latest
+   * before a vote for a new block.
+   */
   save(count: number): void;
   /** Returns once everything written to the database so far is on disk. */
   syncDatabase(): void;

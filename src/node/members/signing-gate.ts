@@ -17,21 +17,21 @@ import type { Recovery } from './recovery.js';
 import { isPinned, type PinnedList } from './version-zero.js';
 import type { KeptVotes } from './vote-file.js';
 
-/** The part of the record that voting decides. */
+/** The part of the vote record that `Voting` maintains. */
 export type VotingState = VoteRecord<SignedVote> & Pick<KeptVotes, 'lists'>;
 export type SignedCheckpoint = NonNullable<KeptVotes['signed']>;
 
-/** What the gate needs of voting. */
+/** The operations that the gate needs from `Voting`. */
 export interface VoteSource {
   state(): VotingState;
-  /** Casts the votes that are due, and counts them. `undo` returns to the state before. */
+  /** Casts and counts the votes that are due. `undo` restores the previous state. */
   cast(sign: (vote: Vote) => SignedVote): { readonly votes: readonly SignedVote[]; readonly undo: () => void };
 }
 
 export interface SigningGateOptions {
-  /** Undefined on a node that only follows. */
+  /** The member's key, or undefined on a follower. */
   readonly key: OwnKey | undefined;
-  /** Undefined if the key is not in this version of the list. */
+  /** The member's name, or undefined if the key is not in this version of the list. */
   readonly member: string | undefined;
   readonly network: Hash;
   readonly versionId: string;
@@ -41,7 +41,7 @@ export interface SigningGateOptions {
 }
 
 /**
- * Owns the member's key. A new vote, cosignature, approval or history statement comes out of this class only if:
+ * Owns the member's key. This class releases a new vote, cosignature, approval or history statement only if:
  * 1. its block is synced to disk;
  * 2. the record that contains it is synced to disk;
  * 3. the record has all earlier votes of this member;
@@ -68,13 +68,16 @@ export class SigningGate {
     return this.#options.keeper.failure;
   }
 
-  /** Did the last save succeed, and does the record name the version in force? */
+  /** Whether the last save succeeded and the record belongs to the version in force. */
   get isRecordUpToDate(): boolean {
     const { keeper, network, versionId } = this.#options;
     return keeper.isLastSaveComplete && (versionId === network || keeper.record?.genesis === versionId);
   }
 
-  /** @returns the new votes. Those that could not be saved are undone, so no response or certificate contains them. */
+  /**
+   * Casts the votes that are due and returns them. Votes that could not be saved are undone, so no response or
+   * certificate contains them.
+   */
   vote(source: VoteSource): readonly SignedVote[] {
     const key = this.#usableKey(source.state());
     if (key === undefined || this.member === undefined) return [];
@@ -84,67 +87,83 @@ export class SigningGate {
     return [];
   }
 
-  /** @returns the signature line; undefined if the member may not sign now. */
+  /** Signs a checkpoint. Returns the signature line, or undefined if the member may not sign now. */
   cosign(checkpoint: SignedCheckpoint, state: VotingState, timeSeconds: number): string | undefined {
     const key = this.#usableKey(state);
     if (key === undefined || this.member === undefined || !this.#save(state, checkpoint)) return undefined;
     return cosign(checkpoint.text, this.member, key, timeSeconds);
   }
 
-  /** @returns undefined if the key may not sign now. */
+  /** Signs an approval of a member list. Returns undefined if the key may not sign now. */
   approve(text: string, state: VotingState): KeyAndSignature | undefined {
     return this.#signEntryIfOpen(text, state);
   }
 
-  /** Takes no text, so that no caller can choose what the key signs. @returns undefined if the member may not sign now. */
+  /**
+   * Signs a history request, or returns undefined if the member may not sign now. The method takes a request instead of
+   * a text, so that no caller can choose what the key signs.
+   */
   signHistoryRequest(request: HistoryRequest, state: VotingState): KeyAndSignature | undefined {
     return this.member === undefined ? undefined : this.#signEntryIfOpen(requestText(request), state);
   }
 
-  /** The key may have left the list since the request. @returns undefined if it may not sign now. */
+  /**
+   * Signs a history statement, or returns undefined if the key may not sign now. The key may have left the list since
+   * the request, and still signs.
+   */
   signHistoryStatement(statement: HistoryStatement, state: VotingState): KeyAndSignature | undefined {
     return this.#signEntryIfOpen(statementText(statement), state);
   }
 
-  /** Lets callers skip work for a signature that they would not get. Signing can still fail on the disk. */
+  /**
+   * Reports whether the gate would sign now, so that callers can skip needless work. Signing can still fail on a disk
+   * error.
+   */
   isOpen(state: VotingState): boolean {
     return this.#usableKey(state) !== undefined && this.diskFailure === undefined;
   }
 
-  /** Exempt from the conditions: a key that joins with version 1 may never be able to recover in version 0. */
+  /**
+   * Signs an approval without the gate's conditions, because a key that joins with version 1 may never be able to
+   * complete its recovery in version 0.
+   */
   approveAsNewcomer(text: string): KeyAndSignature | undefined {
     return this.#signEntry(text);
   }
 
-  /** Exempt, because two recovering members would otherwise wait for each other. */
+  /**
+   * Signs a response without the gate's conditions, because two recovering members would otherwise wait for each other.
+   */
   signResponse(nonce: bigint, list: Uint8Array, votes: readonly Uint8Array[]): KeyAndSignature | undefined {
     return this.member === undefined ? undefined : this.#sign(answerBytes(this.#options.network, nonce, list, votes));
   }
 
-  /** Exempt, because a claim says nothing about any block. */
+  /** Signs a mining claim without the gate's conditions, because a claim asserts nothing about any block. */
   signMiningClaim(term: number): KeyAndSignature | undefined {
     return this.member === undefined ? undefined : this.#sign(claimBytes(this.#options.network, term));
   }
 
-  /** Exempt, because the version is on disk before it is in force. */
+  /**
+   * Endorses the version in force without the gate's conditions, because a version is on disk before it takes effect.
+   */
   endorse(): Endorsement | undefined {
     const signed = this.member === undefined ? undefined : this.#sign(endorsementBytes(this.#options.versionId));
     if (signed === undefined || this.key === undefined) return undefined;
     return { key: this.key, signature: Buffer.from(signed.signature).toString('hex') };
   }
 
-  /** @returns whether the record is on disk. */
+  /** Saves the vote record, and reports whether it is on disk. */
   save(state: VotingState): boolean {
     return this.#save(state, this.lastCheckpoint);
   }
 
-  /** Conditions 3 and 4. */
+  /** Returns the key if conditions 3 and 4 of the class comment are met. */
   #usableKey({ contradiction }: VotingState): OwnKey | undefined {
     const { key, recovery } = this.#options;
     return recovery.isComplete && contradiction === undefined ? key : undefined;
   }
 
-  /** Conditions 1 and 2. */
+  /** Saves the record, which establishes conditions 1 and 2 of the class comment. */
   #save(state: VotingState, signed: SignedCheckpoint | undefined): boolean {
     const { keeper, network, recovery, versionId, zero } = this.#options;
     return keeper.save({
@@ -153,7 +172,7 @@ export class SigningGate {
       network,
       signed,
       isRecovering: recovery.hasGap,
-      // Minichain 0.2 takes a record without own votes as the sign to continue its recovery.
+      // Minichain 0.2 treats a record without own votes as a sign to continue its recovery.
       own: recovery.hasGap ? [] : state.own,
       zero: recovery.isComplete || isPinned(keeper.record) ? zero : undefined,
     });

@@ -1,7 +1,7 @@
 import type { Database } from '../storage/database.js';
 import { openStoredText } from '../storage/stored-text.js';
 
-/** Marks the time in which `member recover --install` has not yet written both the versions and the vote record. */
+/** A marker that is set until `member recover --install` has written both the versions and the vote record. */
 export class UnfinishedInstall {
   constructor(private readonly database: Database) {}
 

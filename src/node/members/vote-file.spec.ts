@@ -23,7 +23,7 @@ beforeEach(() => {
   path = join(temporaryDirectory(), 'votes.json');
 });
 
-it('gives the last record, and does not grow without end', () => {
+it('loads the last record, and keeps the file size bounded', () => {
   save(...Array.from({ length: 1_000 }, (_, round) => round));
   expect(load()).toEqual(recordOf(999));
   expect(statSync(path).size).toBe(256 * 1024);
@@ -34,7 +34,7 @@ it('reads a single record without a line break, as earlier releases wrote it', (
   expect(load()).toEqual(recordOf(7));
 });
 
-it('gives the record before one that a crash cut off anywhere, and goes on after it', () => {
+it('falls back to the previous record if a crash truncated the last one, and can save again', () => {
   save(1, 2);
   const text = readFileSync(path, 'utf8');
   for (let length = text.indexOf('\n') + 1; length < text.lastIndexOf('\n'); length++) {
@@ -45,7 +45,7 @@ it('gives the record before one that a crash cut off anywhere, and goes on after
   expect(load()).toEqual(recordOf(3));
 });
 
-it('gives the record before one of which a power cut left any sector unwritten', () => {
+it('falls back to the previous record if a power failure left any sector of the last one unwritten', () => {
   const file = new VoteFile(path);
   const long = { ...recordOf(2), lists: [Array.from({ length: 300 }, (_, n) => `member${n}`)] };
   for (const record of [recordOf(1), long]) file.save(record);
@@ -60,7 +60,7 @@ it('gives the record before one of which a power cut left any sector unwritten',
 it.each([
   ['deleted', () => rmSync(path)],
   ['overwritten', () => writeFileSync(path, '{}\n')],
-])('writes a whole file again after it was %s', (_, change) => {
+])('rewrites the whole file after it was %s', (_, change) => {
   const file = new VoteFile(path);
   file.save(recordOf(1));
   change();
@@ -68,8 +68,8 @@ it.each([
   expect(load()).toEqual(recordOf(2));
 });
 
-it('refuses a damaged last record instead of taking an older one', () => {
+it('rejects a corrupt last record instead of loading an older one', () => {
   save(1, 2);
   writeFileSync(path, readFileSync(path, 'utf8').replace('"round":2', '"round":x'));
-  expect(load).toThrow('is damaged');
+  expect(load).toThrow('is corrupt');
 });

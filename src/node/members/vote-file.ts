@@ -21,24 +21,30 @@ export const voteSchema = z.object({
 });
 const certificate = z.object({ round, hash: hex(64), votes: z.array(voteSchema) });
 const schema = z.object({
-  /** The id of the list version that the votes belong to. The name makes minichain 0.2 refuse all but version 0. */
+  /**
+   * The id of the list version that the votes belong to. The field is named `genesis` so that minichain 0.2 rejects
+   * every version except 0.
+   */
   genesis: hex(64),
-  /** The genesis. Absent from records of minichain 0.2, like the other optional fields. */
+  /** The genesis hash. Records of minichain 0.2 lack this field and the other optional fields. */
   network: hex(64).optional(),
-  /** May `own` lack votes? */
+  /** Whether `own` may lack votes. */
   isRecovering: z.boolean().optional(),
   /** Version 0 of the list, and whether minichain 0.2 has run with it. */
   zero: z
     .object({ members: z.array(z.object({ name: z.string(), key: hex(64) })), isReleased: z.boolean() })
     .optional(),
-  /** The lists by which it votes: two in version 0, while a change of one member is not final yet. */
+  /**
+   * The member names with which the node votes. In version 0 there are two lists while a change of one member is not
+   * final yet.
+   */
   lists: z.array(z.array(z.string())),
   own: z.array(voteSchema),
   certified: certificate,
   final: certificate,
   forgotten: round,
   contradiction: certificate.optional(),
-  /** Counts the saves. */
+  /** The number of saves so far. */
   saves: z.int().min(0).optional(),
   /** The last checkpoint of the log that this member has signed. */
   signed: z.object({ size: z.int(), text: z.string() }).optional(),
@@ -46,13 +52,16 @@ const schema = z.object({
 
 export type KeptVotes = VoteRecord<SignedVote> & Omit<z.output<typeof schema>, keyof VoteRecord<SignedVote>>;
 
-/** Records overwrite the spaces that fill a new file. The file does not grow, so a sync writes no file system metadata. */
+/**
+ * A new file is padded with spaces, which later records overwrite. The file does not grow, so a sync writes no file
+ * system metadata.
+ */
 const MIN_FILE_BYTES = 256 * 1024;
 const MIN_RECORDS_PER_FILE = 16;
-/** A power cut may leave any sector of a write unwritten. No record contains this many spaces. */
+/** A power failure may leave any sector of a write unwritten. No record contains this many spaces. */
 const UNWRITTEN_SECTOR = ' '.repeat(512);
 
-/** The file that this process wrote, and where its next record goes. */
+/** Identifies the file that this process wrote, and the offset for its next record. */
 interface OpenSpace {
   readonly inode: number;
   readonly size: number;
@@ -60,18 +69,21 @@ interface OpenSpace {
 }
 
 /**
- * The record of this member's votes. It is stored beside the key and belongs in no backup: with an old record, a member could contradict itself.
- * Each line is a whole record, and the last one counts. Adding a line takes one sync, and replacing the file takes three.
+ * The record of this member's votes. The file is stored next to the key and must not be backed up, because a member
+ * with an old record could contradict itself. Each line is a whole record, and the last line is the current one. Adding
+ * a line takes one sync, whereas replacing the file takes three.
  */
 export class VoteFile {
-  /** Undefined after a start or a failure, since the last line may be incomplete. */
+  /**
+   * The free space in the file. Undefined after a start or a failed save, because the last line may then be incomplete.
+   */
   #space: OpenSpace | undefined;
 
   constructor(readonly path: string) {}
 
   /**
-   * @returns `new` for the record of a key that has never voted; undefined where there is none.
-   * @throws ConfigError for one that is damaged, or of another network.
+   * Returns the last record, `new` for a key that has never voted, or undefined if the file does not exist.
+   * @throws ConfigError if the file is corrupt or belongs to another network.
    */
   load(genesis: Hash): KeptVotes | 'new' | undefined {
     let text: string;
@@ -89,7 +101,7 @@ export class VoteFile {
       // Reported below.
     }
     const advice = 'give each network a folder of its own, or move this file away: the member then asks the others';
-    throw new ConfigError([`${this.path} is damaged, or the record of another network: ${advice}`]);
+    throw new ConfigError([`${this.path} is corrupt, or belongs to another network: ${advice}`]);
   }
 
   sync(): void {
@@ -104,7 +116,10 @@ export class VoteFile {
     this.#space = (space && this.#add(line, space)) ?? this.#replace(line);
   }
 
-  /** @returns undefined if the file is full, or is no longer the one that this process wrote. */
+  /**
+   * Writes the line into the free space. Returns undefined if the file is full, or is no longer the file that this
+   * process wrote.
+   */
   #add(line: Buffer, space: OpenSpace): OpenSpace | undefined {
     if (space.offset + line.length > space.size) return undefined;
     const stats = statSync(this.path, { throwIfNoEntry: false });
@@ -129,7 +144,10 @@ export class VoteFile {
   }
 }
 
-/** The votes of a line that a crash interrupted never left the node. Early releases wrote one record without a line break. */
+/**
+ * Returns the last fully written record. Skipping a torn line is safe, because its votes never left the node. Early
+ * releases wrote a single record without a line break.
+ */
 function lastCompleteLine(text: string): string {
   const lines = text.split('\n').slice(0, -1);
   const last = lines.at(-1) ?? text;

@@ -10,10 +10,10 @@ export function digestOf(members: readonly ListedMember[]): string {
   return createHash('sha256').update(rows.sort().join('')).digest('hex');
 }
 
-/** Who votes in one version of the member list. */
+/** The members that vote in one version of the member list. */
 export class Voters {
   readonly names: readonly string[];
-  /** Equal on two nodes that have the same list. From version 1 on it is the id of the version. */
+  /** A digest that is equal on nodes with the same list. From version 1 on, it is the version id. */
   readonly digest: string;
   readonly #counted: readonly ListedMember[];
 
@@ -24,21 +24,22 @@ export class Voters {
     const { id, members, number } = version;
     this.names = members.map(({ name }) => name);
     this.digest = number === 0 ? digestOf(members) : id;
-    // Nodes of minichain 0.2 count the votes of replaced keys, so version 0 needs them to read their certificates.
+    // Nodes of minichain 0.2 count the votes of replaced keys, so version 0 needs those keys to verify such nodes'
+    // certificates.
     this.#counted = number === 0 ? [...members, ...file.filter(({ isStolen }) => !isStolen)] : members;
   }
 
-  /** The member for which a vote by this key counts. */
+  /** Returns the member for which a vote by this key counts. */
   nameOf(key: MemberKey): string | undefined {
     return this.#counted.find((member) => member.key === key)?.name;
   }
 
-  /** The member that votes with this key now. */
+  /** Returns the member whose current voting key this is. */
   voterOf(key: MemberKey): string | undefined {
     return this.version.members.find((member) => member.key === key)?.name;
   }
 
-  /** The key of a member in the form that monitors of the log take. */
+  /** Returns a member's key in the format that log monitors accept. */
   static verifierKeyOf({ name, key }: ListedMember): string {
     return verifierKey(name, Buffer.from(key, 'hex'));
   }

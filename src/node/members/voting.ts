@@ -41,11 +41,17 @@ export class Voting {
   readonly #deps: VotingDeps;
   readonly #finality: Finality<SignedVote>;
   readonly #timer: RoundTimer;
-  /** Two lists in version 0, while a change of one member is not final yet. `Finality` sees each change of this array. */
+  /**
+   * The lists that vote. In version 0 there are two while a change of one member is not final yet. `Finality` shares
+   * this array and sees changes to it.
+   */
   readonly #lists: (readonly string[])[];
-  /** The round of the final block at start-up, which says nothing about a list that was read at start-up. */
+  /**
+   * The round of the final block at start-up. That round predates a list that was read at start-up, so it cannot
+   * confirm the list.
+   */
   readonly #firstRound: number;
-  /** The final block of the record on disk. `Finality` is ahead of it while the disk fails. */
+  /** The final block according to the record on disk. `Finality` is ahead of this block while saves fail. */
   #savedFinal: BlockNode;
   #isContradictionSaved: boolean;
   #isOverdue = false;
@@ -66,7 +72,7 @@ export class Voting {
       record,
     });
     this.#finality = finality;
-    // With a lost or old record, the database still knows what was final.
+    // If the record is lost or old, the database still has the last final block's commits.
     finality.take(pastVotes.lastFinal().filter(({ round }) => round > finality.final.round));
     this.#savedFinal = this.#latestFinal;
     this.#isContradictionSaved = finality.contradiction !== undefined;
@@ -93,7 +99,7 @@ export class Voting {
     return this.#finality.contradiction?.hash;
   }
 
-  /** Has a round timed out since the last block became final? */
+  /** Whether a round has timed out since the last block became final. */
   get isOverdue(): boolean {
     return this.#isOverdue && (!this.isTipFinal || this.missingBlock !== undefined);
   }
@@ -102,12 +108,12 @@ export class Voting {
     return this.#deps.chain.tip.hash === this.#savedFinal.hash;
   }
 
-  /** The hash of a block that the members follow and this node still has to fetch, whatever its work. */
+  /** The hash of a block that the members follow and this node has yet to fetch, regardless of its chain work. */
   get missingBlock(): string | undefined {
     return this.#finality.missing?.hash;
   }
 
-  /** True until a block is final by this node's present list. */
+  /** Whether a list change is pending, which lasts until a block becomes final under the new list. */
   get isChangingList(): boolean {
     return this.#lists.length > 1;
   }
@@ -116,7 +122,7 @@ export class Voting {
     return { ...this.#finality.record, lists: this.#lists.map((list) => [...list]) };
   }
 
-  /** The votes that a peer needs to know as much as this node. */
+  /** The votes that bring a peer up to date with this node. */
   get view(): readonly SignedVote[] {
     const { contradiction, view, final, evidence } = this.#finality;
     if (contradiction === undefined) return view;
@@ -128,12 +134,12 @@ export class Voting {
     return this.#finality.votesOf(member).some(({ round }) => round > this.#finality.final.round);
   }
 
-  /** Two votes that prove that the member equivocated. */
+  /** Returns two votes that prove that the member equivocated, if any. */
   evidenceAgainst(member: string): readonly SignedVote[] | undefined {
     return this.#finality.evidence.get(member);
   }
 
-  /** Was the signature of exactly this vote checked before? */
+  /** Reports whether exactly this vote is already known, in which case its signature has been verified. */
   isKnown(vote: SignedVote): boolean {
     return this.#finality
       .votesOf(vote.member)
@@ -148,7 +154,8 @@ export class Voting {
         if (this.missingBlock !== undefined) this.#run();
       }),
     ];
-    // Without its votes the node may not know all final blocks, and must not leave them for a branch with more work.
+    // While its record is incomplete, the node may not know all final blocks, and must not leave them for a branch with
+    // more work.
     if (!recovery.hasGap || !chain.isActive(this.finalBlock)) chain.follow();
     this.#tryToRecover();
     this.#run();
@@ -161,7 +168,7 @@ export class Voting {
     this.#timer.stop();
   }
 
-  /** Takes votes whose signatures were checked. @returns those that were new, to be relayed. */
+  /** Accepts votes whose signatures have been verified. Returns the unseen votes, which should be relayed. */
   take(votes: readonly SignedVote[]): readonly SignedVote[] {
     if (votes.length === 0) return [];
     const { chain, gate, pastVotes } = this.#deps;
@@ -171,14 +178,14 @@ export class Voting {
     }
     const own = unseen.filter(({ member }) => member === gate.member);
     if (own.some(({ key }) => key === gate.key)) this.#onUnknownOwnVote();
-    // They are votes of the key that this one has replaced.
+    // These votes are from the member's previous key, which the current key has replaced.
     else if (own.length > 0) this.#finality.recover();
     chain.follow();
     this.#run();
     return unseen;
   }
 
-  /** Another member has sent all the votes that it knows. */
+  /** Records that another member has sent all the votes that it knows. */
   noteResponse(member: string): void {
     this.#deps.recovery.noteResponse(member);
     this.#tryToRecover();
@@ -205,7 +212,7 @@ export class Voting {
     if (left.name === 'recovering') this.#finality.recover();
     if (gate.member !== undefined) log.info(`${gate.member} votes: its record of votes is complete`);
     events.emit('recovered', undefined);
-    // Their votes may have made a block of another branch final.
+    // The other members' votes may have made a block on another branch final.
     chain.follow();
     this.#run();
   }
@@ -213,14 +220,19 @@ export class Voting {
   #onTimeout(): void {
     const { alarms, chain, events } = this.#deps;
     if (this.missingBlock !== undefined && chain.brokenCheckpoint !== undefined) {
-      alarms.raise(`a checkpoint of this node contradicts the members: ${chain.brokenCheckpoint}`);
+      alarms.raise(
+        `a pinned block of this node (blockchain.checkpoints) contradicts the members: ${chain.brokenCheckpoint}`,
+      );
     }
     this.#isOverdue = !this.isTipFinal || this.missingBlock !== undefined;
     events.emit('overdue', undefined);
     this.#run(true);
   }
 
-  /** Repeats `#step` until nothing changes. A step moves the tip, whose event calls this method again. */
+  /**
+   * Repeats `#step` until nothing changes. A step can move the tip, and the resulting event calls this method
+   * re-entrantly.
+   */
   #run(isOverdue = false): void {
     const { clock, faults, gate, onIdle, recovery, scan } = this.#deps;
     if (this.#isStopped) return;
@@ -239,7 +251,7 @@ export class Voting {
     } finally {
       this.#update = 'idle';
     }
-    // A failing disk is tried again at the shortest timeout.
+    // Retry a failing disk at the shortest timeout.
     if (gate.diskFailure !== undefined) this.#timer.resetTimeout();
     const isDone = this.isTipFinal && this.missingBlock === undefined;
     this.#timer.watch(isDone && recovery.isComplete && gate.diskFailure === undefined);
@@ -262,7 +274,8 @@ export class Voting {
     const isListFinal = this.isChangingList && this.#isFinalByNewList();
     if (isListFinal) this.#lists.length = 1;
     const isSaved = !isListFinal && (votes.length > 0 || !this.#hasUnsavedState());
-    // After a crash the node must not leave a block that it has called final, or forget a contradiction.
+    // Save before announcing. After a crash, the node must not abandon a block that it reported as final, or forget a
+    // contradiction.
     if (!isSaved && !gate.save(this.state)) return;
     this.#isContradictionSaved = this.contradiction !== undefined;
     this.#announceFinal();
@@ -305,7 +318,10 @@ export class Voting {
     }
   }
 
-  /** The smaller of the two lists may have made a block final before a quorum of the new list voted for it. */
+  /**
+   * Reports whether a quorum of the new list has committed the final block. The smaller of the two lists may have made
+   * the block final without that quorum.
+   */
   #isFinalByNewList(): boolean {
     const { final } = this.#finality;
     const { names } = this.#deps.voters;
@@ -322,7 +338,7 @@ export class Voting {
   }
 }
 
-/** The present list, followed by the previous one if the change has not become final yet. */
+/** Returns the current list, followed by the previous list if the change has not become final yet. */
 function listsOf(names: readonly string[], record: KeptVotes | undefined): (readonly string[])[] {
   const before = record?.lists[0];
   if (record === undefined || before === undefined) return [names];
