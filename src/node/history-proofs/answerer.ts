@@ -19,7 +19,7 @@ const RETRY_MS = 5_000;
 
 interface DueRequest {
   readonly request: FinalRequest;
-  /** The fingerprint of the key that signed it. */
+  /** The fingerprint of the key that signed the request. */
   readonly author: string | null;
 }
 
@@ -28,12 +28,15 @@ interface DueRequest {
 export class Answerer implements OnApplicationBootstrap, OnModuleDestroy {
   readonly #log: Logger;
   readonly #open: OpenRequests;
-  /** Requests that this node has not dealt with yet, oldest first. */
+  /** Requests that this node has not handled yet, oldest first. */
   #due: DueRequest[] = [];
   /** The position of the last entry that was read, or the start of the first unread block. */
   #cursor = { height: 0, index: 0 };
   #state: 'idle' | 'running' | 'run again' = 'idle';
-  /** Stays true once the index has caught up, because under steady load it can always be a block behind. */
+  /**
+   * Whether the index has caught up once. The flag stays true, because under steady load the index can always be a
+   * block behind.
+   */
   #isIndexBuilt = false;
   #retry: Timer | undefined;
 
@@ -99,7 +102,10 @@ export class Answerer implements OnApplicationBootstrap, OnModuleDestroy {
     return Math.min(finalBlock.height, this.queries.indexedHeight);
   }
 
-  /** Selects by author alone, so that entries which others post under the reserved keys are never read. */
+  /**
+   * Reads the members' new final entries. The search selects by author only, so entries that non-members post under the
+   * reserved keys are never read.
+   */
   async #readFinalEntries({ history, parts }: Membership): Promise<void> {
     const since = oldestAnsweredTime(this.clock);
     this.#open.dropOlderThan(since);
@@ -134,7 +140,7 @@ export class Answerer implements OnApplicationBootstrap, OnModuleDestroy {
     return this.#open.lacksStatementBy(own.name, request.id);
   }
 
-  /** @returns false if the request has to be tried again. */
+  /** Signs and posts the statement for a request. Returns false if the request must be tried again. */
   async #answer(request: FinalRequest, membership: Membership): Promise<boolean> {
     if (!membership.parts.gate.isOpen(membership.parts.voting.state)) return false;
     const digest = await this.reader.digest(request.query, { before: request.position });
@@ -142,7 +148,7 @@ export class Answerer implements OnApplicationBootstrap, OnModuleDestroy {
       this.#log.warn(`Request ${request.id} gets no statement, because its history is too large for a proof`);
       return true;
     }
-    // The version of the list, and the gate with it, may have changed in the meantime.
+    // The list version, and with it the signing gate, may have changed while the digest was computed.
     const { gate, voting } = membership.parts;
     const statement = statementFor(request, digest);
     const signed = gate.signHistoryStatement(statement, voting.state);

@@ -14,12 +14,13 @@ export interface FinalRequest {
   readonly query: HistoryQuery;
   readonly position: Position;
   readonly time: number;
-  /** The version of the member list that was in force at its position. */
+  /** The version of the member list that was in force at the request's position. */
   readonly version: Version;
 }
 
 /**
- * The version whose members made the block at this height final. A handover block still belongs to the old version.
+ * Returns the list version whose members made the block at this height final. A handover block still belongs to the old
+ * version.
  * @returns undefined for version 0, which can differ between nodes.
  */
 export function versionAt(height: number, history: History, chain: Pick<ChainService, 'node'>): Version | undefined {

@@ -18,7 +18,7 @@ const queryFields = {
   until: time.optional().meta({ description: 'Exclusive, by block time.' }),
 };
 
-/** Body of POST /history/proofs */
+/** The request body of POST /history/proofs. */
 export const historyProofInputSchema = z
   .strictObject(queryFields, {
     error: bodyError(Object.keys(queryFields), 'an object such as {"key":"shipment/4711"}'),

@@ -15,7 +15,10 @@ import { Requester } from './requester.js';
 
 /** How long a proof that has a quorum waits for the remaining members. */
 const GRACE_MS = 400;
-/** Under load the index is briefly behind. One that takes longer is still being built. */
+/**
+ * How long to wait for the index. Under load the index is briefly behind; a longer lag means that it is still being
+ * built.
+ */
 const INDEX_WAIT_MS = 2_000;
 
 export interface ProofWait {
@@ -29,7 +32,7 @@ export type ProofOutcome = HistoryProof | PendingHistoryProof;
 @Injectable()
 export class HistoryProofsService {
   readonly #sleepers = new Set<() => void>();
-  /** Counts the events that can advance a proof, so that a caller misses none while it reads. */
+  /** Counts the events that can advance a proof, so that a waiting request notices any that occur while it reads. */
   #changes = 0;
   #waiting = 0;
 
@@ -111,7 +114,7 @@ export class HistoryProofsService {
     }
   }
 
-  /** Ends early at the next change, or when the caller leaves. */
+  /** Sleeps for the duration, or until the next change or until the caller disconnects. */
   #sleep(durationMs: number, caller: AbortSignal): Promise<void> {
     return new Promise((resolve) => {
       const wake = (): void => {

@@ -10,7 +10,7 @@ import { Turns } from '../common/turns.js';
 import { HistoryQueries, type HistoryRange } from '../history/history-queries.js';
 import { MAX_HISTORY_ENTRIES, MAX_HISTORY_MIB } from './limits.js';
 
-/** Entries in one event-loop iteration, unless the index offers a pause earlier. */
+/** Maximum number of entries read in one event-loop iteration. The index may request a pause earlier. */
 const STEP_ENTRIES = 64;
 
 export interface HistoryDigest {
@@ -19,13 +19,13 @@ export interface HistoryDigest {
 }
 
 interface DigestOptions {
-  /** In a final block, so that no reorganisation interrupts the search. */
+  /** The end of the range. It must be in a final block, so that no reorganisation interrupts the search. */
   readonly before: Position;
   readonly onLine?: (line: string) => void;
   readonly caller?: AbortSignal;
 }
 
-/** The exclusive bound that includes all entries up to this height, and touches no later block. */
+/** Returns the exclusive bound that includes all entries up to this height without referring to a later block. */
 export function endOfBlock(height: number): Position {
   return { height, index: MAX_BLOCK_TRANSACTIONS + 1 };
 }
@@ -47,7 +47,10 @@ export class HistoryReader implements OnModuleDestroy {
     return this.#stop.signal;
   }
 
-  /** Resolves in a later event-loop iteration. @throws HttpProblem once the node stops or the caller has left. */
+  /**
+   * Resolves in a later event-loop iteration.
+   * @throws HttpProblem if the node is stopping or the caller has disconnected.
+   */
   async pause(caller?: AbortSignal): Promise<void> {
     await this.#turns.next(caller);
     this.stopped.throwIfAborted();
@@ -61,7 +64,7 @@ export class HistoryReader implements OnModuleDestroy {
     }
   }
 
-  /** @returns undefined if the history is too large for a proof. */
+  /** Counts and hashes the lines of a history. Returns undefined if the history is too large for a proof. */
   async digest(query: HistoryQuery, { before, onLine, caller }: DigestOptions): Promise<HistoryDigest | undefined> {
     const hash = createHash('sha256');
     let count = 0;

@@ -3,11 +3,14 @@ import type { Rate } from '../common/token-bucket.js';
 
 export const MAX_HISTORY_ENTRIES = 10_000;
 export const MAX_HISTORY_MIB = 8;
-/** Requests that a node posts, whoever asks. */
+/** Rate at which a node posts requests, across all callers. */
 export const REQUEST_RATE: Rate = { burst: 30, perSecond: 1 / 5 };
-/** Requests of one member that the others answer, by block time. Higher, because delayed requests can share a block. */
+/**
+ * Rate, by block time, at which one member's requests are answered. It exceeds REQUEST_RATE because delayed requests
+ * can share a block.
+ */
 export const ANSWER_RATE: Rate = { burst: 2 * REQUEST_RATE.burst, perSecond: 2 * REQUEST_RATE.perSecond };
-/** Requests of this node that are not final yet. */
+/** Maximum number of this node's requests that are not final yet. */
 export const MAX_UNFINAL_REQUESTS = REQUEST_RATE.burst;
-/** Older requests get no new statements. */
+/** Requests older than this get no new statements. */
 export const MAX_REQUEST_AGE_SECONDS = 3_600;

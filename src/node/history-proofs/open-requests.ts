@@ -14,7 +14,7 @@ interface OpenRequest {
   readonly request: FinalRequest;
   /** The first statement of each member, by name. */
   readonly texts: Map<string, string>;
-  /** Dissenters that the log has named already. */
+  /** Dissenters about whom a warning was already logged. */
   readonly named: Set<string>;
 }
 
@@ -24,11 +24,11 @@ interface Requester {
 }
 
 /**
- * The recent requests and their statements, built from the members' final entries in the order of the log. The rate limit
- * and the maximum age bound its size. Names outvoted members in the node's log.
+ * Tracks recent requests and their statements, built from the members' final entries in log order. The rate limit and
+ * the maximum age bound the number of requests. Logs a warning for each outvoted member.
  */
 export class OpenRequests {
-  /** By the key of their statements, oldest first. */
+  /** Open requests, oldest first, indexed by the entry key of their statements. */
   readonly #open = new Map<string, OpenRequest>();
   readonly #requesters = new Map<string, Requester>();
 
@@ -37,7 +37,7 @@ export class OpenRequests {
     private readonly log: Pick<Logger, 'warn'>,
   ) {}
 
-  /** @returns the entry as a request, if it is one that members should answer. */
+  /** Processes a member's final entry. Returns a request if the entry is one that members should answer. */
   take(entry: HistoryEntry, history: History): FinalRequest | undefined {
     const query = readRequest(entry.data)?.query;
     if (query === undefined) {
@@ -53,7 +53,7 @@ export class OpenRequests {
     return request;
   }
 
-  /** False also for a request that has expired. */
+  /** Reports whether the request is open and has no statement by this member. Returns false for an expired request. */
   lacksStatementBy(member: string, requestId: Hash): boolean {
     return this.#open.get(statementKeyOf(requestId))?.texts.has(member) === false;
   }
@@ -82,7 +82,9 @@ export class OpenRequests {
     }
   }
 
-  /** Counts by block time, so that a restart or a slow sync does not change which requests are answered. */
+  /**
+   * Applies the rate limit by block time, so that a restart or a slow sync does not change which requests are answered.
+   */
   #isWithinRate(member: string, time: number): boolean {
     const timeMs = time * 1000;
     const requester = this.#requesters.get(member) ?? {

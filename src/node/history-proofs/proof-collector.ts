@@ -28,7 +28,7 @@ export type Statements = Map<string, SignedStatement>;
 /** Reads a request and its statements from the chain, and assembles the proof. */
 @Injectable()
 export class ProofCollector {
-  /** Histories are assembled one after another, which bounds their memory. */
+  /** Histories are assembled one at a time, which bounds memory use. */
   #lastAssembly: Promise<unknown> = Promise.resolve();
 
   constructor(
@@ -39,7 +39,10 @@ export class ProofCollector {
     private readonly reader: HistoryReader,
   ) {}
 
-  /** @returns undefined while the request is not final. @throws HttpProblem 404 `request-not-found`, 409 `not-a-member` */
+  /**
+   * Looks up a request by id. Returns undefined while the request is not final.
+   * @throws HttpProblem 404 `request-not-found`, 409 `not-a-member`
+   */
   finalRequest(id: Hash, history: History): FinalRequest | undefined {
     const found = this.chain.findTransaction(id);
     const entry = found?.transaction ?? this.mempool.find(id);
@@ -59,7 +62,10 @@ export class ProofCollector {
     return { id, query: request.query, position, time: this.queries.timeAt(height), version };
   }
 
-  /** Adds the statements that have reached the chain. They need not be final, because their signatures are the evidence. */
+  /**
+   * Adds the statements that have reached the chain to `statements`, and tallies them. Statements need not be final,
+   * because their signatures are the evidence.
+   */
   async collect(request: FinalRequest, history: History, statements: Statements, caller: AbortSignal): Promise<Tally> {
     const trusted = trustedMembers(request.version, history);
     for (const { name, key } of trusted) {
@@ -81,7 +87,10 @@ export class ProofCollector {
     return assembly;
   }
 
-  /** Why there is no quorum. @throws HttpProblem 422 if the history outgrew the limit before the request was mined. */
+  /**
+   * Explains why a request has no quorum.
+   * @throws HttpProblem 422 if the history outgrew the limit before the request was mined.
+   */
   async explain(request: FinalRequest, tally: Tally, history: History, caller: AbortSignal): Promise<string> {
     if (tally.signers.length === 0) {
       const digest = await this.reader.digest(request.query, { before: request.position, caller });
@@ -132,7 +141,7 @@ export class ProofCollector {
         return { text: entry.data, armour: encodeArmour(entry, signatureNamespace(this.chain.genesis.hash)) };
       }
     } catch (error) {
-      // The reorganisation makes the waiting caller search again.
+      // A reorganisation wakes the waiting request, which then searches again.
       if (!(error instanceof RangeUndoneError)) throw error;
     }
     return undefined;

@@ -22,7 +22,7 @@ const NONCE_BYTES = 16;
 @Injectable()
 export class Requester {
   readonly #bucket: TokenBucket;
-  /** Requests of this run that were not final when last checked. */
+  /** Requests posted since this node started that were not final when last checked. */
   readonly #unfinal = new Set<Hash>();
 
   constructor(
@@ -36,13 +36,16 @@ export class Requester {
     this.#bucket = new TokenBucket(REQUEST_RATE, clock.monotonicMs());
   }
 
-  /** @returns the id of the request, once it is on disk. @throws HttpProblem, and then nothing was posted. */
+  /**
+   * Posts a request, and returns its id once it is on disk.
+   * @throws HttpProblem, in which case nothing was posted.
+   */
   async post(validQuery: HistoryQuery, caller: AbortSignal): Promise<Hash> {
     const query = canonicalQuery(validQuery);
     const before = endOfBlock(this.#checkedMembership().parts.voting.finalBlock.height);
     if (query.key === undefined && query.authors === undefined) throw queryTooBroad('name a key or an author');
     await this.#forgetFinalRequests(caller);
-    // The limit comes first, because it also has to bound the work of measuring histories.
+    // Check the rate first, because the limit must also bound the work of measuring histories.
     this.#checkRate();
     if ((await this.reader.digest(query, { before, caller })) === undefined) throw historyTooLarge();
     const request = { query, nonce: Buffer.from(this.random.bytes(NONCE_BYTES)).toString('hex') };
@@ -65,7 +68,10 @@ export class Requester {
     throw new HttpProblem(409, 'not-a-member', detail, {}, { members });
   }
 
-  /** Blocks take requests in order, so the search ends at the first one that is not final. */
+  /**
+   * Removes final requests from `#unfinal`. Requests are mined in order, so the search ends at the first one that is
+   * not final.
+   */
   async #forgetFinalRequests(caller: AbortSignal): Promise<void> {
     for (const id of this.#unfinal) {
       if (this.mempool.has(id)) return;

@@ -26,7 +26,7 @@ export function tallyOf(members: readonly ListedMember[], texts: ReadonlyMap<str
   };
 }
 
-/** Says what a tally without a quorum lacks. */
+/** Describes why a tally has no quorum. */
 export function describeShortfall({ signers, dissenters, missing }: Tally): string {
   const needed = quorumOf(signers.length + dissenters.length + missing.length);
   const parts = [`a proof needs equal statements by ${needed} of the members, and has ${signers.length}`];

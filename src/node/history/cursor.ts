@@ -1,7 +1,10 @@
 import { MAX_BLOCK_TRANSACTIONS } from '../../consensus/block.js';
 import type { Hash } from '../../consensus/codec.js';
 
-/** Where a reader continues: after the transaction with this index in this block. Every node with the block understands it. */
+/**
+ * The point after which a reader continues: a transaction index in a block. A cursor is valid on every node that has
+ * the block.
+ */
 export interface Cursor {
   readonly block: Hash;
   readonly index: number;

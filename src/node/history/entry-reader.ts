@@ -7,13 +7,13 @@ import type { ChainService } from '../chain/chain.service.js';
 import { prefixOf } from '../chain/store/entry-rows.js';
 import type { IndexRow } from './history.store.js';
 
-/** The text, and room for the other fields of any kind of entry. */
+/** Upper bound on the size of an entry: its text plus the other fields of any entry kind. */
 const MAX_ENTRY_BYTES = MAX_DATA_BYTES + 256;
 
 /** Reads the transactions that rows of the index point to, for one query. */
 export class EntryReader {
   #lastBlock: BlockNode | undefined;
-  /** The body of `#lastBlock`, once a second row has pointed into it. */
+  /** The body of `#lastBlock`, cached once a second row points into that block. */
   #body: Buffer | undefined;
 
   constructor(private readonly chain: ChainService) {}

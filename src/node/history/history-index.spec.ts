@@ -54,7 +54,7 @@ class SteppingClock extends VirtualClock {
   }
 }
 
-/** A chain with its index. The index has a clock of its own, so a test decides when its steps run. */
+/** A chain with its index. The index has its own clock, so that a test decides when its steps run. */
 class Rig {
   readonly clock = new SteppingClock();
   readonly stored: TestChain;
@@ -114,7 +114,7 @@ function overtake(chain: ChainService, from: BlockNode): void {
   for (let tip = from; tip !== chain.tip;) tip = chain.node(extend(chain, [], tip).hash)!;
 }
 
-/** The model: reads every block, and uses no part of the index. */
+/** Reference implementation, which reads every block and does not use the index. */
 function scan(chain: ChainService, { key, authors, since = 0, until = Infinity }: HistoryQuery): HistoryEntry[] {
   const found: HistoryEntry[] = [];
   let time = 0;
@@ -187,7 +187,7 @@ describe('the history index', () => {
         }
         rig = new Rig(directory, SMALL_BATCHES);
       }
-      // Often the index stays behind, or in the middle of a batch.
+      // In half of the rounds the index stays behind, possibly in the middle of a batch.
       const isCaughtUp = random.below(2) === 0;
       if (isCaughtUp) rig.catchUp();
 
@@ -251,7 +251,7 @@ describe('the history index', () => {
     expect(rig.find({ key: 'a' })).toHaveLength(3_000);
   });
 
-  it('starts again if the stored progress names another block', () => {
+  it('rebuilds the index if the stored progress refers to a different block', () => {
     const directory = temporaryDirectory();
     const rig = new Rig(directory);
     extend(rig.chain, [keyed('a')]);
@@ -298,7 +298,7 @@ describe('the history index', () => {
     expect(next.chain.damagedBlocks.size).toBe(1);
   });
 
-  it('waits at a corrupt block, names it, and continues after its repair', async () => {
+  it('stops at a corrupt block, reports it, and continues after its repair', async () => {
     const directory = temporaryDirectory();
     const old = openChain({ dataDir: directory });
     const block = extend(old.chain, [keyed('a', 'delivered')]);
@@ -313,7 +313,7 @@ describe('the history index', () => {
     expect(rig.find({ key: 'a' })).toHaveLength(2);
   });
 
-  it('tells a follower where to resume after a reorganisation', async () => {
+  it('returns a cursor to resume from after a reorganisation', async () => {
     const rig = new Rig();
     extend(rig.chain, [keyed('a', 'kept')]);
     const fork = rig.chain.tip;
@@ -328,7 +328,7 @@ describe('the history index', () => {
     expect(page.entries.map(({ data }) => data)).toEqual([keyed('a', 'new')]);
   });
 
-  it('ends a paused search only if a reorganisation reaches into its range', () => {
+  it('aborts a paused search only if a reorganisation reaches into its range', () => {
     const rig = new Rig();
     extend(rig.chain, [keyed('a'), keyed('a'), keyed('a')]);
     const fork = rig.chain.tip;

@@ -18,12 +18,14 @@ import { TermReader } from './term-reader.js';
 import { termsOf } from './terms.js';
 
 // Work is counted in bytes of entries rather than measured, so that simulations stay reproducible.
-/** One step takes about 5 ms. */
+/** Work per step, which takes about 5 ms. */
 const STEP_WORK = 1024 * 1024;
 const ROW_WORK = 512;
 const DECODE_WORK = 1024;
 const BLOCK_READ_WORK = 8 * 1024;
-/** New blocks wait in their decoded form up to this size. Further blocks are read from disk. */
+/**
+ * Limit on the new blocks that are kept decoded in memory until they are indexed. Further blocks are read from disk.
+ */
 const MAX_ARRIVED_BYTES = 4 * 1024 * 1024;
 const RETRY_MS = 5_000;
 
@@ -40,7 +42,7 @@ export interface HistoryIndexParts {
   readonly limits?: BufferLimits;
 }
 
-/** Follows the active chain in bounded steps, and files each entry under its keys and its author. */
+/** Follows the active chain in bounded steps, and indexes each entry by its keys and its author. */
 export class HistoryIndex implements OnApplicationBootstrap, BeforeApplicationShutdown {
   readonly #chain: ChainService;
   readonly #store: HistoryStore;
@@ -81,7 +83,7 @@ export class HistoryIndex implements OnApplicationBootstrap, BeforeApplicationSh
 
   /** The highest block of the active chain up to which the index is complete. */
   get indexed(): BlockNode {
-    // Rows name their block, so a reorganisation needs no deletions.
+    // Each row records its block id, so a reorganisation needs no deletions.
     this.#indexed = activeAncestor(this.#chain, this.#indexed);
     return this.#indexed;
   }
@@ -92,7 +94,7 @@ export class HistoryIndex implements OnApplicationBootstrap, BeforeApplicationSh
     return next && this.#chain.damagedBlocks.get(next);
   }
 
-  /** The reader is complete up to the block that is indexed now. */
+  /** Returns a reader that is complete up to the currently indexed block. */
   readerOf(term: number): TermReader {
     return new TermReader(term, this.#store, this.#buffer.rowsOf(term));
   }
@@ -118,7 +120,7 @@ export class HistoryIndex implements OnApplicationBootstrap, BeforeApplicationSh
     if (progress === undefined) return this.#chain.genesis;
     const block = this.#chain.node(progress.hash);
     if (block?.id === progress.id) return block;
-    // Another program has removed or renumbered blocks, so the rows may name the wrong ones.
+    // Another program has removed or renumbered blocks, so the rows may refer to the wrong blocks.
     this.#store.clear();
     return this.#chain.genesis;
   }
@@ -137,7 +139,8 @@ export class HistoryIndex implements OnApplicationBootstrap, BeforeApplicationSh
       this.#arrived.set(node, block);
       this.#arrivedBytes += block.bytes.length;
     }
-    // A block that must be read from disk can take long, and this iteration of the event loop has already stored one.
+    // Index the next block now only if it is in memory. A disk read can be slow, and this event-loop iteration has
+    // already stored a block.
     const next = this.#next;
     if (next !== undefined && this.#arrived.has(next)) this.#reading.now();
     else this.#reading.soon();

@@ -13,7 +13,10 @@ import { HistoryIndex } from './history-index.js';
 import { HistoryQueries, RangeUndoneError } from './history-queries.js';
 import type { HistoryPage, HistoryRow } from './history-schemas.js';
 
-/** A page ends after this many positions, matching or not. It exceeds the size of a block, so that each page advances. */
+/**
+ * A page ends after examining this many positions, matching or not. The limit exceeds the size of a block, so that each
+ * page advances.
+ */
 const MAX_STEPS = 25_000;
 /** A page also ends once its texts have this many characters. */
 const MAX_CHARS = 2 * 1024 * 1024;
@@ -27,7 +30,7 @@ export interface PageRequest {
   readonly limit: number;
 }
 
-/** Cuts histories into the pages of GET /history. */
+/** Splits histories into the pages of GET /history. */
 @Injectable()
 export class HistoryPages {
   constructor(

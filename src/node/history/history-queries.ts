@@ -12,13 +12,13 @@ import { HistoryIndex, type HistoryEventMap } from './history-index.js';
 import { earliest, type TermReader } from './term-reader.js';
 import { authorOf, termOfAuthor, termOfKey } from './terms.js';
 
-/** Both bounds are exclusive. */
+/** A range of positions. Both bounds are exclusive. */
 export interface HistoryRange {
   readonly after?: Position | undefined;
   readonly before?: Position | undefined;
 }
 
-/** A search has examined everything up to and including `position`. */
+/** Progress of a search, which has examined everything up to and including `position`. */
 export interface SearchStep {
   readonly position: Position;
   /** The entry at that position, if it matches. */
@@ -46,20 +46,21 @@ export class HistoryQueries {
     return this.index.indexed.height;
   }
 
-  /** The highest time of the active chain's blocks up to this height, in seconds since the epoch. */
+  /** Returns the latest block time in the active chain up to this height, in seconds since the epoch. */
   timeAt(height: number): number {
     return this.chain.monotonicTimeAt(height);
   }
 
   /**
-   * The matching entries up to the indexed height, oldest first. `undefined` marks a point where the caller may pause.
+   * Yields the matching entries up to the indexed height, oldest first. `undefined` marks a point at which the caller
+   * may pause.
    * @throws BlockDamagedError, RangeUndoneError
    */
   *entries(query: HistoryQuery, range: HistoryRange = {}): Generator<HistoryEntry | undefined> {
     for (const { entry } of this.search(query, range)) yield entry;
   }
 
-  /** As entries, but also reports progress between the matches. */
+  /** Like `entries`, but also reports progress between matches. */
   *search(query: HistoryQuery, { after, before }: HistoryRange): Generator<SearchStep> {
     const { key, authors = [], since, until } = query;
     const top = this.#blockAt(Math.min(this.indexedHeight, before?.height ?? Infinity));
@@ -76,7 +77,7 @@ export class HistoryQueries {
     }
   }
 
-  /** Every entry from `from` up to, but not including, `end`. */
+  /** Yields every entry from `from` up to, but not including, `end`. */
   *#scan(from: Position, end: Position): Generator<SearchStep> {
     for (let { height } = from; comparePositions({ height, index: 0 }, end) < 0; height++) {
       let index = 0;
@@ -90,7 +91,10 @@ export class HistoryQueries {
     }
   }
 
-  /** The entries that each filter has under one of its terms. The filters skip ahead to each other, so the rarest sets the cost. */
+  /**
+   * Yields the entries that match at least one term of every filter. Each filter skips ahead to the others' position,
+   * so the rarest filter determines the cost.
+   */
   *#lookUp(filters: readonly (readonly TermReader[])[], from: Position, end: Position): Generator<SearchStep> {
     const entries = new EntryReader(this.chain);
     for (let position = from; ; position = successorOf(position)) {
@@ -115,7 +119,7 @@ export class HistoryQueries {
     return { position, entry: { height, index, time: this.timeAt(height), id, author: authorOf(transaction), data } };
   }
 
-  /** The lowest height whose time is at least `seconds`; one above the tip if there is none. */
+  /** Returns the lowest height whose time is at least `seconds`, or the tip's height plus one if there is none. */
   #firstHeightAt(seconds: number): number {
     let low = 0;
     for (let high = this.chain.tip.height + 1; low < high;) {

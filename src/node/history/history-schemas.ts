@@ -8,14 +8,14 @@ import { readCursor } from './cursor.js';
 
 export const DEFAULT_LIMIT = 100;
 const MAX_LIMIT = 1_000;
-/** A time of day needs its zone, or the result would depend on the node's. */
+/** A time of day must include its zone, or the result would depend on the node's time zone. */
 const isoTime = z.union([
   z.iso.date(),
   z.iso.datetime({ offset: true }),
   z.iso.datetime({ offset: true, precision: -1 }),
 ]);
 
-/** A query parameter that `read` converts, or refuses by returning undefined. */
+/** Returns the schema of a query parameter that `read` converts. `read` returns undefined to reject a value. */
 function parsedText<T>(what: string, description: string, read: (text: string) => T | undefined) {
   const error = expected(what);
   return z
@@ -42,7 +42,7 @@ function timeText(description: string) {
   return parsedText(what, `${description} ISO 8601, or seconds since the epoch.`, readSeconds);
 }
 
-/** Query of GET /history */
+/** The query parameters of GET /history. */
 export const historyQuerySchema = z
   .object({
     key: parsedText(`a key of 1 to ${MAX_KEY_BYTES} bytes`, 'Only entries with this key.', (text) =>

@@ -44,7 +44,7 @@ describe('GET /history', () => {
     expect(await textsOf(app, '')).toHaveLength(5);
   });
 
-  it('takes several authors', async () => {
+  it('accepts several authors', async () => {
     const app = await start();
     const genesis = app.node.app.get(ChainService).genesis.hash;
     const names = ['alice', 'bob', 'carol'];
@@ -57,7 +57,7 @@ describe('GET /history', () => {
     expect(await textsOf(app, queryText({ author: author[0] }))).toEqual(['carol']);
   });
 
-  it('takes times as dates, as times with a zone and as seconds', async () => {
+  it('accepts times as dates, as times with a zone and as seconds', async () => {
     const app = await start();
     await confirm(app, 'one');
     const { time } = app.node.app.get(ChainService).tip;
@@ -67,7 +67,7 @@ describe('GET /history', () => {
     expect(await textsOf(app, `?since=${new Date(time * 1000 + 1).toISOString()}`)).toEqual([]);
   });
 
-  it('says what is wrong with a parameter', async () => {
+  it('explains what is wrong with an invalid parameter', async () => {
     const app = await start();
     const author = fingerprintOf(testKey('alice').publicKey);
     for (const [query, detail] of [
@@ -93,7 +93,7 @@ describe('GET /history', () => {
     }
   });
 
-  it('refuses a cursor of another chain', async () => {
+  it('rejects a cursor from another chain', async () => {
     const [one, other] = [await start(), await start()];
     await confirm(one, 'one');
     const { status, json } = await other.get(`/history?after=${(await one.get('/history')).json.cursor}`);

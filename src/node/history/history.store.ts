@@ -5,13 +5,13 @@ import type { Database } from '../storage/database.js';
 import { namingDamage } from '../storage/storage-errors.js';
 import { createTransact, type Transact } from '../storage/transact.js';
 
-/** Files one entry of one stored block under one term. */
+/** Maps one term to one entry of one stored block. */
 export interface IndexRow extends Position {
   readonly term: number;
   readonly blockId: number;
-  /** Bytes from the start of the block's body. */
+  /** The entry's offset in bytes from the start of the block's body. */
   readonly offset: number;
-  /** Part of the entry's id, which verifies the entry without the rest of its block. */
+  /** A prefix of the entry's id, used to verify the entry without reading the rest of its block. */
   readonly idPrefix: number;
 }
 
@@ -29,7 +29,7 @@ export class HistoryStore {
     this.#statements = prepareStatements(database);
   }
 
-  /** The rows of this block and of all its ancestors are on disk. */
+  /** Returns the last block whose rows, and whose ancestors' rows, are all on disk. */
   loadProgress(): StoredBlock | undefined {
     const row = namingDamage(this.#file, () => this.#statements.progress.get());
     return row && { id: row.id, hash: hashFromBytes(row.hash) };

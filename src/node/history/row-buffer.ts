@@ -5,9 +5,11 @@ import type { HistoryStore, IndexRow } from './history.store.js';
 export interface BufferLimits {
   /** A batch is written once it has this many rows. */
   readonly rows: number;
-  /** Or once it covers this many bytes of blocks, which bounds what a node reads again after a crash. */
+  /**
+   * A batch is also written once it covers this many bytes of blocks, which bounds what a node rereads after a crash.
+   */
   readonly blockBytes: number;
-  /** Rows in one transaction. Each may change a page of its own. */
+  /** Rows written in one transaction. Each row may change a different database page. */
   readonly rowsPerStep: number;
 }
 
@@ -17,7 +19,7 @@ const BLOCK_OVERHEAD_BYTES = 4_096;
 
 type RowsByTerm = Map<number, IndexRow[]>;
 
-/** Rows that are being written. They stay readable until all of them are on disk. */
+/** Rows that are being written. They stay readable in memory until all of them are on disk. */
 interface Batch {
   readonly byTerm: RowsByTerm;
   readonly sorted: readonly IndexRow[];
@@ -37,7 +39,7 @@ export class RowBuffer {
     private readonly limits: BufferLimits = DEFAULT_LIMITS,
   ) {}
 
-  /** The caller should add no more rows until writeStep has made room. */
+  /** Whether the caller should stop adding rows until writeStep has freed capacity. */
   get isFull(): boolean {
     return this.#rowCount >= this.limits.rows || this.#blockBytes >= this.limits.blockBytes;
   }
@@ -55,12 +57,18 @@ export class RowBuffer {
     this.#blockBytes += BLOCK_OVERHEAD_BYTES + bytes;
   }
 
-  /** Returns a new list. After a reorganisation it may be unordered and have duplicates. */
+  /**
+   * Returns a copy of the buffered rows of a term. After a reorganisation the rows may be unordered and contain
+   * duplicates.
+   */
   rowsOf(term: number): IndexRow[] {
     return (this.#batch?.byTerm.get(term) ?? []).concat(this.#byTerm.get(term) ?? []);
   }
 
-  /** Writes a bounded number of rows. @param indexed the last block whose rows have all been added. */
+  /**
+   * Writes a bounded number of rows.
+   * @param indexed the last block whose rows have all been added.
+   */
   writeStep(indexed: BlockNode): void {
     const batch = (this.#batch ??= this.#takeBatch(indexed));
     const end = batch.written + this.limits.rowsPerStep;

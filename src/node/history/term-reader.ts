@@ -4,7 +4,7 @@ import type { HistoryStore, IndexRow } from './history.store.js';
 /** Reads the rows of one term from disk and from memory, moving only forwards. */
 export class TermReader {
   readonly #buffered: readonly IndexRow[];
-  /** The first buffered row that is not behind the reader. */
+  /** Index of the first buffered row that the reader has not passed. */
   #bufferedAt = 0;
   #nextStored: Position | 'unread' | 'none' = 'unread';
 
@@ -27,7 +27,7 @@ export class TermReader {
     return earliest([this.#buffered[this.#bufferedAt], this.#nextStored === 'none' ? undefined : this.#nextStored]);
   }
 
-  /** Moves to a position, and returns the row that this block has there. */
+  /** Moves to a position, and returns the row of the given block at that position, if any. */
   rowAt(position: Position, blockId: number): IndexRow | undefined {
     const isThere = (other: Position | undefined): boolean =>
       other !== undefined && comparePositions(other, position) === 0;

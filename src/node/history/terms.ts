@@ -1,5 +1,5 @@
-// A term is what the index files an entry under: 48 bits of the hash of a key or an author. Terms can collide, so a query
-// checks each entry that it finds.
+// A term is the value by which an entry is indexed: 48 bits of the hash of a key or an author. Terms can collide, so a
+// query checks each entry that it finds.
 import { hash } from 'node:crypto';
 import { keysOf } from '../../consensus/history/keys.js';
 import { fingerprintOf } from '../../consensus/ssh-signature.js';
@@ -7,7 +7,7 @@ import type { Entry } from '../../consensus/transaction.js';
 import { BoundedMap } from '../common/bounded-map.js';
 
 const TERM_DIGITS = 12;
-/** Few keys sign many entries, and each fingerprint costs a hash. */
+/** Cache of fingerprints. A few keys sign many entries, and each fingerprint costs a hash. */
 const fingerprints = new BoundedMap<string, string>(1_000);
 
 export function termOfKey(key: string): number {

@@ -5,8 +5,9 @@ import { isEntry } from '../../consensus/transaction.js';
 import { readStatement } from '../../consensus/proofs/witness/statement.js';
 
 /**
- * Have entries come in the blocks of the active chain between these heights, both included? Statements of witnesses do not
- * count: what is done hourly for news would go on for ever. @throws BlockDamagedError
+ * Reports whether the active chain has any entries between these heights, inclusive. Witness statements do not count,
+ * or each hourly statement would trigger the next one indefinitely.
+ * @throws BlockDamagedError
  */
 export async function hasNews(
   chain: Pick<ChainService, 'nodeAt' | 'getBlockBytes'>,

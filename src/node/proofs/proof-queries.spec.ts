@@ -24,7 +24,7 @@ import { StatementStore } from './witness/statement.store.js';
 import { WitnessQueries } from './witness/witness-queries.js';
 
 let node: TestChain | undefined;
-/** Of a caller who waits for the answer. */
+/** The signal of a caller that never disconnects. */
 const staying = new AbortController().signal;
 
 afterEach(() => node?.close());
@@ -47,8 +47,8 @@ async function textOf(queries: ProofQueries, id: string, from?: 'checkpoint'): P
   return JSON.stringify({ ...head, headers: [...headers] });
 }
 
-describe('a proof as JSON', () => {
-  it('begins after the highest checkpoint below the block', async () => {
+describe('a JSON proof', () => {
+  it("starts after the highest pinned block below the entry's block", async () => {
     const own = [entry('at 3'), entry('at 6')];
     const { blocks, nodes } = mineChain(genesisNode(), 9, (index) =>
       index === 2 || index === 5 ? [own[index === 2 ? 0 : 1]!] : [],
@@ -62,7 +62,7 @@ describe('a proof as JSON', () => {
     expect(verifyJsonProof(await textOf(queries, own[0]!.id, 'checkpoint'))).toMatchObject({ anchor: undefined });
   });
 
-  it('has the headers of one chain, although a reorganisation comes while they are read', async () => {
+  it('contains the headers of a single chain, even if a reorganisation occurs while they are read', async () => {
     const own = entry('here');
     const { blocks } = mineChain(genesisNode(), 600, (index) => (index === 1 ? [own] : []));
     node = openChain();
@@ -78,7 +78,7 @@ describe('a proof as JSON', () => {
     expect(verifyJsonProof(text)).toMatchObject({ confirmations: 599, tip: { hash: blocks.at(-1)!.hash } });
   });
 
-  it('is made in several turns for a full block, and is refused if the block is undone meanwhile', async () => {
+  it('takes several event-loop iterations for a full block, and is refused if the block is undone in between', async () => {
     const entries = Array.from({ length: 9_000 }, (_, n) => entry(`entry ${n} ${'x'.repeat(40)}`));
     const full = mineOn(genesisNode(), entries);
     node = openChain();
@@ -100,7 +100,7 @@ describe('a proof as JSON', () => {
 describe('a proof of an entry in a full block', () => {
   const entries = Array.from({ length: 9_000 }, (_, n) => entry(`entry ${n} ${'x'.repeat(40)}`));
 
-  /** @param onTurn called at each pause of the work. */
+  /** @param onTurn called each time the work yields to the event loop. */
   function openFull(onTurn: (turn: number) => void = () => {}): { queries: ProofQueries; turns: () => number } {
     node = openChain();
     acceptBatch(node.chain, [mineOn(genesisNode(), entries)]);
@@ -108,7 +108,7 @@ describe('a proof of an entry in a full block', () => {
     return { queries: queriesOf(node, () => onTurn(++turns)), turns: () => turns };
   }
 
-  it('ends with its caller', async () => {
+  it('stops its work when the caller disconnects', async () => {
     const caller = new AbortController();
     const { queries, turns } = openFull(() => caller.abort(callerLeft()));
     const proof = queries.merkleBlock({ id: entries[0]!.id, caller: caller.signal });
@@ -118,7 +118,7 @@ describe('a proof of an entry in a full block', () => {
     expect(turns()).toBe(seen);
   });
 
-  it('shares its work with all proofs of that block, and goes on for those who stay', async () => {
+  it('shares its work with other proofs of the block, and continues for the remaining callers', async () => {
     const leaving = new AbortController();
     const { queries, turns } = openFull(() => leaving.abort(callerLeft()));
     const left = queries.json({ id: entries[1]!.id, caller: leaving.signal });

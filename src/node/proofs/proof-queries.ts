@@ -22,9 +22,9 @@ import type { Steps } from '../../consensus/proofs/pausable-check.js';
 import type { EntryPlace, ProofQuery } from './proof-schemas.js';
 import type { WitnessQueries } from './witness/witness-queries.js';
 
-/** Headers that are read from disk at once. */
+/** Number of headers read from disk in one batch. */
 const HEADERS_AT_ONCE = 256;
-/** Blocks of which proofs were asked last: their trees stay in memory. */
+/** Number of recently requested blocks whose Merkle trees are cached. */
 const KEPT_TREES = 4;
 
 interface ProofSources {
@@ -44,23 +44,23 @@ interface ProofSources {
   readonly mempool: Pick<MempoolService, 'find'>;
   readonly witnesses: Pick<WitnessQueries, 'upToDate' | 'vouchedFrom'>;
   readonly anchors: Pick<AnchorQueries, 'pathsFrom'>;
-  /** In which the transactions of a full block are hashed. */
+  /** Spreads the hashing of a full block's transactions over several event-loop iterations. */
   readonly turns: Turns;
 }
 
-/** A proof as JSON whose headers are read while the caller iterates. */
+/** A JSON proof whose headers are read while the caller iterates. */
 interface LazyJsonProof {
   readonly head: JsonProofHead;
-  /** As hex digits. */
+  /** The headers, in hex. */
   readonly headers: Iterable<string>;
 }
 
-/** Which proof somebody wants, and until when. */
+/** A request for the proof of one entry. */
 interface ProofRequest {
   readonly id: Hash;
-  /** Of an older proof. */
+  /** The block hash from an earlier proof. If set, the entry must still be in that block. */
   readonly block?: Hash | undefined;
-  /** Aborted when the caller has left: the work for it then ends. */
+  /** Aborted when the caller disconnects, which cancels the work for this request. */
   readonly caller: AbortSignal;
 }
 
@@ -70,14 +70,14 @@ interface OpenedProof {
   readonly pos: number;
 }
 
-/** Makes proofs of entries of the active chain. */
+/** Creates proofs for entries of the active chain. */
 export class ProofQueries {
   readonly #chain: ProofSources['chain'];
   readonly #mempool: ProofSources['mempool'];
   readonly #witnesses: ProofSources['witnesses'];
   readonly #anchors: ProofSources['anchors'];
   readonly #turns: Turns;
-  /** By the hash of the block. */
+  /** Merkle trees by block hash. */
   readonly #trees = new SharedWork((block: Hash, signal) => this.#growTree(block, signal), KEPT_TREES);
 
   constructor({ chain, mempool, witnesses, anchors, turns }: ProofSources) {
@@ -88,17 +88,18 @@ export class ProofQueries {
     this.#turns = turns;
   }
 
-  /** The network's name, which files with proofs bear. */
+  /** The network's name, which is part of proof file names. */
   get network(): string {
     return this.#chain.params.network;
   }
 
   /**
-   * The headers are settled once the head is made: a reorganisation does not mix two chains.
-   * @param from where the headers begin, as the query says.
-   * @param signers keys whose signatures are wanted; by default those that signed first.
-   * @throws HttpProblem 404 `transaction-not-found`; 409 `entry-pending` or `block-undone`, with where the entry is now; 409
-   *   `block-unsigned`; the reason of `caller` once that is aborted.
+   * Creates a JSON proof. The list of headers is fixed when the head is built, so a later reorganisation cannot mix two
+   * chains.
+   * @param from selects where the headers start; see `headers` in the query.
+   * @param signers the keys whose signatures to include. The default is the keys that signed first.
+   * @throws HttpProblem 404 `transaction-not-found`; 409 `entry-pending` or `block-undone`, with the entry's current
+   * location; 409 `block-unsigned`; the reason of `caller` once it is aborted.
    */
   async json(
     request: ProofRequest,
@@ -109,7 +110,7 @@ export class ProofQueries {
     const { entry, tree, pos } = await this.#open(request);
     const { node, transaction } = entry;
     const vouched = from === 'signed' ? this.#vouched(node, signers) : undefined;
-    // What comes after the last signed block says no more.
+    // Headers after the last signed block add no evidence.
     const tip = vouched?.end ?? this.#chain.tip;
     const anchor = this.#anchorOf(node, from);
     const nodes: BlockNode[] = [];
@@ -133,9 +134,10 @@ export class ProofQueries {
   }
 
   /**
-   * @param anchor `bitcoin`: leads on to Bitcoin, by an anchor of this node.
-   * @throws as json; HttpProblem 409 `no-stamped-file` when the salt of the entry is not a SHA-256, 409 `entry-too-long` when
-   *   the entry around it is longer than OpenTimestamps can take; as AnchorQueries.pathsFrom.
+   * Creates an OpenTimestamps proof.
+   * @param anchor `bitcoin` extends the proof to Bitcoin through one of this node's anchors.
+   * @throws the errors of `json` and AnchorQueries.pathsFrom; HttpProblem 409 `no-stamped-file` if the entry's salt is
+   * not a SHA-256; 409 `entry-too-long` if the entry exceeds the size of an OpenTimestamps step.
    */
   async ots(request: ProofRequest, stamped?: ProofQuery['stamped'], anchor?: ProofQuery['anchor']): Promise<Buffer> {
     const { entry, tree, pos } = await this.#open(request);
@@ -149,7 +151,7 @@ export class ProofQueries {
     );
   }
 
-  /** @throws as json */
+  /** Creates a merkleblock. Throws the same errors as `json`. */
   async merkleBlock(request: ProofRequest): Promise<Buffer> {
     const { entry, tree, pos } = await this.#open(request);
     return encodeMerkleBlock(this.#chain.getHeadersOf([entry.node])[0]!, tree, [pos]);
@@ -158,7 +160,7 @@ export class ProofQueries {
   async #open({ id, block, caller }: ProofRequest): Promise<OpenedProof> {
     const { hash } = this.find(id, block).node;
     const tree = await this.#trees.get(hash, caller);
-    // The chain may have changed its mind meanwhile.
+    // Look the entry up again, because a reorganisation may have occurred while the tree was built.
     return { entry: this.find(id, block ?? hash), tree, pos: tree.placeOf(id) };
   }
 
@@ -174,7 +176,10 @@ export class ProofQueries {
     }
   }
 
-  /** The entry in the active chain. @throws HttpProblem that says where else it is. */
+  /**
+   * Returns the entry from the active chain.
+   * @throws HttpProblem, which reports the entry's location if the entry is elsewhere.
+   */
   find(id: Hash, block: Hash | undefined): FoundTransaction {
     const found = this.#chain.findTransaction(id);
     if (found !== undefined && (block === undefined || found.node.hash === block)) return found;
@@ -199,11 +204,11 @@ export class ProofQueries {
     }
     const side = this.#undoneBlock(id);
     if (side === undefined) return undefined;
-    const words = `only side block ${side.height} (${side.hash}) holds it`;
+    const words = `only side block ${side.height} (${side.hash}) contains it`;
     return { place: { status: 'undone', block: null }, words };
   }
 
-  /** A stored block with the entry that is not part of the active chain. */
+  /** Returns a stored block that contains the entry and is not in the active chain. */
   #undoneBlock(id: Hash): BlockNode | undefined {
     return this.#chain.findStoredTransaction(id, (node) => !this.#chain.isActive(node))?.node;
   }
@@ -244,7 +249,10 @@ function otsWayOf(transaction: Transaction, branch: MerkleBranch, stamped: Proof
   throw new HttpProblem(409, 'entry-too-long', `${most}: ask for format=json, or for stamped=entry`);
 }
 
-/** @param block its bytes. */
+/**
+ * Builds a block's Merkle tree in small steps.
+ * @param block the encoded block.
+ */
 function* stepsOfTree(block: Buffer): Steps<MerkleTree> {
   const ids: Hash[] = [];
   for (const { id } of openBlock(block).transactions) {

@@ -13,7 +13,7 @@ export const proofQuerySchema = z
       .enum(PROOF_FORMS, { error: expected('json, ots, merkleblock or tlog') })
       .meta({
         description:
-          '`json`: with headers, complete in itself. `ots`: an OpenTimestamps file. `merkleblock`: as hex digits, as gettxoutproof of Bitcoin Core gives it. `tlog`: final, and signed by the members (c2sp.org/tlog-proof).',
+          '`json`: a self-contained proof with headers. `ots`: an OpenTimestamps file. `merkleblock`: hex, as gettxoutproof of Bitcoin Core returns it. `tlog`: final, and signed by the members (c2sp.org/tlog-proof).',
         default: 'json',
       })
       .optional(),
@@ -21,27 +21,28 @@ export const proofQuerySchema = z
       .enum(['all', 'checkpoint', 'block', 'signed'], { error: expected('all, checkpoint, block or signed') })
       .meta({
         description:
-          'Of `json`: where the headers begin. `all`: after the genesis. `checkpoint`: after the highest checkpoint of this node below the block; without one, after the genesis. `block`: with that of the block itself. `signed`: as `block`, up to the blocks that witnesses have signed, with their signatures (version 2).',
+          "With `format=json`: where the headers start. `all`: after the genesis. `checkpoint`: after the highest block below the entry that this node pins in `blockchain.checkpoints`, or after the genesis if there is none. `block`: at the entry's own block. `signed`: like `block`, up to the blocks that witnesses have signed, with their signatures (version 2).",
         default: 'all',
       })
       .optional(),
     signers: z
       .string({ error: signersError })
-      // In a query string "+" means a space, which no fingerprint has.
+      // An unescaped "+" in a query string arrives as a space, and no fingerprint contains a space.
       .transform((text) => text.replaceAll(' ', '+'))
       .pipe(z.string().regex(/^SHA256:[A-Za-z0-9+/]{43}(,SHA256:[A-Za-z0-9+/]{43}){0,99}$/, { error: signersError }))
       .meta({
         openapi: {
           type: 'string',
           description:
-            'With `headers=signed`: fingerprints of up to 100 keys, separated by commas, whose signatures are wanted; by default those of the keys that signed first.',
+            'With `headers=signed`: comma-separated fingerprints of up to 100 keys whose signatures to include. The default is the keys that signed first.',
         },
       })
       .optional(),
     stamped: z
       .enum(['entry', 'file'], { error: expected('entry or file') })
       .meta({
-        description: 'Of `ots`: what the stamped file is. `file`: the one whose SHA-256 is the salt of the entry.',
+        description:
+          'With `format=ots`: what the proof timestamps. `file`: the file whose SHA-256 is the salt of the entry.',
         default: 'entry',
       })
       .optional(),
@@ -49,7 +50,7 @@ export const proofQuerySchema = z
       .literal('bitcoin', { error: expected('bitcoin') })
       .meta({
         description:
-          'Of `ots`: the file leads on to Bitcoin, by an anchor of this node, for `ots verify`. Without it, the file ends with the block of this network.',
+          'With `format=ots`: extends the proof to Bitcoin through an anchor of this node, for `ots verify`. Otherwise the proof ends at the block of this network.',
       })
       .optional(),
     block: hashText('the hash of the block that the entry was in')
@@ -57,7 +58,8 @@ export const proofQuerySchema = z
         openapi: {
           type: 'string',
           pattern: '^[0-9a-fA-F]{64}$',
-          description: 'The block of an older proof: 409 `block-undone` unless the entry is in this block still.',
+          description:
+            'The block hash from an earlier proof. The response is 409 `block-undone` if the entry is no longer in this block.',
         },
       })
       .optional(),
@@ -95,31 +97,30 @@ const proofNetworkSchema = networkSchema.pick({
   genesis: true,
 });
 
-/** GET /transactions/:id/proof */
+/** The JSON response of GET /transactions/:id/proof. */
 export const jsonProofSchema = z
   .object({
     proof: z.literal('minichain'),
     version: z.literal(JSON_PROOF_VERSIONS).meta({ description: '2 with `headers=signed`, otherwise 1.' }),
     network: proofNetworkSchema,
     id: hashSchema,
-    transaction: z.string().meta({ description: 'The bytes that `id` is the hash of, as hex digits.' }),
+    transaction: z.string().meta({ description: 'The encoded transaction, in hex. `id` is the hash of these bytes.' }),
     block_height: z.int(),
     block_hash: hashSchema,
     merkle: z.array(hashSchema).meta({ description: 'Siblings from the leaf up.' }),
-    pos: z.int().meta({ description: 'Place of the transaction in its block, from 0.' }),
-    anchor: placeSchema.meta({ description: 'The block that the first header follows.' }),
+    pos: z.int().meta({ description: 'The zero-based index of the transaction in its block.' }),
+    anchor: placeSchema.meta({ description: 'The base block, which the first header follows.' }),
     tip: placeSchema.meta({ description: 'The block of the last header.' }),
     witnesses: z.array(z.string()).optional().meta({
-      description:
-        'Of version 2: signed entries as hex digits, each the statement of a witness about the block or a later one.',
+      description: 'Only in version 2: signed entries in hex, each a witness statement about the block or a later one.',
     }),
     headers: z
       .array(z.string())
-      .meta({ description: 'From the one after `anchor` to that of `tip`, 80 bytes each as hex digits.' }),
+      .meta({ description: 'The headers from the block after `anchor` up to `tip`, 80 bytes each, in hex.' }),
   })
   .meta({ id: 'Proof' });
 
-/** What a refusal says of where the entry is now. */
+/** The entry's current location, as reported in a refusal. */
 export interface EntryPlace {
   readonly status: 'confirmed' | 'pending' | 'undone';
   readonly block: z.infer<typeof blockReferenceSchema> | null;

@@ -22,7 +22,7 @@ async function mine(blocks = 1): Promise<void> {
   expect(await rest.post('/mine', { blocks })).toMatchObject({ status: 200 });
 }
 
-/** An entry in block 3 of 6, with others beside it. */
+/** Mines six blocks, and returns the id of one of several entries in block 3. */
 async function confirmed(): Promise<Hash> {
   await mine(2);
   for (let n = 0; n < 4; n++) await post(`other ${n}`);
@@ -41,7 +41,7 @@ async function rawOf(id: Hash, path = `/transactions/${id}/proof?format=ots`): P
   return Buffer.from(await (await fetch(`http://127.0.0.1:${rest.port}${path}`)).arrayBuffer());
 }
 
-/** Makes a longer chain from the genesis on, without any of the entries. */
+/** Replaces the chain with a longer one that forks at the genesis and contains none of the entries. */
 function reorganise(blocks: number): void {
   const { params, genesis } = rest.node.chain;
   const root = { ...genesisNode(params), id: genesis.id };
@@ -49,7 +49,7 @@ function reorganise(blocks: number): void {
 }
 
 describe('GET /transactions/:id/proof', () => {
-  it('gives JSON with all headers, which proves the entry by itself', async () => {
+  it('returns a self-contained JSON proof with all headers', async () => {
     const id = await confirmed();
     const { text, headers: head } = await rest.get(`/transactions/${id}/proof`);
     expect(head.get('content-type')).toBe('application/json; charset=utf-8');
@@ -65,7 +65,7 @@ describe('GET /transactions/:id/proof', () => {
     });
   });
 
-  it('gives JSON that begins with the block itself, or after a checkpoint if there is one', async () => {
+  it("returns a JSON proof that starts at the entry's block, or after a pinned block if there is one", async () => {
     const id = await confirmed();
     const short = verifyJsonProof((await rest.get(`/transactions/${id}/proof?headers=block`)).text);
     expect(short).toMatchObject({ confirmations: 4, anchor: { height: 2, hash: rest.node.chain.nodeAt(2)!.hash } });
@@ -73,14 +73,14 @@ describe('GET /transactions/:id/proof', () => {
     expect(verifyJsonProof(text)).toMatchObject({ confirmations: 4, anchor: undefined });
   });
 
-  it('gives a merkleblock as hex digits', async () => {
+  it('returns a merkleblock in hex', async () => {
     const id = await confirmed();
     const { text, headers: head } = await rest.get(`/transactions/${id}/proof?format=merkleblock`);
     expect(head.get('content-type')).toBe('text/plain; charset=utf-8');
     expect(verifyMerkleBlock(Buffer.from(text, 'hex'), await headers())).toMatchObject({ id, confirmations: 4 });
   });
 
-  it('gives an OpenTimestamps file whose stamped file is the entry', async () => {
+  it('returns an OpenTimestamps file that stamps the entry', async () => {
     const id = await confirmed();
     const bytes = await rawOf(id, `/transactions/${id}?format=raw`);
     const { headers: head } = await rest.get(`/transactions/${id}/proof?format=ots`);
@@ -90,7 +90,7 @@ describe('GET /transactions/:id/proof', () => {
     expect(proven).toMatchObject({ id, entry: { data: 'Hello' }, confirmations: 4 });
   });
 
-  it('gives an OpenTimestamps file whose stamped file has its SHA-256 in the salt', async () => {
+  it('returns an OpenTimestamps file that stamps the file whose SHA-256 is the salt', async () => {
     const digest = sha256(Buffer.from('a file'));
     const id = await post('note.txt', { salt: digest.toString('hex') });
     const other = await post('no file');
@@ -104,7 +104,7 @@ describe('GET /transactions/:id/proof', () => {
     expect([refused.status, refused.json]).toMatchObject([409, { code: 'no-stamped-file' }]);
   });
 
-  it('gives no OpenTimestamps file that nobody could read: of a stamped file, only where the entry fits into a step', async () => {
+  it('refuses an OpenTimestamps file for a stamped file if the entry exceeds the size of a step', async () => {
     const digest = sha256(Buffer.from('a file'));
     const data = { sha256: digest, bytes: undefined };
     for (const [length, status] of [
@@ -127,7 +127,7 @@ describe('GET /transactions/:id/proof', () => {
     }
   });
 
-  it('404 for an unknown id, 409 while the entry is in no block', async () => {
+  it('responds with 404 for an unknown id, and 409 while the entry is in no block', async () => {
     const unknown = await rest.get(`/transactions/${'ab'.repeat(32)}/proof`);
     expect([unknown.status, unknown.json]).toMatchObject([404, { code: 'transaction-not-found' }]);
     const id = await post('waits');
@@ -141,7 +141,7 @@ describe('GET /transactions/:id/proof', () => {
     }
   });
 
-  it('409 with where the entry is now, after a reorganisation has undone its block', async () => {
+  it("responds with 409 and the entry's current location after a reorganisation has undone its block", async () => {
     const id = await confirmed();
     const old = rest.node.chain.nodeAt(3)!.hash;
     expect((await rest.get(`/transactions/${id}/proof?block=${old}`)).status).toBe(200);
@@ -170,14 +170,14 @@ describe('GET /transactions/:id/proof', () => {
     ['format=ots&headers=all', 'headers: only with format=json, not with format=ots'],
     ['block=12', 'expected the hash of the block'],
     ['from=1', 'unknown query parameter'],
-  ])('400 for ?%s', async (query, detail) => {
+  ])('responds with 400 for ?%s', async (query, detail) => {
     const { status, text } = await rest.get(`/transactions/${'ab'.repeat(32)}/proof?${query}`);
     expect([status, text]).toEqual([400, expect.stringContaining(detail)]);
   });
 });
 
 describe('the salt', () => {
-  it('stands on every data entry that REST shows, so that anybody can compute its id', async () => {
+  it('appears on every data entry in REST responses, so that anyone can compute the id', async () => {
     const salt = 'ab'.repeat(20);
     const id = await post('salted', { salt });
     const seen = [await rest.get('/mempool'), await rest.get(`/transactions/${id}`)];

@@ -50,7 +50,7 @@ export class EntriesController {
   @Writes({ query: waitQuerySchema, acceptsNdjson: true })
   @ApiOperation({
     summary: 'Post an entry, or a list of entries',
-    description: `The answer comes once all entries are on disk. They are mined later, by any node of the network. An entry that is posted again, with the same data, timestamp and salt, or with the same data and signature, is the same entry with the same id. ${WAIT_REFUSALS}`,
+    description: `The node responds once all entries are on disk. They are mined later, by any node of the network. An entry that is posted again, with the same data, timestamp and salt, or with the same data and signature, is the same entry with the same id. ${WAIT_REFUSALS}`,
   })
   @ApiAcceptedResponse({
     description: 'In the mempool, or in the chain already. With `wait`: stored, but the wait ended before its goal',
@@ -84,7 +84,10 @@ export class EntriesController {
 
   @Get('transactions/:id')
   @Reads({ query: transactionQuerySchema })
-  @ApiOperation({ summary: 'One transaction: its content, and whether a block holds it', description: WAIT_REFUSALS })
+  @ApiOperation({
+    summary: 'One transaction: its content, and whether a block contains it',
+    description: WAIT_REFUSALS,
+  })
   @ApiOkResponse({ description: 'The transaction', standardSchema: transactionStatusSchema })
   @ApiOkResponse(
     rawContent('The bytes that its id is the hash of; the SSH signature of a signed entry; or its tlog-proof'),

@@ -6,7 +6,10 @@ import type { Clock } from '../common/clock.js';
 import { SteppedJob } from '../common/stepped-job.js';
 import type { Goal } from './wait-schemas.js';
 
-/** Waits that one event-loop iteration ends or looks up again. Their responses must not delay the next votes. */
+/**
+ * Maximum number of waits that one event-loop iteration ends or looks up again, so that their responses do not delay
+ * the next votes.
+ */
 const STEP_WAITS = 64;
 const RETRY_MS = 1_000;
 
@@ -14,9 +17,9 @@ export interface EntryWatchOptions {
   readonly chain: Pick<ChainService, 'isActive' | 'transactionsOf'>;
   readonly clock: Clock;
   readonly fault: (error: Error) => void;
-  /** The block of the active chain that contains the entry. */
+  /** Returns the block of the active chain that contains the entry. */
   readonly blockOf: (id: Hash) => BlockNode | undefined;
-  /** Has this block of the active chain reached the goal? If so, its ancestors have too. */
+  /** Reports whether this block of the active chain has reached the goal. If it has, so have its ancestors. */
   readonly hasReached: (block: BlockNode, goal: Goal) => boolean;
 }
 
@@ -37,7 +40,7 @@ export class EntryWatch {
   readonly #all = new Set<Wait>();
   readonly #byEntry = new Map<Hash, Set<Wait>>();
   readonly #byBlock = new Map<BlockNode, Set<Wait>>();
-  /** Blocks that a reorganisation has connected. They must be read from disk, so each gets a step of its own. */
+  /** Blocks that a reorganisation has connected. They must be read from disk, so each gets its own step. */
   readonly #unread: BlockNode[] = [];
   readonly #job: SteppedJob;
   #isDue = false;
@@ -49,8 +52,8 @@ export class EntryWatch {
   }
 
   /**
-   * Resolves when the entry has reached the goal, the time is up, the caller has left, or `endAll` is called.
-   * @returns the entry's block as last seen. The caller must check it: the chain may have changed since.
+   * Resolves when the entry reaches the goal, the timeout expires, the caller disconnects, or `endAll` is called.
+   * @returns the entry's block as last seen. The caller must check the block, because the chain may have changed since.
    */
   until(id: Hash, goal: Goal, timeoutMs: number, caller: AbortSignal): Promise<BlockNode | undefined> {
     const { blockOf, clock, hasReached } = this.#options;
@@ -83,7 +86,7 @@ export class EntryWatch {
     this.wake();
   }
 
-  /** Blocks may have reached their goals. */
+  /** Schedules a step, because blocks may have reached their goals. */
   wake(): void {
     if (this.#byBlock.size + this.#unread.length === 0) return;
     this.#isDue = true;
@@ -118,7 +121,7 @@ export class EntryWatch {
         else this.#move(wait, blockOf(wait.id));
       }
     }
-    // A wait that has moved may have joined a block that this step had passed already.
+    // A moved wait may now belong to a block that this step has already visited.
     this.#isDue = budget < STEP_WAITS ? this.#byBlock.size + this.#unread.length > 0 : this.#unread.length > 0;
   }
 

@@ -5,9 +5,12 @@ import type { Clock } from '../common/clock.js';
 import type { EntryWatch } from './entry-watch.js';
 
 const BUCKETS_SECONDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 120, 300, 600];
-/** Bounds the memory while nothing becomes final. Further commits are not measured. */
+/**
+ * Maximum number of mempool commits measured concurrently, which bounds memory while nothing becomes final. Further
+ * commits are not measured.
+ */
 export const MAX_MEASURED_COMMITS = 4_096;
-/** Entries that are still not final after this time are counted with it. */
+/** Entries that are still not final after this time are recorded with this duration. */
 export const MAX_MEASURED_MS = 3_600_000;
 
 export interface TimeToFinalOptions {
@@ -18,7 +21,7 @@ export interface TimeToFinalOptions {
 }
 
 /**
- * Measures how long posted entries take to become final. Blocks take entries in order, so only the last entry of each
+ * Measures how long posted entries take to become final. Entries are mined in order, so only the last entry of each
  * mempool commit is followed, and its time counts for all entries of that commit.
  */
 export class TimeToFinal {
@@ -36,7 +39,7 @@ export class TimeToFinal {
     });
   }
 
-  /** @param entries what one commit has just stored. */
+  /** @param entries the entries that one mempool commit has just stored. */
   async measure(entries: readonly { readonly id: Hash }[]): Promise<void> {
     const id = entries.at(-1)?.id;
     if (id !== undefined && this.#commits < MAX_MEASURED_COMMITS) return this.#follow(id, entries.length);
@@ -47,7 +50,7 @@ export class TimeToFinal {
     const startMs = clock.monotonicMs();
     this.#commits += 1;
     try {
-      // A timer may fire slightly early.
+      // Add a second, because a timer may fire slightly early.
       const block = await watch.until(id, 'final', MAX_MEASURED_MS + 1_000, new AbortController().signal);
       const elapsedMs = clock.monotonicMs() - startMs;
       // A shutdown or a contradiction also ends the wait.

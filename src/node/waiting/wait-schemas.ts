@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { expected, integerText } from '../common/http-input.js';
 
-/** Below the 30 s after which the strictest common proxies close a quiet connection. */
+/** The default stays below the 30 s after which the strictest common proxies close an idle connection. */
 export const DEFAULT_WAIT_MS = 25_000;
-/** Below the 60 s of nginx and most load balancers. */
+/** The maximum stays below the 60 s idle timeout of nginx and most load balancers. */
 const MAX_WAIT_MS = 55_000;
 
 /** What a request waits for: a number of confirmations, a final block, or the members' signatures. */
@@ -22,7 +22,7 @@ export const timeoutText = integerText(
   { description: 'Longest wait. After it the response is 202 with the present state.', default: DEFAULT_WAIT_MS },
 );
 
-/** Query of POST /blocks, and part of the query of GET /transactions/:id */
+/** The query of POST /blocks, and part of the query of GET /transactions/:id. */
 export const waitQuerySchema = z
   .object({
     wait: z

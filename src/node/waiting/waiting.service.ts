@@ -26,17 +26,17 @@ const SIGNING_MS = 1_000;
 export interface WaitRequest {
   readonly goal: Goal;
   readonly timeoutMs: number;
-  /** Aborted when the caller has left. */
+  /** Aborted when the caller disconnects. */
   readonly caller: AbortSignal;
 }
 
 export interface WaitOutcome {
   readonly ids: readonly Hash[];
-  /** False after a timeout, and when the node shuts down. */
+  /** Whether the goal was reached. False after a timeout, or if the node is shutting down. */
   readonly isReached: boolean;
-  /** Of the entry that is furthest from the goal. */
+  /** The progress of the entry that is furthest from the goal. */
   readonly progress: Progress;
-  /** One for each id, if the goal was `proof` and is reached. */
+  /** One proof per id, if the goal was `proof` and was reached. */
   readonly proofs: readonly string[] | undefined;
 }
 
@@ -92,9 +92,11 @@ export class WaitingService implements OnModuleDestroy {
   }
 
   /**
-   * Waits until all entries have reached the goal, or the time is up.
-   * @param entries posts or finds the entries. It is not called for a request that cannot wait, so that such a post stores nothing.
-   * @throws HttpProblem 409 `no-members`, `log-split`; 503 `too-many-waiting`; the reason of `caller`; what `entries` throws.
+   * Waits until all entries have reached the goal, or the timeout expires.
+   * @param entries posts or finds the entries. It is not called if the request cannot wait, so a refused post stores
+   * nothing.
+   * @throws HttpProblem 409 `no-members`, `log-split`; 503 `too-many-waiting`; the reason of `caller`; any error of
+   * `entries`.
    */
   async wait(request: WaitRequest, entries: () => Promise<readonly Hash[]> | readonly Hash[]): Promise<WaitOutcome> {
     const { goal, timeoutMs, caller } = request;
@@ -157,7 +159,10 @@ export class WaitingService implements OnModuleDestroy {
     throw tryAgainLater(503, 'too-many-waiting', reason, RETRY_AFTER_SECONDS);
   }
 
-  /** Waits for one entry after another. Blocks take a list in order, so after its last entry the others are only looked up. */
+  /**
+   * Waits for the entries one at a time, starting with the last. A list is mined in order, so the earlier entries then
+   * need only a lookup.
+   */
   async #blocksOf(ids: readonly Hash[], request: WaitRequest, endMs: number): Promise<(BlockNode | undefined)[]> {
     const { goal, caller } = request;
     const blocks: (BlockNode | undefined)[] = [];
@@ -178,7 +183,7 @@ export class WaitingService implements OnModuleDestroy {
   }
 
   #blockOf(id: Hash): BlockNode | undefined {
-    // Entries of the mempool are in no block, except while it catches up with a reorganisation.
+    // An entry in the mempool is in no block, except while the mempool is being reconciled after a reorganisation.
     if (!this.mempool.isSettling && this.mempool.has(id)) return undefined;
     return this.chain.findTransaction(id)?.node;
   }
@@ -201,7 +206,7 @@ export class WaitingService implements OnModuleDestroy {
     return { status: 'confirmed', block: { index: height, hash }, confirmations, final: chain.isFinal(block) };
   }
 
-  /** A proof reads its whole block, so each gets an event-loop iteration of its own. */
+  /** Builds the proofs. Each proof reads its whole block, so each gets its own event-loop iteration. */
   async #proofsOf(ids: readonly Hash[], caller: AbortSignal): Promise<string[]> {
     const proofs: string[] = [];
     for (const id of ids) {

@@ -15,7 +15,7 @@ import { MembersService } from '../members/members.service.js';
 
 const AUTO_MINE = { MINICHAIN_BLOCKCHAIN_AUTO_MINE: 'true' };
 
-/** The node of the first member; the others never vote. Without names, a node of a network without members. */
+/** Starts the node of the first member; the other members never vote. Without names, the network has no members. */
 async function startNode(names: readonly string[] = [], env: Record<string, string> = {}): Promise<RestApp> {
   const directory = temporaryDirectory();
   const members = names[0] && {
@@ -45,7 +45,10 @@ async function untilWaiting(rest: RestApp, requests: number, entries = 1): Promi
   );
 }
 
-/** A `fetch` that notes each request. With `isOld` it renames `wait`, which the node then refuses as earlier releases do. */
+/**
+ * Returns a `fetch` that records each request. With `isOld` it renames `wait`, so that the node rejects the parameter
+ * as earlier releases do.
+ */
 function recording(requests: string[], isOld = false): Fetch {
   return (url, init) => {
     const { pathname, searchParams } = new URL(url);
@@ -54,7 +57,7 @@ function recording(requests: string[], isOld = false): Fetch {
   };
 }
 
-it('a post and a read are answered when the entry is final', async () => {
+it('responds to a waiting post and read once the entry is final', async () => {
   const rest = await startNode(['alice']);
   const post = rest.post('/blocks?wait=final', { data: 'Hello' });
   await untilWaiting(rest, 1);
@@ -166,7 +169,7 @@ it('a read does not wait for an unknown entry, or in another format', async () =
   expect([(await rest.get(path)).status, (await rest.get(`${path}&format=raw`)).status]).toEqual([404, 400]);
 });
 
-it('waits are bounded, and a caller who leaves frees its place', async () => {
+it('limits the number of waits, and frees a slot when a caller disconnects', async () => {
   const rest = await startNode([], { MINICHAIN_HTTP_MAX_WAITING_REQUESTS: '1' });
   const leave = new AbortController();
   const post = rest.fetch('/blocks?wait=1', { method: 'POST', body: '{"data":"Hello"}', signal: leave.signal });
@@ -180,7 +183,7 @@ it('waits are bounded, and a caller who leaves frees its place', async () => {
   expect(rest.node.mempool.size).toBe(1);
 });
 
-it('a node that shuts down answers its waiting callers', async () => {
+it('responds to waiting callers on shutdown', async () => {
   const rest = await startRestApp();
   const post = rest.post('/blocks?wait=1', { data: 'Hello' });
   await untilWaiting(rest, 1);
@@ -189,7 +192,7 @@ it('a node that shuts down answers its waiting callers', async () => {
   expect(await post).toMatchObject({ status: 202, json: { id, status: 'pending' } });
 });
 
-it('500 writers and 50 readers wait at once, and other reads are served meanwhile', { timeout: 60_000 }, async () => {
+it('serves other reads while 500 writers and 50 readers wait concurrently', { timeout: 60_000 }, async () => {
   const rest = await startNode(['alice']);
   const client = new MinichainClient(urlOf(rest), { timeoutMs: Infinity });
   const query = { wait: 'final', timeoutMs: 55_000 } as const;
@@ -247,7 +250,7 @@ it('the client polls a node that cannot wait, and tries to wait only once', asyn
   expect(requests.filter((request) => request.endsWith('final'))).toHaveLength(1);
 });
 
-it('waitFor, tlogProof and the outbox let the node wait', async () => {
+it('waitFor, tlogProof and the outbox use held requests', async () => {
   const rest = await startNode(['alice']);
   const requests: string[] = [];
   const client = new MinichainClient(urlOf(rest), { fetch: recording(requests) });

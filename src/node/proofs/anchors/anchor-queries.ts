@@ -8,18 +8,20 @@ import type { Anchor, AnchorStore } from './anchors.store.js';
 import type { BlockHashTree } from './block-hash-tree.js';
 
 const SHOWN = 100;
-/** After deep reorganisations some may not hold for a block. */
+/**
+ * Maximum number of anchors to try for one block. After a deep reorganisation, some anchors no longer cover the block.
+ */
 const MOST_TRIED = 1_000;
 
 interface AnchorSources {
   readonly chain: Pick<ChainService, 'node' | 'isActive' | 'getHeadersOf'>;
   readonly store: AnchorStore;
   readonly tree: BlockHashTree;
-  /** Addresses, as they are configured. */
+  /** The configured calendar URLs. */
   readonly calendars: readonly string[];
 }
 
-/** What the anchors of this node say. */
+/** Answers queries about this node's anchors. */
 export class AnchorQueries {
   readonly #sources: AnchorSources;
 
@@ -41,8 +43,9 @@ export class AnchorQueries {
   }
 
   /**
-   * The ways from the Merkle root of a block of the active chain to Bitcoin, or to calendars that have promised it.
-   * @throws HttpProblem 409 `block-unanchored`; the reason of `caller` once that is aborted.
+   * Returns the paths from the Merkle root of an active block to Bitcoin, or to calendars whose attestations are still
+   * pending.
+   * @throws HttpProblem 409 `block-unanchored`, or the reason of `caller` once it is aborted.
    */
   async pathsFrom(node: BlockNode, caller: AbortSignal): Promise<KnownPath[]> {
     const { chain, store, tree, calendars } = this.#sources;
@@ -57,12 +60,12 @@ export class AnchorQueries {
     }
     const wayOut =
       calendars.length === 0
-        ? 'this node makes none: set anchor.calendars'
-        : '`minichain anchor` makes one now, the node by itself once an hour';
-    throw new HttpProblem(409, 'block-unanchored', `no anchor reaches block ${node.height} yet; ${wayOut}`);
+        ? 'this node creates no anchors: set anchor.calendars'
+        : '`minichain anchor` creates one now, and the node creates one every hour';
+    throw new HttpProblem(409, 'block-unanchored', `no anchor covers block ${node.height} yet; ${wayOut}`);
   }
 
-  /** The last block of its branch that the active chain has too. */
+  /** Returns the last block of the tip's branch that is also in the active chain. */
   #forkOf(tip: BlockNode): BlockNode {
     let at = tip;
     while (!this.#sources.chain.isActive(at)) at = at.parent!;

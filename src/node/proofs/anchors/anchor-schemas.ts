@@ -1,32 +1,38 @@
 import { z } from 'zod';
 import { hashSchema } from '../../chain/views/chain-schemas.js';
 
-/** POST /anchors */
+/** The response of POST /anchors. */
 export const anchorSchema = z
   .object({
-    height: z.int().meta({ description: 'Of the last block; the anchor holds for all blocks up to it.' }),
+    height: z.int().meta({ description: 'The height of the last block. The anchor covers all blocks up to it.' }),
     hash: hashSchema,
     isActive: z.boolean().meta({
       description:
-        'Whether that block is on the active chain. After a reorganisation the anchor still holds for the blocks that stayed.',
+        'Whether that block is on the active chain. After a reorganisation the anchor still covers the blocks that remain.',
     }),
-    submittedMs: z.int().meta({ description: 'When the calendars got it, in milliseconds since the epoch.' }),
+    submittedMs: z
+      .int()
+      .meta({ description: 'When the anchor was submitted to the calendars, in milliseconds since the epoch.' }),
     bitcoin: z.object({
       blocks: z
         .array(z.int())
-        .meta({ description: "Heights of Bitcoin's blocks, according to the calendars; none while all wait." }),
-      calendars: z.array(z.string()).meta({ description: 'Calendars that have not put it into Bitcoin yet.' }),
+        .meta({
+          description: 'The heights of the Bitcoin blocks, according to the calendars; empty while all are pending.',
+        }),
+      calendars: z
+        .array(z.string())
+        .meta({ description: 'Calendars that have not committed the anchor to Bitcoin yet.' }),
     }),
   })
   .meta({ id: 'Anchor' });
 
-/** GET /anchors */
+/** The response of GET /anchors. */
 export const anchorsSchema = z
   .object({
     calendars: z
       .array(z.string())
-      .meta({ description: 'Those of `anchor.calendars`. Without any, this node makes no anchors.' }),
-    anchors: z.array(anchorSchema).meta({ description: 'Up to 100, the newest first.' }),
+      .meta({ description: 'The calendars in `anchor.calendars`. Without any, this node creates no anchors.' }),
+    anchors: z.array(anchorSchema).meta({ description: 'Up to 100 anchors, newest first.' }),
   })
   .meta({ id: 'Anchors' });
 

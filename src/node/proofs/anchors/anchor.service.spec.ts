@@ -11,7 +11,7 @@ import type { Calendar } from './calendar.js';
 const HOUR_MS = 3_600_000;
 const IN_BITCOIN = { kind: 'bitcoin', height: 900_000 } as const;
 
-it('follows up old anchors, too, while another calendar never completes any', async () => {
+it('completes old anchors even while another calendar never completes any', async () => {
   const clock = new VirtualClock();
   const node = openChain({ clock });
   const { chain, database, faults } = node;

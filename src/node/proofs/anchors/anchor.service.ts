@@ -14,12 +14,15 @@ import type { BlockHashTree } from './block-hash-tree.js';
 import { CalendarError, type Calendar } from './calendar.js';
 
 const PERIOD_MS = 3_600_000;
-/** A node that starts first fetches what it has missed. */
+/** Delay before the first run, which lets a starting node fetch the blocks that it missed. */
 const FIRST_MS = 60_000;
-/** So many promises are followed up in one go, and for so long. The next time goes on with older ones. */
+/**
+ * Limits on the number of pending anchors and on the time for one follow-up pass. The next pass continues with older
+ * anchors.
+ */
 const MOST_OPEN = 48;
 const FOLLOWING_MS = 20_000;
-/** One calendar is enough. The others are asked for this long. */
+/** One completed calendar is enough for an anchor. The other calendars are polled until the anchor is this old. */
 const PATIENCE_MS = 7 * 86_400_000;
 
 interface AnchorParts {
@@ -33,13 +36,15 @@ interface AnchorParts {
   readonly faults: Pick<Faults, 'report'>;
 }
 
-/** Gives the hash of all blocks to the calendars of `anchor.calendars`, and asks them later where in Bitcoin it is. */
+/**
+ * Submits a hash over all blocks to the calendars in `anchor.calendars`, and later fetches their Bitcoin attestations.
+ */
 export class AnchorService implements OnApplicationBootstrap, BeforeApplicationShutdown {
   readonly #parts: AnchorParts;
   readonly #end = new AbortController();
-  /** Those whose last answer was none. */
+  /** Calendars whose last request failed. */
   readonly #failing = new Set<Calendar>();
-  /** The anchor that was followed up last, by its time since the epoch. */
+  /** Submission time of the anchor that was followed up last, in milliseconds since the epoch. */
   #followedToMs = Infinity;
   #timer: Timer | undefined;
   #submitting: Promise<Anchor> | undefined;
@@ -59,29 +64,29 @@ export class AnchorService implements OnApplicationBootstrap, BeforeApplicationS
   }
 
   /**
-   * Anchors all blocks up to the tip, unless that is done, and asks what has become of earlier anchors.
+   * Anchors all blocks up to the tip, unless they are already anchored, and follows up pending anchors.
    * @throws HttpProblem 409 `no-calendars`, 502 `calendars-failed`.
    */
   async anchor(): Promise<Anchor> {
-    // One that is under way may have begun with an older tip.
+    // A submission in progress may have started with an older tip.
     await this.#submitting?.catch(() => undefined);
     const { hash } = await (this.#submitting ??= this.#submit().finally(() => (this.#submitting = undefined)));
     await this.followUp();
     return this.#parts.store.get(hash)!;
   }
 
-  /** Asks the calendars what has become of their promises. */
+  /** Asks the calendars whether their pending attestations have reached Bitcoin. */
   followUp(): Promise<void> {
     return (this.#following ??= this.#followAll().finally(() => (this.#following = undefined)));
   }
 
-  /** What is done once an hour. */
+  /** Runs the hourly job: creates an anchor if one is due, and follows up pending anchors. */
   async wake(): Promise<void> {
     try {
       if (await this.#isDue()) await this.anchor();
       else await this.followUp();
     } catch (error) {
-      // Calendars that fail are logged already.
+      // Calendar failures have already been logged.
       if (!this.#end.signal.aborted && !(error instanceof HttpProblem)) this.#parts.faults.report(error as Error);
     }
   }
@@ -94,7 +99,7 @@ export class AnchorService implements OnApplicationBootstrap, BeforeApplicationS
   async #isDue(): Promise<boolean> {
     const { store, chain, clock, turns } = this.#parts;
     const [last] = store.newest(1);
-    // Whoever sets the clock back must not wait for it.
+    // The absolute value keeps a clock that was set back from delaying the next anchor.
     if (last !== undefined && Math.abs(clock.nowMs() - last.submittedMs) < PERIOD_MS - FIRST_MS) return false;
     let anchored = last && chain.node(last.hash);
     while (anchored !== undefined && !chain.isActive(anchored)) anchored = anchored.parent;
@@ -107,7 +112,7 @@ export class AnchorService implements OnApplicationBootstrap, BeforeApplicationS
       throw new HttpProblem(
         409,
         'no-calendars',
-        'this node makes no anchors: set anchor.calendars, and start it again',
+        'this node creates no anchors: set anchor.calendars and restart the node',
       );
     }
     const { tip } = chain;
@@ -124,7 +129,7 @@ export class AnchorService implements OnApplicationBootstrap, BeforeApplicationS
       throw new HttpProblem(
         502,
         'calendars-failed',
-        `no calendar took the hash: ${reasons.join('; ')}; try again later`,
+        `no calendar accepted the hash: ${reasons.join('; ')}; try again later`,
       );
     }
     const { height, hash } = tip;
@@ -153,11 +158,14 @@ export class AnchorService implements OnApplicationBootstrap, BeforeApplicationS
     if (anchors.length < MOST_OPEN) this.#followedToMs = Infinity;
   }
 
-  /** @param silent calendars that are not asked again this time. @returns undefined where there is nothing new. */
+  /**
+   * Tries to complete a pending path. Returns undefined if nothing has changed.
+   * @param silent calendars that have failed in this pass and are skipped.
+   */
   async #follow(root: Buffer, path: KnownPath, silent: Set<Calendar>): Promise<KnownPath[] | undefined> {
     const { attestation } = path;
     if (attestation.kind !== 'pending') return undefined;
-    // The address is a stranger's: only those that are configured are asked.
+    // The attestation's URI is untrusted, so only configured calendars are contacted.
     const calendar = this.#parts.calendars.find((each) => each.isAt(attestation.uri));
     if (calendar === undefined || silent.has(calendar)) return undefined;
     const found = await this.#ask(calendar, () => calendar.complete(root, path, this.#end.signal));
@@ -166,18 +174,18 @@ export class AnchorService implements OnApplicationBootstrap, BeforeApplicationS
     return undefined;
   }
 
-  /** Logs the first failure of a row, and its end. */
+  /** Sends a request to a calendar. Logs only the first of consecutive failures, and the recovery. */
   async #ask<T>(calendar: Calendar, request: () => Promise<T>): Promise<T | CalendarError> {
     const { log } = this.#parts;
     try {
       const answer = await request();
-      if (this.#failing.delete(calendar)) log.info(`Calendar ${calendar.origin} answers again`);
+      if (this.#failing.delete(calendar)) log.info(`Calendar ${calendar.origin} is responding again`);
       return answer;
     } catch (error) {
       if (!(error instanceof CalendarError)) throw error;
       if (!this.#end.signal.aborted && !this.#failing.has(calendar)) {
         this.#failing.add(calendar);
-        log.warn(`Calendar ${calendar.origin} ${error.message}; it is asked again once an hour`);
+        log.warn(`Calendar ${calendar.origin} ${error.message}; the node retries once an hour`);
       }
       return error;
     }

@@ -16,7 +16,7 @@ export class AnchorsController {
   @Get()
   @Reads()
   @ApiOperation({
-    summary: 'Hashes of all blocks that this node has given to OpenTimestamps calendars, for Bitcoin',
+    summary: 'Hashes over all blocks that this node has submitted to OpenTimestamps calendars, for Bitcoin',
     description: 'Docs: docs/proofs.md.',
   })
   @ApiOkResponse({ description: 'The anchors', standardSchema: anchorsSchema })
@@ -30,7 +30,7 @@ export class AnchorsController {
   @ApiOperation({
     summary: 'Anchor all blocks up to the tip now',
     description:
-      'Does at once what the node does by itself once an hour, and asks what has become of earlier anchors. 409 `no-calendars` where none are configured, 502 `calendars-failed` when none took the hash.',
+      'Creates an anchor immediately, as the node does once an hour, and follows up pending anchors. 409 `no-calendars` if none are configured, 502 `calendars-failed` if none accepted the hash.',
   })
   @ApiOkResponse({ description: 'The anchor of the tip', standardSchema: anchorSchema })
   async postAnchor(): Promise<AnchorView> {

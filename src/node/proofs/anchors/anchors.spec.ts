@@ -42,7 +42,7 @@ async function bytesOf(path: string): Promise<Buffer> {
   return Buffer.from(await answer.arrayBuffer());
 }
 
-/** What the anchored file of an entry shows, against the headers of the node. */
+/** Fetches an entry's anchored .ots file and verifies it against the node's headers. */
 async function provenOf(id: string): Promise<Proven> {
   const bytes = await bytesOf(`/transactions/${id}?format=raw`);
   const { headers } = (await rest.get('/headers?from=0')).json as { headers: string[] };
@@ -52,13 +52,13 @@ async function provenOf(id: string): Promise<Proven> {
 }
 
 describe('anchors', () => {
-  it('lead from an entry to the calendars, and some hours later to Bitcoin', async () => {
+  it('link an entry to the calendars, and later to Bitcoin', async () => {
     await start();
     const id = await confirmed('Hello');
     await rest.post('/mine', { blocks: 3 });
     expect((await rest.get(`/transactions/${id}/proof?format=ots&anchor=bitcoin`)).json).toMatchObject({
       code: 'block-unanchored',
-      detail: expect.stringContaining('no anchor reaches block 1 yet; `minichain anchor` makes one now'),
+      detail: expect.stringContaining('no anchor covers block 1 yet; `minichain anchor` creates one now'),
     });
     const { status, json } = await rest.post('/anchors');
     const calendars = expect.arrayContaining([...time.calendars]);
@@ -96,7 +96,7 @@ describe('anchors', () => {
     expect(await provenOf(id)).toMatchObject({ id, bitcoin: { blocks: [] } });
   });
 
-  it('hold after a reorganisation for the blocks that stayed, and for no others', async () => {
+  it('stay valid after a reorganisation only for the blocks that remain', async () => {
     await start();
     const stays = await confirmed('stays');
     const fork = rest.node.chain.tip;
@@ -112,7 +112,7 @@ describe('anchors', () => {
     expect(await provenOf(goes)).toMatchObject({ block: { height: 5 } });
   });
 
-  it('come once an hour, if entries came', async () => {
+  it('are created once an hour if there are new entries', async () => {
     const clock = new SettableClock(systemClock);
     await start({}, { clock });
     const service = rest.node.app.get(AnchorService);
@@ -133,7 +133,7 @@ describe('anchors', () => {
     expect(await heights()).toEqual([3, 2]);
   });
 
-  it('need one calendar that answers; the other is logged once, and asked again', async () => {
+  it('need only one working calendar; a failing one is logged once and retried', async () => {
     const [good, bad] = time.calendars as [string, string];
     time.failing.add(bad);
     await start();

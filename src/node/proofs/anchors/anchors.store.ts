@@ -5,11 +5,11 @@ import type { BlockPlace } from '../../../consensus/proofs/work/header-tree.js';
 import { decodeOts, encodeOtsPaths, type KnownPath } from '../../../consensus/proofs/bitcoin/ots-file.js';
 import { bitcoinTimeOf } from '../../../consensus/proofs/bitcoin/ots-proof.js';
 
-/** The hash of all blocks up to this one, given to calendars. */
+/** A hash over all blocks up to this one, which was submitted to calendars. */
 export interface Anchor extends BlockPlace {
-  /** Since the epoch. */
+  /** Submission time, in milliseconds since the epoch. */
   readonly submittedMs: number;
-  /** What the calendars got: the root over the hashes of the blocks. */
+  /** The submitted hash: the Merkle root over the block hashes. */
   readonly root: Buffer;
   readonly paths: readonly KnownPath[];
 }
@@ -32,7 +32,7 @@ export class AnchorStore {
     this.#statements = prepareStatements(database);
   }
 
-  /** Adds an anchor, or replaces that of the same block. */
+  /** Adds an anchor, or updates the existing anchor of the same block. */
   save({ hash, height, submittedMs, root, paths }: Anchor): void {
     const { blocks, calendars } = bitcoinTimeOf(paths);
     const proof = encodeOtsPaths(root, paths);
@@ -52,14 +52,18 @@ export class AnchorStore {
   }
 
   /**
-   * Those for which a calendar still owes an answer, the newest first.
-   * @param sinceMs older ones only if no calendar has answered. @param beforeMs only older ones than this.
+   * Returns the anchors that still have a pending attestation, newest first.
+   * @param sinceMs anchors older than this are returned only if no calendar has completed them.
+   * @param beforeMs only anchors older than this are returned.
    */
   open(sinceMs: number, beforeMs: number, limit: number): Anchor[] {
     return this.#statements.open.all(sinceMs, beforeMs, limit).map(anchorOf);
   }
 
-  /** Blocks at this height or above with an anchor: the lowest first, but before all others those that are in Bitcoin. */
+  /**
+   * Returns the hashes of anchored blocks at or above this height. Anchors that are in Bitcoin come first, and each
+   * group is sorted by ascending height.
+   */
   from(height: number, limit: number): Hash[] {
     return this.#statements.from.all(height, limit).map((hash) => hashFromBytes(hash));
   }

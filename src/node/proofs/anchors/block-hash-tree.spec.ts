@@ -8,7 +8,7 @@ import { createParams } from '../../../consensus/params.js';
 import { resultOf } from '../../../consensus/proofs/bitcoin/ots-file.js';
 import { BlockHashTree, KEPT_BLOCKS, leafOf, rootOfRow, stepsInRow } from './block-hash-tree.js';
 
-/** MTH of RFC 6962, section 2.1, word by word. */
+/** A literal implementation of MTH from RFC 6962, section 2.1. */
 function rootByRfc(data: readonly Uint8Array[]): Buffer {
   if (data.length === 1) return sha256(Buffer.concat([Buffer.from([0]), data[0]!]));
   const split = 2 ** Math.ceil(Math.log2(data.length) - 1);
@@ -16,8 +16,8 @@ function rootByRfc(data: readonly Uint8Array[]): Buffer {
 }
 
 describe('the Merkle tree of RFC 6962', () => {
-  // Of google/certificate-transparency.
-  it('has the published roots', () => {
+  // The test vectors are from google/certificate-transparency.
+  it('produces the published roots', () => {
     const data = ['', '00', '10', '2021', '3031', '40414243', '5051525354555657', '606162636465666768696a6b6c6d6e6f'];
     const leaves = data.map((hex) => leafOf(Buffer.from(hex, 'hex')));
     expect([1, 2, 3, 7, 8].map((size) => rootOfRow(leaves.slice(0, size)).toString('hex'))).toEqual([
@@ -29,7 +29,7 @@ describe('the Merkle tree of RFC 6962', () => {
     ]);
   });
 
-  it('has the root of the RFC, and a way to it from each leaf', () => {
+  it("matches the RFC's root, and has a path to it from each leaf", () => {
     fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 40 }), { minLength: 1, maxLength: 70 }), (data) => {
         const leaves = data.map(leafOf);
@@ -41,7 +41,7 @@ describe('the Merkle tree of RFC 6962', () => {
   });
 });
 
-/** A chain without work: `length` blocks on `parent`. */
+/** Builds `length` blocks on `parent`, without proof of work. */
 function grow(parent: BlockNode, length: number, nonce: number): BlockNode[] {
   const nodes: BlockNode[] = [];
   for (let at = parent; nodes.length < length; nodes.push(at)) {
@@ -75,13 +75,13 @@ describe('the tree of all blocks', () => {
     }
   }
 
-  it('leads from each block to the root, at whatever length', async () => {
+  it('has a path from each block to the root, for any chain length', async () => {
     for (const length of [1, 2, KEPT_BLOCKS - 1, KEPT_BLOCKS, KEPT_BLOCKS + 1, 2 * KEPT_BLOCKS, old.length]) {
       await check(old.slice(0, length), [0, length >> 1, length - 1]);
     }
   });
 
-  it('is right for the new chain and for the old one after a reorganisation', async () => {
+  it('is correct for both the new and the old chain after a reorganisation', async () => {
     const fork = KEPT_BLOCKS + 500;
     await check(old, [fork]);
     active = [...old.slice(0, fork + 1), ...grow(old[fork]!, 900, 2)];

@@ -5,7 +5,7 @@ import { hashToBytes, type Hash } from '../../../consensus/codec.js';
 import { sha256 } from '../../../consensus/hash.js';
 import type { OtsStep } from '../../../consensus/proofs/bitcoin/ots-file.js';
 
-/** Blocks whose common root is kept. Any power of two does. */
+/** Number of blocks in a subtree whose root is cached. Any power of two works. */
 export const KEPT_BLOCKS = 1_024;
 
 const LEAF = Buffer.from([0]);
@@ -15,9 +15,9 @@ const HASH: OtsStep = { op: 'sha256' };
 type Chain = Pick<ChainService, 'nodeAt' | 'isActive'>;
 
 /**
- * The Merkle tree of RFC 6962 (section 2.1) over the hashes of all blocks from the genesis on, each as its 32 bytes in
- * internal order. A kept root has the name of its last block, which stands for all blocks before it. So no reorganisation makes
- * a kept root wrong.
+ * The Merkle tree of RFC 6962 (section 2.1) over the hashes of all blocks from the genesis on, each as 32 bytes in
+ * internal order. A subtree's root is cached under the hash of its last block, which commits to all earlier blocks. A
+ * reorganisation therefore never invalidates a cached root.
  */
 export class BlockHashTree {
   readonly #kept = new Map<Hash, Buffer>();
@@ -27,13 +27,19 @@ export class BlockHashTree {
     private readonly turns: Turns,
   ) {}
 
-  /** The root over all blocks up to this stored one. @throws the reason of `caller` once that is aborted. */
+  /**
+   * Returns the root over all blocks up to `tip`, which may be any stored block.
+   * @throws the reason of `caller` once it is aborted.
+   */
   async root(tip: BlockNode, caller?: AbortSignal): Promise<Buffer> {
     await this.#prepare(tip, caller);
     return rootOfRow(this.#keptRow(new Line(this.chain, tip)));
   }
 
-  /** The steps from the hash of the block at this height to the root over all blocks up to `tip`. @throws as root. */
+  /**
+   * Returns the steps from the hash of the block at this height to the root over all blocks up to `tip`.
+   * @throws the reason of `caller` once it is aborted.
+   */
   async steps(height: number, tip: BlockNode, caller?: AbortSignal): Promise<OtsStep[]> {
     await this.#prepare(tip, caller);
     const line = new Line(this.chain, tip);
@@ -46,11 +52,13 @@ export class BlockHashTree {
     ];
   }
 
-  /** Finds the missing roots in turns of the event loop: the first time that is the whole chain. */
+  /**
+   * Computes the missing subtree roots, yielding to the event loop in between. The first call hashes the whole chain.
+   */
   async #prepare(tip: BlockNode, caller?: AbortSignal): Promise<void> {
     const slice = new Slice();
     for (let place = 0; (place + 1) * KEPT_BLOCKS <= tip.height + 1; place++) {
-      // Each time anew, since the chain may have changed meanwhile.
+      // Rebuild the branch each time, because the chain may have changed during the pause.
       this.#rootAt(new Line(this.chain, tip), place);
       if (!slice.isOver) continue;
       await this.turns.next(caller);
@@ -62,7 +70,10 @@ export class BlockHashTree {
     return Array.from({ length: Math.ceil((line.height + 1) / KEPT_BLOCKS) }, (_, place) => this.#rootAt(line, place));
   }
 
-  /** Of the blocks from `place` * KEPT_BLOCKS on; fewer than that many at the end of the line. */
+  /**
+   * Returns the root of the subtree that starts at height `index * KEPT_BLOCKS`. The last subtree of a branch may have
+   * fewer blocks.
+   */
   #rootAt(line: Line, place: number): Buffer {
     const last = (place + 1) * KEPT_BLOCKS - 1;
     if (last > line.height) return rootOfRow(leavesOf(line, place));
@@ -73,7 +84,7 @@ export class BlockHashTree {
   }
 }
 
-/** The blocks from the genesis to a stored one, also where a reorganisation has undone the last of them. */
+/** The blocks from the genesis to a stored tip, even if a reorganisation has undone the last of them. */
 class Line {
   readonly height: number;
   readonly #undone = new Map<number, Hash>();
@@ -101,14 +112,17 @@ export function leafOf(data: Uint8Array): Buffer {
   return sha256(Buffer.concat([LEAF, data]));
 }
 
-/** @param row of one height of a tree: leaves, or the roots of subtrees of one size, of which the last may be smaller. */
+/**
+ * Returns the root above one level of a tree.
+ * @param row leaves, or the roots of equally sized subtrees, of which the last may be smaller.
+ */
 export function rootOfRow(row: readonly Buffer[]): Buffer {
   let above = row;
   while (above.length > 1) above = rowAbove(above);
   return above[0]!;
 }
 
-/** From the node at this place of the row to the root. */
+/** Returns the steps from the node at this index of the row to the root. */
 export function stepsInRow(row: readonly Buffer[], place: number): OtsStep[] {
   const steps: OtsStep[] = [];
   let at = place;
@@ -123,7 +137,7 @@ export function stepsInRow(row: readonly Buffer[], place: number): OtsStep[] {
   return steps;
 }
 
-/** Two neighbours make one node. The last of an odd number goes up as it is. */
+/** Returns the next level up. Each pair is hashed into one node, and an unpaired last node is carried up unchanged. */
 function rowAbove(row: readonly Buffer[]): Buffer[] {
   return Array.from({ length: Math.ceil(row.length / 2) }, (_, at) => {
     const [left, right] = [row[2 * at]!, row[2 * at + 1]];

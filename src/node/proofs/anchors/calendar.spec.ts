@@ -27,7 +27,7 @@ function pendingAt(uri: string): Buffer {
 }
 
 describe('a calendar', () => {
-  it('gets the 32 bytes, and gives a promise', async () => {
+  it('receives the 32-byte hash and returns a pending attestation', async () => {
     let received: Buffer | undefined;
     const own = await calendar((request, response) => {
       request.on('data', (part: Buffer) => (received = part));
@@ -41,29 +41,37 @@ describe('a calendar', () => {
   });
 
   it.each<[string, string, RequestListener]>([
-    ['answers 10 MB', 'answers with more than 10,000 bytes', (_, response) => response.end(Buffer.alloc(10_000_000))],
-    ['answers nonsense', 'answers what is not an OpenTimestamps proof', (_, response) => response.end('<html>')],
-    ['answers nothing', 'answers what is not an OpenTimestamps proof', (_, response) => response.end()],
-    ['refuses', 'answers HTTP 500', (_, response) => response.writeHead(500).end('no')],
-    ['hangs up', 'cannot be reached', (request) => request.destroy()],
-    ['stays silent', 'did not answer within 0.2 s', () => undefined],
+    ['returns 10 MB', 'returns more than 10,000 bytes', (_, response) => response.end(Buffer.alloc(10_000_000))],
     [
-      'begins to answer, and goes on for ever',
-      'did not answer within 0.2 s',
+      'returns garbage',
+      'returns a response that is not an OpenTimestamps proof',
+      (_, response) => response.end('<html>'),
+    ],
+    [
+      'returns an empty body',
+      'returns a response that is not an OpenTimestamps proof',
+      (_, response) => response.end(),
+    ],
+    ['refuses', 'returns HTTP 500', (_, response) => response.writeHead(500).end('no')],
+    ['closes the connection', 'cannot be reached', (request) => request.destroy()],
+    ['never responds', 'did not respond within 0.2 s', () => undefined],
+    [
+      'never finishes its response',
+      'did not respond within 0.2 s',
       (_, response) => void response.writeHead(200).write('x'),
     ],
     [
-      'promises in the name of another',
-      'answers for https://example.org: name that one in anchor.calendars instead',
+      'attests for another calendar',
+      'attests for https://example.org: put that address in anchor.calendars instead',
       (_, response) => response.end(pendingAt('https://example.org')),
     ],
     [
-      'promises nothing',
-      'promises nothing',
+      'returns no pending attestation',
+      'returns no pending attestation',
       (_, response) =>
         response.end(encodeTimestamp([{ steps: [STEP], attestation: { kind: 'bitcoin', height: 900_000 } }])),
     ],
-  ])('that %s is refused', async (_, reason, answer) => {
+  ])('that %s is rejected', async (_, reason, answer) => {
     const own = await calendar(answer, 200);
     await expect(own.submit(ROOT, signal)).rejects.toMatchObject({
       name: 'CalendarError',
@@ -81,7 +89,7 @@ describe('a calendar', () => {
     expect(asked).toEqual(['/digest']);
   });
 
-  it('that completes a promise must name a block of Bitcoin, in few steps', async () => {
+  it('that completes an attestation must name a Bitcoin block within the step limit', async () => {
     let answer: Buffer = Buffer.alloc(0);
     const own = await calendar((_, response) => response.writeHead(answer.length === 0 ? 404 : 200).end(answer));
     const promise: KnownPath = { steps: [STEP], attestation: { kind: 'pending', uri: own.origin } };
@@ -92,6 +100,6 @@ describe('a calendar', () => {
     answer = encodeTimestamp([{ steps: Array.from({ length: 100 }, () => STEP), attestation }]);
     await expect(own.complete(ROOT, promise, signal)).rejects.toThrow('too many steps');
     answer = pendingAt(own.origin);
-    await expect(own.complete(ROOT, promise, signal)).rejects.toThrow('names no block of Bitcoin');
+    await expect(own.complete(ROOT, promise, signal)).rejects.toThrow('names no Bitcoin block');
   });
 });

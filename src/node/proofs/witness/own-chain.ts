@@ -7,7 +7,7 @@ import { hasNews } from '../has-news.js';
 import type { WitnessedChain } from '../../../consensus/proofs/witness/witness.js';
 import type { WitnessQueries } from './witness-queries.js';
 
-/** What the witness of a node sees: the chain of this node. */
+/** Gives the node's built-in witness access to the node's own chain. */
 export class OwnChain implements WitnessedChain {
   constructor(
     private readonly chain: ChainService,

@@ -6,14 +6,17 @@ import { fingerprintOf } from '../../../consensus/ssh-signature.js';
 import { readStatement, STATEMENT_BEGINNING } from '../../../consensus/proofs/witness/statement.js';
 import type { FoundStatement, StatementStore } from './statement.store.js';
 
-/** Few blocks hold a statement; only those are decoded. */
+/** Few blocks contain a statement, so only blocks that contain this prefix are decoded. */
 const BEGINNING = Buffer.from(STATEMENT_BEGINNING);
-/** After so many blocks without a statement it is noted how far the chain was read. */
+/** Progress is saved at this block interval, even if no statement was found. */
 const BLOCKS_PER_NOTE = 1_000;
 
 type Chain = Pick<ChainService, 'nodeAt' | 'node' | 'isActive' | 'getBlockBytes' | 'genesis'>;
 
-/** Finds the statements in the active chain. It reads each block once, when somebody asks for the first time after it came. */
+/**
+ * Indexes the witness statements in the active chain. Each block is read once, on the first query after the block
+ * arrived.
+ */
 export class StatementIndex {
   #at: BlockNode | undefined;
   #run: Promise<void> | undefined;
@@ -25,14 +28,17 @@ export class StatementIndex {
     private readonly turns: Turns,
   ) {}
 
-  /** Reads the blocks that have come since. Who asks meanwhile waits for the same run. @throws BlockDamagedError */
+  /**
+   * Indexes the blocks that have arrived since the last call. Concurrent callers share one run.
+   * @throws BlockDamagedError
+   */
   upToDate(): Promise<void> {
     return (this.#run ??= this.#read().finally(() => {
       this.#run = undefined;
     }));
   }
 
-  /** Ends a run that is under way. */
+  /** Stops any run in progress, and waits for it to end. */
   async close(): Promise<void> {
     this.#isClosed = true;
     await this.#run?.catch(() => undefined);
@@ -62,7 +68,7 @@ export class StatementIndex {
     return known ?? this.chain.genesis;
   }
 
-  /** A reorganisation has undone this block. */
+  /** Rewinds the index from an undone block to the fork point, and returns the fork point. */
   #backToFork(node: BlockNode): BlockNode {
     let at = node;
     while (!this.chain.isActive(at)) at = at.parent!;

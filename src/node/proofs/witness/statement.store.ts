@@ -4,16 +4,16 @@ import type { MetaKey } from '../../storage/tables.js';
 import { createTransact, type Transact } from '../../storage/transact.js';
 import type { BlockPlace } from '../../../consensus/proofs/work/header-tree.js';
 
-/** A block that a key has signed, and the entry by which it did so. */
+/** A block that a key has signed, and the entry that contains the statement. */
 export interface SignedBlock extends BlockPlace {
   readonly entry: Hash;
 }
 
-/** As it was found in a block of the active chain. */
+/** A statement that was found in a block of the active chain. */
 export interface FoundStatement extends SignedBlock {
-  /** Fingerprint of the key. */
+  /** The fingerprint of the signing key. */
   readonly author: string;
-  /** Is the signed block an ancestor of the one with the entry? */
+  /** Whether the signed block is an ancestor of the block that contains the statement. Stored in the column `fits`. */
   readonly fits: boolean;
 }
 
@@ -24,11 +24,11 @@ interface Row {
   readonly entry: Buffer;
 }
 
-/** Row of `meta`: the block up to which all statements are in the table. */
+/** Key in the `meta` table for the block up to which all statements are indexed. */
 const READ_TO: MetaKey = 'statements_read_to';
 const COLUMNS = 'author, height, hash, entry';
 
-/** Statements of witnesses in the active chain. */
+/** Stores the witness statements of the active chain. */
 export class StatementStore {
   readonly #transact: Transact;
   readonly #statements: ReturnType<typeof prepareStatements>;
@@ -44,7 +44,7 @@ export class StatementStore {
     return hash === undefined ? undefined : hashFromBytes(hash);
   }
 
-  /** Adds what was found up to this block. */
+  /** Adds the statements of a block, and records that the chain was read up to that block. */
   add(found: readonly FoundStatement[], { height: standsAt, hash: readTo }: BlockPlace): void {
     this.#transact(() => {
       for (const { author, fits, height, hash, entry } of found) {
@@ -54,7 +54,7 @@ export class StatementStore {
     }, 'soon');
   }
 
-  /** Forgets what stood in blocks above this one. */
+  /** Deletes the statements that were found in blocks above this one. */
   forgetAbove({ height, hash }: BlockPlace): void {
     this.#transact(() => {
       this.#statements.forget.run(height);
@@ -62,7 +62,7 @@ export class StatementStore {
     }, 'soon');
   }
 
-  /** Keys with statements, in the order of their fingerprints. */
+  /** Returns the fingerprints of keys that have statements, in sorted order, starting at `first`. */
   authorsFrom(first: string, limit: number): string[] {
     const authors: string[] = [];
     let author = this.#statements.authorFrom.get(first);
@@ -72,24 +72,24 @@ export class StatementStore {
     return authors;
   }
 
-  /** The highest blocks that a key has signed, of the active chain (`fits`) or not. */
+  /** Returns the highest blocks that a key has signed, either on the active chain or off it. */
   highestOf(author: string, fits: boolean, limit: number): SignedBlock[] {
     return this.#statements.highest.all(author, Number(fits), limit).map(signedBlock);
   }
 
-  /** Another block of the same height that the key has signed too. */
+  /** Returns a different block of the same height that the key has also signed. */
   otherOf(author: string, { height, hash }: BlockPlace): SignedBlock | undefined {
     const row = this.#statements.other.get(author, height, hashToBytes(hash));
     return row && signedBlock(row);
   }
 
-  /** The lowest block of the active chain from this height up that the key has signed. */
+  /** Returns the lowest block of the active chain at or above this height that the key has signed. */
   firstOf(author: string, height: number): SignedBlock | undefined {
     const row = this.#statements.first.get(author, height);
     return row && signedBlock(row);
   }
 
-  /** Signed blocks of the active chain from this height up, by ascending height. */
+  /** Returns the signed blocks of the active chain at or above this height, in ascending order. */
   signedFrom(height: number, limit: number): (SignedBlock & Pick<Row, 'author'>)[] {
     return this.#statements.signedFrom.all(height, limit).map((row) => ({ ...signedBlock(row), author: row.author }));
   }
@@ -105,7 +105,7 @@ function prepareStatements(database: Database) {
     setReadTo: database.prepare<[Buffer]>(`
       INSERT INTO meta (key, value) VALUES ('${READ_TO}', ?) ON CONFLICT (key) DO UPDATE SET value = excluded.value
     `),
-    // Ed25519 has many signatures for one text. The first that stood in the chain counts.
+    // Ed25519 allows many signatures of one text. The first that appears in the chain counts.
     add: database.prepare<[string, number, number, Buffer, Buffer, number]>(
       'INSERT OR IGNORE INTO statements (author, fits, height, hash, entry, stands_at) VALUES (?, ?, ?, ?, ?, ?)',
     ),

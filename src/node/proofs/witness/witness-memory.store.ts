@@ -4,7 +4,10 @@ import { createTransact } from '../../storage/transact.js';
 import type { BlockPlace } from '../../../consensus/proofs/work/header-tree.js';
 import type { WitnessMemory } from '../../../consensus/proofs/witness/witness.js';
 
-/** Keeps the last block that the witness of this node has signed. @param author fingerprint of its key. */
+/**
+ * Stores the last block that this node's witness has signed.
+ * @param author the fingerprint of the witness key.
+ */
 export function witnessMemory(database: Database, author: string): WitnessMemory {
   const transact = createTransact(database);
   const select = database.prepare<[string], string>('SELECT value FROM meta WHERE key = ?').pluck();

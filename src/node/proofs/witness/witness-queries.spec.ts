@@ -36,8 +36,8 @@ const authorOf = (name: string): string => fingerprintOf(testKey(name).publicKey
 const vote = (name: string, { height, hash }: BlockPlace): SignedTransaction =>
   signedEntry(statementOf({ height, hash }), easyParams.genesis.hash, testKey(name));
 
-describe('the statements in a chain', () => {
-  it('are found by reading each block once, also after a restart and a reorganisation', async () => {
+describe('witness statements in a chain', () => {
+  it('are found by reading each block once, even across a restart and a reorganisation', async () => {
     const directory = temporaryDirectory();
     const first = open(directory);
     const { blocks, nodes } = mineChain(genesisNode(), 10);
@@ -59,7 +59,7 @@ describe('the statements in a chain', () => {
     expect(second.queries.page()).toEqual({ witnesses: [], next: null });
   });
 
-  it('come in pages, and strangers do not keep members out of a proof that names them', async () => {
+  it('are listed in pages, and third-party keys cannot crowd requested signers out of a proof', async () => {
     const { queries } = open();
     const { blocks, nodes } = mineChain(genesisNode(), 3);
     const strangers = Array.from({ length: 120 }, (_, n) => `stranger ${n}`);

@@ -6,23 +6,25 @@ import type { Witnesses } from './witness-schemas.js';
 
 const KEYS_IN_PAGE = 100;
 const SHOWN_MISSING = 10;
-/** Of a proof whose reader named no keys: anybody can make keys, and sign with them. */
+/**
+ * Limits for a proof whose request names no keys. They are needed because anyone can create keys and sign with them.
+ */
 const MOST_KEYS = 100;
 const MOST_STATEMENTS = 1_000;
-/** Headers that such a proof has at the most after the first signed block: 1.6 MB. */
+/** Maximum number of headers after the first signed block if the request names no keys, which is 1.6 MB. */
 const MOST_HEADERS = 10_000;
 
 type Witness = Witnesses['witnesses'][number];
 
-/** Signatures for a proof. */
+/** The witness signatures to include in a proof. */
 interface Vouched {
-  /** Signed entries, as hex digits. */
+  /** The signed entries, in hex. */
   readonly witnesses: readonly string[];
-  /** The highest block that they speak of. */
+  /** The highest block that any of the statements refers to. */
   readonly end: BlockNode;
 }
 
-/** Who has signed which blocks. */
+/** Answers queries about which keys have signed which blocks. */
 export class WitnessQueries {
   constructor(
     private readonly chain: Pick<ChainService, 'nodeAt' | 'findTransaction'>,
@@ -30,12 +32,15 @@ export class WitnessQueries {
     private readonly store: StatementStore,
   ) {}
 
-  /** To be awaited before the others are asked. @throws BlockDamagedError */
+  /**
+   * Brings the index up to date. Await this before calling the other methods.
+   * @throws BlockDamagedError
+   */
   upToDate(): Promise<void> {
     return this.index.upToDate();
   }
 
-  /** All keys in the order of their fingerprints, from this one on. */
+  /** Returns one page of keys, sorted by fingerprint and starting at `from`. */
   page(from = ''): Witnesses {
     const authors = this.store.authorsFrom(from, KEYS_IN_PAGE + 1);
     const witnesses = authors.slice(0, KEYS_IN_PAGE).map((author) => this.witness(author));
@@ -52,9 +57,9 @@ export class WitnessQueries {
   }
 
   /**
-   * One signature of each key, of this block or the next one that it has signed.
-   * @param authors keys; without them, those that signed first.
-   * @returns undefined where nobody has signed.
+   * Returns one signature per key, for this block or the next block that the key has signed.
+   * @param authors the fingerprints of the keys. The default is the keys that signed first.
+   * @returns undefined if none of the keys has signed.
    */
   vouchedFrom({ height }: BlockNode, authors?: readonly string[]): Vouched | undefined {
     const signed = authors?.flatMap((author) => this.store.firstOf(author, height) ?? []) ?? this.#firstFrom(height);
@@ -62,7 +67,7 @@ export class WitnessQueries {
     const witnesses = signed.flatMap(({ height: at, hash, entry }) => {
       const node = this.chain.nodeAt(at);
       const bytes = this.chain.findTransaction(entry)?.transaction.bytes;
-      // The chain may have changed since it was read.
+      // The chain may have changed since it was indexed.
       if (node?.hash !== hash || bytes === undefined) return [];
       if (end === undefined || node.height > end.height) end = node;
       return bytes.toString('hex');

@@ -4,10 +4,10 @@ import { hashSchema } from '../../chain/views/chain-schemas.js';
 const signedBlockSchema = z.object({
   height: z.int(),
   hash: hashSchema,
-  entry: hashSchema.meta({ description: 'Id of the signed entry that says so.' }),
+  entry: hashSchema.meta({ description: 'Id of the signed entry that contains the statement.' }),
 });
 
-/** GET /witnesses */
+/** The response of GET /witnesses. */
 export const witnessesSchema = z
   .object({
     witnesses: z.array(
@@ -21,7 +21,7 @@ export const witnessesSchema = z
             signedBlockSchema.extend({
               other: signedBlockSchema.nullable().meta({
                 description:
-                  'Another block of the same height that this key has signed too, which no honest witness does.',
+                  'A different block of the same height that this key has also signed. An honest witness never signs both.',
               }),
             }),
           )
@@ -31,7 +31,7 @@ export const witnessesSchema = z
           }),
       }),
     ),
-    next: z.string().nullable().meta({ description: 'Where to go on, as `from`; null at the end.' }),
+    next: z.string().nullable().meta({ description: 'Pass it as `from` for the next page; null at the end.' }),
   })
   .meta({ id: 'Witnesses' });
 

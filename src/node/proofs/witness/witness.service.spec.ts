@@ -26,7 +26,7 @@ let node: TestChain;
 
 afterEach(() => node.close());
 
-/** A witness without a network. */
+/** Creates a witness on a chain without peers. */
 function open() {
   const clock = new VirtualClock();
   node = openChain({ clock });
@@ -46,7 +46,7 @@ function open() {
   return { clock, chain, mempool, key, memory, own, told, witness };
 }
 
-it('signs soon after the start, then once an hour if entries came, and tells of an undone block at once', async () => {
+it('signs soon after the start, then hourly if there are new entries, and reports an undone block immediately', async () => {
   const { clock, chain, mempool, told, witness } = open();
   const { blocks } = mineChain(genesisNode(), 20, (at) => [`entry ${at}`]);
   const signed = (height: number): object => ({ state: 'signed', block: { height, hash: blocks[height - 1]!.hash } });
@@ -72,7 +72,7 @@ it('signs soon after the start, then once an hour if entries came, and tells of 
   await witness.beforeApplicationShutdown();
 });
 
-it('a crash between the note and the signature costs a signature, never a second one for a height', async () => {
+it('never signs a second block at one height after a crash between recording a block and submitting its signature', async () => {
   const { clock, chain, mempool, key, memory, own } = open();
   const { blocks, nodes } = mineChain(genesisNode(), 8, (at) => [`entry ${at}`]);
   acceptBatch(chain, blocks);
@@ -81,7 +81,7 @@ it('a crash between the note and the signature costs a signature, never a second
   await expect(sign()).rejects.toThrow('crash');
   expect(await sign()).toEqual({ kind: 'nothing-new' });
   expect(mempool.size).toBe(0);
-  // Another block 3: the first may have been signed after all.
+  // Replace block 3. The witness must assume that its signature of the first block 3 was published.
   acceptBatch(chain, mineChain(nodes[1]!, 12, (at) => [`other ${at}`]).blocks);
   expect(await sign()).toEqual({ kind: 'alarm', block: { height: 3, hash: blocks[2]!.hash } });
   expect(mempool.list(0, 100).filter(({ data }) => readStatement(data) !== undefined)).toEqual([]);

@@ -17,7 +17,10 @@ import {
 import type { StatementIndex } from './statement-index.js';
 
 const PERIOD_MS = 3_600_000;
-/** A node that starts first fetches what it has missed. One that may be cut off, or lacks blocks, looks again after as long. */
+/**
+ * Delay before the first signature, which lets a starting node fetch the blocks that it missed. Also the retry delay
+ * while the node may be cut off or lacks blocks.
+ */
 const FIRST_MS = 60_000;
 
 interface WitnessParts {
@@ -27,11 +30,11 @@ interface WitnessParts {
   readonly faults: Pick<Faults, 'report'>;
   readonly feed: Pick<EventFeed, 'tell'>;
   readonly index: StatementIndex;
-  /** undefined in a node that signs nothing. */
+  /** Undefined if the node has no witness key. */
   readonly signer: { readonly key: OwnKey; readonly memory: WitnessMemory; readonly chain: WitnessedChain } | undefined;
 }
 
-/** Signs settled blocks for the member whose key `witness.key` names, and raises an alarm when one of them is undone. */
+/** Signs settled blocks with the key in `witness.key`, and raises an alarm if a signed block is undone. */
 export class WitnessService implements OnApplicationBootstrap, BeforeApplicationShutdown {
   readonly #parts: WitnessParts;
   #alarm: BlockPlace | undefined;
@@ -45,12 +48,12 @@ export class WitnessService implements OnApplicationBootstrap, BeforeApplication
     this.#parts = parts;
   }
 
-  /** Is a block that was signed no longer in the chain? */
+  /** Whether a signed block is no longer in the active chain. */
   get isAlarmed(): boolean {
     return this.#alarm !== undefined;
   }
 
-  /** The alarm in words. */
+  /** A description of the alarm, or undefined if there is none. */
   get problem(): string | undefined {
     return this.#alarm && `witness: ${alarmInWords(this.#alarm)}`;
   }
@@ -68,12 +71,15 @@ export class WitnessService implements OnApplicationBootstrap, BeforeApplication
     await this.#parts.index.close();
   }
 
-  /** A cut-off minority, or a node that still lacks blocks, has settled blocks too. It would sign what is undone later. */
+  /**
+   * Allows or suspends signing. A node in a partitioned minority, or one that still lacks blocks, also has settled
+   * blocks, but these may be undone later.
+   */
   setInMajority(isInMajority: boolean): void {
     this.#isInMajority = isInMajority;
   }
 
-  /** Signs what is settled now, as it does by itself once an hour. */
+  /** Signs the newest settled block now. The service calls this once an hour. */
   async sign(): Promise<void> {
     const { signer, log, feed, faults } = this.#parts;
     if (!this.#isInMajority) {
@@ -107,7 +113,7 @@ export class WitnessService implements OnApplicationBootstrap, BeforeApplication
     );
   }
 
-  /** Tells of an undone block at once, not an hour later. */
+  /** Raises the alarm as soon as a signed block is undone, instead of at the next hourly run. */
   #onTip({ disconnected }: TipChange): void {
     if (disconnected.length === 0) return;
     const last = this.#parts.signer!.memory.load();

@@ -16,9 +16,9 @@ export class WitnessesController {
   @Get('witnesses')
   @Reads({ query: querySchema })
   @ApiOperation({
-    summary: 'Keys that have signed blocks, and what does not fit this chain',
+    summary: 'Keys that have signed blocks, and their statements that conflict with this chain',
     description:
-      'Up to 100 keys, in the order of their fingerprints; `from` goes on, `author` asks for one key. Anybody can sign blocks: which keys are those of members, their list says. Docs: docs/proofs.md.',
+      'Up to 100 keys, sorted by fingerprint. `from` continues the list, and `author` selects one key. Anyone can sign blocks, so compare the keys with your own list of signers. Docs: docs/proofs.md.',
   })
   @ApiOkResponse({ description: 'The keys', standardSchema: witnessesSchema })
   async getWitnesses(
