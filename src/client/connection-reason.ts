@@ -1,7 +1,7 @@
 const UNTRUSTED = 'its certificate is from an authority that this machine does not know';
 const NO_TLS = 'no HTTPS there';
 
-const WORDS: Readonly<Record<string, string>> = {
+const REASONS: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'connection refused',
   ECONNRESET: 'connection lost',
   EPIPE: 'connection lost',
@@ -32,7 +32,7 @@ export function connectionReason(error: unknown): string {
   if (errors !== undefined && errors.length > 0) return connectionReason(errors[0]);
   if (typeof code === 'string') {
     if (/wrong version number|packet length too long/.test(message)) return NO_TLS;
-    return WORDS[code] ?? (code.startsWith('HPE_') ? 'no HTTP there: is it the port for other nodes?' : code);
+    return REASONS[code] ?? (code.startsWith('HPE_') ? 'no HTTP there: is it the port for other nodes?' : code);
   }
   return isError(cause) ? connectionReason(cause) : message;
 }

@@ -41,8 +41,8 @@ describe('events', () => {
     const { id } = await client.submit('seen');
     await client.mine();
     const events = await take(client.events({ lastEventId: eventId }), 5);
-    const told = events.map(({ event }) => event.type);
-    expect(told).toEqual(expect.arrayContaining(['entry', 'tip', 'block']));
+    const reported = events.map(({ event }) => event.type);
+    expect(reported).toEqual(expect.arrayContaining(['entry', 'tip', 'block']));
     const first = events.find(({ event }) => event.type === 'entry')!.event;
     expect(first).toMatchObject({ state: 'pending', ids: [id], from: null });
   });
@@ -106,14 +106,14 @@ describe('events', () => {
       if (at < 2) response.writeHead([503, 404][at]!).end('{}');
       else response.writeHead(200).end(`retry: 1\nid: boot-${at}\ndata: {"type":"lab"}\n\n`);
     });
-    const told: string[] = [];
+    const reported: string[] = [];
     const events = client.events({
       isPatient: true,
-      onOpen: () => told.push('open'),
-      onBreak: ({ code }) => told.push(code),
+      onOpen: () => reported.push('open'),
+      onBreak: ({ code }) => reported.push(code),
     });
     expect((await take(events, 2)).map(({ id }) => id)).toEqual(['boot-2', 'boot-3']);
-    expect(told).toEqual(['http-503', 'http-404', 'open', 'unreachable', 'open']);
+    expect(reported).toEqual(['http-503', 'http-404', 'open', 'unreachable', 'open']);
   });
 
   it('throw a MinichainError if the stream contains something other than events', async () => {

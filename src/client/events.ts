@@ -53,11 +53,11 @@ export async function* readEvents(
   if (signal?.aborted) return;
   for (;;) {
     const stop = new AbortController();
-    const joint = signal === undefined ? stop.signal : AbortSignal.any([signal, stop.signal]);
+    const combined = signal === undefined ? stop.signal : AbortSignal.any([signal, stop.signal]);
     const query = lastId === undefined ? '' : `?lastEventId=${encodeURIComponent(lastId)}`;
     let broken: MinichainError;
     try {
-      const body = await http.stream(`/events${query}`, joint);
+      const body = await http.stream(`/events${query}`, combined);
       wasOpen = true;
       onOpen?.();
       for await (const message of readMessages(body, silenceMs)) {

@@ -92,11 +92,11 @@ describe('follow', () => {
       },
     });
   const firstOf = async (client: MinichainClient, options: FollowOptions): Promise<string[]> => {
-    const told: string[] = [];
-    for await (const item of client.follow({ ...options, onRetry: ({ code }) => told.push(code) })) {
+    const reported: string[] = [];
+    for await (const item of client.follow({ ...options, onRetry: ({ code }) => reported.push(code) })) {
       if (item.type === 'entry') break;
     }
-    return told;
+    return reported;
   };
 
   it('retries while the node is down or starting and a proxy serves its own page', async () => {

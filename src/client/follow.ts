@@ -36,7 +36,7 @@ export interface FollowOptions {
   /** Called before a failed request is repeated. */
   readonly onRetry?: ((error: MinichainError) => void) | undefined;
   /** Called once per reason when an entry is waiting for its `confirmations` and no new block arrives. */
-  readonly onNoBlocks?: ((told: NoBlocks) => void) | undefined;
+  readonly onNoBlocks?: ((stall: NoBlocks) => void) | undefined;
 }
 
 /** An entry of the chain. */
@@ -95,16 +95,16 @@ export async function* followEntries(
       let isLinked = page.blocks.length > 0 || page.tip.endsWith(last.hash);
       for (const block of page.blocks) {
         if (block.index > newest - confirmations + 1) break;
-        const isRest = at.entries > 0;
-        isLinked = (isRest ? block.hash : block.previousHash).endsWith(at.marks[0].hash);
+        const isPartlyRead = at.entries > 0;
+        isLinked = (isPartlyRead ? block.hash : block.previousHash).endsWith(at.marks[0].hash);
         if (!isLinked) break;
-        const place = { height: block.index, hash: block.hash, time: block.time };
-        const end = isRest ? { ...at, entries: 0 } : after(at, place);
+        const blockInfo = { height: block.index, hash: block.hash, time: block.time };
+        const end = isPartlyRead ? { ...at, entries: 0 } : after(at, blockInfo);
         const entries = block.transactions.filter((entry) => entry.data !== null) as FollowedEntry['entry'][];
         for (const [index, entry] of entries.entries()) {
           if (index < at.entries) continue;
           const position = positionText({ ...end, entries: (index + 1) % entries.length });
-          yield { type: 'entry', entry, block: place, position };
+          yield { type: 'entry', entry, block: blockInfo, position };
         }
         at = end;
         pollMs = FIRST_POLL_MS;
@@ -125,7 +125,7 @@ export async function* followEntries(
       );
       if (held !== undefined && onNoBlocks !== undefined) {
         const has = newest - held.index + 1;
-        const reason = await watch.look(has, signal, { height: newest });
+        const reason = await watch.poll(has, signal, { height: newest });
         if (reason !== undefined) onNoBlocks({ confirmations: has, missing: confirmations - has, reason });
       }
       await pause(pollMs, signal);
@@ -150,7 +150,7 @@ class ChainReader {
   ) {}
 
   page(from: number): Promise<ChainPage> {
-    return this.#ask(() => this.node.chain({ from, limit: PAGE_BLOCKS }, { signal: this.signal }));
+    return this.#request(() => this.node.chain({ from, limit: PAGE_BLOCKS }, { signal: this.signal }));
   }
 
   /**
@@ -192,13 +192,15 @@ class ChainReader {
   }
 
   async #hashAt(height: number): Promise<string | undefined> {
-    const { headers } = await this.#ask(() => this.node.headers({ from: height, limit: 1 }, { signal: this.signal }));
+    const { headers } = await this.#request(() =>
+      this.node.headers({ from: height, limit: 1 }, { signal: this.signal }),
+    );
     return headers[0] === undefined ? undefined : hash256(bytesOfHex(headers[0]));
   }
 
   async #has(hash: string): Promise<boolean> {
     try {
-      await this.#ask(() => this.node.block(hash, { signal: this.signal }));
+      await this.#request(() => this.node.block(hash, { signal: this.signal }));
       return true;
     } catch (error) {
       if (error instanceof MinichainError && error.code === UNKNOWN_BLOCK) return false;
@@ -206,12 +208,12 @@ class ChainReader {
     }
   }
 
-  async #ask<T>(request: () => Promise<T>): Promise<T> {
+  async #request<T>(request: () => Promise<T>): Promise<T> {
     const timeoutMs = this.#hasAnswered || this.isPatient ? Infinity : START_MS;
     // While a node restarts, a proxy may respond with its own error page.
-    const isWorthIt = ({ code, isTransient }: MinichainError): boolean =>
+    const shouldRetry = ({ code, isTransient }: MinichainError): boolean =>
       isTransient || (this.#hasAnswered && code === 'not-a-node') || (this.isPatient && code !== UNKNOWN_BLOCK);
-    const answer = await retry(request, { timeoutMs, signal: this.signal, onRetry: this.onRetry }, isWorthIt);
+    const answer = await retry(request, { timeoutMs, signal: this.signal, onRetry: this.onRetry }, shouldRetry);
     this.#hasAnswered = true;
     return answer;
   }

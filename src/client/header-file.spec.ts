@@ -8,13 +8,13 @@ const fileOf = (headers: readonly Uint8Array[]): Uint8Array => new Uint8Array(Bu
 
 /** Returns a fake node that serves these headers and records the requested heights. */
 function nodeWith(headers: readonly Uint8Array[]) {
-  const asked: number[] = [];
+  const requested: number[] = [];
   const page = async ({ from = 0, limit = 1 } = {}) => {
-    asked.push(from);
+    requested.push(from);
     const shown = headers.slice(from, from + Math.min(limit, 10)).map(hexOf);
     return { length: headers.length, tip: '', from, headers: shown };
   };
-  return { asked, headers: page };
+  return { asked: requested, headers: page };
 }
 
 describe('a header file', () => {

@@ -1,5 +1,5 @@
 import type { HeaderPage } from './answers.js';
-import { bytesOfHex, hexOf, joined } from './bytes.js';
+import { bytesOfHex, hexOf, concatBytes } from './bytes.js';
 import type { RequestOptions } from './http.js';
 import { MinichainError } from './minichain-error.js';
 import type { QueryOf } from './routes.js';
@@ -43,7 +43,7 @@ export async function continueHeaders(
     height += page.headers.length;
     if (height >= page.length) break;
   }
-  const file = joined(parts);
+  const file = concatBytes(parts);
   // A node that is behind must not shorten the file.
   const isBehind = file.length < kept.length && file.every((byte, at) => byte === kept[at]);
   return isBehind ? kept : file;

@@ -1,5 +1,5 @@
 import { connectionReason } from './connection-reason.js';
-import { joined } from './bytes.js';
+import { concatBytes } from './bytes.js';
 import { MinichainError, ResponseCutError } from './minichain-error.js';
 
 /** Default request timeout. A node serves reads from memory or SQLite, which takes far less even on a busy machine. */
@@ -90,7 +90,7 @@ export class Http {
     const { bytes, headers } = await this.#exchange(method, path, body, options);
     const text = new TextDecoder().decode(bytes);
     const parsed = parseJson(text);
-    if (parsed === undefined) throw this.#stranger();
+    if (parsed === undefined) throw this.#notANode();
     return { text, body: parsed as T, eventId: headers.get(LAST_EVENT_HEADER) ?? undefined };
   }
 
@@ -112,8 +112,8 @@ export class Http {
    * @throws MinichainError
    */
   async stream(path: string, signal: AbortSignal): Promise<ReadableStream<Uint8Array>> {
-    const { body } = await this.#within({ signal }, (joint) => this.#open('GET', path, undefined, joint));
-    if (body === null) throw this.#stranger();
+    const { body } = await this.#withTimeout({ signal }, (combined) => this.#open('GET', path, undefined, combined));
+    if (body === null) throw this.#notANode();
     return body;
   }
 
@@ -123,7 +123,7 @@ export class Http {
     body: unknown,
     options: RequestOptions,
   ): Promise<{ bytes: Uint8Array; headers: FetchAnswer['headers'] }> {
-    return this.#within(options, async (signal, onPart) => {
+    return this.#withTimeout(options, async (signal, onPart) => {
       // A node that finds a corrupt block in the middle of a response can only close the connection. The node reports
       // the block when the request is repeated, which is safe for GET.
       for (let mayRepeat = method === 'GET'; ; mayRepeat = false) {
@@ -144,25 +144,25 @@ export class Http {
    * @throws MinichainError `timeout` or `unreachable`, a MinichainError from `request`, or the reason of the aborted
    * signal.
    */
-  async #within<T>(
+  async #withTimeout<T>(
     { signal, timeoutMs = this.#timeoutMs }: RequestOptions,
     request: (signal: AbortSignal, onPart: () => void) => Promise<T>,
   ): Promise<T> {
     // AbortSignal.timeout() is avoided: combined with another signal, it may be garbage-collected before it fires.
-    const late = new AbortController();
+    const deadline = new AbortController();
     const limitMs = timeoutMs ?? TIMEOUT_MS;
     let timer: ReturnType<typeof setTimeout> | undefined;
     const begin = (): void => {
       clearTimeout(timer);
-      timer = limitMs > MAX_TIMER_MS ? undefined : setTimeout(() => late.abort(), limitMs);
+      timer = limitMs > MAX_TIMER_MS ? undefined : setTimeout(() => deadline.abort(), limitMs);
     };
     begin();
-    const joint = signal === undefined ? late.signal : AbortSignal.any([signal, late.signal]);
+    const combined = signal === undefined ? deadline.signal : AbortSignal.any([signal, deadline.signal]);
     try {
-      return await request(joint, timeoutMs === undefined ? begin : () => undefined);
+      return await request(combined, timeoutMs === undefined ? begin : () => undefined);
     } catch (error) {
       signal?.throwIfAborted();
-      if (late.signal.aborted) {
+      if (deadline.signal.aborted) {
         const detail = `the node at ${this.url} did not answer within ${Math.ceil(limitMs) / 1_000} s`;
         throw new MinichainError({ code: 'timeout', detail });
       }
@@ -190,7 +190,7 @@ export class Http {
     return new MinichainError({ code: 'unreachable', detail, cause });
   }
 
-  #stranger(): MinichainError {
+  #notANode(): MinichainError {
     return new MinichainError({ code: 'not-a-node', detail: `the server at ${this.url} is not a minichain node` });
   }
 }
@@ -207,11 +207,11 @@ async function readBytes(answer: FetchAnswer, onPart: () => void): Promise<Uint8
     onPart();
     parts.push(value);
   }
-  return joined(parts);
+  return concatBytes(parts);
 }
 
 /** Characters outside printable ASCII. A copied address may contain invisible ones, so error messages escape them. */
-const UNSEEN = /[^\x20-\x7e]/g;
+const NON_PRINTABLE = /[^\x20-\x7e]/g;
 
 function escaped(character: string): string {
   return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
@@ -233,7 +233,7 @@ function parseUrl(given: string): string {
   if (url && /^https?:$/.test(url.protocol) && !url.search && !url.hash && !url.username && !url.password) {
     return url.href.replace(/\/+$/, '');
   }
-  const shown = JSON.stringify(given).replace(UNSEEN, escaped);
+  const shown = JSON.stringify(given).replace(NON_PRINTABLE, escaped);
   throw new MinichainError({
     code: 'bad-url',
     detail: `a node's address looks like http://127.0.0.1:8091, got ${shown}`,

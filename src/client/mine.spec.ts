@@ -61,10 +61,10 @@ async function startProxy(idleMs: number, losing = 0): Promise<Proxy> {
 /** Shortens the timeouts of Node's fetch until the test ends. */
 function limitFetch(headersTimeout: number): void {
   const symbol = Symbol.for('undici.globalDispatcher.1');
-  const place = globalThis as unknown as Record<symbol, { constructor: new (options: object) => never }>;
-  const before = place[symbol]!;
-  place[symbol] = new before.constructor({ headersTimeout, bodyTimeout: headersTimeout });
-  onTestFinished(() => void (place[symbol] = before));
+  const globals = globalThis as unknown as Record<symbol, { constructor: new (options: object) => never }>;
+  const before = globals[symbol]!;
+  globals[symbol] = new before.constructor({ headersTimeout, bodyTimeout: headersTimeout });
+  onTestFinished(() => void (globals[symbol] = before));
 }
 
 describe('mine', () => {

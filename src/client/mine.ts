@@ -10,7 +10,7 @@ import type { BodyOf } from './routes.js';
  * and Node's fetch (300 s).
  */
 const WAIT_MS = 20_000;
-const LEAST_WAIT_MS = 100;
+const MIN_WAIT_MS = 100;
 /** Consecutive failures that are retried. Until a node has accepted a request, only one failure is retried. */
 const MAX_FAILURES = 5;
 
@@ -46,14 +46,13 @@ export async function mineBlocks(
       failures = 0;
     } catch (error) {
       if (!(error instanceof MinichainError)) throw error;
-      if (!hasBegun && isOfOlderNode(error)) return post({ blocks }, options);
+      if (!hasBegun && isFromOlderNode(error)) return post({ blocks }, options);
       const lastedMs = performance.now() - startMs;
       const wasCut = isCut(error);
-      hasBegun ||= wasCut && lastedMs >= LEAST_WAIT_MS;
-      const isWorthIt = wasCut || (hasBegun && error.isTransient && error.code !== 'timeout');
-      if (!isWorthIt || ++failures > (hasBegun ? MAX_FAILURES : 1)) throw withBlocks(error, mined);
-      if (wasCut && lastedMs >= LEAST_WAIT_MS)
-        waitMs = Math.max(LEAST_WAIT_MS, Math.min(waitMs, Math.floor(lastedMs / 2)));
+      hasBegun ||= wasCut && lastedMs >= MIN_WAIT_MS;
+      const shouldRetry = wasCut || (hasBegun && error.isTransient && error.code !== 'timeout');
+      if (!shouldRetry || ++failures > (hasBegun ? MAX_FAILURES : 1)) throw withBlocks(error, mined);
+      if (wasCut && lastedMs >= MIN_WAIT_MS) waitMs = Math.max(MIN_WAIT_MS, Math.min(waitMs, Math.floor(lastedMs / 2)));
       await pause(Math.max(error.retryAfterMs ?? 0, backOff(failures)), signal);
     }
   }
@@ -63,7 +62,7 @@ function newId(): string {
   return hexOf(crypto.getRandomValues(new Uint8Array(16)));
 }
 
-function isOfOlderNode({ status, detail }: MinichainError): boolean {
+function isFromOlderNode({ status, detail }: MinichainError): boolean {
   return status === 400 && /unknown key.*waitMs/.test(detail);
 }
 

@@ -127,26 +127,26 @@ export class MinichainClient {
   }
 
   status(options?: RequestOptions): Promise<Status> {
-    return this.#ask('GET /status', {}, options);
+    return this.#call('GET /status', {}, options);
   }
 
   /** Returns the consensus parameters of the network. */
   network(options?: RequestOptions): Promise<NetworkView> {
-    return this.#ask('GET /network', {}, options);
+    return this.#call('GET /network', {}, options);
   }
 
   /** Returns the newest blocks of the active chain, or the blocks starting at a given height. */
   chain(query: QueryOf<'GET /chain'> = {}, options?: RequestOptions): Promise<ChainPage> {
-    return this.#ask('GET /chain', { query }, options);
+    return this.#call('GET /chain', { query }, options);
   }
 
   /** Returns the intervals between the newest blocks, and the difficulty of each block. */
   pace(query: QueryOf<'GET /chain/pace'> = {}, options?: RequestOptions): Promise<Pace> {
-    return this.#ask('GET /chain/pace', { query }, options);
+    return this.#call('GET /chain/pace', { query }, options);
   }
 
   headers(query: QueryOf<'GET /headers'> = {}, options?: RequestOptions): Promise<HeaderPage> {
-    return this.#ask('GET /headers', { query }, options);
+    return this.#call('GET /headers', { query }, options);
   }
 
   /** Returns all headers of the active chain, for verifyOtsProof and verifyMerkleBlock. */
@@ -165,12 +165,12 @@ export class MinichainClient {
 
   /** Returns the block tree: the active chain, side blocks and orphans. */
   forks(query: QueryOf<'GET /forks'> = {}, options?: RequestOptions): Promise<Forks> {
-    return this.#ask('GET /forks', { query }, options);
+    return this.#call('GET /forks', { query }, options);
   }
 
   /** @param id a height on the active chain, or the hash of any stored block. */
   block(id: number | string, options?: RequestOptions): Promise<StoredBlock> {
-    return this.#ask('GET /blocks/:id', { params: { id } }, options);
+    return this.#call('GET /blocks/:id', { params: { id } }, options);
   }
 
   blockBytes(id: number | string, options?: RequestOptions): Promise<Uint8Array> {
@@ -178,7 +178,7 @@ export class MinichainClient {
   }
 
   transaction(id: string, options?: RequestOptions): Promise<TransactionStatus> {
-    return this.#ask('GET /transactions/:id', { params: { id } }, options);
+    return this.#call('GET /transactions/:id', { params: { id } }, options);
   }
 
   /** Returns the encoded transaction. Its id is the hash of these bytes. */
@@ -193,12 +193,12 @@ export class MinichainClient {
 
   /** Returns how much work protects an entry, and what it would take to undo the entry. */
   safety(id: string, options?: RequestOptions): Promise<EntrySafety> {
-    return this.#ask('GET /transactions/:id/safety', { params: { id } }, options);
+    return this.#call('GET /transactions/:id/safety', { params: { id } }, options);
   }
 
   /** Returns the entries of the active chain that a key signed, newest first. */
   entriesBy(query: QueryOf<'GET /transactions'>, options?: RequestOptions): Promise<AuthorPage> {
-    return this.#ask('GET /transactions', { query }, options);
+    return this.#call('GET /transactions', { query }, options);
   }
 
   /**
@@ -206,7 +206,7 @@ export class MinichainClient {
    * calendars.
    */
   anchors(options?: RequestOptions): Promise<Anchors> {
-    return this.#ask('GET /anchors', {}, options);
+    return this.#call('GET /anchors', {}, options);
   }
 
   /**
@@ -214,17 +214,17 @@ export class MinichainClient {
    * calendars.
    */
   anchor(options: RequestOptions = {}): Promise<AnchorView> {
-    return this.#ask('POST /anchors', {}, { timeoutMs: ANCHOR_TIMEOUT_MS, ...options });
+    return this.#call('POST /anchors', {}, { timeoutMs: ANCHOR_TIMEOUT_MS, ...options });
   }
 
   /** Returns the witness keys that have signed blocks, and any statements that conflict with this chain. */
   witnesses(query: QueryOf<'GET /witnesses'> = {}, options?: RequestOptions): Promise<Witnesses> {
-    return this.#ask('GET /witnesses', { query }, options);
+    return this.#call('GET /witnesses', { query }, options);
   }
 
   /** Returns the members, whose votes make blocks final, and reports which of them are missing. */
   members(options?: RequestOptions): Promise<Members> {
-    return this.#ask('GET /members', {}, options);
+    return this.#call('GET /members', {}, options);
   }
 
   /**
@@ -239,38 +239,38 @@ export class MinichainClient {
    * Makes the node approve version 1 of the member list without waiting for older peers. Migration cannot be undone.
    */
   migrateMembers(options?: RequestOptions): Promise<Members> {
-    return this.#ask('POST /members/migrate', {}, options);
+    return this.#call('POST /members/migrate', {}, options);
   }
 
   mempool(query: QueryOf<'GET /mempool'> = {}, options?: RequestOptions): Promise<MempoolPage> {
-    return this.#ask('GET /mempool', { query }, options);
+    return this.#call('GET /mempool', { query }, options);
   }
 
   peers(options?: RequestOptions): Promise<Peers> {
-    return this.#ask('GET /peers', {}, options);
+    return this.#call('GET /peers', {}, options);
   }
 
   /** Ends the session with a peer, and refuses new connections with that peer until connectPeer is called. */
   disconnectPeer(id: string, options?: RequestOptions): Promise<PeerLink> {
-    return this.#ask('POST /peers/:id/disconnect', { params: { id } }, options);
+    return this.#call('POST /peers/:id/disconnect', { params: { id } }, options);
   }
 
   connectPeer(id: string, options?: RequestOptions): Promise<PeerLink> {
-    return this.#ask('POST /peers/:id/connect', { params: { id } }, options);
+    return this.#call('POST /peers/:id/connect', { params: { id } }, options);
   }
 
   bans(options?: RequestOptions): Promise<Bans> {
-    return this.#ask('GET /peers/bans', {}, options);
+    return this.#call('GET /peers/bans', {}, options);
   }
 
   /** @param subject a node id, a key, a host, or a subject as `bans` shows it. */
   liftBan(subject: string, options?: RequestOptions): Promise<LiftedBans> {
-    return this.#ask('DELETE /peers/bans/:subject', { params: { subject } }, options);
+    return this.#call('DELETE /peers/bans/:subject', { params: { subject } }, options);
   }
 
   /** Makes the node ask its peers for a better chain, and returns the progress of the synchronisation. */
   sync(options?: RequestOptions): Promise<SyncView> {
-    return this.#ask('GET /sync', {}, options);
+    return this.#call('GET /sync', {}, options);
   }
 
   /**
@@ -278,7 +278,7 @@ export class MinichainClient {
    * @throws MinichainError, whose `problem.blocks` lists any blocks that were mined before the failure.
    */
   mine(blocks = 1, options?: RequestOptions): Promise<MinedBlocks> {
-    return mineBlocks((body, request) => this.#ask('POST /mine', { body }, request), blocks, options);
+    return mineBlocks((body, request) => this.#call('POST /mine', { body }, request), blocks, options);
   }
 
   /**
@@ -298,7 +298,7 @@ export class MinichainClient {
     this.#keyWarnings.check(body);
     const mayShare = final && options.signal === undefined && timeoutMs >= 2 * SHARED_POST_MS;
     if (mayShare && (await this.#shared.add({ id, body }))) return { id, status: 'confirmed' };
-    const post: Post = (query, request) => this.#ask('POST /blocks', { query, body }, request);
+    const post: Post = (query, request) => this.#call('POST /blocks', { query, body }, request);
     const receipt = await this.#post<Receipt>(
       (request) => (final ? this.#postForFinal(post, request) : post({}, request)),
       mayShare ? { ...options, timeoutMs: endMs - performance.now() } : options,
@@ -322,7 +322,7 @@ export class MinichainClient {
     const entries = 'ids' in list ? list : prepareList(list, options);
     this.#keyWarnings.check(entries.body);
     const post = (request: RequestOptions): Promise<Receipt | Receipts> =>
-      this.#ask('POST /blocks', { body: entries.body }, request);
+      this.#call('POST /blocks', { body: entries.body }, request);
     return this.#post<Receipts>(post, options, ({ ids }) => {
       const at = entries.ids.findIndex((id, index) => ids[index] !== id);
       return at < 0 ? undefined : `the node created entry ${ids[at]} for item ${at} instead of ${entries.ids[at]}`;
@@ -339,7 +339,7 @@ export class MinichainClient {
       held: this.#held,
       status: (request: RequestOptions) => this.status(request),
       transaction: (entry: string, query: WaitQuery, request: RequestOptions) =>
-        this.#ask('GET /transactions/:id', { params: { id: entry }, query }, request),
+        this.#call('GET /transactions/:id', { params: { id: entry }, query }, request),
     };
     return waitForEntry(node, id, options);
   }
@@ -379,13 +379,13 @@ export class MinichainClient {
   proveHistory(query: HistoryQuery, options: Partial<RetryOptions> = {}): Promise<HistoryProof> {
     const routes: ProofRoutes = {
       post: ({ authors, ...rest }, timeoutMs, request) =>
-        this.#ask(
+        this.#call(
           'POST /history/proofs',
           { query: { timeoutMs }, body: { ...rest, authors: authors && [...authors] } },
           request,
         ),
       get: (id, timeoutMs, request) =>
-        this.#ask('GET /history/proofs/:id', { params: { id }, query: { timeoutMs } }, request),
+        this.#call('GET /history/proofs/:id', { params: { id }, query: { timeoutMs } }, request),
     };
     return requestHistoryProof(routes, query, options);
   }
@@ -395,7 +395,7 @@ export class MinichainClient {
    * in a block.
    */
   proof(id: string, { headers, signers, block, ...options }: ProofOptions = {}): Promise<JsonProof> {
-    return this.#ask('GET /transactions/:id/proof', { params: { id }, query: { headers, signers, block } }, options);
+    return this.#call('GET /transactions/:id/proof', { params: { id }, query: { headers, signers, block } }, options);
   }
 
   /** Returns a proof of about 1 kB, however long the chain is, for verifyReceipt. Throws the same errors as `proof`. */
@@ -445,7 +445,7 @@ export class MinichainClient {
     return this.#http.text(`/transactions/${encodeURIComponent(id)}/proof${query}`, options);
   }
 
-  async #ask<R extends Route>(route: R, input: InputOf<R>, options?: RequestOptions): Promise<AnswerOf<R>> {
+  async #call<R extends Route>(route: R, input: InputOf<R>, options?: RequestOptions): Promise<AnswerOf<R>> {
     return (await this.ask(route, input, options)).body;
   }
 
@@ -469,7 +469,7 @@ export class MinichainClient {
   async #postListForFinal(entries: readonly SharedEntry[]): Promise<boolean> {
     const body = { data: entries.map((entry) => entry.body) };
     const hold = (timeoutMs: number): Promise<Receipt | Receipts> =>
-      this.#ask('POST /blocks', { query: { wait: 'final', timeoutMs }, body }, { timeoutMs: SHARED_POST_MS });
+      this.#call('POST /blocks', { query: { wait: 'final', timeoutMs }, body }, { timeoutMs: SHARED_POST_MS });
     const receipt = await this.#held.attempt(SHARED_POST_MS, hold);
     return receipt?.final === true && 'ids' in receipt && entries.every(({ id }, at) => receipt.ids[at] === id);
   }

@@ -41,7 +41,7 @@ describe('waiting for confirmations on an idle node', () => {
   });
   afterEach(() => rest.close());
 
-  const resting = expect.stringContaining('nodes stop mining when no entry waits');
+  const idleReason = expect.stringContaining('nodes stop mining when no entry waits');
 
   it('reports the reason through waitFor, follow and an outbox, and ends once the missing blocks are mined', async () => {
     const kept: OutboxStore = { keep: async () => {}, waiting: async () => [], done: async () => {} };
@@ -51,16 +51,16 @@ describe('waiting for confirmations on an idle node', () => {
     await waitFor('the entry is in a block', async () => (await client.status()).height === 1);
 
     const followed: NoBlocks[] = [];
-    const first = client.follow({ confirmations: 4, onNoBlocks: (told) => followed.push(told) }).next();
+    const first = client.follow({ confirmations: 4, onNoBlocks: (stall) => followed.push(stall) }).next();
     const waited: NoBlocks[] = [];
-    const waiting = client.waitFor(id, { confirmations: 6, onNoBlocks: (told) => waited.push(told) });
+    const waiting = client.waitFor(id, { confirmations: 6, onNoBlocks: (stall) => waited.push(stall) });
     await waitFor(
       'all three have reported a reason',
       () => waited.length > 0 && followed.length > 0 && errors.length > 0,
     );
-    expect(errors).toEqual([expect.objectContaining({ code: 'no-blocks', detail: resting })]);
-    expect(followed).toEqual([{ confirmations: 1, missing: 3, reason: resting }]);
-    expect(waited).toEqual([{ confirmations: 1, missing: 5, reason: resting }]);
+    expect(errors).toEqual([expect.objectContaining({ code: 'no-blocks', detail: idleReason })]);
+    expect(followed).toEqual([{ confirmations: 1, missing: 3, reason: idleReason }]);
+    expect(waited).toEqual([{ confirmations: 1, missing: 5, reason: idleReason }]);
 
     await client.mine(waited[0]!.missing);
     expect((await waiting).confirmations).toBe(6);

@@ -22,7 +22,7 @@ export interface NoBlocks {
 
 /** Detects that no new block arrives, and asks the node why. */
 export class NoBlocksWatch {
-  readonly #told = new Set<string>();
+  readonly #reported = new Set<string>();
   #state = '';
   #askAtMs = 0;
   #reason: string | undefined;
@@ -35,7 +35,7 @@ export class NoBlocksWatch {
    * @param height the height of the tip, if known.
    * @param final whether the entry needs the members' votes once it is in a block.
    */
-  async look(
+  async poll(
     confirmations: number,
     signal: AbortSignal | undefined,
     { height = 0, final = false } = {},
@@ -53,8 +53,8 @@ export class NoBlocksWatch {
     // change.
     const reason = this.#reason;
     this.#reason = undefined;
-    if (reason !== undefined && !this.#told.has(reason)) {
-      this.#told.add(reason);
+    if (reason !== undefined && !this.#reported.has(reason)) {
+      this.#reported.add(reason);
       return reason;
     }
     if (nowMs < this.#askAtMs) return undefined;

@@ -1,5 +1,5 @@
 import type { Agent, IncomingMessage, RequestOptions } from 'node:http';
-import { joined } from './bytes.js';
+import { concatBytes } from './bytes.js';
 import type { Fetch, FetchAnswer } from './http.js';
 
 const LOOPBACK = /^http:\/\/(localhost|127(\.\d+){3}|\[::1\])(:\d+)?(\/|$)/;
@@ -57,7 +57,7 @@ function answerOf(incoming: IncomingMessage): FetchAnswer {
       new Promise((resolve, reject) => {
         const parts: Uint8Array[] = [];
         incoming.on('data', (part: Uint8Array) => parts.push(part));
-        incoming.on('end', () => resolve(joined(parts))).on('error', reject);
+        incoming.on('end', () => resolve(concatBytes(parts))).on('error', reject);
       }),
   };
 }

@@ -5,18 +5,18 @@ import { MinichainClient, prepareEntry } from './client.js';
 
 const addressOf = ({ port }: { port: number }): string => `http://127.0.0.1:${port}`;
 
-let [one, two, stranger]: RestApp[] = [];
+let [one, two, foreign]: RestApp[] = [];
 let dead: string;
 
 beforeAll(async () => {
   const settings = { MINICHAIN_BLOCKCHAIN_DIFFICULTY: '1', MINICHAIN_BLOCKCHAIN_AUTO_MINE: 'false' };
   one = await startRestApp(settings);
   two = await startRestApp(settings);
-  stranger = await startRestApp({ ...settings, MINICHAIN_NETWORK_NAME: 'another' });
+  foreign = await startRestApp({ ...settings, MINICHAIN_NETWORK_NAME: 'another' });
   dead = addressOf({ port: await freePort() });
 });
 
-afterAll(() => Promise.all([one, two, stranger].map((rest) => rest!.close())));
+afterAll(() => Promise.all([one, two, foreign].map((rest) => rest!.close())));
 
 describe('a client of several nodes', () => {
   it('fails over to the next node when one is down, and keeps using it', async () => {
@@ -59,30 +59,30 @@ describe('a client of several nodes', () => {
   });
 
   it('reports for each node why it cannot be used', async () => {
-    const client = new MinichainClient([dead, addressOf(stranger!)], {
+    const client = new MinichainClient([dead, addressOf(foreign!)], {
       genesis: (await one!.get('/network')).json.genesis,
     });
     const detail = expect.stringMatching(
-      new RegExp(`${dead} \\(connection refused\\); ${addressOf(stranger!)} serves another network, "another"`),
+      new RegExp(`${dead} \\(connection refused\\); ${addressOf(foreign!)} serves another network, "another"`),
     );
     await expect(client.status()).rejects.toMatchObject({ code: 'unreachable', detail });
   });
 
   it("does not use a node whose network differs from the majority's", async () => {
-    const client = new MinichainClient([stranger!, one!, two!].map(addressOf));
+    const client = new MinichainClient([foreign!, one!, two!].map(addressOf));
     expect((await client.network()).network).toBe('minichain');
     // The client cannot detect the wrong network while that node is the only one running.
     let isAlone = true;
-    const early = new MinichainClient([stranger!, one!, two!].map(addressOf), {
+    const early = new MinichainClient([foreign!, one!, two!].map(addressOf), {
       fetch: (url, init) =>
-        isAlone && !url.startsWith(addressOf(stranger!)) ? Promise.reject(new Error('away')) : fetch(url, init),
+        isAlone && !url.startsWith(addressOf(foreign!)) ? Promise.reject(new Error('away')) : fetch(url, init),
     });
     expect((await early.network()).network).toBe('another');
     isAlone = false;
     const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 10_000);
     expect((await early.network()).network).toBe('minichain');
     clock.mockRestore();
-    const undecided = new MinichainClient([stranger!, one!].map(addressOf));
+    const undecided = new MinichainClient([foreign!, one!].map(addressOf));
     const detail = expect.stringContaining(`${addressOf(one!)} serves another network`);
     await expect(undecided.submit('x')).rejects.toMatchObject({ code: 'other-network', detail });
   });

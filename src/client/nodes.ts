@@ -4,9 +4,9 @@ import { MinichainError } from './minichain-error.js';
 import type { PostedEntry } from './routes.js';
 
 /** How long to wait for each node when asking all nodes which network they serve. */
-const MEETING_MS = 2_000;
+const DISCOVERY_TIMEOUT_MS = 2_000;
 /** Interval for asking again, until more than half of the nodes agree on the network. */
-const MEET_AGAIN_MS = 10_000;
+const DISCOVERY_INTERVAL_MS = 10_000;
 /** HTTP statuses that fault the request itself. Every node would refuse it, so there is no failover. */
 const REFUSALS: ReadonlySet<number | undefined> = new Set([400, 409, 413, 422]);
 
@@ -20,7 +20,7 @@ export interface ClientOptions extends HttpOptions {
   readonly onWarning?: ((warning: string) => void) | undefined;
 }
 
-interface Member {
+interface Endpoint {
   readonly http: Http;
   /** Whether the node has confirmed that it serves the right network, and has not failed since. */
   isChecked: boolean;
@@ -33,72 +33,72 @@ type Network = Pick<NetworkView, 'genesis' | 'network'>;
  * then stays in use. A request that is not idempotent, such as mining, is sent to one node only.
  */
 export class Nodes {
-  readonly #members: readonly Member[];
+  readonly #endpoints: readonly Endpoint[];
   #inUse = 0;
   #genesis: string | undefined;
-  #meeting: Promise<void> | undefined;
-  #meetAtMs: number;
+  #discovery: Promise<void> | undefined;
+  #discoverAtMs: number;
 
   /** @throws MinichainError `bad-url`, `bad-token` */
   constructor(urls: readonly string[], { genesis, ...options }: ClientOptions) {
     if (urls.length === 0) throw new MinichainError({ code: 'bad-url', detail: 'the list of nodes is empty' });
-    this.#members = urls.map((url) => ({ http: new Http(url, options), isChecked: false }));
+    this.#endpoints = urls.map((url) => ({ http: new Http(url, options), isChecked: false }));
     this.#genesis = genesis?.trim().toLowerCase();
-    this.#meetAtMs = genesis === undefined ? 0 : Infinity;
+    this.#discoverAtMs = genesis === undefined ? 0 : Infinity;
   }
 
   /** The address of the node in use. */
   get url(): string {
-    return this.#members[this.#inUse]!.http.url;
+    return this.#endpoints[this.#inUse]!.http.url;
   }
 
   json<T>(method: string, path: string, body?: unknown, options?: RequestOptions): Promise<Answer<T>> {
     const isRepeatable = method === 'GET' || (/^\/blocks(\?|$)/.test(path) && hasFixedId(body as PostedEntry));
-    return this.#ask((http, request) => http.json(method, path, body, request), options, isRepeatable);
+    return this.#send((http, request) => http.json(method, path, body, request), options, isRepeatable);
   }
 
   bytes(path: string, options?: RequestOptions): Promise<Uint8Array> {
-    return this.#ask((http, request) => http.bytes(path, request), options);
+    return this.#send((http, request) => http.bytes(path, request), options);
   }
 
   text(path: string, options?: RequestOptions): Promise<string> {
-    return this.#ask((http, request) => http.text(path, request), options);
+    return this.#send((http, request) => http.text(path, request), options);
   }
 
   stream(path: string, signal: AbortSignal): Promise<ReadableStream<Uint8Array>> {
-    return this.#ask((http) => http.stream(path, signal), { signal });
+    return this.#send((http) => http.stream(path, signal), { signal });
   }
 
-  async #ask<T>(
+  async #send<T>(
     request: (http: Http, options: RequestOptions) => Promise<T>,
     { signal, timeoutMs }: RequestOptions = {},
     isRepeatable = true,
   ): Promise<T> {
-    if (performance.now() >= this.#meetAtMs)
-      await (this.#meeting ??= this.#meet().finally(() => (this.#meeting = undefined)));
+    if (performance.now() >= this.#discoverAtMs)
+      await (this.#discovery ??= this.#discoverNetwork().finally(() => (this.#discovery = undefined)));
     const endMs = performance.now() + (timeoutMs ?? 0);
     const failures: MinichainError[] = [];
     const first = this.#inUse;
-    for (let left = this.#members.length; left > 0; left--) {
+    for (let left = this.#endpoints.length; left > 0; left--) {
       signal?.throwIfAborted();
-      const at = (first + this.#members.length - left) % this.#members.length;
-      const member = this.#members[at]!;
+      const at = (first + this.#endpoints.length - left) % this.#endpoints.length;
+      const endpoint = this.#endpoints[at]!;
       const shareMs = timeoutMs && Math.max(1, (endMs - performance.now()) / left);
       let isSent = false;
       try {
-        if (!member.isChecked || !isRepeatable) await this.#check(member, { signal, timeoutMs: shareMs });
+        if (!endpoint.isChecked || !isRepeatable) await this.#check(endpoint, { signal, timeoutMs: shareMs });
         isSent = true;
-        const answer = await request(member.http, { signal, timeoutMs: isRepeatable ? shareMs : timeoutMs });
+        const answer = await request(endpoint.http, { signal, timeoutMs: isRepeatable ? shareMs : timeoutMs });
         if (failures.some(({ status }) => status !== 404)) this.#inUse = at;
         return answer;
       } catch (error) {
         if (!(error instanceof MinichainError) || REFUSALS.has(error.status)) throw error;
-        if (error.status === undefined) member.isChecked = false;
+        if (error.status === undefined) endpoint.isChecked = false;
         if (isSent && !isRepeatable) throw error;
         failures.push(error);
       }
     }
-    throw joined(failures);
+    throw combineFailures(failures);
   }
 
   /**
@@ -106,40 +106,41 @@ export class Nodes {
    * trusted, because it may be the only one from another network.
    * @throws MinichainError `other-network` if there is a tie.
    */
-  async #meet(): Promise<void> {
+  async #discoverNetwork(): Promise<void> {
     const answers = await Promise.all(
-      this.#members.map(async ({ http }) => {
+      this.#endpoints.map(async ({ http }) => {
         const answer = await http
-          .json<Network>('GET', '/network', undefined, { timeoutMs: MEETING_MS })
+          .json<Network>('GET', '/network', undefined, { timeoutMs: DISCOVERY_TIMEOUT_MS })
           .catch(() => null);
         return answer === null ? [] : [{ url: http.url, ...answer.body }];
       }),
     );
     const found = Object.values(Object.groupBy(answers.flat(), ({ genesis }) => genesis)) as (typeof answers)[number][];
-    const [most, next] = found.toSorted((one, other) => other.length - one.length);
-    if (most === undefined) return;
-    const isUndecided = next?.length === most.length;
+    const [largest, next] = found.toSorted((one, other) => other.length - one.length);
+    if (largest === undefined) return;
+    const isUndecided = next?.length === largest.length;
     if (isUndecided && this.#genesis === undefined) {
-      throw otherNetwork(next[0]!, most[0]!.genesis, ` as ${most[0]!.url} does`);
+      throw otherNetwork(next[0]!, largest[0]!.genesis, ` as ${largest[0]!.url} does`);
     }
-    this.#meetAtMs = most.length * 2 > this.#members.length ? Infinity : performance.now() + MEET_AGAIN_MS;
-    if (!isUndecided) this.#genesis = most[0]!.genesis;
+    this.#discoverAtMs =
+      largest.length * 2 > this.#endpoints.length ? Infinity : performance.now() + DISCOVERY_INTERVAL_MS;
+    if (!isUndecided) this.#genesis = largest[0]!.genesis;
     const right = answers.flat().filter(({ genesis }) => genesis === this.#genesis);
-    for (const member of this.#members) member.isChecked = right.some(({ url }) => url === member.http.url);
+    for (const endpoint of this.#endpoints) endpoint.isChecked = right.some(({ url }) => url === endpoint.http.url);
     // Switch to a node that responded, to avoid waiting for a silent node again.
-    const able = this.#members.findIndex(({ isChecked }) => isChecked);
-    if (able >= 0 && !this.#members[this.#inUse]!.isChecked) this.#inUse = able;
+    const able = this.#endpoints.findIndex(({ isChecked }) => isChecked);
+    if (able >= 0 && !this.#endpoints[this.#inUse]!.isChecked) this.#inUse = able;
   }
 
   /**
    * Checks that a node serves the right network.
    * @throws MinichainError `other-network`, or the failure of the request.
    */
-  async #check(member: Member, options: RequestOptions): Promise<void> {
-    const { body } = await member.http.json<Network>('GET', '/network', undefined, options);
+  async #check(endpoint: Endpoint, options: RequestOptions): Promise<void> {
+    const { body } = await endpoint.http.json<Network>('GET', '/network', undefined, options);
     this.#genesis ??= body.genesis;
-    if (body.genesis !== this.#genesis) throw otherNetwork({ url: member.http.url, ...body }, this.#genesis);
-    member.isChecked = true;
+    if (body.genesis !== this.#genesis) throw otherNetwork({ url: endpoint.http.url, ...body }, this.#genesis);
+    endpoint.isChecked = true;
   }
 }
 
@@ -157,7 +158,7 @@ function hasFixedId({ signature, salt, timestamp }: PostedEntry): boolean {
  * Combines the failures of all nodes into one error. A transient failure takes precedence, because a retry may still
  * succeed.
  */
-function joined(failures: readonly MinichainError[]): MinichainError {
+function combineFailures(failures: readonly MinichainError[]): MinichainError {
   const main = failures.find(({ isTransient }) => isTransient) ?? failures[0]!;
   const isSame = failures.every(({ code }) => code === main.code) && main.status !== undefined;
   if (isSame || failures.length === 1) return main;

@@ -55,8 +55,8 @@ export async function outboxFolder(folder: string): Promise<OutboxStore> {
     throw new MinichainError({ code: 'outbox-folder', detail });
   }
   const { open, mkdir, readFile, readdir, rename, rm, stat } = fs;
-  const places = { waiting: `${folder}/waiting`, receipts: `${folder}/receipts`, proofs: `${folder}/proofs` };
-  const inWords = async <T>(work: () => Promise<T>): Promise<T> => {
+  const folders = { waiting: `${folder}/waiting`, receipts: `${folder}/receipts`, proofs: `${folder}/proofs` };
+  const explainErrors = async <T>(work: () => Promise<T>): Promise<T> => {
     try {
       return await work();
     } catch (cause) {
@@ -96,10 +96,10 @@ export async function outboxFolder(folder: string): Promise<OutboxStore> {
       await mkdir(path);
     }
   };
-  const write = async (place: string, id: string, content: object | string): Promise<void> => {
+  const write = async (directory: string, id: string, content: object | string): Promise<void> => {
     const [text, ending] =
       typeof content === 'string' ? [content, 'tlog-proof'] : [`${JSON.stringify(content)}\n`, 'json'];
-    const draft = `${place}/${id}.${Math.random().toString(36).slice(2)}.draft`;
+    const draft = `${directory}/${id}.${Math.random().toString(36).slice(2)}.draft`;
     try {
       const file = await open(draft, 'wx');
       try {
@@ -108,53 +108,53 @@ export async function outboxFolder(folder: string): Promise<OutboxStore> {
       } finally {
         await file.close();
       }
-      await rename(draft, `${place}/${id}.${ending}`);
+      await rename(draft, `${directory}/${id}.${ending}`);
     } catch (error) {
       await rm(draft, { force: true }).catch(() => undefined);
       throw error;
     }
-    await syncFolder(place);
+    await syncFolder(directory);
   };
-  await inWords(async () => {
-    for (const place of Object.values(places)) await makeFolder(place);
+  await explainErrors(async () => {
+    for (const directory of Object.values(folders)) await makeFolder(directory);
   });
 
   return {
     keep: ({ id, body }) =>
-      inWords(async () => {
-        if (await exists(`${places.receipts}/${id}.json`)) return;
-        await write(places.waiting, id, { id, body });
+      explainErrors(async () => {
+        if (await exists(`${folders.receipts}/${id}.json`)) return;
+        await write(folders.waiting, id, { id, body });
       }),
     waiting: () =>
-      inWords(async () => {
-        const names = await readdir(places.waiting);
+      explainErrors(async () => {
+        const names = await readdir(folders.waiting);
         const entries: KeptEntry[] = [];
         for (const name of names.filter((each) => each.endsWith('.draft'))) {
-          const path = `${places.waiting}/${name}`;
+          const path = `${folders.waiting}/${name}`;
           // Remove temporary files left by a crash. A recent file may belong to another process that uses the folder.
           const { mtimeMs } = await stat(path).catch(() => ({ mtimeMs: Infinity }));
           if (Date.now() - mtimeMs > DRAFT_MS) await rm(path, { force: true });
         }
         for (const name of names.filter((each) => /^[0-9a-f]{64}\.json$/.test(each))) {
-          const path = `${places.waiting}/${name}`;
+          const path = `${folders.waiting}/${name}`;
           // An entry that has a receipt is left over from a crash between writing the receipt and removing the entry.
-          if (await exists(`${places.receipts}/${name}`)) await rm(path, { force: true });
+          if (await exists(`${folders.receipts}/${name}`)) await rm(path, { force: true });
           else entries.push(entryOf(await readFile(path, 'utf8'), path));
         }
         return entries;
       }),
     done: (receipt, tlogProof) =>
-      inWords(async () => {
+      explainErrors(async () => {
         // Write the proof first, because the receipt marks the entry as done.
-        if (tlogProof !== undefined) await write(places.proofs, receipt.id, tlogProof);
-        await write(places.receipts, receipt.id, receipt);
-        await rm(`${places.waiting}/${receipt.id}.json`, { force: true });
+        if (tlogProof !== undefined) await write(folders.proofs, receipt.id, tlogProof);
+        await write(folders.receipts, receipt.id, receipt);
+        await rm(`${folders.waiting}/${receipt.id}.json`, { force: true });
       }),
     undone: ({ id, body }) =>
-      inWords(async () => {
-        await write(places.waiting, id, { id, body });
-        await rm(`${places.proofs}/${id}.tlog-proof`, { force: true });
-        await rm(`${places.receipts}/${id}.json`, { force: true });
+      explainErrors(async () => {
+        await write(folders.waiting, id, { id, body });
+        await rm(`${folders.proofs}/${id}.tlog-proof`, { force: true });
+        await rm(`${folders.receipts}/${id}.json`, { force: true });
       }),
   };
 }

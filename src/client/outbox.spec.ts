@@ -92,8 +92,8 @@ describe('an outbox in a folder', () => {
     await outbox.close();
     renameSync(`${folder}/away`, `${folder}/waiting`);
     writeFileSync(`${folder}/waiting/${'ab'.repeat(32)}.json`, '{"id');
-    const damaged = expect.stringContaining('abab.json is corrupt: move it away');
-    await expect(openOutbox(nowhere, folder)).rejects.toMatchObject({ code: 'outbox-folder', detail: damaged });
+    const corrupt = expect.stringContaining('abab.json is corrupt: move it away');
+    await expect(openOutbox(nowhere, folder)).rejects.toMatchObject({ code: 'outbox-folder', detail: corrupt });
   });
 });
 

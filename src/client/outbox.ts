@@ -14,7 +14,7 @@ import { verifyProof } from './verify.js';
 import { keptEntries } from './wait-for.js';
 
 /** Number of entries that are submitted or checked concurrently. */
-const AT_ONCE = 8;
+const CONCURRENCY = 8;
 const SUBMIT_MS = 10_000;
 const POLL_MS = 500;
 /** Poll interval while every entry has a receipt. */
@@ -40,7 +40,7 @@ export interface OutboxOptions {
 }
 
 /** An entry that has no receipt yet, and its delivery state. */
-interface Letter {
+interface PendingEntry {
   readonly entry: KeptEntry;
   isSent: boolean;
   /** Height of the entry's block, or undefined if the entry is not known to be in a block. */
@@ -66,11 +66,11 @@ export async function openOutbox(
 }
 
 export class Outbox {
-  readonly #letters = new Map<string, Letter>();
+  readonly #pending = new Map<string, PendingEntry>();
   /** Newly added entries, for which no submission has been attempted. */
-  readonly #added = new Set<Letter>();
+  readonly #added = new Set<PendingEntry>();
   /** The entries of the newest receipts, with their blocks. */
-  readonly #settled = new Map<string, JsonProof['tip'] & { readonly entry: KeptEntry }>();
+  readonly #receipted = new Map<string, JsonProof['tip'] & { readonly entry: KeptEntry }>();
   readonly #stop = new AbortController();
   #wake = Promise.withResolvers<void>();
   readonly #end: Promise<void>;
@@ -89,7 +89,7 @@ export class Outbox {
   #isUnsigned = false;
   readonly #watch: NoBlocksWatch;
   /** The entry that the node was last asked to wait for. */
-  #awaited: Letter | undefined;
+  #awaited: PendingEntry | undefined;
 
   /** @internal */
   constructor(
@@ -99,14 +99,14 @@ export class Outbox {
     waiting: readonly KeptEntry[],
   ) {
     this.#watch = new NoBlocksWatch(client);
-    for (const entry of waiting) this.#take(entry);
-    keptEntries.add(this.#letters);
+    for (const entry of waiting) this.#track(entry);
+    keptEntries.add(this.#pending);
     this.#end = this.#work();
   }
 
   /** Number of entries without a receipt. */
   get waiting(): number {
-    return this.#letters.size;
+    return this.#pending.size;
   }
 
   /**
@@ -119,7 +119,7 @@ export class Outbox {
   async add(entry: string | KeptEntry): Promise<string> {
     const { id, body } = typeof entry === 'string' ? prepareEntry(entry) : entry;
     await this.store.keep({ id, body });
-    if (!this.#letters.has(id)) this.#added.add(this.#take({ id, body }));
+    if (!this.#pending.has(id)) this.#added.add(this.#track({ id, body }));
     this.#wake.resolve();
     return id;
   }
@@ -128,34 +128,34 @@ export class Outbox {
   async close(): Promise<void> {
     this.#stop.abort();
     this.#wake.resolve();
-    keptEntries.delete(this.#letters);
+    keptEntries.delete(this.#pending);
     await this.#end;
   }
 
-  #take(entry: KeptEntry): Letter {
-    const letter = { entry, isSent: false, block: undefined, dueHeight: 0, dueMs: 0 };
-    this.#letters.set(entry.id, letter);
-    return letter;
+  #track(entry: KeptEntry): PendingEntry {
+    const pending = { entry, isSent: false, block: undefined, dueHeight: 0, dueMs: 0 };
+    this.#pending.set(entry.id, pending);
+    return pending;
   }
 
   async #work(): Promise<void> {
     const { signal } = this.#stop;
     for (let failures = 0; !signal.aborted;) {
       this.#wake = Promise.withResolvers();
-      let restMs = POLL_MS;
+      let delayMs = POLL_MS;
       try {
-        if (this.#letters.size + this.#settled.size > 0) await this.#round();
+        if (this.#pending.size + this.#receipted.size > 0) await this.#round();
         failures = 0;
       } catch (error) {
         if (signal.aborted) return;
-        if (this.#letters.size > 0) this.#report(error);
+        if (this.#pending.size > 0) this.#report(error);
         const { retryAfterMs = 0 } = error as Partial<MinichainError>;
-        restMs = Math.max(retryAfterMs, backOff(failures++));
+        delayMs = Math.max(retryAfterMs, backOff(failures++));
       }
       // An idle outbox does not keep the process alive.
-      const isIdle = this.#letters.size === 0;
-      const rest = pause(isIdle ? IDLE_POLL_MS : restMs, signal, !isIdle).catch(() => undefined);
-      await (failures > 0 && !isIdle ? rest : Promise.race([this.#wake.promise, rest]));
+      const isIdle = this.#pending.size === 0;
+      const delay = pause(isIdle ? IDLE_POLL_MS : delayMs, signal, !isIdle).catch(() => undefined);
+      await (failures > 0 && !isIdle ? delay : Promise.race([this.#wake.promise, delay]));
     }
   }
 
@@ -173,34 +173,34 @@ export class Outbox {
     if (isOther) await this.#checkReceipts();
     this.#seen = { url, height, tip };
     const { confirmations } = this.options;
-    const asksFinal = confirmations === undefined && this.#letters.size > 0;
+    const asksFinal = confirmations === undefined && this.#pending.size > 0;
     const final = asksFinal ? (await this.client.status({ signal })).final : null;
     if (asksFinal) this.#needsFinal = Boolean(final);
     // Stay at or below the tip seen above: the next round would not notice that a higher block was undone.
     this.#safeHeight = final ? Math.min(final.height, height) : height - (confirmations ?? SETTLED) + 1;
     const now = performance.now();
-    const isDue = (letter: Letter): boolean => {
-      if (isOther) Object.assign(letter, { dueHeight: 0, block: undefined });
-      const { block, dueHeight, dueMs, isSent } = letter;
-      const hasNews = block === undefined ? dueHeight <= height : block <= this.#safeHeight;
-      return dueMs <= now && (!isSent || hasNews) && !this.#added.has(letter);
+    const isDue = (pending: PendingEntry): boolean => {
+      if (isOther) Object.assign(pending, { dueHeight: 0, block: undefined });
+      const { block, dueHeight, dueMs, isSent } = pending;
+      const mayHaveAdvanced = block === undefined ? dueHeight <= height : block <= this.#safeHeight;
+      return dueMs <= now && (!isSent || mayHaveAdvanced) && !this.#added.has(pending);
     };
-    const letters = [...this.#letters.values()].filter(isDue);
-    const due = letters.sort((one, other) => Number(one.isSent) - Number(other.isSent)).values();
+    const dueEntries = [...this.#pending.values()].filter(isDue);
+    const due = dueEntries.sort((one, other) => Number(one.isSent) - Number(other.isSent)).values();
     // An entry that is added during the round goes ahead of the backlog.
-    const next = (): Letter | undefined => {
+    const next = (): PendingEntry | undefined => {
       const [added] = this.#added;
       if (added === undefined) return due.next().value;
       this.#added.delete(added);
       return added;
     };
     const worker = async (): Promise<void> => {
-      for (let letter = next(); letter !== undefined; letter = next()) await this.#bring(letter, height);
+      for (let pending = next(); pending !== undefined; pending = next()) await this.#advance(pending, height);
     };
-    const ends = await Promise.allSettled(Array.from({ length: AT_ONCE }, worker));
+    const ends = await Promise.allSettled(Array.from({ length: CONCURRENCY }, worker));
     const failed = ends.find((end) => end.status === 'rejected');
     if (failed !== undefined) throw failed.reason;
-    await this.#lookForBlocks(height);
+    await this.#reportStall(height);
     this.#awaitOldest();
   }
 
@@ -209,8 +209,8 @@ export class Outbox {
    * failures.
    */
   #awaitOldest(): void {
-    if (this.#awaited?.isSent === true && this.#letters.has(this.#awaited.entry.id)) return;
-    this.#awaited = this.#letters.values().find(({ isSent }) => isSent);
+    if (this.#awaited?.isSent === true && this.#pending.has(this.#awaited.entry.id)) return;
+    this.#awaited = this.#pending.values().find(({ isSent }) => isSent);
     if (this.#awaited === undefined) return;
     const { confirmations = SETTLED } = this.options;
     const goal = { confirmations, final: this.#needsFinal, signal: this.#stop.signal };
@@ -223,28 +223,28 @@ export class Outbox {
   /** Makes entries pending again if the blocks of their receipts are no longer in the active chain. */
   async #checkReceipts(): Promise<void> {
     const hashes = new Map<number, string | undefined>();
-    for (const { entry, height, hash } of this.#settled.values()) {
+    for (const { entry, height, hash } of this.#receipted.values()) {
       if (!hashes.has(height)) {
         const page = await this.client.headers({ from: height }, { signal: this.#stop.signal });
         hashes.set(height, undefined);
         for (const [at, header] of page.headers.entries()) hashes.set(height + at, hash256(bytesOfHex(header)));
       }
       if (hashes.get(height) === hash) continue;
-      this.#settled.delete(entry.id);
-      this.#take(entry);
+      this.#receipted.delete(entry.id);
+      this.#track(entry);
       await this.store.undone?.(entry);
     }
   }
 
   /** Reports why the pending entries are not gaining confirmations or becoming final. */
-  async #lookForBlocks(height: number): Promise<void> {
+  async #reportStall(height: number): Promise<void> {
     let confirmations = Infinity;
-    for (const { isSent, block = height + 1 } of this.#letters.values()) {
+    for (const { isSent, block = height + 1 } of this.#pending.values()) {
       if (isSent) confirmations = Math.min(confirmations, Math.max(0, height - block + 1));
     }
     if (confirmations === Infinity) return;
     const final = this.#needsFinal;
-    const reason = await this.#watch.look(confirmations, this.#stop.signal, { height, final });
+    const reason = await this.#watch.poll(confirmations, this.#stop.signal, { height, final });
     if (reason === undefined) return;
     const isVoting = final && confirmations > 0;
     const what = isVoting ? 'to be final' : 'for confirmations, and no new block comes';
@@ -256,40 +256,40 @@ export class Outbox {
    * Submits an entry, or fetches its receipt if it was already submitted.
    * @throws MinichainError if no node is currently available.
    */
-  async #bring(letter: Letter, height: number): Promise<void> {
+  async #advance(pending: PendingEntry, height: number): Promise<void> {
     const { signal } = this.#stop;
-    const { id } = letter.entry;
+    const { id } = pending.entry;
     try {
-      if (!letter.isSent) {
-        await this.client.submit(letter.entry, { timeoutMs: SUBMIT_MS, signal });
-        letter.isSent = true;
+      if (!pending.isSent) {
+        await this.client.submit(pending.entry, { timeoutMs: SUBMIT_MS, signal });
+        pending.isSent = true;
         return;
       }
       const proof = await this.client.proof(id, { headers: 'block', signal });
-      letter.block = proof.block_height;
+      pending.block = proof.block_height;
       // After a failover, the proof may come from a node that is behind.
-      if (letter.block > this.#safeHeight - Math.max(0, height - proof.tip.height)) return;
+      if (pending.block > this.#safeHeight - Math.max(0, height - proof.tip.height)) return;
       const receipt = receiptOf(proof);
       if (verifyProof(receipt).id !== id) throw new MinichainError({ code: 'other-id', detail: `no proof of ${id}` });
       await this.store.done(receipt, this.#needsFinal ? await this.#tlogProofOf(id) : undefined);
-      this.#letters.delete(id);
-      this.#settled.set(id, { entry: letter.entry, ...receipt.tip });
-      const [oldest] = this.#settled.keys();
-      if (this.#settled.size > WATCHED_RECEIPTS) this.#settled.delete(oldest!);
+      this.#pending.delete(id);
+      this.#receipted.set(id, { entry: pending.entry, ...receipt.tip });
+      const [oldest] = this.#receipted.keys();
+      if (this.#receipted.size > WATCHED_RECEIPTS) this.#receipted.delete(oldest!);
       this.options.onReceipt?.(receipt);
     } catch (error) {
       signal.throwIfAborted();
       const { code, isTransient } = error as Partial<MinichainError>;
       if (code === 'entry-pending' || code === 'block-undone') {
-        letter.dueHeight = height + 1;
-        letter.block = undefined;
+        pending.dueHeight = height + 1;
+        pending.block = undefined;
         return;
       }
       // The node that had the entry may be the one that failed. Sending the entry again cannot duplicate it.
-      letter.isSent = false;
+      pending.isSent = false;
       if (isTransient) throw error;
       if (code === 'transaction-not-found') return;
-      letter.dueMs = performance.now() + REFUSED_MS;
+      pending.dueMs = performance.now() + REFUSED_MS;
       this.#report(error);
     }
   }

@@ -5,8 +5,9 @@ import { trustHeaders, verifyProof } from './verify.js';
 
 /** Reduces a proof to the header of the entry's own block. The result is about 1 kB, however long the chain is. */
 export function receiptOf(proof: JsonProof): JsonProof {
-  const { block_height: height, block_hash: hash, anchor, headers } = proof;
-  const [own, before] = [height - anchor.height - 1, height - anchor.height - 2];
+  // The proof format calls the base block `anchor`.
+  const { block_height: height, block_hash: hash, anchor: baseBlock, headers } = proof;
+  const [own, before] = [height - baseBlock.height - 1, height - baseBlock.height - 2];
   if (before >= 0) throw new RangeError('the headers of the proof do not begin with its block');
   return { ...proof, tip: { height, hash }, headers: headers.slice(own, own + 1) };
 }

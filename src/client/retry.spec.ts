@@ -36,10 +36,10 @@ const broken = new TypeError('fetch failed', { cause: Object.assign(new Error('r
 describe('submit', () => {
   it('resends the identical request after a 503, a 429, a proxy error and a lost response', async () => {
     const { client, sent } = clientOf(full, limited, { status: 502 }, broken, accepted);
-    const told: string[] = [];
-    await client.submit(entry, { onRetry: ({ code }) => told.push(code) });
+    const reported: string[] = [];
+    await client.submit(entry, { onRetry: ({ code }) => reported.push(code) });
     expect(sent).toEqual(Array(5).fill(JSON.stringify(entry.body)));
-    expect(told).toEqual(['mempool-full', 'too-many-requests', 'http-502', 'unreachable']);
+    expect(reported).toEqual(['mempool-full', 'too-many-requests', 'http-502', 'unreachable']);
   });
 
   it('chooses the timestamp and salt once for all attempts', async () => {

@@ -23,14 +23,14 @@ export interface RetryOptions {
 export async function retry<T>(
   attempt: (timeoutMs: number) => Promise<T>,
   { timeoutMs, signal, onRetry }: RetryOptions,
-  isWorthIt = ({ isTransient }: MinichainError): boolean => isTransient,
+  shouldRetry = ({ isTransient }: MinichainError): boolean => isTransient,
 ): Promise<T> {
   const endMs = performance.now() + timeoutMs;
   for (let failures = 0; ; failures++) {
     try {
       return await attempt(Math.min(ATTEMPT_MS, Math.max(1, endMs - performance.now())));
     } catch (error) {
-      if (!(error instanceof MinichainError) || !isWorthIt(error)) throw error;
+      if (!(error instanceof MinichainError) || !shouldRetry(error)) throw error;
       const delayMs = Math.max(error.retryAfterMs ?? 0, backOff(failures));
       if (performance.now() + delayMs >= endMs) throw error;
       onRetry?.(error, delayMs);
@@ -42,8 +42,8 @@ export async function retry<T>(
 /**
  * Returns a delay that doubles with each failure. Random jitter keeps many clients from retrying at the same moment.
  */
-export function backOff(failures: number, mostMs = MAX_DELAY_MS): number {
-  return Math.min(mostMs, FIRST_DELAY_MS * 2 ** failures) * (0.5 + Math.random() / 2);
+export function backOff(failures: number, maxMs = MAX_DELAY_MS): number {
+  return Math.min(maxMs, FIRST_DELAY_MS * 2 ** failures) * (0.5 + Math.random() / 2);
 }
 
 /**

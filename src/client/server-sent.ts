@@ -27,7 +27,7 @@ export async function* readMessages(
   let rest = '';
   try {
     for (;;) {
-      const { done, value } = await readSoon(reader, silenceMs);
+      const { done, value } = await readWithTimeout(reader, silenceMs);
       if (done) return;
       rest += decoder.decode(value, { stream: true });
       const messages = rest.split('\n\n');
@@ -46,7 +46,7 @@ export async function* readMessages(
   }
 }
 
-async function readSoon(
+async function readWithTimeout(
   reader: ReadableStreamDefaultReader<Uint8Array>,
   silenceMs: number,
 ): Promise<Awaited<ReturnType<typeof reader.read>>> {

@@ -44,9 +44,9 @@ export interface ProofChecks {
  * may come from different nodes.
  * @throws ProofError
  */
-export function trustHeaders(given: readonly (HeaderSource | Uint8Array)[]): TrustedHeaders {
+export function trustHeaders(sources: readonly (HeaderSource | Uint8Array)[]): TrustedHeaders {
   // `instanceof` fails for bytes from another realm, such as those that `readFile` returns in Jest.
-  return trust(given.map((source) => (ArrayBuffer.isView(source) ? parseHeaderFile(source) : source)));
+  return trust(sources.map((source) => (ArrayBuffer.isView(source) ? parseHeaderFile(source) : source)));
 }
 
 /**

@@ -17,8 +17,8 @@ const MAX_HOLD_MS = 1_000;
 /** An entry that was just posted to another node may take this long to arrive. */
 const GOSSIP_MS = 1_000;
 /** Minimum timeout of one request, which applies when the wait is nearly over. */
-const LEAST_REQUEST_MS = 1_000;
-const MOST_REQUEST_MS = 10_000;
+const MIN_REQUEST_MS = 1_000;
+const MAX_REQUEST_MS = 10_000;
 
 /** The pending entries of all open outboxes, by id. Nodes may not have these entries yet. */
 export const keptEntries = new Set<ReadonlyMap<string, unknown>>();
@@ -40,7 +40,7 @@ export interface WaitOptions {
    * Called once per reason when no new block arrives or the members are not voting. The wait continues. Call `mine` to
    * add the missing blocks.
    */
-  readonly onNoBlocks?: ((told: NoBlocks) => void) | undefined;
+  readonly onNoBlocks?: ((stall: NoBlocks) => void) | undefined;
 }
 
 interface Node {
@@ -85,7 +85,7 @@ export async function waitForEntry(
     isKept ||= [...keptEntries].some((entries) => entries.has(id));
     try {
       const leftMs = endMs - performance.now();
-      const requestMs = Math.min(MOST_REQUEST_MS, Math.max(LEAST_REQUEST_MS, leftMs));
+      const requestMs = Math.min(MAX_REQUEST_MS, Math.max(MIN_REQUEST_MS, leftMs));
       const request = { signal, timeoutMs: requestMs };
       const hold = (holdMs: number): Promise<TransactionStatus> => {
         const timeoutMs = Math.max(0, Math.floor(Math.min(holdMs, MAX_HOLD_MS, leftMs)));
@@ -98,9 +98,9 @@ export async function waitForEntry(
       const isSafe = final ? last.final : confirmations === 1 || last.confirmations >= confirmations;
       if (isConfirmed(last) && isSafe) return last;
       onProgress?.(last);
-      const told = await watch.look(last.confirmations, signal, { final });
-      if (told !== undefined) {
-        reason = told;
+      const stall = await watch.poll(last.confirmations, signal, { final });
+      if (stall !== undefined) {
+        reason = stall;
         const { confirmations: has } = last;
         onNoBlocks?.({ confirmations: has, missing: final ? Math.max(0, 1 - has) : confirmations - has, reason });
       }
@@ -110,14 +110,14 @@ export async function waitForEntry(
       // While a reorganisation returns the entries of the old branch to the mempool, an entry may briefly be in neither
       // a block nor the mempool.
       const mayArrive = isKept || last !== undefined || performance.now() + pollMs < gossipEndMs;
-      const isOnItsWay = error.code === 'transaction-not-found' && mayArrive;
-      if (!error.isTransient && !isOnItsWay) throw error;
+      const isInTransit = error.code === 'transaction-not-found' && mayArrive;
+      if (!error.isTransient && !isInTransit) throw error;
       failure = error;
       if (error.isTransient) onRetry?.(error);
     }
     // The time for which the node has held the request counts towards the interval.
-    const restMs = mayHold ? pollMs - (performance.now() - startMs) : 0;
-    const delayMs = failure === undefined ? Math.max(0, restMs) : Math.max(pollMs, failure.retryAfterMs ?? 0);
+    const remainingMs = mayHold ? pollMs - (performance.now() - startMs) : 0;
+    const delayMs = failure === undefined ? Math.max(0, remainingMs) : Math.max(pollMs, failure.retryAfterMs ?? 0);
     mayHold = true;
     if (performance.now() + delayMs > endMs) {
       const has = last?.confirmations ?? 0;

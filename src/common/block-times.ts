@@ -14,12 +14,12 @@ export interface BlockTimes {
 }
 
 /** Quantile of block times that sets a chart's height. Scaling to the slowest blocks would flatten all other bars. */
-const USUAL_PART = 0.9;
+const SCALE_QUANTILE = 0.9;
 
 /** Returns the upper limit of a chart's time axis, in seconds. The limit is at least twice the target spacing. */
 export function longestShown({ blocks, targetSpacingSeconds }: BlockTimes): number {
   const times = blocks.flatMap(({ seconds }) => seconds ?? []).sort((a, b) => a - b);
-  const usual = times[Math.floor(USUAL_PART * (times.length - 1))] ?? 0;
+  const usual = times[Math.floor(SCALE_QUANTILE * (times.length - 1))] ?? 0;
   return Math.max(2, 2 * (targetSpacingSeconds ?? 0), Math.ceil(usual * 1.2));
 }
 
@@ -31,13 +31,13 @@ export function describePace(pace: BlockTimes, duration: (ms: number) => string)
   const { averageSeconds, targetSpacingSeconds: goal, nextRetarget, staleShare, blocks } = pace;
   const [first, last] = [blocks[0], blocks.at(-1)];
   if (first === undefined || last === undefined) return t('pace.nothing');
-  const say = (seconds: number): string => duration(Math.max(0, seconds) * 1_000).replace(/[.,]0 s/, ' s');
+  const format = (seconds: number): string => duration(Math.max(0, seconds) * 1_000).replace(/[.,]0 s/, ' s');
   const average = averageSeconds === null ? 'early' : 'average';
-  const time = say(averageSeconds ?? 0);
+  const time = format(averageSeconds ?? 0);
   const odds = { n: Math.round(last.hashes), height: first.index, before: Math.round(first.hashes) };
   const tenths = new Intl.NumberFormat(locale(), { minimumFractionDigits: 1, maximumFractionDigits: 1 });
   return [
-    goal === null ? t(`pace.${average}`, { time }) : t(`pace.${average}WithGoal`, { time, goal: say(goal) }),
+    goal === null ? t(`pace.${average}`, { time }) : t(`pace.${average}WithGoal`, { time, goal: format(goal) }),
     t(first.hashes === last.hashes ? 'pace.odds' : 'pace.oddsChanged', odds),
     nextRetarget === null ? t('pace.fixed') : t('pace.adjustment', { height: nextRetarget }),
     ...(staleShare === undefined ? [] : [t('pace.stale', { percent: tenths.format(100 * staleShare) })]),

@@ -9,7 +9,7 @@ const WRITE_BYTES = 64 * 1024;
 /** Delay after a failed write, for example on a full disk or a closed pipe. */
 const RETRY_MS = 1_000;
 /** Delay after a write that found a pipe or terminal full (EAGAIN). */
-const NO_ROOM_RETRY_MS = 50;
+const FULL_RETRY_MS = 50;
 /** A write that takes longer than this is considered hung. */
 const HANGING_MS = 250;
 const NOTHING = Buffer.alloc(0);
@@ -30,7 +30,7 @@ export class LineSink {
   /** Whole lines that are waiting to be written. */
   #waiting = '';
   /** The unwritten remainder of the lines that are being written. */
-  #begun = NOTHING;
+  #inFlight = NOTHING;
   #writeStartedMs: number | undefined;
   #retry: NodeJS.Timeout | undefined;
   #dropped = 0;
@@ -73,8 +73,8 @@ export class LineSink {
   writeRest(): void {
     const isWriting = this.#writeStartedMs !== undefined;
     if (isWriting && performance.now() - this.#writeStartedMs! > HANGING_MS) return;
-    const rest = Buffer.concat([this.#begun.subarray(isWriting ? WRITE_BYTES : 0), Buffer.from(this.#waiting)]);
-    [this.#begun, this.#waiting] = [NOTHING, ''];
+    const rest = Buffer.concat([this.#inFlight.subarray(isWriting ? WRITE_BYTES : 0), Buffer.from(this.#waiting)]);
+    [this.#inFlight, this.#waiting] = [NOTHING, ''];
     try {
       if (rest.length > 0) writeSync(this.fd, rest);
     } catch {
@@ -84,14 +84,14 @@ export class LineSink {
 
   #writeNext(): void {
     if (this.#writeStartedMs !== undefined || this.#retry !== undefined) return;
-    if (this.#begun.length === 0) {
+    if (this.#inFlight.length === 0) {
       if (this.#waiting === '') return;
       // Terminate a partly written line, so that it does not run into the next one.
-      this.#begun = Buffer.from((this.#isTorn ? '\n' : '') + this.#waiting);
+      this.#inFlight = Buffer.from((this.#isTorn ? '\n' : '') + this.#waiting);
       this.#waiting = '';
     }
     this.#writeStartedMs = performance.now();
-    write(this.fd, this.#begun, 0, Math.min(this.#begun.length, WRITE_BYTES), null, (error, count) => {
+    write(this.fd, this.#inFlight, 0, Math.min(this.#inFlight.length, WRITE_BYTES), null, (error, count) => {
       this.#writeStartedMs = undefined;
       if (error === null) this.#wrote(count);
       else this.#failed(error);
@@ -99,8 +99,8 @@ export class LineSink {
   }
 
   #wrote(count: number): void {
-    this.#isTorn = this.#begun[count - 1] !== 0x0a;
-    this.#begun = this.#begun.subarray(count);
+    this.#isTorn = this.#inFlight[count - 1] !== 0x0a;
+    this.#inFlight = this.#inFlight.subarray(count);
     const unreported = this.#dropped - this.#reported;
     if (unreported > 0 && this.#waiting.length <= MAX_WAITING_CHARS / 2) {
       this.#reported = this.#dropped;
@@ -110,16 +110,16 @@ export class LineSink {
   }
 
   #failed(error: NodeJS.ErrnoException): void {
-    const hasNoRoom = error.code === 'EAGAIN';
-    if (!hasNoRoom) {
-      this.#drop(this.#begun.toString(), error.code ?? error.message);
-      this.#begun = NOTHING;
+    const isFull = error.code === 'EAGAIN';
+    if (!isFull) {
+      this.#drop(this.#inFlight.toString(), error.code ?? error.message);
+      this.#inFlight = NOTHING;
     }
     const retry = (): void => {
       this.#retry = undefined;
       this.#writeNext();
     };
-    this.#retry = setTimeout(retry, hasNoRoom ? NO_ROOM_RETRY_MS : RETRY_MS).unref();
+    this.#retry = setTimeout(retry, isFull ? FULL_RETRY_MS : RETRY_MS).unref();
   }
 
   #drop(text: string, reason: string): void {

@@ -7,17 +7,17 @@ import { dirname, resolve } from 'node:path';
  * @throws the error of mkdir, with the `path` that could not be created.
  */
 export function makeDirectory(path: string, mode?: number): void {
-  if (madeOrThere(path, mode)) return;
+  if (tryMakeDirectory(path, mode)) return;
   const parent = dirname(resolve(path));
   if (!existsSync(parent)) makeDirectory(parent, mode);
-  if (!madeOrThere(path, mode)) mkdirSync(path, { mode });
+  if (!tryMakeDirectory(path, mode)) mkdirSync(path, { mode });
 }
 
 /**
  * Returns true if the directory was created or already exists. Returns false if a parent was missing, although another
  * process may have created the parent since.
  */
-function madeOrThere(path: string, mode: number | undefined): boolean {
+function tryMakeDirectory(path: string, mode: number | undefined): boolean {
   try {
     mkdirSync(path, { mode });
   } catch (error) {

@@ -17,7 +17,8 @@ const on = (nodeId: string, hash: string, isDown = false): NodeTip => ({
   tip: { hash, height: Number(hash.slice(1)) },
 });
 
-const say = (nodes: readonly NodeTip[], sync?: Network['sync']): string => sentence({ nodes, parentOf, sync }).text;
+const summarise = (nodes: readonly NodeTip[], sync?: Network['sync']): string =>
+  sentence({ nodes, parentOf, sync }).text;
 
 describe('sentence', () => {
   it.each<[string, readonly NodeTip[]]>([
@@ -58,7 +59,7 @@ describe('sentence', () => {
     ['node-1 does not answer. This is the last that was known.', [on('node-1', 'a12', true)]],
     ['Looking for the node…', []],
   ])('%s', (text, nodes) => {
-    expect(say(nodes)).toBe(text);
+    expect(summarise(nodes)).toBe(text);
   });
 
   it('says that the network is cut, until the sides have different blocks', () => {
@@ -73,6 +74,6 @@ describe('sentence', () => {
 
   it('reports the progress of a node that is catching up', () => {
     const nodes = [on('node-1', 'a1200'), on('node-2', 'a9000')];
-    expect(say(nodes, { height: 1200, targetHeight: 9000 })).toBe('node-1 is catching up: block 1,200 of 9,000.');
+    expect(summarise(nodes, { height: 1200, targetHeight: 9000 })).toBe('node-1 is catching up: block 1,200 of 9,000.');
   });
 });

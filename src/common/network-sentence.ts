@@ -46,19 +46,19 @@ export function sentence(network: Network): Sentence {
   }
   const highest = up.reduce((best, node) => (node.tip!.height > best.tip!.height ? node : best));
   const joining = up.filter((node) => isJoining(node, highest, network));
-  const said = describe(
+  const summary = describe(
     up.filter((node) => !joining.includes(node)),
     network,
     joining.length,
   );
-  if (network.isCut === true && said.mood !== 'split') {
+  if (network.isCut === true && summary.mood !== 'split') {
     return { text: t('state.cut') + rest, mood: 'split' };
   }
   if (joining.length > 0) {
     const who = joining.map(({ nodeId }) => nodeId);
-    return { text: `${said.text} ${t('state.joining', { who })}${rest}`, mood: 'wait' };
+    return { text: `${summary.text} ${t('state.joining', { who })}${rest}`, mood: 'wait' };
   }
-  return { text: said.text + rest, mood: down.length > 0 && said.mood === 'agree' ? 'down' : said.mood };
+  return { text: summary.text + rest, mood: down.length > 0 && summary.mood === 'agree' ? 'down' : summary.mood };
 }
 
 /**

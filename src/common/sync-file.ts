@@ -29,8 +29,8 @@ export function syncContent(path: string): void {
 /**
  * Renames a finished file durably. After a power failure, `file` has either the whole new content or the old content.
  */
-export function renameForGood(spare: string, file: string): void {
-  syncContent(spare);
-  renameSync(spare, file);
+export function renameForGood(temporary: string, file: string): void {
+  syncContent(temporary);
+  renameSync(temporary, file);
   syncFile(file);
 }

@@ -40,9 +40,9 @@ export function t(name: TextName, values: Readonly<Record<string, Value>> = {}):
 
 /** Like t, for a sentence whose placeholders contain links or other elements. */
 export function rich<T extends object>(name: TextName, values: Readonly<Record<string, Value | T>>): (string | T)[] {
-  const chosen = (texts[name] ?? name).replaceAll(PLACE, (whole, place: string, forms?: string) => {
+  const chosen = (texts[name] ?? name).replaceAll(PLACE, (whole, placeholder: string, forms?: string) => {
     if (forms === undefined) return whole;
-    const value = values[place];
+    const value = values[placeholder];
     const amount = Array.isArray(value) ? value.length : Number(value);
     const byName = new Map([...forms.matchAll(FORM)].map(([, form, text]) => [form, text]));
     const text = byName.get(`=${amount}`) ?? byName.get(intl().plurals.select(amount)) ?? byName.get('other')!;

@@ -1,7 +1,7 @@
 import { count } from './words.js';
 
 /** A probability whose natural logarithm is below this underflows to 0. */
-const LEAST_LOG = -745;
+const MIN_LOG = -745;
 
 /**
  * Returns the exact probability that an attacker with this share of the hash rate ever undoes `confirmations` blocks,
@@ -14,7 +14,7 @@ const LEAST_LOG = -745;
 export function undoChance(share: number, confirmations: number): number {
   if (confirmations === 0 || share >= 0.5) return 1;
   const others = 1 - share;
-  if (share <= 0 || confirmations * Math.log(4 * share * others) < LEAST_LOG) return 0;
+  if (share <= 0 || confirmations * Math.log(4 * share * others) < MIN_LOG) return 0;
   let chance = 0;
   let logTerm = Math.log(2) + confirmations * Math.log(share);
   // Each term covers the case that the other miners have found `found` blocks by then.

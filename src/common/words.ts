@@ -36,7 +36,7 @@ export interface NodeLetter {
 }
 
 /** An id that ends in a number up to this is treated as a numbered cluster node. */
-const MOST_NUMBERED = 26;
+const MAX_NUMBERED = 26;
 
 /**
  * Assigns each node a letter that does not change when other nodes join. An id that ends in a number gets the
@@ -73,7 +73,7 @@ function numberOf(nodeId: string): number {
 }
 
 function isNumbered(nodeId: string): boolean {
-  return numberOf(nodeId) >= 1 && numberOf(nodeId) <= MOST_NUMBERED;
+  return numberOf(nodeId) >= 1 && numberOf(nodeId) <= MAX_NUMBERED;
 }
 
 /** Returns the letter for an index: A to Z, then AA and so on. */

@@ -114,7 +114,7 @@ export class Answerer implements OnApplicationBootstrap, OnModuleDestroy {
     if (this.#cursor.height > before.height) return;
     const authors = this.#keysInForceSince(since, history).map(fingerprintOfKey);
     for await (const entry of this.reader.entries({ authors, since }, { after: this.#cursor, before })) {
-      const request = this.#open.take(entry, history);
+      const request = this.#open.accept(entry, history);
       if (request !== undefined) this.#due.push({ request, author: entry.author });
       this.#cursor = { height: entry.height, index: entry.index };
     }

@@ -38,10 +38,10 @@ export class OpenRequests {
   ) {}
 
   /** Processes a member's final entry. Returns a request if the entry is one that members should answer. */
-  take(entry: HistoryEntry, history: History): FinalRequest | undefined {
+  accept(entry: HistoryEntry, history: History): FinalRequest | undefined {
     const query = readRequest(entry.data)?.query;
     if (query === undefined) {
-      for (const key of keysOf(entry.data)) this.#takeStatement(key, entry, history);
+      for (const key of keysOf(entry.data)) this.#acceptStatement(key, entry, history);
       return undefined;
     }
     const { id, height, index, time } = entry;
@@ -65,7 +65,7 @@ export class OpenRequests {
     }
   }
 
-  #takeStatement(key: string, entry: HistoryEntry, history: History): void {
+  #acceptStatement(key: string, entry: HistoryEntry, history: History): void {
     const open = this.#open.get(key);
     if (open === undefined) return;
     const { request, texts, named } = open;

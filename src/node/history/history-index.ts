@@ -34,7 +34,7 @@ export interface HistoryEventMap {
   readonly indexed: number;
 }
 
-export interface HistoryIndexParts {
+export interface HistoryIndexDeps {
   readonly chain: ChainService;
   readonly database: Database;
   readonly clock: Clock;
@@ -57,7 +57,7 @@ export class HistoryIndex implements OnApplicationBootstrap, BeforeApplicationSh
   #partial: { readonly block: BlockNode; readonly rest: Iterator<number> } | undefined;
   #isRunning = false;
 
-  constructor({ chain, database, clock, fault, limits }: HistoryIndexParts) {
+  constructor({ chain, database, clock, fault, limits }: HistoryIndexDeps) {
     this.#chain = chain;
     this.#store = new HistoryStore(database);
     this.#buffer = new RowBuffer(this.#store, limits);

@@ -42,7 +42,7 @@ export class ChainLog {
    * Whether the log's last block is no longer in the active chain. This happens when operators switch branches to
    * resolve conflicting final blocks.
    */
-  get isAstray(): boolean {
+  get isOffActiveChain(): boolean {
     return this.#last !== undefined && !this.chain.isActive(this.#last);
   }
 
@@ -57,7 +57,7 @@ export class ChainLog {
     const from = last?.height ?? -1;
     store.transact(() => {
       const size = store.sizeAt(from);
-      if (this.isAstray) store.dropSignedAbove(size);
+      if (this.isOffActiveChain) store.dropSignedAbove(size);
       const leaves: Buffer[] = [];
       for (let height = from + 1, bytes = 0; height <= to && bytes < STEP_BYTES; height++) {
         for (const leaf of this.leavesAt(height)) {

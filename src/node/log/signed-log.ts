@@ -146,7 +146,7 @@ export class SignedLog {
     const { log } = this;
     const final = this.membership.parts.voting.finalBlock;
     if (this.chain.isActive(final)) {
-      if (log.isAstray || log.height < final.height) log.grow(final.height);
+      if (log.isOffActiveChain || log.height < final.height) log.grow(final.height);
       if (log.height < final.height) return;
       if (log.height === final.height && final.height > 0) this.#sign();
       this.#storeQuorums();

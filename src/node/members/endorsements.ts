@@ -15,7 +15,7 @@ export class Endorsements {
    * Verifies and stores endorsements of a version.
    * @param onCheck called before each signature check.
    */
-  take(versionId: string, endorsements: readonly Endorsement[], onCheck: () => void): void {
+  accept(versionId: string, endorsements: readonly Endorsement[], onCheck: () => void): void {
     for (const endorsement of endorsements) {
       if (this.#byKey.get(endorsement.key)?.versionId === versionId) continue;
       onCheck();

@@ -34,12 +34,9 @@ const memberSchema = z.object({
     description:
       "Whether the member's node has the same list and a block that became final under it. Only then may the list change again.",
   }),
-  evidence: z
-    .array(voteSchema)
-    .nullable()
-    .meta({
-      description: 'Two conflicting votes by the member, with their signatures. An honest member never signs both.',
-    }),
+  evidence: z.array(voteSchema).nullable().meta({
+    description: 'Two conflicting votes by the member, with their signatures. An honest member never signs both.',
+  }),
 });
 
 export const OBSTACLE_REASONS = [

@@ -136,7 +136,7 @@ export class Membership {
     if (this.version.number === 0) return [];
     const isKnown = this.#endorsements.of(this.version.id).some(({ key }) => key === gate.key);
     const own = isKnown ? undefined : gate.endorse();
-    if (own !== undefined) this.#endorsements.take(this.version.id, [own], () => {});
+    if (own !== undefined) this.#endorsements.accept(this.version.id, [own], () => {});
     return this.#endorsements.of(this.version.id);
   }
 
@@ -196,7 +196,7 @@ export class Membership {
     const fileKeys = this.isProvisional ? this.file.keys : votersIn(this.file.keys);
     const isTrusted = ({ key }: Endorsement): boolean => hasKey(this.version.members, key) || hasKey(fileKeys, key);
     const isPast = this.history.slice(0, -1).some(({ id }) => id === versionId);
-    if (!isPast) this.#endorsements.take(versionId, endorsements.filter(isTrusted), onCheck);
+    if (!isPast) this.#endorsements.accept(versionId, endorsements.filter(isTrusted), onCheck);
     if (isPast || texts.length === 0 || this.#endorsements.of(versionId).length === 0) return;
     const offered = readHistory(this.history[0], texts);
     if (offered === undefined || inForce(offered).id !== versionId) return;

@@ -49,7 +49,7 @@ export class Obstacles {
   get summary(): string {
     const { chain, rollCall, voting } = this.#deps;
     if (voting.contradiction !== undefined) return 'the log is split: two final blocks contradict each other';
-    const obstacles = [...this.all, ...this.#missingBlock(), ...rollCall.troubles()];
+    const obstacles = [...this.all, ...this.#missingBlock(), ...rollCall.obstacles()];
     const reasons = [...new Set(obstacles.map(({ text }) => text))].join('; ');
     const block = `block ${count(chain.tip.height)}`;
     if (voting.isTipFinal) return reasons === '' ? `${block} is final` : `${block} is final; ${reasons}`;
@@ -108,7 +108,7 @@ export class Obstacles {
   #whyOverdue(isExplained: boolean): Obstacle[] {
     const { gate, recovery, rollCall, voting } = this.#deps;
     const missing = this.#missingBlock();
-    const obstacles = [...missing, ...rollCall.troubles()];
+    const obstacles = [...missing, ...rollCall.obstacles()];
     if (isExplained || missing.length > 0) return obstacles;
     if (!recovery.isComplete && gate.member !== undefined) {
       return [{ reason: 'record', text: `${gate.member} votes once another member has answered` }, ...obstacles];

@@ -74,24 +74,24 @@ export class RollCall {
   }
 
   /** Returns an obstacle for unreachable members and one for members with a different list. */
-  troubles(): Obstacle[] {
+  obstacles(): Obstacle[] {
     const members = this.members();
-    const away = members.filter(({ missingSince }) => missingSince !== null);
-    const since = away
+    const missing = members.filter(({ missingSince }) => missingSince !== null);
+    const since = missing
       .flatMap(({ missingSince }) => missingSince ?? [])
       .sort()
       .at(-1);
     const others = members.filter(({ hasSameList }) => hasSameList === false).map(({ name }) => name);
-    const troubles: Obstacle[] = [];
+    const obstacles: Obstacle[] = [];
     if (since !== undefined) {
-      const text = `${list(away.map(({ name }) => name))} cannot be reached since ${this.#timeOf(since)}`;
-      troubles.push({ reason: 'unreachable', text });
+      const text = `${list(missing.map(({ name }) => name))} cannot be reached since ${this.#timeOf(since)}`;
+      obstacles.push({ reason: 'unreachable', text });
     }
     if (others.length > 0) {
       const text = `${list(others)} ${others.length === 1 ? 'has' : 'have'} another list of members`;
-      troubles.push({ reason: 'other-list', text });
+      obstacles.push({ reason: 'other-list', text });
     }
-    return troubles;
+    return obstacles;
   }
 
   #timeOf(iso: string): string {

@@ -137,9 +137,9 @@ export class VoteFile {
   #replace(line: Buffer): OpenSpace {
     const content = Buffer.alloc(Math.max(MIN_FILE_BYTES, MIN_RECORDS_PER_FILE * line.length), ' ');
     line.copy(content);
-    const spare = `${this.path}.new`;
-    writeFileSync(spare, content, { mode: 0o600 });
-    renameForGood(spare, this.path);
+    const temporary = `${this.path}.new`;
+    writeFileSync(temporary, content, { mode: 0o600 });
+    renameForGood(temporary, this.path);
     return { inode: statSync(this.path).ino, size: content.length, offset: line.length };
   }
 }

@@ -9,7 +9,7 @@ import { readStatement } from '../../consensus/proofs/witness/statement.js';
  * or each hourly statement would trigger the next one indefinitely.
  * @throws BlockDamagedError
  */
-export async function hasNews(
+export async function hasNewEntries(
   chain: Pick<ChainService, 'nodeAt' | 'getBlockBytes'>,
   from: number,
   to: number,

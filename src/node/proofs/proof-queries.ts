@@ -19,15 +19,15 @@ import { networkOf } from '../../consensus/proofs/work/network-rules.js';
 import { encodeOtsPaths, MAX_MESSAGE } from '../../consensus/proofs/bitcoin/ots-file.js';
 import { otsOfWay, wayOfEntry, wayOfStampedFile, type OtsWay } from '../../consensus/proofs/bitcoin/ots-proof.js';
 import type { Steps } from '../../consensus/proofs/pausable-check.js';
-import type { EntryPlace, ProofQuery } from './proof-schemas.js';
+import type { EntryLocation, ProofQuery } from './proof-schemas.js';
 import type { WitnessQueries } from './witness/witness-queries.js';
 
 /** Number of headers read from disk in one batch. */
-const HEADERS_AT_ONCE = 256;
+const HEADERS_PER_READ = 256;
 /** Number of recently requested blocks whose Merkle trees are cached. */
 const KEPT_TREES = 4;
 
-interface ProofSources {
+interface ProofQueriesDeps {
   readonly chain: Pick<
     ChainService,
     | 'params'
@@ -72,15 +72,15 @@ interface OpenedProof {
 
 /** Creates proofs for entries of the active chain. */
 export class ProofQueries {
-  readonly #chain: ProofSources['chain'];
-  readonly #mempool: ProofSources['mempool'];
-  readonly #witnesses: ProofSources['witnesses'];
-  readonly #anchors: ProofSources['anchors'];
+  readonly #chain: ProofQueriesDeps['chain'];
+  readonly #mempool: ProofQueriesDeps['mempool'];
+  readonly #witnesses: ProofQueriesDeps['witnesses'];
+  readonly #anchors: ProofQueriesDeps['anchors'];
   readonly #turns: Turns;
   /** Merkle trees by block hash. */
-  readonly #trees = new SharedWork((block: Hash, signal) => this.#growTree(block, signal), KEPT_TREES);
+  readonly #trees = new SharedWork((block: Hash, signal) => this.#buildTree(block, signal), KEPT_TREES);
 
-  constructor({ chain, mempool, witnesses, anchors, turns }: ProofSources) {
+  constructor({ chain, mempool, witnesses, anchors, turns }: ProofQueriesDeps) {
     this.#chain = chain;
     this.#mempool = mempool;
     this.#witnesses = witnesses;
@@ -112,9 +112,9 @@ export class ProofQueries {
     const vouched = from === 'signed' ? this.#vouched(node, signers) : undefined;
     // Headers after the last signed block add no evidence.
     const tip = vouched?.end ?? this.#chain.tip;
-    const anchor = this.#anchorOf(node, from);
+    const baseBlock = this.#baseBlockOf(node, from);
     const nodes: BlockNode[] = [];
-    for (let height = anchor.height + 1; height <= tip.height; height++) nodes.push(this.#chain.nodeAt(height)!);
+    for (let height = baseBlock.height + 1; height <= tip.height; height++) nodes.push(this.#chain.nodeAt(height)!);
     // Report a corrupt header before the response begins. A corrupt body does not affect the proof.
     this.#chain.getHeadersOf(nodes.filter((later) => this.#chain.damagedBlocks.has(later)));
     const head: JsonProofHead = {
@@ -126,7 +126,8 @@ export class ProofQueries {
       block_height: node.height,
       block_hash: node.hash,
       ...branchOf(tree, pos),
-      anchor: { height: anchor.height, hash: anchor.hash },
+      // The proof format calls the base block `anchor`.
+      anchor: { height: baseBlock.height, hash: baseBlock.hash },
       tip: { height: tip.height, hash: tip.hash },
       ...(vouched && { witnesses: vouched.witnesses }),
     };
@@ -142,12 +143,12 @@ export class ProofQueries {
   async ots(request: ProofRequest, stamped?: ProofQuery['stamped'], anchor?: ProofQuery['anchor']): Promise<Buffer> {
     const { entry, tree, pos } = await this.#open(request);
     const { node, transaction } = entry;
-    const way = otsWayOf(transaction, branchOf(tree, pos), stamped);
-    if (anchor === undefined) return otsOfWay(way, node.height);
+    const path = otsPathOf(transaction, branchOf(tree, pos), stamped);
+    if (anchor === undefined) return otsOfWay(path, node.height);
     const paths = await this.#anchors.pathsFrom(node, request.caller);
     return encodeOtsPaths(
-      way.digest,
-      paths.map(({ steps, attestation }) => ({ steps: [...way.steps, ...steps], attestation })),
+      path.digest,
+      paths.map(({ steps, attestation }) => ({ steps: [...path.steps, ...steps], attestation })),
     );
   }
 
@@ -164,7 +165,7 @@ export class ProofQueries {
     return { entry: this.find(id, block ?? hash), tree, pos: tree.placeOf(id) };
   }
 
-  async #growTree(block: Hash, signal: AbortSignal): Promise<MerkleTree> {
+  async #buildTree(block: Hash, signal: AbortSignal): Promise<MerkleTree> {
     const steps = stepsOfTree(this.#chain.getBlockBytes(block)!);
     const slice = new Slice();
     for (;;) {
@@ -185,27 +186,39 @@ export class ProofQueries {
     if (found !== undefined && (block === undefined || found.node.hash === block)) return found;
     const where = this.#whereIs(id, found);
     if (where === undefined) throw transactionNotFound(id, 'in any block or in the mempool');
-    const { place, words } = where;
+    const { location, description } = where;
     const undone = block ?? this.#undoneBlock(id)?.hash;
     if (undone === undefined) {
-      throw new HttpProblem(409, 'entry-pending', `entry ${id} is not in a block yet: ${words}`, {}, { entry: place });
+      throw new HttpProblem(
+        409,
+        'entry-pending',
+        `entry ${id} is not in a block yet: ${description}`,
+        {},
+        { entry: location },
+      );
     }
-    const detail = `entry ${id} is not in block ${undone} of the active chain: ${words}`;
-    throw new HttpProblem(409, 'block-undone', detail, {}, { entry: place });
+    const detail = `entry ${id} is not in block ${undone} of the active chain: ${description}`;
+    throw new HttpProblem(409, 'block-undone', detail, {}, { entry: location });
   }
 
-  #whereIs(id: Hash, found: FoundTransaction | undefined): { place: EntryPlace; words: string } | undefined {
+  #whereIs(
+    id: Hash,
+    found: FoundTransaction | undefined,
+  ): { location: EntryLocation; description: string } | undefined {
     if (found !== undefined) {
       const { height: index, hash } = found.node;
-      return { place: { status: 'confirmed', block: { index, hash } }, words: `it is in block ${index} (${hash})` };
+      return {
+        location: { status: 'confirmed', block: { index, hash } },
+        description: `it is in block ${index} (${hash})`,
+      };
     }
     if (this.#mempool.find(id) !== undefined) {
-      return { place: { status: 'pending', block: null }, words: 'it waits in the mempool' };
+      return { location: { status: 'pending', block: null }, description: 'it waits in the mempool' };
     }
     const side = this.#undoneBlock(id);
     if (side === undefined) return undefined;
-    const words = `only side block ${side.height} (${side.hash}) contains it`;
-    return { place: { status: 'undone', block: null }, words };
+    const description = `only side block ${side.height} (${side.hash}) contains it`;
+    return { location: { status: 'undone', block: null }, description };
   }
 
   /** Returns a stored block that contains the entry and is not in the active chain. */
@@ -213,7 +226,7 @@ export class ProofQueries {
     return this.#chain.findStoredTransaction(id, (node) => !this.#chain.isActive(node))?.node;
   }
 
-  #anchorOf(node: BlockNode, from: ProofQuery['headers']): BlockNode {
+  #baseBlockOf(node: BlockNode, from: ProofQuery['headers']): BlockNode {
     if (from === 'block' || from === 'signed') return node.parent!;
     const heights = from === 'all' ? [] : [...this.#chain.params.checkpoints.keys()];
     const below = heights.filter((height) => height < node.height);
@@ -229,14 +242,14 @@ export class ProofQueries {
   }
 
   *#hexHeaders(nodes: readonly BlockNode[]): Generator<string> {
-    for (let at = 0; at < nodes.length; at += HEADERS_AT_ONCE) {
-      for (const header of this.#chain.getHeadersOf(nodes.slice(at, at + HEADERS_AT_ONCE)))
+    for (let at = 0; at < nodes.length; at += HEADERS_PER_READ) {
+      for (const header of this.#chain.getHeadersOf(nodes.slice(at, at + HEADERS_PER_READ)))
         yield header.toString('hex');
     }
   }
 }
 
-function otsWayOf(transaction: Transaction, branch: MerkleBranch, stamped: ProofQuery['stamped']): OtsWay {
+function otsPathOf(transaction: Transaction, branch: MerkleBranch, stamped: ProofQuery['stamped']): OtsWay {
   const { id, bytes } = transaction;
   if (stamped !== 'file') return wayOfEntry(bytes, branch);
   const digest = stampedDigest(transaction);
@@ -245,8 +258,8 @@ function otsWayOf(transaction: Transaction, branch: MerkleBranch, stamped: Proof
     throw new HttpProblem(409, 'no-stamped-file', detail);
   }
   if (bytes.length <= MAX_MESSAGE) return wayOfStampedFile(bytes, digest, branch);
-  const most = `steps of OpenTimestamps have at most ${MAX_MESSAGE} bytes, entry ${id} has ${bytes.length}`;
-  throw new HttpProblem(409, 'entry-too-long', `${most}: ask for format=json, or for stamped=entry`);
+  const limit = `steps of OpenTimestamps have at most ${MAX_MESSAGE} bytes, entry ${id} has ${bytes.length}`;
+  throw new HttpProblem(409, 'entry-too-long', `${limit}: ask for format=json, or for stamped=entry`);
 }
 
 /**

@@ -82,7 +82,7 @@ export const proofQuerySchema = z
 
 export type ProofQuery = z.infer<typeof proofQuerySchema>;
 
-const placeSchema = z.object({ height: z.int(), hash: hashSchema });
+const blockIdSchema = z.object({ height: z.int(), hash: hashSchema });
 
 const proofNetworkSchema = networkSchema.pick({
   ruleSet: true,
@@ -109,8 +109,8 @@ export const jsonProofSchema = z
     block_hash: hashSchema,
     merkle: z.array(hashSchema).meta({ description: 'Siblings from the leaf up.' }),
     pos: z.int().meta({ description: 'The zero-based index of the transaction in its block.' }),
-    anchor: placeSchema.meta({ description: 'The base block, which the first header follows.' }),
-    tip: placeSchema.meta({ description: 'The block of the last header.' }),
+    anchor: blockIdSchema.meta({ description: 'The base block, which the first header follows.' }),
+    tip: blockIdSchema.meta({ description: 'The block of the last header.' }),
     witnesses: z.array(z.string()).optional().meta({
       description: 'Only in version 2: signed entries in hex, each a witness statement about the block or a later one.',
     }),
@@ -121,7 +121,7 @@ export const jsonProofSchema = z
   .meta({ id: 'Proof' });
 
 /** The entry's current location, as reported in a refusal. */
-export interface EntryPlace {
+export interface EntryLocation {
   readonly status: 'confirmed' | 'pending' | 'undone';
   readonly block: z.infer<typeof blockReferenceSchema> | null;
 }

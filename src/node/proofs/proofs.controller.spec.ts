@@ -155,8 +155,8 @@ describe('GET /transactions/:id/proof', () => {
     await mine();
     const { hash } = rest.node.chain.tip;
     const moved = await rest.get(`/transactions/${id}/proof?block=${old.toUpperCase()}`);
-    const place = { entry: { status: 'confirmed', block: { index: 8, hash } } };
-    expect([moved.status, moved.json]).toMatchObject([409, { code: 'block-undone', ...place }]);
+    const location = { entry: { status: 'confirmed', block: { index: 8, hash } } };
+    expect([moved.status, moved.json]).toMatchObject([409, { code: 'block-undone', ...location }]);
     expect((await rest.get(`/transactions/${id}/proof`)).status).toBe(200);
   });
 

@@ -11,9 +11,9 @@ const SHOWN = 100;
 /**
  * Maximum number of anchors to try for one block. After a deep reorganisation, some anchors no longer cover the block.
  */
-const MOST_TRIED = 1_000;
+const MAX_TRIED = 1_000;
 
-interface AnchorSources {
+interface AnchorQueriesDeps {
   readonly chain: Pick<ChainService, 'node' | 'isActive' | 'getHeadersOf'>;
   readonly store: AnchorStore;
   readonly tree: BlockHashTree;
@@ -23,19 +23,19 @@ interface AnchorSources {
 
 /** Answers queries about this node's anchors. */
 export class AnchorQueries {
-  readonly #sources: AnchorSources;
+  readonly #deps: AnchorQueriesDeps;
 
-  constructor(sources: AnchorSources) {
-    this.#sources = sources;
+  constructor(deps: AnchorQueriesDeps) {
+    this.#deps = deps;
   }
 
   all(): Anchors {
-    const { store, calendars } = this.#sources;
+    const { store, calendars } = this.#deps;
     return { calendars: [...calendars], anchors: store.newest(SHOWN).map((anchor) => this.view(anchor)) };
   }
 
   view({ height, hash, submittedMs, paths }: Anchor): AnchorView {
-    const { chain } = this.#sources;
+    const { chain } = this.#deps;
     const node = chain.node(hash);
     const { blocks, calendars } = bitcoinTimeOf(paths);
     const isActive = node !== undefined && chain.isActive(node);
@@ -48,8 +48,8 @@ export class AnchorQueries {
    * @throws HttpProblem 409 `block-unanchored`, or the reason of `caller` once it is aborted.
    */
   async pathsFrom(node: BlockNode, caller: AbortSignal): Promise<KnownPath[]> {
-    const { chain, store, tree, calendars } = this.#sources;
-    for (const hash of store.from(node.height, MOST_TRIED)) {
+    const { chain, store, tree, calendars } = this.#deps;
+    for (const hash of store.from(node.height, MAX_TRIED)) {
       const tip = chain.node(hash);
       if (tip === undefined || this.#forkOf(tip).height < node.height) continue;
       const between = [
@@ -58,17 +58,17 @@ export class AnchorQueries {
       ];
       return store.get(hash)!.paths.map(({ steps, attestation }) => ({ steps: [...between, ...steps], attestation }));
     }
-    const wayOut =
+    const advice =
       calendars.length === 0
         ? 'this node creates no anchors: set anchor.calendars'
         : '`minichain anchor` creates one now, and the node creates one every hour';
-    throw new HttpProblem(409, 'block-unanchored', `no anchor covers block ${node.height} yet; ${wayOut}`);
+    throw new HttpProblem(409, 'block-unanchored', `no anchor covers block ${node.height} yet; ${advice}`);
   }
 
   /** Returns the last block of the tip's branch that is also in the active chain. */
   #forkOf(tip: BlockNode): BlockNode {
     let at = tip;
-    while (!this.#sources.chain.isActive(at)) at = at.parent!;
+    while (!this.#deps.chain.isActive(at)) at = at.parent!;
     return at;
   }
 }

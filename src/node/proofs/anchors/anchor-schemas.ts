@@ -14,11 +14,9 @@ export const anchorSchema = z
       .int()
       .meta({ description: 'When the anchor was submitted to the calendars, in milliseconds since the epoch.' }),
     bitcoin: z.object({
-      blocks: z
-        .array(z.int())
-        .meta({
-          description: 'The heights of the Bitcoin blocks, according to the calendars; empty while all are pending.',
-        }),
+      blocks: z.array(z.int()).meta({
+        description: 'The heights of the Bitcoin blocks, according to the calendars; empty while all are pending.',
+      }),
       calendars: z
         .array(z.string())
         .meta({ description: 'Calendars that have not committed the anchor to Bitcoin yet.' }),

@@ -5,7 +5,7 @@ import type { Faults } from '../../common/faults.js';
 import { HttpProblem } from '../../common/http-problem.js';
 import type { Logger } from '../../common/logger.js';
 import type { Turns } from '../../common/turns.js';
-import { hasNews } from '../has-news.js';
+import { hasNewEntries } from '../has-news.js';
 import type { KnownPath } from '../../../consensus/proofs/bitcoin/ots-file.js';
 import { bitcoinTimeOf } from '../../../consensus/proofs/bitcoin/ots-proof.js';
 import { bitcoinInWords } from '../../../consensus/proofs/work/words.js';
@@ -20,12 +20,12 @@ const FIRST_MS = 60_000;
  * Limits on the number of pending anchors and on the time for one follow-up pass. The next pass continues with older
  * anchors.
  */
-const MOST_OPEN = 48;
-const FOLLOWING_MS = 20_000;
+const MAX_OPEN = 48;
+const MAX_PASS_MS = 20_000;
 /** One completed calendar is enough for an anchor. The other calendars are polled until the anchor is this old. */
-const PATIENCE_MS = 7 * 86_400_000;
+const FOLLOW_UP_TIMEOUT_MS = 7 * 86_400_000;
 
-interface AnchorParts {
+interface AnchorServiceDeps {
   readonly chain: Pick<ChainService, 'tip' | 'node' | 'nodeAt' | 'isActive' | 'getBlockBytes'>;
   readonly store: AnchorStore;
   readonly tree: BlockHashTree;
@@ -40,7 +40,7 @@ interface AnchorParts {
  * Submits a hash over all blocks to the calendars in `anchor.calendars`, and later fetches their Bitcoin attestations.
  */
 export class AnchorService implements OnApplicationBootstrap, BeforeApplicationShutdown {
-  readonly #parts: AnchorParts;
+  readonly #deps: AnchorServiceDeps;
   readonly #end = new AbortController();
   /** Calendars whose last request failed. */
   readonly #failing = new Set<Calendar>();
@@ -50,12 +50,12 @@ export class AnchorService implements OnApplicationBootstrap, BeforeApplicationS
   #submitting: Promise<Anchor> | undefined;
   #following: Promise<void> | undefined;
 
-  constructor(parts: AnchorParts) {
-    this.#parts = parts;
+  constructor(deps: AnchorServiceDeps) {
+    this.#deps = deps;
   }
 
   onApplicationBootstrap(): void {
-    if (this.#parts.calendars.length > 0) this.#wakeIn(FIRST_MS);
+    if (this.#deps.calendars.length > 0) this.#wakeIn(FIRST_MS);
   }
 
   beforeApplicationShutdown(): void {
@@ -72,7 +72,7 @@ export class AnchorService implements OnApplicationBootstrap, BeforeApplicationS
     await this.#submitting?.catch(() => undefined);
     const { hash } = await (this.#submitting ??= this.#submit().finally(() => (this.#submitting = undefined)));
     await this.followUp();
-    return this.#parts.store.get(hash)!;
+    return this.#deps.store.get(hash)!;
   }
 
   /** Asks the calendars whether their pending attestations have reached Bitcoin. */
@@ -87,27 +87,27 @@ export class AnchorService implements OnApplicationBootstrap, BeforeApplicationS
       else await this.followUp();
     } catch (error) {
       // Calendar failures have already been logged.
-      if (!this.#end.signal.aborted && !(error instanceof HttpProblem)) this.#parts.faults.report(error as Error);
+      if (!this.#end.signal.aborted && !(error instanceof HttpProblem)) this.#deps.faults.report(error as Error);
     }
   }
 
   #wakeIn(delayMs: number): void {
     if (this.#end.signal.aborted) return;
-    this.#timer = this.#parts.clock.after(delayMs, () => void this.wake().then(() => this.#wakeIn(PERIOD_MS)));
+    this.#timer = this.#deps.clock.after(delayMs, () => void this.wake().then(() => this.#wakeIn(PERIOD_MS)));
   }
 
   async #isDue(): Promise<boolean> {
-    const { store, chain, clock, turns } = this.#parts;
+    const { store, chain, clock, turns } = this.#deps;
     const [last] = store.newest(1);
     // The absolute value keeps a clock that was set back from delaying the next anchor.
     if (last !== undefined && Math.abs(clock.nowMs() - last.submittedMs) < PERIOD_MS - FIRST_MS) return false;
     let anchored = last && chain.node(last.hash);
     while (anchored !== undefined && !chain.isActive(anchored)) anchored = anchored.parent;
-    return hasNews(chain, (anchored?.height ?? 0) + 1, chain.tip.height, turns);
+    return hasNewEntries(chain, (anchored?.height ?? 0) + 1, chain.tip.height, turns);
   }
 
   async #submit(): Promise<Anchor> {
-    const { chain, store, tree, calendars, clock, log } = this.#parts;
+    const { chain, store, tree, calendars, clock, log } = this.#deps;
     if (calendars.length === 0) {
       throw new HttpProblem(
         409,
@@ -120,7 +120,7 @@ export class AnchorService implements OnApplicationBootstrap, BeforeApplicationS
     if (known !== undefined) return known;
     const root = await tree.root(tip, this.#end.signal);
     const answers = await Promise.all(
-      calendars.map((calendar) => this.#ask(calendar, () => calendar.submit(root, this.#end.signal))),
+      calendars.map((calendar) => this.#request(calendar, () => calendar.submit(root, this.#end.signal))),
     );
     this.#end.signal.throwIfAborted();
     const paths = answers.flatMap((answer) => (answer instanceof CalendarError ? [] : [answer]));
@@ -140,10 +140,10 @@ export class AnchorService implements OnApplicationBootstrap, BeforeApplicationS
   }
 
   async #followAll(): Promise<void> {
-    const { store, clock, log } = this.#parts;
-    const endMs = clock.monotonicMs() + FOLLOWING_MS;
+    const { store, clock, log } = this.#deps;
+    const endMs = clock.monotonicMs() + MAX_PASS_MS;
     const silent = new Set<Calendar>();
-    const anchors = store.open(clock.nowMs() - PATIENCE_MS, this.#followedToMs, MOST_OPEN);
+    const anchors = store.open(clock.nowMs() - FOLLOW_UP_TIMEOUT_MS, this.#followedToMs, MAX_OPEN);
     for (const anchor of anchors) {
       if (clock.monotonicMs() > endMs) return;
       this.#followedToMs = anchor.submittedMs;
@@ -155,7 +155,7 @@ export class AnchorService implements OnApplicationBootstrap, BeforeApplicationS
       const { height, hash } = anchor;
       log.info({ height, hash }, `The anchor of block ${height} is ${bitcoinInWords(bitcoinTimeOf(now.paths))}`);
     }
-    if (anchors.length < MOST_OPEN) this.#followedToMs = Infinity;
+    if (anchors.length < MAX_OPEN) this.#followedToMs = Infinity;
   }
 
   /**
@@ -166,17 +166,17 @@ export class AnchorService implements OnApplicationBootstrap, BeforeApplicationS
     const { attestation } = path;
     if (attestation.kind !== 'pending') return undefined;
     // The attestation's URI is untrusted, so only configured calendars are contacted.
-    const calendar = this.#parts.calendars.find((each) => each.isAt(attestation.uri));
+    const calendar = this.#deps.calendars.find((each) => each.isAt(attestation.uri));
     if (calendar === undefined || silent.has(calendar)) return undefined;
-    const found = await this.#ask(calendar, () => calendar.complete(root, path, this.#end.signal));
+    const found = await this.#request(calendar, () => calendar.complete(root, path, this.#end.signal));
     if (!(found instanceof CalendarError)) return found;
     silent.add(calendar);
     return undefined;
   }
 
   /** Sends a request to a calendar. Logs only the first of consecutive failures, and the recovery. */
-  async #ask<T>(calendar: Calendar, request: () => Promise<T>): Promise<T | CalendarError> {
-    const { log } = this.#parts;
+  async #request<T>(calendar: Calendar, request: () => Promise<T>): Promise<T | CalendarError> {
+    const { log } = this.#deps;
     try {
       const answer = await request();
       if (this.#failing.delete(calendar)) log.info(`Calendar ${calendar.origin} is responding again`);

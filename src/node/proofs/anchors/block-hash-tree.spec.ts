@@ -65,13 +65,13 @@ describe('the tree of all blocks', () => {
   };
   const tree = new BlockHashTree(chain, turns);
 
-  async function check(line: readonly BlockNode[], heights: readonly number[]): Promise<void> {
-    const tip = line.at(-1)!;
-    const wanted = rootByRfc(line.map(({ hash }) => hashToBytes(hash)));
+  async function check(branch: readonly BlockNode[], heights: readonly number[]): Promise<void> {
+    const tip = branch.at(-1)!;
+    const wanted = rootByRfc(branch.map(({ hash }) => hashToBytes(hash)));
     expect(await tree.root(tip)).toEqual(wanted);
     for (const height of heights) {
       const steps = await tree.steps(height, tip);
-      expect([height, resultOf(hashToBytes(line[height]!.hash), steps)]).toEqual([height, wanted]);
+      expect([height, resultOf(hashToBytes(branch[height]!.hash), steps)]).toEqual([height, wanted]);
     }
   }
 

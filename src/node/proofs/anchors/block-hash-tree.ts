@@ -33,7 +33,7 @@ export class BlockHashTree {
    */
   async root(tip: BlockNode, caller?: AbortSignal): Promise<Buffer> {
     await this.#prepare(tip, caller);
-    return rootOfRow(this.#keptRow(new Line(this.chain, tip)));
+    return rootOfRow(this.#keptRow(new Branch(this.chain, tip)));
   }
 
   /**
@@ -42,13 +42,13 @@ export class BlockHashTree {
    */
   async steps(height: number, tip: BlockNode, caller?: AbortSignal): Promise<OtsStep[]> {
     await this.#prepare(tip, caller);
-    const line = new Line(this.chain, tip);
-    const place = Math.floor(height / KEPT_BLOCKS);
+    const branch = new Branch(this.chain, tip);
+    const index = Math.floor(height / KEPT_BLOCKS);
     return [
       { op: 'prepend', argument: LEAF },
       HASH,
-      ...stepsInRow(leavesOf(line, place), height % KEPT_BLOCKS),
-      ...stepsInRow(this.#keptRow(line), place),
+      ...stepsInRow(leavesOf(branch, index), height % KEPT_BLOCKS),
+      ...stepsInRow(this.#keptRow(branch), index),
     ];
   }
 
@@ -57,35 +57,37 @@ export class BlockHashTree {
    */
   async #prepare(tip: BlockNode, caller?: AbortSignal): Promise<void> {
     const slice = new Slice();
-    for (let place = 0; (place + 1) * KEPT_BLOCKS <= tip.height + 1; place++) {
+    for (let index = 0; (index + 1) * KEPT_BLOCKS <= tip.height + 1; index++) {
       // Rebuild the branch each time, because the chain may have changed during the pause.
-      this.#rootAt(new Line(this.chain, tip), place);
+      this.#rootAt(new Branch(this.chain, tip), index);
       if (!slice.isOver) continue;
       await this.turns.next(caller);
       slice.restart();
     }
   }
 
-  #keptRow(line: Line): Buffer[] {
-    return Array.from({ length: Math.ceil((line.height + 1) / KEPT_BLOCKS) }, (_, place) => this.#rootAt(line, place));
+  #keptRow(branch: Branch): Buffer[] {
+    return Array.from({ length: Math.ceil((branch.height + 1) / KEPT_BLOCKS) }, (_, index) =>
+      this.#rootAt(branch, index),
+    );
   }
 
   /**
    * Returns the root of the subtree that starts at height `index * KEPT_BLOCKS`. The last subtree of a branch may have
    * fewer blocks.
    */
-  #rootAt(line: Line, place: number): Buffer {
-    const last = (place + 1) * KEPT_BLOCKS - 1;
-    if (last > line.height) return rootOfRow(leavesOf(line, place));
-    const name = line.hashAt(last);
+  #rootAt(branch: Branch, index: number): Buffer {
+    const last = (index + 1) * KEPT_BLOCKS - 1;
+    if (last > branch.height) return rootOfRow(leavesOf(branch, index));
+    const name = branch.hashAt(last);
     let root = this.#kept.get(name);
-    if (root === undefined) this.#kept.set(name, (root = rootOfRow(leavesOf(line, place))));
+    if (root === undefined) this.#kept.set(name, (root = rootOfRow(leavesOf(branch, index))));
     return root;
   }
 }
 
 /** The blocks from the genesis to a stored tip, even if a reorganisation has undone the last of them. */
-class Line {
+class Branch {
   readonly height: number;
   readonly #undone = new Map<number, Hash>();
 
@@ -102,10 +104,10 @@ class Line {
   }
 }
 
-function leavesOf(line: Line, place: number): Buffer[] {
-  const first = place * KEPT_BLOCKS;
-  const length = Math.min(KEPT_BLOCKS, line.height + 1 - first);
-  return Array.from({ length }, (_, at) => leafOf(hashToBytes(line.hashAt(first + at))));
+function leavesOf(branch: Branch, index: number): Buffer[] {
+  const first = index * KEPT_BLOCKS;
+  const length = Math.min(KEPT_BLOCKS, branch.height + 1 - first);
+  return Array.from({ length }, (_, at) => leafOf(hashToBytes(branch.hashAt(first + at))));
 }
 
 export function leafOf(data: Uint8Array): Buffer {
@@ -123,9 +125,9 @@ export function rootOfRow(row: readonly Buffer[]): Buffer {
 }
 
 /** Returns the steps from the node at this index of the row to the root. */
-export function stepsInRow(row: readonly Buffer[], place: number): OtsStep[] {
+export function stepsInRow(row: readonly Buffer[], index: number): OtsStep[] {
   const steps: OtsStep[] = [];
-  let at = place;
+  let at = index;
   for (let above = row; above.length > 1; above = rowAbove(above)) {
     const sibling = above[at ^ 1];
     if (at % 2 === 1) steps.push({ op: 'prepend', argument: Buffer.concat([NODE, sibling!]) }, HASH);

@@ -92,14 +92,14 @@ describe('a calendar', () => {
   it('that completes an attestation must name a Bitcoin block within the step limit', async () => {
     let answer: Buffer = Buffer.alloc(0);
     const own = await calendar((_, response) => response.writeHead(answer.length === 0 ? 404 : 200).end(answer));
-    const promise: KnownPath = { steps: [STEP], attestation: { kind: 'pending', uri: own.origin } };
-    expect(await own.complete(ROOT, promise, signal)).toBeUndefined();
+    const pending: KnownPath = { steps: [STEP], attestation: { kind: 'pending', uri: own.origin } };
+    expect(await own.complete(ROOT, pending, signal)).toBeUndefined();
     const attestation = { kind: 'bitcoin', height: 900_000 } as const;
     answer = encodeTimestamp([{ steps: [STEP, STEP], attestation }]);
-    expect(await own.complete(ROOT, promise, signal)).toEqual([{ steps: [STEP, STEP, STEP], attestation }]);
+    expect(await own.complete(ROOT, pending, signal)).toEqual([{ steps: [STEP, STEP, STEP], attestation }]);
     answer = encodeTimestamp([{ steps: Array.from({ length: 100 }, () => STEP), attestation }]);
-    await expect(own.complete(ROOT, promise, signal)).rejects.toThrow('too many steps');
+    await expect(own.complete(ROOT, pending, signal)).rejects.toThrow('too many steps');
     answer = pendingAt(own.origin);
-    await expect(own.complete(ROOT, promise, signal)).rejects.toThrow('names no Bitcoin block');
+    await expect(own.complete(ROOT, pending, signal)).rejects.toThrow('names no Bitcoin block');
   });
 });

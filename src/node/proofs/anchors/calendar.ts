@@ -2,7 +2,7 @@ import { decodeTimestamp, resultOf, type KnownPath, type OtsPath } from '../../.
 import { ProofError } from '../../../consensus/proofs/proof-error.js';
 
 /** The response size limit that OpenTimestamps clients apply. */
-const MAX_ANSWER_BYTES = 10_000;
+const MAX_RESPONSE_BYTES = 10_000;
 const TIMEOUT_MS = 5_000;
 /**
  * Limit on the steps from an anchor's root to Bitcoin; public calendars need about 90. A file may have 255 steps, and
@@ -40,13 +40,13 @@ export class Calendar {
    * @throws CalendarError
    */
   async submit(hash: Buffer, signal: AbortSignal): Promise<KnownPath> {
-    const answer = await this.#request('/digest', signal, hash);
-    const promises = pathsIn(answer, hash).flatMap(({ steps, attestation }) =>
+    const response = await this.#request('/digest', signal, hash);
+    const pendingPaths = pathsIn(response, hash).flatMap(({ steps, attestation }) =>
       attestation.kind === 'pending' ? [{ steps, attestation }] : [],
     );
-    const own = promises.find(({ attestation }) => this.isAt(attestation.uri));
+    const own = pendingPaths.find(({ attestation }) => this.isAt(attestation.uri));
     if (own !== undefined) return own;
-    const [other] = promises;
+    const [other] = pendingPaths;
     throw new CalendarError(
       other === undefined
         ? 'returns no pending attestation'
@@ -62,9 +62,9 @@ export class Calendar {
    */
   async complete(hash: Buffer, path: KnownPath, signal: AbortSignal): Promise<KnownPath[] | undefined> {
     const promised = resultOf(hash, path.steps);
-    const answer = await this.#request(`/timestamp/${promised.toString('hex')}`, signal);
-    if (answer === undefined) return undefined;
-    const found = pathsIn(answer, promised).flatMap(({ steps, attestation }): KnownPath[] =>
+    const response = await this.#request(`/timestamp/${promised.toString('hex')}`, signal);
+    if (response === undefined) return undefined;
+    const found = pathsIn(response, promised).flatMap(({ steps, attestation }): KnownPath[] =>
       attestation.kind === 'bitcoin' ? [{ steps: [...path.steps, ...steps], attestation }] : [],
     );
     if (found.length === 0) throw new CalendarError('names no Bitcoin block');
@@ -79,19 +79,19 @@ export class Calendar {
     const end = new AbortController();
     const timer = setTimeout(() => end.abort(), this.timeoutMs);
     try {
-      const answer = await fetch(this.origin + path, {
+      const response = await fetch(this.origin + path, {
         ...(body === undefined ? {} : { method: 'POST', body }),
         headers: { accept: 'application/vnd.opentimestamps.v1' },
         // A redirect could lead to any host that this machine can reach.
         redirect: 'manual',
         signal: AbortSignal.any([signal, end.signal]),
       });
-      if (answer.status === 200) return await readAtMost(answer, MAX_ANSWER_BYTES);
+      if (response.status === 200) return await readAtMost(response, MAX_RESPONSE_BYTES);
       end.abort();
-      if (answer.status === 404 && body === undefined) return undefined;
-      const isRedirect = answer.status >= 300 && answer.status <= 399;
+      if (response.status === 404 && body === undefined) return undefined;
+      const isRedirect = response.status >= 300 && response.status <= 399;
       throw new CalendarError(
-        isRedirect ? 'redirects elsewhere, which is not followed' : `returns HTTP ${answer.status}`,
+        isRedirect ? 'redirects elsewhere, which is not followed' : `returns HTTP ${response.status}`,
       );
     } catch (error) {
       if (error instanceof CalendarError) throw error;
@@ -105,12 +105,12 @@ export class Calendar {
   }
 }
 
-async function readAtMost(answer: Response, most: number): Promise<Buffer> {
+async function readAtMost(response: Response, maxBytes: number): Promise<Buffer> {
   const parts: Uint8Array[] = [];
   let length = 0;
-  for await (const part of answer.body ?? []) {
+  for await (const part of response.body ?? []) {
     length += part.length;
-    if (length > most) throw new CalendarError(`returns more than ${most.toLocaleString('en-US')} bytes`);
+    if (length > maxBytes) throw new CalendarError(`returns more than ${maxBytes.toLocaleString('en-US')} bytes`);
     parts.push(part);
   }
   return Buffer.concat(parts);
@@ -120,9 +120,9 @@ async function readAtMost(answer: Response, most: number): Promise<Buffer> {
  * Parses a calendar's response.
  * @throws CalendarError if the response is not a timestamp of this message.
  */
-function pathsIn(answer: Buffer, message: Buffer): OtsPath[] {
+function pathsIn(response: Buffer, message: Buffer): OtsPath[] {
   try {
-    const paths = decodeTimestamp(answer, message.length);
+    const paths = decodeTimestamp(response, message.length);
     for (const { steps } of paths) resultOf(message, steps);
     return paths;
   } catch (error) {

@@ -3,7 +3,7 @@ import type { Turns } from '../../common/turns.js';
 import type { Hash } from '../../../consensus/codec.js';
 import type { KeyAndSignature } from '../../../consensus/ssh-signature.js';
 import type { MempoolService } from '../../mempool/mempool.service.js';
-import { hasNews } from '../has-news.js';
+import { hasNewEntries } from '../has-news.js';
 import type { WitnessedChain } from '../../../consensus/proofs/witness/witness.js';
 import type { WitnessQueries } from './witness-queries.js';
 
@@ -35,7 +35,7 @@ export class OwnChain implements WitnessedChain {
   }
 
   hasNews(from: number, to: number): Promise<boolean> {
-    return hasNews(this.chain, from, to, this.turns);
+    return hasNewEntries(this.chain, from, to, this.turns);
   }
 
   async submit(text: string, signed: KeyAndSignature): Promise<Hash> {

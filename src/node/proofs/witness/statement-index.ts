@@ -9,7 +9,7 @@ import type { FoundStatement, StatementStore } from './statement.store.js';
 /** Few blocks contain a statement, so only blocks that contain this prefix are decoded. */
 const BEGINNING = Buffer.from(STATEMENT_BEGINNING);
 /** Progress is saved at this block interval, even if no statement was found. */
-const BLOCKS_PER_NOTE = 1_000;
+const BLOCKS_PER_SAVE = 1_000;
 
 type Chain = Pick<ChainService, 'nodeAt' | 'node' | 'isActive' | 'getBlockBytes' | 'genesis'>;
 
@@ -53,7 +53,7 @@ export class StatementIndex {
       const next = chain.nodeAt(this.#at.height + 1);
       if (next === undefined) return;
       const found = this.#statementsIn(next);
-      if (found.length > 0 || next.height % BLOCKS_PER_NOTE === 0) store.add(found, next);
+      if (found.length > 0 || next.height % BLOCKS_PER_SAVE === 0) store.add(found, next);
       this.#at = next;
       if (!slice.isOver) continue;
       await this.turns.next();
@@ -83,8 +83,8 @@ export class StatementIndex {
     for (const transaction of openBlock(bytes).transactions) {
       const signed = transaction.kind === 'signed' ? readStatement(transaction.data) : undefined;
       if (signed === undefined || transaction.kind !== 'signed') continue;
-      const fits = signed.height < node.height && this.chain.nodeAt(signed.height)?.hash === signed.hash;
-      found.push({ ...signed, entry: transaction.id, author: fingerprintOf(transaction.publicKey), fits });
+      const isOnChain = signed.height < node.height && this.chain.nodeAt(signed.height)?.hash === signed.hash;
+      found.push({ ...signed, entry: transaction.id, author: fingerprintOf(transaction.publicKey), isOnChain });
     }
     return found;
   }

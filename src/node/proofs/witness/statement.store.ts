@@ -14,7 +14,7 @@ export interface FoundStatement extends SignedBlock {
   /** The fingerprint of the signing key. */
   readonly author: string;
   /** Whether the signed block is an ancestor of the block that contains the statement. Stored in the column `fits`. */
-  readonly fits: boolean;
+  readonly isOnChain: boolean;
 }
 
 interface Row {
@@ -45,10 +45,10 @@ export class StatementStore {
   }
 
   /** Adds the statements of a block, and records that the chain was read up to that block. */
-  add(found: readonly FoundStatement[], { height: standsAt, hash: readTo }: BlockPlace): void {
+  add(found: readonly FoundStatement[], { height: foundAt, hash: readTo }: BlockPlace): void {
     this.#transact(() => {
-      for (const { author, fits, height, hash, entry } of found) {
-        this.#statements.add.run(author, Number(fits), height, hashToBytes(hash), hashToBytes(entry), standsAt);
+      for (const { author, isOnChain, height, hash, entry } of found) {
+        this.#statements.add.run(author, Number(isOnChain), height, hashToBytes(hash), hashToBytes(entry), foundAt);
       }
       this.#statements.setReadTo.run(hashToBytes(readTo));
     }, 'soon');
@@ -73,8 +73,8 @@ export class StatementStore {
   }
 
   /** Returns the highest blocks that a key has signed, either on the active chain or off it. */
-  highestOf(author: string, fits: boolean, limit: number): SignedBlock[] {
-    return this.#statements.highest.all(author, Number(fits), limit).map(signedBlock);
+  highestOf(author: string, isOnChain: boolean, limit: number): SignedBlock[] {
+    return this.#statements.highest.all(author, Number(isOnChain), limit).map(signedBlock);
   }
 
   /** Returns a different block of the same height that the key has also signed. */

@@ -62,10 +62,10 @@ describe('witness statements in a chain', () => {
   it('are listed in pages, and third-party keys cannot crowd requested signers out of a proof', async () => {
     const { queries } = open();
     const { blocks, nodes } = mineChain(genesisNode(), 3);
-    const strangers = Array.from({ length: 120 }, (_, n) => `stranger ${n}`);
+    const thirdParties = Array.from({ length: 120 }, (_, n) => `stranger ${n}`);
     const crowd = mineOn(
       nodes[2]!,
-      strangers.map((name) => vote(name, nodes[0]!)),
+      thirdParties.map((name) => vote(name, nodes[0]!)),
     );
     const late = mineOn(nodeOf(crowd, nodes[2]!), [vote('alice', nodes[1]!)]);
     acceptBatch(node.chain, [...blocks, crowd, late]);

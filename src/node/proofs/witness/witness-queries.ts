@@ -9,10 +9,10 @@ const SHOWN_MISSING = 10;
 /**
  * Limits for a proof whose request names no keys. They are needed because anyone can create keys and sign with them.
  */
-const MOST_KEYS = 100;
-const MOST_STATEMENTS = 1_000;
+const MAX_KEYS = 100;
+const MAX_STATEMENTS = 1_000;
 /** Maximum number of headers after the first signed block if the request names no keys, which is 1.6 MB. */
-const MOST_HEADERS = 10_000;
+const MAX_HEADERS = 10_000;
 
 type Witness = Witnesses['witnesses'][number];
 
@@ -77,9 +77,9 @@ export class WitnessQueries {
 
   #firstFrom(height: number): SignedBlock[] {
     const found = new Map<string, SignedBlock>();
-    const signed = this.store.signedFrom(height, MOST_STATEMENTS);
+    const signed = this.store.signedFrom(height, MAX_STATEMENTS);
     for (const { author, ...block } of signed) {
-      if (found.size === MOST_KEYS || block.height > signed[0]!.height + MOST_HEADERS) break;
+      if (found.size === MAX_KEYS || block.height > signed[0]!.height + MAX_HEADERS) break;
       if (!found.has(author)) found.set(author, block);
     }
     return [...found.values()];

@@ -37,17 +37,17 @@ function open() {
   const key = readOwnKey(keyFileOf(testKey('alice'))) as OwnKey;
   const memory = witnessMemory(database, fingerprintOf(key.publicKey));
   const own = new OwnChain(chain, mempool, new WitnessQueries(chain, index, store), turns);
-  const told: unknown[] = [];
+  const emitted: unknown[] = [];
   const witness = new WitnessService({
     ...{ chain, clock, faults, index, log: silentLog },
-    feed: { tell: (event) => told.push(event) },
+    feed: { tell: (event) => emitted.push(event) },
     signer: { key, memory, chain: own },
   });
-  return { clock, chain, mempool, key, memory, own, told, witness };
+  return { clock, chain, mempool, key, memory, own, told: emitted, witness };
 }
 
 it('signs soon after the start, then hourly if there are new entries, and reports an undone block immediately', async () => {
-  const { clock, chain, mempool, told, witness } = open();
+  const { clock, chain, mempool, told: emitted, witness } = open();
   const { blocks } = mineChain(genesisNode(), 20, (at) => [`entry ${at}`]);
   const signed = (height: number): object => ({ state: 'signed', block: { height, hash: blocks[height - 1]!.hash } });
 
@@ -55,20 +55,20 @@ it('signs soon after the start, then hourly if there are new entries, and report
   witness.setInMajority(true);
   witness.onApplicationBootstrap();
   await clock.advance(HOUR_MS / 2);
-  expect(told).toMatchObject([signed(3)]);
+  expect(emitted).toMatchObject([signed(3)]);
   acceptBatch(chain, blocks.slice(8));
   await clock.advance(HOUR_MS);
-  expect(told).toMatchObject([signed(3), signed(15)]);
+  expect(emitted).toMatchObject([signed(3), signed(15)]);
   await clock.advance(5 * HOUR_MS);
-  expect(told).toHaveLength(2);
+  expect(emitted).toHaveLength(2);
   expect(mempool.size).toBe(2);
 
   acceptBatch(chain, mineChain(genesisNode(), 30).blocks);
   expect(witness.isAlarmed).toBe(true);
   expect(witness.problem).toContain('no longer has block 15');
-  expect(told.slice(2)).toMatchObject([{ state: 'alarm', block: { height: 15, hash: blocks[14]!.hash } }]);
+  expect(emitted.slice(2)).toMatchObject([{ state: 'alarm', block: { height: 15, hash: blocks[14]!.hash } }]);
   await clock.advance(5 * HOUR_MS);
-  expect(told).toHaveLength(3);
+  expect(emitted).toHaveLength(3);
   await witness.beforeApplicationShutdown();
 });
 

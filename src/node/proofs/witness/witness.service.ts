@@ -23,7 +23,7 @@ const PERIOD_MS = 3_600_000;
  */
 const FIRST_MS = 60_000;
 
-interface WitnessParts {
+interface WitnessDeps {
   readonly chain: Pick<ChainService, 'events'>;
   readonly clock: Clock;
   readonly log: Logger;
@@ -36,7 +36,7 @@ interface WitnessParts {
 
 /** Signs settled blocks with the key in `witness.key`, and raises an alarm if a signed block is undone. */
 export class WitnessService implements OnApplicationBootstrap, BeforeApplicationShutdown {
-  readonly #parts: WitnessParts;
+  readonly #deps: WitnessDeps;
   #alarm: BlockPlace | undefined;
   #timer: Timer | undefined;
   #unsubscribe = (): void => {};
@@ -44,8 +44,8 @@ export class WitnessService implements OnApplicationBootstrap, BeforeApplication
   #isInMajority = false;
   #hasWarned = false;
 
-  constructor(parts: WitnessParts) {
-    this.#parts = parts;
+  constructor(deps: WitnessDeps) {
+    this.#deps = deps;
   }
 
   /** Whether a signed block is no longer in the active chain. */
@@ -59,8 +59,8 @@ export class WitnessService implements OnApplicationBootstrap, BeforeApplication
   }
 
   onApplicationBootstrap(): void {
-    if (this.#parts.signer === undefined) return;
-    this.#unsubscribe = this.#parts.chain.events.on('tip', (change) => this.#onTip(change));
+    if (this.#deps.signer === undefined) return;
+    this.#unsubscribe = this.#deps.chain.events.on('tip', (change) => this.#onTip(change));
     this.#signIn(FIRST_MS);
   }
 
@@ -68,7 +68,7 @@ export class WitnessService implements OnApplicationBootstrap, BeforeApplication
     this.#isEnded = true;
     this.#timer?.cancel();
     this.#unsubscribe();
-    await this.#parts.index.close();
+    await this.#deps.index.close();
   }
 
   /**
@@ -81,7 +81,7 @@ export class WitnessService implements OnApplicationBootstrap, BeforeApplication
 
   /** Signs the newest settled block now. The service calls this once an hour. */
   async sign(): Promise<void> {
-    const { signer, log, feed, faults } = this.#parts;
+    const { signer, log, feed, faults } = this.#deps;
     if (!this.#isInMajority) {
       if (!this.#hasWarned)
         log.warn('No block signed: this node may be cut off from most others, or lacks blocks of theirs');
@@ -107,7 +107,7 @@ export class WitnessService implements OnApplicationBootstrap, BeforeApplication
 
   #signIn(delayMs: number): void {
     if (this.#isEnded) return;
-    this.#timer = this.#parts.clock.after(
+    this.#timer = this.#deps.clock.after(
       delayMs,
       () => void this.sign().then(() => this.#signIn(this.#hasWarned ? FIRST_MS : PERIOD_MS)),
     );
@@ -116,7 +116,7 @@ export class WitnessService implements OnApplicationBootstrap, BeforeApplication
   /** Raises the alarm as soon as a signed block is undone, instead of at the next hourly run. */
   #onTip({ disconnected }: TipChange): void {
     if (disconnected.length === 0) return;
-    const last = this.#parts.signer!.memory.load();
+    const last = this.#deps.signer!.memory.load();
     if (last !== undefined && disconnected.some(({ hash }) => hash === last.hash)) this.#raise(last);
   }
 
@@ -124,7 +124,7 @@ export class WitnessService implements OnApplicationBootstrap, BeforeApplication
     if (this.#alarm?.hash === block.hash) return;
     this.#alarm = block;
     const { height, hash } = block;
-    this.#parts.log.error({ height, hash }, alarmInWords(block));
-    this.#parts.feed.tell({ type: 'witness', state: 'alarm', block: { height, hash }, entry: null });
+    this.#deps.log.error({ height, hash }, alarmInWords(block));
+    this.#deps.feed.tell({ type: 'witness', state: 'alarm', block: { height, hash }, entry: null });
   }
 }
