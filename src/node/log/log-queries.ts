@@ -7,12 +7,7 @@ import { longAnswerTurns } from '../common/write-json.js';
 import { MembersService } from '../members/members.service.js';
 import { LogService } from './log.service.js';
 import type { SignedLog } from './signed-log.js';
-
-/**
- * Matches a tile path such as 0/x001/234.p/56: the level, the index in groups of three digits, and the width of a
- * partial tile.
- */
-const TILE = /^(entries|[0-7])\/(?!x000)((?:x\d{3}\/){0,4}\d{3})(?:\.p\/([1-9]\d{0,2}))?$/;
+import { minLogSizeFor, parseTilePath } from './tile-path.js';
 
 /** Reads the log in the C2SP formats. Every method throws HttpProblem 409 `no-members` in a network without members. */
 @Injectable()
@@ -54,14 +49,15 @@ export class LogQueries {
    */
   async tile(path: string, caller?: AbortSignal): Promise<Buffer> {
     const { log } = this.#signedLog;
-    const [, level, digits = '', part] = TILE.exec(path) ?? [];
-    const [number, width] = [Number(digits.replaceAll(/\D/g, '')), Number(part ?? TILE_WIDTH)];
-    const [first, end] = [number * TILE_WIDTH, number * TILE_WIDTH + width];
-    if (level === undefined || Number(part) >= TILE_WIDTH || end * TILE_WIDTH ** (Number(level) || 0) > log.size) {
+    const tile = parseTilePath(path);
+    if (tile === undefined || minLogSizeFor(tile) > log.size) {
       const detail = `the log has ${log.size} leaves and no such tile; its first leaf is /log/tile/entries/000.p/1`;
       throw new HttpProblem(404, 'tile-not-found', detail);
     }
-    if (level !== 'entries') return log.store.readTile(Number(level), number).subarray(0, width * 32);
+    const { level, index, width } = tile;
+    if (level !== 'entries') return log.store.readTile(level, index).subarray(0, width * 32);
+    const first = index * TILE_WIDTH;
+    const end = first + width;
     const leaves: Buffer[] = [];
     for (let height = log.heightOf(first); leaves.length < width; height++) {
       const start = log.store.sizeAt(height - 1);

@@ -6,6 +6,7 @@ import { ByteReader, encodeVarint } from '../../consensus/codec.js';
 import { HEADER_BYTES } from '../../consensus/header.js';
 import { TILE_WIDTH } from '../../consensus/proofs/log/log-tree.js';
 import { plainError } from '../storage/backup-file.js';
+import { formatTilePath } from './tile-path.js';
 
 /**
  * Yields the blocks in a mirror of /log/, one entry bundle at a time.
@@ -16,11 +17,7 @@ export async function* readMirror(folder: string, size: number): AsyncGenerator<
   const entries: Buffer[] = [];
   for (let first = 0; first < size; first += TILE_WIDTH) {
     const width = Math.min(TILE_WIDTH, size - first);
-    const groups = (first / TILE_WIDTH).toString().match(/\d{1,3}(?=(\d{3})*$)/g)!;
-    const names = groups.map((digits, at) => (at < groups.length - 1 ? 'x' : '') + digits.padStart(3, '0'));
-    const full = join(folder, 'tile', 'entries', ...names);
-    // A mirror may drop a partial tile once it has the full one.
-    const path = width === TILE_WIDTH || existsSync(full) ? full : join(`${full}.p`, String(width));
+    const path = bundlePath(folder, first / TILE_WIDTH, width);
     const tile = await readFile(path).catch((error: unknown) => Promise.reject(plainError(error, path)));
     const reader = new ByteReader(tile, 'bad-blk-encoding');
     yield Array.from({ length: width }, () => reader.bytes(reader.bytes(2).readUInt16BE())).flatMap((leaf) => {
@@ -34,4 +31,12 @@ export async function* readMirror(folder: string, size: number): AsyncGenerator<
       return [];
     });
   }
+}
+
+/** Prefers the full bundle, because a mirror may drop a partial bundle once it has the full one. */
+function bundlePath(folder: string, index: number, width: number): string {
+  const pathFor = (leaves: number): string =>
+    join(folder, 'tile', formatTilePath({ level: 'entries', index, width: leaves }));
+  const full = pathFor(TILE_WIDTH);
+  return existsSync(full) ? full : pathFor(width);
 }
