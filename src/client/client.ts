@@ -22,12 +22,13 @@ export type { HistoryQuery } from '../consensus/history/query.js';
 export type { HistoryItem, HistoryItemEntry, HistoryItemUndone, HistoryOptions } from './history.js';
 export type { WaitQuery } from './held-requests.js';
 export type { Answer, Fetch, FetchAnswer, FetchInit, HttpOptions, RequestOptions } from './http.js';
-export { MinichainClient, type OtsOptions, type ProofOptions, type SubmitOptions } from './minichain-client.js';
+export { MinichainClient, type OtsOptions, type ProofOptions } from './minichain-client.js';
 export { MinichainError, type ClientCode, type ErrorFacts } from './minichain-error.js';
 export type { NoBlocks } from './no-blocks.js';
 export type { ClientOptions } from './nodes.js';
 export { openOutbox, type Outbox, type OutboxOptions } from './outbox.js';
 export type { KeptEntry, OutboxStore } from './outbox-store.js';
+export type { SubmitOptions } from './poster.js';
 export {
   prepareEntries,
   prepareEntry,

@@ -39,39 +39,18 @@ import { mineBlocks } from './mine.js';
 import { MinichainError } from './minichain-error.js';
 import { defaultFetch } from './node-fetch.js';
 import { Nodes, type ClientOptions } from './nodes.js';
-import {
-  prepareEntry,
-  prepareList,
-  prepareSigned,
-  type EntryChoices,
-  type PreparedEntries,
-  type PreparedEntry,
-} from './prepare-entry.js';
+import { Poster, type SubmitOptions } from './poster.js';
+import type { PreparedEntries, PreparedEntry } from './prepare-entry.js';
 import { requestHistoryProof, type ProofRoutes } from './prove-history.js';
 import { receiptOf } from './receipt.js';
 import { retry, type RetryOptions } from './retry.js';
 import { queryText, requestOf, type AnswerOf, type InputOf, type QueryOf, type Route } from './routes.js';
-import { SharedPosts, type SharedEntry } from './shared-posts.js';
-import { noMembers, waitForEntry, type Confirmed, type WaitOptions } from './wait-for.js';
+import { waitForEntry, type Confirmed, type WaitOptions } from './wait-for.js';
 
-const SUBMIT_TIMEOUT_MS = 30_000;
-/** Timeout of the single attempt to post the entries of several callers as one list. */
-const SHARED_POST_MS = 10_000;
 /** Timeout of a request that waits for a signed proof. The node holds the request for at most half of this time. */
 const HELD_PROOF_MS = 10_000;
 /** Calendars may be slow, and the node hashes its whole chain for the first anchor. */
 const ANCHOR_TIMEOUT_MS = 60_000;
-
-type TimedRequest = RequestOptions & { readonly timeoutMs: number };
-type Post = (query: WaitQuery, request: RequestOptions) => Promise<Receipt | Receipts>;
-
-/** Options for building an entry and for retrying its submission. */
-export interface SubmitOptions extends EntryChoices, Partial<RetryOptions> {
-  /** An SSH signature of the text, as `ssh-keygen -Y sign` writes it. The entry then has no timestamp and no salt. */
-  readonly signature?: string | undefined;
-  /** Resolve only after the members have made the entry final. `timeoutMs` includes this wait. */
-  readonly final?: boolean | undefined;
-}
 
 /** Selects where the headers of a proof start, and which block the entry must be in. */
 export type ProofOptions = QueryOf<'GET /transactions/:id/proof'> & RequestOptions;
@@ -95,8 +74,7 @@ export interface OtsOptions extends RequestOptions {
 export class MinichainClient {
   readonly #http: Http | Nodes;
   readonly #held: HeldRequests;
-  readonly #keyWarnings: KeyWarnings;
-  readonly #shared = new SharedPosts((entries) => this.#postListForFinal(entries));
+  readonly #poster: Poster;
 
   /**
    * @param url a node's address, such as http://127.0.0.1:8091, or a list of addresses. With a list, the client fails
@@ -109,7 +87,13 @@ export class MinichainClient {
     const settings = { ...options, fetch: options.fetch ?? defaultFetch };
     this.#http = isOne ? new Http(url, settings) : new Nodes([url].flat(), settings);
     this.#held = new HeldRequests([url].flat().length);
-    this.#keyWarnings = new KeyWarnings(options.onWarning);
+    this.#poster = new Poster({
+      held: this.#held,
+      keyWarnings: new KeyWarnings(options.onWarning),
+      post: (input, request) => this.#call('POST /blocks', input, request),
+      status: (request) => this.status(request),
+      waitFor: (id, wait) => this.waitFor(id, wait),
+    });
   }
 
   /** The address of the node that is in use. */
@@ -289,44 +273,19 @@ export class MinichainClient {
    * @throws MinichainError: the node's refusal, the last failure when the timeout expires, or an error of prepareEntry.
    * With `final`, also the errors of waitFor.
    */
-  async submit(entry: string | Pick<PreparedEntry, 'id' | 'body'>, options: SubmitOptions = {}): Promise<Receipt> {
-    const { final = false, signature, timeoutMs = SUBMIT_TIMEOUT_MS } = options;
-    const endMs = performance.now() + timeoutMs;
-    const text = (data: string): PreparedEntry =>
-      signature === undefined ? prepareEntry(data, options) : prepareSigned(data, signature);
-    const { id, body } = typeof entry === 'string' ? text(entry) : entry;
-    this.#keyWarnings.check(body);
-    const mayShare = final && options.signal === undefined && timeoutMs >= 2 * SHARED_POST_MS;
-    if (mayShare && (await this.#shared.add({ id, body }))) return { id, status: 'confirmed' };
-    const post: Post = (query, request) => this.#call('POST /blocks', { query, body }, request);
-    const receipt = await this.#post<Receipt>(
-      (request) => (final ? this.#postForFinal(post, request) : post({}, request)),
-      mayShare ? { ...options, timeoutMs: endMs - performance.now() } : options,
-      (made) => (made.id === id ? undefined : `the node created entry ${made.id} instead of ${id}`),
-    );
-    if (!final) return receipt;
-    if (receipt.final !== true) {
-      await this.waitFor(id, { final, timeoutMs: endMs - performance.now(), signal: options.signal });
-    }
-    return { id, status: 'confirmed' };
+  submit(entry: string | Pick<PreparedEntry, 'id' | 'body'>, options: SubmitOptions = {}): Promise<Receipt> {
+    return this.#poster.submit(entry, options);
   }
 
   /**
    * Like submit, but posts up to 1,000 texts, prepared entries or signed entries. The node accepts all of them or none.
    * A repeated text becomes one entry.
    */
-  async submitAll(
+  submitAll(
     list: readonly (string | Pick<PreparedEntry, 'id' | 'body'>)[] | PreparedEntries,
     options: Omit<SubmitOptions, 'signature' | 'final'> = {},
   ): Promise<Receipts> {
-    const entries = 'ids' in list ? list : prepareList(list, options);
-    this.#keyWarnings.check(entries.body);
-    const post = (request: RequestOptions): Promise<Receipt | Receipts> =>
-      this.#call('POST /blocks', { body: entries.body }, request);
-    return this.#post<Receipts>(post, options, ({ ids }) => {
-      const at = entries.ids.findIndex((id, index) => ids[index] !== id);
-      return at < 0 ? undefined : `the node created entry ${ids[at]} for item ${at} instead of ${entries.ids[at]}`;
-    });
+    return this.#poster.submitAll(list, options);
   }
 
   /**
@@ -447,42 +406,5 @@ export class MinichainClient {
 
   async #call<R extends Route>(route: R, input: InputOf<R>, options?: RequestOptions): Promise<AnswerOf<R>> {
     return (await this.ask(route, input, options)).body;
-  }
-
-  /**
-   * Posts an entry that must become final, in a single request if the node can wait. Never posts to a network without
-   * members.
-   */
-  async #postForFinal(post: Post, request: TimedRequest): Promise<Receipt | Receipts> {
-    try {
-      const hold = (timeoutMs: number): Promise<Receipt | Receipts> => post({ wait: 'final', timeoutMs }, request);
-      const receipt = await this.#held.attempt(request.timeoutMs, hold);
-      if (receipt !== undefined) return receipt;
-    } catch (error) {
-      throw error instanceof MinichainError && error.code === 'no-members' ? noMembers() : error;
-    }
-    if (!(await this.status(request)).final) throw noMembers();
-    return post({}, request);
-  }
-
-  /** Posts the entries as one list, and reports whether all of them became final. */
-  async #postListForFinal(entries: readonly SharedEntry[]): Promise<boolean> {
-    const body = { data: entries.map((entry) => entry.body) };
-    const hold = (timeoutMs: number): Promise<Receipt | Receipts> =>
-      this.#call('POST /blocks', { query: { wait: 'final', timeoutMs }, body }, { timeoutMs: SHARED_POST_MS });
-    const receipt = await this.#held.attempt(SHARED_POST_MS, hold);
-    return receipt?.final === true && 'ids' in receipt && entries.every(({ id }, at) => receipt.ids[at] === id);
-  }
-
-  async #post<T extends Receipt | Receipts>(
-    send: (request: TimedRequest) => Promise<Receipt | Receipts>,
-    { timeoutMs = SUBMIT_TIMEOUT_MS, signal, onRetry }: Partial<RetryOptions>,
-    differenceOf: (receipt: T) => string | undefined,
-  ): Promise<T> {
-    const attempt = (attemptMs: number): Promise<Receipt | Receipts> => send({ signal, timeoutMs: attemptMs });
-    const receipt = (await retry(attempt, { timeoutMs, signal, onRetry })) as T;
-    const detail = differenceOf(receipt);
-    if (detail !== undefined) throw new MinichainError({ code: 'other-id', detail });
-    return receipt;
   }
 }

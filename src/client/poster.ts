@@ -1,0 +1,130 @@
+import type { Receipt, Receipts, Status } from './answers.js';
+import type { HeldRequests, WaitQuery } from './held-requests.js';
+import type { RequestOptions } from './http.js';
+import type { KeyWarnings } from './key-warnings.js';
+import { MinichainError } from './minichain-error.js';
+import {
+  prepareEntry,
+  prepareList,
+  prepareSigned,
+  type EntryChoices,
+  type PreparedEntries,
+  type PreparedEntry,
+} from './prepare-entry.js';
+import { retry, type RetryOptions } from './retry.js';
+import type { InputOf } from './routes.js';
+import { SharedPosts, type SharedEntry } from './shared-posts.js';
+import { noMembers, type WaitOptions } from './wait-for.js';
+
+const SUBMIT_TIMEOUT_MS = 30_000;
+/** Timeout of the single attempt to post the entries of several callers as one list. */
+const SHARED_POST_MS = 10_000;
+
+/** The node's response to the post of one entry or of a list. */
+type Acknowledgement = Receipt | Receipts;
+type TimedRequest = RequestOptions & { readonly timeoutMs: number };
+type Post = (query: WaitQuery, request: RequestOptions) => Promise<Acknowledgement>;
+
+/** Options for building an entry and for retrying its submission. */
+export interface SubmitOptions extends EntryChoices, Partial<RetryOptions> {
+  /** An SSH signature of the text, as `ssh-keygen -Y sign` writes it. The entry then has no timestamp and no salt. */
+  readonly signature?: string | undefined;
+  /** Resolve only after the members have made the entry final. `timeoutMs` includes this wait. */
+  readonly final?: boolean | undefined;
+}
+
+interface PosterDeps {
+  readonly held: HeldRequests;
+  readonly keyWarnings: KeyWarnings;
+  /** Sends one POST /blocks request. */
+  readonly post: (input: InputOf<'POST /blocks'>, request: RequestOptions) => Promise<Acknowledgement>;
+  readonly status: (request: RequestOptions) => Promise<Status>;
+  readonly waitFor: (id: string, options: WaitOptions) => Promise<unknown>;
+}
+
+/** Implements `submit` and `submitAll` of MinichainClient, where their behaviour is documented. */
+export class Poster {
+  readonly #deps: PosterDeps;
+  readonly #shared = new SharedPosts((entries) => this.#postListForFinal(entries));
+
+  constructor(deps: PosterDeps) {
+    this.#deps = deps;
+  }
+
+  async submit(entry: string | Pick<PreparedEntry, 'id' | 'body'>, options: SubmitOptions): Promise<Receipt> {
+    const { final = false, signature, timeoutMs = SUBMIT_TIMEOUT_MS } = options;
+    const endMs = performance.now() + timeoutMs;
+    const text = (data: string): PreparedEntry =>
+      signature === undefined ? prepareEntry(data, options) : prepareSigned(data, signature);
+    const { id, body } = typeof entry === 'string' ? text(entry) : entry;
+    this.#deps.keyWarnings.check(body);
+    const mayShare = final && options.signal === undefined && timeoutMs >= 2 * SHARED_POST_MS;
+    if (mayShare && (await this.#shared.add({ id, body }))) return { id, status: 'confirmed' };
+    const post: Post = (query, request) => this.#deps.post({ query, body }, request);
+    const ack = await this.#postWithRetry<Receipt>(
+      (request) => (final ? this.#postForFinal(post, request) : post({}, request)),
+      mayShare ? { ...options, timeoutMs: endMs - performance.now() } : options,
+      (created) => (created.id === id ? undefined : `the node created entry ${created.id} instead of ${id}`),
+    );
+    if (!final) return ack;
+    if (ack.final !== true) {
+      await this.#deps.waitFor(id, { final, timeoutMs: endMs - performance.now(), signal: options.signal });
+    }
+    return { id, status: 'confirmed' };
+  }
+
+  async submitAll(
+    list: readonly (string | Pick<PreparedEntry, 'id' | 'body'>)[] | PreparedEntries,
+    options: Omit<SubmitOptions, 'signature' | 'final'>,
+  ): Promise<Receipts> {
+    const entries = 'ids' in list ? list : prepareList(list, options);
+    this.#deps.keyWarnings.check(entries.body);
+    const post = (request: RequestOptions): Promise<Acknowledgement> =>
+      this.#deps.post({ body: entries.body }, request);
+    return this.#postWithRetry<Receipts>(post, options, ({ ids }) => {
+      const at = entries.ids.findIndex((id, index) => ids[index] !== id);
+      return at < 0 ? undefined : `the node created entry ${ids[at]} for item ${at} instead of ${entries.ids[at]}`;
+    });
+  }
+
+  /**
+   * Posts an entry that must become final, in a single request if the node can wait. Never posts to a network without
+   * members.
+   */
+  async #postForFinal(post: Post, request: TimedRequest): Promise<Acknowledgement> {
+    try {
+      const hold = (timeoutMs: number): Promise<Acknowledgement> => post({ wait: 'final', timeoutMs }, request);
+      const ack = await this.#deps.held.attempt(request.timeoutMs, hold);
+      if (ack !== undefined) return ack;
+    } catch (error) {
+      throw error instanceof MinichainError && error.code === 'no-members' ? noMembers() : error;
+    }
+    if (!(await this.#deps.status(request)).final) throw noMembers();
+    return post({}, request);
+  }
+
+  /** Posts the entries as one list, and reports whether all of them became final. */
+  async #postListForFinal(entries: readonly SharedEntry[]): Promise<boolean> {
+    const body = { data: entries.map((entry) => entry.body) };
+    const hold = (timeoutMs: number): Promise<Acknowledgement> =>
+      this.#deps.post({ query: { wait: 'final', timeoutMs }, body }, { timeoutMs: SHARED_POST_MS });
+    const ack = await this.#deps.held.attempt(SHARED_POST_MS, hold);
+    return ack?.final === true && 'ids' in ack && entries.every(({ id }, at) => ack.ids[at] === id);
+  }
+
+  /**
+   * Sends a post with retries.
+   * @param differenceOf describes how the acknowledged ids differ from the expected ones, if they do.
+   */
+  async #postWithRetry<T extends Acknowledgement>(
+    send: (request: TimedRequest) => Promise<Acknowledgement>,
+    { timeoutMs = SUBMIT_TIMEOUT_MS, signal, onRetry }: Partial<RetryOptions>,
+    differenceOf: (ack: T) => string | undefined,
+  ): Promise<T> {
+    const attempt = (attemptMs: number): Promise<Acknowledgement> => send({ signal, timeoutMs: attemptMs });
+    const ack = (await retry(attempt, { timeoutMs, signal, onRetry })) as T;
+    const detail = differenceOf(ack);
+    if (detail !== undefined) throw new MinichainError({ code: 'other-id', detail });
+    return ack;
+  }
+}
