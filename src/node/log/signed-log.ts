@@ -39,6 +39,8 @@ export class SignedLog {
   readonly #job: SteppedJob;
   #keys: Keys;
   #signedSize = 0;
+  /** The checkpoint that this member signed last. It is known to match the log, so its root is not computed again. */
+  #signedText: string | undefined;
   #isDue = false;
   #isStopped = false;
 
@@ -146,6 +148,8 @@ export class SignedLog {
     const { log } = this;
     const final = this.membership.parts.voting.finalBlock;
     if (this.chain.isActive(final)) {
+      // The log is about to be rewound, and may then no longer match the signed checkpoint.
+      if (log.isOffActiveChain) this.#signedText = undefined;
       if (log.isOffActiveChain || log.height < final.height) log.grow(final.height);
       if (log.height < final.height) return;
       if (log.height === final.height && final.height > 0) this.#sign();
@@ -172,6 +176,7 @@ export class SignedLog {
     const note = `${text}\n${signature}`;
     for (const own of readCheckpoint(note).signatures) this.#remember({ ...own, key, text, size, isStored: false });
     this.#signedSize = size;
+    this.#signedText = text;
     this.onSigned?.(note);
   }
 
@@ -185,7 +190,7 @@ export class SignedLog {
       const old = store.signedUpTo(size).flatMap((row) => (row.size === size ? this.#stored(row, text) : []));
       const signed = earliestOfEachKey([...old, ...received]);
       const time = this.#timeOfQuorum(signed);
-      if (time !== undefined && text === this.log.textAt(size)) {
+      if (time !== undefined && (text === this.#signedText || text === this.log.textAt(size))) {
         store.transact(() => store.saveSigned({ size, lines: linesOf(signed) }, time), 'soon');
         this.onQuorum?.();
       }
