@@ -14,7 +14,7 @@ function nodeWith(headers: readonly Uint8Array[]) {
     const shown = headers.slice(from, from + Math.min(limit, 10)).map(hexOf);
     return { length: headers.length, tip: '', from, headers: shown };
   };
-  return { asked: requested, headers: page };
+  return { requested, headers: page };
 }
 
 describe('a header file', () => {
@@ -24,10 +24,10 @@ describe('a header file', () => {
   it('is downloaded in pages, and later extended by only the new headers', async () => {
     const node = nodeWith(whole);
     expect(await continueHeaders(node, new Uint8Array(), {})).toEqual(fileOf(whole));
-    expect(node.asked).toEqual([0, 10, 20, 30]);
+    expect(node.requested).toEqual([0, 10, 20, 30]);
     const later = nodeWith(whole);
     expect(await continueHeaders(later, fileOf(whole.slice(0, 35)), {})).toEqual(fileOf(whole));
-    expect(later.asked).toEqual([34]);
+    expect(later.requested).toEqual([34]);
   });
 
   it.each([1, 6, 7, 30])('follows a reorganisation of %i blocks', async (depth) => {

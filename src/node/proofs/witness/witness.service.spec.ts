@@ -43,11 +43,11 @@ function open() {
     feed: { tell: (event) => emitted.push(event) },
     signer: { key, memory, chain: own },
   });
-  return { clock, chain, mempool, key, memory, own, told: emitted, witness };
+  return { clock, chain, mempool, key, memory, own, emitted, witness };
 }
 
 it('signs soon after the start, then hourly if there are new entries, and reports an undone block immediately', async () => {
-  const { clock, chain, mempool, told: emitted, witness } = open();
+  const { clock, chain, mempool, emitted, witness } = open();
   const { blocks } = mineChain(genesisNode(), 20, (at) => [`entry ${at}`]);
   const signed = (height: number): object => ({ state: 'signed', block: { height, hash: blocks[height - 1]!.hash } });
 
