@@ -1,6 +1,6 @@
 /**
- * What nodes answer, and what they are sent: the one place through which the types of REST leave a node. The schemas beside
- * its controllers define them.
+ * Request and response types of the REST API. This file is the only place where the client imports them from the node.
+ * The schemas next to the node's controllers define them.
  */
 export type {
   BlockView,
@@ -14,6 +14,7 @@ export type {
 export type { Forks, TreeBlock } from '../node/chain/views/fork-schemas.js';
 export type { EntryEvent, FeedEvent, PeerEvent, TipEvent } from '../node/events/event-schemas.js';
 export type { HistoryPage, HistoryRow } from '../node/history/history-schemas.js';
+// `Receipt` and `Receipts` are the released names of the acknowledgement of a post. They are not proofs.
 export type { AuthorPage, MempoolPage, Receipt, Receipts, TransactionStatus } from '../node/mempool/mempool-schemas.js';
 export type {
   HistoryProof,

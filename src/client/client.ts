@@ -1,4 +1,4 @@
-// What `minichain/client` exports.
+// The public API of `minichain/client`.
 export type { ChainPage, HeaderPage, NetworkView, StoredBlock, TransactionView } from './answers.js';
 export type { Forks, TreeBlock } from './answers.js';
 export type { FeedEvent } from './answers.js';
@@ -22,12 +22,13 @@ export type { HistoryQuery } from '../consensus/history/query.js';
 export type { HistoryItem, HistoryItemEntry, HistoryItemUndone, HistoryOptions } from './history.js';
 export type { WaitQuery } from './held-requests.js';
 export type { Answer, Fetch, FetchAnswer, FetchInit, HttpOptions, RequestOptions } from './http.js';
-export { MinichainClient, type OtsOptions, type ProofOptions, type SubmitOptions } from './minichain-client.js';
+export { MinichainClient, type OtsOptions, type ProofOptions } from './minichain-client.js';
 export { MinichainError, type ClientCode, type ErrorFacts } from './minichain-error.js';
 export type { NoBlocks } from './no-blocks.js';
 export type { ClientOptions } from './nodes.js';
 export { openOutbox, type Outbox, type OutboxOptions } from './outbox.js';
 export type { KeptEntry, OutboxStore } from './outbox-store.js';
+export type { SubmitOptions } from './poster.js';
 export {
   prepareEntries,
   prepareEntry,
@@ -48,7 +49,7 @@ export type { HistoryProof } from './answers.js';
 export type { HistoryProven } from '../consensus/proofs/history/history-proof.js';
 export type { Confirmed, WaitOptions } from './wait-for.js';
 
-// Parts of the types above. A declaration file of the user's own can only name what is exported here.
+// Types that the exports above refer to. A user's own declaration files can name only types that are exported here.
 export type { Block } from '../consensus/block.js';
 export type { BlockNode } from '../consensus/block-tree.js';
 export type { Hash } from '../consensus/codec.js';

@@ -5,27 +5,27 @@ import { MinichainClient, prepareEntry } from './client.js';
 
 const addressOf = ({ port }: { port: number }): string => `http://127.0.0.1:${port}`;
 
-let [one, two, stranger]: RestApp[] = [];
+let [one, two, foreign]: RestApp[] = [];
 let dead: string;
 
 beforeAll(async () => {
   const settings = { MINICHAIN_BLOCKCHAIN_DIFFICULTY: '1', MINICHAIN_BLOCKCHAIN_AUTO_MINE: 'false' };
   one = await startRestApp(settings);
   two = await startRestApp(settings);
-  stranger = await startRestApp({ ...settings, MINICHAIN_NETWORK_NAME: 'another' });
+  foreign = await startRestApp({ ...settings, MINICHAIN_NETWORK_NAME: 'another' });
   dead = addressOf({ port: await freePort() });
 });
 
-afterAll(() => Promise.all([one, two, stranger].map((rest) => rest!.close())));
+afterAll(() => Promise.all([one, two, foreign].map((rest) => rest!.close())));
 
 describe('a client of several nodes', () => {
-  it('goes on with the next node when one is away, and stays with it', async () => {
+  it('fails over to the next node when one is down, and keeps using it', async () => {
     const client = new MinichainClient([dead, addressOf(two!), addressOf(one!)]);
     expect((await client.status()).height).toBe(0);
     expect(client.url).toBe(addressOf(two!));
   });
 
-  it('makes one entry of a post whose answer was lost', async () => {
+  it('creates only one entry if the response to a post is lost', async () => {
     const lossy = addressOf(one!);
     const client = new MinichainClient([lossy, addressOf(two!)], {
       fetch: async (url, init) => {
@@ -42,14 +42,14 @@ describe('a client of several nodes', () => {
     }
   });
 
-  it('looks for an entry on the other nodes too', async () => {
+  it('searches the other nodes for an unknown entry', async () => {
     const { id } = await new MinichainClient(addressOf(two!)).submit('only there');
     const client = new MinichainClient([addressOf(one!), addressOf(two!)]);
     expect((await client.transaction(id)).data).toBe('only there');
     await expect(client.transaction('ab'.repeat(32))).rejects.toMatchObject({ code: 'transaction-not-found' });
   });
 
-  it('mines on one node only, even if its answer is lost', async () => {
+  it('mines on one node only, even if the response is lost', async () => {
     const client = new MinichainClient([dead, addressOf(one!), addressOf(two!)]);
     await client.mine(1);
     expect(await Promise.all([one!, two!].map((rest) => new MinichainClient(addressOf(rest)).status()))).toMatchObject([
@@ -58,31 +58,31 @@ describe('a client of several nodes', () => {
     ]);
   });
 
-  it('says of each node why it cannot be used', async () => {
-    const client = new MinichainClient([dead, addressOf(stranger!)], {
+  it('reports for each node why it cannot be used', async () => {
+    const client = new MinichainClient([dead, addressOf(foreign!)], {
       genesis: (await one!.get('/network')).json.genesis,
     });
     const detail = expect.stringMatching(
-      new RegExp(`${dead} \\(connection refused\\); ${addressOf(stranger!)} serves another network, "another"`),
+      new RegExp(`${dead} \\(connection refused\\); ${addressOf(foreign!)} serves another network, "another"`),
     );
     await expect(client.status()).rejects.toMatchObject({ code: 'unreachable', detail });
   });
 
-  it('never uses one that serves another network than most', async () => {
-    const client = new MinichainClient([stranger!, one!, two!].map(addressOf));
+  it("does not use a node whose network differs from the majority's", async () => {
+    const client = new MinichainClient([foreign!, one!, two!].map(addressOf));
     expect((await client.network()).network).toBe('minichain');
-    // While it is the only one that is up, nobody can know.
+    // The client cannot detect the wrong network while that node is the only one running.
     let isAlone = true;
-    const early = new MinichainClient([stranger!, one!, two!].map(addressOf), {
+    const early = new MinichainClient([foreign!, one!, two!].map(addressOf), {
       fetch: (url, init) =>
-        isAlone && !url.startsWith(addressOf(stranger!)) ? Promise.reject(new Error('away')) : fetch(url, init),
+        isAlone && !url.startsWith(addressOf(foreign!)) ? Promise.reject(new Error('away')) : fetch(url, init),
     });
     expect((await early.network()).network).toBe('another');
     isAlone = false;
     const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 10_000);
     expect((await early.network()).network).toBe('minichain');
     clock.mockRestore();
-    const undecided = new MinichainClient([stranger!, one!].map(addressOf));
+    const undecided = new MinichainClient([foreign!, one!].map(addressOf));
     const detail = expect.stringContaining(`${addressOf(one!)} serves another network`);
     await expect(undecided.submit('x')).rejects.toMatchObject({ code: 'other-network', detail });
   });

@@ -13,42 +13,48 @@ import { backOff, pause } from './retry.js';
 import { verifyProof } from './verify.js';
 import { keptEntries } from './wait-for.js';
 
-/** Entries that are sent or asked for at once. */
-const AT_ONCE = 8;
+/** Number of entries that are submitted or checked concurrently. */
+const CONCURRENCY = 8;
 const SUBMIT_MS = 10_000;
 const POLL_MS = 500;
-/** While all entries have their receipts. */
+/** Poll interval while every entry has a receipt. */
 const IDLE_POLL_MS = 5_000;
-/** The newest receipts are watched: a reorganisation may undo them. */
+/** Number of recent receipts that are checked after a reorganisation, which may have undone them. */
 const WATCHED_RECEIPTS = 10_000;
-/** An entry that the nodes refuse is not sent all the time. */
+/** Delay before an entry that the node refused is sent again. */
 const REFUSED_MS = 30_000;
 
 export interface OutboxOptions {
-  /** Blocks from the entry's to the tip, both counted, before an entry has its receipt. By default it has to be final, and without members 6: settled. */
+  /**
+   * Confirmations that an entry needs to get its receipt; its own block counts as one. By default the entry must be
+   * final, or settled (6 confirmations) if the network has no members.
+   */
   readonly confirmations?: number | undefined;
-  /** Told of each receipt once it is stored. An entry gets a new one if a reorganisation has undone the first. */
+  /** Called with each receipt after it is stored. An entry gets a new receipt if a reorganisation undoes the first. */
   readonly onReceipt?: ((receipt: JsonProof) => void) | undefined;
-  /** Told of each failure, and with the code `no-blocks` why confirmations do not come. The entries stay, and are tried again. */
+  /**
+   * Called with each failure, and with a `no-blocks` error that explains why confirmations do not arrive. The entries
+   * stay in the outbox and are retried.
+   */
   readonly onError?: ((error: unknown) => void) | undefined;
 }
 
-/** An entry on its way. */
-interface Letter {
+/** An entry that has no receipt yet, and its delivery state. */
+interface PendingEntry {
   readonly entry: KeptEntry;
   isSent: boolean;
-  /** The height of its block, once it is in one. */
+  /** Height of the entry's block, or undefined if the entry is not known to be in a block. */
   block: number | undefined;
-  /** While it is in no block: nothing will have changed for it at a lower height of the chain. */
+  /** While the entry is in no block, the chain height at which to check it again. */
   dueHeight: number;
-  /** It was refused, and is not sent again before. */
+  /** After a refusal, the earliest time at which to send the entry again. */
   dueMs: number;
 }
 
 /**
- * Opens an outbox: entries are kept until they are safe in the chain, also when this program or the nodes crash.
- * @param store a folder, which is made if it is not there, or your own functions.
- * @throws MinichainError `outbox-folder` when the folder cannot be read or written.
+ * Opens an outbox, which keeps entries until they are safely in the chain, even if this program or the nodes crash.
+ * @param store a folder, which is created if necessary, or your own OutboxStore.
+ * @throws MinichainError `outbox-folder` if the folder cannot be read or written.
  */
 export async function openOutbox(
   client: MinichainClient,
@@ -60,25 +66,30 @@ export async function openOutbox(
 }
 
 export class Outbox {
-  readonly #letters = new Map<string, Letter>();
-  /** Those that nobody has tried to send. */
-  readonly #added = new Set<Letter>();
+  readonly #pending = new Map<string, PendingEntry>();
+  /** Newly added entries, for which no submission has been attempted. */
+  readonly #added = new Set<PendingEntry>();
   /** The entries of the newest receipts, with their blocks. */
-  readonly #settled = new Map<string, JsonProof['tip'] & { readonly entry: KeptEntry }>();
+  readonly #receipted = new Map<string, JsonProof['tip'] & { readonly entry: KeptEntry }>();
   readonly #stop = new AbortController();
   #wake = Promise.withResolvers<void>();
   readonly #end: Promise<void>;
-  /** The node and the tip for which the letters are due, and the receipts were checked. */
+  /**
+   * The node and tip of the last round. The entries' due heights and the receipt checks are valid only for this chain.
+   */
   #seen = { url: '', height: 0, tip: '' };
-  /** Up to this height the entries of blocks get their receipts. */
+  /** Entries in blocks up to this height can get their receipts. */
   #safeHeight = 0;
-  /** The members' votes decide about receipts. */
+  /** Whether an entry must be final to get its receipt. */
   #needsFinal = false;
-  /** The members did not sign the last entry in time, so the next one does not wait for them. */
+  /**
+   * Whether the members failed to sign the last entry in time. If so, the next entry does not wait for their
+   * signatures.
+   */
   #isUnsigned = false;
   readonly #watch: NoBlocksWatch;
-  /** The letter that the node was last asked to wait for. */
-  #awaited: Letter | undefined;
+  /** The entry that the node was last asked to wait for. */
+  #awaited: PendingEntry | undefined;
 
   /** @internal */
   constructor(
@@ -88,111 +99,118 @@ export class Outbox {
     waiting: readonly KeptEntry[],
   ) {
     this.#watch = new NoBlocksWatch(client);
-    for (const entry of waiting) this.#take(entry);
-    keptEntries.add(this.#letters);
+    for (const entry of waiting) this.#track(entry);
+    keptEntries.add(this.#pending);
     this.#end = this.#work();
   }
 
   /** Number of entries without a receipt. */
   get waiting(): number {
-    return this.#letters.size;
+    return this.#pending.size;
   }
 
   /**
-   * Keeps an entry, and sends it as soon as a node takes it. Resolves with its id once no crash loses it. The same prepared entry
-   * again changes nothing.
-   * @param entry a text, or what prepareEntry or signEntry made.
-   * @throws MinichainError `outbox-folder` when it could not be kept; what your own `keep` throws; as prepareEntry.
+   * Stores an entry, and sends it as soon as a node accepts it. Resolves with the entry's id once the entry would
+   * survive a crash. Adding the same prepared entry again has no effect.
+   * @param entry a text, or the result of prepareEntry or signEntry.
+   * @throws MinichainError `outbox-folder` if the entry could not be stored, an error of your own `keep`, or an error
+   * of prepareEntry.
    */
   async add(entry: string | KeptEntry): Promise<string> {
     const { id, body } = typeof entry === 'string' ? prepareEntry(entry) : entry;
     await this.store.keep({ id, body });
-    if (!this.#letters.has(id)) this.#added.add(this.#take({ id, body }));
+    if (!this.#pending.has(id)) this.#added.add(this.#track({ id, body }));
     this.#wake.resolve();
     return id;
   }
 
-  /** Stops sending. What waits stays kept, for the next time that the outbox is opened. */
+  /** Stops sending. Waiting entries stay in the store and are sent when the outbox is next opened. */
   async close(): Promise<void> {
     this.#stop.abort();
     this.#wake.resolve();
-    keptEntries.delete(this.#letters);
+    keptEntries.delete(this.#pending);
     await this.#end;
   }
 
-  #take(entry: KeptEntry): Letter {
-    const letter = { entry, isSent: false, block: undefined, dueHeight: 0, dueMs: 0 };
-    this.#letters.set(entry.id, letter);
-    return letter;
+  #track(entry: KeptEntry): PendingEntry {
+    const pending = { entry, isSent: false, block: undefined, dueHeight: 0, dueMs: 0 };
+    this.#pending.set(entry.id, pending);
+    return pending;
   }
 
   async #work(): Promise<void> {
     const { signal } = this.#stop;
     for (let failures = 0; !signal.aborted;) {
       this.#wake = Promise.withResolvers();
-      let restMs = POLL_MS;
+      let delayMs = POLL_MS;
       try {
-        if (this.#letters.size + this.#settled.size > 0) await this.#round();
+        if (this.#pending.size + this.#receipted.size > 0) await this.#round();
         failures = 0;
       } catch (error) {
         if (signal.aborted) return;
-        if (this.#letters.size > 0) this.#report(error);
+        if (this.#pending.size > 0) this.#report(error);
         const { retryAfterMs = 0 } = error as Partial<MinichainError>;
-        restMs = Math.max(retryAfterMs, backOff(failures++));
+        delayMs = Math.max(retryAfterMs, backOff(failures++));
       }
-      // While no entry waits, the program can end.
-      const isIdle = this.#letters.size === 0;
-      const rest = pause(isIdle ? IDLE_POLL_MS : restMs, signal, !isIdle).catch(() => undefined);
-      await (failures > 0 && !isIdle ? rest : Promise.race([this.#wake.promise, rest]));
+      // An idle outbox does not keep the process alive.
+      const isIdle = this.#pending.size === 0;
+      const delay = pause(isIdle ? IDLE_POLL_MS : delayMs, signal, !isIdle).catch(() => undefined);
+      await (failures > 0 && !isIdle ? delay : Promise.race([this.#wake.promise, delay]));
     }
   }
 
-  /** Brings all letters as far as they get now. @throws what keeps all of them from getting further. */
+  /**
+   * Advances every pending entry as far as currently possible.
+   * @throws an error that blocks all entries, such as an unreachable node.
+   */
   async #round(): Promise<void> {
     const { signal } = this.#stop;
     const { length, tip, headers } = await this.client.headers({ from: this.#seen.height, limit: 1 }, { signal });
     const height = length - 1;
     const { url } = this.client;
-    // Another node, or one that has another chain now, may not know them.
+    // A different node, or a node that switched chains, may not know the entries.
     const isOther = url !== this.#seen.url || hash256(bytesOfHex(headers[0] ?? '')) !== this.#seen.tip;
     if (isOther) await this.#checkReceipts();
     this.#seen = { url, height, tip };
     const { confirmations } = this.options;
-    const asksFinal = confirmations === undefined && this.#letters.size > 0;
+    const asksFinal = confirmations === undefined && this.#pending.size > 0;
     const final = asksFinal ? (await this.client.status({ signal })).final : null;
     if (asksFinal) this.#needsFinal = Boolean(final);
-    // Only a block up to the tip that was seen is missed if a reorganisation undoes it.
+    // Stay at or below the tip seen above: the next round would not notice that a higher block was undone.
     this.#safeHeight = final ? Math.min(final.height, height) : height - (confirmations ?? SETTLED) + 1;
     const now = performance.now();
-    const isDue = (letter: Letter): boolean => {
-      if (isOther) Object.assign(letter, { dueHeight: 0, block: undefined });
-      const { block, dueHeight, dueMs, isSent } = letter;
-      const hasNews = block === undefined ? dueHeight <= height : block <= this.#safeHeight;
-      return dueMs <= now && (!isSent || hasNews) && !this.#added.has(letter);
+    const isDue = (pending: PendingEntry): boolean => {
+      if (isOther) Object.assign(pending, { dueHeight: 0, block: undefined });
+      const { block, dueHeight, dueMs, isSent } = pending;
+      const mayHaveAdvanced = block === undefined ? dueHeight <= height : block <= this.#safeHeight;
+      return dueMs <= now && (!isSent || mayHaveAdvanced) && !this.#added.has(pending);
     };
-    const letters = [...this.#letters.values()].filter(isDue);
-    const due = letters.sort((one, other) => Number(one.isSent) - Number(other.isSent)).values();
-    // An entry that is added meanwhile does not wait for all others.
-    const next = (): Letter | undefined => {
+    const dueEntries = [...this.#pending.values()].filter(isDue);
+    const due = dueEntries.sort((one, other) => Number(one.isSent) - Number(other.isSent)).values();
+    // An entry that is added during the round goes ahead of the backlog.
+    const next = (): PendingEntry | undefined => {
       const [added] = this.#added;
       if (added === undefined) return due.next().value;
       this.#added.delete(added);
       return added;
     };
     const worker = async (): Promise<void> => {
-      for (let letter = next(); letter !== undefined; letter = next()) await this.#bring(letter, height);
+      for (let pending = next(); pending !== undefined; pending = next()) await this.#advance(pending, height);
     };
-    const ends = await Promise.allSettled(Array.from({ length: AT_ONCE }, worker));
+    const ends = await Promise.allSettled(Array.from({ length: CONCURRENCY }, worker));
     const failed = ends.find((end) => end.status === 'rejected');
     if (failed !== undefined) throw failed.reason;
-    await this.#lookForBlocks(height);
+    await this.#reportStall(height);
     this.#awaitOldest();
   }
 
-  /** Starts the next round as soon as the oldest letter can get its receipt. Regular rounds continue, and report failures. */
+  /**
+   * Starts the next round as soon as the oldest sent entry can get its receipt. Regular rounds continue, and report
+   * failures.
+   */
   #awaitOldest(): void {
-    if (this.#awaited?.isSent === true && this.#letters.has(this.#awaited.entry.id)) return;
-    this.#awaited = this.#letters.values().find(({ isSent }) => isSent);
+    if (this.#awaited?.isSent === true && this.#pending.has(this.#awaited.entry.id)) return;
+    this.#awaited = this.#pending.values().find(({ isSent }) => isSent);
     if (this.#awaited === undefined) return;
     const { confirmations = SETTLED } = this.options;
     const goal = { confirmations, final: this.#needsFinal, signal: this.#stop.signal };
@@ -202,31 +220,31 @@ export class Outbox {
     );
   }
 
-  /** Lets entries wait again whose receipts are not of this chain. */
+  /** Makes entries pending again if the blocks of their receipts are no longer in the active chain. */
   async #checkReceipts(): Promise<void> {
     const hashes = new Map<number, string | undefined>();
-    for (const { entry, height, hash } of this.#settled.values()) {
+    for (const { entry, height, hash } of this.#receipted.values()) {
       if (!hashes.has(height)) {
         const page = await this.client.headers({ from: height }, { signal: this.#stop.signal });
         hashes.set(height, undefined);
         for (const [at, header] of page.headers.entries()) hashes.set(height + at, hash256(bytesOfHex(header)));
       }
       if (hashes.get(height) === hash) continue;
-      this.#settled.delete(entry.id);
-      this.#take(entry);
+      this.#receipted.delete(entry.id);
+      this.#track(entry);
       await this.store.undone?.(entry);
     }
   }
 
-  /** Reports why no block comes that would bring the letters further. */
-  async #lookForBlocks(height: number): Promise<void> {
+  /** Reports why the pending entries are not gaining confirmations or becoming final. */
+  async #reportStall(height: number): Promise<void> {
     let confirmations = Infinity;
-    for (const { isSent, block = height + 1 } of this.#letters.values()) {
+    for (const { isSent, block = height + 1 } of this.#pending.values()) {
       if (isSent) confirmations = Math.min(confirmations, Math.max(0, height - block + 1));
     }
     if (confirmations === Infinity) return;
     const final = this.#needsFinal;
-    const reason = await this.#watch.look(confirmations, this.#stop.signal, { height, final });
+    const reason = await this.#watch.poll(confirmations, this.#stop.signal, { height, final });
     if (reason === undefined) return;
     const isVoting = final && confirmations > 0;
     const what = isVoting ? 'to be final' : 'for confirmations, and no new block comes';
@@ -234,46 +252,52 @@ export class Outbox {
     this.#report(new MinichainError({ code, detail: `entries wait ${what}: ${reason}` }));
   }
 
-  /** Sends a letter, or fetches its receipt. @throws MinichainError when no node can answer at this moment. */
-  async #bring(letter: Letter, height: number): Promise<void> {
+  /**
+   * Submits an entry, or fetches its receipt if it was already submitted.
+   * @throws MinichainError if no node is currently available.
+   */
+  async #advance(pending: PendingEntry, height: number): Promise<void> {
     const { signal } = this.#stop;
-    const { id } = letter.entry;
+    const { id } = pending.entry;
     try {
-      if (!letter.isSent) {
-        await this.client.submit(letter.entry, { timeoutMs: SUBMIT_MS, signal });
-        letter.isSent = true;
+      if (!pending.isSent) {
+        await this.client.submit(pending.entry, { timeoutMs: SUBMIT_MS, signal });
+        pending.isSent = true;
         return;
       }
       const proof = await this.client.proof(id, { headers: 'block', signal });
-      letter.block = proof.block_height;
-      // Another node may have answered, which is behind.
-      if (letter.block > this.#safeHeight - Math.max(0, height - proof.tip.height)) return;
+      pending.block = proof.block_height;
+      // After a failover, the proof may come from a node that is behind.
+      if (pending.block > this.#safeHeight - Math.max(0, height - proof.tip.height)) return;
       const receipt = receiptOf(proof);
       if (verifyProof(receipt).id !== id) throw new MinichainError({ code: 'other-id', detail: `no proof of ${id}` });
       await this.store.done(receipt, this.#needsFinal ? await this.#tlogProofOf(id) : undefined);
-      this.#letters.delete(id);
-      this.#settled.set(id, { entry: letter.entry, ...receipt.tip });
-      const [oldest] = this.#settled.keys();
-      if (this.#settled.size > WATCHED_RECEIPTS) this.#settled.delete(oldest!);
+      this.#pending.delete(id);
+      this.#receipted.set(id, { entry: pending.entry, ...receipt.tip });
+      const [oldest] = this.#receipted.keys();
+      if (this.#receipted.size > WATCHED_RECEIPTS) this.#receipted.delete(oldest!);
       this.options.onReceipt?.(receipt);
     } catch (error) {
       signal.throwIfAborted();
       const { code, isTransient } = error as Partial<MinichainError>;
       if (code === 'entry-pending' || code === 'block-undone') {
-        letter.dueHeight = height + 1;
-        letter.block = undefined;
+        pending.dueHeight = height + 1;
+        pending.block = undefined;
         return;
       }
-      // The node that had it may be the one that is away. Sent again, it is still one entry.
-      letter.isSent = false;
+      // The node that had the entry may be the one that failed. Sending the entry again cannot duplicate it.
+      pending.isSent = false;
       if (isTransient) throw error;
       if (code === 'transaction-not-found') return;
-      letter.dueMs = performance.now() + REFUSED_MS;
+      pending.dueMs = performance.now() + REFUSED_MS;
       this.#report(error);
     }
   }
 
-  /** Undefined where the node or too many members are of a release that signs none: the receipt must not wait for ever. */
+  /**
+   * Returns the members' proof, or undefined if the node or too many members run a release that does not sign proofs.
+   * The receipt must not wait indefinitely in that case.
+   */
   async #tlogProofOf(id: string): Promise<string | undefined> {
     try {
       const proof = await this.client.tlogProof(id, {

@@ -2,7 +2,9 @@ import { describe, expect, it } from 'vitest';
 import './english.js';
 import { sentence, type Network, type NodeTip } from './network-sentence.js';
 
-/** Hashes "a3" (height 3 of branch a) whose parent is a2; branch b leaves branch a after height 9. */
+/**
+ * A fake hash such as "a3" means height 3 of branch a, whose parent is a2. Branch b forks from branch a after height 9.
+ */
 const parentOf = (hash: string): string | undefined => {
   const height = Number(hash.slice(1));
   if (hash.startsWith('?') || height === 0) return undefined;
@@ -15,7 +17,8 @@ const on = (nodeId: string, hash: string, isDown = false): NodeTip => ({
   tip: { hash, height: Number(hash.slice(1)) },
 });
 
-const say = (nodes: readonly NodeTip[], sync?: Network['sync']): string => sentence({ nodes, parentOf, sync }).text;
+const summarise = (nodes: readonly NodeTip[], sync?: Network['sync']): string =>
+  sentence({ nodes, parentOf, sync }).text;
 
 describe('sentence', () => {
   it.each<[string, readonly NodeTip[]]>([
@@ -56,7 +59,7 @@ describe('sentence', () => {
     ['node-1 does not answer. This is the last that was known.', [on('node-1', 'a12', true)]],
     ['Looking for the node…', []],
   ])('%s', (text, nodes) => {
-    expect(say(nodes)).toBe(text);
+    expect(summarise(nodes)).toBe(text);
   });
 
   it('says that the network is cut, until the sides have different blocks', () => {
@@ -69,8 +72,8 @@ describe('sentence', () => {
     );
   });
 
-  it('says how far a node has caught up', () => {
+  it('reports the progress of a node that is catching up', () => {
     const nodes = [on('node-1', 'a1200'), on('node-2', 'a9000')];
-    expect(say(nodes, { height: 1200, targetHeight: 9000 })).toBe('node-1 is catching up: block 1,200 of 9,000.');
+    expect(summarise(nodes, { height: 1200, targetHeight: 9000 })).toBe('node-1 is catching up: block 1,200 of 9,000.');
   });
 });

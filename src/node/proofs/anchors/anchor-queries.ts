@@ -8,32 +8,34 @@ import type { Anchor, AnchorStore } from './anchors.store.js';
 import type { BlockHashTree } from './block-hash-tree.js';
 
 const SHOWN = 100;
-/** After deep reorganisations some may not hold for a block. */
-const MOST_TRIED = 1_000;
+/**
+ * Maximum number of anchors to try for one block. After a deep reorganisation, some anchors no longer cover the block.
+ */
+const MAX_TRIED = 1_000;
 
-interface AnchorSources {
+interface AnchorQueriesDeps {
   readonly chain: Pick<ChainService, 'node' | 'isActive' | 'getHeadersOf'>;
   readonly store: AnchorStore;
   readonly tree: BlockHashTree;
-  /** Addresses, as they are configured. */
+  /** The configured calendar URLs. */
   readonly calendars: readonly string[];
 }
 
-/** What the anchors of this node say. */
+/** Answers queries about this node's anchors. */
 export class AnchorQueries {
-  readonly #sources: AnchorSources;
+  readonly #deps: AnchorQueriesDeps;
 
-  constructor(sources: AnchorSources) {
-    this.#sources = sources;
+  constructor(deps: AnchorQueriesDeps) {
+    this.#deps = deps;
   }
 
   all(): Anchors {
-    const { store, calendars } = this.#sources;
+    const { store, calendars } = this.#deps;
     return { calendars: [...calendars], anchors: store.newest(SHOWN).map((anchor) => this.view(anchor)) };
   }
 
   view({ height, hash, submittedMs, paths }: Anchor): AnchorView {
-    const { chain } = this.#sources;
+    const { chain } = this.#deps;
     const node = chain.node(hash);
     const { blocks, calendars } = bitcoinTimeOf(paths);
     const isActive = node !== undefined && chain.isActive(node);
@@ -41,12 +43,13 @@ export class AnchorQueries {
   }
 
   /**
-   * The ways from the Merkle root of a block of the active chain to Bitcoin, or to calendars that have promised it.
-   * @throws HttpProblem 409 `block-unanchored`; the reason of `caller` once that is aborted.
+   * Returns the paths from the Merkle root of an active block to Bitcoin, or to calendars whose attestations are still
+   * pending.
+   * @throws HttpProblem 409 `block-unanchored`, or the reason of `caller` once it is aborted.
    */
   async pathsFrom(node: BlockNode, caller: AbortSignal): Promise<KnownPath[]> {
-    const { chain, store, tree, calendars } = this.#sources;
-    for (const hash of store.from(node.height, MOST_TRIED)) {
+    const { chain, store, tree, calendars } = this.#deps;
+    for (const hash of store.from(node.height, MAX_TRIED)) {
       const tip = chain.node(hash);
       if (tip === undefined || this.#forkOf(tip).height < node.height) continue;
       const between = [
@@ -55,17 +58,17 @@ export class AnchorQueries {
       ];
       return store.get(hash)!.paths.map(({ steps, attestation }) => ({ steps: [...between, ...steps], attestation }));
     }
-    const wayOut =
+    const advice =
       calendars.length === 0
-        ? 'this node makes none: set anchor.calendars'
-        : '`minichain anchor` makes one now, the node by itself once an hour';
-    throw new HttpProblem(409, 'block-unanchored', `no anchor reaches block ${node.height} yet; ${wayOut}`);
+        ? 'this node creates no anchors: set anchor.calendars'
+        : '`minichain anchor` creates one now, and the node creates one every hour';
+    throw new HttpProblem(409, 'block-unanchored', `no anchor covers block ${node.height} yet; ${advice}`);
   }
 
-  /** The last block of its branch that the active chain has too. */
+  /** Returns the last block of the tip's branch that is also in the active chain. */
   #forkOf(tip: BlockNode): BlockNode {
     let at = tip;
-    while (!this.#sources.chain.isActive(at)) at = at.parent!;
+    while (!this.#deps.chain.isActive(at)) at = at.parent!;
     return at;
   }
 }

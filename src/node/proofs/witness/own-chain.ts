@@ -3,11 +3,11 @@ import type { Turns } from '../../common/turns.js';
 import type { Hash } from '../../../consensus/codec.js';
 import type { KeyAndSignature } from '../../../consensus/ssh-signature.js';
 import type { MempoolService } from '../../mempool/mempool.service.js';
-import { hasNews } from '../has-news.js';
+import { hasNewEntries } from '../has-news.js';
 import type { WitnessedChain } from '../../../consensus/proofs/witness/witness.js';
 import type { WitnessQueries } from './witness-queries.js';
 
-/** What the witness of a node sees: the chain of this node. */
+/** Gives the node's built-in witness access to the node's own chain. */
 export class OwnChain implements WitnessedChain {
   constructor(
     private readonly chain: ChainService,
@@ -35,7 +35,7 @@ export class OwnChain implements WitnessedChain {
   }
 
   hasNews(from: number, to: number): Promise<boolean> {
-    return hasNews(this.chain, from, to, this.turns);
+    return hasNewEntries(this.chain, from, to, this.turns);
   }
 
   async submit(text: string, signed: KeyAndSignature): Promise<Hash> {

@@ -26,7 +26,7 @@ let node: TestChain;
 
 afterEach(() => node.close());
 
-/** A witness without a network. */
+/** Creates a witness on a chain without peers. */
 function open() {
   const clock = new VirtualClock();
   node = openChain({ clock });
@@ -37,17 +37,17 @@ function open() {
   const key = readOwnKey(keyFileOf(testKey('alice'))) as OwnKey;
   const memory = witnessMemory(database, fingerprintOf(key.publicKey));
   const own = new OwnChain(chain, mempool, new WitnessQueries(chain, index, store), turns);
-  const told: unknown[] = [];
+  const emitted: unknown[] = [];
   const witness = new WitnessService({
     ...{ chain, clock, faults, index, log: silentLog },
-    feed: { tell: (event) => told.push(event) },
+    feed: { tell: (event) => emitted.push(event) },
     signer: { key, memory, chain: own },
   });
-  return { clock, chain, mempool, key, memory, own, told, witness };
+  return { clock, chain, mempool, key, memory, own, emitted, witness };
 }
 
-it('signs soon after the start, then once an hour if entries came, and tells of an undone block at once', async () => {
-  const { clock, chain, mempool, told, witness } = open();
+it('signs soon after the start, then hourly if there are new entries, and reports an undone block immediately', async () => {
+  const { clock, chain, mempool, emitted, witness } = open();
   const { blocks } = mineChain(genesisNode(), 20, (at) => [`entry ${at}`]);
   const signed = (height: number): object => ({ state: 'signed', block: { height, hash: blocks[height - 1]!.hash } });
 
@@ -55,24 +55,24 @@ it('signs soon after the start, then once an hour if entries came, and tells of 
   witness.setInMajority(true);
   witness.onApplicationBootstrap();
   await clock.advance(HOUR_MS / 2);
-  expect(told).toMatchObject([signed(3)]);
+  expect(emitted).toMatchObject([signed(3)]);
   acceptBatch(chain, blocks.slice(8));
   await clock.advance(HOUR_MS);
-  expect(told).toMatchObject([signed(3), signed(15)]);
+  expect(emitted).toMatchObject([signed(3), signed(15)]);
   await clock.advance(5 * HOUR_MS);
-  expect(told).toHaveLength(2);
+  expect(emitted).toHaveLength(2);
   expect(mempool.size).toBe(2);
 
   acceptBatch(chain, mineChain(genesisNode(), 30).blocks);
   expect(witness.isAlarmed).toBe(true);
   expect(witness.problem).toContain('no longer has block 15');
-  expect(told.slice(2)).toMatchObject([{ state: 'alarm', block: { height: 15, hash: blocks[14]!.hash } }]);
+  expect(emitted.slice(2)).toMatchObject([{ state: 'alarm', block: { height: 15, hash: blocks[14]!.hash } }]);
   await clock.advance(5 * HOUR_MS);
-  expect(told).toHaveLength(3);
+  expect(emitted).toHaveLength(3);
   await witness.beforeApplicationShutdown();
 });
 
-it('a crash between the note and the signature costs a signature, never a second one for a height', async () => {
+it('never signs a second block at one height after a crash between recording a block and submitting its signature', async () => {
   const { clock, chain, mempool, key, memory, own } = open();
   const { blocks, nodes } = mineChain(genesisNode(), 8, (at) => [`entry ${at}`]);
   acceptBatch(chain, blocks);
@@ -81,7 +81,7 @@ it('a crash between the note and the signature costs a signature, never a second
   await expect(sign()).rejects.toThrow('crash');
   expect(await sign()).toEqual({ kind: 'nothing-new' });
   expect(mempool.size).toBe(0);
-  // Another block 3: the first may have been signed after all.
+  // Replace block 3. The witness must assume that its signature of the first block 3 was published.
   acceptBatch(chain, mineChain(nodes[1]!, 12, (at) => [`other ${at}`]).blocks);
   expect(await sign()).toEqual({ kind: 'alarm', block: { height: 3, hash: blocks[2]!.hash } });
   expect(mempool.list(0, 100).filter(({ data }) => readStatement(data) !== undefined)).toEqual([]);

@@ -17,23 +17,26 @@ import {
 import type { StatementIndex } from './statement-index.js';
 
 const PERIOD_MS = 3_600_000;
-/** A node that starts first fetches what it has missed. One that may be cut off, or lacks blocks, looks again after as long. */
+/**
+ * Delay before the first signature, which lets a starting node fetch the blocks that it missed. Also the retry delay
+ * while the node may be cut off or lacks blocks.
+ */
 const FIRST_MS = 60_000;
 
-interface WitnessParts {
+interface WitnessDeps {
   readonly chain: Pick<ChainService, 'events'>;
   readonly clock: Clock;
   readonly log: Logger;
   readonly faults: Pick<Faults, 'report'>;
   readonly feed: Pick<EventFeed, 'tell'>;
   readonly index: StatementIndex;
-  /** undefined in a node that signs nothing. */
+  /** Undefined if the node has no witness key. */
   readonly signer: { readonly key: OwnKey; readonly memory: WitnessMemory; readonly chain: WitnessedChain } | undefined;
 }
 
-/** Signs settled blocks for the member whose key `witness.key` names, and raises an alarm when one of them is undone. */
+/** Signs settled blocks with the key in `witness.key`, and raises an alarm if a signed block is undone. */
 export class WitnessService implements OnApplicationBootstrap, BeforeApplicationShutdown {
-  readonly #parts: WitnessParts;
+  readonly #deps: WitnessDeps;
   #alarm: BlockPlace | undefined;
   #timer: Timer | undefined;
   #unsubscribe = (): void => {};
@@ -41,23 +44,23 @@ export class WitnessService implements OnApplicationBootstrap, BeforeApplication
   #isInMajority = false;
   #hasWarned = false;
 
-  constructor(parts: WitnessParts) {
-    this.#parts = parts;
+  constructor(deps: WitnessDeps) {
+    this.#deps = deps;
   }
 
-  /** Is a block that was signed no longer in the chain? */
+  /** Whether a signed block is no longer in the active chain. */
   get isAlarmed(): boolean {
     return this.#alarm !== undefined;
   }
 
-  /** The alarm in words. */
+  /** A description of the alarm, or undefined if there is none. */
   get problem(): string | undefined {
     return this.#alarm && `witness: ${alarmInWords(this.#alarm)}`;
   }
 
   onApplicationBootstrap(): void {
-    if (this.#parts.signer === undefined) return;
-    this.#unsubscribe = this.#parts.chain.events.on('tip', (change) => this.#onTip(change));
+    if (this.#deps.signer === undefined) return;
+    this.#unsubscribe = this.#deps.chain.events.on('tip', (change) => this.#onTip(change));
     this.#signIn(FIRST_MS);
   }
 
@@ -65,17 +68,20 @@ export class WitnessService implements OnApplicationBootstrap, BeforeApplication
     this.#isEnded = true;
     this.#timer?.cancel();
     this.#unsubscribe();
-    await this.#parts.index.close();
+    await this.#deps.index.close();
   }
 
-  /** A cut-off minority, or a node that still lacks blocks, has settled blocks too. It would sign what is undone later. */
+  /**
+   * Allows or suspends signing. A node in a partitioned minority, or one that still lacks blocks, also has settled
+   * blocks, but these may be undone later.
+   */
   setInMajority(isInMajority: boolean): void {
     this.#isInMajority = isInMajority;
   }
 
-  /** Signs what is settled now, as it does by itself once an hour. */
+  /** Signs the newest settled block now. The service calls this once an hour. */
   async sign(): Promise<void> {
-    const { signer, log, feed, faults } = this.#parts;
+    const { signer, log, feed, faults } = this.#deps;
     if (!this.#isInMajority) {
       if (!this.#hasWarned)
         log.warn('No block signed: this node may be cut off from most others, or lacks blocks of theirs');
@@ -101,16 +107,16 @@ export class WitnessService implements OnApplicationBootstrap, BeforeApplication
 
   #signIn(delayMs: number): void {
     if (this.#isEnded) return;
-    this.#timer = this.#parts.clock.after(
+    this.#timer = this.#deps.clock.after(
       delayMs,
       () => void this.sign().then(() => this.#signIn(this.#hasWarned ? FIRST_MS : PERIOD_MS)),
     );
   }
 
-  /** Tells of an undone block at once, not an hour later. */
+  /** Raises the alarm as soon as a signed block is undone, instead of at the next hourly run. */
   #onTip({ disconnected }: TipChange): void {
     if (disconnected.length === 0) return;
-    const last = this.#parts.signer!.memory.load();
+    const last = this.#deps.signer!.memory.load();
     if (last !== undefined && disconnected.some(({ hash }) => hash === last.hash)) this.#raise(last);
   }
 
@@ -118,7 +124,7 @@ export class WitnessService implements OnApplicationBootstrap, BeforeApplication
     if (this.#alarm?.hash === block.hash) return;
     this.#alarm = block;
     const { height, hash } = block;
-    this.#parts.log.error({ height, hash }, alarmInWords(block));
-    this.#parts.feed.tell({ type: 'witness', state: 'alarm', block: { height, hash }, entry: null });
+    this.#deps.log.error({ height, hash }, alarmInWords(block));
+    this.#deps.feed.tell({ type: 'witness', state: 'alarm', block: { height, hash }, entry: null });
   }
 }
