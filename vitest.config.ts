@@ -14,7 +14,7 @@ const ISOLATED_UNITS = globSync(UNITS).filter((path) => /\bvi\.mock\(|\bneedOf\w
 /** The process tests in `npm test`. They include clusters of three nodes, with and without members. */
 const FAST_PROCESSES = ['test/integration/{anchors,class,cluster,completion,environment,ssh-keygen,tlog}.spec.ts'];
 const SLOW_SIMULATIONS = ['test/sim/{bad-votes,scenarios,small-network,versions}.spec.ts'];
-const EXECUTED_MANUALS = ['test/contract/{commands,three-companies}.spec.ts'];
+const EXECUTED_MANUALS = ['test/contract/{commands,members-guide,readme}.spec.ts'];
 /** Processes that are attacked, killed or put under load. */
 const STRESS = [
   'test/attack/**/*.spec.ts',
@@ -27,7 +27,7 @@ const PAGE_SPEED = ['test/web/{first-visit,large-tree}.spec.ts'];
 /** Starts the longest files first, so that they do not run on alone at the end. */
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const longest = /(web\/(learn|learn-network|lab)|three-companies|sim\/scenarios)\.spec\.ts$/;
+    const longest = /(web\/(learn|learn-network|lab)|members-guide|sim\/scenarios)\.spec\.ts$/;
     const rank = ({ moduleId }: TestSpecification): number => Number(longest.test(moduleId));
     return (await super.sort(files)).toSorted((a, b) => rank(b) - rank(a));
   }

@@ -28,16 +28,15 @@ function claimsOf(page: string): Claim[] {
     });
 }
 
-/** The first cells of the tables of a page; a heading inside a table has a bold one. */
+/** The first cell of every table row on a page. */
 function rowsOf(page: string): string[] {
   const tables = readFileSync(`docs/${page}`, 'utf8').matchAll(/^\| (.*?) +\|.*\n\| -.*((?:\n\|.*)*)/gm);
-  const cells = [...tables].flatMap(([, , rows]) => [...rows!.matchAll(/^\| (.*?) +\|/gm)].map(([, cell]) => cell!));
-  return cells.filter((cell) => !cell.startsWith('**'));
+  return [...tables].flatMap(([, , rows]) => [...rows!.matchAll(/^\| (.*?) +\|/gm)].map(([, cell]) => cell!));
 }
 
 describe.each([
   ['security.md', 40],
-  ['reliability.md', 10],
+  ['guarantees.md', 10],
 ])('%s', (page, least) => {
   const claims = claimsOf(page);
 

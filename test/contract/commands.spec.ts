@@ -12,14 +12,15 @@ import { makeKey } from '../support/ssh.js';
 
 /** Blocks with such a line are not run here. */
 const NOT_RUN: readonly (readonly [RegExp, string])[] = [
-  [/^git clone|^npm |^ *npm run/, 'installs, builds or runs whole suites: .ci/run does it on a clean checkout'],
+  [/^npm |^ *npm run/, 'installs, builds or runs whole suites: .ci/run does it on a clean checkout'],
   [/\bdocker\b/, 'needs a Docker engine: test/e2e'],
   [/\bkubectl\b|^deploy\/kubernetes\//, 'needs a cluster: test/kubernetes'],
   [/^(useradd|ufw|systemctl) /, 'changes the machine'],
   [/member recover|^# On every node/, 'needs stopped members: test/integration/member-recover.spec.ts runs these'],
-  [/10\.0\.0\.|acme|bolt|dora|^chown /, 'three-companies.spec.ts runs these'],
+  [/10\.0\.0\.|acme|bolt|dora|^chown /, 'members-guide.spec.ts runs these'],
   [/--tls|minichain start|--config config/, 'a node or cluster of its own: test/integration and src/cli run these'],
   [/\.cookie/, 'needs a node with JSON-RPC: opentimestamps.spec.ts and rpc-server.spec.ts run these'],
+  [/cluster --members|--wait final/, 'needs members: readme.spec.ts runs these'],
   [/--members (members|auditor)/, 'needs members: test/integration/tlog.spec.ts runs these'],
   [/wait=proof/, 'needs members: src/node/waiting/waiting.spec.ts runs this'],
   [/--prove /, 'needs members: the tests of examples/shipments run these'],
@@ -32,9 +33,9 @@ const NOT_RUN: readonly (readonly [RegExp, string])[] = [
 
 /** What the commands of a page print among other things. */
 const SHOWN: Readonly<Record<string, readonly string[]>> = {
-  'README.md': ['hello from node 1', 'The proof holds: an OpenTimestamps proof'],
+  'README.md': ['node-3'],
   'docs/lab.md': ['No link is cut or slow'],
-  'docs/proofs.md': ['The proof holds: a proof as JSON', 'The proof holds: an OpenTimestamps proof'],
+  'docs/older-proofs.md': ['The proof holds: a proof as JSON', 'The proof holds: an OpenTimestamps proof'],
   'docs/signing.md': ['ssh-keygen -Y verify'],
 };
 

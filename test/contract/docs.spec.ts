@@ -7,12 +7,12 @@ import { OTHER_VARIABLES } from '../../src/node/config/read-settings.js';
 import { SETTINGS } from '../../src/node/config/schema.js';
 import { exportedSeries } from '../support/exported-series.js';
 
-const PAGES = globSync(['*.md', 'docs/*.md', 'examples/*.md', 'src/consensus/README.md', 'test/*.md']).sort();
+const PAGES = globSync(['*.md', '{docs,proto,test}/*.md', '{examples,src/consensus}/**/*.md']).sort();
 const textOf = (page: string): string => readFileSync(page, 'utf8');
 const ALL = PAGES.map(textOf).join('\n');
 
 /** Files, fields and methods that look like settings. */
-const NO_SETTINGS = ['network.genesis', 'node.db', 'node.key', 'node.toml', 'node.ts'];
+const NO_SETTINGS = ['network.genesis', 'node.db', 'node.key', 'node.toml', 'node.ts', 'members.txt', 'members.sh'];
 
 const SOURCES = new Set(globSync(['src/**/*.ts', 'test/**/*.ts']).map((path) => basename(path)));
 
@@ -47,7 +47,10 @@ describe('the manual', () => {
   });
 
   it('names only settings that there are', () => {
-    const named = found(ALL, /`((?:node|network|blockchain|mempool|http|lab|rpc)\.[a-z_]+)(?: = [^`]+)?`/g);
+    const named = found(
+      ALL,
+      /`((?:node|network|blockchain|mempool|http|lab|rpc|members|anchor|witness)\.[a-z_]+)(?: = [^`]+)?`/g,
+    );
     expect(named.length).toBeGreaterThan(10);
     const known = new Set([...SETTINGS.map(({ section, key }) => `${section}.${key}`), ...NO_SETTINGS]);
     expect(named.filter((name) => !known.has(name))).toEqual([]);

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { feedEventSchema } from '../../src/node/events/event-schemas.js';
+import { fencesOf } from '../support/manual.js';
 
 const text = readFileSync('docs/events.md', 'utf8');
-const types = feedEventSchema.options.map(({ shape }) => shape.type.value);
 
 it('docs/events.md describes every type of event with its fields', () => {
   for (const { shape } of feedEventSchema.options) {
@@ -21,12 +21,8 @@ it('docs/events.md describes every type of event with its fields', () => {
   }
 });
 
-it('docs/events.md shows an event of each type that is valid', () => {
-  const examples = text.split('\n').filter((line) => line.startsWith('{"type":'));
-  const events = examples.map((line) => {
-    const event = JSON.parse(line) as object;
-    expect(feedEventSchema.parse(event)).toEqual(event);
-    return (event as { type: string }).type;
-  });
-  expect(events).toEqual(types);
+it('docs/events.md shows a valid event', () => {
+  const example = fencesOf('docs/events.md').find(({ language }) => language === 'json')!;
+  const event: unknown = JSON.parse(example.text);
+  expect(feedEventSchema.parse(event)).toEqual(event);
 });

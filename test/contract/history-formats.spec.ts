@@ -5,7 +5,7 @@ import { keysOf } from '../../src/consensus/history/keys.js';
 import { historyLine, type HistoryEntry } from '../../src/consensus/history/line.js';
 import { readRequest, readStatement } from '../../src/consensus/history/statement.js';
 
-const manual = readFileSync(new URL('../../docs/history-formats.md', import.meta.url), 'utf8');
+const manual = readFileSync(new URL('../../src/consensus/history/README.md', import.meta.url), 'utf8');
 const [keys = '', history = '', escapes = '', request = '', statement = ''] = Array.from(
   manual.matchAll(/^```text\n([^]*?)^```$/gm),
   ([, block]) => block,

@@ -15,8 +15,8 @@ it('the manual sets up a shared log with the settings for members', () => {
   expect(text).toContain(`With members, use difficulty ${MEMBER_DIFFICULTY} `);
 });
 
-it('every company in the manual has the settings for members', () => {
-  const text = page('three-companies.md').replaceAll(/ # .*/g, '');
+it('the members guide uses the settings for members', () => {
+  const text = page('members.md').replaceAll(/ # .*/g, '');
   const sections = [...text.matchAll(/^\[blockchain\]\n(.*\n.*)/gm)].map(([, settings]) => settings);
-  expect(sections).toEqual(Array(4).fill(SETTINGS));
+  expect(sections).toEqual([SETTINGS]);
 });

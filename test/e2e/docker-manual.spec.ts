@@ -6,7 +6,7 @@ import { freePort, temporaryDirectory } from '../support/node-process.js';
 import { describeWithEngine } from './cluster.js';
 import { ComposeProject, manual, runShell } from './compose-project.js';
 
-const GUIDE = 'docs/three-companies.md';
+const GUIDE = 'docs/members.md';
 const POLL = { timeout: 90_000, interval: 500 };
 
 // members.spec.ts runs the commands for members.
@@ -41,7 +41,7 @@ describeWithEngine('docs/docker.md', () => {
     expect(await policies('env -u MINICHAIN_IMAGE')).toEqual(new Set(['never']));
   });
 
-  it("runs a company's node with the files and commands of the three-companies guide", async () => {
+  it("runs a company's node with the files and commands of the members guide", async () => {
     const directory = temporaryDirectory();
     const container = `${inject('run')}-acme`;
     const [httpPort, peerPort] = [await freePort(), await freePort()];

@@ -1,4 +1,4 @@
-// Runs the recovery runbooks of docs/alerts.md against real nodes, each in a directory of its own.
+// Runs the recovery runbooks of docs/recovery.md against real nodes, each in a directory of its own.
 import { execFile } from 'node:child_process';
 import { copyFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -93,7 +93,7 @@ describe('the recovery runbooks', () => {
   }
 
   function fenceWith(words: string): string {
-    return fencesOf('docs/alerts.md').find((fence) => fence.text.includes(words))!.text;
+    return fencesOf('docs/recovery.md').find((fence) => fence.text.includes(words))!.text;
   }
 
   /** Runs each command where its comment says, and passes the plan on. @returns what each company read. */

@@ -12,7 +12,7 @@ import { fencesOf } from '../support/manual.js';
 import { freePort, temporaryDirectory } from '../support/node-process.js';
 import { waitFor } from '../support/wait.js';
 
-const PAGE = 'docs/three-companies.md';
+const PAGE = 'docs/members.md';
 const FOUNDERS = ['acme', 'bolt', 'corp'] as const;
 const COMPANIES = [...FOUNDERS, 'dora'] as const;
 const REMAINING = ['acme', 'bolt', 'dora'] as const;
@@ -21,7 +21,7 @@ type Company = (typeof COMPANIES)[number];
 const PATIENCE_MS = 120_000;
 
 const fences = fencesOf(PAGE);
-const configurations = fences.filter(({ language }) => language === 'toml').map(({ text }) => text);
+const configuration = fences.find(({ language }) => language === 'toml')!.text;
 
 /** The commands of the page that stand in one block with this text. */
 function block(text: string): string[] {
@@ -126,9 +126,12 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
     const index = COMPANIES.indexOf(company);
     const httpPort = await freePort();
     urls.set(company, `http://127.0.0.1:${httpPort}`);
-    const text = configurations[index]!.replace('[node]', `[node]\nhttp_port = ${httpPort}\np2p_port = ${peerPort}`)
+    const others = FOUNDERS.flatMap((other, at) => (other === company ? [] : `127.0.0.${at + 1}:${peerPort}`));
+    const text = configuration
+      .replaceAll('acme', company)
+      .replace('[node]', `[node]\nhttp_port = ${httpPort}\np2p_port = ${peerPort}`)
       .replace('0.0.0.0', `127.0.0.${index + 1}`)
-      .replaceAll(/10\.0\.0\.([1-4]):9091/g, `127.0.0.$1:${peerPort}`);
+      .replace(/(?<=bootstrap_nodes = ).*/, JSON.stringify(others));
     writeFileSync(machine(company, 'etc/node.toml'), onMachine(company, text));
     // There is no user minichain here.
     run(company, line('chmod 600').replace(/^chown .* && /, ''));
@@ -190,6 +193,20 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
       'the-token-of-acme',
     );
     expect([code, text]).toEqual([1, expect.stringContaining('token')]);
+  });
+
+  it('a stamped document verifies with the exported list', () => {
+    run('acme', line('acme-audit.txt'));
+    expect(run('acme', block('minichain stamp').join('\n'))).toMatch(/contract\.txt existed by/);
+  });
+
+  it('a company renews its certificate, and the others accept it', async () => {
+    const certificate = (): string => readFileSync(machine('acme', 'etc/acme.crt'), 'utf8');
+    const old = certificate();
+    await play('acme', block('rm certs/acme.crt'));
+    expect(certificate()).not.toBe(old);
+    await sees('acme', 2);
+    submit('acme', 'with the new certificate');
   });
 
   it('Prometheus finds the metrics without a token, under the job that the alerts know', async () => {
