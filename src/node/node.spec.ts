@@ -29,7 +29,7 @@ describe('createNode', () => {
     return peer.hello.nodeId;
   };
 
-  it('opens a gRPC server also with a dialer of its own, which it dials by', async () => {
+  it('uses a custom dialer and still opens a gRPC server', async () => {
     const dialled: string[] = [];
     const deaf = {
       remoteHost: 'nowhere',
@@ -51,7 +51,7 @@ describe('createNode', () => {
     expect(dialled).toEqual(['b:1']);
   });
 
-  it('opens no gRPC server when it is told so', async () => {
+  it('opens no gRPC server if grpcServer is false', async () => {
     const node = await listen({ grpcServer: false });
     await expect(greet(node)).rejects.toThrow('turned away');
   });

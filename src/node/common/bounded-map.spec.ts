@@ -3,7 +3,7 @@ import { SeededRandom, chooseSeed } from '../../../test/support/seeded-random.js
 import { BoundedMap } from './bounded-map.js';
 
 describe('BoundedMap', () => {
-  it('drops what was set longest ago', () => {
+  it('evicts the entry that was set longest ago', () => {
     const map = new BoundedMap<string, number>(2);
     map.set('a', 1);
     map.set('b', 2);
@@ -13,7 +13,7 @@ describe('BoundedMap', () => {
   });
 
   const seed = chooseSeed();
-  it(`holds what a plain list of the same operations holds (seed ${seed})`, () => {
+  it(`matches a plain list after the same operations (seed ${seed})`, () => {
     const random = new SeededRandom(seed);
     for (const capacity of [1, 2, 7, 50]) {
       const map = new BoundedMap<number, number>(capacity);
@@ -30,7 +30,7 @@ describe('BoundedMap', () => {
         expect(map.size).toBe(list.length);
         const expected = new Map(list);
         const wrong = keys.filter((other) => map.get(other) !== expected.get(other));
-        // One check for all keys: a million of them take half a minute.
+        // One assertion covers all keys, because a million assertions would take half a minute.
         expect(wrong).toEqual([]);
       }
     }

@@ -1,12 +1,13 @@
 /**
- * A map that drops what was set longest ago when it is full. It keeps its place among the oldest: a new iterator would step
- * over everything that was dropped since the map was last reordered, which made each addition 40 times as expensive.
+ * A map that evicts the least recently set entry when it is full. One long-lived iterator points at the oldest key. A
+ * new iterator would have to skip every entry deleted since the last rehash, which makes each insertion 40 times
+ * slower.
  */
 export class BoundedMap<K, V> {
   readonly #entries = new Map<K, V>();
   readonly #oldest = this.#entries.keys();
 
-  /** @param capacity entries, at least 1. */
+  /** @param capacity maximum number of entries, at least 1. */
   constructor(private readonly capacity: number) {}
 
   get size(): number {
@@ -21,7 +22,7 @@ export class BoundedMap<K, V> {
     return this.#entries.get(key);
   }
 
-  /** The key is the newest then, whether it was there or not. */
+  /** Sets the value and makes the key the newest, even if the key was already present. */
   set(key: K, value: V): void {
     this.#entries.delete(key);
     if (this.#entries.size >= this.capacity) this.#entries.delete(this.#oldest.next().value!);

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { callerSignal } from './caller-signal.js';
 
 let server: FastifyInstance;
-/** In an object, since a promise would wait for the reply to be sent. */
+/** The reply is wrapped in an object because it is thenable: a promise would wait until the reply is sent. */
 let begun: PromiseWithResolvers<{ readonly reply: FastifyReply }>;
 let answer: PromiseWithResolvers<string>;
 
@@ -21,14 +21,14 @@ beforeEach(async () => {
 });
 afterEach(() => server.close());
 
-/** Asks, and hands over the reply that is not given yet. */
+/** Sends a request and returns the server's pending reply. */
 async function ask(): Promise<{ reply: FastifyReply; hangUp: () => void }> {
   const socket = connect((server.server.address() as AddressInfo).port, '127.0.0.1');
   socket.write('GET / HTTP/1.1\r\nHost: node\r\n\r\n');
   return { ...(await begun.promise), hangUp: () => socket.destroy() };
 }
 
-it('is aborted when the caller hangs up before the answer', async () => {
+it('is aborted when the caller disconnects before the response', async () => {
   const { reply, hangUp } = await ask();
   const signal = callerSignal(reply);
   expect(signal.aborted).toBe(false);
@@ -38,7 +38,7 @@ it('is aborted when the caller hangs up before the answer', async () => {
   expect(callerSignal(reply).aborted).toBe(true);
 });
 
-it('is not aborted when the caller has the answer', async () => {
+it('is not aborted after the response has been sent', async () => {
   const { reply, hangUp } = await ask();
   const signal = callerSignal(reply);
   const closed = once(reply.raw, 'close');

@@ -2,21 +2,21 @@ import { createParamDecorator, type ExecutionContext } from '@nestjs/common';
 import type { FastifyReply } from 'fastify';
 import { HttpProblem } from './http-problem.js';
 
-/** Nobody reads it, but it ends a request as any other refusal does. */
+/** The error for a caller that has disconnected. No client reads it, but it ends the request like any other problem. */
 export function callerLeft(): HttpProblem {
   return new HttpProblem(400, 'broken-off', 'the connection closed before the request was answered');
 }
 
 /**
- * Aborted, with callerLeft() as the reason, when the caller's connection closes before it has its answer, so that the work
- * for it can end. (Fastify's `request.signal` is aborted as soon as the body is read.) A caller that shuts down its own half
- * of the connection has left too: Node.js closes the other half then, and an answer could not be sent any more.
+ * Returns a signal that is aborted, with callerLeft() as the reason, if the connection closes before the response is
+ * sent. Work for the request can then stop. Fastify's `request.signal` is unsuitable because it is aborted as soon as
+ * the body is read. A half-closed connection also counts as closed, because Node.js then closes the other half.
  */
 export function callerSignal({ raw }: Pick<FastifyReply, 'raw'>): AbortSignal {
   const controller = new AbortController();
   if (raw.destroyed) controller.abort(callerLeft());
   else {
-    // It closes after an answer, too.
+    // The event also fires after a complete response.
     raw.once('close', () => {
       if (!raw.writableEnded) controller.abort(callerLeft());
     });
@@ -24,7 +24,10 @@ export function callerSignal({ raw }: Pick<FastifyReply, 'raw'>): AbortSignal {
   return controller.signal;
 }
 
-/** The callerSignal of a request, as a parameter of its route. Each route whose work takes several turns needs it. */
+/**
+ * Injects the request's callerSignal as a route parameter. Required by routes whose work spans several event-loop
+ * iterations.
+ */
 export const Caller = createParamDecorator((_: unknown, context: ExecutionContext) =>
   callerSignal(context.switchToHttp().getResponse<FastifyReply>()),
 );

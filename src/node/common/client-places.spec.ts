@@ -11,14 +11,17 @@ function rig() {
     (holder) => waiting.get(holder) ?? 0,
     (holder) => evicted.push(holder),
   );
-  /** Takes places for `client`, named `client 0`, `client 1` and so on. @returns how many it got. */
+  /**
+   * Requests slots for `client`, with holders named `client 0`, `client 1` and so on. @returns the number of slots
+   * granted.
+   */
   const take = (client: string | undefined, count: number): number =>
     Array.from({ length: count }, (_, n) => places.take(client, `${client} ${n}`)).filter(Boolean).length;
   return { places, waiting, evicted, take };
 }
 
-describe('Places', () => {
-  it('are bounded for each client, for this machine, for all others, and in all', () => {
+describe('Slots', () => {
+  it('enforces the per-client, local, remote and total limits', () => {
     const { places, take } = rig();
     expect([take('a', 4), take('b', 4), take('c', 4)]).toEqual([3, 3, 2]);
     expect(take(undefined, 7)).toBe(2);
@@ -28,14 +31,14 @@ describe('Places', () => {
     expect([local.places.hasFree(undefined), local.places.hasFree('a')]).toEqual([false, true]);
   });
 
-  it('are free again when their holder leaves, once', () => {
+  it('frees a slot exactly once when its holder releases it', () => {
     const { places, take } = rig();
     take('a', 3);
     expect([places.leave('a 0'), places.leave('a 0')]).toEqual([true, false]);
     expect([places.take('a', 'new'), places.take('a', 'newer')]).toEqual([true, false]);
   });
 
-  it('go to a newcomer from a holder that waits: of the client with the most, and there from the one that waits most', () => {
+  it('evicts the longest-waiting holder of the client with the most slots', () => {
     const { places, waiting, evicted, take } = rig();
     take('a', 2);
     take(undefined, 5);
@@ -46,7 +49,7 @@ describe('Places', () => {
     expect([places.size, places.evicted, places.refused]).toEqual([10, 1, 0]);
   });
 
-  it('of a client at its own limit go to no other one', () => {
+  it('evicts only a client\'s own holders when that client is at its limit', () => {
     const { places, waiting, evicted, take } = rig();
     take('a', 3);
     take('b', 1);

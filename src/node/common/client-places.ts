@@ -1,28 +1,32 @@
 export interface PlaceLimits {
   readonly total: number;
-  /** Of one client that is not this machine. */
+  /** Limit for each remote client. */
   readonly perClient: number;
-  /** Of this machine itself: a proxy here stands for many clients. */
+  /** Limit for the local machine, where a proxy may represent many clients. */
   readonly local: number;
-  /** Of all other machines together. */
+  /** Limit for all remote clients together. */
   readonly remote: number;
 }
 
 /**
- * A bounded number of places for what clients make the node hold: in all, and for each client. At a limit a newcomer can
- * take the place of a holder that waits for its client, of the client with the most. So nobody keeps others out by holding
- * places alone.
+ * A limited pool of slots for resources that the node allocates for clients. When a limit is reached, a new holder may
+ * evict a holder that is waiting for its client. The victim is chosen from the client with the most slots. A client
+ * therefore cannot lock others out merely by occupying slots.
  */
 export class Places<Holder> {
-  /** Oldest first. A client is as clientOf() gives it: undefined is this machine. */
+  /**
+   * The client of each holder, oldest holder first. Clients are named by clientOf(), so undefined means the local
+   * machine.
+   */
   readonly #clients = new Map<Holder, string | undefined>();
   readonly #counts = new Map<string | undefined, number>();
   #evicted = 0;
   #refused = 0;
 
   /**
-   * @param waiting how much a holder waits for its client: 0 = not at all, so it keeps its place; the one with the most goes first.
-   * @param evict ends a holder that has lost its place.
+   * @param waiting rates how much a holder is waiting for its client. The highest rating is evicted first, and 0 is
+   * never evicted.
+   * @param evict terminates a holder that has lost its slot.
    */
   constructor(
     readonly limits: PlaceLimits,
@@ -34,7 +38,7 @@ export class Places<Holder> {
     return this.#clients.size;
   }
 
-  /** Oldest first. */
+  /** The current holders, oldest first. */
   get holders(): Iterable<Holder> {
     return this.#clients.keys();
   }
@@ -43,12 +47,12 @@ export class Places<Holder> {
     return Array.from(this.#clients.keys()).filter((holder) => this.#clients.get(holder) === client);
   }
 
-  /** Holders that lost their place, since the start. */
+  /** Total number of evicted holders. */
   get evicted(): number {
     return this.#evicted;
   }
 
-  /** Newcomers for whom there was no place, since the start. */
+  /** Total number of requests refused for lack of a slot. */
   get refused(): number {
     return this.#refused;
   }
@@ -57,12 +61,12 @@ export class Places<Holder> {
     return this.#counts.get(client) ?? 0;
   }
 
-  /** Is there a place for this client that nobody has? */
+  /** Reports whether this client can get a slot without an eviction. */
   hasFree(client: string | undefined): boolean {
     return this.#rivalsOf(client) === undefined;
   }
 
-  /** @returns whether there was a place, a free one or that of another holder. */
+  /** Acquires a slot, evicting another holder if necessary. @returns whether a slot was acquired. */
   take(client: string | undefined, holder: Holder): boolean {
     const isRival = this.#rivalsOf(client);
     if (isRival !== undefined && !this.#makeRoom(isRival)) {
@@ -74,7 +78,7 @@ export class Places<Holder> {
     return true;
   }
 
-  /** @returns whether it had a place. */
+  /** Releases the holder's slot. @returns whether the holder had a slot. */
   leave(holder: Holder): boolean {
     if (!this.#clients.has(holder)) return false;
     const client = this.#clients.get(holder);
@@ -85,14 +89,16 @@ export class Places<Holder> {
     return true;
   }
 
-  /** Takes the place of a holder away. */
+  /** Evicts a holder. */
   end(holder: Holder): void {
     if (!this.leave(holder)) return;
     this.#evicted += 1;
     this.evict(holder);
   }
 
-  /** The clients of whom one has to give way to a newcomer of `client`; undefined: none has to. */
+  /**
+   * Returns a predicate for the clients whose eviction would free a slot for `client`, or undefined if a slot is free.
+   */
   #rivalsOf(client: string | undefined): ((rival: string | undefined) => boolean) | undefined {
     const { total, perClient, local, remote } = this.limits;
     const isLocal = client === undefined;

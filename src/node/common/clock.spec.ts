@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { systemClock } from './clock.js';
 
 describe('after(0) of the system clock', () => {
-  it('runs one task in each turn of the event loop, in order', async () => {
+  it('runs one task per event-loop iteration, in order', async () => {
     const ran: string[] = [];
     const later = (name: string, more?: () => void): void => {
       systemClock.after(0, () => {
@@ -25,13 +25,13 @@ describe('after(0) of the system clock', () => {
     expect(seen.at(-1)).toBe('abcd');
   });
 
-  it('runs them at once where nothing else happens', async () => {
+  it('runs tasks promptly when the event loop is otherwise idle', async () => {
     for (let turn = 0; turn < 3; turn++) {
       await expect(new Promise<void>((resolve) => void systemClock.after(0, resolve))).resolves.toBeUndefined();
     }
   });
 
-  it('does not run a task that was cancelled, and goes on with the others', async () => {
+  it('skips a cancelled task and runs the others', async () => {
     const ran: string[] = [];
     const first = systemClock.after(0, () => ran.push('first'));
     systemClock.after(0, () => ran.push('second'));
@@ -40,7 +40,7 @@ describe('after(0) of the system clock', () => {
     expect(ran).toEqual(['second']);
   });
 
-  it('goes on after a task that schedules another one of its own', async () => {
+  it('continues after a task that schedules another task', async () => {
     const rounds: number[] = [];
     const again = (): void => {
       if (rounds.push(rounds.length) < 5) systemClock.after(0, again);

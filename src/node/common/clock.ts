@@ -1,4 +1,4 @@
-/** Handle of a timer; opaque. */
+/** An opaque timer handle. */
 export interface Timer {
   cancel(): void;
 }
@@ -6,23 +6,24 @@ export interface Timer {
 /** Time and timers of a node, so that a simulation can run many nodes on one virtual clock. */
 export interface Clock {
   /**
-   * Wall time: milliseconds since the epoch. Only for moments that other machines, people or a later run of this node
-   * read. Somebody may set the clock of the machine at any time, so the difference of two of these is not a duration.
+   * Wall time in milliseconds since the epoch. Use it only for timestamps that other machines, users or a later run of
+   * this node will read. The system clock can be changed at any time, so the difference of two readings is not a
+   * duration.
    */
   nowMs(): number;
   /**
-   * Milliseconds since some fixed moment of this run, as a fraction. Never goes back, whatever happens to wall time: for
-   * every wait, age, rate, latency and expiry. It stands still while the machine sleeps (Linux), as timers do.
+   * Fractional milliseconds since a fixed moment in this run. The value never decreases, so use it for every wait, age,
+   * rate, latency and expiry. Like timers, it pauses while the machine is suspended (on Linux).
    */
   monotonicMs(): number;
   /**
-   * Runs `task` once, `delayMs` of monotonic time from now; after 0 ms, in a later turn of the event loop that runs no
-   * other such task. Waiting for longer does not keep the process alive.
+   * Runs `task` once, after `delayMs` of monotonic time. With a delay of 0, the task runs in a later event-loop
+   * iteration that runs no other zero-delay task. A timer with a positive delay does not keep the process alive.
    */
   after(delayMs: number, task: () => void): Timer;
 }
 
-/** What `after(0)` was given and did not run yet. */
+/** Tasks queued by `after(0)` that have not run yet. */
 const soon: { task: (() => void) | undefined }[] = [];
 
 export const systemClock: Clock = {
@@ -36,9 +37,9 @@ export const systemClock: Clock = {
 };
 
 /**
- * Each turn of the event loop runs one task: Node would run all immediates of a turn together, as it does timers, so the
- * pieces of several long jobs would add up to one long turn. The immediate stays referenced, for otherwise it would wait for
- * the next event, which may be seconds away.
+ * Queues a task so that each event-loop iteration runs only one. Node would otherwise run all pending immediates
+ * together, and the steps of several long jobs would add up to one long iteration. The immediate stays referenced
+ * because an unreferenced one waits for the next event, which may be seconds away.
  */
 function runSoon(task: () => void): Timer {
   const waiting: (typeof soon)[number] = { task };

@@ -24,7 +24,7 @@ describe('EventHub', () => {
     ]);
   });
 
-  it('ends one subscription and no other, also of the same listener', () => {
+  it('cancels only one subscription, even if the same listener has another', () => {
     const { hub, heard } = setUp();
     const listener = (value: number): void => void heard.push(value);
     const off = hub.on('number', listener);
@@ -36,7 +36,7 @@ describe('EventHub', () => {
     expect(heard).toEqual([1, 1, 2]);
   });
 
-  it('calls a `once` listener once, also when it emits the event itself', () => {
+  it('calls a `once` listener once, even if it emits the event itself', () => {
     const { hub, heard } = setUp();
     hub.once('number', (value) => {
       heard.push(value);
@@ -47,7 +47,7 @@ describe('EventHub', () => {
     expect(heard).toEqual([1]);
   });
 
-  it('reports a listener that throws, and goes on with the others', () => {
+  it('reports a listener that throws and still calls the others', () => {
     const { hub, heard, faults } = setUp();
     hub.on('number', () => {
       throw new Error('broken');
@@ -62,7 +62,7 @@ describe('EventHub', () => {
     expect(faults).toEqual(['broken', 'a string']);
   });
 
-  it('hands the error to the caller of emitOrThrow, and stops there', () => {
+  it('stops at the first error in emitOrThrow and passes it to the caller', () => {
     const { hub, heard, faults } = setUp();
     hub.on('number', () => {
       throw new Error('broken');

@@ -1,22 +1,22 @@
 type Listener<T> = (payload: T) => void;
 
-/** What subscribers see of a module's events: they can listen, and nothing else. `Map`: event name -> payload. */
+/** The subscribe-only view of a module's events. `EventMap` maps event names to payloads. */
 export interface EventSource<EventMap> {
   /** @returns a function that ends the subscription. */
   on<Name extends keyof EventMap>(name: Name, listener: Listener<EventMap[Name]>): () => void;
-  /** As `on`, for the next event alone. */
+  /** Like `on`, but only for the next event. */
   once<Name extends keyof EventMap>(name: Name, listener: Listener<EventMap[Name]>): () => void;
 }
 
-/** The owner's end of its events: only who holds the hub can emit. Listeners are called in the order of subscription. */
+/** A typed event emitter. Only the owner of the hub can emit. Listeners are called in the order of subscription. */
 export class EventHub<EventMap> implements EventSource<EventMap> {
   readonly #listeners = new Map<keyof EventMap, Set<Listener<never>>>();
 
-  /** @param onFault told of the error of a listener that throws in `emit`. */
+  /** @param onFault receives the error of a listener that throws during `emit`. */
   constructor(private readonly onFault: (error: Error) => void) {}
 
   on<Name extends keyof EventMap>(name: Name, listener: Listener<EventMap[Name]>): () => void {
-    // A function of its own, so that one listener can be subscribed twice.
+    // Wrap the listener so that the same function can be subscribed twice.
     const own: Listener<EventMap[Name]> = (payload) => listener(payload);
     const present = this.#listeners.get(name);
     if (present === undefined) this.#listeners.set(name, new Set([own]));
@@ -32,7 +32,7 @@ export class EventHub<EventMap> implements EventSource<EventMap> {
     return off;
   }
 
-  /** Calls all listeners. One that throws stops neither the others nor the caller; its error goes to `onFault`. */
+  /** Calls all listeners. If a listener throws, its error goes to `onFault` and the remaining listeners still run. */
   emit<Name extends keyof EventMap>(name: Name, payload: EventMap[Name]): void {
     for (const listener of this.#listenersOf(name)) {
       try {
@@ -43,7 +43,7 @@ export class EventHub<EventMap> implements EventSource<EventMap> {
     }
   }
 
-  /** Calls all listeners; the first that throws ends it, and its error goes to the caller. */
+  /** Calls all listeners. If a listener throws, the rest are skipped and the error propagates to the caller. */
   emitOrThrow<Name extends keyof EventMap>(name: Name, payload: EventMap[Name]): void {
     for (const listener of this.#listenersOf(name)) listener(payload);
   }

@@ -5,12 +5,12 @@ import { EventHub } from './event-hub.js';
 import type { Logger } from './logger.js';
 import { LOGGER, REGISTRY } from './tokens.js';
 
-/** So long without a passing fault, and the next one counts as another. */
+/** A transient fault that recurs after this long counts as a new fault. */
 const PASSING_MS = 60_000;
 
 /**
- * A fault that nothing here can mend, and that ends when its cause outside of this process does. Nothing is damaged or lost
- * by it, and who asked for something may ask again.
+ * A fault with a cause outside this process. The node cannot repair it, and it ends when the cause does. No data is
+ * corrupted or lost, and the caller may retry.
  */
 export class PassingFault extends Error {
   /** @param code a stable kebab-case word for programs. */
@@ -25,15 +25,15 @@ export class PassingFault extends Error {
 }
 
 /**
- * Where any module reports a fault of this node itself: a full disk, an I/O error, a listener that threw. Each is
- * logged and counted, a passing one once while it lasts; who listens (health) decides what follows. Broken rules of peers
- * and refused posts are no faults.
+ * Collects faults of the node itself, such as a full disk, an I/O error or a listener that threw. Each fault is logged
+ * and counted, a transient one only once while it lasts. Subscribers (the health service) decide on the consequences.
+ * Rule violations by peers and rejected posts are not faults.
  */
 @Injectable()
 export class Faults {
   readonly #log: Logger;
   readonly #count: Counter;
-  /** When each passing fault was met last, by code. */
+  /** When each transient fault last occurred, by code. */
   readonly #lastMs = new Map<string, number>();
   readonly #hub = new EventHub<{ readonly fault: Error }>((error) => this.#note(error));
 
@@ -52,7 +52,7 @@ export class Faults {
     this.#hub.emit('fault', error);
   };
 
-  /** The passing fault with this code is over: if it comes back, it is another one. */
+  /** Marks the transient fault with this code as over, so that a recurrence counts as a new fault. */
   ended(code: string): void {
     this.#lastMs.delete(code);
   }
@@ -62,7 +62,7 @@ export class Faults {
     return this.#hub.on('fault', listener);
   }
 
-  /** Every write meets a passing fault for as long as it lasts, so it is noted once. */
+  /** Records a transient fault only once, although every write reports it while it lasts. */
   #notePassing(error: PassingFault): void {
     const nowMs = systemClock.monotonicMs();
     const lastMs = this.#lastMs.get(error.code) ?? -Infinity;
@@ -72,7 +72,7 @@ export class Faults {
 
   #note(error: Error): void {
     this.#count.inc();
-    // Where a passing fault comes from is in its message; a stack would only repeat it.
+    // The message of a transient fault names its origin, so a stack trace would add nothing.
     const facts = error instanceof PassingFault ? { code: error.code } : { err: error };
     this.#log.error(facts, `Fault of this node: ${error.message}`);
   }

@@ -7,7 +7,10 @@ export class FileWatch {
 
   constructor(private readonly path: string) {}
 
-  /** True once for each change, when the file has been unchanged since the last call. Before that it may be half written. */
+  /**
+   * Returns true once per change, but only after the file has been stable for two calls. Until then it may be half
+   * written.
+   */
   hasChanged(): boolean {
     const stamp = this.#stamp();
     const isStable = stamp === this.#lastStamp;

@@ -3,7 +3,7 @@ import { z } from 'zod';
 const SHOWN_CHARS = 40;
 const SHOWN_NAMES = 8;
 
-/** Names a value that a caller sent, for "expected ..., got ..."; long strings are cut. */
+/** Describes a value from a request for "expected ..., got ..." messages. Long strings are truncated. */
 function describeInput(value: unknown): string {
   if (value === undefined) return 'nothing';
   if (value === null) return 'null';
@@ -15,19 +15,19 @@ function describeInput(value: unknown): string {
   return `the ${typeof value} ${JSON.stringify(value)}`;
 }
 
-/** A zod error message: what is expected here, and what came instead. */
+/** Builds a zod error message that names the expected and the actual value. */
 export function expected(what: string): (issue: { readonly input?: unknown }) => string {
   return (issue) => `expected ${what}, got ${describeInput(issue.input)}`;
 }
 
-/** Names keys or parameters that are unknown: a few of them, and how many more there are. */
+/** Lists the first few names of keys or parameters, followed by the number of omitted ones. */
 export function listNames(names: readonly string[]): string {
   const shown = names.slice(0, SHOWN_NAMES).map(describeInput);
   const more = names.length - shown.length;
   return more > 0 ? `${shown.join(', ')} and ${more} more` : shown.join(', ');
 }
 
-/** The zod error message of a strict object in a body: names unknown keys and those that are known. */
+/** Builds the zod error message for a strict object in a body. The message lists the unknown and the known keys. */
 export function bodyError(
   knownKeys: readonly string[],
   what: string,
@@ -39,8 +39,8 @@ export function bodyError(
 }
 
 /**
- * A whole number in a path or query. Digits only: the other forms that Number() accepts ('', ' 1', '1e3', '0x10') are refused.
- * Without `max`, any number that a double holds exactly. `documented` goes into the OpenAPI schema.
+ * Schema for a whole number in a path or query. Only digits are accepted, unlike Number(), which also parses '', ' 1',
+ * '1e3' and '0x10'. `max` defaults to the largest safe integer. `documented` is merged into the OpenAPI schema.
  */
 export function integerText(range: { readonly min: number; readonly max?: number }, documented: object = {}) {
   const { min, max } = range;
@@ -60,7 +60,7 @@ export function integerText(range: { readonly min: number; readonly max?: number
     });
 }
 
-/** A block hash or transaction id in a path, in upper or lower case; becomes the lower-case Hash. */
+/** Schema for a block hash or transaction id in a path. Accepts either case and yields lower case. */
 export function hashText(what: string) {
   const error = expected(`${what} (64 hex digits)`);
   return z

@@ -1,9 +1,9 @@
-/** JSON-safe facts that go into a problem's body beside the standard fields. */
+/** Additional JSON-safe fields for the body of a problem. */
 export type ProblemData = Readonly<Record<string, unknown>>;
 
 /**
- * A refusal for the REST caller: becomes an RFC 9457 problem+json body with this HTTP status. `code` is a stable
- * kebab-case word for programs, `detail` a sentence that says what is wrong and what would be right.
+ * An error for the REST caller, sent as an RFC 9457 problem+json body with this HTTP status. `code` is a stable
+ * kebab-case word for programs. `detail` is a sentence that says what is wrong and what was expected.
  */
 export class HttpProblem extends Error {
   override readonly name = 'HttpProblem';
@@ -19,7 +19,7 @@ export class HttpProblem extends Error {
   }
 }
 
-/** A refusal that ends by itself: body and header say when to try again. */
+/** Creates a problem for a temporary condition. Both the body and the Retry-After header say when to retry. */
 export function tryAgainLater(status: 429 | 503, code: string, reason: string, retryAfterSeconds: number): HttpProblem {
   const headers = { 'Retry-After': String(retryAfterSeconds) };
   return new HttpProblem(status, code, `${reason}; try again in ${retryAfterSeconds} s`, headers, {

@@ -14,7 +14,7 @@ function rig() {
 }
 
 describe('LogLimiter', () => {
-  it('writes ten lines a minute of a kind for each host, and then how many it left out', async () => {
+  it('writes ten lines a minute per kind and host, then the number of suppressed lines', async () => {
     const { lines, clock, write } = rig();
     for (let n = 0; n < 1_244; n++) write('127.0.0.9');
     for (let n = 0; n < 11; n++) write('127.0.0.8');
@@ -22,14 +22,14 @@ describe('LogLimiter', () => {
     expect(lines).toHaveLength(21);
     await clock.advance(60_000);
     expect(lines.slice(21)).toEqual([
-      'Left out 1,234 more lines about bad greetings from 127.0.0.9, of the last minute',
-      'Left out 1 more line about bad greetings from 127.0.0.8, of the last minute',
+      'Suppressed 1,234 more lines about bad greetings from 127.0.0.9 in the last minute',
+      'Suppressed 1 more line about bad greetings from 127.0.0.8 in the last minute',
     ]);
     write('127.0.0.9');
     expect(lines.at(-1)).toBe('Bad greeting from 127.0.0.9');
   });
 
-  it('writes more of a kind that says so', () => {
+  it('writes more lines of a kind that sets a higher limit', () => {
     const { lines, limiter } = rig();
     for (let n = 0; n < 500; n++) limiter.write({ level: 'info', kind: 'many', host: 'a', perHost: 200 }, {}, 'one');
     for (let n = 0; n < 500; n++) limiter.write({ level: 'info', kind: 'some', host: 'a', perHost: 50 }, {}, 'two');
@@ -37,7 +37,7 @@ describe('LogLimiter', () => {
     expect(lines.filter((line) => line === 'two')).toHaveLength(50);
   });
 
-  it('begins anew after a minute, and sets no timer where nothing is left out', async () => {
+  it('starts a new period after a minute, and sets no timer if nothing is suppressed', async () => {
     const { lines, clock, write } = rig();
     for (let minute = 1; minute <= 3; minute++) {
       for (let n = 0; n < 10; n++) write('a');
@@ -47,19 +47,19 @@ describe('LogLimiter', () => {
     }
   });
 
-  it('says nothing where nothing was left out', async () => {
+  it('writes no summary if nothing was suppressed', async () => {
     const { lines, clock, write } = rig();
     for (let n = 0; n < 10; n++) write(undefined);
     await clock.advance(60_000);
     expect(lines).toHaveLength(10);
   });
 
-  it('stays within a hundred lines, and eleven about the rest, however many hosts there are', async () => {
+  it('writes at most a hundred lines and eleven summaries, however many hosts there are', async () => {
     const { lines, clock, write } = rig();
     for (let n = 0; n < 20_000; n++) write(`10.0.${Math.floor(n / 250)}.${n % 250}`);
     expect(lines).toHaveLength(100);
     await clock.advance(60_000);
     expect(lines).toHaveLength(111);
-    expect(lines.at(-1)).toBe('Left out 19,890 more lines about bad greetings from other hosts, of the last minute');
+    expect(lines.at(-1)).toBe('Suppressed 19,890 more lines about bad greetings from other hosts in the last minute');
   });
 });

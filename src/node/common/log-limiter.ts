@@ -3,24 +3,27 @@ import type { Logger } from './logger.js';
 import { plural } from '../../common/words.js';
 
 const PERIOD_MS = 60_000;
-/** Enough to see what happens; the rest says the same. */
+/** Ten lines are enough to show what is happening. Further lines would only repeat them. */
 const LINES_PER_HOST = 10;
-/** Of all hosts together, so that many of them are not a flood either. */
+/** Limit for all hosts together, so that many hosts cannot flood the log either. */
 const LINES_PER_KIND = 100;
-/** Hosts that are counted one by one; the lines of all others are counted together. */
+/** Maximum number of hosts that are counted individually. All further hosts share one counter. */
 const MAX_HOSTS = 1_000;
-/** Hosts of which the end of a period says one by one how much was left out. */
+/** Maximum number of hosts that get their own summary line at the end of a period. */
 const MAX_SUMMARIES = 10;
 
 export interface LimitedLine {
   readonly level: 'info' | 'warn' | 'error';
-  /** What such lines are about, in the plural, for "left out 7 more lines about ...". Chosen by this program, never by a stranger. */
+  /**
+   * The subject of the lines, in the plural, as in "Suppressed 7 more lines about ...". Must never come from untrusted
+   * input.
+   */
   readonly kind: string;
-  /** Whose doing it is; undefined for this machine itself. */
+  /** The host that caused the line, or undefined for the local machine. */
   readonly host: string | undefined;
   /**
-   * How many of a host are written in a minute (and in all, if that is more than 100); ten, if undefined. The same for all
-   * lines of one kind.
+   * Lines written per host and minute (default 10). A value above 100 also raises the limit for all hosts together.
+   * Must be the same for all lines of one kind.
    */
   readonly perHost?: number;
 }
@@ -29,17 +32,17 @@ interface Period {
   readonly level: LimitedLine['level'];
   readonly perHost: number;
   readonly endsAtMs: number;
-  /** Is something left out, so that the end of the period says so? */
+  /** Whether a summary is scheduled for the end of the period, because lines were suppressed. */
   hasEnd: boolean;
   told: number;
   readonly hosts: Map<string, { told: number; leftOut: number }>;
-  /** Of hosts beyond MAX_HOSTS. */
+  /** Suppressed lines of the hosts beyond MAX_HOSTS. */
   leftOutOfOthers: number;
 }
 
 /**
- * Log lines that a stranger can cause as often as he likes. In a minute it writes a few of each kind for each host, and a
- * hundred of each kind in all. The end of the minute says what was left out.
+ * Rate-limits log lines that a remote client can trigger at will. Each minute it writes a few lines of each kind per
+ * host, and at most a hundred of each kind in total. At the end of the minute it logs how many lines were suppressed.
  */
 export class LogLimiter {
   readonly #periods = new Map<string, Period>();
@@ -49,7 +52,7 @@ export class LogLimiter {
     private readonly clock: Clock,
   ) {}
 
-  /** @param facts fields of the line, as for the logger itself; `message` is its text. */
+  /** @param facts the structured fields of the line, as passed to the logger. */
   write(line: LimitedLine, facts: object, message: string): void {
     const { level, kind, host = 'this machine' } = line;
     const period = this.#current(kind) ?? this.#begin(line);
@@ -69,7 +72,7 @@ export class LogLimiter {
     if (!period.hasEnd) this.#awaitEnd(kind, period);
   }
 
-  /** The period that lasts still. */
+  /** Returns the current period for this kind, or undefined if it has ended. */
   #current(kind: string): Period | undefined {
     const period = this.#periods.get(kind);
     return period !== undefined && (period.hasEnd || this.clock.monotonicMs() < period.endsAtMs) ? period : undefined;
@@ -100,7 +103,7 @@ export class LogLimiter {
     if (rest > 0) told.push({ host: 'other hosts', leftOut: rest });
     for (const { host, leftOut } of told) {
       const lines = plural(leftOut, 'more line');
-      this.log[level]({ kind, host, leftOut }, `Left out ${lines} about ${kind} from ${host}, of the last minute`);
+      this.log[level]({ kind, host, leftOut }, `Suppressed ${lines} about ${kind} from ${host} in the last minute`);
     }
   }
 }

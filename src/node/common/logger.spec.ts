@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { formatters } from './logger.js';
 
 it.each(['level', 'time', 'pid', 'hostname', 'name', 'msg'])(
-  'a fact named %s does not hide that of the line',
+  'renames a field called %s so that it does not shadow the built-in field',
   (name) => {
     const lines: string[] = [];
     const log = pino({ name: 'node', formatters }, { write: (line) => void lines.push(line) });

@@ -3,24 +3,27 @@ import { pino, type Logger as PinoLogger } from 'pino';
 import { isColorSupported, prettyFactory } from 'pino-pretty';
 import { LineSink } from '../../common/line-sink.js';
 
-/** A node's structured log. Each module takes a child with its own `module` field. */
+/** A node's structured log. Each module creates a child logger with its own `module` field. */
 export type Logger = PinoLogger;
 
 export interface LoggerOptions {
   readonly logLevel: 'debug' | 'info' | 'warn' | 'error' | 'silent';
-  /** `pretty` for people, `json` (one object a line) for machines. */
+  /** `pretty` is for humans, and `json` (one object per line) is for programs. */
   readonly logFormat: 'pretty' | 'json';
 }
 
-/** Where log lines go. */
+/** The destination of log lines. */
 export interface LogOutput {
-  /** Lines that could not be written and were dropped, since the start. */
+  /** Total number of lines that were dropped because they could not be written. */
   readonly linesDropped: number;
 }
 
 const STDOUT = 1;
 
-/** What pino writes into each line itself. Readers of JSON keep the last field of a name, so a fact must not have such a one. */
+/**
+ * Fields that pino adds to every line. JSON parsers keep the last duplicate key, so our own fields must not use these
+ * names.
+ */
 const OWN_FIELDS = ['level', 'time', 'pid', 'hostname', 'name', 'msg'];
 export const formatters = {
   log(facts: Record<string, unknown>): Record<string, unknown> {
@@ -31,8 +34,8 @@ export const formatters = {
 };
 
 /**
- * Logs to standard output, which never holds up the node (see LineSink). Secrets never reach it: no module logs its
- * configuration or a request's headers.
+ * Creates a logger that writes to standard output without ever blocking the node (see LineSink). The log contains no
+ * secrets, because no module logs its configuration or a request's headers.
  */
 export function createLogger({ logLevel, logFormat }: LoggerOptions): { logger: Logger; output: LineSink } {
   const output = new LineSink(STDOUT, ({ count, reason }) => {
@@ -58,13 +61,14 @@ function prettyLogger(level: string, output: LineSink): Logger {
   return pino({ level, formatters }, { write: (line) => output.write(format(line)) });
 }
 
-/** Lets the framework log through ours. What it reports of its own start-up is detail for debugging. */
+/** Routes NestJS's log output through our logger. NestJS's start-up messages are logged at debug level. */
 export function nestLogger(logger: Logger): LoggerService {
   const log = logger.child({ module: 'nest' });
   return {
     log: (message: unknown) => log.debug(String(message)),
     error: (message: unknown, ...rest: unknown[]) => {
-      // What keeps a node from starting is thrown as well, and told once, by whoever started it.
+      // An error that prevents start-up is also thrown. The code that started the node reports it, so avoid a
+      // duplicate.
       const level = rest.at(-1) === 'ExceptionHandler' ? 'debug' : 'error';
       log[level]({ detail: rest.map(String) }, String(message));
     },

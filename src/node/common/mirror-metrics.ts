@@ -1,6 +1,6 @@
 import { Counter, Gauge, type Registry } from 'prom-client';
 
-/** Registers a gauge without labels that reads its value, in the unit that its name says, at each scrape. */
+/** Registers an unlabelled gauge that calls `read` at each scrape. The value must be in the unit given in the name. */
 export function mirrorGauge(registry: Registry, name: string, help: string, read: () => number): void {
   new Gauge({
     name,
@@ -12,7 +12,7 @@ export function mirrorGauge(registry: Registry, name: string, help: string, read
   });
 }
 
-/** As mirrorGauge for a counter without labels; `read` gives the count since the start. */
+/** Like mirrorGauge, but registers a counter. `read` returns the total since start-up. */
 export function mirrorCounter(registry: Registry, name: string, help: string, read: () => number): void {
   new Counter({
     name,

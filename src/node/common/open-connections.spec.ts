@@ -42,21 +42,21 @@ function rig(limits: { total: number; perAddress: number }) {
 }
 
 describe('OpenConnections', () => {
-  it('closes the oldest idle connection of an address that has its share', () => {
+  it('closes the oldest idle connection of an address that is at its limit', () => {
     const { open, add } = rig({ total: 10, perAddress: 2 });
     const [first, other, second, third] = [add('a'), add('b'), add('a'), add('a')];
     expect([first, other, second, third].map(({ isDestroyed }) => isDestroyed)).toEqual([true, false, false, false]);
     expect([open.size, open.evicted, open.refused]).toEqual([3, 1, 0]);
   });
 
-  it('takes room from the address with the most connections', () => {
+  it('evicts from the address with the most connections', () => {
     const each = rig({ total: 5, perAddress: 4 });
     const [one, , flooder] = [each.add('a'), each.busy('b'), each.add('b'), each.add('b'), each.add('b')];
     each.add('c');
     expect([one.isDestroyed, flooder.isDestroyed]).toEqual([false, true]);
   });
 
-  it('prefers idle connections to stalled ones, and touches none at work', () => {
+  it('evicts idle connections before stalled ones, and never an active one', () => {
     const each = rig({ total: 10, perAddress: 3 });
     const [working, stalled, idle] = [each.busy('a'), each.busy('a'), each.add('a')];
     stalled.isStalled = true;
@@ -67,34 +67,34 @@ describe('OpenConnections', () => {
     expect([each.add('a').isDestroyed, each.open.refused, working.isDestroyed]).toEqual([true, 1, false]);
   });
 
-  it('leaves a tenth of all to other machines than this one', () => {
+  it('reserves a tenth of the connections for remote clients', () => {
     const each = rig({ total: 10, perAddress: 5 });
     for (let n = 0; n < 9; n++) each.busy('127.0.0.1');
     expect(each.busy('127.0.0.1').isDestroyed).toBe(true);
     expect(each.add('a').isDestroyed).toBe(false);
   });
 
-  it('leaves a tenth of all to this machine', () => {
+  it('reserves a tenth of the connections for the local machine', () => {
     const each = rig({ total: 10, perAddress: 5 });
     for (const host of ['a', 'b', 'c']) for (let n = 0; n < 3; n++) each.busy(host);
     expect(each.busy('d').isDestroyed).toBe(true);
     expect(each.add('127.0.0.1').isDestroyed).toBe(false);
   });
 
-  it('takes the place of no local connection for a stranger that has a share to itself', () => {
+  it('does not evict a local connection when remote clients have used up their share', () => {
     const each = rig({ total: 10, perAddress: 9 });
     const local = each.add('127.0.0.1');
     for (let n = 0; n < 9; n++) each.busy('a');
     expect([each.add('b').isDestroyed, local.isDestroyed]).toEqual([true, false]);
   });
 
-  it('counts a connection no more once it is closed', () => {
+  it('stops counting a connection once it is closed', () => {
     const { open, add } = rig({ total: 10, perAddress: 1 });
     add('a').destroy();
     expect([add('a').isDestroyed, open.size, open.evicted]).toEqual([false, 1, 0]);
   });
 
-  it('closes what is idle, or all, and then takes nothing more', () => {
+  it('closes idle connections, or closes all connections and then accepts no more', () => {
     const each = rig({ total: 10, perAddress: 5 });
     const [busy, idle] = [each.busy('a'), each.add('a')];
     each.open.closeIdle();
@@ -105,14 +105,14 @@ describe('OpenConnections', () => {
     expect([busy.isDestroyed, each.add('a').isDestroyed]).toEqual([true, true]);
   });
 
-  it('turns an address away that renews its connections all the time, and no other one', () => {
+  it('blocks only the address that keeps replacing its connections', () => {
     const { open, add } = rig({ total: 100, perAddress: 2 });
     for (let n = 0; n < 500; n++) add('a');
     expect([open.evicted > 50, open.refused > 0, open.evicted + open.refused > 490]).toEqual([true, true, true]);
     expect(['a', 'b', '127.0.0.1'].map((address) => add(address).isDestroyed)).toEqual([true, false, false]);
   });
 
-  it('turns an address away for which thousands of requests are dropped, but not for a few, and never this machine', () => {
+  it('blocks a remote address after thousands of dropped requests but not after a few, and never blocks the local machine', () => {
     const each = rig({ total: 10, perAddress: 5 });
     const drop = (socket: FakeSocket, requests: number): void => {
       for (let n = 0; n < requests; n++) each.open.dropped(socket as unknown as Socket);

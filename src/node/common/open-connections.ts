@@ -4,52 +4,53 @@ import { Places } from './client-places.js';
 import { RateLimiter } from './token-bucket.js';
 
 /**
- * The share of all connections that this machine itself may have open, for everything local has one address. Others may
- * have the same share together. So a tenth is kept for each: health checks from here are served however many come from there.
+ * The fraction of all connections that the local machine may use. All local clients share one address, so the
+ * per-address limit does not apply to them. Remote clients together may use the same fraction. This reserves a tenth
+ * for each side, so local health checks are served however many remote clients connect.
  */
 const SHARE = 0.9;
-/** Requests that are read and dropped for one client in a second. One that causes more is turned away. */
+/** Dropped requests allowed per client and second. A client that exceeds this rate is blocked. */
 const MAX_DROPPED = 500;
-/** A connection that the client replaces by a new one costs as much as so many of them. */
+/** Replacing a connection with a new one counts as this many dropped requests. */
 const RENEWAL_COST = 10;
 const TURNED_AWAY_MS = 10_000;
-/** Of those that were turned away last. */
+/** Maximum number of blocked clients to remember. The most recently blocked ones are kept. */
 const MAX_REMEMBERED = 10_000;
 
 export interface ConnectionLimits {
   readonly total: number;
-  /** Of one client that is not this machine itself. */
+  /** Limit for each remote client. */
   readonly perAddress: number;
 }
 
 export interface OpenConnectionsInit {
   readonly limits: ConnectionLimits;
-  /** Whose limit an address counts against; undefined for loopback. */
+  /** Maps an address to the client whose limit it counts against. Returns undefined for loopback. */
   readonly clientOf: (address: string) => string | undefined;
-  /** Does a connection on which something is under way wait for its client, to send the rest or to read? */
+  /** Reports whether a busy connection is waiting for its client to finish sending or to read. */
   readonly isStalled?: (socket: Socket) => boolean;
-  /** Ends a connection for which there is no room; without it, it is just closed. */
+  /** Rejects a connection that exceeds the limits. By default the socket is simply closed. */
   readonly refuse?: (socket: Socket) => void;
 }
 
 interface State {
   readonly client: string | undefined;
-  /** Requests or streams under way. */
+  /** Number of requests or streams in progress. */
   busy: number;
-  /** On the monotonic clock; since nothing is under way. */
+  /** When the connection last became idle, on the monotonic clock. */
   idleSinceMs: number;
 }
 
 /**
- * The open connections of one server, in all and for each client address. At a limit a newcomer takes the place of an idle
- * connection, or else of one that is stalled. It is refused if the node is at work for all of them.
+ * Tracks and limits the open connections of one server, in total and per client address. At a limit, a new connection
+ * evicts an idle one or, failing that, a stalled one. The new connection is refused if all others are active.
  */
 export class OpenConnections {
   readonly #given: OpenConnectionsInit;
   readonly #places: Places<Socket>;
   readonly #states = new WeakMap<Socket, State>();
   readonly #waste = new RateLimiter(MAX_DROPPED);
-  /** Until when each client is turned away, on the monotonic clock. */
+  /** When the block on each client expires, on the monotonic clock. */
   readonly #turnedAway = new BoundedMap<string, number>(MAX_REMEMBERED);
   #closedAtOnce = 0;
   #isClosed = false;
@@ -73,17 +74,17 @@ export class OpenConnections {
     return this.#places.size;
   }
 
-  /** Connections closed to make room for a newcomer, since the start. */
+  /** Total number of connections that were closed to free a slot. */
   get evicted(): number {
     return this.#places.evicted;
   }
 
-  /** Newcomers for which there was no room, since the start. */
+  /** Total number of new connections that were refused. */
   get refused(): number {
     return this.#places.refused + this.#closedAtOnce;
   }
 
-  /** Takes a connection that was just accepted into account, or ends it. */
+  /** Registers a newly accepted connection, or closes it if it is not admitted. */
   add(socket: Socket): void {
     if (this.#isClosed || socket.remoteAddress === undefined) {
       socket.destroy();
@@ -110,13 +111,13 @@ export class OpenConnections {
     socket.once('close', () => this.#places.leave(socket));
   }
 
-  /** A request or stream begins on the connection. */
+  /** Records that a request or stream has started on the connection. */
   begin(socket: Socket): void {
     const state = this.#states.get(socket);
     if (state !== undefined) state.busy += 1;
   }
 
-  /** It is over. */
+  /** Records that a request or stream has ended on the connection. */
   end(socket: Socket): void {
     const state = this.#states.get(socket);
     if (state === undefined) return;
@@ -125,8 +126,9 @@ export class OpenConnections {
   }
 
   /**
-   * A request that came on this connection was dropped. Where a client sends many of them, what has just come on its other
-   * connections may be more, so the quiet ones end. This machine itself is not turned away.
+   * Records that a request on this connection was dropped. A client with too many dropped requests is blocked. Its idle
+   * connections are closed too, because more requests may already have arrived on them. The local machine is never
+   * blocked.
    */
   dropped(socket: Socket): void {
     const client = this.#states.get(socket)?.client;
@@ -135,17 +137,17 @@ export class OpenConnections {
     for (const other of this.#places.holdersOf(client)) if (this.busyOn(other) === 0) other.destroy();
   }
 
-  /** How many are under way on the connection. */
+  /** Returns the number of requests or streams in progress on the connection. */
   busyOn(socket: Socket): number {
     return this.#states.get(socket)?.busy ?? 0;
   }
 
-  /** Is a request or stream under way on any connection? */
+  /** Whether a request or stream is in progress on any connection. */
   get isBusy(): boolean {
     return [...this.#places.holders].some((socket) => this.busyOn(socket) > 0);
   }
 
-  /** Closes the connections on which nothing has been under way for so long. */
+  /** Closes the connections that have been idle for at least `idleMs`. */
   closeIdle(idleMs = 0): void {
     const sinceMs = performance.now() - idleMs;
     for (const socket of this.#places.holders) {
@@ -154,13 +156,13 @@ export class OpenConnections {
     }
   }
 
-  /** Closes all connections, and every newcomer. */
+  /** Closes all connections and rejects any new ones. */
   closeAll(): void {
     this.#isClosed = true;
     for (const socket of this.#places.holders) socket.destroy();
   }
 
-  /** Closing its newcomers at once costs a tenth of serving them. */
+  /** Blocks a client for a while. Closing its new connections immediately costs a tenth as much as serving them. */
   #turnAway(client: string): void {
     this.#turnedAway.set(client, performance.now() + TURNED_AWAY_MS);
   }

@@ -2,23 +2,23 @@ import { RouteConfig } from '@nestjs/platform-fastify';
 import type { FastifyRequest } from 'fastify';
 
 /**
- * What a route does, as the guards of REST see it: the write token, the check of origins, the rate limit, the check of
- * query parameters and the OpenAPI document all go by it, and none by the HTTP verb.
+ * Describes what a route does. The write token check, the origin check, the rate limit, the query parameter check and
+ * the OpenAPI document all use this description instead of the HTTP method.
  */
 export interface Operation {
-  /** A read may be asked for by anybody; a write needs the write token and an origin that is trusted. */
+  /** Anyone may read. A write requires the write token and a trusted origin. */
   readonly effect: 'read' | 'write';
-  /** Names of the query parameters that it knows; others are refused. `any`: it is left to the route. */
+  /** The query parameters that the route accepts. Others are rejected. With `any`, the route does its own checking. */
   readonly queryParameters: readonly string[] | 'any';
   /** The query parameters that may appear more than once. */
   readonly repeatableParameters: readonly string[];
-  /** Does it count against the rate limit of its caller? */
+  /** Whether the request counts against the caller's rate limit. */
   readonly isRateLimited: boolean;
-  /** Is it answered before the requests that wait for their turn? Only for what is cheap, whatever the node holds. */
+  /** Whether the request bypasses the request queue. Only for routes that are cheap however much data the node has. */
   readonly isUrgent: boolean;
-  /** Does its answer last for as long as the caller stays? Then its duration says nothing. */
+  /** Whether the response lasts until the caller disconnects, which makes its duration meaningless. */
   readonly isStream: boolean;
-  /** Can it do damage? Then a page needs an origin that is trusted by name, and has to send JSON. */
+  /** Whether the route can cause damage. A web page must then have an explicitly trusted origin and send JSON. */
   readonly isGuarded: boolean;
   /** Whether the body may be `application/x-ndjson`, with one entry per line. */
   readonly acceptsNdjson?: boolean;
@@ -29,25 +29,28 @@ declare module 'fastify' {
     operation?: Operation;
   }
   interface FastifyRequest {
-    /** Ask operationOf for it. */
+    /** Cache for operationOf(). Do not read it directly. */
     operation?: Operation;
   }
 }
 
 interface Declared {
-  /** The schema of its `@Query`; a route without one takes no query parameters. */
+  /** The schema of the route's `@Query`. A route without one accepts no query parameters. */
   readonly query?: { readonly shape: object };
   readonly repeatableParameters?: readonly string[];
-  /** false: orchestrators and Prometheus ask for it, and a flood from their address must not make the node look dead. */
+  /**
+   * Set to false for routes that orchestrators and Prometheus poll. A flood from their address must not make the node
+   * look dead.
+   */
   readonly isRateLimited?: boolean;
-  /** true: the node has to show that it is alive, and how it is, also while it is flooded. */
+  /** Set to true for routes that must report the node's health even during a flood. */
   readonly isUrgent?: boolean;
   readonly isStream?: boolean;
   readonly isGuarded?: boolean;
   readonly acceptsNdjson?: boolean;
 }
 
-/** Declares that a route changes nothing that its caller could decide on. */
+/** Declares a route that gives the caller no way to change the node's state. */
 export function Reads(declared: Declared = {}): MethodDecorator {
   return declare('read', declared);
 }
@@ -57,7 +60,7 @@ export function Writes(declared: Declared = {}): MethodDecorator {
   return declare('write', declared);
 }
 
-/** Of routes that no controller has, such as those for files. */
+/** The operation of routes without a controller, such as static files. */
 export const PLAIN_READ: Operation = {
   effect: 'read',
   queryParameters: 'any',
@@ -68,13 +71,16 @@ export const PLAIN_READ: Operation = {
   isGuarded: false,
 };
 
-/** For a route that says nothing: a forgotten declaration must not open a door. */
+/**
+ * The default for a route without a declaration. It counts as a write, so that a forgotten declaration cannot bypass
+ * the guards.
+ */
 const UNDECLARED: Operation = { ...PLAIN_READ, effect: 'write', queryParameters: [] };
 
-/** What the request asks for; undefined where no route fits it. */
+/** Returns the operation of the request's route, or undefined if no route matches. */
 export function operationOf(request: FastifyRequest): Operation | undefined {
   if (request.is404) return undefined;
-  // Eight hooks ask for each request, and Fastify makes the options anew each time.
+  // Cache the result: eight hooks call this per request, and Fastify rebuilds `routeOptions` on every access.
   return (request.operation ??= request.routeOptions.config.operation ?? UNDECLARED);
 }
 

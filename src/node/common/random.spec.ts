@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { systemRandom } from './random.js';
 
-it('gives as many random bytes as asked for, and no byte of them twice', () => {
+it('returns the requested number of random bytes and never reuses them', () => {
   const lengths = [0, 1, 16, 4_096, 5_000, ...Array<number>(1_000).fill(24)];
   const all = lengths.map((length) => Buffer.from(systemRandom.bytes(length)).toString('hex'));
   expect(all.map((hex) => hex.length / 2)).toEqual(lengths);

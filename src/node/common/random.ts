@@ -2,12 +2,12 @@ import { randomBytes } from 'node:crypto';
 
 /** A node's source of randomness, so that a simulation can seed it. */
 export interface Random {
-  /** Uniform in [0, 1). */
+  /** Returns a uniformly distributed number in [0, 1). */
   next(): number;
   bytes(length: number): Uint8Array;
 }
 
-/** One call of the system for many: each costs microseconds, however little is asked for. */
+/** Random bytes are fetched in bulk, because each call to the system costs microseconds however small the request. */
 const POOL_BYTES = 4_096;
 let pool = Buffer.alloc(0);
 
@@ -17,14 +17,14 @@ export const systemRandom: Random = {
     if (length > POOL_BYTES) return randomBytes(length);
     if (length > pool.length) pool = randomBytes(POOL_BYTES);
     const taken = Buffer.from(pool.subarray(0, length));
-    // Keys are among them: no second copy stays in memory.
+    // The bytes may become a key, so leave no second copy in memory.
     pool.fill(0, 0, length);
     pool = pool.subarray(length);
     return taken;
   },
 };
 
-/** Uniform in [low, high). */
+/** Returns a uniformly distributed number in [low, high). */
 export function between(random: Random, low: number, high: number): number {
   return low + random.next() * (high - low);
 }

@@ -2,7 +2,7 @@ import { StreamableFile } from '@nestjs/common';
 import { z } from 'zod';
 import { expected } from './http-input.js';
 
-/** For routes that also show what they have as the bytes that are hashed. */
+/** The `format` query parameter of routes that can also return the exact bytes that are hashed. */
 export const formatQuerySchema = z.object({
   format: z
     .enum(['json', 'raw', 'hex'], { error: expected('json, raw or hex') })
@@ -24,7 +24,7 @@ export function answerText(text: string): StreamableFile {
   return new StreamableFile(body, { type: MEDIA_TYPES.hex, length: body.length });
 }
 
-/** For ApiOkResponse: both forms of the bytes. */
+/** Describes the raw and hex forms of a response for ApiOkResponse. */
 export function rawContent(description: string): object {
   return {
     description,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { SharedWork } from './shared-work.js';
 
-/** Work that ends when the test says so. */
+/** Creates a SharedWork whose runs the test completes by hand. */
 function rig(kept = 2) {
   const runs: { readonly key: string; readonly signal: AbortSignal; readonly result: PromiseWithResolvers<object> }[] =
     [];
@@ -19,7 +19,7 @@ function rig(kept = 2) {
 }
 
 describe('SharedWork', () => {
-  it('is done once for all who ask for the same at the same time', async () => {
+  it('runs once for all concurrent callers with the same key', async () => {
     const { runs, ask } = rig();
     const answers = [ask('a'), ask('b'), ask('a')].map(({ answer }) => answer);
     expect(runs.map(({ key }) => key)).toEqual(['a', 'b']);
@@ -30,7 +30,7 @@ describe('SharedWork', () => {
     expect([given[0] === a, given[1] === b, given[2] === a]).toEqual([true, true, true]);
   });
 
-  it('goes on until the last caller has left, and begins anew for the next', async () => {
+  it('continues until the last caller has aborted, and restarts for the next caller', async () => {
     const { runs, ask } = rig();
     const [first, second] = [ask('a'), ask('a')];
     first.leave();
@@ -44,7 +44,7 @@ describe('SharedWork', () => {
     await expect(third.answer).resolves.toEqual({});
   });
 
-  it('keeps the last results, and no failure', async () => {
+  it('caches the most recent results but not failures', async () => {
     const { runs, ask } = rig(2);
     const failing = ask('a').answer;
     runs[0]!.result.reject(new Error('damaged'));

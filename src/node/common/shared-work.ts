@@ -6,14 +6,14 @@ interface Run<T> {
   callers: number;
 }
 
-/** Work whose result depends on its key alone. Callers who ask for the same at the same time share one run of it. */
+/** Deduplicates work whose result depends only on its key. Concurrent callers with the same key share one run. */
 export class SharedWork<K, T extends object> {
   readonly #underWay = new Map<K, Run<T>>();
   readonly #done: BoundedMap<K, T>;
 
   /**
-   * @param work its signal is aborted once all callers have left.
-   * @param kept how many of the last results stay in memory.
+   * @param work computes a result. Its signal is aborted once no caller is waiting.
+   * @param kept the number of recent results to cache.
    */
   constructor(
     private readonly work: (key: K, signal: AbortSignal) => Promise<T>,
@@ -22,7 +22,7 @@ export class SharedWork<K, T extends object> {
     this.#done = new BoundedMap(kept);
   }
 
-  /** @throws what `work` throws, or the reason of `caller` once that is aborted. */
+  /** @throws the error of `work`, or the abort reason of `caller`. */
   async get(key: K, caller: AbortSignal): Promise<T> {
     caller.throwIfAborted();
     const known = this.#done.get(key);

@@ -2,15 +2,17 @@ import type { Clock, Timer } from './clock.js';
 
 export interface SteppedJobInit {
   readonly clock: Clock;
-  /** Is there something that a step can do? */
+  /** Reports whether there is work to do. */
   readonly isDue: () => boolean;
-  /** Does a bounded part of the work. @throws faults of our own; the step is tried again after `retryMs`. */
+  /**
+   * Does a bounded part of the work. If it throws, the error goes to `fault` and the step is retried after `retryMs`.
+   */
   readonly step: () => void;
   readonly fault: (error: Error) => void;
   readonly retryMs: number;
 }
 
-/** Work that would hold the event loop for long, done in steps as long as something is due: each in a turn of its own. */
+/** Runs long work in steps, one per event-loop iteration, for as long as work is due. */
 export class SteppedJob {
   readonly #given: SteppedJobInit;
   #next: Timer | undefined;
@@ -19,12 +21,12 @@ export class SteppedJob {
     this.#given = given;
   }
 
-  /** Something may be due now. */
+  /** Schedules a step if work is due. */
   soon(): void {
     this.#schedule(0);
   }
 
-  /** Does the next step at once. */
+  /** Runs the next step immediately if work is due. */
   now(): void {
     this.cancel();
     if (!this.#given.isDue()) return;

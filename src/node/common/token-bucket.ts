@@ -1,17 +1,17 @@
 import { BoundedMap } from './bounded-map.js';
 
-/** How many clients a limit remembers; the one that was quiet longest is forgotten to make room. */
+/** Maximum number of clients that a limiter tracks. The least recently active client is evicted first. */
 const MAX_CLIENTS = 10_000;
 
-/** How much is let through: in the long run, and at once after a pause. */
+/** A sustained rate, and the burst that is allowed after a pause. */
 export interface Rate {
   readonly perSecond: number;
   readonly burst: number;
 }
 
 /**
- * A rate limit: lets up to `burst` through at once, and refills at `perSecond`. It counts what it refuses, and forgets it
- * at the same rate. Times are monotonic, in milliseconds (Clock.monotonicMs).
+ * A rate limit that allows up to `burst` tokens at a time and refills at `perSecond`. It also counts refused tokens,
+ * and that count decays at the same rate. Times are monotonic milliseconds (Clock.monotonicMs).
  */
 export class TokenBucket {
   #tokens: number;
@@ -26,7 +26,7 @@ export class TokenBucket {
     this.#atMs = nowMs;
   }
 
-  /** @returns how much of `wanted` there is room for; the rest is refused. */
+  /** Takes up to `wanted` tokens. @returns the number taken. The remainder counts as refused. */
   take(wanted: number, nowMs: number): number {
     this.#refill(nowMs);
     const taken = Math.min(wanted, Math.floor(this.#tokens));
@@ -35,7 +35,7 @@ export class TokenBucket {
     return taken;
   }
 
-  /** Takes all of `wanted`, or nothing. @returns whether it was taken. */
+  /** Takes either all `wanted` tokens or none. @returns whether they were taken. */
   takeWhole(wanted: number, nowMs: number): boolean {
     this.#refill(nowMs);
     const isTaken = this.#tokens >= wanted;
@@ -44,13 +44,19 @@ export class TokenBucket {
     return isTaken;
   }
 
-  /** @returns in how many milliseconds there will be room for `wanted`, at most `burst`; 0 = now. Takes nothing. */
+  /**
+   * Returns the milliseconds until `wanted` tokens are available, or 0 if they are now. `wanted` must not exceed
+   * `burst`.
+   */
   msUntil(wanted: number, nowMs: number): number {
     this.#refill(nowMs);
     return Math.max(0, Math.ceil(((wanted - this.#tokens) / this.rate.perSecond) * 1000));
   }
 
-  /** Was more refused lately than a whole burst? An honest client that sends a little too much stays below that. */
+  /**
+   * Whether more than a full burst was refused recently. An honest client that sends slightly too much stays below
+   * that.
+   */
   get isFlooded(): boolean {
     return this.#excess > this.rate.burst;
   }
@@ -63,7 +69,7 @@ export class TokenBucket {
   }
 }
 
-/** A token bucket for each client: a burst, by default of one second's worth, then `perSecond`. */
+/** Keeps a token bucket for each client. The burst defaults to one second's worth of tokens. */
 export class RateLimiter {
   readonly #buckets: BoundedMap<string, TokenBucket>;
 
@@ -75,7 +81,10 @@ export class RateLimiter {
     this.#buckets = new BoundedMap(maxClients);
   }
 
-  /** Takes tokens of the client. @returns 0, or in how many milliseconds there will be as many. */
+  /**
+   * Takes tokens from the client's bucket. @returns 0 on success, otherwise the milliseconds until enough are
+   * available.
+   */
   take(client: string, nowMs: number, tokens = 1): number {
     const rate = { perSecond: this.perSecond, burst: this.burst };
     const bucket = this.#buckets.get(client) ?? new TokenBucket(rate, nowMs);

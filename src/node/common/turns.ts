@@ -1,20 +1,17 @@
-/** How long one piece of work should hold the event loop before others get their turn. */
+/** How long one job may occupy the event loop before it yields. */
 const SLICE_MS = 5;
 
-/**
- * Cuts long work into pieces, so that the event loop serves others in between. However many jobs wait here at once, one
- * turn of the event loop resumes one of them.
- */
+/** Lets long jobs yield to the event loop. Each event-loop iteration resumes only one job, however many are waiting. */
 export class Turns {
   readonly #waiting: (() => void)[] = [];
 
-  /** @param defer runs a task in a later turn of the event loop. */
+  /** @param defer runs a task in a later event-loop iteration. */
   constructor(private readonly defer: (task: () => void) => void) {}
 
   /**
-   * Resolves in a later turn of the event loop.
-   * @param signal aborted when nobody waits for the work any more.
-   * @throws the reason of `signal`, once that is aborted.
+   * Resolves in a later event-loop iteration.
+   * @param signal aborted when the result of the job is no longer needed.
+   * @throws the abort reason of `signal`.
    */
   async next(signal?: AbortSignal): Promise<void> {
     await new Promise<void>((resolve) => {
@@ -33,11 +30,11 @@ export class Turns {
   }
 }
 
-/** Measures one job, for those that cannot say beforehand how much work they are. */
+/** Tracks the time slice of a job whose amount of work is not known in advance. */
 export class Slice {
   #startedMs = performance.now();
 
-  /** Has the job had its share of this turn? */
+  /** Whether the job has used up its time slice. */
   get isOver(): boolean {
     return performance.now() - this.#startedMs >= SLICE_MS;
   }

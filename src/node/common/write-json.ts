@@ -5,21 +5,24 @@ import { Slice, Turns } from './turns.js';
 
 const CHUNK_CHARS = 65_536;
 
-/** All long answers share it, so that many at once do not add up in one turn of the event loop. */
+/** Shared by all long responses, so that concurrent responses do not add up within one event-loop iteration. */
 export const longAnswerTurns = new Turns((task) => void setImmediate(task));
 
 /**
- * Answers with JSON that is made while it is sent, in bounded turns of the event loop.
- * @param pieces of the text, in order. When making one throws before the first chunk, that becomes an ordinary error answer;
- *   after it, all that is left is to break the answer off. Clients then repeat the request, so a route must report a block
- *   that is known to be corrupt before its first chunk.
+ * Streams a JSON response, generating it in time slices while it is sent.
+ * @param pieces the parts of the text, in order. An error thrown before the first chunk becomes an ordinary error
+ * response. A later error can only abort the response, and clients then repeat the request. A route must therefore
+ * report a block that is known to be corrupt before its first chunk.
  */
 export function answerJson(pieces: Iterable<string>): StreamableFile {
   const stream: Readable = Readable.from(failingLater(inChunks(pieces, () => stream.destroyed)), { objectMode: false });
   return new StreamableFile(stream, { type: 'application/json; charset=utf-8' });
 }
 
-/** The text of an object with these fields, and as its last a list whose items are made one by one. */
+/**
+ * Yields the JSON text of an object with the fields of `head`, followed by an array field whose items are generated
+ * lazily.
+ */
 export function* textWithList(head: object, list: string, items: Iterable<Iterable<string>>): Generator<string> {
   yield `${JSON.stringify(head).slice(0, -1)},"${list}":[`;
   let separator = '';
@@ -31,12 +34,15 @@ export function* textWithList(head: object, list: string, items: Iterable<Iterab
   yield ']}';
 }
 
-/** The texts of values, made one by one. */
+/** Lazily yields the JSON text of each value. */
 export function* textsOf(values: Iterable<unknown>): Generator<[string]> {
   for (const value of values) yield [JSON.stringify(value)];
 }
 
-/** Yields empty pieces until the whole text is made, so that an error anywhere in it becomes an ordinary error response. */
+/**
+ * Yields empty pieces until the whole text is generated, so that an error anywhere in it becomes an ordinary error
+ * response.
+ */
 export function* heldBack(pieces: Iterable<string>): Generator<string> {
   const held: string[] = [];
   for (const piece of pieces) {
@@ -46,7 +52,10 @@ export function* heldBack(pieces: Iterable<string>): Generator<string> {
   yield* held;
 }
 
-/** Delays an error until the written chunks have left. Otherwise the client may get no status line, as if no node were there. */
+/**
+ * Delays an error until the written chunks have been sent. Otherwise the client may get no status line, as if the node
+ * were down.
+ */
 async function* failingLater(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   try {
     yield* chunks;
@@ -57,9 +66,10 @@ async function* failingLater(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buff
 }
 
 /**
- * Joins small pieces, so that not each of them costs a write. A reader that takes everything at once would otherwise keep
- * the event loop until the last piece.
- * @param isGivenUp does nobody want the rest? A stream that is destroyed asks for no further chunk, but the next one may take long.
+ * Joins small pieces into chunks to save writes. Also yields to the event loop after each time slice, because a fast
+ * reader would otherwise occupy the loop until the last piece.
+ * @param isAbandoned reports whether the stream was destroyed. Checking it avoids finishing a slow chunk that will not
+ * be read.
  */
 async function* inChunks(pieces: Iterable<string>, isGivenUp: () => boolean): AsyncGenerator<Buffer> {
   const slice = new Slice();

@@ -76,17 +76,17 @@ describe('POST /blocks', () => {
     expect(chunked).toMatch(/^HTTP\/1\.1 413 .*"code":"body-too-large"/s);
   });
 
-  it('survives JSON that is nested as deep as a body can be', async () => {
+  it('survives deeply nested JSON', async () => {
     for (const depth of [511, 9_000]) {
       const [status, code] = depth < 512 ? [400, 'invalid-request'] : [413, 'body-too-complex'];
       const lists = `${'['.repeat(depth)}${']'.repeat(depth)}`;
-      expectProblem(await postBytes(lists), status, code, /an array|more than 512 lists and objects within/);
+      expectProblem(await postBytes(lists), status, code, /an array|more than 512 lists and objects nested/);
       const objects = `{"data":${'{"a":'.repeat(depth)}1${'}'.repeat(depth)}}`;
       expectProblem(await postBytes(objects), status, code, /data: .* got an object|more than 512/);
     }
     expectProblem(await postBytes('['.repeat(500)), 400, 'invalid-json', /Unexpected end/);
     expectProblem(await postBytes('['.repeat(1_000_000)), 413, 'body-too-complex', /more than 512 lists/);
-    expectProblem(await postBytes(`{"data":[${'1,'.repeat(400_000)}1]}`), 413, 'body-too-complex', /no route takes/);
+    expectProblem(await postBytes(`{"data":[${'1,'.repeat(400_000)}1]}`), 413, 'body-too-complex', /no route accepts/);
     expectProblem(
       await postBytes(`{"data":"${'[{,:\\\\\\"'.repeat(4_000)}"}`),
       413,
@@ -100,7 +100,7 @@ describe('POST /blocks', () => {
     ['{"data":"a","constructor":{"prototype":{"polluted":1}}}', /unknown key "constructor"; known here: "data"/],
     ['{"data":"a","toString":1,"prototype":2}', /unknown key "toString", "prototype"; known here: "data"/],
     ['{"__proto__":{"data":"x"}}', /data: .* got nothing; unknown key "__proto__"/],
-  ])('takes %s as one with an unknown key', async (body, detail) => {
+  ])('treats %s as a body with an unknown key', async (body, detail) => {
     expectProblem(await postBytes(body), 400, 'invalid-request', detail);
     expectProblem(await rest.fetch('/mine', { method: 'POST', body }), 400, 'invalid-request', /unknown key/);
     expect(({} as Record<string, unknown>)['polluted']).toBeUndefined();
@@ -162,7 +162,7 @@ describe('paths and queries', () => {
     ['/chain?from=abc', 400, 'invalid-request', /got "abc"/],
     ['/chain?from=', 400, 'invalid-request', /from: .* got ""/],
     ['/chain?from=1e3', 400, 'invalid-request', /got "1e3"/],
-    ['/chain?from=1&from=2', 400, 'invalid-request', /^from: is there more than once: give one value$/],
+    ['/chain?from=1&from=2', 400, 'invalid-request', /^from: appears more than once: give one value$/],
     ['/chain?limit=0', 400, 'invalid-request', /limit: expected a whole number from 1 to 1000, got the number 0/],
     ['/chain?limit=1001', 400, 'invalid-request', /1001/],
     ['/chain?from=x&limit=y', 400, 'invalid-request', /from: .*; limit: /],
@@ -170,11 +170,11 @@ describe('paths and queries', () => {
     ['/mempool?limit=9999', 400, 'invalid-request', /limit: /],
     ['/nothing/here', 404, 'not-found', /there is no GET \/nothing\/here; \/docs lists all routes/],
     ['/chain/', 404, 'not-found', /./],
-  ])('%s', async (path, status, code, detail) => {
+  ])('rejects %s', async (path, status, code, detail) => {
     expectProblem(await rest.get(path), status, code, detail);
   });
 
-  it('says where each mistake is, and which path was asked for', async () => {
+  it('reports the location of each error and the requested path', async () => {
     const { json } = await rest.get('/chain?from=x&limit=y');
     expect(json.instance).toBe('/chain');
     expect(json.errors).toEqual([
@@ -189,14 +189,14 @@ describe('paths and queries', () => {
   });
 
   it.each(['/docs/../../package.json', '/docs/%2e%2e/%2e%2e/package.json', '/docs/..%2f..%2fpackage.json'])(
-    'leads nowhere: %s',
+    'returns 404 for the path traversal %s',
     async (path) => {
       const answer = await rest.raw(`GET ${path} HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n`);
       expect(answer).toMatch(/^HTTP\/1.1 404 .*application\/problem\+json.*"code":"not-found"/s);
     },
   );
 
-  it('refuses query parameters that the route does not know, and names those that it does', async () => {
+  it('rejects unknown query parameters and lists the known ones', async () => {
     const frm = await rest.get('/chain?frm=1&limit=2');
     expectProblem(frm, 400, 'invalid-request', /^unknown query parameter "frm"; known here: "from", "limit"$/);
     const proto = await rest.get('/mempool?__proto__=1&constructor=2&limit[]=3&=4');
@@ -224,7 +224,7 @@ describe('every route', () => {
     }
   });
 
-  it('answers a wrong method with 405 and those that are right', async () => {
+  it('responds to a wrong method with 405 and the allowed methods', async () => {
     const paths = new Set(rest.routes.map(pathOf));
     for (const path of paths) {
       const routed = rest.routes.filter((route) => pathOf(route) === path).map((route) => route.split(' ')[0]!);
@@ -245,20 +245,20 @@ describe('every route', () => {
   });
 });
 
-describe('what is no HTTP', () => {
+describe('malformed HTTP', () => {
   it.each([
     ['nonsense', 'hello\r\n\r\n', 400],
     ['an unknown method', 'FOO /chain HTTP/1.1\r\nHost: x\r\n\r\n', 400],
-    ['too much in the headers', `GET / HTTP/1.1\r\nHost: x\r\nX: ${'y'.repeat(20_000)}\r\n\r\n`, 431],
+    ['oversized headers', `GET / HTTP/1.1\r\nHost: x\r\nX: ${'y'.repeat(20_000)}\r\n\r\n`, 431],
     ['two lengths', 'POST /blocks HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\n{}', 400],
-  ])('%s', async (_name, text, status) => {
+  ])('rejects %s', async (_name, text, status) => {
     const answer = await rest.raw(text);
     expect(answer).toMatch(new RegExp(`^HTTP/1.1 ${status} .*application/problem\\+json.*"code":"bad-http"`, 's'));
   });
 });
 
-describe('after all that', () => {
-  it('nothing is half stored, and nothing was a fault of ours', () => {
+describe('after all the bad requests', () => {
+  it('the node has stored nothing and logged no fault', () => {
     expect(rest.node.mempool.size).toBe(0);
     expect(rest.node.chain.tip).toBe(rest.node.chain.genesis);
     expect(rest.logged.filter(({ level }) => Number(level) >= 50)).toEqual([]);

@@ -8,9 +8,10 @@ import type { RequestQueue } from './request-queue.js';
 const utf8 = new TextDecoder('utf-8', { fatal: true });
 
 /**
- * Makes every body JSON, whatever its Content-Type says: a plain `curl -d` sends a form type, others send none or one
- * that is not even well-formed. An empty body is undefined, and left to the route to judge. A body is parsed, and what it
- * asks for begun, when there is time for it. The one exception to JSON is NDJSON, on a route that accepts it.
+ * Parses every body as JSON regardless of its Content-Type, because a plain `curl -d` sends a form type and other
+ * clients send none or a malformed one. The only exception is NDJSON on a route that accepts it. An empty body becomes
+ * undefined and is left for the route to validate. Parsing, and the request's work, start only when the request queue
+ * allows it.
  */
 export function useJsonBodies(adapter: FastifyAdapter, bodyLimitBytes: number, queue: RequestQueue): void {
   const instance = adapter.getInstance();
@@ -19,7 +20,7 @@ export function useJsonBodies(adapter: FastifyAdapter, bodyLimitBytes: number, q
   instance.addHook('onRequest', (request, _reply, done) => {
     const encoding = request.headers['content-encoding'];
     if (isNdjson(request)) ndjsonRequests.add(request);
-    // Without the header, Fastify takes the one parser below and does not judge the type.
+    // Without the header, Fastify uses the catch-all parser below and does not validate the type.
     delete request.raw.headers['content-type'];
     if (encoding === undefined || encoding === 'identity') return done();
     done(
@@ -44,9 +45,12 @@ function parseInto(done: (error: Error | null, body?: unknown) => void, parse: (
   done(null, parsed);
 }
 
-/** Brackets, commas and colons that a body may have: ten times as many as the largest that a route accepts. */
+/** Maximum number of brackets, commas and colons in a body. This is ten times as many as any route accepts. */
 const MAX_STRUCTURE = 20_000;
-/** Lists and objects within each other, as many as Bitcoin Core reads. What stands deeper can be parsed, and no more written. */
+/**
+ * Maximum nesting of arrays and objects, the same as in Bitcoin Core. Very deep values can be parsed but not serialised
+ * again.
+ */
 const MAX_DEPTH = 512;
 const [QUOTE, BACKSLASH] = [0x22, 0x5c];
 const [OPENING, CLOSING] = [new Set(Buffer.from('[{')), new Set(Buffer.from(']}'))];
@@ -67,13 +71,13 @@ export function parseJson(body: Uint8Array): unknown {
   return parsed;
 }
 
-/** Every quote within a string is escaped, so that this finds keys alone. */
+/** Matches only keys, because every quote within a string is escaped. */
 const KEY = /"(\w+)"\s*:/g;
 
-/** The parser keeps the last of two values with one key. @throws HttpProblem 400 `duplicate-key` */
+/** Rejects duplicate keys, of which JSON.parse would silently keep the last. @throws HttpProblem 400 `duplicate-key` */
 function checkKeys(text: string, parsed: unknown): void {
   if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed)) return;
-  // Objects within each other may have the same keys.
+  // Nested objects may legitimately repeat a key.
   if (Object.values(parsed).some((value) => typeof value === 'object' && value !== null && !isPlainList(value))) return;
   const seen = new Set<string>();
   for (const [, key] of text.matchAll(KEY)) {
@@ -81,7 +85,7 @@ function checkKeys(text: string, parsed: unknown): void {
       throw new HttpProblem(
         400,
         'duplicate-key',
-        `the body has "${key}" twice: only one of the two values could count`,
+        `the body has "${key}" twice: send each key only once`,
       );
     }
     seen.add(key!);
@@ -92,7 +96,10 @@ function isPlainList(value: object): boolean {
   return Array.isArray(value) && value.every((item) => typeof item !== 'object');
 }
 
-/** The parser takes a moment for a megabyte of text, and half a second for a megabyte of brackets. */
+/**
+ * Rejects overly complex bodies before parsing. A megabyte of text parses quickly, but a megabyte of brackets takes
+ * half a second.
+ */
 function checkStructure(body: Uint8Array): void {
   if (body.length <= MAX_DEPTH) return;
   let [structure, depth] = [0, 0];
@@ -104,10 +111,10 @@ function checkStructure(body: Uint8Array): void {
       if (byte === BACKSLASH) at++;
     } else {
       if (STRUCTURAL.has(byte) && ++structure > MAX_STRUCTURE) {
-        throw tooComplex(`more than ${MAX_STRUCTURE} lists, objects and items; no route takes so many`);
+        throw tooComplex(`more than ${MAX_STRUCTURE} lists, objects and items; no route accepts that many`);
       }
       if (OPENING.has(byte) && ++depth > MAX_DEPTH) {
-        throw tooComplex(`more than ${MAX_DEPTH} lists and objects within each other; no route takes so many`);
+        throw tooComplex(`more than ${MAX_DEPTH} lists and objects nested in each other; no route accepts that many`);
       }
       if (CLOSING.has(byte)) depth--;
     }

@@ -10,7 +10,7 @@ describe('connectionsOf', () => {
     [undefined, 1_000],
     [1_024, 736],
     [256, 16],
-  ])('with a limit of %s open files is %i', (limit, expected) => {
+  ])('with a limit of %s open files returns %i', (limit, expected) => {
     expect(connectionsOf(config, limit)).toBe(expected);
   });
 });

@@ -2,38 +2,44 @@ import { readFileSync } from 'node:fs';
 import type { NodeConfig } from '../config/node-config.js';
 import { MORE_THAN_PEERS } from '../peers/link/grpc-connections.js';
 
-/** For the database, the log, threads, name resolution, and what the runtime itself opens. */
+/** Descriptors reserved for the database, the log, threads, name resolution and the runtime itself. */
 const OWN_DESCRIPTORS = 96;
 const LEAST_CONNECTIONS = 16;
-/** Of JSON-RPC, where it is on: tools keep a few. */
+/** Connection limit of the JSON-RPC server, if it is enabled. Tools keep only a few connections open. */
 export const RPC_CONNECTIONS = 100;
 
 /**
- * How many connections REST may have: `http.max_connections`, or fewer where this process may not open as many files. Each
- * connection is one, and a process without a free one can accept nobody, not even a health check.
- * @param limit most open files of this process; undefined = not known.
+ * Returns the connection limit for REST: `http.max_connections`, reduced if the process may not open that many files.
+ * Each connection uses a descriptor, and a process without free descriptors cannot even accept a health check.
+ * @param limit the open-file limit of this process, or undefined if it is unknown.
  */
 export function connectionsOf(config: NodeConfig, limit = openFileLimit()): number {
   const { http, network, rpc } = config;
   if (limit === undefined) return http.maxConnections;
-  // Peers hold one connection to this node or from it, and others may come in beside them.
+  // Each peer uses one inbound or outbound connection, and further inbound connections may be open besides those.
   const forRpc = rpc.port === undefined ? 0 : RPC_CONNECTIONS;
   const forRoom = config.class.port === undefined ? 0 : roomConnectionsOf(config);
   const left = limit - OWN_DESCRIPTORS - forRpc - forRoom - MORE_THAN_PEERS - 2 * network.maxPeers;
   return Math.min(http.maxConnections, Math.max(LEAST_CONNECTIONS, left));
 }
 
-/** How many requests may wait for an entry. Each holds a connection, and a third of those stay free for other requests. */
+/**
+ * Returns how many requests may wait for an entry. Each uses a connection, and a third of the connections stay free for
+ * other requests.
+ */
 export function waitingRequestsOf(config: NodeConfig, limit = openFileLimit()): number {
   return Math.min(config.http.maxWaitingRequests, Math.floor((connectionsOf(config, limit) * 2) / 3));
 }
 
-/** How many connections the phones of a class may have: each has one for events, and some more for a moment. */
+/**
+ * Returns the connection limit for the phones of a class. Each phone has one connection for events and a few
+ * short-lived ones.
+ */
 export function roomConnectionsOf(config: NodeConfig): number {
   return 16 + 4 * config.class.maxGuests;
 }
 
-/** The soft limit; Node.js has raised it to the hard one by now. Known on Linux alone. */
+/** Returns the soft open-file limit, which Node.js has already raised to the hard limit. Only available on Linux. */
 function openFileLimit(): number | undefined {
   try {
     const soft = /^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'latin1'))?.[1];

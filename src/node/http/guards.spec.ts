@@ -22,7 +22,7 @@ let server: FastifyInstance;
 
 afterEach(() => server.close());
 
-/** A server with one guard, whose routes have verbs that say the opposite of what they do. */
+/** Creates a server with one guard. The HTTP methods of its routes contradict their declared effects. */
 function serve(guard: (instance: FastifyInstance) => void): FastifyInstance {
   server = fastify();
   server.setErrorHandler((error: { status: number }, _request, reply) => reply.status(error.status).send());
@@ -51,8 +51,8 @@ function refused(status: number): Record<string, number> {
   return { 'GET /write': status, 'HEAD /write': status, 'POST /read': 200, 'GET /undeclared': status };
 }
 
-describe('guards go by the operation, not by the verb:', () => {
-  it('the write token is required for writes, and where nothing is declared', async () => {
+describe('guards use the declared operation, not the HTTP method:', () => {
+  it('the write token is required for writes and for undeclared routes', async () => {
     serve((instance) =>
       requireWriteToken(instance, new WriteTokens({ writeToken: 'token', writeTokensFile: undefined })),
     );
@@ -81,7 +81,7 @@ describe('guards go by the operation, not by the verb:', () => {
     expect(await statuses(headers as Record<string, string>)).toEqual({ ...refused(status), 'GET /nowhere': 404 });
   });
 
-  it('unknown query parameters are refused wherever none are declared', async () => {
+  it('query parameters are rejected on routes that declare none', async () => {
     serve(refuseUnknownParameters);
     const ask = async (method: 'GET' | 'POST', url: string) => (await server.inject({ method, url })).statusCode;
     expect([await ask('POST', '/read?a'), await ask('GET', '/write?a=1'), await ask('GET', '/undeclared?a')]).toEqual([
@@ -90,7 +90,7 @@ describe('guards go by the operation, not by the verb:', () => {
     expect([await ask('POST', '/read?'), await ask('GET', '/nowhere?a=1')]).toEqual([200, 404]);
   });
 
-  it('the rate limit counts what is not declared as free of it', async () => {
+  it('the rate limit applies to every route that is not exempt', async () => {
     serve((instance) => {
       limitRate(instance, 1, new VirtualClock());
       instance.get('/free', { config: { operation: { ...READ, isRateLimited: false } } }, () => 'done');

@@ -9,9 +9,9 @@ import { clientOf } from '../config/client-address.js';
 import type { NodeConfig } from '../config/node-config.js';
 
 /**
- * Refuses (429) the requests of one client address above `perSecond`, so that a flood from it leaves room for others.
- * Exempt are /health, /metrics and this machine itself: its processes have other ways to starve a node, and benchmarks
- * run here. The limit comes before the check of the write token, so that guessing it is slow too.
+ * Rejects (429) requests from one client address above `perSecond`, so that a flood leaves capacity for others. /health
+ * and /metrics are exempt. So is the local machine, because its processes have other ways to starve a node and
+ * benchmarks run there. The limit applies before the write token check, which also slows down token guessing.
  */
 export function limitRate(instance: FastifyInstance, perSecond: number, clock: Clock): void {
   const limiter = new RateLimiter(perSecond);
@@ -26,9 +26,9 @@ export function limitRate(instance: FastifyInstance, perSecond: number, clock: C
 }
 
 /**
- * Refuses (403) writes that a browser sends for a page of another origin than the node's own and these: because any
- * Content-Type is taken for JSON, a form on any page on the internet could otherwise post to a node on the reader's own
- * machine. Browsers say where a request comes from in Sec-Fetch-Site or Origin; what sends neither is no browser.
+ * Rejects (403) writes from web pages whose origin is neither the node's own nor trusted. Every Content-Type is parsed
+ * as JSON, so a form on any website could otherwise post to a node on the visitor's machine. Browsers identify the
+ * source of a request in Sec-Fetch-Site or Origin. A client that sends neither header is not a browser.
  */
 export function refuseOtherOrigins(instance: FastifyInstance, trustedOrigins: readonly string[]): void {
   instance.addHook('onRequest', (request, _reply, done) => {
@@ -40,8 +40,9 @@ export function refuseOtherOrigins(instance: FastifyInstance, trustedOrigins: re
 }
 
 /**
- * Refuses guarded writes of a page whose origin is neither the node's own nor in this list (403), or that are not JSON (415):
- * a form or a beacon cannot send JSON without asking first. `http.cors_origins` does not open them.
+ * Rejects guarded writes from a web page if its origin is neither the node's own nor trusted (403), or if the body is
+ * not JSON (415). A form or beacon cannot send JSON without a preflight request. `http.cors_origins` does not lift this
+ * guard.
  */
 export function guardAgainstPages(instance: FastifyInstance, trustedOrigins: readonly string[]): void {
   instance.addHook('onRequest', (request, _reply, done) => {
@@ -57,7 +58,9 @@ export function guardAgainstPages(instance: FastifyInstance, trustedOrigins: rea
   });
 }
 
-/** Is the request one of the server's own pages, of these origins, or of no browser? */
+/**
+ * Reports whether the request comes from the server's own page, from a trusted origin, or from a non-browser client.
+ */
 export function isTrusted(headers: FastifyRequest['headers'], trustedOrigins: readonly string[]): boolean {
   const { origin, host } = headers;
   if (origin !== undefined && trustedOrigins.includes(origin)) return true;
@@ -66,17 +69,20 @@ export function isTrusted(headers: FastifyRequest['headers'], trustedOrigins: re
   return origin === undefined || (URL.parse(origin)?.host ?? '') === host?.toLowerCase();
 }
 
-/** Below these nobody can register a name: RFC 6761, RFC 6762, ICANN's private-use name, and that of Kubernetes services. */
+/**
+ * Suffixes under which no name can be registered: those of RFC 6761 and RFC 6762, ICANN's private-use name, and
+ * Kubernetes services.
+ */
 const PRIVATE_ENDS = ['.localhost', '.local', '.internal', '.svc'];
 
 /** Matches `pod.some-service`. Top-level domains have no hyphen, except for the internationalised ones (`xn--`). */
 const HYPHEN_IN_LAST_LABEL = /\.(?!xn--)[a-z0-9]+-[a-z0-9-]+$/;
 
 /**
- * Refuses (421) writes that call the node by a name that may be somebody else's. Anyone can let a name of his own point to
- * this machine (DNS rebinding); to a browser here, his page and this node then have one origin. Not foreign are IP addresses,
- * names that nobody on the internet owns (without a dot, as Compose and Kubernetes use them, or private), the names in this
- * node's own addresses, and those of `http.allowed_hosts`.
+ * Rejects (421) writes whose Host header may be a third party's name. An attacker can point their own domain at this
+ * machine (DNS rebinding), and a local browser then treats the attacker's page and this node as one origin. The allowed
+ * hosts are IP addresses, names that cannot be registered (private names, and dotless ones as in Compose and
+ * Kubernetes), the names in this node's own addresses, and `http.allowed_hosts`.
  */
 export function refuseForeignHosts(instance: FastifyInstance, config: NodeConfig): void {
   const { allowedHosts } = config.http;
@@ -87,7 +93,7 @@ export function refuseForeignHosts(instance: FastifyInstance, config: NodeConfig
     const { host } = request.headers;
     if (!isForeignHost(host, known)) return done();
     const detail =
-      `a write must call this node by an IP address, localhost, or one of its names, not by ${JSON.stringify(nameOf(host))}; ` +
+      `a write must address this node by an IP address, localhost, or one of its names, not by ${JSON.stringify(nameOf(host))}; ` +
       'if that is a name of this node, add it to http.allowed_hosts in the configuration';
     done(new HttpProblem(421, 'foreign-host', detail));
   });
@@ -109,12 +115,14 @@ function nameOf(header = ''): string {
   return normalise(/^(\[[^\]]*\]|[^:]*)(:\d*)?$/.exec(header)?.[1] ?? header);
 }
 
-/** The dot at the end of an absolute name does not make it another one. */
+/** Converts a name to lower case and removes the trailing dot of an absolute name. */
 function normalise(name: string): string {
   return name.toLowerCase().replace(/\.$/, '');
 }
 
-/** Empty: a client of HTTP/1.0, which is no browser. */
+/**
+ * Reports whether no third party can own the name. An empty host comes from an HTTP/1.0 client, which is not a browser.
+ */
 function isHarmless(host: string): boolean {
   if (!host.includes('.') || isIP(withoutBrackets(host)) !== 0) return true;
   return PRIVATE_ENDS.some((end) => host.endsWith(end)) || HYPHEN_IN_LAST_LABEL.test(host);

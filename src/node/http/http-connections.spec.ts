@@ -18,8 +18,8 @@ async function serve(answer: RequestListener): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-describe('what a client sends at once', () => {
-  it('is handed on to the last byte, also where the server has to wait until its answers are read', async () => {
+describe('pipelined requests', () => {
+  it('are delivered in full, even if the server must wait for the client to read its responses', async () => {
     const port = await serve((request, response) => {
       void text(request).then((body) => response.end(`<${body}>`.padEnd(40_000)));
     });

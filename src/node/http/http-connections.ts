@@ -8,23 +8,25 @@ import { clientOf } from '../config/client-address.js';
 import { PROBLEM_MEDIA_TYPE, createProblem, type Problem } from './problem.js';
 
 const SERVER_OPTIONS = {
-  /** A request must be complete by then, so that a slow sender cannot hold a connection for ever. */
+  /** Time limit for receiving a whole request, so that a slow sender cannot occupy a connection forever. */
   requestTimeout: 30_000,
-  /** The head of a request must be complete by then. It counts from the first byte, or from the start of the connection. */
+  /** Time limit for receiving the headers, measured from the first byte or from the start of the connection. */
   headersTimeout: 10_000,
   connectionsCheckingInterval: 2_000,
-  /** Longer than the minute for which load balancers keep idle connections, so that they are the ones to close them. */
+  /**
+   * Longer than the one-minute idle timeout of load balancers, so that the load balancer closes the connection first.
+   */
   keepAliveTimeout: 65_000,
 } as const;
-/** A client that neither sends the rest of a request nor reads its answer for so long is given up. */
+/** A client that neither continues its request nor reads the response for this long is disconnected. */
 const STALLED_MS = 30_000;
-/** Requests that a client may send on one connection before it has the answer to the first. */
+/** Maximum number of requests that a client may send on one connection before it receives the first response. */
 const MAX_PIPELINED = 16;
-/** Requests under way may take this long to end when the node stops. */
+/** Time that requests in progress get to finish when the node stops. */
 const GRACE_MS = 2_000;
 const GRACE_POLL_MS = 20;
 const RETRY_AFTER_SECONDS = 5;
-/** A client may take this long to read the answer with which its connection ends. */
+/** Time that a client gets to read the final response before its connection is destroyed. */
 const LINGER_MS = 1_000;
 
 interface Exchange {
@@ -32,7 +34,7 @@ interface Exchange {
   readonly response: ServerResponse;
 }
 
-/** The connections of one HTTP server of a node: their limits, and their end. */
+/** Limits the connections of one HTTP server and closes them at shutdown. */
 export class HttpConnections {
   readonly open: OpenConnections;
   readonly #host: string;
@@ -40,13 +42,13 @@ export class HttpConnections {
   readonly #exchanges = new WeakMap<Socket, Exchange>();
   #isStopping = false;
 
-  /** @param host where the server will listen. */
+  /** @param host the host on which the server will listen. */
   constructor(host: string, limits: ConnectionLimits) {
     this.#host = host;
     this.open = new OpenConnections({ limits, clientOf, isStalled: (socket) => this.#isStalled(socket), refuse });
   }
 
-  /** Makes the server; for the option of Fastify with this name. */
+  /** Creates the server. Pass it as Fastify's `serverFactory` option. */
   readonly serverFactory = (answer: RequestListener): Server => {
     const server = createServer(SERVER_OPTIONS, (request, response) => this.#take({ request, response }, answer));
     server.setTimeout(STALLED_MS);
@@ -55,7 +57,7 @@ export class HttpConnections {
     return server;
   };
 
-  /** Ends the connections when this instance closes. Its hooks must be the first. */
+  /** Drains the connections when the Fastify instance closes. Must be called before any other hooks are added. */
   watch(instance: FastifyInstance): void {
     instance.addHook('onRequest', (_request, reply, done) => {
       if (!this.#isStopping) return done();
@@ -65,13 +67,13 @@ export class HttpConnections {
     instance.addHook('preClose', () => this.#drain());
   }
 
-  /** From now on each request is answered 503, and its connection closed. */
+  /** Responds to all further requests with 503 and closes their connections. */
   refuseRequests(): void {
     this.#isStopping = true;
     this.open.closeIdle();
   }
 
-  /** Gives the requests under way a short while to end, then closes all connections. */
+  /** Gives requests in progress a short time to finish, then closes all connections. */
   async #drain(): Promise<void> {
     this.refuseRequests();
     const endMs = performance.now() + GRACE_MS;
@@ -80,8 +82,9 @@ export class HttpConnections {
   }
 
   /**
-   * Begins the requests of one connection one after another. Too many at once end it: Node.js parses all that it has read,
-   * which may be 2,000 requests and take 20 ms. This stands in front of Fastify, since a request that gets there costs more.
+   * Starts the requests of a connection one after another, and closes a connection that pipelines too many. Node.js
+   * parses everything it has read, which can be 2,000 requests and take 20 ms. This check runs before Fastify, where
+   * each request would cost more.
    */
   #take(exchange: Exchange, answer: RequestListener): void {
     const { request, response } = exchange;
@@ -96,7 +99,7 @@ export class HttpConnections {
     this.#exchanges.set(socket, exchange);
     this.open.begin(socket);
     response.once('close', () => this.open.end(socket));
-    // Without a listener, Node.js would also end a connection that is quiet because the node is at work.
+    // Without a listener, Node.js would also close a connection that is silent only because the node is still working.
     response.on('timeout', () => {
       if (this.#isStalled(socket)) socket.destroy();
     });
@@ -114,23 +117,26 @@ export class HttpConnections {
   }
 }
 
-/** "localhost" is 127.0.0.1 and ::1, and clients take either; a server listens on the first of them alone. */
+/**
+ * Also listens on the second loopback address. Clients resolve "localhost" to 127.0.0.1 or ::1, but a server binds only
+ * one.
+ */
 function listenOnOtherLoopback(server: Server): void {
   const { address, port } = server.address() as AddressInfo;
   const options = { allowHalfOpen: true, noDelay: true };
   const other = createTcpServer(options, (socket) => void server.emit('connection', socket));
-  // Not every machine has both.
+  // Ignore errors, because some machines have only one of the addresses.
   other.on('error', () => {}).listen(port, isIPv6(address) ? '127.0.0.1' : '::1');
   server.once('close', () => other.close());
 }
 
 function refuse(socket: Socket): void {
-  const reason = 'this node has no room for another connection';
+  const reason = 'this node cannot accept another connection';
   const { headers, ...facts } = tryAgainLater(503, 'too-many-connections', reason, RETRY_AFTER_SECONDS);
   answerAndClose(socket, createProblem({ ...facts, instance: '' }), headers);
 }
 
-/** Answers where there is no request, and closes the connection, whether or not the client reads the answer. */
+/** Writes a problem response directly to the socket, then closes the socket whether or not the client reads it. */
 export function answerAndClose(socket: Socket, problem: Problem, headers: Readonly<Record<string, string>> = {}): void {
   const body = JSON.stringify(problem);
   const all = {
@@ -141,6 +147,6 @@ export function answerAndClose(socket: Socket, problem: Problem, headers: Readon
   };
   const head = Object.entries(all).map(([name, value]) => `${name}: ${value}\r\n`);
   socket.end(`HTTP/1.1 ${problem.status} ${problem.title}\r\n${head.join('')}\r\n${body}`);
-  // Closing at once may make the client's system throw the answer away, if there is something of the client to read yet.
+  // Closing immediately while input is unread may cause the client's system to discard the response.
   setTimeout(() => socket.destroy(), LINGER_MS).unref();
 }

@@ -11,7 +11,7 @@ afterEach(async () => {
 });
 
 describe('bodies', () => {
-  it('takes JSON whatever the Content-Type says', async () => {
+  it('are parsed as JSON regardless of the Content-Type', async () => {
     rest = await startRestApp();
     const types = [
       'application/json',
@@ -35,7 +35,7 @@ describe('bodies', () => {
     expect(rest.node.mempool.list(0, 100).map(({ data }) => data)).toEqual(types.map((_, index) => `entry ${index}`));
   });
 
-  it('takes one without a Content-Type, chunked, and with a byte order mark', async () => {
+  it('are accepted without a Content-Type, chunked, and with a byte order mark', async () => {
     rest = await startRestApp();
     expect((await rest.fetch('/blocks', { method: 'POST', body: Buffer.from('{"data":"plain"}') })).status).toBe(202);
     const chunked = await rest.raw(
@@ -48,7 +48,7 @@ describe('bodies', () => {
     expect(rest.node.mempool.list(0, 10).map(({ data }) => data)).toEqual(['plain', 'chunked', 'marked']);
   });
 
-  it('keeps data to the byte', async () => {
+  it('preserve data byte for byte', async () => {
     rest = await startRestApp();
     const data = 'null \0, emoji 🜂, e\u0301, bidi \u202e, newline\n, \ufeff, "quotes" \\ and ' + 'x'.repeat(16_000);
     const { json } = await rest.post('/blocks', { data });
@@ -59,7 +59,7 @@ describe('bodies', () => {
 describe('write token', () => {
   const token = 'correct-horse-battery-staple';
 
-  it('is asked for on every write and on nothing else', async () => {
+  it('is required for every write and for nothing else', async () => {
     rest = await startRestApp({ MINICHAIN_HTTP_WRITE_TOKEN: token });
     for (const [route, operation] of rest.operations) {
       const [method, path] = route.split(' ') as [string, string];
@@ -74,7 +74,7 @@ describe('write token', () => {
     }
   });
 
-  it('is compared whole', async () => {
+  it('must match exactly', async () => {
     rest = await startRestApp({ MINICHAIN_HTTP_WRITE_TOKEN: token });
     const post = (authorization: string) => rest.post('/blocks', { data: 'x' }, { authorization });
     for (const wrong of [
@@ -95,14 +95,14 @@ describe('write token', () => {
     expect((await post(`bearer ${token}`)).status).toBe(202);
   });
 
-  it('is asked for by every method that writes', async () => {
+  it('is required for every HTTP method that writes', async () => {
     rest = await startRestApp({ MINICHAIN_HTTP_WRITE_TOKEN: token });
     const lift = (headers = {}): Promise<Answer> => rest.fetch('/peers/bans/x', { method: 'DELETE', headers });
     expect((await lift()).status).toBe(401);
     expect((await lift({ authorization: `Bearer ${token}` })).json).toMatchObject({ status: 404, code: 'not-banned' });
   });
 
-  it('is asked for before the body is read', async () => {
+  it('is checked before the body is read', async () => {
     rest = await startRestApp({ MINICHAIN_HTTP_WRITE_TOKEN: token });
     expect((await rest.fetch('/blocks', { method: 'POST', body: '{{' })).status).toBe(401);
   });
@@ -122,7 +122,7 @@ describe('operations', () => {
 });
 
 describe('other origins', () => {
-  it('may neither write nor read answers by default', async () => {
+  it('may neither write nor read responses by default', async () => {
     rest = await startRestApp();
     const origin = 'https://evil.example';
     const written = await rest.post('/blocks', { data: 'x' }, { origin });
@@ -135,7 +135,7 @@ describe('other origins', () => {
     expect(read.headers.get('access-control-allow-origin')).toBeNull();
   });
 
-  it('may both when the config names them', async () => {
+  it('may write and read when the configuration lists them', async () => {
     const origin = 'https://app.example';
     rest = await startRestApp({ MINICHAIN_HTTP_CORS_ORIGINS: origin });
     const preflight = await rest.fetch('/blocks', {
@@ -154,7 +154,7 @@ describe('other origins', () => {
     expect((await rest.get('/blocks/77', { origin })).headers.get('access-control-allow-origin')).toBe(origin);
   });
 
-  it('get 204 for any OPTIONS, with a write token too', async () => {
+  it('get 204 for any OPTIONS request, even if a write token is set', async () => {
     rest = await startRestApp({
       MINICHAIN_HTTP_CORS_ORIGINS: 'https://app.example',
       MINICHAIN_HTTP_WRITE_TOKEN: 'token',
@@ -170,14 +170,14 @@ describe('other origins', () => {
     expect([status, headers.get('access-control-allow-origin')]).toEqual([401, origin]);
   });
 
-  it('may all with "*"', async () => {
+  it('are all allowed with "*"', async () => {
     rest = await startRestApp({ MINICHAIN_HTTP_CORS_ORIGINS: '*' });
     const written = await rest.post('/blocks', { data: 'x' }, { origin: 'https://any.example' });
     expect(written.status).toBe(202);
     expect(written.headers.get('access-control-allow-origin')).toBe('*');
   });
 
-  it('lets the own origin and callers without one write', async () => {
+  it('do not include the node\'s own origin or callers without an origin, which may write', async () => {
     rest = await startRestApp();
     expect((await rest.post('/blocks', { data: 'x' }, { origin: `http://127.0.0.1:${rest.port}` })).status).toBe(202);
     expect((await rest.post('/blocks', { data: 'x' })).status).toBe(202);
@@ -185,7 +185,7 @@ describe('other origins', () => {
 });
 
 describe('HEAD', () => {
-  it('answers as GET does, without a body', async () => {
+  it('responds like GET, without a body', async () => {
     rest = await startRestApp();
     for (const path of ['/chain', '/status', '/blocks/0']) {
       const answer = await rest.fetch(path, { method: 'HEAD' });
@@ -198,7 +198,7 @@ describe('HEAD', () => {
 });
 
 describe('faults', () => {
-  it('are a 500 without details, and a line in the log with all of them', async () => {
+  it('produce a 500 without details and a log line with all details', async () => {
     rest = await startRestApp();
     vi.spyOn(rest.node.mempool, 'submit').mockRejectedValue(new Error('secret /etc/path'));
     const answer = await rest.post('/blocks', { data: 'x' });
@@ -216,7 +216,7 @@ describe('faults', () => {
     expect(rest.health.reasons()).toEqual([]);
   });
 
-  it('of the storage make the node unready', async () => {
+  it('make the node unready if they come from storage', async () => {
     rest = await startRestApp();
     const full = Object.assign(new Error('database or disk is full'), { code: 'SQLITE_FULL' });
     vi.spyOn(rest.node.mempool, 'submit').mockRejectedValue(full);
@@ -242,7 +242,7 @@ describe('load', () => {
 });
 
 describe('http_host = "localhost"', () => {
-  it.each(['127.0.0.1', '::1'])('listens on %s, where this machine has it', async (address) => {
+  it.each(['127.0.0.1', '::1'])('listens on %s if this machine has that address', async (address) => {
     rest = await startRestApp({ MINICHAIN_NODE_HTTP_HOST: 'localhost' });
     const has = Object.values(networkInterfaces()).some((all) => all!.some((each) => each.address === address));
     const socket = connect(rest.port, address);
@@ -255,7 +255,7 @@ describe('http_host = "localhost"', () => {
 });
 
 describe('/metrics and /health', () => {
-  it('gives the Prometheus text format, requests by route', async () => {
+  it('serves the Prometheus text format, with requests labelled by route', async () => {
     rest = await startRestApp();
     await rest.get('/blocks/0');
     await rest.get('/blocks/1');
@@ -278,7 +278,7 @@ describe('/metrics and /health', () => {
     expect(text).toContain(count('method="GET",route="none",status="404"'));
   });
 
-  it('says live and ready', async () => {
+  it('reports liveness and readiness', async () => {
     rest = await startRestApp();
     expect((await rest.get('/health/live')).json).toEqual({ status: 'live' });
     expect((await rest.get('/health/ready')).json).toEqual({ status: 'ready' });

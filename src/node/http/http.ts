@@ -32,7 +32,7 @@ import { chargeOtherWrites, requireWriteToken } from './write-access.js';
 
 /** Long enough for any id, so that a wrong one is reported as a wrong id and not as a bad route. */
 const MAX_PARAMETER_CHARS = 1_024;
-/** Browsers take these for three origins; on one machine they are one. */
+/** Browsers treat these names as three origins, although they refer to the same machine. */
 const LOOPBACK_NAMES = ['127.0.0.1', 'localhost', '[::1]'];
 
 /** The HTTP server of a node, for NestFactory.create, and the routes that it will have. */
@@ -52,7 +52,7 @@ export function createHttpServer(config: NodeConfig, clock: Clock, tokens: Write
     bodyLimit: bodyLimitBytes,
     serverFactory: connections.serverFactory,
     routerOptions: { maxParamLength: MAX_PARAMETER_CHARS },
-    // HttpConnections answers in our own form.
+    // HttpConnections sends the 503 itself, in our problem format.
     return503OnClosing: false,
     frameworkErrors: answerUnroutable,
     clientErrorHandler: answerUnreadable,
@@ -64,7 +64,7 @@ export function createHttpServer(config: NodeConfig, clock: Clock, tokens: Write
   const answers = placesForLongAnswers(clock);
   boundLongAnswers(instance, answers, clock);
   const routes = new RouteTable(instance);
-  // Cheap and silent refusals first: what is wrong with a request is explained only to callers who may ask.
+  // Cheap, uninformative rejections come first. Only authorised callers learn what is wrong with their request.
   if (rateLimitPerSecond > 0) limitRate(instance, rateLimitPerSecond, clock);
   const ofLab = labOrigins(config);
   if (!corsOrigins.includes('*')) refuseOtherOrigins(instance, [...corsOrigins, ...ofLab]);
@@ -133,7 +133,7 @@ export function configureHttp(
   serveOpenApi(app, routes, config.http);
 }
 
-/** Origins of the pages of the lab's nodes; none while the lab is off. */
+/** Returns the origins of the pages of the lab's nodes, or none if the lab is disabled. */
 function labOrigins({ lab }: NodeConfig): readonly string[] {
   if (!lab.enabled) return [];
   return lab.nodes.flatMap((origin) => {
@@ -146,7 +146,7 @@ function labOrigins({ lab }: NodeConfig): readonly string[] {
   });
 }
 
-/** Lets pages of these origins read answers, and send the headers that writes need. */
+/** Lets pages of these origins read responses and send the headers that writes need. */
 function shareWithOrigins(app: NestFastifyApplication, origins: readonly string[]): void {
   if (origins.length === 0) return;
   app.enableCors({
@@ -164,14 +164,16 @@ function isStorageFault(error: unknown): error is Error {
   return error instanceof Error && 'code' in error && String(error.code).startsWith('SQLITE_');
 }
 
-/** Answers a path that cannot be read. The router refuses it before there is a route, so the filter never sees it. */
+/**
+ * Responds to a malformed path. The router rejects it before matching a route, so the exception filter never sees it.
+ */
 function answerUnroutable(error: FastifyError, request: FastifyRequest, reply: FastifyReply): void {
   const instance = request.url.split('?', 1)[0]!;
   const problem = createProblem({ status: error.statusCode ?? 400, code: 'bad-url', detail: error.message, instance });
   void reply.status(problem.status).type(PROBLEM_MEDIA_TYPE).send(JSON.stringify(problem));
 }
 
-/** Answers bytes that are not HTTP, requests that are too slow, and headers that are too long: there is no request yet. */
+/** Responds to errors that occur before a request exists: malformed HTTP, request timeouts and oversized headers. */
 function answerUnreadable(error: Error & { code?: string }, socket: Socket): void {
   if (error.code === 'ECONNRESET' || !socket.writable) {
     socket.destroy();

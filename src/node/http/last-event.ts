@@ -6,14 +6,14 @@ export const LAST_EVENT_HEADER = 'X-Event-Id';
 
 /** How the OpenAPI document describes the header. */
 export const LAST_EVENT_DOC = {
-  description: 'Id of the newest event of GET /events when the request came: the answer is at least as new.',
+  description: 'Id of the newest event of GET /events when the request arrived. The response is at least that recent.',
   schema: { type: 'string' },
 };
 
 /**
- * Every answer to a read says which event of GET /events came last when its request arrived. A client that listens first
- * and then reads can so drop the events that the answer has in it. A header, because it fits all forms of answers, also
- * raw bytes and lists that are written while they are read.
+ * Adds to each read response the id of the newest event of GET /events at the time the request arrived. A client that
+ * subscribes first and then reads can use the id to skip events that the response already reflects. The id is sent in a
+ * header because that works for every kind of response, including raw bytes and streamed lists.
  */
 export function showLastEvent(instance: FastifyInstance, feed: Pick<EventFeed, 'lastId'>): void {
   instance.addHook('onRequest', (request, reply, done) => {

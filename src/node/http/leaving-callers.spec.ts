@@ -6,13 +6,13 @@ import { startRestApp, type RestApp } from '../../../test/support/rest-app.js';
 import { waitFor } from '../../../test/support/wait.js';
 
 const BLOCKS = 400;
-/** Turns of the event loop without a step, after which there will be none. */
+/** After this many event-loop iterations without a step, the work is considered finished. */
 const QUIET_TURNS = 50;
 const AUTHOR = `SHA256:${'A'.repeat(43)}`;
 
 let rest: RestApp;
 let rpcPort: number;
-/** Blocks that were read. */
+/** Number of blocks read so far. */
 let steps: number;
 
 beforeEach(async () => {
@@ -30,7 +30,7 @@ beforeEach(async () => {
   const read = chain.getBlockBytes.bind(chain);
   vi.spyOn(chain, 'getBlockBytes').mockImplementation((hash) => {
     steps += 1;
-    // As slow as a full block.
+    // Take as long as reading a full block.
     const endMs = performance.now() + 1;
     while (performance.now() < endMs);
     return read(hash);
@@ -39,7 +39,7 @@ beforeEach(async () => {
 
 afterEach(() => rest.close());
 
-/** Resolves with the number of steps once there are no more. */
+/** Resolves with the number of steps once the work has stopped. */
 async function allSteps(): Promise<number> {
   for (let [seen, quiet] = [steps, 0]; quiet < QUIET_TURNS; quiet++) {
     await nextTurn();
@@ -48,7 +48,7 @@ async function allSteps(): Promise<number> {
   return steps;
 }
 
-describe('work for a caller who has left', () => {
+describe('work for a caller that has disconnected', () => {
   const batch = (): string =>
     JSON.stringify(
       Array.from({ length: BLOCKS }, (_, id) => ({
@@ -62,7 +62,7 @@ describe('work for a caller who has left', () => {
     ['a search by author', `/transactions?author=${AUTHOR}`],
     ['a page of the chain', '/chain?limit=1000'],
     ['a batch of JSON-RPC', undefined],
-  ])('ends: %s', async (_, path) => {
+  ])('stops for %s', async (_, path) => {
     const outgoing =
       path === undefined
         ? request({ port: rpcPort, host: '127.0.0.1', method: 'POST', auth: 'alice:secret', agent: false })
@@ -73,14 +73,14 @@ describe('work for a caller who has left', () => {
     expect(await allSteps()).toBeLessThan(BLOCKS);
   });
 
-  it.each([`/transactions?author=${AUTHOR}`, '/chain?limit=1000'])('is not begun for HEAD %s', async (path) => {
+  it.each([`/transactions?author=${AUTHOR}`, '/chain?limit=1000'])('is not started for HEAD %s', async (path) => {
     expect((await rest.fetch(path, { method: 'HEAD' })).status).toBe(200);
     expect(await allSteps()).toBe(0);
   });
 });
 
-describe('a caller who stays', () => {
-  it('has the whole answer, although others have left', async () => {
+describe('a caller that stays connected', () => {
+  it('receives the whole response even if others disconnect', async () => {
     const leaving = Array.from({ length: 40 }, () =>
       request({ port: rest.port, path: '/chain?limit=50', agent: false }),
     );

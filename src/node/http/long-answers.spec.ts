@@ -6,13 +6,13 @@ import { waitFor } from '../../../test/support/wait.js';
 import type { Places } from '../common/client-places.js';
 import { boundLongAnswers, placesForLongAnswers, type LongAnswer } from './long-answers.js';
 
-/** More than systems buffer for a connection. */
+/** Larger than the operating system's buffers for a connection. */
 const UNREAD = Buffer.alloc(16 * 1024 * 1024);
 
 let server: FastifyInstance;
 let clock: VirtualClock;
 let places: Places<LongAnswer>;
-/** Those of the server. */
+/** The server-side sockets. */
 let sockets: Socket[];
 let clients: Socket[];
 
@@ -39,7 +39,7 @@ afterEach(async () => {
   await server.close();
 });
 
-/** Asks for a long answer from another host, and does not read it. */
+/** Requests a long response from the given local address and does not read it. */
 async function askAndWait(from: string): Promise<Socket> {
   const { port } = server.server.address() as AddressInfo;
   const client = connect({ port, host: '127.0.0.1', localAddress: from }).on('error', () => {});
@@ -49,8 +49,8 @@ async function askAndWait(from: string): Promise<Socket> {
   return client;
 }
 
-describe('long answers', () => {
-  it('are bounded for each client; short ones are not', async () => {
+describe('long responses', () => {
+  it('are limited per client, unlike short responses', async () => {
     for (let n = 0; n < 16; n++) await askAndWait('127.0.0.2');
     const refused = await askAndWait('127.0.0.2');
     const head = String(refused.read());
@@ -60,7 +60,7 @@ describe('long answers', () => {
     expect((await server.inject({ url: '/short', remoteAddress: '127.0.0.2' })).statusCode).toBe(200);
   });
 
-  it('that nobody has read for two seconds give way to new ones', async () => {
+  it('are evicted for new ones after being unread for two seconds', async () => {
     for (let n = 0; n < 16; n++) await askAndWait('127.0.0.2');
     await clock.advance(2_000);
     expect(String((await askAndWait('127.0.0.2')).read(12))).toBe('HTTP/1.1 200');
@@ -68,16 +68,16 @@ describe('long answers', () => {
     await waitFor('the first has ended', () => sockets[0]!.destroyed);
   });
 
-  it('end when their reader takes nothing for 20 seconds', async () => {
+  it('are aborted when the client reads nothing for 20 seconds', async () => {
     await askAndWait('127.0.0.2');
     const [socket] = sockets;
     expect(socket!.timeout).toBe(20_000);
-    // As the system's timer would.
+    // Simulate the socket's timer.
     socket!.emit('timeout');
     expect([socket!.destroyed, places.size, places.evicted]).toEqual([true, 0, 1]);
   });
 
-  it('leave their places with their readers', async () => {
+  it('release their slots when the client disconnects', async () => {
     const client = await askAndWait('127.0.0.2');
     client.destroy();
     await waitFor('it is over', () => places.size === 0);

@@ -8,27 +8,32 @@ import { Places } from '../common/client-places.js';
 import { clientOf } from '../config/client-address.js';
 import { mustGetThrough } from './work-in-hand.js';
 
-/** An answer up to this length is not long: it fits into what systems buffer for a connection, and costs a client a connection. */
+/**
+ * A response up to this size needs no slot. It fits in the operating system's socket buffer, and the client pays for it
+ * with a connection.
+ */
 const SHORT_BYTES = 65_536;
-/** As an answer is given to the socket. */
+/** Size of the chunks in which a response is written to the socket. */
 const CHUNK_BYTES = 65_536;
 /**
- * Each holds a block of up to 1 MiB and some text that waits to be sent, so all of them take less than 128 MiB. More
- * readers at a time would not be served faster: the node makes one chunk after another.
+ * Limits on concurrent long responses. Each retains a block of up to 1 MiB and some unsent text, so together they use
+ * less than 128 MiB. Higher limits would not serve clients faster, because the node generates one chunk at a time.
  */
 const LIMITS = { total: 64, perClient: 16, local: 48, remote: 64 };
-/** A reader that has taken nothing for so long gives way to another one. */
+/** A client that has read nothing for this long may be evicted in favour of another. */
 const GIVES_WAY_MS = 2_000;
-/** A reader that takes nothing for so long is given up: sooner than a connection that costs less (see HttpConnections). */
+/**
+ * A client that reads nothing for this long is disconnected. Cheaper connections get more time (see HttpConnections).
+ */
 const SILENT_MS = 20_000;
 const RETRY_AFTER_SECONDS = 5;
 
 type Chunks = AsyncIterable<Buffer> | Iterable<Buffer>;
 
-/** An answer that is being sent. */
+/** A response that is being sent. */
 export interface LongAnswer {
   readonly socket: Pick<Socket, 'destroy'>;
-  /** Since when it waits for its reader to take what was made; undefined while the node is at work. */
+  /** When the response began waiting for the client to read, or undefined while the node is generating it. */
   waitsSinceMs?: number | undefined;
 }
 
@@ -42,12 +47,12 @@ export function placesForLongAnswers(clock: Clock): Places<LongAnswer> {
 }
 
 /**
- * Sends each answer as fast as its reader takes it. One that is longer than 64 KiB needs one of the `places` (503 without),
- * and loses it with its connection.
+ * Sends each response at the pace at which the client reads it. A response longer than 64 KiB needs one of the `slots`,
+ * and becomes a 503 if none is available. Evicting a response closes its connection.
  */
 export function boundLongAnswers(instance: FastifyInstance, places: Places<LongAnswer>, clock: Clock): void {
   instance.addHook('onSend', (request, reply, payload, done) => {
-    // Most answers. A character takes 3 bytes at most.
+    // Fast path for most responses. A UTF-16 code unit takes at most 3 bytes in UTF-8.
     if (typeof payload === 'string' && payload.length <= SHORT_BYTES / 3) return done(null, payload);
     if (request.method === 'HEAD' || mustGetThrough(request)) return done(null, payload);
     if (payload instanceof Readable) return done(null, Readable.from(sent(payload, reply)));
@@ -57,7 +62,10 @@ export function boundLongAnswers(instance: FastifyInstance, places: Places<LongA
     done(null, Readable.from(sent(inPieces(bytes), reply)));
   });
 
-  /** Holds the beginning back until it is known whether the answer is long: what was sent cannot become a 503 any more. */
+  /**
+   * Buffers the first chunks until it is clear whether the response is long. Once data is sent, the status cannot
+   * change to 503.
+   */
   async function* sent(chunks: Chunks, reply: FastifyReply): AsyncGenerator<Buffer> {
     const answer: LongAnswer = { socket: reply.request.raw.socket };
     const beginning: Buffer[] = [];
@@ -87,13 +95,13 @@ export function boundLongAnswers(instance: FastifyInstance, places: Places<LongA
     if (!places.take(clientOf(request.ip), answer)) {
       // The route has set these headers for its own body. They do not apply to the refusal.
       void reply.removeHeader('Content-Encoding').removeHeader('Cache-Control');
-      const reason = 'this node sends as many long answers as it can';
+      const reason = 'this node is already sending as many long responses as it can';
       throw tryAgainLater(503, 'too-many-long-answers', reason, RETRY_AFTER_SECONDS);
     }
     raw.setTimeout(SILENT_MS, () => {
       if (answer.waitsSinceMs !== undefined) places.end(answer);
     });
-    // From now on it is as fast as its reader.
+    // The client sets the pace from here on, so the request stops counting as work in progress.
     request.endWork?.();
   }
 }
@@ -102,12 +110,12 @@ function* inPieces(bytes: Buffer): Generator<Buffer> {
   for (let start = 0; start < bytes.length; start += CHUNK_BYTES) yield bytes.subarray(start, start + CHUNK_BYTES);
 }
 
-/** Logs answers that had to be broken off because the rest of them could not be made. */
+/** Logs responses that were aborted because generating the rest of the body failed. */
 export function logBrokenAnswers(instance: FastifyInstance, log: LogLimiter): void {
   instance.addHook('onSend', (request, reply, payload, done) => {
     if (!(payload instanceof Readable)) return done(null, payload);
     payload.on('error', (error) => {
-      // Until then it is an ordinary error, which becomes an ordinary answer.
+      // Before the headers are sent, the error becomes an ordinary error response.
       if (!reply.raw.headersSent || request.raw.socket.destroyed) return;
       const route = `${request.method} ${request.routeOptions.url}`;
       log.write(

@@ -17,7 +17,7 @@ async function pending(): Promise<string[]> {
   return entries.map(({ data }) => data);
 }
 
-it('stores each line unchanged as an entry of its own', async () => {
+it('stores each line unchanged as a separate entry', async () => {
   expect((await post('\uFEFF{ "a": 1 }\r\n\nsame\nsame')).status).toBe(202);
   expect(await pending()).toEqual(['{ "a": 1 }', 'same', 'same']);
 });

@@ -39,12 +39,12 @@ function* valuesOf(value: unknown, key: string): Generator {
 }
 
 describe('the OpenAPI document', () => {
-  it('lists exactly the routes there are', () => {
+  it('lists exactly the registered routes', () => {
     expect(
       operations()
         .map(([route]) => route)
         .sort(),
-      // OpenAPI has no parameters with slashes.
+      // OpenAPI cannot describe a path parameter that contains slashes.
     ).toEqual(rest.routes.filter((route) => route !== 'GET /log/tile/*').sort());
     expect(rest.routes).toEqual(
       expect.arrayContaining([
@@ -104,26 +104,26 @@ describe('the OpenAPI document', () => {
     }
   });
 
-  it('describes the token as what it is: any text, not a JWT', () => {
+  it('describes the token as a plain bearer token, not a JWT', () => {
     const { write } = document.components.securitySchemes;
     expect(write).toEqual({ type: 'http', scheme: 'bearer', description: expect.stringContaining('http.write_token') });
   });
 
-  it('asks for no token and names no limit where the node has none', async () => {
+  it('mentions no token or rate limit if the node has neither', async () => {
     const open = await startRestApp({ MINICHAIN_HTTP_RATE_LIMIT_PER_SECOND: '0' });
     const text = JSON.stringify((await open.get('/docs-json')).json);
     await open.close();
     expect(text).not.toMatch(/"security|"401"|"429"/);
   });
 
-  it('names exactly the query parameters that each route knows', () => {
+  it('lists exactly the query parameters that each route accepts', () => {
     for (const [route, { parameters }] of operations()) {
       const named = parameters.filter((parameter) => parameter.in === 'query').map(({ name }) => name);
       expect([route, named]).toEqual([route, rest.operations.get(route)!.queryParameters]);
     }
   });
 
-  it('has what every reference names, and schemas that are JSON Schema', () => {
+  it('defines every referenced schema as valid JSON Schema', () => {
     const references = new Set(valuesOf(document, '$ref'));
     expect(references.size).toBeGreaterThan(10);
     for (const reference of references) {
@@ -138,7 +138,7 @@ describe('the OpenAPI document', () => {
     }
   });
 
-  it('describes what the node really answers', async () => {
+  it('matches the node\'s actual responses', async () => {
     const paths = [
       '/status',
       '/network',
@@ -166,7 +166,7 @@ describe('the OpenAPI document', () => {
 });
 
 describe('/docs', () => {
-  it('is Swagger UI from our own files', async () => {
+  it('serves Swagger UI from the node\'s own files', async () => {
     const page = await rest.get('/docs');
     expect(page.status).toBe(200);
     expect(page.headers.get('content-type')).toMatch(/^text\/html/);

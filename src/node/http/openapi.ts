@@ -10,7 +10,7 @@ import { NDJSON_CONTENT, NDJSON_MEDIA_TYPE } from './ndjson.js';
 import { PROBLEM_MEDIA_TYPE, problemSchema } from './problem.js';
 import type { RouteTable } from './registered-routes.js';
 
-/** Where the build puts it; the same from src/ as from dist/. */
+/** The build's output directory for Swagger UI. The path resolves the same way from src/ and from dist/. */
 const SWAGGER_UI_DIRECTORY = fileURLToPath(new URL('../../../dist/swagger-ui/', import.meta.url));
 
 type JsonSchema = Record<string, unknown>;
@@ -26,7 +26,7 @@ type HttpConfig = NodeConfig['http'];
 const DESCRIPTION = `One node of a minichain network. Errors are problem details (RFC 9457); \`code\` names the rule that was broken.
 A JSON body is accepted whatever its Content-Type, except that POST /blocks reads ${NDJSON_MEDIA_TYPE} as one entry per line.`;
 
-/** Serves the OpenAPI document at /docs-json and Swagger UI, from files of ours, at /docs. */
+/** Serves the OpenAPI document at /docs-json and the bundled Swagger UI at /docs. */
 export function serveOpenApi(app: NestFastifyApplication, routes: RouteTable, http: HttpConfig): void {
   SwaggerModule.setup('docs', app, () => createOpenApi(app, routes, http), {
     raw: ['json'],
@@ -44,10 +44,10 @@ function createOpenApi(app: NestFastifyApplication, routes: RouteTable, http: Ht
     .setDescription(DESCRIPTION)
     .setVersion(VERSION)
     .setLicense('MIT', 'https://opensource.org/license/mit')
-    // From where the document is: a proxy may have the node under a path.
+    // The URL is relative to the document, because a proxy may serve the node under a path prefix.
     .addServer('.');
   if (needsToken(http)) {
-    // By hand: addBearerAuth says that the token is a JWT.
+    // addBearerAuth would declare the token to be a JWT.
     const description = "The node's `http.write_token`, or a token of its `http.write_tokens_file`.";
     builder.addSecurity('write', { type: 'http', scheme: 'bearer', description });
   }
@@ -80,7 +80,7 @@ function createOpenApi(app: NestFastifyApplication, routes: RouteTable, http: Ht
           'Retry-After': 'Seconds to wait.',
         });
       }
-      operation.responses['default'] = problemResponse('A refusal or a failure, with its status');
+      operation.responses['default'] = problemResponse('The request was rejected or failed; see `status` and `code`');
     }
   }
   return document;
@@ -99,8 +99,8 @@ function problemResponse(description: string, headers: Readonly<Record<string, s
 }
 
 /**
- * Converts a zod schema to the JSON Schema of OpenAPI 3.1. Schemas with an id (`.meta({id})`) become components. A schema
- * that transforms its input cannot be converted well, so it brings its own JSON Schema in `.meta({openapi})`.
+ * Converts a zod schema to the JSON Schema of OpenAPI 3.1. Schemas with an id (`.meta({id})`) become components. A
+ * schema that transforms its input does not convert well, so it supplies its own JSON Schema in `.meta({openapi})`.
  */
 export function toOpenApiSchema(
   schema: z.ZodType,
@@ -119,11 +119,11 @@ export function toOpenApiSchema(
         for (const key of Object.keys(jsonSchema)) delete jsonSchema[key];
         Object.assign(jsonSchema, openapi);
       }
-      // zod adds what nobody needs to read: the bounds of every integer, a regular expression for dates.
+      // Remove noise that zod adds: the safe-integer bounds and the regular expression for dates.
       if (jsonSchema.minimum === Number.MIN_SAFE_INTEGER) delete jsonSchema.minimum;
       if (jsonSchema.maximum === Number.MAX_SAFE_INTEGER) delete jsonSchema.maximum;
       if (jsonSchema.format === 'date-time') delete jsonSchema.pattern;
-      // Fields may be added to answers.
+      // Later versions may add fields to responses.
       if (io === 'output' && jsonSchema.additionalProperties === false) delete jsonSchema.additionalProperties;
     },
   });

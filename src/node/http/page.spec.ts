@@ -15,7 +15,7 @@ describe('the page', () => {
   });
   afterAll(() => rest.close());
 
-  it('is served at / to anybody, whatever its parameters, and asked for again each time', async () => {
+  it('is served at / to anyone, with any parameters, and is revalidated on each visit', async () => {
     for (const path of ['/', '/?present']) {
       const { status, headers, text } = await rest.get(path, { 'sec-fetch-site': 'cross-site' });
       expect(status).toBe(200);
@@ -25,7 +25,7 @@ describe('the page', () => {
     }
   });
 
-  it('may run its own scripts only, and ask its own node only', async () => {
+  it('may run only its own scripts and connect only to its own node', async () => {
     const { headers } = await rest.get('/');
     const policy = headers.get('content-security-policy')!;
     expect(policy.split('; ')).toEqual([
@@ -43,14 +43,14 @@ describe('the page', () => {
     expect(headers.get('referrer-policy')).toBe('no-referrer');
   });
 
-  it('may ask the nodes of the lab too', async () => {
+  it('may also connect to the nodes of the lab', async () => {
     const lab = await startRestApp({ MINICHAIN_LAB_ENABLED: 'true', MINICHAIN_LAB_NODES: 'http://127.0.0.1:18999' });
     const policy = (await lab.get('/')).headers.get('content-security-policy');
     await lab.close();
     expect(policy).toContain("; connect-src 'self' http://127.0.0.1:18999 http://localhost:18999;");
   });
 
-  it('has parts whose names change with their content, kept for ever and sent compressed', async () => {
+  it('has content-hashed assets that are cached permanently and sent compressed', async () => {
     const sizes: number[] = [];
     for (const encoding of ['identity', 'gzip', 'br']) {
       const { status, headers } = await rest.get(script, { 'accept-encoding': encoding });
@@ -62,7 +62,7 @@ describe('the page', () => {
     expect(sizes).toEqual(sizes.toSorted((a, b) => b - a));
   });
 
-  it('leads to no other file, and takes no other method', async () => {
+  it('exposes no other files and accepts no other methods', async () => {
     for (const path of ['/assets/none.js', '/assets/..%2f..%2fpackage.json', '/assets/%2e%2e/main.js', '/index.html']) {
       const { status, json } = await rest.get(path);
       expect([path, status, json?.code]).toEqual([path, 404, 'not-found']);

@@ -3,14 +3,14 @@ import fastifyStatic from '@fastify/static';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import { PLAIN_READ } from '../common/operation.js';
 
-/** Where the build puts the page; the same from src/ as from dist/. */
+/** The build's output directory for the page. The path resolves the same way from src/ and from dist/. */
 export const PAGE_DIRECTORY = fileURLToPath(new URL('../../../dist/page/', import.meta.url));
-/** The names of these files change with their content. */
+/** Assets can be cached permanently because their names change with their content. */
 const FOR_EVER = { maxAge: '1y', immutable: true } as const;
 
 /**
- * Serves the page of the node at `/`, and its scripts and styles under `/assets/`.
- * @param connectTo origins of other nodes that the page may ask, besides its own.
+ * Serves the node's page at `/`, and its scripts and styles under `/assets/`.
+ * @param connectTo origins of other nodes to which the page may send requests.
  */
 export function servePage(instance: FastifyInstance, connectTo: readonly string[]): void {
   const policy = contentSecurityPolicy(connectTo);
@@ -23,7 +23,9 @@ export function servePage(instance: FastifyInstance, connectTo: readonly string[
   );
 }
 
-/** Entries come from strangers: should one ever be taken for markup, it can neither run nor send anything anywhere. */
+/**
+ * Entries are untrusted. If one is ever interpreted as markup, this policy stops it from running code or sending data.
+ */
 function contentSecurityPolicy(connectTo: readonly string[]): string {
   // A policy cannot name an IPv6 address; browsers complain about one in the console.
   const others = connectTo.filter((origin) => !origin.includes('['));

@@ -29,13 +29,13 @@ function problemOf(exception: unknown, { method = 'GET', methodsOf = options.met
 }
 
 describe('ProblemFilter', () => {
-  it('leaves other contexts to others', () => {
+  it('rethrows errors from contexts other than HTTP', () => {
     const error = new Error('of a gRPC call');
     const filter = new ProblemFilter(options);
     expect(() => filter.catch(error, { getType: () => 'rpc' } as unknown as ArgumentsHost)).toThrow(error);
   });
 
-  it('gives every rule its code: 400 for what cannot be read, 413 for what is too large, 422 for the rest', () => {
+  it('reports each rule\'s code, with 400 for malformed input, 413 for oversized input and 422 otherwise', () => {
     for (const code of RULE_CODES) {
       const status = /-encoding$|-empty$/.test(code) && code !== 'bad-sig-encoding' ? 400 : 422;
       const expected = /^bad-(blk-count|blk-length|txn-data-length)$/.test(code) ? 413 : status;
@@ -44,7 +44,7 @@ describe('ProblemFilter', () => {
     }
   });
 
-  it('lets facts add to the standard fields, never replace them', () => {
+  it('adds extra data without replacing the standard fields', () => {
     const data = { status: 999, code: 'x', type: 'x', detail: 'x', instance: 'x', title: 'x', extra: 'kept' };
     expect(problemOf(new RuleError('high-hash', 'broken', data))).toEqual({
       type: 'about:blank',
@@ -57,11 +57,11 @@ describe('ProblemFilter', () => {
     });
   });
 
-  it('refuses politely while shutting down', () => {
+  it('responds with 503 while shutting down', () => {
     expect(problemOf(new MinerStoppedError())).toMatchObject({ status: 503, code: 'shutting-down' });
   });
 
-  it('says of a damaged block who can help', () => {
+  it('explains how to recover from a corrupt block', () => {
     const node = { height: 7 } as BlockNode;
     const problem = { status: 503, code: 'block-damaged' };
     expect(problemOf(new BlockDamagedError(node, 'node.db', 'a bit flipped'))).toMatchObject({
@@ -70,19 +70,19 @@ describe('ProblemFilter', () => {
     });
     expect(problemOf(new BlockDamagedError(node, 'node.db', 'its page is gone', { isMendable: false }))).toMatchObject({
       ...problem,
-      detail: expect.stringMatching(/^block 7 is damaged .* cannot be mended .* run `minichain reindex`$/),
+      detail: expect.stringMatching(/^block 7 is damaged .* cannot be repaired .* run `minichain reindex`$/),
     });
     expect(faults).toEqual([]);
   });
 
-  it('tells a full disk from other faults, and reports it as one', () => {
+  it('distinguishes a full disk from other faults, and reports both', () => {
     const full = new Sqlite.SqliteError('database or disk is full', 'SQLITE_FULL');
     expect(problemOf(full)).toMatchObject({ status: 507, code: 'disk-full' });
     expect(problemOf(new Sqlite.SqliteError('disk I/O error', 'SQLITE_IOERR'))).toMatchObject({ status: 500 });
     expect(faults.splice(0)).toHaveLength(2);
   });
 
-  it('gives 404 for an unknown path, and 405 with Allow for a known one', () => {
+  it('responds with 404 for an unknown path, and 405 with Allow for a known one', () => {
     const methodsOf = () => ['GET', 'HEAD', 'POST'];
     const missing = new NotFoundException();
     expect(problemOf(missing)).toMatchObject({ status: 404, code: 'not-found' });
@@ -92,13 +92,13 @@ describe('ProblemFilter', () => {
     expect(wrongMethod.detail).toBe('/path does not support PUT; it supports GET, HEAD, POST');
   });
 
-  it('takes a caller that hangs up for no fault of ours', () => {
+  it('does not treat a disconnected caller as a fault', () => {
     const aborted = Object.assign(new Error('aborted'), { code: 'ECONNRESET', statusCode: 400 });
     expect(problemOf(aborted)).toMatchObject({ status: 400, code: 'broken-off' });
     expect(faults).toEqual([]);
   });
 
-  it('takes whatever is thrown', () => {
+  it('handles thrown values that are not errors', () => {
     for (const thrown of [undefined, null, 'text', 42, {}]) {
       expect(problemOf(thrown)).toMatchObject({ status: 500, code: 'internal-error' });
     }

@@ -13,10 +13,10 @@ import { MinerStoppedError } from '../miner/miner.service.js';
 import { isStorageFull } from '../storage/storage-errors.js';
 import { PROBLEM_MEDIA_TYPE, createProblem, type ProblemFacts } from './problem.js';
 
-/** How long mining takes depends on the difficulty alone, so this is a guess. */
+/** This delay is a guess, because mining time depends entirely on the difficulty. */
 const MINE_RETRY_SECONDS = 5;
 
-/** Of what cannot be read, and of what is too large. All other broken rules are 422. */
+/** HTTP statuses for malformed and oversized input. All other rule violations are 422. */
 const RULE_STATUS: Readonly<Partial<Record<RuleCode, number>>> = {
   'bad-header-encoding': 400,
   'bad-blk-encoding': 400,
@@ -35,15 +35,16 @@ interface Refusal extends Omit<ProblemFacts, 'instance'> {
 export interface ProblemFilterOptions {
   readonly bodyLimitBytes: number;
   readonly log: LogLimiter;
-  /** Methods with which a path can be asked for; none for a path that is not known. */
+  /** Returns the HTTP methods that a path supports, or none if the path is unknown. */
   readonly methodsOf: (path: string) => readonly string[];
-  /** Receives every error that is not the caller's. */
+  /** Receives every error that is not the caller's fault. */
   readonly onFault: (error: unknown) => void;
 }
 
 /**
- * Turns every error into a REST answer, as problem+json. The status is 400, 413 or 422 for a broken rule, its
- * own for a refusal, 507 when the disk is full, 503 for a damaged block or a passing fault (whoever met it has reported it), and 500 for any other fault, which is logged and shows no internals.
+ * Converts every error into a problem+json response. A rule violation is 400, 413 or 422, an HttpProblem keeps its own
+ * status, and a full disk is 507. A corrupt block or a transient fault is 503, and was already reported where it
+ * occurred. Any other fault is logged and becomes a 500 that reveals no internals.
  */
 @Catch()
 export class ProblemFilter implements ExceptionFilter {
@@ -64,7 +65,7 @@ export class ProblemFilter implements ExceptionFilter {
       .status(facts.status)
       .headers({ ...headers })
       .type(PROBLEM_MEDIA_TYPE)
-      // As text: for another media type than JSON, Fastify leaves the encoding to us.
+      // Serialise the body here, because Fastify does so only for application/json.
       .send(JSON.stringify(createProblem({ ...facts, instance })));
   }
 
@@ -107,13 +108,13 @@ export class ProblemFilter implements ExceptionFilter {
     if (isStorageFull(exception)) {
       return { status: 507, code: 'disk-full', detail: 'the disk of this node is full, so nothing was stored' };
     }
-    return { status: 500, code: 'internal-error', detail: 'the node failed to answer; its log says why' };
+    return { status: 500, code: 'internal-error', detail: 'the node could not process the request; see its log for the cause' };
   }
 
   #refusalOfFramework(exception: HttpException, request: FastifyRequest): Refusal {
     const status = exception.getStatus();
     switch (status) {
-      // 403 comes from the files of /docs alone, for a path that leads out of their directory.
+      // A 403 comes only from the static files of /docs, for a path that escapes their directory.
       case 403:
       case 404:
         return this.#refusalOfRoute(request);
@@ -147,14 +148,14 @@ function refusalOfDamage({ node, isMendable }: BlockDamagedError): Refusal {
   const facts = { status: 503, code: 'block-damaged', data: { height: node.height } };
   const what = `block ${node.height} is damaged on this node's disk`;
   if (!isMendable) {
-    const detail = `${what} and cannot be mended while the node runs: ask another node, or stop this one and run \`minichain reindex\``;
+    const detail = `${what} and cannot be repaired while the node runs: use another node, or stop this one and run \`minichain reindex\``;
     return { ...facts, detail };
   }
   const detail = `${what}; it is being fetched from a peer: try again, or ask another node. If no peer has the block, stop the node and restore a backup`;
   return { ...facts, detail, headers: { 'Retry-After': '5' } };
 }
 
-/** The caller closed the connection before its request was complete: nobody reads the answer, and it is no fault of ours. */
+/** Reports whether the caller closed the connection before completing its request. That is not a fault of this node. */
 function isHangUp(exception: unknown): boolean {
   return exception instanceof Error && 'code' in exception && exception.code === 'ECONNRESET';
 }

@@ -3,15 +3,15 @@ import { z } from 'zod';
 
 export const PROBLEM_MEDIA_TYPE = 'application/problem+json';
 
-/** RFC 9457. Facts about the particular problem stand beside these fields. */
+/** RFC 9457 problem details. A problem may have further fields of its own. */
 export const problemSchema = z
   .looseObject({
     type: z.literal('about:blank'),
     title: z.string().meta({ description: 'The phrase of the HTTP status.' }),
     status: z.int().meta({ description: 'The HTTP status.' }),
-    detail: z.string().meta({ description: 'What is wrong here, and what would be right.' }),
-    instance: z.string().meta({ description: 'The path that was asked for.' }),
-    code: z.string().meta({ description: 'A stable word for programs; of a broken rule, its code.' }),
+    detail: z.string().meta({ description: 'What is wrong, and what was expected.' }),
+    instance: z.string().meta({ description: 'The requested path.' }),
+    code: z.string().meta({ description: 'A stable identifier for programs. For a rule violation, this is the code of the rule.' }),
   })
   .meta({ id: 'Problem', description: 'RFC 9457 problem details.' });
 
@@ -25,7 +25,7 @@ export interface ProblemFacts {
   readonly data?: Readonly<Record<string, unknown>>;
 }
 
-/** The JSON body of a problem. Standard fields win over `data`, and stand in front of it. */
+/** Builds the JSON body of a problem. The standard fields come first, and `data` cannot override them. */
 export function createProblem({ status, code, detail, instance, data }: ProblemFacts): Problem {
   const type = 'about:blank' as const;
   const standard = { type, title: STATUS_CODES[status] ?? 'Error', status, detail, instance, code };

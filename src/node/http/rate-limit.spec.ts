@@ -20,7 +20,7 @@ describe('rate limit of a node', () => {
     return seen;
   };
 
-  it('answers a flood with 429 and Retry-After, others as ever, and the flooder again later', async () => {
+  it('responds to a flood with 429 and Retry-After, still serves others, and recovers later', async () => {
     const clock = new VirtualClock();
     rest = await startRestApp({ MINICHAIN_HTTP_RATE_LIMIT_PER_SECOND: '5' }, { clock });
     expect(await statuses(8, '/status', '10.0.0.1')).toEqual({ 200: 5, 429: 3 });
@@ -39,7 +39,7 @@ describe('rate limit of a node', () => {
     expect(await statuses(8, '/status', '10.0.0.1')).toEqual({ 200: 5, 429: 3 });
   });
 
-  it('does not count health, metrics, and this machine itself', async () => {
+  it('exempts health checks, metrics and the local machine', async () => {
     rest = await startRestApp({ MINICHAIN_HTTP_RATE_LIMIT_PER_SECOND: '1' }, { clock: new VirtualClock() });
     expect(await statuses(5, '/health/live', '10.0.0.1')).toEqual({ 200: 5 });
     expect(await statuses(5, '/metrics', '10.0.0.1')).toEqual({ 200: 5 });
@@ -47,7 +47,7 @@ describe('rate limit of a node', () => {
     expect(await statuses(2, '/status', '10.0.0.1')).toEqual({ 200: 1, 429: 1 });
   });
 
-  it('believes no X-Forwarded-For', async () => {
+  it('ignores X-Forwarded-For', async () => {
     rest = await startRestApp({ MINICHAIN_HTTP_RATE_LIMIT_PER_SECOND: '1' }, { clock: new VirtualClock() });
     const from = async (forwarded: string): Promise<number> => {
       const headers = { 'x-forwarded-for': forwarded };

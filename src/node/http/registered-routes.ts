@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import { PLAIN_READ, type Operation } from '../common/operation.js';
 
-/** Routes that libraries register, which cannot declare themselves: preflights of CORS, and the files of Swagger UI. */
+/** Routes that libraries register without declaring an operation: CORS preflights and the files of Swagger UI. */
 const LIBRARY_ROUTES = [/^OPTIONS /, /^(GET|HEAD) \/docs(\/|-|$)/];
 
 interface Route {
@@ -11,11 +11,11 @@ interface Route {
   readonly operation: Operation | undefined;
 }
 
-/** All routes of the server, as they are registered. */
+/** Records the server's routes as they are registered. */
 export class RouteTable {
   readonly #routes: Route[] = [];
 
-  /** Must be made before the first route. */
+  /** The table must be created before the first route is registered. */
   constructor(instance: FastifyInstance) {
     instance.addHook('onRoute', (options) => {
       for (const method of [options.method].flat()) {
@@ -23,18 +23,18 @@ export class RouteTable {
           options.config = { ...options.config, operation: PLAIN_READ };
         }
         const { url, config } = options;
-        // The route that takes the preflights of all paths does not make every path a known one.
+        // Skip the catch-all preflight route, which would make every path look known.
         if (url !== '*') this.#routes.push({ method, url, path: patternOf(url), operation: config?.operation });
       }
     });
   }
 
-  /** @param url as it was registered, with `:name` for a parameter. */
+  /** @param url the registered pattern, with `:name` for a parameter. */
   operation(method: string, url: string): Operation | undefined {
     return this.#routes.find((route) => route.method === method && route.url === url)?.operation;
   }
 
-  /** Methods with which a path can be asked for, sorted; none for a path that is not known. */
+  /** Returns the sorted HTTP methods that a path supports, or none if the path is unknown. */
   methodsOf(path: string): string[] {
     const decoded = decode(path);
     const methods = this.#routes.filter((route) => route.path.test(decoded)).map(({ method }) => method);

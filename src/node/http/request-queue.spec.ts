@@ -3,14 +3,14 @@ import { describe, expect, it } from 'vitest';
 import { startRestApp } from '../../../test/support/rest-app.js';
 import { RequestQueue } from './request-queue.js';
 
-/** Holds the event loop. */
+/** Blocks the event loop. */
 function work(ms: number): void {
   const endMs = performance.now() + ms;
   while (performance.now() < endMs);
 }
 
 describe('RequestQueue', () => {
-  it('begins tasks in order, and leaves the event loop to others once they have taken long enough', async () => {
+  it('starts tasks in order, and yields to the event loop when the time slice is used up', async () => {
     const queue = new RequestQueue();
     const begun: number[] = [];
     for (let n = 0; n < 4; n++) {
@@ -28,7 +28,7 @@ describe('RequestQueue', () => {
     expect(seen).toEqual(expect.arrayContaining([1, 2, 3]));
   });
 
-  it('begins many short tasks in one turn', async () => {
+  it('starts many short tasks in one event-loop iteration', async () => {
     const queue = new RequestQueue();
     const begun: number[] = [];
     for (let n = 0; n < 100; n++) queue.add(() => begun.push(n));
@@ -39,7 +39,7 @@ describe('RequestQueue', () => {
   });
 });
 
-describe('requests that a client sends at once', () => {
+describe('pipelined requests', () => {
   const request = (path: string, last = false): string =>
     `GET ${path} HTTP/1.1\r\nHost: x\r\n${last ? 'Connection: close\r\n' : ''}\r\n`;
 
@@ -50,7 +50,7 @@ describe('requests that a client sends at once', () => {
     await rest.close();
   });
 
-  it('end the connection above 16', async () => {
+  it('close the connection if there are more than 16', async () => {
     const rest = await startRestApp();
     const answer = await rest.raw(request('/chain').repeat(17));
     expect(answer.match(/HTTP\/1/g)?.length ?? 0).toBeLessThan(17);

@@ -6,22 +6,25 @@ import { operationOf } from '../common/operation.js';
 import { Slice } from '../common/turns.js';
 
 /**
- * Begins requests in order, and in each turn of the event loop only as many as fit into one slice. All that arrive at once
- * would otherwise be served before the event loop looks at anything else.
+ * Starts requests in order, and only as many per event-loop iteration as fit in one time slice. Without the queue, all
+ * requests that arrive together would be served before the event loop did anything else.
  */
 export class RequestQueue {
   readonly #waiting: (() => void)[] = [];
-  /** Of this turn of the event loop; undefined before its first request. */
+  /** The time slice of the current event-loop iteration, or undefined before its first request. */
   #slice: Slice | undefined;
 
-  /** Runs `task` as soon as there is time for it. */
+  /** Runs `task` as soon as a time slice has time left. */
   add(task: () => void): void {
     this.#waiting.push(task);
-    // One immediate for each: what a task leaves in the queue of microtasks runs before the next, and so is measured.
+    // Each task gets its own immediate, so its microtasks run before the next task and count against the slice.
     setImmediate(() => this.#next());
   }
 
-  /** As add, for work on this request: if its caller has left by then, `task` gets the reason not to do it. */
+  /**
+   * Like `add`, for work on a request. If the caller has disconnected in the meantime, `task` receives an error and
+   * should skip the work.
+   */
   begin({ raw }: FastifyRequest, task: (left?: HttpProblem) => void): void {
     this.add(() => (raw.socket.destroyed ? task(callerLeft()) : task()));
   }
@@ -36,7 +39,9 @@ export class RequestQueue {
   }
 }
 
-/** Lets all requests but urgent ones wait in `queue`. Must be the first hook: also a refusal costs something. */
+/**
+ * Makes all non-urgent requests wait in `queue`. Must be the first hook, because even rejecting a request takes time.
+ */
 export function queueRequests(instance: FastifyInstance, queue: RequestQueue): void {
   instance.addHook('onRequest', (request, _reply, done) => {
     if (operationOf(request)?.isUrgent === true) done();

@@ -16,13 +16,13 @@ export class ValidationPipe extends StandardSchemaValidationPipe {
   }
 
   /**
-   * Nest removes the keys `__proto__` and `constructor` here, silently. The schemas see them instead, and refuse them as
-   * they refuse every key that they do not know; a schema's output holds known keys only.
+   * Nest would silently remove the keys `__proto__` and `constructor` here. We keep them so that the schemas reject
+   * them like any other unknown key. This is safe because a schema's output contains only known keys.
    */
   protected override stripProtoKeys(): void {}
 }
 
-/** A 400 with all issues: in `detail` for people, as `errors: [{path, message}]` for programs. */
+/** Creates a 400 that lists all issues, as text in `detail` and as `errors: [{path, message}]` for programs. */
 function createInvalidRequest(issues: readonly Issue[]): HttpProblem {
   const errors = issues.map((issue) => ({ path: pathOf(issue), message: issue.message }));
   const detail = errors.map(({ path, message }) => (path === '' ? message : `${path}: ${message}`)).join('; ');
@@ -33,9 +33,12 @@ function pathOf(issue: Issue): string {
   return (issue.path ?? []).map((segment) => String(typeof segment === 'object' ? segment.key : segment)).join('.');
 }
 
-const TWICE = 'is there more than once: give one value';
+const TWICE = 'appears more than once: give one value';
 
-/** Refuses (400) query parameters that the route does not know, so that a misspelt one is not taken for its default, and repeated ones. */
+/**
+ * Rejects (400) repeated and unknown query parameters. A misspelt parameter would otherwise silently get its default
+ * value.
+ */
 export function refuseUnknownParameters(instance: FastifyInstance): void {
   instance.addHook('onRequest', (request, _reply, done) => {
     const known = operationOf(request)?.queryParameters ?? 'any';

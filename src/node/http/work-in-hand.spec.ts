@@ -13,8 +13,8 @@ function rig() {
   return { inHand, begun, add };
 }
 
-describe('WorkInHand', () => {
-  it('begins 6 requests of one client, 24 of this machine and 32 in all; the others wait', () => {
+describe('WorkLimiter', () => {
+  it('runs 6 requests per remote client, 24 local ones and 32 in total, and queues the rest', () => {
     const { inHand, begun, add } = rig();
     add('a', 7);
     expect(begun).toHaveLength(6);
@@ -24,14 +24,14 @@ describe('WorkInHand', () => {
     expect([begun.length, inHand.size]).toEqual([32, 32]);
   });
 
-  it('begins the next when one is over, of the client that has the least in hand', () => {
+  it('gives a freed slot to the client with the fewest running requests', () => {
     const { inHand, begun, add } = rig();
     const [first, second, third] = add(undefined, 30);
     add('a', 8);
     add('b', 4);
     add('c');
     inHand.end(first!);
-    // Ended twice, it makes room once.
+    // Ending the same work twice frees only one slot.
     inHand.end(first!);
     inHand.end(second!);
     inHand.end(third!);
@@ -39,14 +39,14 @@ describe('WorkInHand', () => {
     expect(inHand.size).toBe(32);
   });
 
-  it('gives each client its turn where all places are taken', () => {
+  it('serves every client in rotation when all slots are taken', () => {
     const { inHand, begun, add } = rig();
     for (let n = 0; n < 40; n++) add(`client ${n}`, 3);
     for (let n = 0; n < 40; n++) inHand.end(begun[n]!);
     expect(new Set(begun.map(({ client }) => client)).size).toBe(40);
   });
 
-  it('never begins what is ended while it waits', () => {
+  it('never starts work that was ended while queued', () => {
     const { inHand, begun, add } = rig();
     const [first] = add('a', 6);
     const [left, stays] = add('a', 2);

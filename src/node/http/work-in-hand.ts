@@ -5,25 +5,25 @@ import { clientOf } from '../config/client-address.js';
 import type { RequestQueue } from './request-queue.js';
 
 /**
- * Requests that the node works on at once. One thread works on all of them, so more would not be answered sooner, but each
- * holds a block of up to 1 MiB and what is made of it.
+ * Maximum number of requests that the node works on concurrently. One thread serves them all, so a higher limit would
+ * not be faster. Each request retains a block of up to 1 MiB and the data derived from it.
  */
 const MAX_IN_HAND = 32;
-/** Of one client: as many as a browser opens connections to one host, whatever its tabs ask for. */
+/** Limit per remote client. A browser opens this many connections to one host, however many tabs it has. */
 const MAX_PER_CLIENT = 6;
-/** Of this machine itself: a proxy here stands for many. */
+/** Limit for the local machine, where a proxy may represent many clients. */
 const MAX_LOCAL = 24;
 
 declare module 'fastify' {
   interface FastifyRequest {
-    /** Call it when the node has done its work for the request, although its answer has not left yet. */
+    /** Frees the request's slot early. Call it when the node's work is done but the response has not been sent yet. */
     endWork?: () => void;
   }
 }
 
-/** What a request makes the node do. */
+/** The work for one request. */
 export interface Work {
-  /** As clientOf() gives it. */
+  /** The client as returned by clientOf(). */
   readonly client: string | undefined;
   readonly begin: () => void;
 }
@@ -34,11 +34,11 @@ interface Client {
 }
 
 /**
- * The work that the node has in hand for its callers, bounded in all and for each client. What is above the bounds waits, and
- * costs no more than its connection. The client with the least in hand is next.
+ * Limits concurrent work, in total and per client. Work above the limits is queued and costs only its connection. The
+ * client with the least running work is served next.
  */
 export class WorkInHand {
-  /** Those that have work here. Whose work began last comes last. */
+  /** Clients with queued or running work. The client whose work started most recently is last. */
   readonly #clients = new Map<string | undefined, Client>();
   #size = 0;
 
@@ -46,7 +46,7 @@ export class WorkInHand {
     return this.#size;
   }
 
-  /** Begins the work as soon as there is room. */
+  /** Starts the work as soon as a slot is free. */
   add(work: Work): void {
     const client = this.#clients.get(work.client) ?? { waiting: new Set(), inHand: new Set() };
     this.#clients.set(work.client, client);
@@ -54,7 +54,7 @@ export class WorkInHand {
     this.#beginNext();
   }
 
-  /** The work is done, or nobody wants it any more. A second call does nothing. */
+  /** Removes work that has finished or was cancelled. A second call does nothing. */
   end(work: Work): void {
     const client = this.#clients.get(work.client);
     if (client === undefined) return;
@@ -90,8 +90,8 @@ export class WorkInHand {
 }
 
 /**
- * Bounds the work for requests for which `isBounded` holds. It ends with the answer, with the connection, or with `endWork`.
- * A request whose caller leaves while it waits never begins.
+ * Limits concurrent work for the requests that `isBounded` selects. A request's slot is freed when the response ends,
+ * the connection closes or `endWork` is called. A request never starts if its caller disconnects while it is queued.
  */
 export function boundWork(
   instance: FastifyInstance,
@@ -102,7 +102,7 @@ export function boundWork(
   instance.addHook('preHandler', (request, reply, done) => {
     if (!isBounded(request)) return done();
     if (reply.raw.destroyed) return done(callerLeft());
-    // Many may end at once, and so make room for as many others.
+    // Go through the queue again, because many slots may be freed at the same moment.
     const work: Work = { client: clientOf(request.ip), begin: () => queue.begin(request, done) };
     request.endWork = () => inHand.end(work);
     reply.raw.once('close', request.endWork);
@@ -111,8 +111,8 @@ export function boundWork(
 }
 
 /**
- * Is its work bounded before its answer begins? Writes are bounded where they wait: for the miner, a commit or other nodes.
- * What is urgent, and event streams, take no more than a moment.
+ * Reports whether the request needs a work slot. Writes do not, because they are limited where they wait for the miner,
+ * a commit or other nodes. Urgent requests and event streams do not, because they need very little work.
  */
 export function isBoundedRead(request: FastifyRequest): boolean {
   const operation = operationOf(request);

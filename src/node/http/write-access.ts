@@ -4,7 +4,7 @@ import { operationOf } from '../common/operation.js';
 import type { QuotasService } from '../tokens/quotas.service.js';
 import type { WriteTokens, Writer } from '../tokens/write-tokens.js';
 
-/** What a write other than a post costs its token. Mined blocks and history proofs fill disks too. */
+/** Quota charged for a write that is not a post. Mined blocks and history proofs also use disk space. */
 const OTHER_WRITE_BYTES = 1_000;
 
 declare module 'fastify' {
@@ -14,7 +14,7 @@ declare module 'fastify' {
   }
 }
 
-/** Lets requests that write pass only with `Authorization: Bearer <token>`. */
+/** Rejects (401) writes that lack a valid `Authorization: Bearer <token>` header. */
 export function requireWriteToken(instance: FastifyInstance, tokens: WriteTokens): void {
   instance.addHook('onRequest', (request, _reply, done) => {
     if (operationOf(request)?.effect !== 'write') return done();
@@ -27,14 +27,14 @@ export function requireWriteToken(instance: FastifyInstance, tokens: WriteTokens
     const detail =
       given === undefined
         ? 'this node accepts writes only with its write token: send "Authorization: Bearer <token>"'
-        : 'the write token in the Authorization header is not the one of this node';
+        : 'the write token in the Authorization header is not valid on this node';
     const challenge =
       given === undefined ? 'Bearer realm="minichain"' : 'Bearer realm="minichain", error="invalid_token"';
     done(new HttpProblem(401, 'unauthorized', detail, { 'WWW-Authenticate': challenge }));
   });
 }
 
-/** `POST /blocks` charges the size of its entries itself. */
+/** Charges a flat amount for each write except `POST /blocks`, which charges the size of its entries itself. */
 export function chargeOtherWrites(instance: FastifyInstance, quotas: QuotasService): void {
   instance.addHook('preHandler', ({ writer, routeOptions }, _reply, done) => {
     if (writer !== undefined && routeOptions.url !== '/blocks') quotas.charge(writer, OTHER_WRITE_BYTES);

@@ -14,7 +14,7 @@ let minesAlways: boolean;
 let queries: SafetyQueries;
 
 beforeEach(() => {
-  // One hash in 16 makes a block.
+  // On average, one hash in 16 yields a block.
   clock = new VirtualClock();
   node = openChain({ clock, params: createParams({ network: 'test', difficulty: 1 }) });
   minesAlways = true;
@@ -27,7 +27,7 @@ function mine(parent: BlockNode, entries: readonly Transaction[] = []): Block {
   return mineOn(parent, entries, { params: node.chain.params });
 }
 
-/** Puts an entry into block 1, and so many blocks on top. */
+/** Mines an entry into block 1, then mines `more` blocks on top. */
 function confirm(more: number): string {
   const held = entry('hello');
   accept(node.chain, mine(node.chain.tip, [held]));
@@ -36,7 +36,7 @@ function confirm(more: number): string {
 }
 
 describe('the safety of an entry', () => {
-  it('is the work of its own block and all later ones, and the exact chances', () => {
+  it('reports the work of its block and all later blocks, and the exact chances of an attack', () => {
     const id = confirm(5);
     expect(queries.safety(id)).toMatchObject({
       status: 'confirmed',
@@ -46,48 +46,48 @@ describe('the safety of an entry', () => {
       secondsToRedo: 3,
       minesAlways: true,
       sentence:
-        '6 blocks protect this entry. To undo it, somebody has to overtake all others in secret while they go on mining. With 10 % of the computing power that takes luck: it works once in 1,700 attempts, with 30 % 16 times in 100. With half or more it always works in the end.',
+        '6 blocks protect this entry. To undo it, an attacker has to secretly overtake all other miners while they keep mining. With 10 % of the computing power that takes luck: it works once in 1,700 attempts, with 30 % 16 times in 100. With half or more it always works in the end.',
     });
     expect(queries.safety(id)!.chances.map(({ chance }) => chance.toFixed(4))).toEqual(['0.0006', '0.1564', '1.0000']);
   });
 
-  it('is only the time to redo the work while the network rests', () => {
+  it('reports only the time to redo the work while the network is idle', () => {
     minesAlways = false;
     expect(queries.safety(confirm(0))!.sentence).toBe(
-      '1 block protects this entry, with the work of about 16 tries. While the network rests, nobody adds more: whoever does this work again can undo the entry. A computer like this one needs less than a second for it.',
+      '1 block protects this entry, with the work of about 16 tries. While the network is idle, no more work is added, so anyone who repeats this work can undo the entry. A computer like this one needs less than a second to do that.',
     );
   });
 
-  it('is none while an entry waits, also after its block was undone', async () => {
+  it('is zero for a pending entry, including one whose block was undone', async () => {
     const posted = node.mempool.submit('waits');
     await clock.advance(0);
     const { id } = await posted;
     expect(queries.safety(id)).toMatchObject({ status: 'pending', block: null, confirmations: 0, hashes: 0 });
-    expect(queries.safety(id)!.sentence).toMatch(/^No block holds this entry yet, so no work protects it\./);
+    expect(queries.safety(id)!.sentence).toMatch(/^No block contains this entry yet, so no work protects it\./);
     const { genesis } = node.chain;
     const undone = confirm(0);
     const rival = mine(genesis);
     accept(node.chain, rival);
     accept(node.chain, mine(nodeOf(rival, genesis)));
     expect(queries.safety(undone)).toMatchObject({ status: 'pending', block: null, confirmations: 0 });
-    expect(queries.safety(undone)!.sentence).toMatch(/^Block 1 held this entry, but the chain went on without that/);
+    expect(queries.safety(undone)!.sentence).toMatch(/^Block 1 contained this entry, but that block is no longer on/);
   });
 
-  it('is none for an entry that only a side block holds', () => {
+  it('is zero for an entry that is only in a side block', () => {
     const { genesis } = node.chain;
     confirm(0);
     const unseen = entry('never on the chain');
     accept(node.chain, mine(genesis, [unseen]));
     expect(queries.safety(unseen.id)).toMatchObject({ status: 'undone', block: null, confirmations: 0 });
-    expect(queries.safety(unseen.id)!.sentence).toMatch(/^Only a block 1 that is not on the chain holds this entry\./);
+    expect(queries.safety(unseen.id)!.sentence).toMatch(/^This entry is only in a side block at height 1, so it does not count/);
   });
 
-  it('is not known of an unknown entry', () => {
+  it('is undefined for an unknown entry', () => {
     expect(queries.safety('ab'.repeat(32))).toBeUndefined();
   });
 });
 
-it('the speed of this machine is that of real hashing', () => {
+it('machineSpeed returns a plausible hash rate and caches it', () => {
   expect(machineSpeed()).toBeGreaterThan(10_000);
   expect(machineSpeed()).toBe(machineSpeed());
 });

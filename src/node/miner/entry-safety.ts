@@ -6,11 +6,11 @@ import type { Hash } from '../../consensus/codec.js';
 import type { MempoolService } from '../mempool/mempool.service.js';
 import type { EntrySafety } from './miner-schemas.js';
 
-/** Shares of all hashing, in percent, that somebody who wants to undo an entry may have. */
+/** The attacker's shares of the total hash rate, in percent, for which chances are reported. */
 const POWERS = [10, 30, 50] as const;
 
 const FINAL =
-  "This entry is final: enough members of the network have voted for its block, and no node that knows them undoes it, whatever work somebody does. Keep its .tlog-proof, which has the members' signatures.";
+  'This entry is final: enough members of the network have voted for its block. No node that knows the members will undo it, however much work an attacker does. Keep its .tlog-proof, which has the members\' signatures.';
 const NOT_FINAL = ' It is not final yet: it becomes final when enough members have voted for its block.';
 
 interface SafetySources {
@@ -19,13 +19,13 @@ interface SafetySources {
     'tip' | 'isActive' | 'finalBlock' | 'isFinal' | 'findTransaction' | 'findStoredTransaction'
   >;
   readonly mempool: Pick<MempoolService, 'find'>;
-  /** Whether this node mines without a pause. */
+  /** Reports whether this node mines continuously. */
   readonly minesAlways: () => boolean;
-  /** How fast this machine is, if all of it hashes. */
+  /** Returns the hash rate of this machine with all cores in use. */
   readonly hashesPerSecond: () => number;
 }
 
-/** What an entry is worth: the work on it, and what it would take to undo it. */
+/** Reports how safe an entry is: the work that protects it, and what it would take to undo it. */
 export class SafetyQueries {
   readonly #sources: SafetySources;
 
@@ -33,7 +33,7 @@ export class SafetyQueries {
     this.#sources = sources;
   }
 
-  /** Undefined if no stored block and not the mempool has the entry. */
+  /** Returns undefined if the entry is neither in a stored block nor in the mempool. */
   safety(id: Hash): EntrySafety | undefined {
     const { chain, mempool } = this.#sources;
     const node = chain.findTransaction(id)?.node;
@@ -77,29 +77,29 @@ export class SafetyQueries {
 
 function sayPending(side: BlockNode | undefined): string {
   if (side === undefined) {
-    return 'No block holds this entry yet, so no work protects it. It waits in the mempool for the next block.';
+    return 'No block contains this entry yet, so no work protects it. It is waiting in the mempool for the next block.';
   }
-  return `Block ${count(side.height)} held this entry, but the chain went on without that block. The entry waits in the mempool for the next one; until then no work protects it.`;
+  return `Block ${count(side.height)} contained this entry, but that block is no longer on the chain. The entry is waiting in the mempool for the next block. Until then, no work protects it.`;
 }
 
 function sayUndone({ height }: BlockNode): string {
-  return `Only a block ${count(height)} that is not on the chain holds this entry. So it does not count, and it does not wait in the mempool either: post it again if you need it.`;
+  return `This entry is only in a side block at height ${count(height)}, so it does not count. It is not in the mempool either: post it again if you need it.`;
 }
 
 function sayChances(chances: EntrySafety['chances']): string {
   const [few, some] = chances.map(({ chance }) => howOften(chance));
   return (
-    '. To undo it, somebody has to overtake all others in secret while they go on mining. ' +
+    '. To undo it, an attacker has to secretly overtake all other miners while they keep mining. ' +
     `With ${POWERS[0]} % of the computing power that takes luck: it works ${few}, with ${POWERS[1]} % ${some}. ` +
     'With half or more it always works in the end.'
   );
 }
 
-/** These chances mean nothing where nobody mines against the attacker. */
+/** Describes the work instead of the chances, which are meaningless if no one mines against the attacker. */
 function sayWork(hashes: number, seconds: number): string {
   return (
-    `, with the work of about ${inMillions(hashes)} tries. While the network rests, nobody adds more: whoever does ` +
-    `this work again can undo the entry. A computer like this one needs ${aboutSo(seconds)} for it.`
+    `, with the work of about ${inMillions(hashes)} tries. While the network is idle, no more work is added, so anyone who repeats ` +
+    `this work can undo the entry. A computer like this one needs ${aboutSo(seconds)} to do that.`
   );
 }
 
@@ -109,7 +109,7 @@ const LARGE = [
   [1e6, 'million'],
 ] as const;
 
-/** "393,216", "17 million" */
+/** Formats a count such as "393,216" or "17 million". */
 function inMillions(value: number): string {
   const [size, name] = LARGE.find(([least]) => value >= least) ?? [1, ''];
   return `${count(Math.round(value / size))} ${name}`.trimEnd();
@@ -122,7 +122,7 @@ const SPANS = [
   [60, 'minute'],
 ] as const;
 
-/** "less than a second", "about 3 minutes" */
+/** Formats a duration such as "less than a second" or "about 3 minutes". */
 function aboutSo(seconds: number): string {
   if (seconds < 1) return 'less than a second';
   const [size, name] = SPANS.find(([span]) => seconds >= 1.5 * span) ?? [1, 'second'];

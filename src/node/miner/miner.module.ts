@@ -18,7 +18,7 @@ import { MinerMetrics } from './miner.metrics.js';
 import { MinerService } from './miner.service.js';
 import { SafetyController } from './safety.controller.js';
 
-/** Without threads of its own (`threads = 0`) a node mines in its main thread: for simulations of many nodes. */
+/** With `threads = 0` the node mines on its main thread, which suits simulations of many nodes. */
 function createHasher({ blockchain: { threads, maxHashRate } }: NodeConfig, log: Logger, clock: Clock): Hasher {
   return threads === 0
     ? new InlineHasher({ clock, maxHashRate })

@@ -14,9 +14,9 @@ export class SafetyController {
   @Get('transactions/:id/safety')
   @Reads()
   @ApiOperation({
-    summary: 'What an entry is worth: the work on it, and what it would take to undo it',
+    summary: 'How safe an entry is: the work that protects it, and what it would take to undo it',
     description:
-      'The chances are exact (Grunspan and Perez-Marco, 2017); the estimate in the white paper of Bitcoin is lower. They hold only while all nodes mine without a pause; while the network rests, `secondsToRedo` is all that protects the entry. No work can undo an entry that is `final`. `sentence` says what fits this node now.',
+      'The chances are exact (Grunspan and Perez-Marco, 2017); the estimate in the Bitcoin white paper is lower. They apply only while all nodes mine continuously. While the network is idle, only `secondsToRedo` protects the entry. No work can undo an entry that is `final`. `sentence` summarises the case that currently applies on this node.',
   })
   @ApiOkResponse({ description: 'The safety of the entry', standardSchema: entrySafetySchema })
   getSafety(@Param('id', { schema: hashText('a transaction id') }) id: string): EntrySafety {

@@ -47,27 +47,27 @@ beforeEach(() => {
 
 afterEach(() => database.close());
 
-/** Stands for any block that was stored. */
+/** Simulates that a block was stored. */
 function storeBlock(): void {
   chainEvents.emit('block', {} as never);
 }
 
 describe('HealthService', () => {
   it('is unready until the servers listen, and when they stop', () => {
-    expect(health.reasons()).toEqual(['listening: the servers do not listen yet']);
+    expect(health.reasons()).toEqual(['listening: the servers are not listening yet']);
     health.setReady('listening', true);
     expect(health.reasons()).toEqual([]);
     health.beforeApplicationShutdown();
     expect(health.reasons()).toEqual(['shutdown: the node is shutting down']);
   });
 
-  it('names every reason', () => {
+  it('lists every reason', () => {
     health.setReady('disk', false, 'slow');
     health.setReady('disk', false, 'slower');
-    expect(health.reasons()).toEqual(['listening: the servers do not listen yet', 'disk: slower']);
+    expect(health.reasons()).toEqual(['listening: the servers are not listening yet', 'disk: slower']);
   });
 
-  it('is unready while it catches up from far behind, not for a few blocks, and not for blocks that never come', () => {
+  it('is unready only while it is actively catching up from far behind', () => {
     health.setReady('listening', true);
     sync = { height: 10, targetHeight: 34, isCatchingUp: true };
     expect(health.reasons()).toEqual([]);
@@ -85,7 +85,7 @@ describe('HealthService', () => {
     expect(health.reasons()).toEqual([]);
   });
 
-  it('is ready again without traffic, half a minute after the last fault', async () => {
+  it('becomes ready again half a minute after the last fault, even without traffic', async () => {
     health.setReady('listening', true);
     faults.report(new Error('full'));
     await clock.advance(20_000);
@@ -97,12 +97,12 @@ describe('HealthService', () => {
     expect(health.reasons()).toEqual([]);
   });
 
-  it('is unready while a stored block is damaged', () => {
+  it('is unready while a stored block is corrupt', () => {
     health.setReady('listening', true);
     const node = { height: 7 } as BlockNode;
     for (const [isMendable, reason] of [
-      [true, 'no peer has sent them again yet'],
-      [false, 'not all can be mended while the node runs: stop it and run `minichain reindex`'],
+      [true, 'no peer has sent a replacement yet'],
+      [false, 'not all can be repaired while the node runs: stop it and run `minichain reindex`'],
     ] as const) {
       const fault = new BlockDamagedError(node, 'node.db', 'a bit flipped', { isMendable });
       damagedBlocks.set(node, fault);
@@ -115,7 +115,7 @@ describe('HealthService', () => {
     expect(health.reasons()).toEqual([]);
   });
 
-  it('finds out by itself that the database takes no writes', async () => {
+  it('detects by itself that the database rejects writes', async () => {
     health.setReady('listening', true);
     expect(health.reasons()).toEqual([]);
     database.pragma('query_only = ON');
@@ -126,7 +126,7 @@ describe('HealthService', () => {
     expect(health.reasons()).toEqual([]);
   });
 
-  it('probes the database at most every 5 s, however often it is asked', async () => {
+  it('probes the database at most every 5 s, however often it is queried', async () => {
     health.reasons();
     const probes = () => database.prepare(`SELECT value FROM meta WHERE key = 'health_probe_ms'`).pluck().get();
     const first = probes();
@@ -138,7 +138,7 @@ describe('HealthService', () => {
     expect(probes()).toBe(clock.nowMs());
   });
 
-  it('tells listeners of every change, and of nothing else', () => {
+  it('notifies listeners only when readiness changes', () => {
     const told: boolean[] = [];
     health.onChange((ready) => told.push(ready));
     health.setReady('a', false);

@@ -11,20 +11,23 @@ import { HealthStore } from './health.store.js';
 
 const PROBE_PERIOD_MS = 5_000;
 /**
- * How long a fault lasts at least, when no later write of a block shows that it is over: a probe's few bytes may still
- * fit where a block's do not.
+ * Minimum time that a storage fault lasts, unless a block is stored successfully. A successful probe is not enough,
+ * because its few bytes may fit on a disk that has no space for a block.
  */
 const FAULT_HOLD_MS = 30_000;
-/** A few blocks behind is how gossip is; more is a sync, whose answers would mislead. */
+/**
+ * Being a few blocks behind is normal during gossip. A node that is further behind is syncing, and its responses would
+ * mislead.
+ */
 const MAX_BLOCKS_BEHIND = 24;
 
 /**
- * Is this node ready to serve requests? It is, as long as no reason speaks against it: `listening`, `storage`, `locked`,
- * `data_dir`, `blocks`, `sync`, `shutdown`, or what another module names.
+ * Tracks whether the node is ready to serve requests. The node is ready unless one of these reasons is set:
+ * `listening`, `storage`, `locked`, `data_dir`, `blocks`, `sync`, `shutdown`, or a reason set by another module.
  */
 @Injectable()
 export class HealthService implements OnApplicationBootstrap, BeforeApplicationShutdown {
-  readonly #objections = new Map<string, string>([['listening', 'the servers do not listen yet']]);
+  readonly #objections = new Map<string, string>([['listening', 'the servers are not listening yet']]);
   readonly #listeners = new Set<(ready: boolean) => void>();
   readonly #warnings: (() => string | readonly string[] | undefined)[] = [
     () => this.peers.clockProblem,
@@ -59,7 +62,7 @@ export class HealthService implements OnApplicationBootstrap, BeforeApplicationS
     this.setReady('shutdown', false, 'the node is shutting down');
   }
 
-  /** Withdraws (`ok`) or raises the objection `reason`; `detail` says in words what is wrong. */
+  /** Clears `reason` if `ok` is true, and sets it otherwise. `detail` describes what is wrong. */
   setReady(reason: string, ok: boolean, detail = 'not ready'): void {
     if (ok) this.#objections.delete(reason);
     else this.#objections.set(reason, detail);
@@ -69,15 +72,15 @@ export class HealthService implements OnApplicationBootstrap, BeforeApplicationS
     for (const listener of this.#listeners) listener(ready);
   }
 
-  /** A fault of our own (disk full, broken invariant): unready until a later write works. */
+  /** Marks the node unready after a fault (a full disk, a broken invariant) until a later write succeeds. */
   reportFault(error: Error): void {
-    // They have reasons of their own, and writes may work all the same.
+    // These faults have their own reasons, and do not imply that writes fail.
     if (error instanceof BlockDamagedError || error instanceof PassingFault) return;
     this.#faultMs = this.clock.monotonicMs();
     this.setReady('storage', false, `the last write failed: ${error.message}`);
   }
 
-  /** Why the node is not ready, as "reason: detail"; empty when it is. Probes the database, at most every 5 s. */
+  /** Returns the reasons why the node is not ready, each as "reason: detail". Probes the database at most every 5 s. */
   reasons(): string[] {
     this.watch.look();
     return this.#knownReasons();
@@ -94,17 +97,23 @@ export class HealthService implements OnApplicationBootstrap, BeforeApplicationS
     this.#warnings.push(problem);
   }
 
-  /** What an operator should see to although the node answers rightly; as reasons(). */
+  /**
+   * Returns problems that need an operator's attention although the node still serves correctly, in the format of
+   * reasons().
+   */
   warnings(): string[] {
     return this.#warnings.flatMap((problem) => problem() ?? []);
   }
 
-  /** All that is wrong, except a sync: its progress is told elsewhere. Of the files it tells what the watch saw last. */
+  /**
+   * Returns all reasons and warnings except `sync`, whose progress is reported elsewhere. Reads no files: the state of
+   * the data directory is the one that StorageWatch saw last.
+   */
   problems(): string[] {
     return [...this.#knownReasons().filter((reason) => !reason.startsWith('sync:')), ...this.warnings()];
   }
 
-  /** Calls `listener` with the present state and on every change of it. */
+  /** Calls `listener` with the current readiness and on every change. */
   onChange(listener: (ready: boolean) => void): void {
     this.#listeners.add(listener);
     listener(this.#announced);
@@ -112,7 +121,7 @@ export class HealthService implements OnApplicationBootstrap, BeforeApplicationS
 
   #checkSync(): void {
     const { height, targetHeight } = this.peers.syncStatus();
-    // Headers alone may be of a branch whose blocks never come.
+    // Headers alone do not count, because they may belong to a branch whose blocks never arrive.
     const behind = this.peers.isCatchingUp ? targetHeight - height : 0;
     this.setReady('sync', behind <= MAX_BLOCKS_BEHIND, `${behind} blocks behind`);
   }
@@ -120,8 +129,8 @@ export class HealthService implements OnApplicationBootstrap, BeforeApplicationS
   #checkBlocks(): void {
     const damaged = [...this.chain.damagedBlocks.values()];
     const what = damaged.every(({ isMendable }) => isMendable)
-      ? 'no peer has sent them again yet'
-      : 'not all can be mended while the node runs: stop it and run `minichain reindex`';
+      ? 'no peer has sent a replacement yet'
+      : 'not all can be repaired while the node runs: stop it and run `minichain reindex`';
     const heights = damaged.slice(0, 10).map(({ node }) => node.height);
     this.setReady('blocks', damaged.length === 0, `stored blocks are damaged (${heights.join(', ')}), and ${what}`);
   }

@@ -20,7 +20,10 @@ export class HealthStore {
     `);
   }
 
-  /** Commits a small write, to learn whether the database takes one. `nowMs` is wall time. @throws as Transact. */
+  /**
+   * Commits a small write to check that the database is writable. `nowMs` is wall time. @throws the same errors as
+   * Transact.
+   */
   saveProbe(nowMs: number): void {
     this.#transact(() => this.#probe.run(nowMs));
   }

@@ -17,7 +17,7 @@ export class StatusController {
   @Get()
   @Reads({ isUrgent: true })
   @ApiOperation({ summary: 'The node at a glance' })
-  @ApiOkResponse({ description: 'Its state', standardSchema: statusSchema })
+  @ApiOkResponse({ description: 'The status of the node', standardSchema: statusSchema })
   getStatus(): Status {
     return this.query.status();
   }
@@ -30,8 +30,8 @@ export class HealthController {
 
   @Get('live')
   @Reads({ isRateLimited: false, isUrgent: true })
-  @ApiOperation({ summary: 'Does the node answer at all?' })
-  @ApiOkResponse({ description: 'The node answers', standardSchema: healthSchema })
+  @ApiOperation({ summary: 'Check that the node responds' })
+  @ApiOkResponse({ description: 'The node responds', standardSchema: healthSchema })
   live(): Health {
     return { status: 'live' };
   }
@@ -39,9 +39,9 @@ export class HealthController {
   @Get('ready')
   @Reads({ isRateLimited: false, isUrgent: true })
   @ApiOperation({
-    summary: 'Is the node ready to serve requests?',
+    summary: 'Check that the node is ready to serve requests',
     description:
-      'A node is ready when it listens, its database accepts writes, and it is not catching up. Otherwise the answer is 503, with all `reasons`. `warnings` name what is wrong while the node can still serve requests, such as its clock.',
+      'A node is ready when it is listening, its database accepts writes, and it is not catching up. Otherwise the response is 503, with all `reasons`. `warnings` lists problems that do not prevent the node from serving requests, such as a wrong clock.',
   })
   @ApiOkResponse({ description: 'The node is ready', standardSchema: healthSchema })
   ready(): Health {

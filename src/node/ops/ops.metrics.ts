@@ -6,16 +6,16 @@ import { LOG_OUTPUT, REGISTRY } from '../common/tokens.js';
 import { VERSION } from '../../common/version.js';
 import { registerProcessMetrics } from './process-metrics.js';
 
-/** What the metrics read at each scrape of something with a bounded number of places: connections, or long answers. */
+/** The counters of a slot pool (connections or long responses) that are read at each scrape. */
 export interface PlaceReadings {
   readonly size: number;
-  /** Since the start. */
+  /** Total since start-up. */
   readonly evicted: number;
-  /** Since the start. */
+  /** Total since start-up. */
   readonly refused: number;
 }
 
-/** Metrics of the process, its log, its connections and its REST door. */
+/** Metrics of the process, its log, its connections and its REST server. */
 @Injectable()
 export class OpsMetrics {
   #connections: Readonly<Record<string, PlaceReadings>> = {};
@@ -33,26 +33,26 @@ export class OpsMetrics {
     mirrorCounter(
       registry,
       'minichain_log_lines_dropped_total',
-      'Log lines dropped because standard output did not take them.',
+      'Log lines dropped because standard output did not accept them.',
       () => log.linesDropped,
     );
     this.#registerConnections(registry);
     this.#registerLongAnswers(registry);
     this.#requestSeconds = new Histogram({
       name: 'minichain_http_request_duration_seconds',
-      help: 'Time from the first byte of a REST request to the last of its answer.',
+      help: 'Time from the first byte of a REST request to the last byte of its response.',
       labelNames: ['method', 'route', 'status'],
       buckets: [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10],
       registers: [registry],
     });
   }
 
-  /** Where the readings come from, by server. */
+  /** Sets the sources of the connection metrics, by server name. */
   watchConnections(connections: Readonly<Record<string, PlaceReadings>>): void {
     this.#connections = connections;
   }
 
-  /** Where the readings come from. */
+  /** Sets the source of the metrics of long responses. */
   watchLongAnswers(answers: PlaceReadings): void {
     this.#longAnswers = answers;
   }
@@ -62,19 +62,19 @@ export class OpsMetrics {
     mirrorGauge(
       registry,
       'minichain_long_answers',
-      'REST answers of more than 64 KiB that are being sent.',
+      'REST responses of more than 64 KiB that are being sent.',
       () => read().size,
     );
     mirrorCounter(
       registry,
       'minichain_long_answers_refused_total',
-      'Requests answered 503 because as many long answers as the node allows were being sent.',
+      'Requests rejected with 503 because the limit on concurrent long responses was reached.',
       () => read().refused,
     );
     mirrorCounter(
       registry,
       'minichain_long_answers_ended_total',
-      'Long answers broken off because their readers did not take them.',
+      'Long responses aborted because the client did not read them.',
       () => read().evicted,
     );
   }
@@ -92,7 +92,7 @@ export class OpsMetrics {
     });
     new Counter({
       name: 'minichain_connections_evicted_total',
-      help: 'Connections that waited for their client and were closed to make room for a new one, by server.',
+      help: 'Idle or stalled connections that were closed to admit a new one, by server.',
       labelNames: ['server'],
       registers: [registry],
       collect() {
@@ -102,7 +102,7 @@ export class OpsMetrics {
     });
     new Counter({
       name: 'minichain_connections_refused_total',
-      help: 'New connections for which there was no room, by server.',
+      help: 'New connections refused because of the connection limits, by server.',
       labelNames: ['server'],
       registers: [registry],
       collect() {
@@ -112,7 +112,7 @@ export class OpsMetrics {
     });
   }
 
-  /** `route` is the pattern (/blocks/:id), never the path, which callers choose. */
+  /** `route` must be the pattern (/blocks/:id) and never the actual path, which callers control. */
   observeRequest(method: string, route: string, status: number, seconds: number): void {
     this.#requestSeconds.observe({ method, route, status: String(status) }, seconds);
   }

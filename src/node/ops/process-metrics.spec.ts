@@ -21,18 +21,18 @@ function block(): void {
   while (performance.now() < endMs);
 }
 
-it('the time of long stalls is counted whole, also where short turns outnumber them', async () => {
+it('counts the full duration of long stalls, even if short iterations outnumber them', async () => {
   const before = await stalled();
   for (let stall = 0; stall < 3; stall++) {
-    // Otherwise the next stall begins before anybody could notice the end of this one.
+    // Without the pause, the next stall would begin before the monitor noticed the end of this one.
     await sleep(1).then(block);
   }
-  // Each may count a little too little.
+  // Each stall may be slightly undercounted.
   const least = (3 * (STALL_MS - 100)) / 1000;
   expect((await stalled()) - before).toBeGreaterThanOrEqual(least);
 });
 
-it('a second node of a process has its metrics too, and starts no monitor that would outlive it', async () => {
+it('a second node in the process shares the metrics and starts no monitor that would outlive it', async () => {
   const monitor = vi.spyOn(perfHooks, 'monitorEventLoopDelay');
   onTestFinished(() => monitor.mockRestore());
   const second = await startRestApp({ MINICHAIN_NODE_NODE_ID: 'second' });

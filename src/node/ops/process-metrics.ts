@@ -3,8 +3,8 @@ import { Registry, collectDefaultMetrics } from 'prom-client';
 import { mirrorCounter } from '../common/mirror-metrics.js';
 
 /**
- * Of what prom-client can tell of a process: what a dashboard or an alert looks at. Some are here because it reads others
- * off them at a scrape (the lag's quantiles off the lag, the heap in use off its size).
+ * The subset of prom-client's default metrics that dashboards and alerts use. A few more are needed because collecting
+ * them updates others: the lag updates its quantiles, and the total heap size updates the used size.
  */
 const PROCESS_METRICS = [
   'process_start_time_seconds',
@@ -25,7 +25,7 @@ const PROCESS_METRICS = [
 ];
 
 const LOOK_EVERY_MS = 50;
-/** Shorter delays are ordinary work, and trouble nobody. */
+/** Shorter delays are normal and harmless. */
 const STALL_MS = 100;
 
 let ofProcess: Registry | undefined;
@@ -39,22 +39,22 @@ export function registerProcessMetrics(registry: Registry): void {
     collectDefaultMetrics({ register: ofProcess });
   }
   for (const name of PROCESS_METRICS) {
-    // Not all systems can tell all of it: open files are known on Linux alone.
+    // Some metrics are missing on some systems. For example, open files are reported only on Linux.
     const metric = ofProcess.getSingleMetric(name);
     if (metric !== undefined) registry.registerMetric(metric);
   }
   mirrorCounter(
     registry,
     'minichain_event_loop_stalled_seconds_total',
-    'Time lost in turns of the event loop that took longer than 0.1 s; the node answers nobody meanwhile.',
+    'Time lost in event-loop iterations that took longer than 0.1 s, during which the node cannot respond.',
     stalledSeconds,
   );
 }
 
 /**
- * How long this process could do nothing else because single turns of its event loop took longer than 0.1 s, since the first
- * call. A quantile of turns hides this time: a turn of a second counts as much there as one of the hundred short ones after it.
- * Each stall counts up to 0.05 s too little.
+ * Returns the total time lost in event-loop iterations longer than 0.1 s, since the first call. Quantiles hide this
+ * time, because they give a one-second iteration the same weight as each of the hundred short ones that follow it. Each
+ * stall is undercounted by up to 0.05 s.
  */
 function stalledSeconds(): number {
   if (!hasBegun) watch();

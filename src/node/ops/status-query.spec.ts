@@ -21,7 +21,7 @@ const alone: StatusSources['peers'] = {
   }),
 };
 
-it('puts together what the parts of a node say, and counts its uptime in whole seconds', async () => {
+it('combines the state of the node\'s services, and reports uptime in whole seconds', async () => {
   const clock = new VirtualClock();
   const node = openChain({ clock });
   onTestFinished(() => node.close());

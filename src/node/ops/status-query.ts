@@ -26,7 +26,7 @@ export interface StatusSources {
   readonly peers: Pick<PeersService, 'key' | 'summary' | 'syncStatus'>;
 }
 
-/** The node at a glance. Its uptime counts from when this was made. */
+/** Builds the response of GET /status. Uptime is measured from the construction of this object. */
 export class StatusQuery {
   readonly #sources: StatusSources;
   readonly #startedMs: number;

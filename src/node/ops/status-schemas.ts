@@ -11,33 +11,33 @@ export const statusSchema = z
       .string()
       .meta({ description: "The node's Ed25519 public key, 64 hex digits: its identity for other nodes." }),
     network: z.string(),
-    genesis: hashSchema.meta({ description: 'Names the network: nodes with another genesis are refused.' }),
+    genesis: hashSchema.meta({ description: 'Identifies the network. Nodes with another genesis are refused.' }),
     height: z.int().meta({ description: 'Height of the tip.' }),
     length: z.int().meta({ description: 'Number of blocks on the active chain, genesis included.' }),
     tip: hashSchema,
     final: finalBlockSchema,
     chainWork: z.string().meta({ description: 'Expected number of hashes behind the chain, as 64 hex digits.' }),
-    difficulty: z.number().meta({ description: 'Leading zero hex digits that the tip had to have.' }),
+    difficulty: z.number().meta({ description: 'Number of leading zero hex digits required of the tip.' }),
     peers: z.object({
       connected: z.int(),
       known: z.int(),
       problem: z
         .string()
         .nullable()
-        .meta({ description: 'While the node has no peer: an address that it dialled, and why there is no session.' }),
+        .meta({ description: 'If the node has no peer: an address that it dialled, and why there is no session.' }),
     }),
     mempool: z.object({ transactions: z.int(), bytes: z.int() }),
     mining: z.object({
-      auto: z.boolean().meta({ description: 'Does the node mine entries without being asked?' }),
-      active: z.boolean().meta({ description: 'Is it hashing now?' }),
+      auto: z.boolean().meta({ description: 'Whether the node mines entries automatically.' }),
+      active: z.boolean().meta({ description: 'Whether the node is hashing now.' }),
       hashRate: z.number().meta({ description: 'Hashes per second over the last seconds of mining.' }),
-      maxHashRate: z.number().meta({ description: 'Most hashes per second that it may try; 0 = no limit.' }),
+      maxHashRate: z.number().meta({ description: 'Limit on hashes per second; 0 = no limit.' }),
       emptyBlocks: z
         .enum(['on_tie', 'until_settled', 'never', 'always'])
-        .meta({ description: 'When it mines blocks without entries: `blockchain.mine_empty_blocks`.' }),
+        .meta({ description: 'When the node mines blocks without entries: `blockchain.mine_empty_blocks`.' }),
       settles: z.boolean().meta({
         description:
-          'Does it mine empty blocks until the newest entry has 6 confirmations? With `until_settled` only while it is connected to most of its bootstrap nodes.',
+          'Whether the node mines empty blocks until the newest entry has 6 confirmations. With `until_settled`, it does so only while connected to most of its bootstrap nodes.',
       }),
     }),
     sync: syncSchema,
@@ -49,7 +49,7 @@ export const statusSchema = z
     }),
     voters: z.array(z.string()).optional().meta({ description: 'In a network with members: their names.' }),
     memberList: listSummarySchema.optional().meta({ description: 'Absent in a network without members.' }),
-    class: z.boolean().optional().meta({ description: 'Is there a class, so that GET /class answers?' }),
+    class: z.boolean().optional().meta({ description: 'Whether a class is running, so that GET /class is available.' }),
     version: z.string(),
     uptimeSeconds: z.int(),
   })
@@ -62,7 +62,7 @@ export const healthSchema = z
     warnings: z
       .array(z.string())
       .optional()
-      .meta({ description: 'What is wrong although the node can serve requests, as "reason: detail".' }),
+      .meta({ description: 'Problems that do not prevent the node from serving requests, as "reason: detail".' }),
   })
   .meta({ id: 'Health' });
 

@@ -10,7 +10,7 @@ let rest: RestApp;
 afterEach(() => rest.close());
 
 describe('GET /status', () => {
-  it('shows the node at a glance', async () => {
+  it('returns a summary of the node', async () => {
     rest = await startRestApp({ MINICHAIN_NODE_NODE_ID: 'node-7', MINICHAIN_NETWORK_NAME: 'lab' });
     await rest.post('/mine', { blocks: 2 });
     await rest.post('/blocks', { data: 'waits' });
@@ -53,7 +53,7 @@ describe('GET /status', () => {
     });
   });
 
-  it('reads no files, and names a lost data directory within a second', async () => {
+  it('reads no files, and reports a lost data directory within a second', async () => {
     const clock = new VirtualClock();
     const directory = temporaryDirectory();
     rest = await startRestApp({ MINICHAIN_NODE_DATA_DIR: join(directory, 'data') }, { clock });

@@ -61,7 +61,7 @@ export interface PeersAssemblyInit {
   readonly events: EventHub<PeersEventMap>;
 }
 
-/** The parts that PeersService runs and asks. */
+/** The components that PeersService runs and queries. */
 export interface PeersParts {
   readonly key: NodeKey;
   readonly store: PeerStore;
@@ -81,7 +81,7 @@ export interface PeersParts {
   readonly views: PeerViews;
 }
 
-/** Makes the parts of this module and connects them. Nothing is dialled or announced before they are started. */
+/** Creates and connects the components of the peers module. Nothing is dialled or announced until they are started. */
 export function assemblePeers(given: PeersAssemblyInit): PeersParts {
   const {
     config,

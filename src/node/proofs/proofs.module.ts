@@ -21,7 +21,7 @@ const queries = {
   inject: [ChainService, MempoolService, WitnessQueries, AnchorQueries],
 };
 
-/** Proofs of entries for others to check; the check itself is in consensus/proofs and needs no node. */
+/** Creates proofs of entries for third parties. Verification is in consensus/proofs and needs no node. */
 @Module({
   imports: [ChainModule, LogModule, MembersModule, MempoolModule, WaitingModule, WitnessModule, AnchorsModule],
   providers: [queries],

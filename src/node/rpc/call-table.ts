@@ -1,18 +1,18 @@
 import { RPC_CODES, RpcError } from './rpc-error.js';
 
-/** One value in `params`. Reads it, or throws RpcError -3. */
+/** One parameter of a call. `read` converts the value, and throws RpcError -3 if it has the wrong type. */
 export interface RpcParameter<T> {
   readonly name: string;
   readonly read: (value: unknown) => T;
-  /** Left out or null: this is taken. Without it, the parameter is required. */
+  /** The default for a missing or null value. A parameter without a default is required. */
   readonly fallback?: T;
 }
 
-/** One call: its parameters in order, and what it does. A new call is one more of these in a table. */
+/** One JSON-RPC method: its parameters in order, and its implementation. */
 export interface RpcCall {
   readonly method: string;
   readonly parameters: readonly RpcParameter<unknown>[];
-  /** One sentence. */
+  /** A one-sentence description for the usage text. */
   readonly summary: string;
   /** @throws RpcError */
   run(...values: never[]): unknown;
@@ -33,7 +33,7 @@ export function parameter<T>(name: string, read: RpcParameter<T>['read'], fallba
 }
 
 /**
- * The values of a call's parameters, given by place or by name.
+ * Returns the values of a call's parameters, which may be given by position or by name.
  * @throws RpcError -1 for too few or too many, -3 for a wrong type, -8 for an unknown name.
  */
 export function valuesOf(call: RpcCall, params: readonly unknown[] | Readonly<Record<string, unknown>>): unknown[] {
@@ -49,7 +49,7 @@ export function valuesOf(call: RpcCall, params: readonly unknown[] | Readonly<Re
   });
 }
 
-/** As Bitcoin Core shows it: `getblockheader "blockhash" ( verbose )`. */
+/** Formats the usage text as Bitcoin Core does: `getblockheader "blockhash" ( verbose )`. */
 function usageOf({ method, parameters, summary }: RpcCall): string {
   const shown = parameters.map(({ name, fallback }) => (fallback === undefined ? `"${name}"` : `( ${name} )`));
   return `${[method, ...shown].join(' ')}\n\n${summary}`;

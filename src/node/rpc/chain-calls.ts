@@ -7,7 +7,7 @@ import { formatBits, targetOf } from '../../consensus/target.js';
 import { parameter, rpcCall, type RpcCall } from './call-table.js';
 import { RPC_CODES, RpcError } from './rpc-error.js';
 
-/** Bitcoin's difficulty 1. */
+/** The target that Bitcoin defines as difficulty 1. */
 const DIFFICULTY_1 = 0xffff * 2 ** 208;
 
 export type RpcChain = Pick<
@@ -15,7 +15,7 @@ export type RpcChain = Pick<
   'params' | 'tip' | 'node' | 'nodeAt' | 'isActive' | 'getBlockBytes' | 'getHeadersOf'
 >;
 
-/** Calls about blocks, with names, fields and errors of Bitcoin Core. */
+/** Returns the calls about blocks, which use Bitcoin Core's names, fields and errors. */
 export function chainCalls(chain: RpcChain): RpcCall[] {
   const find = (hash: Hash): BlockNode => {
     const node = chain.node(hash);
@@ -79,14 +79,14 @@ function headerOf(chain: RpcChain, node: BlockNode): Buffer {
   return chain.getHeadersOf([node])[0]!;
 }
 
-/** How many transactions the block has. */
+/** Returns the number of transactions in a block. */
 function countOf(block: Buffer): number {
   const reader = new ByteReader(block, 'bad-blk-encoding');
   reader.bytes(HEADER_BYTES);
   return reader.varint();
 }
 
-/** Bitcoin's: how many times harder than its easiest target. */
+/** Returns the difficulty as Bitcoin defines it: how many times harder the target is than difficulty 1. */
 function difficultyOf(bits: number): number {
   const target = targetOf(bits);
   return target === undefined ? 0 : DIFFICULTY_1 / Number(target);

@@ -6,24 +6,24 @@ import type { NodeConfig } from '../config/node-config.js';
 const COOKIE_USER = '__cookie__';
 const COOKIE_FILE = '.cookie';
 
-/** Who may call: the configured user, or whoever can read the cookie file, which is new at each start. */
+/** The credentials for JSON-RPC: the configured user, or else a cookie file that is regenerated at each start. */
 export class RpcCredentials {
   readonly #digest: Buffer;
   readonly #cookiePath: string | undefined;
 
-  /** Writes the cookie file into the data directory, readable by its owner alone, if no user is configured. */
+  /** If no user is configured, writes the cookie file to the data directory, readable only by its owner. */
   constructor({ rpc, node }: Pick<NodeConfig, 'rpc' | 'node'>) {
     const isConfigured = rpc.user !== undefined && rpc.password !== undefined;
     const pair = isConfigured ? `${rpc.user}:${rpc.password}` : `${COOKIE_USER}:${randomBytes(32).toString('hex')}`;
     this.#digest = digestOf(pair);
     if (isConfigured || node.dataDir === ':memory:') return;
     this.#cookiePath = join(node.dataDir, COOKIE_FILE);
-    // Never half a cookie under its name, whoever reads meanwhile.
+    // Write and rename, so that a concurrent reader never sees a partial cookie.
     writeFileSync(`${this.#cookiePath}.tmp`, pair, { mode: 0o600 });
     renameSync(`${this.#cookiePath}.tmp`, this.#cookiePath);
   }
 
-  /** @param authorization the header of a request. */
+  /** Reports whether a request's Authorization header contains these credentials. */
   areIn(authorization: string | undefined): boolean {
     const [, encoded] = /^Basic +([A-Za-z0-9+/=]+)$/i.exec(authorization ?? '') ?? [];
     if (encoded === undefined) return false;
@@ -36,7 +36,7 @@ export class RpcCredentials {
   }
 }
 
-/** Of equal length, whatever was sent. */
+/** Hashes credentials so that timingSafeEqual always compares values of equal length. */
 function digestOf(pair: string | Buffer): Buffer {
   return createHash('sha256').update(pair).digest();
 }

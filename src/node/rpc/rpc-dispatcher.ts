@@ -2,40 +2,41 @@ import { Slice, type Turns } from '../common/turns.js';
 import { valuesOf, type RpcCall } from './call-table.js';
 import { RPC_CODES, RpcError } from './rpc-error.js';
 
-export const FAULT_MESSAGE = 'The node could not answer; its log says why';
+export const FAULT_MESSAGE = 'The node could not process the call; see its log for the cause';
 
-/** The answer to one HTTP request. `body` is undefined where only notifications came. */
+/** The response to one HTTP request. `body` is undefined if the request contained only notifications. */
 export interface RpcAnswer {
   readonly status: number;
   readonly body: string | undefined;
 }
 
-/** What came of one call, for metrics: a method that is not in the table is `unknown`. */
+/** Records the outcome of a call for the metrics. A method that is not in the table is reported as `unknown`. */
 export type RpcMeter = (method: string, outcome: 'answered' | 'refused' | 'failed') => void;
 
 export interface RpcDispatcherParts {
   readonly calls: readonly RpcCall[];
-  /** In which the calls of a long batch are answered. */
+  /** Lets a long batch yield to the event loop. */
   readonly turns: Turns;
   readonly meter: RpcMeter;
-  /** A call broke for a reason that is this node's own. */
+  /** Receives the error of a call that failed through a fault of this node. */
   readonly onFault: (error: Error, method: string) => void;
 }
 
 type Outcome = { readonly result: unknown } | { readonly error: RpcError };
 
-/** One request as it came, as far as it can be read. */
+/** One request, as far as it could be parsed, and its outcome. */
 interface RpcRequest {
-  /** The client asked for JSON-RPC 2.0. */
+  /** Whether the client requested JSON-RPC 2.0. */
   readonly isSecond: boolean;
-  /** undefined: none was given. */
+  /** Undefined if the request had no id. */
   readonly id: unknown;
   readonly outcome: Outcome;
 }
 
 /**
- * JSON-RPC as Bitcoin Core speaks it: 1.0 with `error: null` and the HTTP status of the error, or 2.0 where a request asks
- * for it, always with 200; batches of both; parameters by place or by name.
+ * Implements JSON-RPC as Bitcoin Core does. Version 1.0 responses include `error: null` and use an HTTP status that
+ * matches the error. Version 2.0, used on request, always responds with 200. Batches may mix both versions, and
+ * parameters may be positional or named.
  */
 export class RpcDispatcher {
   readonly #calls: ReadonlyMap<string, RpcCall>;
@@ -45,15 +46,15 @@ export class RpcDispatcher {
     this.#calls = new Map(parts.calls.map((call) => [call.method, call]));
   }
 
-  /** From now on each call is refused: the database is about to close. */
+  /** Rejects all further calls, because the database is about to close. */
   stop(): void {
     this.#isStopping = true;
   }
 
   /**
    * @param request the parsed body.
-   * @param caller aborted when the caller has left: the rest of a batch is then not run.
-   * @throws the reason of `caller`.
+   * @param caller aborted when the caller disconnects, which skips the rest of a batch.
+   * @throws the abort reason of `caller`.
    */
   async answer(request: unknown, caller: AbortSignal): Promise<RpcAnswer> {
     if (!Array.isArray(request)) return answerOne(await this.#run(request));
@@ -106,12 +107,15 @@ export class RpcDispatcher {
   }
 }
 
-/** The answer to what is no request yet, such as a body that is not JSON. */
+/** Builds the error response for input that is not a request, such as a body that is not JSON. */
 export function refusal(code: number, message: string): RpcAnswer {
   return answerOne({ isSecond: false, id: null, outcome: refused(code, message) });
 }
 
-/** The HTTP status with which Bitcoin Core answers an error of JSON-RPC 1.0. Minerd asks for ever unless an unknown method is 404. */
+/**
+ * Returns Bitcoin Core's HTTP status for a JSON-RPC 1.0 error. Minerd retries forever unless an unknown method gets
+ * 404.
+ */
 function statusOf(code: number): number {
   if (code === RPC_CODES.methodNotFound) return 404;
   return code === RPC_CODES.invalidRequest ? 400 : 500;

@@ -1,4 +1,4 @@
-/** Error codes of Bitcoin Core's protocol.h that are in use here, and those of JSON-RPC 2.0. */
+/** The error codes in use, from Bitcoin Core's protocol.h and from JSON-RPC 2.0. */
 export const RPC_CODES = {
   misc: -1,
   type: -3,
@@ -11,7 +11,7 @@ export const RPC_CODES = {
   parse: -32_700,
 } as const;
 
-/** A call cannot be answered. `code` is Bitcoin Core's; clients go by it. */
+/** An error response to a call. `code` must match Bitcoin Core's, because clients depend on it. */
 export class RpcError extends Error {
   override readonly name = 'RpcError';
 

@@ -40,9 +40,9 @@ describe('JSON-RPC is off', () => {
   });
 });
 
-describe('the rules of the server', () => {
+describe('the JSON-RPC server', () => {
   it.each(['application/json', 'text/plain', 'application/x-www-form-urlencoded', 'nonsense', undefined])(
-    'take a body of type %s, and answer exactly application/json',
+    'accepts a body of type %s, and responds with exactly application/json',
     async (type) => {
       const rpc = await client();
       const { status, headers, json } = await rpc.post(
@@ -62,13 +62,13 @@ describe('the rules of the server', () => {
     ['null', null],
     ['an empty list', []],
     ['an empty object', {}],
-  ])('take params that are %s', async (_, params) => {
+  ])('accepts params that are %s', async (_, params) => {
     const rpc = await client();
     const { status, json } = await rpc.post({ id: 1, method: 'getblockcount', params });
     expect([status, json]).toEqual([200, { result: 0, error: null, id: 1 }]);
   });
 
-  it('take params by name, and values that are null as left out', async () => {
+  it('accepts named params, and treats null values as omitted', async () => {
     const rpc = await client();
     const { hash } = rpc.node.chain.genesis;
     expect((await rpc.post({ method: 'getblockhash', params: { height: 0 } })).json.result).toBe(hash);
@@ -82,13 +82,13 @@ describe('the rules of the server', () => {
     ]);
   });
 
-  it('answer a request without an id with id null', async () => {
+  it('responds with id null to a request without an id', async () => {
     const rpc = await client();
     expect((await rpc.post({ method: 'getblockcount' })).json).toEqual({ result: 0, error: null, id: null });
     expect((await rpc.post({ method: 'getblockcount', id: { a: [1] } })).json.id).toEqual({ a: [1] });
   });
 
-  it('say "jsonrpc": "2.0" only when asked, and answer its errors with 200 and its notifications with 204', async () => {
+  it('uses JSON-RPC 2.0 only on request, with 200 for its errors and 204 for its notifications', async () => {
     const rpc = await client();
     const ask = (more: object) => rpc.post({ jsonrpc: '2.0', method: 'getblockcount', ...more });
     expect((await ask({ id: 7 })).text).toBe('{"jsonrpc":"2.0","result":0,"id":7}\n');
@@ -102,7 +102,7 @@ describe('the rules of the server', () => {
     expect((await rpc.post({ jsonrpc: '1.1', method: 'getblockcount', id: 7 })).text).not.toContain('jsonrpc');
   });
 
-  it('answer batches in order, of both kinds, with 200 whatever is in them', async () => {
+  it('answers mixed batches in order, with 200 regardless of their contents', async () => {
     const rpc = await client();
     const { hash } = rpc.node.chain.genesis;
     const { status, json } = await rpc.post([
@@ -127,7 +127,7 @@ describe('the rules of the server', () => {
   it.each<[string, number, number, unknown]>([
     ['an unknown method', 404, -32_601, { method: 'getwork' }],
     ['no method', 400, -32_600, { id: 1 }],
-    ['a method that is no string', 400, -32_600, { method: 5 }],
+    ['a method that is not a string', 400, -32_600, { method: 5 }],
     ['params that are a string', 400, -32_600, { method: 'getblockcount', params: 'x' }],
     ['a string', 400, -32_600, '"getblockcount"'],
     ['half a body', 500, -32_700, '{"method":'],
@@ -135,21 +135,21 @@ describe('the rules of the server', () => {
     ['too many params', 500, -1, { method: 'getblockcount', params: [1] }],
     ['too few params', 500, -1, { method: 'getblockhash', params: [] }],
     ['a height that is text', 500, -3, { method: 'getblockhash', params: ['1'] }],
-    ['a height that is no whole number', 500, -3, { method: 'getblockhash', params: [0.5] }],
+    ['a height that is not a whole number', 500, -3, { method: 'getblockhash', params: [0.5] }],
     ['a height above the tip', 500, -8, { method: 'getblockhash', params: [1] }],
     ['a height below 0', 500, -8, { method: 'getblockhash', params: [-1] }],
     ['an unknown block', 500, -5, { method: 'getblockheader', params: ['ab'.repeat(32)] }],
     ['a short hash', 500, -8, { method: 'getblockheader', params: ['ab'] }],
     ['a hash that is not hex', 500, -8, { method: 'getblockheader', params: ['zz'.repeat(32)] }],
     ['verbose that is a number', 500, -3, { method: 'getblockheader', params: ['ab'.repeat(32), 1] }],
-  ])('answer %s with %i and code %i', async (_, status, code, body) => {
+  ])('responds to %s with %i and code %i', async (_, status, code, body) => {
     const rpc = await client();
     const reply = await rpc.post(body);
     expect([reply.status, reply.headers['content-type']]).toEqual([status, 'application/json']);
     expect(reply.json).toMatchObject({ result: null, error: { code, message: expect.stringMatching(/./) } });
   });
 
-  it('refuse a body that is too large or too complex, and go on', async () => {
+  it('rejects a body that is too large or too complex, and keeps serving', async () => {
     const rpc = await client();
     const large = await rpc.send(`{"method":"${'x'.repeat(3_200_000)}"}`).catch((error: Error) => error);
     if (!(large instanceof Error)) expect(large.status).toBe(413);
@@ -160,12 +160,12 @@ describe('the rules of the server', () => {
     const tooDeep = await rpc.send(deep(9_000));
     expect([tooDeep.status, tooDeep.json.error]).toEqual([
       500,
-      { code: -32_700, message: expect.stringContaining('more than 512 lists and objects within each other') },
+      { code: -32_700, message: expect.stringContaining('more than 512 lists and objects nested in each other') },
     ]);
     expect((await rpc.call('getblockcount')).json.result).toBe(0);
   });
 
-  it('answer only POST /', async () => {
+  it('serves only POST /', async () => {
     const rpc = await client();
     const get = await rpc.send('', { method: 'GET' });
     expect([get.status, get.headers['allow']]).toEqual([405, 'POST']);
@@ -174,13 +174,13 @@ describe('the rules of the server', () => {
 });
 
 describe('a fault of the node', () => {
-  it('is reported and answered as such, in a call or outside of one', async () => {
+  it('is logged and returned as an internal error, inside or outside a call', async () => {
     const rpc = await client();
     const { chain } = rpc.node;
     chain.nodeAt = () => {
       throw new Error('the disk is gone');
     };
-    const answer = { code: -32_603, message: 'The node could not answer; its log says why' };
+    const answer = { code: -32_603, message: 'The node could not process the call; see its log for the cause' };
     const inCall = await rpc.call('getblockhash', 0);
     expect([inCall.status, inCall.json.error]).toEqual([500, answer]);
     Object.defineProperty(chain, 'tip', { get: () => ({ height: 1n }) });
@@ -192,7 +192,7 @@ describe('a fault of the node', () => {
 });
 
 describe('credentials', () => {
-  it('are asked for with 401, an empty body and Basic, whatever is sent instead', async () => {
+  it('are requested with 401, an empty body and a Basic challenge if they are missing or wrong', async () => {
     const rpc = await client();
     for (const auth of [null, 'alice:', 'alice:wrong', 'bob:se:cret', ':']) {
       const { status, headers, text } = await rpc.post({ method: 'getblockcount' }, { auth });
@@ -204,7 +204,7 @@ describe('credentials', () => {
     expect(JSON.stringify(rpc.rest.logged)).not.toContain('se:cret');
   });
 
-  it('are in the file .cookie, new at each start and gone at its end, if no user is configured', async () => {
+  it('are in a .cookie file that is created at each start and removed at shutdown, if no user is configured', async () => {
     const directory = temporaryDirectory();
     const { path } = directory;
     closing.push({ close: () => directory.remove() });
@@ -226,7 +226,7 @@ describe('credentials', () => {
 });
 
 describe('getblockheader', () => {
-  it('shows the header as Bitcoin Core does, of active and side blocks', async () => {
+  it('shows the headers of active and side blocks as Bitcoin Core does', async () => {
     const rpc = await client();
     const { chain } = rpc.node;
     const root = { ...genesisNode(chain.params), id: chain.genesis.id };
@@ -261,7 +261,7 @@ describe('getblockheader', () => {
 });
 
 describe('a node with JSON-RPC', () => {
-  it('counts calls by method, unknown ones together, and connections', async () => {
+  it('counts connections, and calls by method with unknown methods grouped together', async () => {
     const rpc = await client();
     await rpc.post([
       { method: 'getblockcount' },
@@ -280,7 +280,7 @@ describe('a node with JSON-RPC', () => {
     expect(text).toMatch(/minichain_open_connections\{server="rpc"/);
   });
 
-  it('ends in time, whatever its clients do', async () => {
+  it('shuts down promptly despite stalled clients', async () => {
     const rest = await startRestApp(USER);
     const basic = Buffer.from('alice:se:cret').toString('base64');
     for (const text of [

@@ -26,18 +26,18 @@ import { RequestQueue, queueRequests } from '../http/request-queue.js';
 import { boundWork } from '../http/work-in-hand.js';
 
 const RPC_CONNECTIONS_PER_ADDRESS = 25;
-/** A block of 1 MiB as hex digits, and what stands around it. */
+/** Large enough for a 1 MiB block in hex plus the surrounding JSON. */
 const BODY_LIMIT_BYTES = 3 * 1024 * 1024;
-/** As Bitcoin Core, so that passwords cannot be tried out quickly. */
+/** The same delay as in Bitcoin Core, to slow down password guessing. */
 const REFUSAL_DELAY_MS = 250;
-/** Exactly so: some clients refuse a charset behind it. */
+/** The type has no charset parameter, because some clients reject one. */
 const JSON_TYPE = 'application/json';
 
 interface RpcServerParts {
   readonly config: NodeConfig;
   readonly dispatcher: RpcDispatcher;
   readonly log: LogLimiter;
-  /** An answer failed for a reason that is this node's own. */
+  /** Receives the error of a response that failed through a fault of this node. */
   readonly onFault: (error: Error) => void;
 }
 
@@ -59,7 +59,7 @@ export class RpcServer {
     const queue = new RequestQueue();
     queueRequests(this.#server, queue);
     this.#server.addHook('onRequest', async (request, reply) => {
-      // Whatever a client says of it, the body is JSON.
+      // Parse the body as JSON regardless of its declared type.
       delete request.raw.headers['content-type'];
       if (this.#credentials?.areIn(request.headers.authorization) === true) return;
       await sleep(REFUSAL_DELAY_MS);
@@ -83,7 +83,7 @@ export class RpcServer {
         .send('JSON-RPC is answered at POST /\n');
     });
     this.#server.setErrorHandler(async (error: Error & { statusCode?: number }, _request, reply) => {
-      // Fastify and this server give their refusals a status; whatever has none is no fault of the caller.
+      // Rejections by Fastify and by this server have a status. An error without one is a fault of this node.
       if (error.statusCode === undefined && !(error instanceof HttpProblem)) {
         parts.onFault(error);
         return send(reply, refusal(RPC_CODES.internal, FAULT_MESSAGE));
@@ -94,7 +94,7 @@ export class RpcServer {
     });
   }
 
-  /** Opens the port, and writes the cookie file if there is one. @returns where it listens, as host:port. */
+  /** Opens the port, and writes the cookie file if one is needed. @returns the listening address as host:port. */
   async listen(): Promise<string> {
     const { host, port = 0 } = this.parts.config.rpc;
     await this.#server.listen({ host, port });
@@ -102,7 +102,7 @@ export class RpcServer {
     return formatAddress({ host, port: (this.#server.server.address() as AddressInfo).port });
   }
 
-  /** Refuses calls from now on, gives those under way a short while, and closes all connections. */
+  /** Rejects new calls, gives calls in progress a short time to finish, and closes all connections. */
   async close(): Promise<void> {
     this.parts.dispatcher.stop();
     this.#credentials?.close();
@@ -127,11 +127,11 @@ export class RpcServer {
 async function send(reply: FastifyReply, { status, body }: RpcAnswer): Promise<void> {
   void reply.status(status);
   if (body === undefined) await reply.send();
-  // As bytes, because Fastify would add a charset to a text.
+  // Send a Buffer, because Fastify would add a charset for a string.
   else await reply.header('Content-Type', JSON_TYPE).send(Buffer.from(body));
 }
 
-/** The JSON-RPC server of a node, with all calls that there are. */
+/** Creates the node's JSON-RPC server with all supported calls. */
 export function createRpc(
   app: NestFastifyApplication,
   config: NodeConfig,
@@ -149,11 +149,11 @@ export function createRpc(
   return new RpcServer({ config, dispatcher, log, onFault });
 }
 
-/** Registers the counter of calls, from 0 on for each method. */
+/** Registers the call counter, with each method's series starting at 0. */
 function countCalls(registry: Registry, methods: readonly string[]): RpcMeter {
   const calls = new Counter({
     name: 'minichain_rpc_calls_total',
-    help: 'Calls of JSON-RPC by method (unknown for those that there are not), and what came of them: answered, refused, failed.',
+    help: 'JSON-RPC calls by method (unknown for unsupported methods) and outcome: answered, refused, failed.',
     labelNames: ['method', 'outcome'],
     registers: [registry],
   });

@@ -7,7 +7,7 @@ import { openDatabase, type Database } from './database.js';
 
 import { StorageWatch } from './storage-watch.js';
 
-/** Opens the database for all modules, and closes it last, when nobody writes any more. */
+/** Opens the database for all modules, and closes it last, after all writers have stopped. */
 @Global()
 @Module({
   providers: [

@@ -13,10 +13,13 @@ import { openTokenUsage, type DailyUsage, type TokenUsageStore } from './token-u
 import { WriteTokens, type Writer } from './write-tokens.js';
 
 const DAY_MS = 86_400_000;
-/** For changes of the token file. Usage is saved at the same interval, so a crash forgets at most this much of it. */
+/**
+ * Poll interval for changes to the token file. Usage is saved at the same interval, so a crash loses at most this much
+ * of it.
+ */
 const POLL_MS = 1_000;
 
-/** Counts what each write token stores on a day, enforces its quota, and reloads the token file. */
+/** Counts the bytes that each write token stores per day, enforces its quota, and reloads the token file. */
 @Injectable()
 export class QuotasService implements OnApplicationBootstrap, BeforeApplicationShutdown {
   readonly #store: TokenUsageStore;
@@ -61,14 +64,15 @@ export class QuotasService implements OnApplicationBootstrap, BeforeApplicationS
       labelNames: ['token'],
       registers: [registry],
       collect() {
-        // A series must exist before the first refusal, or its rate misses that one.
+        // A series must exist before the first refusal, or rate() would miss that refusal.
         for (const { name } of tokens.writers) this.inc({ token: name }, 0);
       },
     });
   }
 
   /**
-   * @returns a function that takes the charge back, for a write that fails.
+   * Charges bytes to a token's daily quota.
+   * @returns a function that refunds the charge if the write fails.
    * @throws HttpProblem 429 `quota-exceeded`
    */
   charge({ name, dailyBytes = Infinity }: Writer, bytes: number): () => void {
@@ -126,7 +130,7 @@ export class QuotasService implements OnApplicationBootstrap, BeforeApplicationS
 
   #save(): void {
     if (this.#isSaved) return;
-    // After a failure the next write tries again, so that a full disk does not log an error every second.
+    // After a failure, retry only on the next write, so that a full disk does not log an error every second.
     this.#isSaved = true;
     try {
       this.#store.save(this.#usage);

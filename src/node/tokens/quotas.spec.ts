@@ -36,7 +36,7 @@ beforeEach(async () => {
 });
 afterEach(() => rest.close());
 
-it('refuses a token above its quota by name, until the next day, and no other token', async () => {
+it('rejects only the token that is above its quota, by name, until the next day', async () => {
   expect(await statusOf(BILLING, 600)).toBe(202);
   const refused = await post(BILLING, { data: ['small', 'x'.repeat(600)] });
   expect(refused).toMatchObject({ status: 429, json: { code: 'quota-exceeded', token: 'billing' } });
@@ -75,7 +75,7 @@ it('counts other writes, and keeps the usage across a restart', async () => {
   expect([(await post(BILLING, {}, '/mine')).status, await statusOf(BILLING)]).toEqual([429, 429]);
 });
 
-it('follows the file without a restart, and keeps the tokens while the file has an error', async () => {
+it('reloads the file without a restart, and keeps the previous tokens while the file has an error', async () => {
   writeFileSync(file(), `billing ${BILLING} 1MB\n`);
   await waitFor('the removed token is refused', async () => (await statusOf(SHOP)) === 401);
   expect(await statusOf(BILLING, 5_000)).toBe(202);

@@ -1,11 +1,11 @@
 import type { Database } from '../storage/database.js';
 import { openStoredText } from '../storage/stored-text.js';
 
-/** What the write tokens have used on one day. */
+/** The usage of the write tokens on one day. */
 export interface DailyUsage {
   /** Days since the epoch, in UTC. */
   readonly day: number;
-  /** By the token's name. */
+  /** Bytes used, by token name. */
   readonly bytes: Map<string, number>;
 }
 

@@ -9,7 +9,7 @@ export type Writer = Omit<NamedToken, 'token'>;
 /** The tokens that permit writes: `http.write_token`, and those of `http.write_tokens_file`. */
 export class WriteTokens {
   readonly #watch: FileWatch | undefined;
-  /** By the token's hash, so that the time of a lookup reveals nothing about a token. */
+  /** Keyed by the token's hash, so that lookup time reveals nothing about a token. */
   #writers = new Map<string, Writer>();
   #problem: string | undefined;
 
@@ -21,12 +21,12 @@ export class WriteTokens {
     if (this.#problem !== undefined) throw new ConfigError([this.#problem]);
   }
 
-  /** One for each name. */
+  /** The writers, with one element per distinct name. */
   get writers(): Writer[] {
     return [...new Map([...this.#writers.values()].map((writer) => [writer.name, writer])).values()];
   }
 
-  /** Why the file is not usable now. The tokens that it last had stay valid. */
+  /** Why the file is currently unusable, if it is. The tokens that were last loaded stay valid. */
   get problem(): string | undefined {
     return this.#problem;
   }
@@ -35,7 +35,7 @@ export class WriteTokens {
     return this.#writers.get(digestOf(token));
   }
 
-  /** @returns whether the file was read again. */
+  /** Reloads the file if it has changed. @returns whether it was reloaded. */
   poll(): boolean {
     if (this.#watch?.hasChanged() !== true) return false;
     this.#load();

@@ -9,7 +9,7 @@ describe('resolveAdvertised', () => {
     [':9091', '2001:db8::5', '[2001:db8::5]:9091'],
     [':9091', '127.0.0.1', '127.0.0.1:9091'],
     ['127.0.0.1:9091', '127.0.0.1', '127.0.0.1:9091'],
-  ])('%s of a peer at %s is %s', (advertised, remoteHost, expected) => {
+  ])('resolves %s from a peer at %s to %s', (advertised, remoteHost, expected) => {
     expect(resolveAdvertised(advertised, remoteHost)).toBe(expected);
   });
 
@@ -27,13 +27,13 @@ describe('resolveAdvertised', () => {
     expect(resolveAdvertised(advertised, '10.0.0.5')).toBeUndefined();
   });
 
-  it('needs a known host for a port alone', () => {
+  it('rejects a bare port if the remote host is unknown', () => {
     expect(resolveAdvertised(':9091', 'unknown:1')).toBeUndefined();
   });
 });
 
 describe('isDialableFrom', () => {
-  it('takes loopback addresses only from this machine', () => {
+  it('accepts loopback addresses only from the local machine', () => {
     expect(isDialableFrom('127.0.0.1:9091', '::1')).toBe(true);
     expect(isDialableFrom('127.0.0.1:9091', '10.0.0.5')).toBe(false);
     expect(isDialableFrom('10.0.0.6:9091', '10.0.0.5')).toBe(true);
@@ -42,7 +42,7 @@ describe('isDialableFrom', () => {
 });
 
 describe('advertise', () => {
-  it('gives the port alone where the node listens on every interface', () => {
+  it('returns only the port if the node listens on every interface', () => {
     expect(advertise('0.0.0.0', 9091)).toBe(':9091');
     expect(advertise('::', 9091)).toBe(':9091');
     expect(advertise('10.0.0.5', 9091)).toBe('10.0.0.5:9091');

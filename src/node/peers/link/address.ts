@@ -1,13 +1,13 @@
 import { formatAddress, isLoopback, isWildcardHost, parseAddress } from '../../config/address.js';
 
-/** The host of "host:port"; a text that is no address is returned as it is. */
+/** Returns the host of "host:port". Text that is not an address is returned unchanged. */
 export function hostOf(address: string): string {
   return parseAddress(address)?.host ?? address;
 }
 
 /**
- * The address under which a peer says that it can be dialled, completed. A node that listens on all interfaces gives
- * only ":port"; the host is then that of its connection. Undefined if nobody can dial it.
+ * Returns the full address that a peer advertises, or undefined if it cannot be dialled. A node that listens on all
+ * interfaces advertises only ":port", and the host is then taken from its connection.
  */
 export function resolveAdvertised(advertised: string, remoteHost: string): string | undefined {
   const portOnly = /^:(\d+)$/.exec(advertised);
@@ -15,13 +15,13 @@ export function resolveAdvertised(advertised: string, remoteHost: string): strin
   return isDialableFrom(whole, remoteHost) ? whole : undefined;
 }
 
-/** Can it be dialled, and does it mean the same here as on the host that sent it? */
+/** Reports whether the address can be dialled and refers to the same machine here as on the sender's host. */
 export function isDialableFrom(address: string, senderHost: string): boolean {
   const parsed = parseAddress(address);
   return parsed !== undefined && (!isLoopback(parsed.host) || isLoopback(senderHost));
 }
 
-/** The address for the Hello of a node that listens on `host`; only the port if it listens on every interface. */
+/** Returns the address to advertise in our Hello. It contains only the port if the node listens on every interface. */
 export function advertise(host: string, port: number): string {
   return isWildcardHost(host) ? `:${port}` : formatAddress({ host, port });
 }

@@ -10,7 +10,7 @@ describe('The allowances of a peer', () => {
     book = new AllowanceBook(clock);
   });
 
-  it('blame once a second who sends more rare messages, and see a flood in as many again as a burst', async () => {
+  it('blame excess rare messages once a second, and report a flood when the excess exceeds a burst', async () => {
     const allowances = book.enter('host:x');
     const send = (times: number): RareDecision[] => Array.from({ length: times }, () => allowances.judgeRare());
     expect(send(RARE_MESSAGES.burst)).not.toContain('blame');
@@ -22,7 +22,7 @@ describe('The allowances of a peer', () => {
     expect(send(1)).toEqual(['pass']);
   });
 
-  it('take 60 addresses a minute after a first lot', async () => {
+  it('accept 60 addresses a minute after the initial burst', async () => {
     const allowances = book.enter('host:x');
     expect(allowances.takeAddresses(ADDRESSES.burst + 100)).toBe(ADDRESSES.burst);
     expect(allowances.takeAddresses(100)).toBe(0);
@@ -30,7 +30,7 @@ describe('The allowances of a peer', () => {
     expect(allowances.takeAddresses(100)).toBe(60);
   });
 
-  it('go on where they were when a peer hangs up and comes again', () => {
+  it('carry over when a peer disconnects and reconnects', () => {
     const first = book.enter('host:x');
     const beside = book.enter('host:x');
     first.takeAddresses(1_000);
@@ -39,7 +39,7 @@ describe('The allowances of a peer', () => {
     expect([book.enter('host:x').takeAddresses(1), beside.takeAddresses(1)]).toEqual([0, 1]);
   });
 
-  it('are remembered for a bounded number of peers that left', () => {
+  it('are remembered for a bounded number of disconnected peers', () => {
     const first = book.enter('host:x');
     first.takeAddresses(1_000);
     book.leave('host:x', first);

@@ -1,20 +1,32 @@
 import type { Clock } from '../../common/clock.js';
 import { TokenBucket, type Rate } from '../../common/token-bucket.js';
 
-/** Messages that honest nodes send seldom (`isRare`). The burst is more than a link delivers at once that was stuck for a minute. */
+/**
+ * Rate limit for messages that honest nodes rarely send (`isRare`). The burst exceeds the backlog of a link that was
+ * stalled for a minute.
+ */
 export const RARE_MESSAGES: Rate = { perSecond: 10, burst: 1_000 };
-/** 60 a minute, as much as a network that grows quickly. More are ignored without blame: there may be many newcomers. */
+/**
+ * 60 addresses a minute is enough for a fast-growing network. The excess is ignored without blame, because many nodes
+ * may really be joining.
+ */
 export const ADDRESSES: Rate = { perSecond: 1, burst: 200 };
 
-/** A peer is blamed for rare messages once in this time, however many it sends. */
+/** A peer is blamed for rare messages at most once per this interval. */
 const BLAME_EVERY_MS = 1_000;
-/** Peers that left and are remembered: more than come back within the time that their allowances take to fill. */
+/**
+ * Number of disconnected peers to remember. This is more than reconnect in the time that their allowances need to
+ * refill.
+ */
 const MAX_LEFT = 1_000;
 
-/** 'drop': ignore the message. 'blame': ignore it, with a small penalty. 'flood': no honest node sends so many. */
+/**
+ * 'drop' ignores the message, and 'blame' also applies a small penalty. 'flood' means that no honest node would send
+ * this many.
+ */
 export type RareDecision = 'pass' | 'drop' | 'blame' | 'flood';
 
-/** What one peer may do seldom, however little it costs. */
+/** Per-peer rate limits for actions that should be rare, however cheap they are. */
 export class Allowances {
   readonly #rare: TokenBucket;
   readonly #addresses: TokenBucket;
@@ -25,7 +37,7 @@ export class Allowances {
     this.#addresses = new TokenBucket(ADDRESSES, clock.monotonicMs());
   }
 
-  /** Counts a rare message. @param weight 1, or more for a big one. */
+  /** Counts a rare message and decides how to treat it. @param weight 1, or more for a large message. */
   judgeRare(weight = 1): RareDecision {
     const nowMs = this.clock.monotonicMs();
     if (this.#rare.takeWhole(weight, nowMs)) return 'pass';
@@ -35,20 +47,20 @@ export class Allowances {
     return 'blame';
   }
 
-  /** Counts addresses of other nodes; returns how many of them may be used. */
+  /** Counts received node addresses and returns how many of them may be used. */
   takeAddresses(count: number): number {
     return this.#addresses.take(count, this.clock.monotonicMs());
   }
 }
 
-/** The allowances of all peers. One that hangs up and dials again from the same place keeps its counts. */
+/** The allowances of all peers. A peer that reconnects as the same subject keeps its counts. */
 export class AllowanceBook {
-  /** The one that left longest ago stands first. */
+  /** Disconnected peers, in the order in which they left. */
   readonly #left: { readonly subject: string; readonly allowances: Allowances }[] = [];
 
   constructor(private readonly clock: Clock) {}
 
-  /** @param subject who pays for what the peer does, as in Scoring. */
+  /** @param subject the identity that is held responsible for the peer's behaviour, as in Scoring. */
   enter(subject: string): Allowances {
     const index = this.#left.findLastIndex((one) => one.subject === subject);
     const [found] = index < 0 ? [] : this.#left.splice(index, 1);

@@ -3,7 +3,7 @@ import { VirtualClock } from '../../../../test/support/virtual-clock.js';
 import { PeerBudgets, costOf } from './budget.js';
 
 const MIB = 1024 * 1024;
-/** What docs/security.md promises: written out, so that a change of the budget is noticed. */
+/** The limits promised in docs/security.md. They are repeated here so that a change to the budgets fails a test. */
 const SESSION = { perSecond: 16 * MIB, burst: 16 * MIB };
 const HOST = { perSecond: 16 * MIB, burst: 32 * MIB };
 const ALL = { perSecond: 24 * MIB, burst: 48 * MIB };
@@ -38,8 +38,8 @@ describe('PeerBudgets', () => {
     return peer;
   };
 
-  describe('for what peers send', () => {
-    it('never stop a peer whose messages are worth it, however many there are', () => {
+  describe('for incoming messages', () => {
+    it('never pause a peer whose messages are useful, however many it sends', () => {
       const { session, budget } = enter('10.0.0.1');
       for (let block = 0; block < 1_000; block++) {
         budget.received(MIB);
@@ -49,7 +49,7 @@ describe('PeerBudgets', () => {
       }
     });
 
-    it('let ten full blocks a second pass that another peer sent first', async () => {
+    it('allow ten full blocks a second that another peer sent first', async () => {
       const { session, budget } = enter('10.0.0.1');
       for (let block = 0; block < 600; block++) {
         budget.received(MIB);
@@ -58,7 +58,7 @@ describe('PeerBudgets', () => {
       }
     });
 
-    it('let 4,000 entries a second pass that are known already', async () => {
+    it('allow 4,000 already known entries a second', async () => {
       const { session, budget } = enter('10.0.0.1');
       for (let batch = 0; batch < 3_000; batch++) {
         budget.received(80 * 200);
@@ -68,7 +68,7 @@ describe('PeerBudgets', () => {
       }
     });
 
-    it('stop reading from a peer that sends more of no use, until it has worked that off', async () => {
+    it('stop reading from a peer that sends too much useless data, until its debt is repaid', async () => {
       const { session, budget } = enter('10.0.0.1');
       budget.received(SESSION.burst + 8 * MIB);
       expect(session.holds).toBe(1);
@@ -81,10 +81,10 @@ describe('PeerBudgets', () => {
     });
 
     it.each([
-      ['of one other machine', () => '10.0.0.1', HOST],
-      ['of this machine', () => '127.0.0.1', ALL],
-      ['of many hosts', (n: number) => `127.0.0.${n + 2}`, ALL],
-    ])('bound what peers %s send in all, and leave an honest one its share', async (_, hostOf, rate) => {
+      ['on one remote machine', () => '10.0.0.1', HOST],
+      ['on the local machine', () => '127.0.0.1', ALL],
+      ['on many hosts', (n: number) => `127.0.0.${n + 2}`, ALL],
+    ])('limit the total that peers %s send, and leave an honest peer its share', async (_, hostOf, rate) => {
       const flooders = Array.from({ length: 20 }, (__, n) => enter(hostOf(n)));
       const honest = enter('10.9.9.9');
       let bytes = 0;
@@ -99,13 +99,13 @@ describe('PeerBudgets', () => {
         if (honest.session.holds > 0) waitedMs += 10;
         await clock.advance(10);
       }
-      // Each flooder may go one message beyond its share before it waits.
+      // Each flooder may exceed its share by one message before it is paused.
       expect(bytes).toBeLessThan(rate.burst + 20 * rate.perSecond + 20 * 2 * MIB);
       expect(bytes).toBeGreaterThan(10 * rate.perSecond);
       expect(waitedMs).toBeLessThan(20_000 * 0.6);
     });
 
-    it('forget peers that left, also while they wait', async () => {
+    it('forget peers that disconnect, even while they are paused', async () => {
       const { session, budget } = enter('10.0.0.1');
       budget.received(100 * MIB);
       session.isClosed = true;
@@ -119,8 +119,8 @@ describe('PeerBudgets', () => {
     });
   });
 
-  describe('for what peers ask for', () => {
-    it('let a request be answered at once where nobody asks for much', async () => {
+  describe('for requests', () => {
+    it('answer a request immediately under light load', async () => {
       const peer = enter('10.0.0.1');
       await peer.ask(2 * MIB);
       expect(peer.served).toBe(1);
@@ -128,7 +128,7 @@ describe('PeerBudgets', () => {
       expect(clock.pendingTimers).toBe(0);
     });
 
-    it('let one answer be made in a turn of the event loop, also where several requests arrive together', async () => {
+    it('generate one response per event-loop iteration, even if several requests arrive together', async () => {
       const made: number[] = [];
       for (const [n, host] of ['10.0.0.1', '10.0.0.2', '10.0.0.1'].entries()) {
         const make = () => ({ answer: made.push(n), bytes: 1 });
@@ -142,8 +142,8 @@ describe('PeerBudgets', () => {
     it.each([
       ['one peer', ['127.0.0.1'], SESSION],
       ['the peers of another machine', ['10.0.0.1', '10.0.0.1', '10.0.0.1'], HOST],
-      ['all together', Array.from({ length: 8 }, (_, n) => `127.0.0.${n + 2}`), ALL],
-    ])('give %s so many bytes a second, evenly, and none in vain', async (_, hosts, rate) => {
+      ['all peers together', Array.from({ length: 8 }, (_, n) => `127.0.0.${n + 2}`), ALL],
+    ])('serve %s evenly at the configured rate, without any request expiring', async (_, hosts, rate) => {
       const peers = hosts.map((host) => enter(host));
       for (const peer of peers) {
         const again = (): Promise<void> => peer.ask(MIB).then(again);
@@ -159,7 +159,7 @@ describe('PeerBudgets', () => {
     });
 
     it.each([0, 1.5 * MIB])(
-      'count the time that an answer of %d bytes takes, or those if they cost more',
+      'charge a response of %d bytes by its time or its size, whichever costs more',
       async (bytes) => {
         const { budget } = enter('10.0.0.1');
         let served = 0;
@@ -176,7 +176,7 @@ describe('PeerBudgets', () => {
       },
     );
 
-    it('let a newcomer with small requests be answered before any other peer gets two answers', async () => {
+    it('answer a new peer\'s small request before any other peer gets two responses', async () => {
       const greedy = Array.from({ length: 8 }, (_, n) => enter(`127.0.0.${n + 2}`));
       for (const peer of greedy) {
         const again = (): Promise<void> => peer.ask(2 * MIB).then(again);
@@ -192,7 +192,7 @@ describe('PeerBudgets', () => {
       }
     });
 
-    it('keep the node from reading while eight requests of a peer wait, and end each wait after four seconds', async () => {
+    it('stop reading from a peer with eight queued requests, and expire each request after four seconds', async () => {
       const stuck = enter('10.0.0.1');
       stuck.session.queuedBytes = 5 * MIB;
       for (let request = 0; request < 7; request++) void stuck.ask(MIB);
@@ -206,7 +206,7 @@ describe('PeerBudgets', () => {
       expect(clock.pendingTimers).toBe(0);
     });
 
-    it('pass a fault on to who asked, and go on', async () => {
+    it('pass an error to the caller and continue', async () => {
       const peer = enter('10.0.0.1');
       const broken = peer.budget.answer(
         () => {
@@ -220,7 +220,7 @@ describe('PeerBudgets', () => {
       expect(peer.served).toBe(1);
     });
 
-    it('end the requests of a peer that left', async () => {
+    it('expire the requests of a peer that disconnected', async () => {
       const peer = enter('10.0.0.1');
       peer.session.queuedBytes = 5 * MIB;
       void peer.ask(MIB);

@@ -5,8 +5,8 @@ import { clientOf } from '../../config/client-address.js';
 const MIB = 1024 * 1024;
 
 /**
- * What peers may cost, in bytes. A node that is posted 4,000 entries a second, and hears of each of them again from a
- * neighbour, stays below that; so do ten full blocks a second that somebody else sent first.
+ * The cost that peers may cause, measured in bytes. A node stays within these budgets when it is posted 4,000 entries a
+ * second and also receives each of them from a peer. So does a node that receives ten duplicate full blocks a second.
  */
 const BUDGETS = {
   session: { perSecond: 16 * MIB, burst: 16 * MIB },
@@ -14,49 +14,58 @@ const BUDGETS = {
   all: { perSecond: 24 * MIB, burst: 48 * MIB },
 } as const satisfies Readonly<Record<string, Rate>>;
 
-/** To handle any message, or to decode and hash an entry, takes as long as to receive or send so many bytes. */
+/**
+ * Byte equivalents of other work: handling any message, decoding and hashing an entry, and one millisecond of
+ * processing.
+ */
 const BYTES_PER_MESSAGE = 4 * 1024;
 const BYTES_PER_ENTRY = 1024;
 const BYTES_PER_MS = 32 * 1024;
-/** Of a budget: answers wait from there on, so that they never keep the node from reading what a peer sends. */
+/**
+ * Responses are delayed once this fraction of a budget is used, so that they never stop the node from reading the
+ * peer's messages.
+ */
 const SHARE_OF_ANSWERS = 1 / 4;
-/** A session that owes no more than this never waits, whatever others do. */
+/** A session whose debt is at most this much never waits, whatever other sessions do. */
 const RESERVED_BYTES = 256 * 1024;
-/** Honest nodes ask for blocks twice at a time, and for headers and entries once each. */
+/**
+ * Queued requests at which the node stops reading from a peer. Honest nodes have at most two open for blocks, one for
+ * headers and one for entries.
+ */
 const MAX_WAITING = 8;
-/** Peers ask somebody else after two seconds; what waits longer than this is of no use to them. */
+/** Requests expire after this long. Peers retry elsewhere after two seconds, so a later response would be useless. */
 const MAX_WAIT_MS = 4_000;
-/** A peer that does not read gets no more before it does. */
+/** A peer with this much unread data gets no further responses until it reads. */
 const MAX_UNSENT_BYTES = 4 * MIB;
-/** How soon to look again where everybody has to wait. */
+/** Poll interval while any peer is waiting. */
 const LOOK_AGAIN_MS = 10;
 
-/** What so many bytes cost, and the entries in them. */
+/** Returns the cost of a message with this many bytes and entries. */
 export function costOf(bytes: number, entries = 0): number {
   return bytes + entries * BYTES_PER_ENTRY;
 }
 
-/** A session as far as it matters here. */
+/** The members of Session that a budget uses. */
 export interface PayingSession {
   readonly isClosed: boolean;
   readonly remoteHost: string;
-  /** Bytes that wait until the peer reads. */
+  /** Bytes queued until the peer reads them. */
   readonly queuedBytes: number;
-  /** Reads nothing more until `release` was called as often: HTTP/2 then stops the sender. */
+  /** Stops reading until each `hold` is matched by a `release`. HTTP/2 flow control then stops the sender. */
   hold(): void;
   release(): void;
 }
 
-/** An answer, and its bytes. */
+/** A response and its size in bytes. */
 export interface Serving<T> {
   readonly answer: T;
   readonly bytes: number;
 }
 
-/** Costs that were not worked off yet. */
+/** Accumulated cost, which is repaid at a fixed rate. */
 class Debt {
   owed = 0;
-  /** Number of sessions that wait. */
+  /** Number of sessions that are waiting for this debt to shrink. */
   waiting = 0;
 
   constructor(readonly rate: Rate) {}
@@ -65,7 +74,7 @@ class Debt {
     return this.owed > this.rate.burst * share;
   }
 
-  /** What one of the waiting sessions may cost. */
+  /** Each waiting session's share of the repayment rate. */
   get perSecondEach(): number {
     return this.rate.perSecond / Math.max(1, this.waiting);
   }
@@ -77,13 +86,14 @@ class Debt {
 
 interface Request {
   readonly sinceMs: number;
-  /** Makes the answer; false: it waited too long. @returns the bytes. */
+  /** Generates the response, or the fallback if `isInTime` is false. @returns the size of the response in bytes. */
   answer(isInTime: boolean): number;
 }
 
 /**
- * The budget of one peer. It pays for what it asks for and for what it sends; what was new and valid is given back. Answers
- * wait until they can be paid. A peer that sends more than it can pay is not read until it has worked that off.
+ * The budget of one peer. The peer is charged for its messages and for our responses, and refunded for data that was
+ * new and valid. Responses wait until the budget covers them. If the peer exceeds its budget, the node stops reading
+ * from it until the debt is repaid.
  */
 export class PeerBudget {
   readonly requests: Request[] = [];
@@ -93,7 +103,10 @@ export class PeerBudget {
   readonly #debts: readonly Debt[];
   #isHeld = false;
 
-  /** @param shared the debts of its host and of all peers. @param changed looks at all budgets. */
+  /**
+   * @param shared the debts of the peer's host and of all peers.
+   * @param changed re-evaluates all budgets.
+   */
   constructor(
     readonly session: PayingSession,
     readonly shared: readonly Debt[],
@@ -103,27 +116,27 @@ export class PeerBudget {
     this.#debts = [this.own, ...shared];
   }
 
-  /** A message of the peer came. */
+  /** Charges the peer for a received message. */
   received(bytes: number): void {
     this.charge(Math.max(bytes, BYTES_PER_MESSAGE));
   }
 
-  /** The peer cost so much, and nobody knows yet what for. */
+  /** Charges the peer before it is known whether the cost was useful. */
   charge(cost: number): void {
     for (const debt of this.#debts) debt.owed += cost;
-    // The sum is right at each look; between them only a peer that may have to wait matters.
+    // Every update recomputes the totals. An extra update is needed only if this peer may now have to wait.
     if (!this.#isHeld && this.mustWait()) this.changed();
   }
 
-  /** So much of that was worth it. */
+  /** Refunds a cost that turned out to be useful. */
   refund(cost: number): void {
     for (const debt of this.#debts) debt.workOff(cost);
   }
 
   /**
-   * Answers a request, at once if nothing is in the way.
-   * @param late the answer to a request that waited too long; undefined = none.
-   * @throws what `make` throws.
+   * Responds to a request as soon as the budget allows, which may be immediately.
+   * @param late returns the response for a request that waited too long, or undefined for no response.
+   * @throws the error of `make`.
    */
   answer<T>(make: () => Serving<T>, late: () => T | undefined): Promise<T | undefined> {
     const { promise, resolve, reject } = Promise.withResolvers<T | undefined>();
@@ -142,7 +155,7 @@ export class PeerBudget {
     return promise;
   }
 
-  /** Does the peer owe too much? @param share of the budget that it may use up. */
+  /** Reports whether the peer's debt is too high. @param share the fraction of the budget that the peer may use. */
   mustWait(share = 1): boolean {
     return this.own.isOver(share) || (this.own.owed > RESERVED_BYTES && this.shared.some((debt) => debt.isOver(share)));
   }
@@ -151,7 +164,7 @@ export class PeerBudget {
     return this.requests.length > 0 && this.session.queuedBytes < MAX_UNSENT_BYTES && !this.mustWait(SHARE_OF_ANSWERS);
   }
 
-  /** Works off what the peer owes, and reads from it again or no more. */
+  /** Repays the debt for the elapsed time, then pauses or resumes reading from the peer. */
   settle(seconds: number): void {
     const perSecond = Math.min(...this.#debts.map((debt) => debt.perSecondEach));
     this.own.workOff(perSecond * seconds);
@@ -168,17 +181,17 @@ export class PeerBudget {
 }
 
 /**
- * What peers may cost: each session, each other machine, and all together. Where they want more, each gets its fair share,
- * and one answer is made in a turn of the event loop, for the peer that owes least.
+ * Enforces the budgets of each session, each remote host and all peers together. When demand exceeds them, each peer
+ * gets a fair share. One response is generated per event-loop iteration, for the peer with the smallest debt.
  */
 export class PeerBudgets {
   readonly #all = new Debt(BUDGETS.all);
-  /** Other machines. Peers on this one are bounded as sessions and all together. */
+  /** The debts of remote hosts. Local peers are limited only per session and by the overall budget. */
   readonly #hosts = new Map<string, Debt>();
   readonly #budgets = new Set<PeerBudget>();
   #settledAtMs: number;
   #isTimerSet = false;
-  /** Was an answer made in this turn of the event loop? */
+  /** Whether a response has been generated in the current event-loop iteration. */
   #hasAnswered = false;
 
   constructor(private readonly clock: Clock) {
@@ -204,7 +217,8 @@ export class PeerBudgets {
   #look(): void {
     this.#settle();
     if (!this.#hasAnswered && this.#answerNext()) {
-      // What arrives together is read in one turn, and each request would be answered there.
+      // Requests that arrive together are read in one iteration. Without this flag they would all be answered in it
+      // too.
       this.#hasAnswered = true;
       this.clock.after(0, () => {
         this.#hasAnswered = false;
@@ -236,7 +250,7 @@ export class PeerBudgets {
     for (const [host, debt] of this.#hosts) if (debt.owed === 0 && !used.has(debt)) this.#hosts.delete(host);
   }
 
-  /** @returns whether there was a request that could be answered. */
+  /** Answers the next request. @returns false if no request could be answered. */
   #answerNext(): boolean {
     const [next] = [...this.#budgets]
       .filter(({ mayBeAnswered }) => mayBeAnswered)
@@ -245,7 +259,7 @@ export class PeerBudgets {
     const startMs = this.clock.monotonicMs();
     const bytes = next.requests.shift()!.answer(true);
     const tookMs = this.clock.monotonicMs() - startMs;
-    // Processor and line are two things: an answer that takes much of both holds neither up for longer.
+    // CPU and network are separate resources, so charge the larger cost and not the sum.
     next.charge(Math.max(BYTES_PER_MESSAGE, bytes, tookMs * BYTES_PER_MS));
     next.settle(0);
     return true;

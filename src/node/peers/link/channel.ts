@@ -1,50 +1,62 @@
-/** What a channel reports to the session on top of it. */
+/** The events that a channel reports to its session. */
 export interface ChannelEvents {
-  /** One encoded PeerMessage. */
+  /** Delivers one encoded PeerMessage. */
   message(bytes: Uint8Array): void;
-  /** The channel takes messages again after `send` returned false. */
+  /** The channel accepts messages again after `send` returned false. */
   drained(): void;
-  /** The channel is gone, by either side or by a fault; called once, and nothing is called after it. */
+  /** The channel was closed by either side or by an error. Called once, as the last event. */
   closed(reason: string): void;
 }
 
 /**
- * A two-way ordered stream of encoded messages between two nodes: the port that a session stands on. The gRPC adapter
- * and the memory transport of the simulator are the only two implementations that know how bytes travel.
+ * An ordered, bidirectional stream of encoded messages between two nodes, on which a session runs. The two transports
+ * that implement it are gRPC and the simulator's in-memory network.
  */
 export interface Channel {
-  /** Host of the other side as the transport sees it (an IP address once there is a connection), for bans and logs. */
+  /** The remote host as the transport sees it, for bans and logs. It is an IP address once connected. */
   readonly remoteHost: string;
-  /** Node id that the transport has proved (by mTLS), once there is a connection; undefined without mTLS. */
+  /** The node id proved by mTLS. Undefined without mTLS or before the connection is established. */
   readonly provenNodeId?: string | undefined;
-  /** Bytes that have come so far, also of a message that is not whole yet. Undefined: the transport does not tell. */
+  /**
+   * Bytes received so far, including those of an incomplete message. Undefined if the transport does not report them.
+   */
   readonly receivedBytes?: number | undefined;
-  /** Lets the other side have up to `maxBytes` on the way or unread, as far as the line needs it. At first it is 64 KiB. */
+  /** Lets the receive window grow up to `maxBytes`, as far as the link needs. The initial window is 64 KiB. */
   widen?(maxBytes: number): void;
-  /** Says who is at the other end, once that node has proved its key. */
+  /** Informs the channel of the remote node's id, once that node has proved its key. */
   named?(nodeId: string): void;
-  /** Starts delivery of events, earlier messages included. Called once, possibly after the first `send`. */
+  /**
+   * Starts delivering events, including messages that arrived earlier. Called once, possibly after the first `send`.
+   */
   open(events: ChannelEvents): void;
-  /** Sends one encoded message. False: accepted, but wait for `drained` before the next. */
+  /**
+   * Sends one encoded message. If this returns false, the message was accepted but the caller must wait for `drained`.
+   */
   send(bytes: Uint8Array): boolean;
-  /** Delivers no more messages, and lets the sender feel it, until `resume`; a few that have come may still follow. */
+  /**
+   * Stops delivery and applies backpressure to the sender until `resume`. A few buffered messages may still be
+   * delivered.
+   */
   pause(): void;
   resume(): void;
-  /** Ends the stream once what was sent is written out. */
+  /** Ends the stream after all sent messages have been written. */
   close(): void;
 }
 
 /** Opens channels to other nodes. A failed dial is a channel that closes before its first message. */
 export interface Dialer {
-  /** @param address "host:port"; a DNS name is resolved anew at every dial. */
+  /** @param address "host:port". A DNS name is resolved again on every dial. */
   dial(address: string): Channel;
-  /** The IP addresses of a host name; rejects if there are none. Left out if every name stands for one host. */
+  /**
+   * Returns the IP addresses of a host name, and rejects if there are none. Omitted if every name denotes a single
+   * host.
+   */
   resolve?(host: string): Promise<readonly string[]>;
 }
 
 export const DIALER = Symbol('Dialer');
 
-/** Puts something between a session and its channel. A node that was given none has nothing between them. */
+/** Wraps each channel before a session uses it. Without a wrapper, sessions use channels directly. */
 export type ChannelWrapper = (channel: Channel) => Channel;
 
 export const CHANNEL_WRAPPER = Symbol('ChannelWrapper');

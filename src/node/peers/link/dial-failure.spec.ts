@@ -23,7 +23,7 @@ async function listenGrpc(credentials: ServerCredentials): Promise<number> {
   });
 }
 
-/** What a session hears when the dial fails. */
+/** Dials the address and resolves with the reason for the failure. */
 function reasonOf(address: string, tls?: TlsSection): Promise<string> {
   return new Promise((resolve) => {
     const channel = new GrpcDialer(tls).dial(address);
@@ -32,22 +32,22 @@ function reasonOf(address: string, tls?: TlsSection): Promise<string> {
   });
 }
 
-describe('A dial fails, and says why', () => {
+describe('A failed dial reports the reason', () => {
   it.each([
     ['an HTTP server', () => listen(createHttpServer((_request, response) => response.end('hello')))],
     ['an HTTP/2 server', () => listen(createHttp2Server((_request, response) => response.end('hello')))],
     ['another gRPC server', () => listenGrpc(ServerCredentials.createInsecure())],
     [
-      'a server that greets in its own way',
+      'a server of another protocol',
       () => listen(createServer((socket) => socket.end('SSH-2.0-OpenSSH_9\r\n'))),
     ],
-  ])('where %s answers', async (_what, start) => {
+  ])('when %s responds', async (_what, start) => {
     const reason = await reasonOf(`127.0.0.1:${await start()}`);
     expect(reason).toMatch(/^no minichain node answers there: give the port for other nodes/);
     expect(isForOperators(reason)).toBe(true);
   });
 
-  it('where the network has TLS and this node has not, and the other way round', async () => {
+  it('when only one side uses TLS', async () => {
     const authority = await TestAuthority.create();
     const withTls = await listenGrpc(serverCredentials(await authority.section('node-1')));
     expect(await reasonOf(`127.0.0.1:${withTls}`)).toMatch(/^it speaks TLS, and this node does not: .*minichain certs/);
@@ -57,23 +57,23 @@ describe('A dial fails, and says why', () => {
   });
 
   it.each([
-    ['that is out of date', validFor(-3, -1), /^its certificate has expired: make a new one/],
-    ['of tomorrow', validFor(1, 2), /^its certificate is not valid yet: compare the clocks/],
-  ])('where the other side has a certificate %s', async (_what, validity, expected) => {
+    ['that has expired', validFor(-3, -1), /^its certificate has expired: make a new one/],
+    ['that is not valid yet', validFor(1, 2), /^its certificate is not valid yet: compare the clocks/],
+  ])('when the other side has a certificate %s', async (_what, validity, expected) => {
     const authority = await TestAuthority.create();
     const port = await listenGrpc(serverCredentials(await authority.section('node-1', validity)));
     expect(await reasonOf(`127.0.0.1:${port}`, await authority.section('node-2'))).toMatch(expected);
   });
 
   it.each([
-    ['nobody listens', async () => '127.0.0.1:1', 'no node runs there (ECONNREFUSED)'],
+    ['nothing is listening', async () => '127.0.0.1:1', 'no node runs there (ECONNREFUSED)'],
     ['the name is unknown', async () => 'node.invalid:9091', 'no such host name'],
     [
-      'the connection is closed at once',
+      'the connection is closed immediately',
       async () => `127.0.0.1:${await listen(createServer((socket) => socket.destroy()))}`,
-      'the connection was closed at once',
+      'the connection was closed immediately',
     ],
-  ])('where %s, which may pass', async (_what, start, expected) => {
+  ])('when %s, which may be temporary', async (_what, start, expected) => {
     const reason = await reasonOf(await start());
     expect(reason).toBe(expected);
     expect(isForOperators(reason)).toBe(false);

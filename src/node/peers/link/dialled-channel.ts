@@ -4,7 +4,7 @@ import type { ChannelEvents } from './channel.js';
 import type { DialledSockets } from './dialled-sockets.js';
 import { GrpcChannel } from './grpc-channel.js';
 
-/** What was sent, and the end of the HTTP/2 session, get as long to leave. */
+/** Time allowed for flushing sent data and closing the HTTP/2 session before the sockets are destroyed. */
 const LINGER_MS = 1_000;
 
 type Stream = ClientDuplexStream<Uint8Array, Uint8Array>;
@@ -12,13 +12,13 @@ type Stream = ClientDuplexStream<Uint8Array, Uint8Array>;
 export interface DialledChannelInit {
   readonly stream: Stream;
   readonly sockets: DialledSockets;
-  /** Frees what grpc-js keeps for the dial. */
+  /** Frees the grpc-js client of this dial. */
   readonly closeClient: () => void;
-  /** Says for people why nobody answered; `details` is the text of grpc-js. Never rejects. */
+  /** Converts the error text of grpc-js into a readable reason. Never rejects. */
   readonly explain: (details: string) => Promise<string>;
 }
 
-/** A channel that this side dialled. Its connection ends with it, however far it got. */
+/** An outbound channel. Closing it also closes its TCP connection, even one that is not fully established. */
 export class DialledChannel extends GrpcChannel {
   readonly #given: DialledChannelInit;
 

@@ -3,10 +3,10 @@ import { subscribe } from 'node:diagnostics_channel';
 import type { Socket } from 'node:net';
 import { GrpcLine, type CreatedStream } from './grpc-line.js';
 
-/** The dial on whose behalf code runs, also code of grpc-js that runs later. */
+/** The dial to which the running code belongs, including asynchronous callbacks inside grpc-js. */
 const current = new AsyncLocalStorage<DialledSockets>();
 
-// Node reports each socket that connects, within the call that makes it.
+// Node publishes each client socket synchronously, within the call that creates it.
 subscribe('net.client.socket', (message) => current.getStore()?.add((message as { readonly socket: Socket }).socket));
 subscribe('http2.client.stream.created', (message) => {
   const { session } = (message as CreatedStream).stream;
@@ -14,28 +14,32 @@ subscribe('http2.client.stream.created', (message) => {
 });
 
 /**
- * The TCP connections of one dial. grpc-js opens them, and keeps those that never get as far as HTTP/2 even when its client
- * is closed: an address that does not answer would hold one for two minutes, a server that says nothing for ever.
+ * Tracks the TCP connections of one dial. When its client is closed, grpc-js leaks connections that have not reached
+ * HTTP/2. An unreachable address would keep such a socket open for two minutes, and a silent server would keep it
+ * forever.
  */
 export class DialledSockets {
-  /** The one that carries the stream, once there is one. */
+  /** The HTTP/2 connection that carries the stream. It is attached when the stream is created. */
   readonly line = new GrpcLine();
   readonly #all: Socket[] = [];
   #isOver = false;
 
-  /** Has the other side sent a byte? An HTTP/2 server does so at once, and grpc-js sends no message before. */
+  /**
+   * Whether the other side has sent any byte. An HTTP/2 server does so immediately, and grpc-js sends no message until
+   * then.
+   */
   get isAnswered(): boolean {
     return this.#all.some(({ bytesRead }) => bytesRead > 0);
   }
 
-  /** Whatever `dial` connects belongs here, now or later. */
+  /** Runs `dial` and tracks every socket that it opens, now or asynchronously. */
   collect<T>(dial: () => T): T {
     return current.run(this, dial);
   }
 
   add(socket: Socket): void {
     this.#all.push(socket);
-    // It begins to connect only after this.
+    // Defer the destruction, because the socket starts connecting only after this call.
     if (this.#isOver) process.nextTick(() => socket.destroy());
   }
 

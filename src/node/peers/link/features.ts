@@ -1,12 +1,14 @@
 /**
- * The features that this version names in its Hello. `unsupported`: ignores bodies that it does not know, and answers
- * requests of such a kind with Unsupported. `compact-blocks`: rebuilds announced blocks from its mempool.
+ * The features that this version announces in its Hello.
+ * `unsupported`: the node ignores unknown bodies, and answers unknown requests with Unsupported.
+ * `compact-blocks`: the node rebuilds announced blocks from its mempool.
  */
 export const FEATURE_NAMES = ['unsupported', 'compact-blocks'] as const;
 
 /**
- * Named only by nodes that have a member list. `finality`: follows what the members' votes made final. `member-versions`:
- * follows the versions of the list in the log.
+ * The features that only nodes with a member list announce.
+ * `finality`: the node follows the blocks that the members' votes have made final.
+ * `member-versions`: the node follows the versions of the member list in the log.
  */
 export const MEMBER_FEATURE_NAMES = ['finality', 'member-versions'] as const;
 
@@ -15,7 +17,7 @@ export type Feature = (typeof FEATURE_NAMES | typeof MEMBER_FEATURE_NAMES)[numbe
 const MAX_FEATURES = 64;
 const FEATURE_PATTERN = /^[a-z0-9.-]{1,32}$/;
 
-/** The feature names of a peer's Hello, those that this version does not know too. Names out of bounds are left out. */
+/** Reads the feature names of a peer's Hello, including unknown ones. Malformed and excess names are dropped. */
 export function readFeatures(names: readonly string[]): ReadonlySet<string> {
   return new Set(names.filter((name) => FEATURE_PATTERN.test(name)).slice(0, MAX_FEATURES));
 }

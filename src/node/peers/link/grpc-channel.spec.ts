@@ -14,7 +14,7 @@ import { Session } from './session.js';
 
 type Stream = ServerDuplexStream<Uint8Array, Uint8Array>;
 
-/** One end of a channel, and what it hears. */
+/** One end of a channel, with a record of its events. */
 class Listener {
   readonly messages: string[] = [];
   readonly closed: string[] = [];
@@ -70,7 +70,7 @@ describe('GrpcChannel', () => {
     expect(acceptor.messages.slice(1)).toEqual(dialler.messages);
   });
 
-  it('that is paused stops the sender, and loses nothing', async () => {
+  it('stops the sender while paused, and loses no messages', async () => {
     const { dialler, acceptor } = await pair();
     await waitFor('the first message', () => acceptor.messages.length === 1);
     acceptor.channel.pause();
@@ -84,8 +84,8 @@ describe('GrpcChannel', () => {
     expect(acceptor.messages.slice(1).every((message) => message === text)).toBe(true);
   });
 
-  // Both fail if grpc-js or Node no longer show the connection below a stream: far away peers would then be slow again.
-  it('shows on both ends what has come, also of a message that is not whole yet', async () => {
+  // The next two tests fail if Node stops exposing a stream's HTTP/2 connection, which would make distant peers slow.
+  it('counts received bytes on both ends, including those of an incomplete message', async () => {
     const { dialler, acceptor } = await pair();
     await waitFor('the first message', () => acceptor.messages.length === 1);
     acceptor.channel.pause();
@@ -96,7 +96,7 @@ describe('GrpcChannel', () => {
   });
 
   it.each(['dialler', 'acceptor'] as const)(
-    'that is widened on the side of the %s takes more unread, and no more than it may',
+    'accepts more unread data, up to the limit, when the %s widens it',
     async (reader) => {
       const pairOfEnds = await pair();
       const near = pairOfEnds[reader];
@@ -111,14 +111,14 @@ describe('GrpcChannel', () => {
       await waitFor('the window is full', () => near.channel.receivedBytes! >= mostBytes);
       near.send('the other way is open');
       await waitFor('the answer', () => far.messages.includes('the other way is open'));
-      // What was read before the pause took hold, and frame headers.
+      // The margin covers frame headers and data that was read before the pause took effect.
       expect(near.channel.receivedBytes).toBeLessThan(2 * mostBytes);
       near.channel.resume();
       await waitFor('all messages', () => near.messages.filter((message) => message === text).length === 30);
     },
   );
 
-  it('knows the other host by its IP address, also where a name was dialled', async () => {
+  it('reports the remote IP address, even if a host name was dialled', async () => {
     const { dialler, acceptor } = await pair('localhost');
     acceptor.send('hello');
     await waitFor('an answer', () => dialler.messages.length === 1);
@@ -126,7 +126,7 @@ describe('GrpcChannel', () => {
   });
 
   it.each(['dialler', 'acceptor'] as const)(
-    'closed by the %s delivers what was sent, and tells the other',
+    'delivers sent messages and notifies the other end when the %s closes it',
     async (closer) => {
       const { dialler, acceptor } = await pair();
       const [near, far] = closer === 'dialler' ? [dialler, acceptor] : [acceptor, dialler];
@@ -142,7 +142,7 @@ describe('GrpcChannel', () => {
     },
   );
 
-  it('of a dial that nobody takes closes with the reason', async () => {
+  it('closes with the reason when the dial is refused', async () => {
     server.forceShutdown();
     const dialler = new Listener(new GrpcDialer().dial(`127.0.0.1:${port}`));
     dialler.send('anybody?');
@@ -162,7 +162,7 @@ describe('GrpcChannel', () => {
     await waitFor('both are closed', () => dialler.closed.length > 0 && acceptor.closed.length > 0);
   });
 
-  it('survives a client that speaks no HTTP/2', async () => {
+  it('survives a client that does not speak HTTP/2', async () => {
     const socket = connect(port, '127.0.0.1', () => socket.write('GET / HTTP/1.1\r\n\r\n'));
     socket.on('error', () => {}).resume();
     await new Promise((resolve) => socket.on('close', resolve));
@@ -178,7 +178,7 @@ describe('GrpcChannel', () => {
     expect(dialler.messages).toEqual([]);
   });
 
-  it('under a session drops a peer that does not read, and does not let it hold on to the stream', async () => {
+  it('lets a session drop a peer that does not read, and resets the peer\'s stream', async () => {
     let call: Stream | undefined;
     let closed: string | undefined;
     accept = (channel, stream) => {

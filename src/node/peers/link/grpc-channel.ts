@@ -8,14 +8,14 @@ import type { GrpcLine } from './grpc-line.js';
 
 const LINGER_MS = 1_000;
 /**
- * What a stream may hold until it is written to the connection. By itself it takes sixteen messages, of up to 8 MiB each, and
- * a ping would have to wait behind them.
+ * Maximum number of bytes that a stream buffers before `send` signals backpressure. By default it would buffer sixteen
+ * messages of up to 8 MiB each, and a ping would have to wait behind them.
  */
 const MAX_UNWRITTEN_BYTES = 256 * 1024;
 
 type Stream = ClientDuplexStream<Uint8Array, Uint8Array> | ServerDuplexStream<Uint8Array, Uint8Array>;
 
-/** A gRPC stream, of either side, as a Channel. */
+/** Adapts a client or server gRPC stream to the Channel interface. */
 export class GrpcChannel implements Channel {
   #closed = false;
   #unwrittenBytes = 0;
@@ -23,19 +23,19 @@ export class GrpcChannel implements Channel {
   #remoteHost = 'unknown';
   #provenNodeId: string | undefined;
 
-  /** @param release called once the stream is gone, to free what belongs to it (the dialling side's client). */
+  /** @param release called once the stream has closed, to free its resources (the client of an outbound channel). */
   constructor(
     private readonly stream: Stream,
     private readonly line: GrpcLine,
     private readonly release: () => void = () => {},
   ) {
-    // An 'error' without a listener ends the process; one may come before the session opens the channel.
+    // An 'error' without a listener would crash the process, and one may occur before the session opens the channel.
     stream.on('error', () => {});
     readOneByOne(stream);
     this.#remoteHost = this.remoteHost;
   }
 
-  /** The dialled host until there is a connection; its IP address from then on, also after the end. */
+  /** The dialled host until the connection is established, and its IP address from then on, even after it closes. */
   get remoteHost(): string {
     const peer = this.stream.getPeer();
     if (peer !== 'unknown') this.#remoteHost = hostOfGrpcPeer(peer);
@@ -99,7 +99,7 @@ export class GrpcChannel implements Channel {
   close(): void {
     if (this.stream.destroyed) return;
     this.stream.end();
-    // Otherwise a peer that does not read would keep the half-closed stream and our shutdown waiting for ever.
+    // Otherwise a peer that does not read would keep the stream half-closed and block our shutdown forever.
     systemClock.after(LINGER_MS, () => {
       if ('cancel' in this.stream) this.stream.cancel();
       else abort(this.stream);
@@ -109,21 +109,26 @@ export class GrpcChannel implements Channel {
 }
 
 /**
- * A stream that is paused would otherwise read on until it holds sixteen messages, of up to 8 MiB each. Node has no way to
- * say so after a stream was made, and grpc-js makes it.
+ * Limits the read buffer to one message. A paused stream would otherwise buffer sixteen messages of up to 8 MiB each.
+ * Node has no public way to change the limit of an existing stream, and grpc-js creates the stream.
  */
 function readOneByOne(stream: Stream): void {
   const { _readableState: state } = stream as unknown as { _readableState?: { highWaterMark: number } };
   if (state !== undefined) state.highWaterMark = 1;
 }
 
-/** grpc-js gives a server no way to cut off a client that does not read, so the HTTP/2 stream underneath is closed. */
+/**
+ * Resets the underlying HTTP/2 stream. grpc-js has no public way for a server to cut off a client that does not read.
+ */
 function abort(stream: ServerDuplexStream<Uint8Array, Uint8Array>): void {
   const { call } = stream as unknown as { call?: { stream?: { close?(code: number): void } } };
   call?.stream?.close?.(constants.NGHTTP2_CANCEL);
 }
 
-/** The host in a getPeer() text: "10.0.0.1:9", "::1:9" or "::ffff:10.0.0.1:9" from a server, "[::1]:9" from a client. */
+/**
+ * Extracts the host from getPeer(), which is "10.0.0.1:9", "::1:9" or "::ffff:10.0.0.1:9" on a server and "[::1]:9" on
+ * a client.
+ */
 function hostOfGrpcPeer(peer: string): string {
   const host = peer.replace(/^dns:/, '').replace(/:\d+$/, '');
   return unmapAddress(host.replace(/^\[(.*)\]$/, '$1'));

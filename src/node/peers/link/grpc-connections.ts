@@ -6,25 +6,25 @@ import { OpenConnections } from '../../common/open-connections.js';
 import { clientOf } from '../../config/client-address.js';
 import { PEER_SERVICE } from './grpc-definition.js';
 
-/** A connection without a stream serves nobody: nodes and probes open one at once. */
+/** A connection without a stream is closed after this long. Nodes and probes open a stream immediately. */
 const IDLE_MS = 10_000;
 const SWEEP_MS = 1_000;
-/** Beside those of peers: for newcomers and probes. */
+/** Connections allowed in addition to those of peers, for new nodes and probes. */
 export const MORE_THAN_PEERS = 128;
-/** Of one machine that is not this one: some nodes behind one router. */
+/** Limit per remote address. It allows for several nodes behind one router. */
 const MAX_PER_ADDRESS = 64;
-/** A node has one stream with another one, a probe has one for a moment. */
+/** A peer needs one stream, and a probe needs one briefly. */
 export const MAX_STREAMS_PER_CONNECTION = 8;
 
 /**
- * The TCP connections of a gRPC server, which grpc-js neither counts nor limits: a TLS handshake that never ends and an
- * HTTP/2 connection without a stream never reach it.
+ * Tracks and limits the TCP connections of a gRPC server, which grpc-js does not do. An unfinished TLS handshake or an
+ * HTTP/2 connection without a stream never reaches a gRPC handler.
  */
 export class GrpcConnections {
   readonly open: OpenConnections;
-  /** By the client's address and port: HTTP/2 and TLS do not show the socket below them. */
+  /** The raw sockets by remote address and port. HTTP/2 and TLS do not expose their underlying socket. */
   readonly #sockets = new Map<string, Socket>();
-  /** How many streams with peers each connection has. */
+  /** The number of peer streams on each connection. */
   readonly #peerStreams = new WeakMap<Socket, number>();
   #sweep: Timer | undefined;
 
@@ -33,7 +33,8 @@ export class GrpcConnections {
     private readonly clock: Clock,
   ) {
     const limits = { total: maxPeers + MORE_THAN_PEERS, perAddress: MAX_PER_ADDRESS };
-    // Whoever watches the health of this node, or never ends a question about it, keeps no node out.
+    // Connections without a peer stream can be evicted, so that health watchers and unfinished health checks cannot
+    // lock out nodes.
     const isStalled = (socket: Socket): boolean => (this.#peerStreams.get(socket) ?? 0) === 0;
     this.open = new OpenConnections({ limits, clientOf, isStalled });
   }
@@ -54,7 +55,7 @@ export class GrpcConnections {
     this.#sweep = every(this.clock, SWEEP_MS, () => this.open.closeIdle(IDLE_MS));
   }
 
-  /** Closes all connections, in whatever state, and every newcomer. */
+  /** Closes all connections, whatever their state, and rejects new ones. */
   close(): void {
     this.#sweep?.cancel();
     this.open.closeAll();

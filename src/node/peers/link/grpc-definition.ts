@@ -7,8 +7,9 @@ const asBytes = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.b
 const asIs = (bytes: Buffer): Uint8Array => bytes;
 
 /**
- * PeerService with the message codec left to the session: it encodes with ts-proto's PeerMessage there, so that sizes
- * are known for limits and metrics, and a message that cannot be read is a peer's misbehaviour, not a stream fault.
+ * The definition of PeerService with pass-through serialisers. The session encodes and decodes PeerMessage itself, so
+ * it knows message sizes for limits and metrics. An undecodable message then counts as misbehaviour of the peer and not
+ * as a stream error.
  */
 export const PEER_SERVICE_DEFINITION = {
   connect: {

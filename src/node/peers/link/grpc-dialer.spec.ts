@@ -7,7 +7,7 @@ import { waitFor } from '../../../../test/support/wait.js';
 import type { TlsSection } from '../../config/node-config.js';
 import { GrpcDialer } from './grpc-dialer.js';
 
-/** Accepts connections, reads, and never says a word. */
+/** Opens a port that accepts connections and reads, but never writes. */
 async function openMutePort(): Promise<number> {
   const server = createServer((socket) => socket.on('error', () => {}).resume());
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -21,8 +21,8 @@ async function silentPort(): Promise<number> {
   return silent.port;
 }
 
-describe('A dial that is given up leaves no connection', () => {
-  /** All that this process has connected, or tries to. */
+describe('An abandoned dial leaves no connection open', () => {
+  /** All client sockets that this process has opened. */
   let sockets: Socket[];
   const note = (message: unknown): void => void sockets.push((message as { socket: Socket }).socket);
   beforeEach(() => {
@@ -34,9 +34,9 @@ describe('A dial that is given up leaves no connection', () => {
   const tls = async (): Promise<TlsSection> => (await TestAuthority.create()).section('node-1');
 
   it.each([
-    ['where nothing answers', silentPort, undefined],
-    ['where the HTTP/2 session never begins', openMutePort, undefined],
-    ['where the TLS handshake never ends', openMutePort, tls],
+    ['when the address does not respond', silentPort, undefined],
+    ['when the HTTP/2 session never begins', openMutePort, undefined],
+    ['when the TLS handshake never ends', openMutePort, tls],
   ])('%s', async (_where, listen, tlsOf) => {
     const port = await listen();
     sockets = [];
@@ -52,7 +52,7 @@ describe('A dial that is given up leaves no connection', () => {
     await waitFor('the connection is gone', () => sockets.every(({ destroyed }) => destroyed), 5_000);
   });
 
-  it('where it was given up before it began to connect', async () => {
+  it('when it is abandoned before it starts connecting', async () => {
     const port = await silentPort();
     sockets = [];
     const channel = new GrpcDialer().dial(`localhost:${port}`);

@@ -10,8 +10,8 @@ import { TLS_TARGET_NAME, clientCredentials } from './grpc-tls.js';
 import { LIMITS } from './wire.js';
 
 /**
- * Options of both ends: message limits, and keepalive, so that a dead connection is noticed even when it is idle. Its ping may
- * have to wait behind what a thin line still carries.
+ * Options for both client and server: message limits, and a keepalive that detects dead idle connections. The keepalive
+ * timeout is long because the ping may be queued behind other data on a slow link.
  */
 export const GRPC_OPTIONS = {
   'grpc.max_receive_message_length': LIMITS.messageBytes,
@@ -20,11 +20,11 @@ export const GRPC_OPTIONS = {
   'grpc.keepalive_timeout_ms': 60_000,
 } as const;
 
-/** The dialling end of gRPC sessions: one client, and so one TCP connection, per dial. */
+/** Opens outbound gRPC channels. Each dial has its own client, and therefore its own TCP connection. */
 export class GrpcDialer implements Dialer {
   readonly #credentials: ChannelCredentials;
 
-  /** @param tls our certificate; undefined = plain connections. */
+  /** @param tls our certificate, or undefined for unencrypted connections. */
   constructor(private readonly tls?: TlsSection) {
     this.#credentials = tls === undefined ? credentials.createInsecure() : clientCredentials(tls);
   }
@@ -34,7 +34,7 @@ export class GrpcDialer implements Dialer {
     const client = new PeerClient(address, this.#credentials, {
       ...GRPC_OPTIONS,
       'grpc.use_local_subchannel_pool': 1,
-      // grpc-js would otherwise tunnel through the http_proxy of the environment. That proxy is for the web.
+      // grpc-js would otherwise tunnel through the environment's http_proxy, which is meant for web traffic.
       'grpc.enable_http_proxy': 0,
       ...(this.tls === undefined ? {} : { 'grpc.ssl_target_name_override': TLS_TARGET_NAME }),
     });
@@ -50,7 +50,7 @@ export class GrpcDialer implements Dialer {
     });
   }
 
-  /** As the system does it for any program (/etc/hosts, then DNS), without a cache. */
+  /** Resolves a name with the system resolver (/etc/hosts, then DNS), without caching. */
   async resolve(host: string): Promise<readonly string[]> {
     return (await lookup(host, { all: true })).map(({ address }) => address);
   }

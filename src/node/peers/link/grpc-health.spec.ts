@@ -54,11 +54,11 @@ describe('addGrpcHealth', () => {
     expect(await check('minichain.v1.PeerService')).toBe('NOT_SERVING');
   });
 
-  it('knows no other service', async () => {
+  it('returns NOT_FOUND for an unknown service', async () => {
     expect(await check('another.Service')).toBe(5);
   });
 
-  it('tells watchers of changes', async () => {
+  it('notifies watchers of changes', async () => {
     const seen: string[] = [];
     const call = client.watch({ service: '' });
     for await (const { status } of call) {

@@ -5,14 +5,14 @@ import {
   type HealthServer,
 } from '../generated/grpc/health/v1/health.js';
 
-/** Says whether the node is ready: at once, and again whenever that changes. */
+/** Reports the node's readiness, immediately and on every change. */
 export interface Readiness {
   onChange(listener: (isReady: boolean) => void): void;
 }
 
 /**
- * Adds the standard service grpc.health.v1.Health to a server. It says SERVING of the server ('') and of `services` as long
- * as the node is ready.
+ * Adds the standard grpc.health.v1.Health service to a server. It reports SERVING for the whole server ('') and for
+ * `services` while the node is ready.
  */
 export function addGrpcHealth(server: Server, readiness: Readiness, services: readonly string[]): void {
   const known = new Set(['', ...services]);

@@ -3,40 +3,50 @@ import type { Http2Session, Http2Stream } from 'node:http2';
 import type { ServerDuplexStream } from '@grpc/grpc-js';
 import { PEER_SERVICE_DEFINITION } from './grpc-definition.js';
 
-/** What an admitted peer may send unread at first: the largest block in two round trips, and 4 s of a line of 1 Mbit/s. */
+/**
+ * Initial receive window for an admitted peer. It carries the largest block in two round trips, and equals 4 s of data
+ * at 1 Mbit/s.
+ */
 const FIRST_WINDOW_BYTES = 512 * 1024;
-/** A bigger window must bring so many times as much. Over a thin line it only makes the queue longer. */
+/**
+ * The window grows only if throughput has increased by this factor. On a slow link a larger window would only lengthen
+ * the queue.
+ */
 const WORTHWHILE = 1.25;
-/** Nothing is so far away that the first window takes longer than a second. Where it does, the line is thin. */
+/**
+ * No round trip takes a second. A link that needs longer to deliver the first window is limited by bandwidth, not by
+ * distance.
+ */
 const THIN_BYTES_PER_MS = FIRST_WINDOW_BYTES / 1_000;
-/** A line is measured no more often than this, unless it needs a bigger window. */
+/** Minimum interval between measurements, except while the window is growing. */
 const MEASURE_EVERY_MS = 50;
 
-/** What Node publishes of each new HTTP/2 stream of this process. */
+/** The diagnostics message that Node publishes for each new HTTP/2 stream. */
 export interface CreatedStream {
   readonly stream: Http2Stream;
   readonly headers: Readonly<Record<string, unknown>>;
 }
 
 /**
- * The HTTP/2 connection below a gRPC stream, which grpc-js does not show. Node's diagnostics_channel does. Where it does not,
- * the line keeps the window that HTTP/2 starts with: 65,535 bytes in each round trip.
+ * Tunes the receive window of the HTTP/2 connection that carries a gRPC stream. grpc-js does not expose the connection,
+ * so it is obtained from Node's diagnostics_channel. If that fails, the link keeps HTTP/2's default window of 65,535
+ * bytes per round trip.
  */
 export class GrpcLine {
   #http2: Http2Session | undefined;
   #windowBytes = 0;
   #maxWindowBytes = 0;
-  /** What the line carried when the window grew last. */
+  /** The throughput that was measured when the window last grew. */
   #bytesPerMs = THIN_BYTES_PER_MS;
   #isMeasuring = false;
   #measuredAtMs = -Infinity;
 
-  /** Bytes that have come over the connection; undefined where Node does not tell. */
+  /** Bytes received on the connection, or undefined if the connection is not available. */
   get receivedBytes(): number | undefined {
     return this.#http2?.destroyed === false ? this.#http2.socket.bytesRead : undefined;
   }
 
-  /** Lets the other side send more unread, up to `maxBytes` where the line is fast and long enough to need it. */
+  /** Lets the receive window grow up to `maxBytes`, if the link's bandwidth and latency call for it. */
   widen(maxBytes: number): void {
     this.#maxWindowBytes = maxBytes;
     this.#setWindow(Math.min(maxBytes, FIRST_WINDOW_BYTES));
@@ -46,7 +56,10 @@ export class GrpcLine {
     this.#http2 = http2;
   }
 
-  /** Something has come. If a round trip brings as much as half of the window, the window may be what holds the rest up. */
+  /**
+   * Measures the link after a message has arrived. If one round trip delivers half the window or more, the window may
+   * be the bottleneck.
+   */
   received(): void {
     if (this.#windowBytes < this.#maxWindowBytes && performance.now() - this.#measuredAtMs >= MEASURE_EVERY_MS)
       this.#measure();
@@ -78,7 +91,7 @@ export class GrpcLine {
   }
 }
 
-/** HTTP/2 connections of peers that dialled, by their address as grpc-js writes it. */
+/** The HTTP/2 sessions of inbound peers, by remote address in the format of grpc-js. */
 const accepted = new Map<string, Http2Session>();
 
 subscribe('http2.server.stream.created', (message) => {
@@ -90,7 +103,7 @@ subscribe('http2.server.stream.created', (message) => {
   session.once('close', () => accepted.delete(key));
 });
 
-/** The line below a stream that a peer has opened. */
+/** Returns the link that carries an inbound stream. */
 export function lineOf(call: ServerDuplexStream<Uint8Array, Uint8Array>): GrpcLine {
   const line = new GrpcLine();
   const http2 = accepted.get(call.getPeer());

@@ -5,7 +5,7 @@ import { GrpcChannel } from './grpc-channel.js';
 import { lineOf } from './grpc-line.js';
 import { PeersService } from '../peers.service.js';
 
-/** The accepting end of gRPC sessions. */
+/** Accepts inbound gRPC streams from peers. */
 @Controller()
 export class GrpcServerController {
   constructor(private readonly peers: PeersService) {}

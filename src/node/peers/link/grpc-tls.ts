@@ -6,7 +6,9 @@ import type { TlsSection } from '../../config/node-config.js';
 import { http2ServersOf } from './grpc-connections.js';
 import { tlsReason, type TlsRefusals } from './tls-refusals.js';
 
-/** A name that no node has: grpc-js needs one to check, and Node needs one for SNI that is not an IP address. */
+/**
+ * A placeholder server name. grpc-js requires a name to check, and Node requires an SNI name that is not an IP address.
+ */
 export const TLS_TARGET_NAME = 'minichain.invalid';
 
 /** Accepts only clients whose certificate is from the network's authority. */
@@ -16,14 +18,14 @@ export function serverCredentials({ ca, cert, key }: TlsSection): ServerCredenti
 }
 
 /**
- * Shows our certificate and accepts only servers whose certificate is from the network's authority. The dialled name is
- * not compared, because nodes are reached by addresses that change. The certificate names the node, and the session
- * compares that name with the Hello (see certificateMismatch).
+ * Presents our certificate and accepts only servers whose certificate is from the network's authority. The dialled name
+ * is not checked, because node addresses change. Instead, the session compares the node id in the certificate with the
+ * Hello (see certificateMismatch).
  */
 export function clientCredentials({ ca, cert, key }: TlsSection): ChannelCredentials {
   return credentials.createSsl(Buffer.from(ca), pemOf(key), Buffer.from(cert), {
     checkServerIdentity: () => undefined,
-    // Set explicitly: otherwise NODE_TLS_REJECT_UNAUTHORIZED=0 in the environment would win.
+    // Set this explicitly, so that NODE_TLS_REJECT_UNAUTHORIZED=0 in the environment has no effect.
     rejectUnauthorized: true,
   });
 }

@@ -19,14 +19,14 @@ describe('a Proof', () => {
   });
 
   const others: [string, BodyOf<'proof'>][] = [
-    ['of another key', new Handshake(identityOf('evil'), genesis, 'inbound', nonceOf(2)).prove(ours)],
-    ['of another session', new Handshake(identityOf('them'), genesis, 'inbound', nonceOf(3)).prove(ours)],
+    ['signed with another key', new Handshake(identityOf('evil'), genesis, 'inbound', nonceOf(2)).prove(ours)],
+    ['from another session', new Handshake(identityOf('them'), genesis, 'inbound', nonceOf(3)).prove(ours)],
     ['for another nonce of ours', them.prove({ ...ours, nonce: nonceOf(9) })],
-    // What we get if a peer of ours hands our nonce on to a node that it dials under its own key.
-    ['made for a peer that passed our nonce on', them.prove({ ...ours, publicKey: identityOf('evil').key.publicKey })],
-    ['in the other role', new Handshake(identityOf('them'), genesis, 'outbound', nonceOf(2)).prove(ours)],
+    // A malicious peer could obtain this proof by relaying our nonce to a node that it dials under its own key.
+    ['made for a peer that relayed our nonce', them.prove({ ...ours, publicKey: identityOf('evil').key.publicKey })],
+    ['made for the opposite role', new Handshake(identityOf('them'), genesis, 'outbound', nonceOf(2)).prove(ours)],
     [
-      'of another process',
+      'from another process',
       new Handshake(identityOf('them', { instanceNonce: 5n }), genesis, 'inbound', nonceOf(2)).prove(ours),
     ],
     [
@@ -42,16 +42,16 @@ describe('a Proof', () => {
         nonceOf(2),
       ).prove(ours),
     ],
-    ['of our own', us.prove(theirs)],
+    ['that we made ourselves', us.prove(theirs)],
     ['that is empty', { signature: Buffer.alloc(0) }],
     ['that is too long', { signature: Buffer.alloc(65) }],
   ];
 
-  it.each(others)('%s is wrong', (_, proof) => {
+  it.each(others)('%s is rejected', (_, proof) => {
     expect(() => us.checkProof(theirs, proof)).toThrow(expect.objectContaining({ code: 'wrong-proof' }));
   });
 
-  it('for a key that is no point of the curve is wrong', () => {
+  it('is rejected if the key is not a point on the curve', () => {
     const publicKey = Buffer.alloc(32, 0xff);
     expect(() => us.checkProof({ ...theirs, publicKey }, them.prove(ours))).toThrow('does not have the key');
   });

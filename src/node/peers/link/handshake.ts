@@ -11,10 +11,10 @@ const DOMAIN = Buffer.from('minichain handshake');
 type Role = 'dialler' | 'acceptor';
 const ROLE_BYTES: Readonly<Record<Role, Buffer>> = { dialler: Buffer.of(0), acceptor: Buffer.of(1) };
 
-/** What a Proof says of one side. */
+/** The fields of one side's Hello that a Proof covers. */
 type Party = Pick<BodyOf<'hello'>, 'publicKey' | 'nonce' | 'instanceNonce' | 'nodeId'>;
 
-/** Our part in one exchange of Hellos and Proofs (see peer.proto). */
+/** Our side of one exchange of Hellos and Proofs (see peer.proto). */
 export class Handshake {
   readonly #self: SelfIdentity;
   readonly #genesis: BlockNode;
@@ -36,12 +36,12 @@ export class Handshake {
     return createHello(this.#self, this.#nonce, this.#genesis, tip);
   }
 
-  /** Our answer to the peer's Hello. */
+  /** Returns our Proof in response to the peer's Hello. */
   prove(theirs: Party): BodyOf<'proof'> {
     return { signature: this.#self.key.sign(this.#statement(this.#ourRole, theirs)) };
   }
 
-  /** @throws WireError `wrong-proof` unless the peer has the key of its Hello. */
+  /** @throws WireError `wrong-proof` unless the peer owns the key in its Hello. */
   checkProof(theirs: Party, { signature }: BodyOf<'proof'>): void {
     const statement = this.#statement(this.#ourRole === 'dialler' ? 'acceptor' : 'dialler', theirs);
     if (signature.length === SIGNATURE_BYTES && isSignedBy(theirs.publicKey, statement, signature)) return;
@@ -49,8 +49,8 @@ export class Handshake {
   }
 
   /**
-   * Both keys are in it: a peer of ours that passes our nonce on to a third node must not be able to hand that node's
-   * signature to us as its own.
+   * Builds the bytes that a Proof signs. They include both keys, so that a peer cannot relay our nonce to a third node
+   * and present that node's signature as its own.
    */
   #statement(signer: Role, theirs: Party): Buffer {
     const { key, instanceNonce, nodeId } = this.#self;

@@ -19,7 +19,7 @@ describe('a Hello', () => {
   const read = (message: BodyOf<'hello'>): HelloOutcome => readHello(message, easyParams, '10.0.0.9');
   const refusal = (message: BodyOf<'hello'>): string => read(message).kind;
 
-  it('tells who a peer is, where it can be dialled, and its tip', () => {
+  it('carries the peer\'s identity, address and tip', () => {
     expect(read(hello())).toEqual({
       kind: 'accepted',
       identity: {
@@ -33,7 +33,7 @@ describe('a Hello', () => {
     });
   });
 
-  it('may name features that we do not know, and none; those out of bounds are left out', () => {
+  it('may list unknown features or none, and malformed or excess names are dropped', () => {
     const featuresOf = (features: string[]): string[] => {
       const outcome = read(hello({ features }));
       return outcome.kind === 'accepted' ? [...outcome.identity.features] : [outcome.kind];
@@ -44,20 +44,20 @@ describe('a Hello', () => {
     expect(featuresOf(Array.from({ length: 1_000 }, (_, index) => `f${index}`))).toHaveLength(64);
   });
 
-  it('of a node behind NAT is taken without an address; a wildcard or loopback is none', () => {
+  it('is accepted without an address if it advertises none, a wildcard or loopback', () => {
     for (const advertisedAddress of ['', '0.0.0.0:9091', '127.0.0.1:9091', 'nonsense']) {
       expect(read(hello({ advertisedAddress }))).toMatchObject({ kind: 'accepted', identity: { address: undefined } });
     }
   });
 
-  it('of another protocol is refused before anything else in it is looked at', () => {
+  it('with another protocol version is refused before any other field is read', () => {
     expect(
       refusal(hello({ protocolVersion: PROTOCOL_VERSION + 1, genesisHash: Buffer.alloc(7), tip: undefined })),
     ).toBe('protocol');
     expect(refusal(hello({ protocolVersion: 0 }))).toBe('protocol');
   });
 
-  it('of another network, of other settings or under other rules is refused with both genesis hashes', () => {
+  it('with another network name, other settings or other rules is refused with both genesis hashes', () => {
     for (const other of [
       createParams({ network: 'other', difficulty: 0 }),
       createParams({ network: 'test', difficulty: 1 }),
@@ -97,7 +97,7 @@ describe('a Hello', () => {
 });
 
 describe('certificateMismatch', () => {
-  it('lets a Hello pass only for the node that the certificate names', () => {
+  it('accepts a Hello only from the node that the certificate names', () => {
     expect(certificateMismatch('node-1', 'node-1')).toBeUndefined();
     expect(certificateMismatch('node-1', 'node-2')).toEqual({
       kind: 'certificate',

@@ -10,18 +10,24 @@ import { otherNetworkReason } from './other-network.js';
 import type { PeerIdentity } from './peer.js';
 import { decodeHash, decodeTip, encodeTip, type PeerTip } from './wire.js';
 
-/** Raised only by an incompatible change (see peer.proto); whatever nodes can ignore is a feature or a new field. */
+/**
+ * Incremented only for an incompatible change (see peer.proto). A change that old nodes can ignore is a feature or a
+ * new field.
+ */
 export const PROTOCOL_VERSION = 1;
-/** Of the nonce that is new for each session. */
+/** Size of the per-session nonce. */
 export const NONCE_BYTES = 32;
 
-/** Who we are, for our Hello. */
+/** This node's identity, as sent in its Hello. */
 export interface SelfIdentity {
   readonly nodeId: string;
   readonly key: NodeKey;
-  /** Random, new at each start: tells a dial to ourselves from one to another process with our key. */
+  /**
+   * A random value chosen at each start. It distinguishes a dial to ourselves from a dial to another process with our
+   * key.
+   */
   readonly instanceNonce: bigint;
-  /** "host:port", or ":port" if the peer shall use the host that it sees. */
+  /** "host:port", or ":port" if the peer should use the host of the connection. */
   readonly advertisedAddress: string;
   readonly userAgent: string;
   readonly features: readonly Feature[];
@@ -43,7 +49,7 @@ export function createHello(self: SelfIdentity, nonce: Buffer, genesis: BlockNod
   };
 }
 
-/** Why a Hello was not accepted; sent as the Goodbye's reason, so that it also stands in the other side's log. */
+/** Why a Hello was rejected. The reason is sent in the Goodbye, so it also appears in the peer's log. */
 export type HelloRefusal = {
   readonly kind: 'protocol' | 'network' | 'no-key' | 'identity' | 'certificate';
   readonly reason: string;
@@ -54,10 +60,11 @@ export type HelloOutcome =
   | HelloRefusal;
 
 /**
- * Judges a peer's Hello: same protocol, same genesis (so the same rules), a key and a valid node id. The version comes
- * first, because everything else may differ with it. What it says of its key still has to be proved.
- * @param remoteHost where the peer can be reached if it names only a port.
- * @throws WireError `malformed-message` when a field has the wrong size.
+ * Validates a peer's Hello. It must have the same protocol version, the same genesis (and thus the same rules), a key
+ * and a valid node id. The version is checked first, because all other fields may depend on it. The peer must still
+ * prove that it owns the key.
+ * @param remoteHost the host to use if the peer advertises only a port.
+ * @throws WireError `malformed-message` if a field has the wrong size.
  */
 export function readHello(hello: BodyOf<'hello'>, params: ConsensusParams, remoteHost: string): HelloOutcome {
   if (hello.protocolVersion !== PROTOCOL_VERSION) {
@@ -86,9 +93,9 @@ export function readHello(hello: BodyOf<'hello'>, params: ConsensusParams, remot
 }
 
 /**
- * Under mTLS a Hello counts only for the node that the certificate names.
- * @param proven the node id in the peer's certificate; undefined if there is none, or it names no node.
- * @returns undefined if both are the same.
+ * Checks that the node id in a Hello matches the peer's mTLS certificate.
+ * @param proven the node id in the certificate, or undefined if there is no certificate or it names no node.
+ * @returns undefined if the ids match.
  */
 export function certificateMismatch(nodeId: string, proven: string | undefined): HelloRefusal | undefined {
   if (nodeId === proven) return undefined;

@@ -1,27 +1,30 @@
 import type { Clock } from '../../common/clock.js';
 import type { Channel } from './channel.js';
 
-/** 64 kbit/s. What carries less counts as silent. */
+/** A link that carries less than this (64 kbit/s) counts as silent. */
 const MOVING_BYTES_PER_SECOND = 8 * 1024;
-/** Smaller messages are pings, announcements and entries, which also come from a peer that owes an answer. */
+/**
+ * Smaller messages (pings, announcements, entries) do not count as progress, because a peer that withholds a response
+ * sends them too.
+ */
 const LARGE_BYTES = 32 * 1024;
 
-/** What has come over a channel: whole messages, and the part of the next one that is here already. */
+/** Counts the bytes received on a channel, including those of an incomplete message. */
 export class Incoming {
   #largeBytes = 0;
-  /** What the connection had carried when the last message was whole. */
+  /** The connection's byte count when the last message was complete. */
   #beforeNext: number;
 
   constructor(private readonly channel: Channel) {
     this.#beforeNext = this.bytes;
   }
 
-  /** Every byte of the connection: any of them shows that the other side is there. */
+  /** All bytes received on the connection. Any increase shows that the peer is alive. */
   get bytes(): number {
     return this.channel.receivedBytes ?? 0;
   }
 
-  /** Bytes of large messages, also of one that is still on its way. */
+  /** Bytes of large messages, including a message that is still arriving. */
   get largeBytes(): number {
     return this.#largeBytes + Math.max(0, this.bytes - this.#beforeNext);
   }
@@ -33,8 +36,9 @@ export class Incoming {
 }
 
 /**
- * Tells a thin line from a silent peer, from a moment on: a block of 1 MiB takes 8 s over 1 Mbit/s, and all that time the
- * peer does what it can. Where the transport does not show its bytes, every peer without an answer is silent.
+ * Distinguishes a slow link from a silent peer, measuring from its construction. A 1 MiB block takes 8 s at 1 Mbit/s
+ * even though the peer is sending at full speed. If the transport reports no byte counts, every peer that has not
+ * responded counts as silent.
  */
 export class LineWatch {
   readonly #startMs: number;
@@ -50,17 +54,17 @@ export class LineWatch {
     this.#startBytes = this.#lapBytes = incoming.largeBytes;
   }
 
-  /** Of large messages, since the start. */
+  /** The average throughput of large messages since the watch started. */
   get bytesPerSecond(): number {
     return rate(this.incoming.largeBytes - this.#startBytes, this.clock.monotonicMs() - this.#startMs);
   }
 
-  /** Has a large message been coming in since the start? */
+  /** Whether large messages have been arriving at the minimum rate since the watch started. */
   get isMoving(): boolean {
     return this.bytesPerSecond >= MOVING_BYTES_PER_SECOND;
   }
 
-  /** The same since the last call. */
+  /** Like `isMoving`, but measured since the previous call. */
   lap(): boolean {
     const [nowMs, bytes] = [this.clock.monotonicMs(), this.incoming.largeBytes];
     const isMoving = rate(bytes - this.#lapBytes, nowMs - this.#lapMs) >= MOVING_BYTES_PER_SECOND;

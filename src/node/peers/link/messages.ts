@@ -7,28 +7,31 @@ export type Body = NonNullable<PeerMessage['body']>;
 export type BodyCase = Body['$case'];
 export type BodyOf<C extends BodyCase> = Extract<Body, { $case: C }>['value'];
 
-/** What metrics and rate limits call a message: its body's case, or 'unknown' if this version does not know the body. */
+/**
+ * The label of a message in metrics and rate limits: its body's case, or 'unknown' if this version does not know the
+ * body.
+ */
 export type MessageKind = BodyCase | 'unknown';
 
 /** The largest honest message is a Mempool with LIMITS.mempoolIds ids. */
 const MAX_FIELDS = 60_000;
-/** A tag and a length. */
+/** The smallest field consists of a tag and a length. */
 const MIN_FIELD_BYTES = 2;
 /** Field numbers of PeerMessage whose bodies this version decodes. */
 export const FIRST_BODY_FIELD = 3;
 export const LAST_BODY_FIELD = 27;
 
-/** What the node has to know of a kind of messages, whoever sends them. Who handles it stands in message-handlers.ts. */
+/** The properties of one kind of message. The handlers are in message-handlers.ts. */
 interface MessageFacts {
-  /** It is sent only to peers that name this feature. */
+  /** The message is sent only to peers that announce this feature. */
   readonly feature?: Feature;
-  /** It can wait: everything else is sent ahead of it. */
+  /** The message has low priority, so all other messages are sent ahead of it. */
   readonly isBulk?: true;
-  /** Honest nodes send few of them, except as answers in time. More are ignored (see RARE_MESSAGES). */
+  /** Honest nodes rarely send this message except as a timely response. The excess is ignored (see RARE_MESSAGES). */
   readonly isRare?: true;
 }
 
-/** All bodies of peer.proto. For a new one, `docs/architecture.md` names the other places. */
+/** All bodies in peer.proto. `docs/architecture.md` lists what else to change when adding one. */
 export const MESSAGES: Readonly<Record<BodyCase, MessageFacts>> = {
   hello: {},
   proof: {},
@@ -48,14 +51,14 @@ export const MESSAGES: Readonly<Record<BodyCase, MessageFacts>> = {
   transactions: { isRare: true, isBulk: true },
   getMempool: { isRare: true },
   mempool: { isRare: true, isBulk: true },
-  // While a node is busy, the answers to all that it announces come late.
+  // Verdicts are not rare, because a busy node receives the responses to all its announcements late.
   verdict: {},
   goodbye: { isRare: true },
-  // It answers only peers that already know more than this node.
+  // Sent only in response to a peer that uses a newer protocol feature.
   unsupported: { isRare: true },
   newCompactBlock: { feature: 'compact-blocks' },
   getBlockEntries: { feature: 'compact-blocks' },
-  // Only a peer that knows the feature asks for them.
+  // No feature is needed, because only a peer with the feature requests block entries.
   blockEntries: { isRare: true },
   votes: { feature: 'finality' },
 };
@@ -64,7 +67,7 @@ export function encodeMessage(message: PeerMessage): Uint8Array {
   return PeerMessage.encode(message).finish();
 }
 
-/** A peer's message cannot be read, or no honest node would have sent it. Always the peer's fault. */
+/** A peer's message is undecodable, or is one that no honest node would send. This is always the peer's fault. */
 export class WireError extends Error {
   override readonly name = 'WireError';
 
@@ -86,8 +89,8 @@ export class WireError extends Error {
 }
 
 /**
- * A message whose `body` is undefined is well formed, but of a kind that this version does not know.
- * @throws WireError `malformed-message`, `oversized-message` (more fields than any message needs).
+ * Decodes a message. If `body` is undefined, the message is well formed but of a kind that this version does not know.
+ * @throws WireError `malformed-message`, or `oversized-message` if it has more fields than any message needs.
  */
 export function decodeMessage(bytes: Uint8Array): PeerMessage {
   try {
@@ -100,9 +103,9 @@ export function decodeMessage(bytes: Uint8Array): PeerMessage {
 }
 
 /**
- * Counts the fields of the message and of its body before any object is made of them: an empty element takes two bytes
- * on the wire and about a hundred in memory, so 8 MiB of them would take a gigabyte. Unknown bodies are not decoded, so
- * their size alone bounds them.
+ * Counts the fields of the message and its body before any objects are allocated. An empty element takes two bytes on
+ * the wire but about a hundred in memory, so 8 MiB of them would take a gigabyte. Unknown bodies are not decoded, so
+ * the size limit is enough for them.
  */
 function checkFieldCount(bytes: Uint8Array): void {
   const reader = new BinaryReader(bytes);

@@ -14,14 +14,14 @@ import { NODE_KEY_FILE } from '../../storage/data-files.js';
 
 export const PUBLIC_KEY_BYTES = 32;
 const SEED_BYTES = 32;
-/** What DER puts before the 32 bytes of an Ed25519 key: PKCS #8 for the private one, SPKI for the public one (RFC 8410). */
+/** The DER prefixes of a 32-byte Ed25519 key: PKCS #8 for the private key and SPKI for the public key (RFC 8410). */
 const PKCS8_HEAD = Buffer.from('302e020100300506032b657004220420', 'hex');
 const SPKI_HEAD = Buffer.from('302a300506032b6570032100', 'hex');
 
 /** A node's Ed25519 public key as 64 hex digits. */
 export type KeyId = string;
 
-/** The key file of a data directory cannot be read or made. One line says what to do. */
+/** The key file in the data directory cannot be read or created. The message is one line that says what to do. */
 export class NodeKeyError extends Error {
   override readonly name = 'NodeKeyError';
 }
@@ -33,7 +33,7 @@ export class NodeKey {
   readonly id: KeyId;
   readonly #privateKey: KeyObject;
 
-  /** @throws NodeKeyError when it is of another kind. */
+  /** @throws NodeKeyError if the key is not an Ed25519 key. */
   constructor(privateKey: KeyObject) {
     if (privateKey.asymmetricKeyType !== 'ed25519') throw new NodeKeyError('the key is not an Ed25519 key');
     this.#privateKey = privateKey;
@@ -47,7 +47,7 @@ export class NodeKey {
     return new NodeKey(createPrivateKey({ key: der, format: 'der', type: 'pkcs8' }));
   }
 
-  /** 64 bytes. */
+  /** Returns a 64-byte signature. */
   sign(message: Uint8Array): Buffer {
     return signEd25519(null, message, this.#privateKey);
   }
@@ -62,20 +62,20 @@ export function keyIdOf(publicKey: Uint8Array): KeyId {
   return Buffer.from(publicKey).toString('hex');
 }
 
-/** Does the text look like a key id? Then it is never taken for a node id. */
+/** Reports whether the text has the form of a key id. Such a text is never treated as a node id. */
 export function isKeyId(text: string): boolean {
   return /^[0-9a-f]{64}$/.test(text);
 }
 
-/** @param publicKey any 32 bytes; those that are no point of the curve have no valid signature. */
+/** @param publicKey any 32 bytes. If they are not a point on the curve, no signature is valid. */
 export function isSignedBy(publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean {
   const key = createPublicKey({ key: Buffer.concat([SPKI_HEAD, publicKey]), format: 'der', type: 'spki' });
   return verifyEd25519(null, message, key, signature);
 }
 
 /**
- * The key of the node with this data directory, which this process has locked. Makes one at the first start; a crash
- * meanwhile leaves a whole key or none. ':memory:' has a new key each time.
+ * Loads the node's key from the data directory, which this process must have locked. The key is created atomically on
+ * the first start. With ':memory:', each call returns a new key.
  * @throws NodeKeyError
  */
 export function openNodeKey(dataDir: string, random: Random, log: Logger): NodeKey {
@@ -85,7 +85,7 @@ export function openNodeKey(dataDir: string, random: Random, log: Logger): NodeK
   if (existsSync(file)) return loadKey(file);
   const key = made();
   saveKey(file, key);
-  log.info({ key: key.id, file }, `Made the key of this node: ${file}`);
+  log.info({ key: key.id, file }, `Created the key of this node: ${file}`);
   return key;
 }
 
@@ -96,11 +96,11 @@ function loadKey(file: string): NodeKey {
     const { code, message } = error as NodeJS.ErrnoException;
     const isLocked = code === 'ERR_MISSING_PASSPHRASE';
     const obstacle = isLocked
-      ? 'it has a passphrase, which a node cannot type'
+      ? 'it is protected by a passphrase, which is not supported'
       : `it cannot be read (${code ?? message})`;
     const reason = error instanceof NodeKeyError ? message : obstacle;
     throw new NodeKeyError(
-      `${file} is not the key of a node: ${reason}. Put the right file there, or delete it; then the node makes a ` +
+      `${file} is not a valid node key: ${reason}. Restore the right file, or delete it; the node then creates a ` +
         'new key, and other nodes see a new node',
       { cause: error },
     );

@@ -3,16 +3,22 @@ import type { Incoming } from './line-watch.js';
 import { LineWatch } from './line-watch.js';
 import { WireError, type Body, type BodyCase, type BodyOf } from './messages.js';
 
-/** The longest wait for an answer, however it comes in: the largest block over 64 kbit/s. */
+/**
+ * Upper limit on the wait for a response, even while data is arriving. The largest block takes this long at 64 kbit/s.
+ */
 const MAX_ANSWER_MS = 130_000;
-/** What has begun to come in may pause for as long: links do. */
+/** A transfer that has started may pause for this long, as real links sometimes do. */
 const PAUSE_MS = 8_000;
-/** Ids are uint32 on the wire; 0 stands for none. */
+/** Ids are uint32 on the wire, and 0 means no id. */
 const MAX_ID = 0xffff_ffff;
 
 /**
- * The request got no usable answer: the session ended, the peer was silent, the caller had no time for a slow one, the answer was of a wrong kind (for which the
- * peer is blamed), or the two nodes do not share this exchange ('unsupported', which is nobody's fault).
+ * A request got no usable response. `reason` is one of:
+ * - 'closed': the session ended.
+ * - 'timeout': the peer was silent.
+ * - 'slow': data was arriving, but the caller could not wait longer.
+ * - 'wrong-answer': the response was of the wrong kind, for which the peer is blamed.
+ * - 'unsupported': one of the nodes does not know this exchange, for which no one is blamed.
  */
 export class RequestFailedError extends Error {
   override readonly name = 'RequestFailedError';
@@ -36,11 +42,11 @@ interface OpenRequest {
 export interface OpenRequestsInit {
   readonly clock: Clock;
   readonly incoming: Incoming;
-  /** May requests have to wait on this side, behind what the peer is taking in? */
+  /** Reports whether our requests may be queued locally behind data that the peer is still receiving. */
   readonly isSendingBlocked: () => boolean;
 }
 
-/** Requests of ours that wait for their answers. */
+/** Our requests that are waiting for a response. */
 export class OpenRequests {
   readonly #given: OpenRequestsInit;
   readonly #open = new Map<number, OpenRequest>();
@@ -55,8 +61,8 @@ export class OpenRequests {
   }
 
   /**
-   * Begins to wait for an answer; see Session.request.
-   * @returns the id that the request has to carry.
+   * Starts waiting for a response. See Session.request.
+   * @returns the id that the request must carry, and the pending response.
    */
   add<C extends BodyCase>(
     kind: BodyCase,
@@ -83,7 +89,10 @@ export class OpenRequests {
     return { id, answer: promise as Promise<BodyOf<C>> };
   }
 
-  /** @returns whether a request waits for the answer. @throws WireError where its kind is another one than was expected. */
+  /**
+   * Delivers a response. @returns whether a request was waiting for it. @throws WireError if the response is of the
+   * wrong kind.
+   */
   answered(inReplyTo: number, body: Body | undefined): boolean {
     const request = this.#open.get(inReplyTo);
     if (request === undefined) return false;
@@ -99,7 +108,7 @@ export class OpenRequests {
     return true;
   }
 
-  /** The session is over: no answer will come. */
+  /** Rejects all open requests because the session has ended. */
   end(): void {
     for (const request of this.#open.values()) {
       request.timer.cancel();
@@ -108,7 +117,7 @@ export class OpenRequests {
     this.#open.clear();
   }
 
-  /** @returns whether the answer to a request of this kind may still be on its way, asked again and again. */
+  /** Returns a function, to be polled, that reports whether the response may still be on its way. */
   #watchAnswer(kind: BodyCase): () => boolean {
     const { clock, incoming, isSendingBlocked } = this.#given;
     const line = new LineWatch(incoming, clock);
@@ -120,7 +129,8 @@ export class OpenRequests {
       const before = bytes;
       ({ bytes } = incoming);
       const isThere = bytes > before;
-      // The request may have to wait here behind a block that the peer is taking in. A ping only asks whether it is there.
+      // Any received byte is enough for a ping, which only tests liveness, and for a request that may be queued behind
+      // a block that we are sending.
       return nowMs - movedAtMs < PAUSE_MS || (isThere && (kind === 'ping' || isSendingBlocked()));
     };
   }

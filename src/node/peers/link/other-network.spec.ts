@@ -7,15 +7,15 @@ const plain = createParams({ network: 'test', difficulty: 1 });
 const fast = createParams({ network: 'test', difficulty: 1, fastBlocks: true });
 const unrelated = createParams({ network: 'other', difficulty: 5 });
 
-/** What releases without fast blocks send. */
+/** The reason sent by releases that predate fast blocks. */
 const releasedReason = (found: string, expected: string): string =>
   `other network: genesis ${found}, expected ${expected} (same network name and rules?)`;
 
 it.each([
   ['a plain node refuses a fast one', plain, fast],
   ['a fast node refuses a plain one', fast, plain],
-  ['a fast node refuses one that differs in more', fast, unrelated],
-])('names the setting, within what peers show, when %s', (_, own, peer) => {
+  ['a fast node refuses one that also differs in other settings', fast, unrelated],
+])('names the setting, within the length limit for reasons, when %s', (_, own, peer) => {
   const reason = otherNetworkReason(peer.genesis.hash, own);
   expect(reason).toContain('blockchain.fast_blocks');
   expect(reason.length).toBeLessThanOrEqual(MAX_REASON_CHARS);

@@ -1,14 +1,17 @@
 import type { Hash } from '../../../consensus/codec.js';
 import { differsOnlyInFastBlocks, type ConsensusParams } from '../../../consensus/params.js';
 
-/** Peers show only 200 characters of a reason, which leaves no room for two full hashes and a setting. */
+/** Peers show only 200 characters of a reason, which is too short for two full hashes and a setting. */
 const SHORT_HASH_DIGITS = 16;
 
 const FAST_BLOCKS_DIFFER =
   'other network: blockchain.fast_blocks is true on only one of the two nodes. ' +
   'Set it as the network has it; a node that does not know this setting needs a newer minichain';
 
-/** Why a peer with another genesis is refused. Both nodes log the text, so it must be correct from either side. */
+/**
+ * Returns the reason for refusing a peer with another genesis. Both nodes log the text, so it must be correct from
+ * either side.
+ */
 export function otherNetworkReason(peerGenesis: Hash, params: ConsensusParams): string {
   if (differsOnlyInFastBlocks(peerGenesis, params)) return FAST_BLOCKS_DIFFER;
   const question = '(same network name and rules?)';
@@ -17,7 +20,10 @@ export function otherNetworkReason(peerGenesis: Hash, params: ConsensusParams): 
   return `other network: genesis ${found}, expected ${expected}, which has blockchain.fast_blocks = true ${question}`;
 }
 
-/** A peer's reason for refusing this node. Releases without fast blocks name only their genesis; this adds the cause. */
+/**
+ * Clarifies a peer's reason for refusing this node. Releases that predate fast blocks name only their genesis, so this
+ * adds the cause.
+ */
 export function explainRefusal(reason: string, params: ConsensusParams): string {
   const peerGenesis = /^other network: genesis [0-9a-f]{64}, expected ([0-9a-f]{64}) /.exec(reason)?.[1];
   return peerGenesis !== undefined && differsOnlyInFastBlocks(peerGenesis, params) ? FAST_BLOCKS_DIFFER : reason;

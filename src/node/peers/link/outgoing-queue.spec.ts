@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Channel } from './channel.js';
 import { OutgoingMemory, OutgoingQueue } from './outgoing-queue.js';
 
-/** Takes `room` messages, then none until there is room again. */
+/** A channel that signals backpressure after `capacity` messages. */
 class NarrowChannel implements Channel {
   readonly remoteHost = 'narrow';
   readonly sent: string[] = [];
@@ -27,7 +27,7 @@ describe('OutgoingQueue', () => {
   };
   const push = (queue: OutgoingQueue, text: string, bulk = false): boolean => queue.push(Buffer.from(text), bulk);
 
-  it('sends at once while the channel takes messages', () => {
+  it('sends immediately while the channel accepts messages', () => {
     const { channel, queue } = create(3);
     for (const text of ['a', 'b']) expect(push(queue, text, true)).toBe(true);
     expect(channel.sent).toEqual(['a', 'b']);
@@ -50,7 +50,7 @@ describe('OutgoingQueue', () => {
     expect(queue.bytes).toBe(0);
   });
 
-  it('waits for every drain anew', () => {
+  it('waits for a drain each time the channel blocks', () => {
     const { channel, queue } = create(1);
     for (const text of ['1', '2', '3']) push(queue, text);
     for (const expected of [['1'], ['1', '2'], ['1', '2', '3']]) {
@@ -60,7 +60,7 @@ describe('OutgoingQueue', () => {
     }
   });
 
-  it('refuses what would be too many bytes, or too many messages, and keeps the rest', () => {
+  it('rejects a message that exceeds the byte or message limit, and keeps the rest', () => {
     const { channel, queue } = create(1);
     push(queue, '-');
     expect(push(queue, '0123456789')).toBe(true);
@@ -74,7 +74,7 @@ describe('OutgoingQueue', () => {
     expect(channel.sent.join('')).toBe('-0123456789.....');
   });
 
-  it('forgets what waits when it is cleared', () => {
+  it('discards queued messages when cleared', () => {
     const { channel, queue } = create(1);
     for (const text of ['1', '2']) push(queue, text);
     queue.clear();
@@ -85,7 +85,7 @@ describe('OutgoingQueue', () => {
 });
 
 describe('OutgoingMemory', () => {
-  it('ends the session with the most to send where all together have too much', () => {
+  it('ends the session with the largest queue when the total exceeds the limit', () => {
     const memory = new OutgoingMemory(20);
     const ended: number[] = [];
     const queues = [3, 9, 5].map((bytes, index) => {

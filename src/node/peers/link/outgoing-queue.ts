@@ -1,8 +1,8 @@
 import type { Channel } from './channel.js';
 
 /**
- * The messages that a session still has to send: an urgent lane (announcements, pings, requests) ahead of a bulk lane
- * (blocks, headers). A slow reader fills it; when it overflows the session ends, so memory per peer stays bounded.
+ * The unsent messages of a session. The urgent lane (announcements, pings, requests) is sent ahead of the bulk lane
+ * (blocks, headers). If a slow reader makes the queue overflow, the session ends, so memory per peer stays bounded.
  */
 export class OutgoingQueue {
   readonly #lanes: [Uint8Array[], Uint8Array[]] = [[], []];
@@ -19,12 +19,14 @@ export class OutgoingQueue {
     return this.#bytes;
   }
 
-  /** Does the channel take nothing more at present? */
+  /** Whether the channel is currently applying backpressure. */
   get isBlocked(): boolean {
     return this.#blocked;
   }
 
-  /** Queues a message and sends what the channel takes. False: the queue is full, and the message is not in it. */
+  /**
+   * Queues a message and sends as much as the channel accepts. Returns false, without queueing, if the queue is full.
+   */
   push(bytes: Uint8Array, bulk: boolean): boolean {
     const [urgent, later] = this.#lanes;
     if (this.#bytes + bytes.length > this.limitBytes || urgent.length + later.length >= this.limitMessages)
@@ -40,7 +42,7 @@ export class OutgoingQueue {
     this.#flush();
   }
 
-  /** Forgets what is not sent yet. */
+  /** Discards all unsent messages. */
   clear(): void {
     for (const lane of this.#lanes) lane.length = 0;
     this.#bytes = 0;
@@ -57,7 +59,10 @@ export class OutgoingQueue {
   }
 }
 
-/** The queues of all sessions together: where they hold too much, the session that holds the most ends. */
+/**
+ * Limits the total size of all sessions' queues. When the limit is exceeded, the session with the largest queue is
+ * ended.
+ */
 export class OutgoingMemory {
   readonly #queues = new Map<OutgoingQueue, () => void>();
 

@@ -29,7 +29,7 @@ describe('Peer', () => {
     });
   };
 
-  it('is sent a body of a feature only if its Hello names that feature', () => {
+  it('is sent a body that requires a feature only if its Hello announces that feature', () => {
     const wanted = { $case: 'getBlockEntries', value: { hash: Buffer.alloc(32), wanted: Buffer.alloc(0) } } as const;
     const old = peerWith('of-tomorrow');
     expect(old.supports('compact-blocks')).toBe(false);

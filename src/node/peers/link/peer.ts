@@ -8,32 +8,32 @@ import { SeenCache } from './seen-cache.js';
 import type { Session } from './session.js';
 import type { PeerTip } from './wire.js';
 
-/** Blocks and entries that are remembered as known to one peer. */
+/** How many blocks and entries are remembered as known to each peer. */
 export const KNOWN_ITEMS = 20_000;
 const ANNOUNCED_BLOCKS = 1_000;
 
 export type Direction = 'inbound' | 'outbound';
 
-/** What a peer said of itself in its Hello. Its key is proved once there is a session; the rest is its own word. */
+/** The identity in a peer's Hello. The key is proved during the handshake, and the other fields are unverified. */
 export interface PeerIdentity {
   readonly key: KeyId;
-  /** A label; two nodes may have the same one. */
+  /** A label that need not be unique. */
   readonly nodeId: string;
   readonly instanceNonce: bigint;
-  /** Where it can be dialled; undefined behind NAT. */
+  /** The address at which the peer can be dialled, or undefined if it is behind NAT. */
   readonly address: string | undefined;
-  /** Names of what it understands beyond the first version of the protocol; some may be unknown to us. */
+  /** The protocol extensions that the peer supports, possibly including some that we do not know. */
   readonly features: ReadonlySet<string>;
 }
 
-/** Another process that proved the key of a peer while the peer had a session. */
+/** Another process that proved ownership of a connected peer's key. */
 export interface Rival {
   readonly instanceNonce: bigint;
-  /** Has the peer shown since then that it is still there? Then two processes use one key. */
+  /** Whether the peer has shown since then that it is still alive. If so, two processes share one key. */
   isPeerAlive: boolean;
 }
 
-/** A session after both proofs. */
+/** The state of a session after both sides have proved their keys. */
 export interface PeerInit {
   readonly identity: PeerIdentity;
   readonly session: Session;
@@ -41,7 +41,7 @@ export interface PeerInit {
   /** The address that we dialled; undefined for an inbound session. */
   readonly dialled: string | undefined;
   readonly tip: PeerTip;
-  /** Monotonic, as all times in here but `lastSeenMs`. */
+  /** Monotonic time, like all times here except `lastSeenMs`. */
   readonly connectedAtMs: number;
   /** Wall time. */
   readonly lastSeenMs: number;
@@ -59,24 +59,24 @@ export class Peer {
   readonly budget: PeerBudget;
   readonly allowances: Allowances;
   latencyMs: number | undefined;
-  /** When it last brought a block or entry that was new to us. */
+  /** When the peer last delivered a block or entry that was new to us. */
   usefulAtMs: number | undefined;
-  /** When it was last asked to show that it is still there. */
+  /** When the peer was last probed for liveness. */
   probedAtMs: number | undefined;
-  /** Wall time: for people. */
+  /** Wall time, for display. */
   lastSeenMs: number;
   rival: Rival | undefined;
-  /** The reason that it gave for closing the session. */
+  /** The reason that the peer gave for closing the session. */
   farewell: string | undefined;
-  /** Called when a message of the peer shows another tip than the one before it. */
+  /** Called when a message from the peer reports a different tip. */
   tipChanged: (() => void) | undefined;
-  /** Hashes of blocks and ids of transactions that the peer is known to have: it sent or was sent them. */
+  /** The hashes of blocks and ids of transactions that the peer has sent or been sent. */
   readonly known = new SeenCache(KNOWN_ITEMS);
-  /** Hashes of the blocks that it announced in this session. */
+  /** The hashes of the blocks that the peer announced in this session. */
   readonly announced = new SeenCache(ANNOUNCED_BLOCKS);
   #tip: PeerTip;
 
-  /** From now on its session refuses to send what the peer does not understand. */
+  /** Also makes the session refuse to send messages that the peer does not support. */
   constructor({ identity, session, direction, dialled, tip, connectedAtMs, lastSeenMs, budget, allowances }: PeerInit) {
     this.identity = identity;
     this.session = session;
@@ -94,7 +94,7 @@ export class Peer {
     };
   }
 
-  /** Does its Hello name the feature? */
+  /** Reports whether the peer's Hello announced the feature. */
   supports(feature: Feature): boolean {
     return this.identity.features.has(feature);
   }
@@ -107,7 +107,7 @@ export class Peer {
     return this.identity.nodeId;
   }
 
-  /** For people: where it can be dialled, otherwise where its connection comes from. */
+  /** The address to show to users: the peer's dialable address if known, otherwise the host of its connection. */
   get displayAddress(): string {
     return this.identity.address ?? this.dialled ?? this.session.remoteHost;
   }
@@ -116,7 +116,7 @@ export class Peer {
     return this.#tip;
   }
 
-  /** Notes the tip in a message of the peer. */
+  /** Records the tip reported in a message from the peer. */
   sawTip(tip: PeerTip): void {
     const isChange = tip.hash !== this.#tip.hash;
     this.#tip = tip;

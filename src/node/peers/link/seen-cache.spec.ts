@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { SeenCache } from './seen-cache.js';
 
 describe('SeenCache', () => {
-  it('says whether an entry is new', () => {
+  it('reports whether an entry is new', () => {
     const cache = new SeenCache(3);
     expect(cache.add('a')).toBe(true);
     expect(cache.add('a')).toBe(false);
@@ -10,7 +10,7 @@ describe('SeenCache', () => {
     expect(cache.has('b')).toBe(false);
   });
 
-  it('makes room by dropping the oldest', () => {
+  it('evicts the oldest entry when full', () => {
     const cache = new SeenCache(3);
     for (const entry of ['a', 'b', 'c', 'a', 'd']) cache.add(entry);
     expect(['a', 'b', 'c', 'd'].filter((entry) => cache.has(entry))).toEqual(['b', 'c', 'd']);

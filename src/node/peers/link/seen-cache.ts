@@ -12,7 +12,7 @@ export class SeenCache {
     return this.#entries.has(entry);
   }
 
-  /** Adds the entry; false if it was there. */
+  /** Adds the entry. Returns false if it was already present. */
   add(entry: string): boolean {
     if (this.#entries.has(entry)) return false;
     this.#entries.set(entry, true);

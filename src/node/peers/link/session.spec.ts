@@ -54,7 +54,7 @@ describe('Session', () => {
     );
 
   describe('requests', () => {
-    it('are matched to their answers by number, in whatever order these come', async () => {
+    it('are matched to their responses by id, in any order', async () => {
       const session = open();
       const [first, second] = [session.request(PING, 'pong', 1000), session.request(GET_PEERS, 'peers', 1000)];
       expect(channel.sent.map(({ id }) => id)).toEqual([1, 2]);
@@ -65,7 +65,7 @@ describe('Session', () => {
       expect(misbehaved).toEqual([]);
     });
 
-    it('time out, and an answer that comes later is nobody’s fault', async () => {
+    it('time out, and a late response is not blamed', async () => {
       const session = open();
       const reason = reasonOf(session.request(PING, 'pong', 1000));
       await clock.advance(999);
@@ -77,7 +77,7 @@ describe('Session', () => {
       expect(closed).toEqual([]);
     });
 
-    it('fail by an answer of another kind, which is blamed', async () => {
+    it('fail on a response of the wrong kind, which is blamed', async () => {
       const session = open();
       const reason = reasonOf(session.request(PING, 'pong', 1000));
       channel.deliver(blocks(1), { inReplyTo: 1 });
@@ -85,7 +85,7 @@ describe('Session', () => {
       expect(misbehaved.map(({ code }) => code)).toEqual(['unexpected-message']);
     });
 
-    it('are answered once: a second answer, or one to nothing, is passed over', async () => {
+    it('ignore a second response and a response to an unknown id', async () => {
       const session = open();
       const answer = session.request(PING, 'pong', 1000);
       for (const inReplyTo of [1, 1, 77]) channel.deliver(PONG, { inReplyTo });
@@ -102,8 +102,8 @@ describe('Session', () => {
     });
   });
 
-  describe('messages of the peer', () => {
-    it('are answered with what their handler returns, now or later', async () => {
+  describe('incoming messages', () => {
+    it('are answered with the handler\'s result, synchronous or asynchronous', async () => {
       open({ ping: () => PONG, getPeers: async () => ({ $case: 'peers', value: { peers: [] } }) });
       channel.deliver(GET_PEERS, { id: 5 });
       channel.deliver(PING, { id: 6 });
@@ -114,14 +114,14 @@ describe('Session', () => {
       ]);
     });
 
-    it('that want no answer get none', async () => {
+    it('get no response if they are notifications', async () => {
       open({ ping: () => PONG });
       channel.deliver(PING);
       await clock.advance(0);
       expect(channel.sent).toEqual([]);
     });
 
-    it('of a kind without a handler are blamed, and so are answers that nobody asked for', () => {
+    it('are blamed if they have no handler or are unsolicited responses', () => {
       open({ ping: () => PONG });
       channel.deliver(GET_BLOCKS, { id: 1 });
       channel.deliver(blocks(1));
@@ -129,7 +129,7 @@ describe('Session', () => {
       expect(channel.sent).toEqual([]);
     });
 
-    it('that break a rule are blamed; a fault of our own is not', async () => {
+    it('are blamed if they break a rule, but not for a fault of this node', async () => {
       const fault = new Error('disk full');
       open({
         ping: () => {
@@ -154,13 +154,13 @@ describe('Session', () => {
       expect(closed).toEqual([]);
     });
 
-    it('that cannot be read are blamed', () => {
+    it('are blamed if they cannot be decoded', () => {
       open({ ping: () => PONG });
       for (const hex of ['ff', '220502']) channel.deliverBytes(Buffer.from(hex, 'hex'));
       expect(misbehaved.map(({ code }) => code)).toEqual(Array(2).fill('malformed-message'));
     });
 
-    it('of any bytes at all never do more than being blamed', () => {
+    it('with arbitrary bytes cause nothing worse than blame', () => {
       const codes = new Set<string>();
       fc.assert(
         fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
@@ -176,11 +176,11 @@ describe('Session', () => {
     });
   });
 
-  describe('messages that we do not know', () => {
+  describe('messages of an unknown kind', () => {
     const unknown = (id: number, inReplyTo = 0): Uint8Array =>
       Buffer.concat([encodeMessage({ id, inReplyTo, body: undefined }), Buffer.from('fa3e03010203', 'hex')]);
 
-    it('are counted and ignored; requests among them are answered Unsupported', () => {
+    it('are counted and ignored, and get Unsupported if they are requests', () => {
       open({ ping: () => PONG });
       for (const bytes of [unknown(0), unknown(7), unknown(0, 99), unknown(8, 99)]) channel.deliverBytes(bytes);
       expect(channel.sent).toEqual([{ id: 0, inReplyTo: 7, body: { $case: 'unsupported', value: {} } }]);
@@ -194,14 +194,14 @@ describe('Session', () => {
       expect([misbehaved, failed, closed]).toEqual([[], [], []]);
     });
 
-    it('are not even answered when the gate is shut', () => {
+    it('get no response if the gate rejects them', () => {
       const session = open();
       session.gate = (body) => body !== undefined;
       channel.deliverBytes(unknown(7));
       expect(channel.sent).toEqual([]);
     });
 
-    it('in answer to a request fail it without blame, as Unsupported does', async () => {
+    it('fail a request without blame when sent as its response, as Unsupported does', async () => {
       const session = open();
       const reasons = [PING, GET_PEERS].map((body) => reasonOf(session.request(body, 'pong', 1000)));
       channel.deliverBytes(unknown(0, 1));
@@ -213,7 +213,7 @@ describe('Session', () => {
   });
 
   describe('a body whose feature the peer lacks', () => {
-    it('is never sent: to try is a fault of ours', async () => {
+    it('is never sent, and an attempt counts as a fault of this node', async () => {
       const session = open({ getPeers: () => ({ $case: 'peers', value: { peers: [] } }) });
       session.missingFeature = (kind) => (kind === 'ping' || kind === 'peers' ? 'of-tomorrow' : undefined);
       expect(() => session.notify(PING)).toThrow('ping for a peer without the feature of-tomorrow');
@@ -228,7 +228,7 @@ describe('Session', () => {
   });
 
   describe('a slow reader', () => {
-    it('gets urgent messages before blocks that wait already', () => {
+    it('gets urgent messages before blocks that are already queued', () => {
       const session = open();
       channel.takesMore = false;
       session.notify(PING);
@@ -239,7 +239,7 @@ describe('Session', () => {
       expect(channel.sentKinds).toEqual(['ping', 'getPeers', 'pong', 'blocks', 'blocks']);
     });
 
-    it('is dropped when more waits than one peer may cost', async () => {
+    it('is dropped when its queue exceeds the byte limit', async () => {
       const session = open();
       const reason = reasonOf(session.request(PING, 'pong', 1000));
       channel.takesMore = false;
@@ -250,7 +250,7 @@ describe('Session', () => {
       expect(await reason).toBe('closed');
     });
 
-    it('is dropped for too many small messages, too', () => {
+    it('is dropped when its queue exceeds the message limit', () => {
       const session = open();
       channel.takesMore = false;
       for (let count = 0; count < 10_100; count++) session.notify(PING);
@@ -258,8 +258,8 @@ describe('Session', () => {
     });
   });
 
-  describe('the end', () => {
-    it('by us says why, fails what waits, and is told once', async () => {
+  describe('closing', () => {
+    it('by this node sends the reason, fails open requests, and is reported once', async () => {
       const session = open();
       const reason = reasonOf(session.request(PING, 'pong', 1000));
       session.close('banned');
@@ -271,7 +271,7 @@ describe('Session', () => {
       expect(clock.pendingTimers).toBe(0);
     });
 
-    it('by the transport fails what waits and what comes after', async () => {
+    it('by the transport fails open and later requests', async () => {
       const session = open();
       const waiting = reasonOf(session.request(PING, 'pong', 1000));
       channel.end('connection reset');
@@ -282,7 +282,7 @@ describe('Session', () => {
       expect(clock.pendingTimers).toBe(0);
     });
 
-    it('makes it deaf and dumb', async () => {
+    it('stops all sending and receiving', async () => {
       let answer: (body: Body) => void = () => {};
       const session = open({ ping: () => PONG, getPeers: () => new Promise((resolve) => (answer = resolve)) });
       channel.deliver(GET_PEERS, { id: 1 });
@@ -301,7 +301,7 @@ describe('Session', () => {
       expect(misbehaved).toEqual([]);
     });
 
-    it('by a handler stops its own answer', () => {
+    it('from a handler suppresses that handler\'s response', () => {
       const session = open({
         ping: () => {
           session.close('not you');
@@ -313,7 +313,7 @@ describe('Session', () => {
     });
   });
 
-  it('that is held is not read until it is released as often', () => {
+  it('stops reading until every hold is released', () => {
     const session = open();
     session.hold();
     session.hold();

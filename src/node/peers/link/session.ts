@@ -18,10 +18,10 @@ import { OutgoingMemory, OutgoingQueue } from './outgoing-queue.js';
 const MAX_QUEUED_BYTES = 32 * 1024 * 1024;
 const MAX_QUEUED_MESSAGES = 10_000;
 const NOT_READ = 'peer does not read';
-/** While more waits here, the peer is told of new things later: what it asked for comes first. */
+/** While more than this is queued, announcements to the peer are postponed so that its responses go first. */
 const BEHIND_BYTES = 512 * 1024;
 
-/** Handles one kind of message. What it returns is the reply if the message was a request. */
+/** Handles one kind of message. If the message is a request, the return value is the response. */
 export type Handler<C extends BodyCase> = (value: BodyOf<C>) => Body | void | Promise<Body | void>;
 export type HandlerTable = { readonly [C in BodyCase]?: Handler<C> };
 
@@ -33,14 +33,14 @@ export interface TrafficMeter {
   receivedUnknown(role: UnknownRole): void;
 }
 
-/** How a message whose body this version does not know came. */
+/** The role of a received message whose body this version does not know. */
 export type UnknownRole = 'notification' | 'request' | 'answer';
 
 /** What a session reports to its owner. */
 export interface SessionEvents {
   /** The peer broke a rule: a WireError or a RuleError, thrown by decoding or by a handler. */
   misbehaved(error: WireError | RuleError): void;
-  /** A handler of ours failed in another way; the peer is not to blame. */
+  /** One of our handlers threw any other error. The peer is not to blame. */
   failed(error: unknown, kind: BodyCase | undefined): void;
   closed(reason: string): void;
 }
@@ -50,20 +50,23 @@ export interface SessionInit {
   readonly clock: Clock;
   readonly meter: TrafficMeter;
   readonly events: SessionEvents;
-  /** Shared by sessions whose unsent messages have one limit; by default the session has one of its own. */
+  /** A memory limit shared with other sessions. By default the session has its own limit. */
   readonly memory?: OutgoingMemory;
 }
 
 /**
- * One conversation between two nodes over a channel. Both sides may ask, answer and announce, whichever of them dialled.
- * It knows nothing of chains: it matches answers to requests, calls handlers and keeps the outgoing queue bounded.
- * A handler returns the answer; `handlers` may be replaced as the conversation goes on (before and after Hello).
+ * A conversation between two nodes over a channel. Either side may send requests, responses and notifications,
+ * regardless of which one dialled. A session knows nothing about chains. It matches responses to requests, calls
+ * handlers and bounds the outgoing queue. `handlers` may be replaced during the session, for example after the Hello.
  */
 export class Session {
   handlers: HandlerTable = {};
-  /** Whether to handle a message of so many bytes that is no answer to a request of ours. Undefined: an unknown body. */
+  /**
+   * Decides whether to handle a message that is not a response to an open request. `body` is undefined for an unknown
+   * kind.
+   */
   gate: (body: Body | undefined, bytes: number) => boolean = () => true;
-  /** The feature that the peer lacks for a body of this kind; undefined if it may be sent. */
+  /** Returns the feature that the peer lacks for this kind of body, or undefined if the body may be sent. */
   missingFeature: (kind: BodyCase) => string | undefined = () => undefined;
   readonly #clock: Clock;
   readonly #meter: TrafficMeter;
@@ -96,17 +99,17 @@ export class Session {
     return this.#closed;
   }
 
-  /** Number of requests that wait for an answer. */
+  /** Number of requests that are waiting for a response. */
   get pendingRequests(): number {
     return this.#requests.count;
   }
 
-  /** Size of the messages that wait until the peer reads. */
+  /** Total size of the messages that are queued until the peer reads. */
   get queuedBytes(): number {
     return this.#queue.bytes;
   }
 
-  /** Does more wait than the line takes at once? What is announced now would only make the queue longer. */
+  /** Whether the queue is so long that a new announcement would only add to the backlog. */
   get isBehind(): boolean {
     return this.#queue.bytes > BEHIND_BYTES;
   }
@@ -124,7 +127,7 @@ export class Session {
     this.#channel.widen?.(maxBytes);
   }
 
-  /** Shows from now on whether the peer sends as fast as its line allows, or not at all. */
+  /** Starts a watch that shows whether the peer is sending slowly or not at all. */
   watchLine(): LineWatch {
     return new LineWatch(this.#incoming, this.#clock);
   }
@@ -143,12 +146,12 @@ export class Session {
   }
 
   /**
-   * Sends a request and waits for its answer.
-   * @param timeoutMs how long the peer may be silent. While something large comes in, the answer or what stands before
-   *   it, it has more time.
-   * @param mayTakeLonger asked then; false: fails as `slow`.
-   * @throws RequestFailedError, also when the answer is of another kind than `expected`; Error when the peer lacks the
-   *   feature of the body, which the caller has to check first.
+   * Sends a request and waits for its response.
+   * @param timeoutMs how long the peer may be silent. The timeout is extended while a large message is arriving, which
+   * may be the response or a message ahead of it.
+   * @param mayTakeLonger called before each extension. If it returns false, the request fails as `slow`.
+   * @throws RequestFailedError, including when the response is not of the kind `expected`.
+   * @throws Error if the peer lacks the body's feature. The caller must check that first.
    */
   request<C extends BodyCase>(
     body: Body,
@@ -164,15 +167,15 @@ export class Session {
   }
 
   /**
-   * Sends a message that needs no answer.
-   * @throws Error when the peer lacks the feature of the body, which the caller has to check first.
+   * Sends a message that needs no response.
+   * @throws Error if the peer lacks the body's feature. The caller must check that first.
    */
   notify(body: Body): void {
     this.#checkFeature(body);
     this.#send(0, 0, body);
   }
 
-  /** Reads nothing more from the peer until `release` was called as often. */
+  /** Stops reading from the peer until each `hold` is matched by a `release`. */
   hold(): void {
     this.#holds += 1;
     if (this.#holds === 1 && !this.#closed) this.#channel.pause();
@@ -183,7 +186,7 @@ export class Session {
     if (this.#holds === 0 && !this.#closed) this.#channel.resume();
   }
 
-  /** Says why and ends the session. */
+  /** Sends a Goodbye with the reason and ends the session. */
   close(reason: string): void {
     if (this.#closed) return;
     this.#send(0, 0, { $case: 'goodbye', value: { reason } });
@@ -213,7 +216,7 @@ export class Session {
       this.#meter.received(kind ?? 'unknown', bytes.length);
       if (body === undefined) this.#meter.receivedUnknown(roleOf(id, inReplyTo));
       if (this.#requests.answered(inReplyTo, body)) return;
-      // An answer that comes after its deadline finds no request waiting, and is nobody's fault.
+      // A response that arrives after its timeout has no open request. It is ignored without blame.
       if (this.gate(body, bytes.length) && inReplyTo === 0) this.#asked(id, body);
     } catch (error) {
       this.#blame(error, kind);
@@ -226,7 +229,7 @@ export class Session {
       return;
     }
     const handler = this.handlers[body.$case] as Handler<BodyCase> | undefined;
-    if (handler === undefined) throw new WireError('unexpected-message', `${body.$case} is not welcome now`);
+    if (handler === undefined) throw new WireError('unexpected-message', `${body.$case} is not expected now`);
     const reply = (answer: Body | void): void => {
       if (answer === undefined || id === 0) return;
       this.#checkFeature(answer);

@@ -13,13 +13,13 @@ describe('tlsReason', () => {
     ['ERR_SSL_WRONG_VERSION_NUMBER', 'it does not speak TLS'],
     ['connect ECONNREFUSED 127.0.0.1:1', undefined],
     ['ECONNRESET', undefined],
-  ])('%s', (text, expected) => {
+  ])('maps %s to its reason', (text, expected) => {
     expect(tlsReason(text)?.split(':')[0]).toBe(expected);
   });
 });
 
 describe('TlsRefusals', () => {
-  it('tells of each peer once a minute, and how many more there were', async () => {
+  it('logs each peer once a minute, followed by the number of suppressed lines', async () => {
     const lines: string[] = [];
     const log = pino({ level: 'warn' }, { write: (line) => void lines.push(line) });
     const clock = new VirtualClock();
@@ -30,7 +30,7 @@ describe('TlsRefusals', () => {
     await clock.advance(60_000);
     refusals.tell('10.0.0.1', 'it shows no certificate', 'CODE');
     expect(lines).toHaveLength(4);
-    expect(lines[2]).toContain('Left out 99 more lines about failed TLS handshakes from 10.0.0.1');
+    expect(lines[2]).toContain('Suppressed 99 more lines about failed TLS handshakes from 10.0.0.1');
     expect(JSON.parse(lines[3]!)).toMatchObject({
       address: '10.0.0.1',
       reason: 'it shows no certificate',

@@ -2,7 +2,7 @@ import type { Clock } from '../../common/clock.js';
 import { LogLimiter } from '../../common/log-limiter.js';
 import type { Logger } from '../../common/logger.js';
 
-/** What the codes of OpenSSL and Node mean, for the operators of nodes. */
+/** Maps the error codes of OpenSSL and Node to reasons for operators. In the reasons, "it" is the peer. */
 const REASONS: readonly (readonly [pattern: RegExp, reason: string])[] = [
   [
     /DID_NOT_RETURN_A_CERTIFICATE|CERTIFICATE_REQUIRED|certificate required/i,
@@ -15,7 +15,8 @@ const REASONS: readonly (readonly [pattern: RegExp, reason: string])[] = [
     "its certificate is not from this network's authority: make one with the authority's files (`minichain certs`)",
   ],
   [/INVALID_PURPOSE|unsuitable|unsupported certificate/i, 'its certificate is not meant for this use'],
-  // A client sees this if the server rejects its certificate, because the client's TLS 1.3 handshake ends before that.
+  // A client gets this error if the server rejects its certificate, because in TLS 1.3 the client finishes its
+  // handshake first.
   [/^Failed to connect/, 'it broke off the TLS handshake: it may not take our certificate; its log says why'],
   [
     /HTTP_REQUEST|WRONG_VERSION_NUMBER|wrong version|packet length/i,
@@ -25,12 +26,15 @@ const REASONS: readonly (readonly [pattern: RegExp, reason: string])[] = [
 
 export const TLS_REASONS: readonly string[] = REASONS.map(([, reason]) => reason);
 
-/** Why a TLS handshake failed, for people; undefined if TLS is not the reason (nobody listens there). */
+/** Returns a readable reason for a failed TLS handshake, or undefined if the error is unrelated to TLS. */
 export function tlsReason(text: string): string | undefined {
   return REASONS.find(([pattern]) => pattern.test(text))?.[1];
 }
 
-/** Logs those who dial us and are kept out by TLS: at most one line a minute for each, and how many more there were. */
+/**
+ * Logs inbound connections that fail the TLS handshake. Writes at most one line a minute per host, plus a count of the
+ * rest.
+ */
 export class TlsRefusals {
   readonly #lines: LogLimiter;
 
@@ -38,7 +42,7 @@ export class TlsRefusals {
     this.#lines = new LogLimiter(log, clock);
   }
 
-  /** @param peer its host. */
+  /** @param peer the remote host. */
   tell(peer: string, reason: string, detail: string): void {
     const line = { level: 'warn', kind: 'failed TLS handshakes', host: peer, perHost: 1 } as const;
     this.#lines.write(line, { address: peer, reason, detail }, `Peer at ${peer} not accepted: ${reason}`);

@@ -40,7 +40,7 @@ function codeOf(run: () => unknown): string {
 const hash = fc.uint8Array({ minLength: 32, maxLength: 32 }).map((bytes) => Buffer.from(bytes).toString('hex'));
 
 describe('tips', () => {
-  it('come back as they were sent, also after a long chain', () => {
+  it('survive a round trip, even with very large chain work', () => {
     const { nodes } = mineChain(genesisNode(), 3);
     for (const node of [genesisNode(), ...nodes, { ...nodes[2]!, chainWork: 2n ** 255n + 1n }]) {
       const { length, chainWork, hash: tipHash } = decodeTip(encodeTip(node));
@@ -52,11 +52,11 @@ describe('tips', () => {
     }
   });
 
-  it('take chain work of no byte for zero', () => {
+  it('treat empty chain work as zero', () => {
     expect(decodeTip({ length: 1, chainWork: Buffer.alloc(0), hash: Buffer.alloc(32) }).chainWork).toBe(0n);
   });
 
-  it('are malformed where a field has no sense', () => {
+  it('are malformed if a field is invalid', () => {
     const good = encodeTip(genesisNode());
     expect(codeOf(() => decodeTip(undefined))).toBe('malformed-message');
     expect(codeOf(() => decodeTip({ ...good, length: 0 }))).toBe('malformed-message');
@@ -66,7 +66,7 @@ describe('tips', () => {
 });
 
 describe('lists', () => {
-  it('of hashes come back as they were sent', () => {
+  it('of hashes survive a round trip', () => {
     fc.assert(
       fc.property(fc.array(hash, { maxLength: 20 }), (hashes) => {
         expect(decodeHashes(encodeHashes(hashes), 20)).toEqual(hashes);
@@ -74,7 +74,7 @@ describe('lists', () => {
     );
   });
 
-  it('are refused above their limits, before anything in them is read', () => {
+  it('are rejected above their limits before any item is read', () => {
     const many = (count: number): { raw: Buffer }[] => Array.from({ length: count }, () => ({ raw: Buffer.alloc(0) }));
     expect(codeOf(() => decodeHashes(Array<Uint8Array>(3).fill(Buffer.alloc(1)), 2))).toBe('oversized-message');
     expect(codeOf(() => decodeHeaders({ headers: many(LIMITS.headers + 1) }))).toBe('oversized-message');
@@ -82,7 +82,7 @@ describe('lists', () => {
     expect(codeOf(() => decodeTransactions({ transactions: many(LIMITS.transactions + 1) }))).toBe('oversized-message');
   });
 
-  it('of headers, blocks and transactions come back as they were sent', () => {
+  it('of headers, blocks and transactions survive a round trip', () => {
     const { blocks } = mineChain(genesisNode(), 3, () => ['one', 'two']);
     const headers = decodeHeaders({ headers: blocks.map(({ header }) => ({ raw: encodeHeader(header) })) });
     expect(headers).toEqual(blocks.map(({ hash: blockHash, header }) => ({ hash: blockHash, header })));
@@ -91,7 +91,7 @@ describe('lists', () => {
     expect([...decodeTransactions({ transactions: sent.map(({ bytes }) => ({ raw: bytes })) })]).toEqual(sent);
   });
 
-  it('of any bytes only ever break a rule', () => {
+  it('of arbitrary bytes throw only wire or rule errors', () => {
     const good = mineOn(genesisNode(), ['some data']);
     const mutated = fc
       .tuple(
@@ -135,12 +135,12 @@ describe('inBatches', () => {
     batches.map((batch) => batch.map(({ bytes }) => bytes.length));
   const MIB = 1024 * 1024;
 
-  it('keeps to the byte limit, with one item at the least', () => {
+  it('respects the byte limit, with at least one item per batch', () => {
     expect(sizesOf(inBatches(items(MIB, MIB, 1, 3 * MIB, 1)))).toEqual([[MIB, MIB], [1], [3 * MIB], [1]]);
     expect(inBatches([])).toEqual([]);
   });
 
-  it('keeps to the count limit', () => {
+  it('respects the count limit', () => {
     const batches = inBatches(items(...Array<number>(4_001).fill(1)));
     expect(batches.map((batch) => batch.length)).toEqual([2_000, 2_000, 1]);
   });
@@ -206,7 +206,7 @@ describe('messages', () => {
     },
   ];
 
-  it.each(bodies.map((body) => [body.$case, body] as const))('%s comes back as it was sent', (_, body) => {
+  it.each(bodies.map((body) => [body.$case, body] as const))('%s survives a round trip', (_, body) => {
     const message = { id: 0xffff_ffff, inReplyTo: 7, body };
     expect(decodeMessage(encodeMessage(message))).toEqual(message);
   });
@@ -229,31 +229,31 @@ describe('messages', () => {
     expect([id, body]).toEqual([hex === '' ? 0 : 5, undefined]);
   });
 
-  it('of an unknown kind may hold as many bytes as fit, for nothing is made of them', () => {
+  it('of an unknown kind are exempt from the field limit, because they are not decoded', () => {
     const body = Buffer.alloc(1_000_000, Buffer.from('0a00', 'hex'));
     const message = Buffer.concat([Buffer.from('fa3ec0843d', 'hex'), body]);
     expect(decodeMessage(message).body).toBeUndefined();
-    // The same bytes as a list that we know would become half a million objects.
+    // Decoded as a known list, the same bytes would become half a million objects.
     expect(codeOf(() => decodeMessage(Buffer.concat([Buffer.from('3ac0843d', 'hex'), body])))).toBe(
       'oversized-message',
     );
   });
 
-  it('of a known kind may have fields that we do not know, in the body and beside it', () => {
+  it('of a known kind may have unknown fields, inside and outside the body', () => {
     const known = encodeMessage({ id: 1, inReplyTo: 0, body: { $case: 'goodbye', value: { reason: 'bye' } } });
     const longer = Buffer.from(known);
-    // The body is the last field: one more field in it makes it six bytes longer.
+    // The body is the last field, so appending a field to it only requires adding six to its length.
     longer[longer.indexOf(0xaa) + 2]! += 6;
     const message = Buffer.concat([longer, Buffer.from('9a0603aabbcc', 'hex'), Buffer.from('f83e07', 'hex')]);
     expect(decodeMessage(message).body).toEqual({ $case: 'goodbye', value: { reason: 'bye' } });
   });
 
-  it('that carry much travel in the bulk lane, announcements do not', () => {
+  it('use the bulk lane if they are large responses, but not if they are announcements', () => {
     const bulk = bodies.map(({ $case }) => $case).filter((kind) => MESSAGES[kind].isBulk);
     expect(bulk).toEqual(['peers', 'headers', 'blocks', 'transactions', 'mempool']);
   });
 
-  it('of a full answer stay below the size limit', () => {
+  it('stay below the size limit even for a full response', () => {
     const largest = encodeMessage({
       id: 1,
       inReplyTo: 1,

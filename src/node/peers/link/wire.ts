@@ -12,16 +12,16 @@ import type { VerifiedBlock } from '../../../consensus/verify-block.js';
 import type { ChainTip } from '../generated/minichain/v1/types.js';
 import { WireError, type BodyOf } from './messages.js';
 
-/** What one message may hold at the most; a peer that sends more is at fault. */
+/** Limits on the contents of one message. A peer that exceeds them is at fault. */
 export const LIMITS = {
   messageBytes: 8 * 1024 * 1024,
   headers: 2_000,
-  /** Locators are logarithmic in the height; Bitcoin Core's MAX_LOCATOR_SZ. */
+  /** A locator grows logarithmically with the height. The limit is Bitcoin Core's MAX_LOCATOR_SZ. */
   locator: 101,
   blocksRequested: 512,
-  /** A Blocks answer stops growing here (one block always fits). */
+  /** No more blocks are added to a Blocks response beyond this size. A single block always fits. */
   blocksBytes: 2 * 1024 * 1024,
-  /** An answer with items of fewer bytes leaves out nothing that its sender has: no block or entry is bigger. */
+  /** A response with fewer bytes of items was not truncated for size, because no block or entry is larger than this. */
   fullAnswerBytes: 1024 * 1024,
   transactions: 2_000,
   transactionsBytes: 2 * 1024 * 1024,
@@ -30,7 +30,7 @@ export const LIMITS = {
   addressBytes: 261,
 } as const;
 
-/** The end of a peer's active chain, as it says. */
+/** The tip of a peer's active chain, as claimed by the peer. */
 export interface PeerTip {
   readonly length: number;
   readonly chainWork: bigint;
@@ -73,7 +73,7 @@ export function encodeHashes(hashes: readonly Hash[]): Buffer[] {
   return hashes.map(hashToBytes);
 }
 
-/** A header off the wire with its hash, not checked by any rule yet. */
+/** A received header and its hash, not yet validated. */
 export interface HashedHeader {
   readonly hash: Hash;
   readonly header: BlockHeader;
@@ -91,15 +91,16 @@ export function checkBlockCount(count: number): void {
 }
 
 /**
- * Decodes a block. Its size comes first: 8 MiB of tiny transactions would take seconds.
- * @param known see openBlock. @throws RuleError `bad-blk-length`, and as decodeBlock.
+ * Decodes a block. The size is checked first, because decoding 8 MiB of tiny transactions would take seconds.
+ * @param known see openBlock.
+ * @throws RuleError `bad-blk-length`, and the errors of decodeBlock.
  */
 export function* readWireBlock(raw: Uint8Array, known?: Hash): Steps<Block> {
   checkBlockBytes(raw.length);
   return yield* decodeInSteps(raw, known);
 }
 
-/** Decodes a block and verifies it. @throws RuleError as readWireBlock and ChainService.verify. */
+/** Decodes and verifies a block. @throws the RuleErrors of readWireBlock and ChainService.verify. */
 export function* verifyWireBlock(
   raw: Uint8Array,
   chain: Pick<ChainService, 'verifyInSteps'>,
@@ -118,8 +119,8 @@ export function checkBlockBytes(bytes: number): void {
 }
 
 /**
- * Decodes the transactions of a message while the caller iterates, so that it can pause.
- * @throws WireError `oversized-message`, at once; RuleError as decodeTransaction.
+ * Decodes the transactions of a message lazily, so that the caller can pause between them.
+ * @throws WireError `oversized-message` immediately, and the RuleErrors of decodeTransaction during iteration.
  */
 export function decodeTransactions({ transactions }: BodyOf<'transactions'>): Iterable<Transaction> {
   checkCount(transactions.length, LIMITS.transactions, 'transactions');
@@ -128,7 +129,7 @@ export function decodeTransactions({ transactions }: BodyOf<'transactions'>): It
   return transactions.values().map(({ raw }) => decodeTransaction(raw));
 }
 
-/** Cuts a list so that neither count nor bytes of one message are exceeded; at least one item each. */
+/** Splits a list into batches within the count and byte limits of one message. Each batch has at least one item. */
 export function inBatches<T extends { readonly bytes: Buffer }>(items: readonly T[]): T[][] {
   const batches: T[][] = [];
   let batch: T[] = [];

@@ -41,7 +41,7 @@ const service = {
   inject: [ChainService, AnchorStore, BlockHashTree, NODE_CONFIG, CLOCK, LOGGER, Faults],
 };
 
-/** Hashes of all blocks, put into Bitcoin by OpenTimestamps calendars. */
+/** Timestamps the hashes of all blocks in Bitcoin through OpenTimestamps calendars. */
 @Module({
   imports: [ChainModule],
   controllers: [AnchorsController],

@@ -79,7 +79,7 @@ const service = {
   inject: ['WITNESS_SIGNER', ChainService, StatementIndex, EventFeed, CLOCK, LOGGER, Faults, REGISTRY],
 };
 
-/** Who signs settled blocks: what the chain has of them, and the signatures of this node's own member. */
+/** Indexes the witnesses' signatures of settled blocks, and signs blocks if this node is a witness. */
 @Module({
   imports: [ChainModule, MempoolModule, EventsModule],
   controllers: [WitnessesController],
