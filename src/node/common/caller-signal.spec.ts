@@ -22,14 +22,14 @@ beforeEach(async () => {
 afterEach(() => server.close());
 
 /** Sends a request and returns the server's pending reply. */
-async function ask(): Promise<{ reply: FastifyReply; hangUp: () => void }> {
+async function sendRequest(): Promise<{ reply: FastifyReply; hangUp: () => void }> {
   const socket = connect((server.server.address() as AddressInfo).port, '127.0.0.1');
   socket.write('GET / HTTP/1.1\r\nHost: node\r\n\r\n');
   return { ...(await begun.promise), hangUp: () => socket.destroy() };
 }
 
 it('is aborted when the caller disconnects before the response', async () => {
-  const { reply, hangUp } = await ask();
+  const { reply, hangUp } = await sendRequest();
   const signal = callerSignal(reply);
   expect(signal.aborted).toBe(false);
   hangUp();
@@ -39,7 +39,7 @@ it('is aborted when the caller disconnects before the response', async () => {
 });
 
 it('is not aborted after the response has been sent', async () => {
-  const { reply, hangUp } = await ask();
+  const { reply, hangUp } = await sendRequest();
   const signal = callerSignal(reply);
   const closed = once(reply.raw, 'close');
   answer.resolve('here');

@@ -1,4 +1,4 @@
-export interface PlaceLimits {
+export interface SlotLimits {
   readonly total: number;
   /** Limit for each remote client. */
   readonly perClient: number;
@@ -29,7 +29,7 @@ export class Places<Holder> {
    * @param evict terminates a holder that has lost its slot.
    */
   constructor(
-    readonly limits: PlaceLimits,
+    readonly limits: SlotLimits,
     private readonly waiting: (holder: Holder) => number = () => 0,
     private readonly evict: (holder: Holder) => void = () => {},
   ) {}
@@ -69,7 +69,7 @@ export class Places<Holder> {
   /** Acquires a slot, evicting another holder if necessary. @returns whether a slot was acquired. */
   take(client: string | undefined, holder: Holder): boolean {
     const isRival = this.#rivalsOf(client);
-    if (isRival !== undefined && !this.#makeRoom(isRival)) {
+    if (isRival !== undefined && !this.#evictOne(isRival)) {
       this.#refused += 1;
       return false;
     }
@@ -107,16 +107,16 @@ export class Places<Holder> {
     return this.size >= total ? () => true : undefined;
   }
 
-  #makeRoom(isRival: (client: string | undefined) => boolean): boolean {
-    let victim: { holder: Holder; places: number; waiting: number } | undefined;
+  #evictOne(isRival: (client: string | undefined) => boolean): boolean {
+    let victim: { holder: Holder; slots: number; waiting: number } | undefined;
     for (const [holder, client] of this.#clients) {
       if (!isRival(client)) continue;
-      const places = this.countOf(client);
-      if (victim !== undefined && places < victim.places) continue;
+      const slots = this.countOf(client);
+      if (victim !== undefined && slots < victim.slots) continue;
       const waiting = this.waiting(holder);
       if (waiting === 0) continue;
-      if (victim === undefined || places > victim.places || waiting > victim.waiting) {
-        victim = { holder, places, waiting };
+      if (victim === undefined || slots > victim.slots || waiting > victim.waiting) {
+        victim = { holder, slots, waiting };
       }
     }
     if (victim === undefined) return false;

@@ -6,7 +6,7 @@ import type { Logger } from './logger.js';
 import { LOGGER, REGISTRY } from './tokens.js';
 
 /** A transient fault that recurs after this long counts as a new fault. */
-const PASSING_MS = 60_000;
+const TRANSIENT_FAULT_GAP_MS = 60_000;
 
 /**
  * A fault with a cause outside this process. The node cannot repair it, and it ends when the cause does. No data is
@@ -35,7 +35,7 @@ export class Faults {
   readonly #count: Counter;
   /** When each transient fault last occurred, by code. */
   readonly #lastMs = new Map<string, number>();
-  readonly #hub = new EventHub<{ readonly fault: Error }>((error) => this.#note(error));
+  readonly #hub = new EventHub<{ readonly fault: Error }>((error) => this.#record(error));
 
   constructor(@Inject(LOGGER) log: Logger, @Inject(REGISTRY) registry: Registry) {
     this.#log = log.child({ module: 'faults' });
@@ -47,8 +47,8 @@ export class Faults {
   }
 
   readonly report = (error: Error): void => {
-    if (error instanceof PassingFault) this.#notePassing(error);
-    else this.#note(error);
+    if (error instanceof PassingFault) this.#recordTransient(error);
+    else this.#record(error);
     this.#hub.emit('fault', error);
   };
 
@@ -63,14 +63,14 @@ export class Faults {
   }
 
   /** Records a transient fault only once, although every write reports it while it lasts. */
-  #notePassing(error: PassingFault): void {
+  #recordTransient(error: PassingFault): void {
     const nowMs = systemClock.monotonicMs();
     const lastMs = this.#lastMs.get(error.code) ?? -Infinity;
     this.#lastMs.set(error.code, nowMs);
-    if (nowMs - lastMs >= PASSING_MS) this.#note(error);
+    if (nowMs - lastMs >= TRANSIENT_FAULT_GAP_MS) this.#record(error);
   }
 
-  #note(error: Error): void {
+  #record(error: Error): void {
     this.#count.inc();
     // The message of a transient fault names its origin, so a stack trace would add nothing.
     const facts = error instanceof PassingFault ? { code: error.code } : { err: error };

@@ -33,9 +33,9 @@ interface Period {
   readonly perHost: number;
   readonly endsAtMs: number;
   /** Whether a summary is scheduled for the end of the period, because lines were suppressed. */
-  hasEnd: boolean;
-  told: number;
-  readonly hosts: Map<string, { told: number; leftOut: number }>;
+  isSummaryScheduled: boolean;
+  written: number;
+  readonly hosts: Map<string, { written: number; leftOut: number }>;
   /** Suppressed lines of the hosts beyond MAX_HOSTS. */
   leftOutOfOthers: number;
 }
@@ -59,34 +59,44 @@ export class LogLimiter {
     const { perHost } = period;
     let counts = period.hosts.get(host);
     if (counts === undefined && period.hosts.size < MAX_HOSTS) {
-      counts = { told: 0, leftOut: 0 };
+      counts = { written: 0, leftOut: 0 };
       period.hosts.set(host, counts);
     }
-    if (counts !== undefined && counts.told < perHost && period.told < Math.max(perHost, LINES_PER_KIND)) {
-      counts.told += 1;
-      period.told += 1;
+    if (counts !== undefined && counts.written < perHost && period.written < Math.max(perHost, LINES_PER_KIND)) {
+      counts.written += 1;
+      period.written += 1;
       return this.log[level](facts, message);
     }
     if (counts === undefined) period.leftOutOfOthers += 1;
     else counts.leftOut += 1;
-    if (!period.hasEnd) this.#awaitEnd(kind, period);
+    if (!period.isSummaryScheduled) this.#scheduleSummary(kind, period);
   }
 
   /** Returns the current period for this kind, or undefined if it has ended. */
   #current(kind: string): Period | undefined {
     const period = this.#periods.get(kind);
-    return period !== undefined && (period.hasEnd || this.clock.monotonicMs() < period.endsAtMs) ? period : undefined;
+    return period !== undefined && (period.isSummaryScheduled || this.clock.monotonicMs() < period.endsAtMs)
+      ? period
+      : undefined;
   }
 
   #begin({ kind, level, perHost = LINES_PER_HOST }: LimitedLine): Period {
     const endsAtMs = this.clock.monotonicMs() + PERIOD_MS;
-    const period: Period = { level, perHost, endsAtMs, hasEnd: false, told: 0, hosts: new Map(), leftOutOfOthers: 0 };
+    const period: Period = {
+      level,
+      perHost,
+      endsAtMs,
+      isSummaryScheduled: false,
+      written: 0,
+      hosts: new Map(),
+      leftOutOfOthers: 0,
+    };
     this.#periods.set(kind, period);
     return period;
   }
 
-  #awaitEnd(kind: string, period: Period): void {
-    period.hasEnd = true;
+  #scheduleSummary(kind: string, period: Period): void {
+    period.isSummaryScheduled = true;
     this.clock.after(period.endsAtMs - this.clock.monotonicMs(), () => {
       this.#periods.delete(kind);
       this.#summarise(kind, period);
@@ -99,9 +109,9 @@ export class LogLimiter {
       .filter(({ leftOut }) => leftOut > 0)
       .sort((one, other) => other.leftOut - one.leftOut);
     const rest = silenced.slice(MAX_SUMMARIES).reduce((sum, { leftOut }) => sum + leftOut, leftOutOfOthers);
-    const told = silenced.slice(0, MAX_SUMMARIES);
-    if (rest > 0) told.push({ host: 'other hosts', leftOut: rest });
-    for (const { host, leftOut } of told) {
+    const written = silenced.slice(0, MAX_SUMMARIES);
+    if (rest > 0) written.push({ host: 'other hosts', leftOut: rest });
+    for (const { host, leftOut } of written) {
       const lines = plural(leftOut, 'more line');
       this.log[level]({ kind, host, leftOut }, `Suppressed ${lines} about ${kind} from ${host} in the last minute`);
     }

@@ -13,7 +13,7 @@ const SHARE = 0.9;
 const MAX_DROPPED = 500;
 /** Replacing a connection with a new one counts as this many dropped requests. */
 const RENEWAL_COST = 10;
-const TURNED_AWAY_MS = 10_000;
+const BLOCK_MS = 10_000;
 /** Maximum number of blocked clients to remember. The most recently blocked ones are kept. */
 const MAX_REMEMBERED = 10_000;
 
@@ -46,42 +46,42 @@ interface State {
  * evicts an idle one or, failing that, a stalled one. The new connection is refused if all others are active.
  */
 export class OpenConnections {
-  readonly #given: OpenConnectionsInit;
-  readonly #places: Places<Socket>;
+  readonly #deps: OpenConnectionsInit;
+  readonly #slots: Places<Socket>;
   readonly #states = new WeakMap<Socket, State>();
   readonly #waste = new RateLimiter(MAX_DROPPED);
   /** When the block on each client expires, on the monotonic clock. */
-  readonly #turnedAway = new BoundedMap<string, number>(MAX_REMEMBERED);
-  #closedAtOnce = 0;
+  readonly #blockedUntilMs = new BoundedMap<string, number>(MAX_REMEMBERED);
+  #refusedWhileBlocked = 0;
   #isClosed = false;
 
-  constructor(given: OpenConnectionsInit) {
-    const { total, perAddress } = given.limits;
+  constructor(deps: OpenConnectionsInit) {
+    const { total, perAddress } = deps.limits;
     const share = Math.ceil(total * SHARE);
-    this.#given = given;
-    this.#places = new Places(
+    this.#deps = deps;
+    this.#slots = new Places(
       { total, perClient: perAddress, local: share, remote: share },
-      (socket) => (this.busyOn(socket) === 0 ? 2 : Number(given.isStalled?.(socket) === true)),
+      (socket) => (this.busyOn(socket) === 0 ? 2 : Number(deps.isStalled?.(socket) === true)),
       (socket) => void socket.destroy(),
     );
   }
 
   get limits(): ConnectionLimits {
-    return this.#given.limits;
+    return this.#deps.limits;
   }
 
   get size(): number {
-    return this.#places.size;
+    return this.#slots.size;
   }
 
   /** Total number of connections that were closed to free a slot. */
   get evicted(): number {
-    return this.#places.evicted;
+    return this.#slots.evicted;
   }
 
   /** Total number of new connections that were refused. */
   get refused(): number {
-    return this.#places.refused + this.#closedAtOnce;
+    return this.#slots.refused + this.#refusedWhileBlocked;
   }
 
   /** Registers a newly accepted connection, or closes it if it is not admitted. */
@@ -90,25 +90,25 @@ export class OpenConnections {
       socket.destroy();
       return;
     }
-    const client = this.#given.clientOf(socket.remoteAddress);
+    const client = this.#deps.clientOf(socket.remoteAddress);
     if (client !== undefined) {
       const nowMs = performance.now();
-      if (nowMs < (this.#turnedAway.get(client) ?? 0)) {
-        this.#closedAtOnce += 1;
+      if (nowMs < (this.#blockedUntilMs.get(client) ?? 0)) {
+        this.#refusedWhileBlocked += 1;
         socket.destroy();
         return;
       }
-      const { perClient, remote } = this.#places.limits;
-      const renews = this.#places.countOf(client) >= Math.min(perClient, remote);
-      if (renews && this.#waste.take(client, nowMs, RENEWAL_COST) > 0) this.#turnAway(client);
+      const { perClient, remote } = this.#slots.limits;
+      const renews = this.#slots.countOf(client) >= Math.min(perClient, remote);
+      if (renews && this.#waste.take(client, nowMs, RENEWAL_COST) > 0) this.#block(client);
     }
-    if (!this.#places.take(client, socket)) {
-      if (this.#given.refuse === undefined) socket.destroy();
-      else this.#given.refuse(socket);
+    if (!this.#slots.take(client, socket)) {
+      if (this.#deps.refuse === undefined) socket.destroy();
+      else this.#deps.refuse(socket);
       return;
     }
     this.#states.set(socket, { client, busy: 0, idleSinceMs: performance.now() });
-    socket.once('close', () => this.#places.leave(socket));
+    socket.once('close', () => this.#slots.leave(socket));
   }
 
   /** Records that a request or stream has started on the connection. */
@@ -133,8 +133,8 @@ export class OpenConnections {
   dropped(socket: Socket): void {
     const client = this.#states.get(socket)?.client;
     if (client === undefined || this.#waste.take(client, performance.now()) === 0) return;
-    this.#turnAway(client);
-    for (const other of this.#places.holdersOf(client)) if (this.busyOn(other) === 0) other.destroy();
+    this.#block(client);
+    for (const other of this.#slots.holdersOf(client)) if (this.busyOn(other) === 0) other.destroy();
   }
 
   /** Returns the number of requests or streams in progress on the connection. */
@@ -144,13 +144,13 @@ export class OpenConnections {
 
   /** Whether a request or stream is in progress on any connection. */
   get isBusy(): boolean {
-    return [...this.#places.holders].some((socket) => this.busyOn(socket) > 0);
+    return [...this.#slots.holders].some((socket) => this.busyOn(socket) > 0);
   }
 
   /** Closes the connections that have been idle for at least `idleMs`. */
   closeIdle(idleMs = 0): void {
     const sinceMs = performance.now() - idleMs;
-    for (const socket of this.#places.holders) {
+    for (const socket of this.#slots.holders) {
       const { busy, idleSinceMs } = this.#states.get(socket)!;
       if (busy === 0 && idleSinceMs <= sinceMs) socket.destroy();
     }
@@ -159,11 +159,11 @@ export class OpenConnections {
   /** Closes all connections and rejects any new ones. */
   closeAll(): void {
     this.#isClosed = true;
-    for (const socket of this.#places.holders) socket.destroy();
+    for (const socket of this.#slots.holders) socket.destroy();
   }
 
   /** Blocks a client for a while. Closing its new connections immediately costs a tenth as much as serving them. */
-  #turnAway(client: string): void {
-    this.#turnedAway.set(client, performance.now() + TURNED_AWAY_MS);
+  #block(client: string): void {
+    this.#blockedUntilMs.set(client, performance.now() + BLOCK_MS);
   }
 }

@@ -8,7 +8,7 @@ interface Run<T> {
 
 /** Deduplicates work whose result depends only on its key. Concurrent callers with the same key share one run. */
 export class SharedWork<K, T extends object> {
-  readonly #underWay = new Map<K, Run<T>>();
+  readonly #running = new Map<K, Run<T>>();
   readonly #done: BoundedMap<K, T>;
 
   /**
@@ -30,7 +30,7 @@ export class SharedWork<K, T extends object> {
     const left = Promise.withResolvers<never>();
     const leave = (): void => left.reject(caller.reason as Error);
     caller.addEventListener('abort', leave);
-    const run = this.#underWay.get(key) ?? this.#begin(key);
+    const run = this.#running.get(key) ?? this.#begin(key);
     run.callers += 1;
     try {
       return await Promise.race([run.result, left.promise]);
@@ -38,7 +38,7 @@ export class SharedWork<K, T extends object> {
       caller.removeEventListener('abort', leave);
       run.callers -= 1;
       if (run.callers === 0) {
-        this.#underWay.delete(key);
+        this.#running.delete(key);
         run.end.abort();
       }
     }
@@ -51,7 +51,7 @@ export class SharedWork<K, T extends object> {
       return value;
     });
     const run = { result, end, callers: 0 };
-    this.#underWay.set(key, run);
+    this.#running.set(key, run);
     return run;
   }
 }

@@ -14,11 +14,11 @@ export interface SteppedJobInit {
 
 /** Runs long work in steps, one per event-loop iteration, for as long as work is due. */
 export class SteppedJob {
-  readonly #given: SteppedJobInit;
+  readonly #deps: SteppedJobInit;
   #next: Timer | undefined;
 
-  constructor(given: SteppedJobInit) {
-    this.#given = given;
+  constructor(deps: SteppedJobInit) {
+    this.#deps = deps;
   }
 
   /** Schedules a step if work is due. */
@@ -29,13 +29,13 @@ export class SteppedJob {
   /** Runs the next step immediately if work is due. */
   now(): void {
     this.cancel();
-    if (!this.#given.isDue()) return;
+    if (!this.#deps.isDue()) return;
     try {
-      this.#given.step();
+      this.#deps.step();
       this.#schedule(0);
     } catch (error) {
-      this.#given.fault(error as Error);
-      this.#schedule(this.#given.retryMs);
+      this.#deps.fault(error as Error);
+      this.#schedule(this.#deps.retryMs);
     }
   }
 
@@ -45,6 +45,6 @@ export class SteppedJob {
   }
 
   #schedule(delayMs: number): void {
-    if (this.#given.isDue()) this.#next ??= this.#given.clock.after(delayMs, () => this.now());
+    if (this.#deps.isDue()) this.#next ??= this.#deps.clock.after(delayMs, () => this.now());
   }
 }

@@ -33,7 +33,7 @@ describe('TokenBucket', () => {
 });
 
 describe('RateLimiter', () => {
-  it('allows a burst of one second\'s worth, then only the configured rate', () => {
+  it("allows a burst of one second's worth, then only the configured rate", () => {
     const limiter = new RateLimiter(4);
     const take = (nowMs: number): number => limiter.take('a', nowMs);
     expect([take(0), take(0), take(0), take(0), take(0)]).toEqual([0, 0, 0, 0, 250]);

@@ -71,14 +71,14 @@ async function* failingLater(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buff
  * @param isAbandoned reports whether the stream was destroyed. Checking it avoids finishing a slow chunk that will not
  * be read.
  */
-async function* inChunks(pieces: Iterable<string>, isGivenUp: () => boolean): AsyncGenerator<Buffer> {
+async function* inChunks(pieces: Iterable<string>, isAbandoned: () => boolean): AsyncGenerator<Buffer> {
   const slice = new Slice();
   let chunk = '';
   for (const piece of pieces) {
     chunk += piece;
     if (slice.isOver) {
       await longAnswerTurns.next();
-      if (isGivenUp()) return;
+      if (isAbandoned()) return;
       slice.restart();
     }
     if (chunk.length < CHUNK_CHARS) continue;

@@ -82,11 +82,7 @@ function checkKeys(text: string, parsed: unknown): void {
   const seen = new Set<string>();
   for (const [, key] of text.matchAll(KEY)) {
     if (seen.has(key!)) {
-      throw new HttpProblem(
-        400,
-        'duplicate-key',
-        `the body has "${key}" twice: send each key only once`,
-      );
+      throw new HttpProblem(400, 'duplicate-key', `the body has "${key}" twice: send each key only once`);
     }
     seen.add(key!);
   }

@@ -4,7 +4,7 @@ import { MORE_THAN_PEERS } from '../peers/link/grpc-connections.js';
 
 /** Descriptors reserved for the database, the log, threads, name resolution and the runtime itself. */
 const OWN_DESCRIPTORS = 96;
-const LEAST_CONNECTIONS = 16;
+const MIN_CONNECTIONS = 16;
 /** Connection limit of the JSON-RPC server, if it is enabled. Tools keep only a few connections open. */
 export const RPC_CONNECTIONS = 100;
 
@@ -20,7 +20,7 @@ export function connectionsOf(config: NodeConfig, limit = openFileLimit()): numb
   const forRpc = rpc.port === undefined ? 0 : RPC_CONNECTIONS;
   const forRoom = config.class.port === undefined ? 0 : roomConnectionsOf(config);
   const left = limit - OWN_DESCRIPTORS - forRpc - forRoom - MORE_THAN_PEERS - 2 * network.maxPeers;
-  return Math.min(http.maxConnections, Math.max(LEAST_CONNECTIONS, left));
+  return Math.min(http.maxConnections, Math.max(MIN_CONNECTIONS, left));
 }
 
 /**

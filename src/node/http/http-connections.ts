@@ -50,7 +50,7 @@ export class HttpConnections {
 
   /** Creates the server. Pass it as Fastify's `serverFactory` option. */
   readonly serverFactory = (answer: RequestListener): Server => {
-    const server = createServer(SERVER_OPTIONS, (request, response) => this.#take({ request, response }, answer));
+    const server = createServer(SERVER_OPTIONS, (request, response) => this.#dispatch({ request, response }, answer));
     server.setTimeout(STALLED_MS);
     server.on('connection', (socket) => this.open.add(socket));
     if (this.#host === 'localhost') server.once('listening', () => listenOnOtherLoopback(server));
@@ -86,11 +86,11 @@ export class HttpConnections {
    * parses everything it has read, which can be 2,000 requests and take 20 ms. This check runs before Fastify, where
    * each request would cost more.
    */
-  #take(exchange: Exchange, answer: RequestListener): void {
+  #dispatch(exchange: Exchange, answer: RequestListener): void {
     const { request, response } = exchange;
     const { socket } = request;
-    const underWay = this.open.busyOn(socket);
-    if (underWay >= MAX_PIPELINED) socket.destroy();
+    const inProgress = this.open.busyOn(socket);
+    if (inProgress >= MAX_PIPELINED) socket.destroy();
     if (socket.destroyed) {
       this.open.dropped(socket);
       return;
@@ -103,7 +103,7 @@ export class HttpConnections {
     response.on('timeout', () => {
       if (this.#isStalled(socket)) socket.destroy();
     });
-    if (underWay === 0) answer(request, response);
+    if (inProgress === 0) answer(request, response);
     else {
       previous!.response.once('close', () => {
         if (!socket.destroyed) answer(request, response);

@@ -177,7 +177,7 @@ describe('other origins', () => {
     expect(written.headers.get('access-control-allow-origin')).toBe('*');
   });
 
-  it('do not include the node\'s own origin or callers without an origin, which may write', async () => {
+  it("do not include the node's own origin or callers without an origin, which may write", async () => {
     rest = await startRestApp();
     expect((await rest.post('/blocks', { data: 'x' }, { origin: `http://127.0.0.1:${rest.port}` })).status).toBe(202);
     expect((await rest.post('/blocks', { data: 'x' })).status).toBe(202);

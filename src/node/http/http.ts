@@ -18,10 +18,10 @@ import { guardAgainstPages, limitRate, refuseForeignHosts, refuseOtherOrigins } 
 import { HttpConnections, answerAndClose } from './http-connections.js';
 import { LAST_EVENT_HEADER, showLastEvent } from './last-event.js';
 import { HealthService } from '../ops/health.service.js';
-import { boundLongAnswers, logBrokenAnswers, placesForLongAnswers } from './long-answers.js';
+import { boundLongAnswers, logBrokenAnswers, createLongAnswerSlots } from './long-answers.js';
 import { serveOpenApi } from './openapi.js';
 import { servePage } from './page.js';
-import { OpsMetrics, type PlaceReadings } from '../ops/ops.metrics.js';
+import { OpsMetrics, type SlotReadings } from '../ops/ops.metrics.js';
 import { PROBLEM_MEDIA_TYPE, createProblem } from './problem.js';
 import { ProblemFilter } from './problem-filter.js';
 import { RequestQueue, queueRequests } from './request-queue.js';
@@ -40,7 +40,7 @@ export interface HttpServer {
   readonly adapter: FastifyAdapter;
   readonly routes: RouteTable;
   readonly connections: HttpConnections;
-  readonly answers: PlaceReadings;
+  readonly answers: SlotReadings;
 }
 
 export function createHttpServer(config: NodeConfig, clock: Clock, tokens: WriteTokens): HttpServer {
@@ -61,14 +61,14 @@ export function createHttpServer(config: NodeConfig, clock: Clock, tokens: Write
   connections.watch(instance);
   const queue = new RequestQueue();
   queueRequests(instance, queue);
-  const answers = placesForLongAnswers(clock);
+  const answers = createLongAnswerSlots(clock);
   boundLongAnswers(instance, answers, clock);
   const routes = new RouteTable(instance);
   // Cheap, uninformative rejections come first. Only authorised callers learn what is wrong with their request.
   if (rateLimitPerSecond > 0) limitRate(instance, rateLimitPerSecond, clock);
-  const ofLab = labOrigins(config);
-  if (!corsOrigins.includes('*')) refuseOtherOrigins(instance, [...corsOrigins, ...ofLab]);
-  guardAgainstPages(instance, ofLab);
+  const labPageOrigins = labOrigins(config);
+  if (!corsOrigins.includes('*')) refuseOtherOrigins(instance, [...corsOrigins, ...labPageOrigins]);
+  guardAgainstPages(instance, labPageOrigins);
   refuseForeignHosts(instance, config);
   useJsonBodies(adapter, bodyLimitBytes, queue);
   if (needsToken(config.http)) requireWriteToken(instance, tokens);

@@ -4,24 +4,24 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { VirtualClock } from '../../../test/support/virtual-clock.js';
 import { waitFor } from '../../../test/support/wait.js';
 import type { Places } from '../common/client-places.js';
-import { boundLongAnswers, placesForLongAnswers, type LongAnswer } from './long-answers.js';
+import { boundLongAnswers, createLongAnswerSlots, type LongAnswer } from './long-answers.js';
 
 /** Larger than the operating system's buffers for a connection. */
 const UNREAD = Buffer.alloc(16 * 1024 * 1024);
 
 let server: FastifyInstance;
 let clock: VirtualClock;
-let places: Places<LongAnswer>;
+let slots: Places<LongAnswer>;
 /** The server-side sockets. */
 let sockets: Socket[];
 let clients: Socket[];
 
 beforeEach(async () => {
   [clock, sockets, clients] = [new VirtualClock(), [], []];
-  places = placesForLongAnswers(clock);
+  slots = createLongAnswerSlots(clock);
   server = fastify({ forceCloseConnections: true });
   server.server.on('connection', (socket) => sockets.push(socket));
-  boundLongAnswers(server, places, clock);
+  boundLongAnswers(server, slots, clock);
   server.get('/long', (_request, reply) =>
     reply.headers({ 'Content-Encoding': 'gzip', 'Cache-Control': 'immutable' }).send(UNREAD),
   );
@@ -56,7 +56,7 @@ describe('long responses', () => {
     const head = String(refused.read());
     expect(head).toMatch(/^HTTP\/1.1 503 .*Retry-After: 5/is);
     expect(head).not.toMatch(/Content-Encoding|Cache-Control/i);
-    expect([places.size, places.refused]).toEqual([16, 1]);
+    expect([slots.size, slots.refused]).toEqual([16, 1]);
     expect((await server.inject({ url: '/short', remoteAddress: '127.0.0.2' })).statusCode).toBe(200);
   });
 
@@ -64,7 +64,7 @@ describe('long responses', () => {
     for (let n = 0; n < 16; n++) await askAndWait('127.0.0.2');
     await clock.advance(2_000);
     expect(String((await askAndWait('127.0.0.2')).read(12))).toBe('HTTP/1.1 200');
-    expect([places.size, places.evicted, places.refused]).toEqual([16, 1, 0]);
+    expect([slots.size, slots.evicted, slots.refused]).toEqual([16, 1, 0]);
     await waitFor('the first has ended', () => sockets[0]!.destroyed);
   });
 
@@ -74,13 +74,13 @@ describe('long responses', () => {
     expect(socket!.timeout).toBe(20_000);
     // Simulate the socket's timer.
     socket!.emit('timeout');
-    expect([socket!.destroyed, places.size, places.evicted]).toEqual([true, 0, 1]);
+    expect([socket!.destroyed, slots.size, slots.evicted]).toEqual([true, 0, 1]);
   });
 
   it('release their slots when the client disconnects', async () => {
     const client = await askAndWait('127.0.0.2');
     client.destroy();
-    await waitFor('it is over', () => places.size === 0);
-    expect(places.evicted).toBe(0);
+    await waitFor('it is over', () => slots.size === 0);
+    expect(slots.evicted).toBe(0);
   });
 });

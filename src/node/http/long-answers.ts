@@ -21,7 +21,7 @@ const CHUNK_BYTES = 65_536;
  */
 const LIMITS = { total: 64, perClient: 16, local: 48, remote: 64 };
 /** A client that has read nothing for this long may be evicted in favour of another. */
-const GIVES_WAY_MS = 2_000;
+const EVICTABLE_AFTER_MS = 2_000;
 /**
  * A client that reads nothing for this long is disconnected. Cheaper connections get more time (see HttpConnections).
  */
@@ -37,11 +37,11 @@ export interface LongAnswer {
   waitsSinceMs?: number | undefined;
 }
 
-export function placesForLongAnswers(clock: Clock): Places<LongAnswer> {
+export function createLongAnswerSlots(clock: Clock): Places<LongAnswer> {
   const waitedMs = ({ waitsSinceMs = Infinity }: LongAnswer): number => clock.monotonicMs() - waitsSinceMs;
   return new Places(
     LIMITS,
-    (answer) => (waitedMs(answer) < GIVES_WAY_MS ? 0 : waitedMs(answer)),
+    (answer) => (waitedMs(answer) < EVICTABLE_AFTER_MS ? 0 : waitedMs(answer)),
     ({ socket }) => void socket.destroy(),
   );
 }
@@ -50,7 +50,7 @@ export function placesForLongAnswers(clock: Clock): Places<LongAnswer> {
  * Sends each response at the pace at which the client reads it. A response longer than 64 KiB needs one of the `slots`,
  * and becomes a 503 if none is available. Evicting a response closes its connection.
  */
-export function boundLongAnswers(instance: FastifyInstance, places: Places<LongAnswer>, clock: Clock): void {
+export function boundLongAnswers(instance: FastifyInstance, slots: Places<LongAnswer>, clock: Clock): void {
   instance.addHook('onSend', (request, reply, payload, done) => {
     // Fast path for most responses. A UTF-16 code unit takes at most 3 bytes in UTF-8.
     if (typeof payload === 'string' && payload.length <= SHORT_BYTES / 3) return done(null, payload);
@@ -86,20 +86,20 @@ export function boundLongAnswers(instance: FastifyInstance, places: Places<LongA
       }
       yield* beginning;
     } finally {
-      places.leave(answer);
+      slots.leave(answer);
     }
   }
 
   function begin(answer: LongAnswer, reply: FastifyReply): void {
     const { request, raw } = reply;
-    if (!places.take(clientOf(request.ip), answer)) {
+    if (!slots.take(clientOf(request.ip), answer)) {
       // The route has set these headers for its own body. They do not apply to the refusal.
       void reply.removeHeader('Content-Encoding').removeHeader('Cache-Control');
       const reason = 'this node is already sending as many long responses as it can';
       throw tryAgainLater(503, 'too-many-long-answers', reason, RETRY_AFTER_SECONDS);
     }
     raw.setTimeout(SILENT_MS, () => {
-      if (answer.waitsSinceMs !== undefined) places.end(answer);
+      if (answer.waitsSinceMs !== undefined) slots.end(answer);
     });
     // The client sets the pace from here on, so the request stops counting as work in progress.
     request.endWork?.();

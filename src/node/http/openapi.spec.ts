@@ -138,7 +138,7 @@ describe('the OpenAPI document', () => {
     }
   });
 
-  it('matches the node\'s actual responses', async () => {
+  it("matches the node's actual responses", async () => {
     const paths = [
       '/status',
       '/network',
@@ -166,7 +166,7 @@ describe('the OpenAPI document', () => {
 });
 
 describe('/docs', () => {
-  it('serves Swagger UI from the node\'s own files', async () => {
+  it("serves Swagger UI from the node's own files", async () => {
     const page = await rest.get('/docs');
     expect(page.status).toBe(200);
     expect(page.headers.get('content-type')).toMatch(/^text\/html/);

@@ -6,7 +6,7 @@ import { PLAIN_READ } from '../common/operation.js';
 /** The build's output directory for the page. The path resolves the same way from src/ and from dist/. */
 export const PAGE_DIRECTORY = fileURLToPath(new URL('../../../dist/page/', import.meta.url));
 /** Assets can be cached permanently because their names change with their content. */
-const FOR_EVER = { maxAge: '1y', immutable: true } as const;
+const CACHE_FOREVER = { maxAge: '1y', immutable: true } as const;
 
 /**
  * Serves the node's page at `/`, and its scripts and styles under `/assets/`.
@@ -19,7 +19,7 @@ export function servePage(instance: FastifyInstance, connectTo: readonly string[
     withSafety(reply).header('Content-Security-Policy', policy).sendFile('index.html', { maxAge: 0 }),
   );
   instance.get<{ Params: { file: string } }>('/assets/:file', { config: { operation: PLAIN_READ } }, (request, reply) =>
-    withSafety(reply).sendFile(`assets/${request.params.file}`, FOR_EVER),
+    withSafety(reply).sendFile(`assets/${request.params.file}`, CACHE_FOREVER),
   );
 }
 

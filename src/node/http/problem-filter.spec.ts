@@ -35,7 +35,7 @@ describe('ProblemFilter', () => {
     expect(() => filter.catch(error, { getType: () => 'rpc' } as unknown as ArgumentsHost)).toThrow(error);
   });
 
-  it('reports each rule\'s code, with 400 for malformed input, 413 for oversized input and 422 otherwise', () => {
+  it("reports each rule's code, with 400 for malformed input, 413 for oversized input and 422 otherwise", () => {
     for (const code of RULE_CODES) {
       const status = /-encoding$|-empty$/.test(code) && code !== 'bad-sig-encoding' ? 400 : 422;
       const expected = /^bad-(blk-count|blk-length|txn-data-length)$/.test(code) ? 413 : status;

@@ -108,7 +108,11 @@ export class ProblemFilter implements ExceptionFilter {
     if (isStorageFull(exception)) {
       return { status: 507, code: 'disk-full', detail: 'the disk of this node is full, so nothing was stored' };
     }
-    return { status: 500, code: 'internal-error', detail: 'the node could not process the request; see its log for the cause' };
+    return {
+      status: 500,
+      code: 'internal-error',
+      detail: 'the node could not process the request; see its log for the cause',
+    };
   }
 
   #refusalOfFramework(exception: HttpException, request: FastifyRequest): Refusal {

@@ -11,7 +11,9 @@ export const problemSchema = z
     status: z.int().meta({ description: 'The HTTP status.' }),
     detail: z.string().meta({ description: 'What is wrong, and what was expected.' }),
     instance: z.string().meta({ description: 'The requested path.' }),
-    code: z.string().meta({ description: 'A stable identifier for programs. For a rule violation, this is the code of the rule.' }),
+    code: z
+      .string()
+      .meta({ description: 'A stable identifier for programs. For a rule violation, this is the code of the rule.' }),
   })
   .meta({ id: 'Problem', description: 'RFC 9457 problem details.' });
 

@@ -8,7 +8,7 @@ import type { RequestQueue } from './request-queue.js';
  * Maximum number of requests that the node works on concurrently. One thread serves them all, so a higher limit would
  * not be faster. Each request retains a block of up to 1 MiB and the data derived from it.
  */
-const MAX_IN_HAND = 32;
+const MAX_RUNNING = 32;
 /** Limit per remote client. A browser opens this many connections to one host, however many tabs it has. */
 const MAX_PER_CLIENT = 6;
 /** Limit for the local machine, where a proxy may represent many clients. */
@@ -30,14 +30,14 @@ export interface Work {
 
 interface Client {
   readonly waiting: Set<Work>;
-  readonly inHand: Set<Work>;
+  readonly running: Set<Work>;
 }
 
 /**
  * Limits concurrent work, in total and per client. Work above the limits is queued and costs only its connection. The
  * client with the least running work is served next.
  */
-export class WorkInHand {
+export class WorkLimiter {
   /** Clients with queued or running work. The client whose work started most recently is last. */
   readonly #clients = new Map<string | undefined, Client>();
   #size = 0;
@@ -48,7 +48,7 @@ export class WorkInHand {
 
   /** Starts the work as soon as a slot is free. */
   add(work: Work): void {
-    const client = this.#clients.get(work.client) ?? { waiting: new Set(), inHand: new Set() };
+    const client = this.#clients.get(work.client) ?? { waiting: new Set(), running: new Set() };
     this.#clients.set(work.client, client);
     client.waiting.add(work);
     this.#beginNext();
@@ -59,18 +59,18 @@ export class WorkInHand {
     const client = this.#clients.get(work.client);
     if (client === undefined) return;
     client.waiting.delete(work);
-    if (client.inHand.delete(work)) this.#size -= 1;
-    if (client.waiting.size + client.inHand.size === 0) this.#clients.delete(work.client);
+    if (client.running.delete(work)) this.#size -= 1;
+    if (client.waiting.size + client.running.size === 0) this.#clients.delete(work.client);
     this.#beginNext();
   }
 
   #beginNext(): void {
-    while (this.#size < MAX_IN_HAND) {
+    while (this.#size < MAX_RUNNING) {
       const client = this.#nextClient();
       if (client === undefined) return;
       const work = client.waiting.values().next().value!;
       client.waiting.delete(work);
-      client.inHand.add(work);
+      client.running.add(work);
       this.#size += 1;
       this.#clients.delete(work.client);
       this.#clients.set(work.client, client);
@@ -81,9 +81,9 @@ export class WorkInHand {
   #nextClient(): Client | undefined {
     let next: Client | undefined;
     for (const [name, client] of this.#clients) {
-      const { waiting, inHand } = client;
-      if (waiting.size === 0 || inHand.size >= (name === undefined ? MAX_LOCAL : MAX_PER_CLIENT)) continue;
-      if (next === undefined || inHand.size < next.inHand.size) next = client;
+      const { waiting, running } = client;
+      if (waiting.size === 0 || running.size >= (name === undefined ? MAX_LOCAL : MAX_PER_CLIENT)) continue;
+      if (next === undefined || running.size < next.running.size) next = client;
     }
     return next;
   }
@@ -98,15 +98,15 @@ export function boundWork(
   queue: RequestQueue,
   isBounded: (request: FastifyRequest) => boolean,
 ): void {
-  const inHand = new WorkInHand();
+  const limiter = new WorkLimiter();
   instance.addHook('preHandler', (request, reply, done) => {
     if (!isBounded(request)) return done();
     if (reply.raw.destroyed) return done(callerLeft());
     // Go through the queue again, because many slots may be freed at the same moment.
     const work: Work = { client: clientOf(request.ip), begin: () => queue.begin(request, done) };
-    request.endWork = () => inHand.end(work);
+    request.endWork = () => limiter.end(work);
     reply.raw.once('close', request.endWork);
-    inHand.add(work);
+    limiter.add(work);
   });
 }
 

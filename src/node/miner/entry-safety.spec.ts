@@ -79,7 +79,9 @@ describe('the safety of an entry', () => {
     const unseen = entry('never on the chain');
     accept(node.chain, mine(genesis, [unseen]));
     expect(queries.safety(unseen.id)).toMatchObject({ status: 'undone', block: null, confirmations: 0 });
-    expect(queries.safety(unseen.id)!.sentence).toMatch(/^This entry is only in a side block at height 1, so it does not count/);
+    expect(queries.safety(unseen.id)!.sentence).toMatch(
+      /^This entry is only in a side block at height 1, so it does not count/,
+    );
   });
 
   it('is undefined for an unknown entry', () => {

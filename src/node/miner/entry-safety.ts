@@ -10,10 +10,10 @@ import type { EntrySafety } from './miner-schemas.js';
 const POWERS = [10, 30, 50] as const;
 
 const FINAL =
-  'This entry is final: enough members of the network have voted for its block. No node that knows the members will undo it, however much work an attacker does. Keep its .tlog-proof, which has the members\' signatures.';
+  "This entry is final: enough members of the network have voted for its block. No node that knows the members will undo it, however much work an attacker does. Keep its .tlog-proof, which has the members' signatures.";
 const NOT_FINAL = ' It is not final yet: it becomes final when enough members have voted for its block.';
 
-interface SafetySources {
+interface SafetyDeps {
   readonly chain: Pick<
     ChainService,
     'tip' | 'isActive' | 'finalBlock' | 'isFinal' | 'findTransaction' | 'findStoredTransaction'
@@ -27,37 +27,41 @@ interface SafetySources {
 
 /** Reports how safe an entry is: the work that protects it, and what it would take to undo it. */
 export class SafetyQueries {
-  readonly #sources: SafetySources;
+  readonly #deps: SafetyDeps;
 
-  constructor(sources: SafetySources) {
-    this.#sources = sources;
+  constructor(deps: SafetyDeps) {
+    this.#deps = deps;
   }
 
   /** Returns undefined if the entry is neither in a stored block nor in the mempool. */
   safety(id: Hash): EntrySafety | undefined {
-    const { chain, mempool } = this.#sources;
+    const { chain, mempool } = this.#deps;
     const node = chain.findTransaction(id)?.node;
     if (node !== undefined) return this.#confirmed(id, node);
     const side = chain.findStoredTransaction(id, (other) => !chain.isActive(other))?.node;
     const isWaiting = mempool.find(id) !== undefined;
     if (side === undefined && !isWaiting) return undefined;
-    return this.#unprotected(id, isWaiting ? 'pending' : 'undone', isWaiting ? sayPending(side) : sayUndone(side!));
+    return this.#unprotected(
+      id,
+      isWaiting ? 'pending' : 'undone',
+      isWaiting ? describePending(side) : describeUndone(side!),
+    );
   }
 
   #confirmed(id: Hash, node: BlockNode): EntrySafety {
-    const { tip } = this.#sources.chain;
+    const { tip } = this.#deps.chain;
     const confirmations = tip.height - node.height + 1;
     const hashes = Number(tip.chainWork - node.parent!.chainWork);
-    const minesAlways = this.#sources.minesAlways();
-    const hashesPerSecond = this.#sources.hashesPerSecond();
+    const minesAlways = this.#deps.minesAlways();
+    const hashesPerSecond = this.#deps.hashesPerSecond();
     const secondsToRedo = hashes / hashesPerSecond;
     const chances = POWERS.map((powerPercent) => ({
       powerPercent,
       chance: undoChance(powerPercent / 100, confirmations),
     }));
-    const final = this.#sources.chain.isFinal(node);
+    const final = this.#deps.chain.isFinal(node);
     const protects = `${plural(confirmations, 'block')} ${confirmations === 1 ? 'protects' : 'protect'} this entry`;
-    const doubt = minesAlways ? sayChances(chances) : sayWork(hashes, secondsToRedo);
+    const doubt = minesAlways ? describeChances(chances) : describeWork(hashes, secondsToRedo);
     const sentence = final === true ? FINAL : protects + doubt + (final === false ? NOT_FINAL : '');
     const block = { index: node.height, hash: node.hash };
     const facts = { confirmations, final, hashes, hashesPerSecond, secondsToRedo, minesAlways, chances };
@@ -65,28 +69,28 @@ export class SafetyQueries {
   }
 
   #unprotected(id: Hash, status: EntrySafety['status'], state: string): EntrySafety {
-    const final = this.#sources.chain.finalBlock === null ? null : false;
+    const final = this.#deps.chain.finalBlock === null ? null : false;
     const sentence = final === false && status === 'pending' ? state + NOT_FINAL : state;
-    const minesAlways = this.#sources.minesAlways();
-    const hashesPerSecond = this.#sources.hashesPerSecond();
+    const minesAlways = this.#deps.minesAlways();
+    const hashesPerSecond = this.#deps.hashesPerSecond();
     const chances = POWERS.map((powerPercent) => ({ powerPercent, chance: 1 }));
     const facts = { confirmations: 0, final, hashes: 0, hashesPerSecond, secondsToRedo: 0, minesAlways, chances };
     return { id, status, block: null, ...facts, sentence };
   }
 }
 
-function sayPending(side: BlockNode | undefined): string {
+function describePending(side: BlockNode | undefined): string {
   if (side === undefined) {
     return 'No block contains this entry yet, so no work protects it. It is waiting in the mempool for the next block.';
   }
   return `Block ${count(side.height)} contained this entry, but that block is no longer on the chain. The entry is waiting in the mempool for the next block. Until then, no work protects it.`;
 }
 
-function sayUndone({ height }: BlockNode): string {
+function describeUndone({ height }: BlockNode): string {
   return `This entry is only in a side block at height ${count(height)}, so it does not count. It is not in the mempool either: post it again if you need it.`;
 }
 
-function sayChances(chances: EntrySafety['chances']): string {
+function describeChances(chances: EntrySafety['chances']): string {
   const [few, some] = chances.map(({ chance }) => howOften(chance));
   return (
     '. To undo it, an attacker has to secretly overtake all other miners while they keep mining. ' +
@@ -96,10 +100,10 @@ function sayChances(chances: EntrySafety['chances']): string {
 }
 
 /** Describes the work instead of the chances, which are meaningless if no one mines against the attacker. */
-function sayWork(hashes: number, seconds: number): string {
+function describeWork(hashes: number, seconds: number): string {
   return (
-    `, with the work of about ${inMillions(hashes)} tries. While the network is idle, no more work is added, so anyone who repeats ` +
-    `this work can undo the entry. A computer like this one needs ${aboutSo(seconds)} to do that.`
+    `, with the work of about ${formatLargeCount(hashes)} tries. While the network is idle, no more work is added, so anyone who repeats ` +
+    `this work can undo the entry. A computer like this one needs ${formatDuration(seconds)} to do that.`
   );
 }
 
@@ -110,8 +114,8 @@ const LARGE = [
 ] as const;
 
 /** Formats a count such as "393,216" or "17 million". */
-function inMillions(value: number): string {
-  const [size, name] = LARGE.find(([least]) => value >= least) ?? [1, ''];
+function formatLargeCount(value: number): string {
+  const [size, name] = LARGE.find(([min]) => value >= min) ?? [1, ''];
   return `${count(Math.round(value / size))} ${name}`.trimEnd();
 }
 
@@ -123,7 +127,7 @@ const SPANS = [
 ] as const;
 
 /** Formats a duration such as "less than a second" or "about 3 minutes". */
-function aboutSo(seconds: number): string {
+function formatDuration(seconds: number): string {
   if (seconds < 1) return 'less than a second';
   const [size, name] = SPANS.find(([span]) => seconds >= 1.5 * span) ?? [1, 'second'];
   return `about ${plural(Math.round(seconds / size), name)}`;

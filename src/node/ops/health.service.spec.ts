@@ -139,8 +139,8 @@ describe('HealthService', () => {
   });
 
   it('notifies listeners only when readiness changes', () => {
-    const told: boolean[] = [];
-    health.onChange((ready) => told.push(ready));
+    const reported: boolean[] = [];
+    health.onChange((ready) => reported.push(ready));
     health.setReady('a', false);
     health.setReady('a', true);
     health.setReady('listening', true);
@@ -151,6 +151,6 @@ describe('HealthService', () => {
     peerEvents.emit('catchingUp', false);
     faults.report(new Error('full'));
     storeBlock();
-    expect(told).toEqual([false, true, false, true, false, true]);
+    expect(reported).toEqual([false, true, false, true, false, true]);
   });
 });

@@ -7,7 +7,7 @@ import { VERSION } from '../../common/version.js';
 import { registerProcessMetrics } from './process-metrics.js';
 
 /** The counters of a slot pool (connections or long responses) that are read at each scrape. */
-export interface PlaceReadings {
+export interface SlotReadings {
   readonly size: number;
   /** Total since start-up. */
   readonly evicted: number;
@@ -18,8 +18,8 @@ export interface PlaceReadings {
 /** Metrics of the process, its log, its connections and its REST server. */
 @Injectable()
 export class OpsMetrics {
-  #connections: Readonly<Record<string, PlaceReadings>> = {};
-  #longAnswers: PlaceReadings = { size: 0, refused: 0, evicted: 0 };
+  #connections: Readonly<Record<string, SlotReadings>> = {};
+  #longAnswers: SlotReadings = { size: 0, refused: 0, evicted: 0 };
   readonly #requestSeconds: Histogram<'method' | 'route' | 'status'>;
 
   constructor(@Inject(REGISTRY) registry: Registry, @Inject(LOG_OUTPUT) log: LogOutput) {
@@ -48,17 +48,17 @@ export class OpsMetrics {
   }
 
   /** Sets the sources of the connection metrics, by server name. */
-  watchConnections(connections: Readonly<Record<string, PlaceReadings>>): void {
+  watchConnections(connections: Readonly<Record<string, SlotReadings>>): void {
     this.#connections = connections;
   }
 
   /** Sets the source of the metrics of long responses. */
-  watchLongAnswers(answers: PlaceReadings): void {
+  watchLongAnswers(answers: SlotReadings): void {
     this.#longAnswers = answers;
   }
 
   #registerLongAnswers(registry: Registry): void {
-    const read = (): PlaceReadings => this.#longAnswers;
+    const read = (): SlotReadings => this.#longAnswers;
     mirrorGauge(
       registry,
       'minichain_long_answers',
@@ -80,7 +80,7 @@ export class OpsMetrics {
   }
 
   #registerConnections(registry: Registry): void {
-    const all = (): [string, PlaceReadings][] => Object.entries(this.#connections);
+    const all = (): [string, SlotReadings][] => Object.entries(this.#connections);
     new Gauge({
       name: 'minichain_open_connections',
       help: 'Open TCP connections, by server: rest, rpc, room (the phones of a class), or peers (gRPC).',

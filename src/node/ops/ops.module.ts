@@ -19,7 +19,7 @@ import { HealthController, MetricsController, StatusController } from './ops.con
 import { OpsMetrics } from './ops.metrics.js';
 import { StatusQuery } from './status-query.js';
 
-type StatusParts = [
+type StatusDepList = [
   NodeConfig,
   Clock,
   ChainService,
@@ -32,7 +32,7 @@ type StatusParts = [
 
 const statusQuery = {
   provide: StatusQuery,
-  useFactory: (...[config, clock, chain, members, mempool, miner, peers, health]: StatusParts) =>
+  useFactory: (...[config, clock, chain, members, mempool, miner, peers, health]: StatusDepList) =>
     new StatusQuery({ config, clock, chain, members, mempool, miner, peers, health }),
   inject: [NODE_CONFIG, CLOCK, ChainService, MembersService, MempoolService, MinerService, PeersService, HealthService],
 };

@@ -28,8 +28,8 @@ it('counts the full duration of long stalls, even if short iterations outnumber 
     await sleep(1).then(block);
   }
   // Each stall may be slightly undercounted.
-  const least = (3 * (STALL_MS - 100)) / 1000;
-  expect((await stalled()) - before).toBeGreaterThanOrEqual(least);
+  const minSeconds = (3 * (STALL_MS - 100)) / 1000;
+  expect((await stalled()) - before).toBeGreaterThanOrEqual(minSeconds);
 });
 
 it('a second node in the process shares the metrics and starts no monitor that would outlive it', async () => {

@@ -24,23 +24,23 @@ const PROCESS_METRICS = [
   'nodejs_gc_duration_seconds',
 ];
 
-const LOOK_EVERY_MS = 50;
+const POLL_MS = 50;
 /** Shorter delays are normal and harmless. */
 const STALL_MS = 100;
 
-let ofProcess: Registry | undefined;
+let processRegistry: Registry | undefined;
 let stalledMs = 0;
 let hasBegun = false;
 
 /** All nodes of a process share these metrics: prom-client starts timers for them that nothing can stop. */
 export function registerProcessMetrics(registry: Registry): void {
-  if (ofProcess === undefined) {
-    ofProcess = new Registry();
-    collectDefaultMetrics({ register: ofProcess });
+  if (processRegistry === undefined) {
+    processRegistry = new Registry();
+    collectDefaultMetrics({ register: processRegistry });
   }
   for (const name of PROCESS_METRICS) {
     // Some metrics are missing on some systems. For example, open files are reported only on Linux.
-    const metric = ofProcess.getSingleMetric(name);
+    const metric = processRegistry.getSingleMetric(name);
     if (metric !== undefined) registry.registerMetric(metric);
   }
   mirrorCounter(
@@ -63,12 +63,12 @@ function stalledSeconds(): number {
 
 function watch(): void {
   hasBegun = true;
-  let lookedMs = performance.now();
-  const look = (): void => {
+  let polledMs = performance.now();
+  const poll = (): void => {
     const nowMs = performance.now();
-    const lateMs = nowMs - lookedMs - LOOK_EVERY_MS;
-    lookedMs = nowMs;
+    const lateMs = nowMs - polledMs - POLL_MS;
+    polledMs = nowMs;
     if (lateMs > STALL_MS) stalledMs += lateMs;
   };
-  setInterval(look, LOOK_EVERY_MS).unref();
+  setInterval(poll, POLL_MS).unref();
 }

@@ -1,13 +1,13 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { acceptBatch, mineChain, openChain } from '../../../test/support/chain-builders.js';
 import { VirtualClock } from '../../../test/support/virtual-clock.js';
-import { StatusQuery, type StatusSources } from './status-query.js';
+import { StatusQuery, type StatusDeps } from './status-query.js';
 import { statusSchema } from './status-schemas.js';
 
-const idle: StatusSources['miner'] = {
+const idle: StatusDeps['miner'] = {
   status: { auto: true, active: false, hashRate: 0, maxHashRate: 0, emptyBlocks: 'on_tie', settles: false },
 };
-const alone: StatusSources['peers'] = {
+const alone: StatusDeps['peers'] = {
   key: 'ab'.repeat(32),
   summary: () => ({ connected: 1, known: 4, problem: null }),
   syncStatus: () => ({
@@ -21,7 +21,7 @@ const alone: StatusSources['peers'] = {
   }),
 };
 
-it('combines the state of the node\'s services, and reports uptime in whole seconds', async () => {
+it("combines the state of the node's services, and reports uptime in whole seconds", async () => {
   const clock = new VirtualClock();
   const node = openChain({ clock });
   onTestFinished(() => node.close());

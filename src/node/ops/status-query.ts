@@ -11,7 +11,7 @@ import type { PeersService } from '../peers/peers.service.js';
 import type { HealthService } from './health.service.js';
 import type { Status } from './status-schemas.js';
 
-export interface StatusSources {
+export interface StatusDeps {
   readonly config: {
     readonly node: Pick<NodeConfig['node'], 'nodeId'>;
     readonly network: { readonly name: string };
@@ -28,16 +28,16 @@ export interface StatusSources {
 
 /** Builds the response of GET /status. Uptime is measured from the construction of this object. */
 export class StatusQuery {
-  readonly #sources: StatusSources;
+  readonly #deps: StatusDeps;
   readonly #startedMs: number;
 
-  constructor(sources: StatusSources) {
-    this.#sources = sources;
-    this.#startedMs = sources.clock.monotonicMs();
+  constructor(deps: StatusDeps) {
+    this.#deps = deps;
+    this.#startedMs = deps.clock.monotonicMs();
   }
 
   status(): Status {
-    const { config, clock, chain, health, members, mempool, miner, peers } = this.#sources;
+    const { config, clock, chain, health, members, mempool, miner, peers } = this.#deps;
     const { tip, genesis, finalBlock } = chain;
     const { listSummary, summary, voters } = members;
     const { connected, known, problem } = peers.summary();

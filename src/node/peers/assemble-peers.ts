@@ -82,7 +82,7 @@ export interface PeersParts {
 }
 
 /** Creates and connects the components of the peers module. Nothing is dialled or announced until they are started. */
-export function assemblePeers(given: PeersAssemblyInit): PeersParts {
+export function assemblePeers(deps: PeersAssemblyInit): PeersParts {
   const {
     config,
     database,
@@ -98,7 +98,7 @@ export function assemblePeers(given: PeersAssemblyInit): PeersParts {
     wrapChannel,
     members,
     logService,
-  } = given;
+  } = deps;
   const { bootstrapNodes, banSeconds, heartbeatSeconds, maxPeers, tls, trustedRanges } = config.network;
   const key = openNodeKey(config.node.dataDir, random, log);
   const store = new PeerStore(database, faults.report);

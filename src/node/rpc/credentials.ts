@@ -24,7 +24,7 @@ export class RpcCredentials {
   }
 
   /** Reports whether a request's Authorization header contains these credentials. */
-  areIn(authorization: string | undefined): boolean {
+  matches(authorization: string | undefined): boolean {
     const [, encoded] = /^Basic +([A-Za-z0-9+/=]+)$/i.exec(authorization ?? '') ?? [];
     if (encoded === undefined) return false;
     return timingSafeEqual(digestOf(Buffer.from(encoded, 'base64')), this.#digest);

@@ -13,7 +13,7 @@ export interface RpcAnswer {
 /** Records the outcome of a call for the metrics. A method that is not in the table is reported as `unknown`. */
 export type RpcMeter = (method: string, outcome: 'answered' | 'refused' | 'failed') => void;
 
-export interface RpcDispatcherParts {
+export interface RpcDispatcherDeps {
   readonly calls: readonly RpcCall[];
   /** Lets a long batch yield to the event loop. */
   readonly turns: Turns;
@@ -27,7 +27,7 @@ type Outcome = { readonly result: unknown } | { readonly error: RpcError };
 /** One request, as far as it could be parsed, and its outcome. */
 interface RpcRequest {
   /** Whether the client requested JSON-RPC 2.0. */
-  readonly isSecond: boolean;
+  readonly isVersion2: boolean;
   /** Undefined if the request had no id. */
   readonly id: unknown;
   readonly outcome: Outcome;
@@ -42,8 +42,8 @@ export class RpcDispatcher {
   readonly #calls: ReadonlyMap<string, RpcCall>;
   #isStopping = false;
 
-  constructor(private readonly parts: RpcDispatcherParts) {
-    this.#calls = new Map(parts.calls.map((call) => [call.method, call]));
+  constructor(private readonly deps: RpcDispatcherDeps) {
+    this.#calls = new Map(deps.calls.map((call) => [call.method, call]));
   }
 
   /** Rejects all further calls, because the database is about to close. */
@@ -64,7 +64,7 @@ export class RpcDispatcher {
       const done = await this.#run(each);
       if (!isNotification(done)) answers.push(textOf(done));
       if (!slice.isOver) continue;
-      await this.parts.turns.next(caller);
+      await this.deps.turns.next(caller);
       slice.restart();
     }
     const isSilent = answers.length === 0 && request.length > 0;
@@ -73,12 +73,12 @@ export class RpcDispatcher {
 
   async #run(request: unknown): Promise<RpcRequest> {
     if (typeof request !== 'object' || request === null || Array.isArray(request)) {
-      return { isSecond: false, id: null, outcome: refused(RPC_CODES.invalidRequest, 'Invalid Request object') };
+      return { isVersion2: false, id: null, outcome: refused(RPC_CODES.invalidRequest, 'Invalid Request object') };
     }
     const { jsonrpc, id, method, params } = request as Record<string, unknown>;
-    const isSecond = jsonrpc === '2.0';
+    const isVersion2 = jsonrpc === '2.0';
     const outcome = await this.#call(method, params ?? []);
-    return { isSecond, id, outcome };
+    return { isVersion2, id, outcome };
   }
 
   async #call(method: unknown, params: unknown): Promise<Outcome> {
@@ -86,7 +86,7 @@ export class RpcDispatcher {
     if (typeof method !== 'string') return refused(RPC_CODES.invalidRequest, 'Method must be a string');
     if (typeof params !== 'object') return refused(RPC_CODES.invalidRequest, 'Params must be an array or object');
     const call = this.#calls.get(method);
-    const { meter, onFault } = this.parts;
+    const { meter, onFault } = this.deps;
     const name = call === undefined ? 'unknown' : method;
     try {
       if (this.#isStopping) throw new RpcError(RPC_CODES.shuttingDown, 'The node is shutting down');
@@ -109,7 +109,7 @@ export class RpcDispatcher {
 
 /** Builds the error response for input that is not a request, such as a body that is not JSON. */
 export function refusal(code: number, message: string): RpcAnswer {
-  return answerOne({ isSecond: false, id: null, outcome: refused(code, message) });
+  return answerOne({ isVersion2: false, id: null, outcome: refused(code, message) });
 }
 
 /**
@@ -123,19 +123,19 @@ function statusOf(code: number): number {
 
 function answerOne(request: RpcRequest): RpcAnswer {
   if (isNotification(request)) return { status: 204, body: undefined };
-  const { isSecond, outcome } = request;
-  const status = isSecond || 'result' in outcome ? 200 : statusOf(outcome.error.code);
+  const { isVersion2, outcome } = request;
+  const status = isVersion2 || 'result' in outcome ? 200 : statusOf(outcome.error.code);
   return { status, body: `${textOf(request)}\n` };
 }
 
-function isNotification({ isSecond, id }: RpcRequest): boolean {
-  return isSecond && id === undefined;
+function isNotification({ isVersion2, id }: RpcRequest): boolean {
+  return isVersion2 && id === undefined;
 }
 
-function textOf({ isSecond, id = null, outcome }: RpcRequest): string {
+function textOf({ isVersion2, id = null, outcome }: RpcRequest): string {
   const error = 'error' in outcome ? { code: outcome.error.code, message: outcome.error.message } : null;
   const result = 'result' in outcome ? outcome.result : null;
-  if (!isSecond) return JSON.stringify({ result, error, id });
+  if (!isVersion2) return JSON.stringify({ result, error, id });
   return JSON.stringify({ jsonrpc: '2.0', ...(error === null ? { result } : { error }), id });
 }
 

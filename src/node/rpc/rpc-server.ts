@@ -33,7 +33,7 @@ const REFUSAL_DELAY_MS = 250;
 /** The type has no charset parameter, because some clients reject one. */
 const JSON_TYPE = 'application/json';
 
-interface RpcServerParts {
+interface RpcServerDeps {
   readonly config: NodeConfig;
   readonly dispatcher: RpcDispatcher;
   readonly log: LogLimiter;
@@ -47,9 +47,9 @@ export class RpcServer {
   readonly #server: FastifyInstance;
   #credentials: RpcCredentials | undefined;
 
-  constructor(private readonly parts: RpcServerParts) {
+  constructor(private readonly deps: RpcServerDeps) {
     const limits = { total: RPC_CONNECTIONS, perAddress: RPC_CONNECTIONS_PER_ADDRESS };
-    this.connections = new HttpConnections(parts.config.rpc.host, limits);
+    this.connections = new HttpConnections(deps.config.rpc.host, limits);
     this.#server = fastify({
       bodyLimit: BODY_LIMIT_BYTES,
       serverFactory: this.connections.serverFactory,
@@ -61,11 +61,11 @@ export class RpcServer {
     this.#server.addHook('onRequest', async (request, reply) => {
       // Parse the body as JSON regardless of its declared type.
       delete request.raw.headers['content-type'];
-      if (this.#credentials?.areIn(request.headers.authorization) === true) return;
+      if (this.#credentials?.matches(request.headers.authorization) === true) return;
       await sleep(REFUSAL_DELAY_MS);
       const host = clientOf(request.ip);
       const line = { level: 'warn', kind: 'wrong credentials for JSON-RPC', host } as const;
-      parts.log.write(line, {}, `Wrong credentials for JSON-RPC from ${host ?? 'this machine'}`);
+      deps.log.write(line, {}, `Wrong credentials for JSON-RPC from ${host ?? 'this machine'}`);
       await reply.status(401).header('WWW-Authenticate', 'Basic realm="jsonrpc"').send();
     });
     this.#server.removeAllContentTypeParsers();
@@ -85,7 +85,7 @@ export class RpcServer {
     this.#server.setErrorHandler(async (error: Error & { statusCode?: number }, _request, reply) => {
       // Rejections by Fastify and by this server have a status. An error without one is a fault of this node.
       if (error.statusCode === undefined && !(error instanceof HttpProblem)) {
-        parts.onFault(error);
+        deps.onFault(error);
         return send(reply, refusal(RPC_CODES.internal, FAULT_MESSAGE));
       }
       const isStopping = error instanceof HttpProblem && error.code === 'shutting-down';
@@ -96,15 +96,15 @@ export class RpcServer {
 
   /** Opens the port, and writes the cookie file if one is needed. @returns the listening address as host:port. */
   async listen(): Promise<string> {
-    const { host, port = 0 } = this.parts.config.rpc;
+    const { host, port = 0 } = this.deps.config.rpc;
     await this.#server.listen({ host, port });
-    this.#credentials = new RpcCredentials(this.parts.config);
+    this.#credentials = new RpcCredentials(this.deps.config);
     return formatAddress({ host, port: (this.#server.server.address() as AddressInfo).port });
   }
 
   /** Rejects new calls, gives calls in progress a short time to finish, and closes all connections. */
   async close(): Promise<void> {
-    this.parts.dispatcher.stop();
+    this.deps.dispatcher.stop();
     this.#credentials?.close();
     await this.#server.close();
   }
@@ -118,7 +118,7 @@ export class RpcServer {
       return send(reply, refusal(RPC_CODES.parse, error.status === 413 ? error.detail : 'Parse error'));
     }
     if (request === undefined) return send(reply, refusal(RPC_CODES.parse, 'Parse error'));
-    const answer = await this.parts.dispatcher.answer(request, callerSignal(reply));
+    const answer = await this.deps.dispatcher.answer(request, callerSignal(reply));
     endWork?.();
     await send(reply, answer);
   }

@@ -176,7 +176,7 @@ describe('PeerBudgets', () => {
       },
     );
 
-    it('answer a new peer\'s small request before any other peer gets two responses', async () => {
+    it("answer a new peer's small request before any other peer gets two responses", async () => {
       const greedy = Array.from({ length: 8 }, (_, n) => enter(`127.0.0.${n + 2}`));
       for (const peer of greedy) {
         const again = (): Promise<void> => peer.ask(2 * MIB).then(again);

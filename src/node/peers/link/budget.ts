@@ -38,7 +38,7 @@ const MAX_WAIT_MS = 4_000;
 /** A peer with this much unread data gets no further responses until it reads. */
 const MAX_UNSENT_BYTES = 4 * MIB;
 /** Poll interval while any peer is waiting. */
-const LOOK_AGAIN_MS = 10;
+const POLL_MS = 10;
 
 /** Returns the cost of a message with this many bytes and entries. */
 export function costOf(bytes: number, entries = 0): number {
@@ -79,7 +79,7 @@ class Debt {
     return this.rate.perSecond / Math.max(1, this.waiting);
   }
 
-  workOff(bytes: number): void {
+  repay(bytes: number): void {
     this.owed = Math.max(0, this.owed - bytes);
   }
 }
@@ -130,7 +130,7 @@ export class PeerBudget {
 
   /** Refunds a cost that turned out to be useful. */
   refund(cost: number): void {
-    for (const debt of this.#debts) debt.workOff(cost);
+    for (const debt of this.#debts) debt.repay(cost);
   }
 
   /**
@@ -165,9 +165,9 @@ export class PeerBudget {
   }
 
   /** Repays the debt for the elapsed time, then pauses or resumes reading from the peer. */
-  settle(seconds: number): void {
+  advance(seconds: number): void {
     const perSecond = Math.min(...this.#debts.map((debt) => debt.perSecondEach));
-    this.own.workOff(perSecond * seconds);
+    this.own.repay(perSecond * seconds);
     const isGone = this.isEnded || this.session.isClosed;
     const isWaiting = !isGone && this.mustWait(this.requests.length > 0 ? SHARE_OF_ANSWERS : 1);
     if (isWaiting !== this.isWaiting) for (const debt of this.shared) debt.waiting += isWaiting ? 1 : -1;
@@ -189,13 +189,13 @@ export class PeerBudgets {
   /** The debts of remote hosts. Local peers are limited only per session and by the overall budget. */
   readonly #hosts = new Map<string, Debt>();
   readonly #budgets = new Set<PeerBudget>();
-  #settledAtMs: number;
+  #advancedAtMs: number;
   #isTimerSet = false;
   /** Whether a response has been generated in the current event-loop iteration. */
   #hasAnswered = false;
 
   constructor(private readonly clock: Clock) {
-    this.#settledAtMs = clock.monotonicMs();
+    this.#advancedAtMs = clock.monotonicMs();
   }
 
   open(session: PayingSession): PeerBudget {
@@ -203,7 +203,7 @@ export class PeerBudgets {
     let debt = host === undefined ? undefined : this.#hosts.get(host);
     if (host !== undefined && debt === undefined) this.#hosts.set(host, (debt = new Debt(BUDGETS.host)));
     const shared = debt === undefined ? [this.#all] : [debt, this.#all];
-    const budget = new PeerBudget(session, shared, this.clock, () => this.#look());
+    const budget = new PeerBudget(session, shared, this.clock, () => this.#update());
     this.#budgets.add(budget);
     return budget;
   }
@@ -211,39 +211,39 @@ export class PeerBudgets {
   close(budget: PeerBudget): void {
     budget.isEnded = true;
     for (const request of budget.requests.splice(0)) request.answer(false);
-    this.#look();
+    this.#update();
   }
 
-  #look(): void {
-    this.#settle();
+  #update(): void {
+    this.#advanceAll();
     if (!this.#hasAnswered && this.#answerNext()) {
       // Requests that arrive together are read in one iteration. Without this flag they would all be answered in it
       // too.
       this.#hasAnswered = true;
       this.clock.after(0, () => {
         this.#hasAnswered = false;
-        this.#look();
+        this.#update();
       });
     }
     const isAnyWaiting = [...this.#budgets].some(({ isWaiting, requests }) => isWaiting || requests.length > 0);
     if (!isAnyWaiting || this.#isTimerSet) return;
     this.#isTimerSet = true;
-    this.clock.after(LOOK_AGAIN_MS, () => {
+    this.clock.after(POLL_MS, () => {
       this.#isTimerSet = false;
-      this.#look();
+      this.#update();
     });
   }
 
-  #settle(): void {
+  #advanceAll(): void {
     const nowMs = this.clock.monotonicMs();
-    const seconds = (nowMs - this.#settledAtMs) / 1000;
-    this.#settledAtMs = nowMs;
-    for (const debt of [this.#all, ...this.#hosts.values()]) debt.workOff(debt.rate.perSecond * seconds);
+    const seconds = (nowMs - this.#advancedAtMs) / 1000;
+    this.#advancedAtMs = nowMs;
+    for (const debt of [this.#all, ...this.#hosts.values()]) debt.repay(debt.rate.perSecond * seconds);
     for (const budget of this.#budgets) {
       while (budget.requests[0] !== undefined && budget.requests[0].sinceMs < nowMs - MAX_WAIT_MS) {
         budget.requests.shift()!.answer(false);
       }
-      budget.settle(seconds);
+      budget.advance(seconds);
       if (budget.isEnded) this.#budgets.delete(budget);
     }
     const used = new Set([...this.#budgets].flatMap(({ shared }) => shared));
@@ -261,7 +261,7 @@ export class PeerBudgets {
     const tookMs = this.clock.monotonicMs() - startMs;
     // CPU and network are separate resources, so charge the larger cost and not the sum.
     next.charge(Math.max(BYTES_PER_MESSAGE, bytes, tookMs * BYTES_PER_MS));
-    next.settle(0);
+    next.advance(0);
     return true;
   }
 }

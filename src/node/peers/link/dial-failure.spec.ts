@@ -37,10 +37,7 @@ describe('A failed dial reports the reason', () => {
     ['an HTTP server', () => listen(createHttpServer((_request, response) => response.end('hello')))],
     ['an HTTP/2 server', () => listen(createHttp2Server((_request, response) => response.end('hello')))],
     ['another gRPC server', () => listenGrpc(ServerCredentials.createInsecure())],
-    [
-      'a server of another protocol',
-      () => listen(createServer((socket) => socket.end('SSH-2.0-OpenSSH_9\r\n'))),
-    ],
+    ['a server of another protocol', () => listen(createServer((socket) => socket.end('SSH-2.0-OpenSSH_9\r\n')))],
   ])('when %s responds', async (_what, start) => {
     const reason = await reasonOf(`127.0.0.1:${await start()}`);
     expect(reason).toMatch(/^no minichain node answers there: give the port for other nodes/);

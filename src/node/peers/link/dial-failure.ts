@@ -3,24 +3,24 @@ import { parseAddress } from '../../config/address.js';
 import { DialledSockets } from './dialled-sockets.js';
 import { TLS_REASONS, tlsReason } from './tls-refusals.js';
 
-const LOOK_MS = 2_000;
+const TLS_PROBE_TIMEOUT_MS = 2_000;
 const SPEAKS_TLS =
   'it speaks TLS, and this node does not: make a certificate for it with `minichain certs`, by the authority of that network, and set network.tls';
-const STRANGER =
+const NOT_A_NODE =
   'no minichain node answers there: give the port for other nodes (node.p2p_port, by default 9091), not the REST port';
 
 /** Maps the error texts of grpc-js to readable reasons. */
 const REASONS: readonly (readonly [pattern: RegExp, reason: string])[] = [
   [
     /^Protocol error|^Received (RST_STREAM with code 0|HTTP status code|message larger)|does not implement the method/,
-    STRANGER,
+    NOT_A_NODE,
   ],
   [/ECONNREFUSED/, 'no node runs there (ECONNREFUSED)'],
   [/^Name resolution failed|ENOTFOUND|EAI_AGAIN/, 'no such host name'],
   [/EHOSTUNREACH|ENETUNREACH/, 'no way to this host'],
   [/^Failed to connect|ECONNRESET|socket disconnected|Socket closed/, 'the connection was closed immediately'],
 ];
-const FOR_OPERATORS: ReadonlySet<string> = new Set([SPEAKS_TLS, STRANGER, ...TLS_REASONS]);
+const FOR_OPERATORS: ReadonlySet<string> = new Set([SPEAKS_TLS, NOT_A_NODE, ...TLS_REASONS]);
 
 /** Reports whether the reason is a misconfiguration on either side, which persists until an operator corrects it. */
 export function isForOperators(reason: string): boolean {
@@ -46,7 +46,7 @@ async function speaksTls(address: string): Promise<boolean> {
   const { host, port } = parseAddress(address)!;
   const sockets = new DialledSockets();
   const { promise, resolve } = Promise.withResolvers<boolean>();
-  const timer = setTimeout(() => resolve(false), LOOK_MS).unref();
+  const timer = setTimeout(() => resolve(false), TLS_PROBE_TIMEOUT_MS).unref();
   // Nothing is sent to the server, so its certificate does not matter.
   const options = { host, port, rejectUnauthorized: false, ALPNProtocols: ['h2'] };
   sockets.collect(() =>

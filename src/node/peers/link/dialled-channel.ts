@@ -20,16 +20,16 @@ export interface DialledChannelInit {
 
 /** An outbound channel. Closing it also closes its TCP connection, even one that is not fully established. */
 export class DialledChannel extends GrpcChannel {
-  readonly #given: DialledChannelInit;
+  readonly #deps: DialledChannelInit;
 
-  constructor(given: DialledChannelInit) {
-    const { stream, sockets, closeClient } = given;
-    super(stream, sockets.line, () => {
+  constructor(deps: DialledChannelInit) {
+    const { stream, sockets, closeClient } = deps;
+    super(stream, sockets.link, () => {
       closeClient();
       if (sockets.isAnswered) systemClock.after(LINGER_MS, () => sockets.destroy());
       else sockets.destroy();
     });
-    this.#given = given;
+    this.#deps = deps;
   }
 
   override open(events: ChannelEvents): void {
@@ -42,14 +42,14 @@ export class DialledChannel extends GrpcChannel {
       drained: () => events.drained(),
       closed: (details) => {
         if (isNode) events.closed(details);
-        else void this.#given.explain(details).then((reason) => events.closed(reason));
+        else void this.#deps.explain(details).then((reason) => events.closed(reason));
       },
     });
   }
 
   override close(): void {
-    if (this.#given.sockets.isAnswered) super.close();
+    if (this.#deps.sockets.isAnswered) super.close();
     // Nothing was sent, so there is nothing to wait for.
-    else this.#given.stream.cancel();
+    else this.#deps.stream.cancel();
   }
 }

@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { subscribe } from 'node:diagnostics_channel';
 import type { Socket } from 'node:net';
-import { GrpcLine, type CreatedStream } from './grpc-line.js';
+import { GrpcLink, type CreatedStream } from './grpc-line.js';
 
 /** The dial to which the running code belongs, including asynchronous callbacks inside grpc-js. */
 const current = new AsyncLocalStorage<DialledSockets>();
@@ -10,7 +10,7 @@ const current = new AsyncLocalStorage<DialledSockets>();
 subscribe('net.client.socket', (message) => current.getStore()?.add((message as { readonly socket: Socket }).socket));
 subscribe('http2.client.stream.created', (message) => {
   const { session } = (message as CreatedStream).stream;
-  if (session !== undefined) current.getStore()?.line.attach(session);
+  if (session !== undefined) current.getStore()?.link.attach(session);
 });
 
 /**
@@ -20,7 +20,7 @@ subscribe('http2.client.stream.created', (message) => {
  */
 export class DialledSockets {
   /** The HTTP/2 connection that carries the stream. It is attached when the stream is created. */
-  readonly line = new GrpcLine();
+  readonly link = new GrpcLink();
   readonly #all: Socket[] = [];
   #isOver = false;
 

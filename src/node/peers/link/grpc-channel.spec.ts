@@ -8,7 +8,7 @@ import type { Channel } from './channel.js';
 import { GrpcChannel } from './grpc-channel.js';
 import { PEER_SERVICE_DEFINITION } from './grpc-definition.js';
 import { GRPC_OPTIONS, GrpcDialer } from './grpc-dialer.js';
-import { lineOf } from './grpc-line.js';
+import { linkOf } from './grpc-line.js';
 import type { Body } from './messages.js';
 import { Session } from './session.js';
 
@@ -40,7 +40,7 @@ describe('GrpcChannel', () => {
   beforeEach(async () => {
     server = new Server(GRPC_OPTIONS);
     server.addService(PEER_SERVICE_DEFINITION, {
-      connect: (call: Stream) => accept(new GrpcChannel(call, lineOf(call)), call),
+      connect: (call: Stream) => accept(new GrpcChannel(call, linkOf(call)), call),
     });
     port = await new Promise<number>((resolve, reject) => {
       server.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (error, bound) =>
@@ -103,16 +103,16 @@ describe('GrpcChannel', () => {
       const far = pairOfEnds[reader === 'dialler' ? 'acceptor' : 'dialler'];
       far.send('hello');
       await waitFor('a message', () => near.messages.includes('hello'));
-      const mostBytes = 300_000;
-      near.channel.widen!(mostBytes);
+      const maxBytes = 300_000;
+      near.channel.widen!(maxBytes);
       near.channel.pause();
       const text = 'x'.repeat(100_000);
       for (let count = 0; count < 30; count++) far.send(text);
-      await waitFor('the window is full', () => near.channel.receivedBytes! >= mostBytes);
+      await waitFor('the window is full', () => near.channel.receivedBytes! >= maxBytes);
       near.send('the other way is open');
       await waitFor('the answer', () => far.messages.includes('the other way is open'));
       // The margin covers frame headers and data that was read before the pause took effect.
-      expect(near.channel.receivedBytes).toBeLessThan(2 * mostBytes);
+      expect(near.channel.receivedBytes).toBeLessThan(2 * maxBytes);
       near.channel.resume();
       await waitFor('all messages', () => near.messages.filter((message) => message === text).length === 30);
     },
@@ -178,7 +178,7 @@ describe('GrpcChannel', () => {
     expect(dialler.messages).toEqual([]);
   });
 
-  it('lets a session drop a peer that does not read, and resets the peer\'s stream', async () => {
+  it("lets a session drop a peer that does not read, and resets the peer's stream", async () => {
     let call: Stream | undefined;
     let closed: string | undefined;
     accept = (channel, stream) => {

@@ -4,7 +4,7 @@ import { systemClock } from '../../common/clock.js';
 import { unmapAddress } from '../../config/address.js';
 import { certifiedNodeId } from './certificate.js';
 import type { Channel, ChannelEvents } from './channel.js';
-import type { GrpcLine } from './grpc-line.js';
+import type { GrpcLink } from './grpc-line.js';
 
 const LINGER_MS = 1_000;
 /**
@@ -26,7 +26,7 @@ export class GrpcChannel implements Channel {
   /** @param release called once the stream has closed, to free its resources (the client of an outbound channel). */
   constructor(
     private readonly stream: Stream,
-    private readonly line: GrpcLine,
+    private readonly link: GrpcLink,
     private readonly release: () => void = () => {},
   ) {
     // An 'error' without a listener would crash the process, and one may occur before the session opens the channel.
@@ -47,11 +47,11 @@ export class GrpcChannel implements Channel {
   }
 
   get receivedBytes(): number | undefined {
-    return this.line.receivedBytes;
+    return this.link.receivedBytes;
   }
 
   widen(maxBytes: number): void {
-    this.line.widen(maxBytes);
+    this.link.widen(maxBytes);
   }
 
   open(events: ChannelEvents): void {
@@ -62,7 +62,7 @@ export class GrpcChannel implements Channel {
       events.closed(reason);
     };
     this.stream.on('data', (bytes: Uint8Array) => {
-      this.line.received();
+      this.link.received();
       if (!this.#closed) events.message(bytes);
     });
     this.#drained = () => {

@@ -20,7 +20,7 @@ export function addGrpcHealth(server: Server, readiness: Readiness, services: re
   let current = ServingStatus.NOT_SERVING;
   readiness.onChange((isReady) => {
     current = isReady ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
-    for (const tell of watchers) tell(current);
+    for (const notify of watchers) notify(current);
   });
   const health: HealthServer = {
     check({ request: { service } }, answer) {
@@ -32,10 +32,10 @@ export function addGrpcHealth(server: Server, readiness: Readiness, services: re
         call.write({ status: ServingStatus.SERVICE_UNKNOWN });
         return;
       }
-      const tell = (status: ServingStatus): void => void call.write({ status });
-      watchers.add(tell);
-      call.on('cancelled', () => watchers.delete(tell));
-      tell(current);
+      const notify = (status: ServingStatus): void => void call.write({ status });
+      watchers.add(notify);
+      call.on('cancelled', () => watchers.delete(notify));
+      notify(current);
     },
   };
   server.addService(HealthService, health);

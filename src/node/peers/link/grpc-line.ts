@@ -12,12 +12,12 @@ const FIRST_WINDOW_BYTES = 512 * 1024;
  * The window grows only if throughput has increased by this factor. On a slow link a larger window would only lengthen
  * the queue.
  */
-const WORTHWHILE = 1.25;
+const MIN_SPEEDUP = 1.25;
 /**
  * No round trip takes a second. A link that needs longer to deliver the first window is limited by bandwidth, not by
  * distance.
  */
-const THIN_BYTES_PER_MS = FIRST_WINDOW_BYTES / 1_000;
+const SLOW_BYTES_PER_MS = FIRST_WINDOW_BYTES / 1_000;
 /** Minimum interval between measurements, except while the window is growing. */
 const MEASURE_EVERY_MS = 50;
 
@@ -32,12 +32,12 @@ export interface CreatedStream {
  * so it is obtained from Node's diagnostics_channel. If that fails, the link keeps HTTP/2's default window of 65,535
  * bytes per round trip.
  */
-export class GrpcLine {
+export class GrpcLink {
   #http2: Http2Session | undefined;
   #windowBytes = 0;
   #maxWindowBytes = 0;
   /** The throughput that was measured when the window last grew. */
-  #bytesPerMs = THIN_BYTES_PER_MS;
+  #bytesPerMs = SLOW_BYTES_PER_MS;
   #isMeasuring = false;
   #measuredAtMs = -Infinity;
 
@@ -75,7 +75,7 @@ export class GrpcLine {
       if (error !== null || http2.destroyed) return;
       const bytes = http2.socket.bytesRead - before;
       const bytesPerMs = bytes / roundTripMs;
-      if (bytes < this.#windowBytes / 2 || bytesPerMs < this.#bytesPerMs * WORTHWHILE) return;
+      if (bytes < this.#windowBytes / 2 || bytesPerMs < this.#bytesPerMs * MIN_SPEEDUP) return;
       this.#bytesPerMs = bytesPerMs;
       this.#setWindow(Math.min(this.#maxWindowBytes, this.#windowBytes * 2));
       if (this.#windowBytes < this.#maxWindowBytes) this.#measure();
@@ -104,9 +104,9 @@ subscribe('http2.server.stream.created', (message) => {
 });
 
 /** Returns the link that carries an inbound stream. */
-export function lineOf(call: ServerDuplexStream<Uint8Array, Uint8Array>): GrpcLine {
-  const line = new GrpcLine();
+export function linkOf(call: ServerDuplexStream<Uint8Array, Uint8Array>): GrpcLink {
+  const link = new GrpcLink();
   const http2 = accepted.get(call.getPeer());
-  if (http2 !== undefined) line.attach(http2);
-  return line;
+  if (http2 !== undefined) link.attach(http2);
+  return link;
 }

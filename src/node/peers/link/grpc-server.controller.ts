@@ -2,7 +2,7 @@ import type { ServerDuplexStream } from '@grpc/grpc-js';
 import { Controller } from '@nestjs/common';
 import { GrpcStreamCall } from '@nestjs/microservices';
 import { GrpcChannel } from './grpc-channel.js';
-import { lineOf } from './grpc-line.js';
+import { linkOf } from './grpc-line.js';
 import { PeersService } from '../peers.service.js';
 
 /** Accepts inbound gRPC streams from peers. */
@@ -12,6 +12,6 @@ export class GrpcServerController {
 
   @GrpcStreamCall('PeerService', 'connect')
   connect(call: ServerDuplexStream<Uint8Array, Uint8Array>): void {
-    this.peers.acceptInbound(new GrpcChannel(call, lineOf(call)));
+    this.peers.acceptInbound(new GrpcChannel(call, linkOf(call)));
   }
 }

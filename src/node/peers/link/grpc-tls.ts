@@ -41,10 +41,10 @@ export function watchHandshakes(server: Server, refusals: TlsRefusals): void {
       const host = unmapAddress(socket.remoteAddress ?? raw?.remoteAddress ?? 'unknown');
       const verdict = socket.authorizationError as unknown as string | null;
       const reason = tlsReason(verdict ?? error.code ?? '');
-      if (reason !== undefined) refusals.tell(host, reason, verdict ?? error.code!);
+      if (reason !== undefined) refusals.report(host, reason, verdict ?? error.code!);
       // A connection that sent no byte is a port scan or a load balancer's probe.
       else if (raw !== undefined && raw.bytesRead > 0) {
-        refusals.tell(host, 'it broke off the TLS handshake; its log says why', error.code ?? error.message);
+        refusals.report(host, 'it broke off the TLS handshake; its log says why', error.code ?? error.message);
       }
     });
   }

@@ -19,7 +19,7 @@ describe('a Hello', () => {
   const read = (message: BodyOf<'hello'>): HelloOutcome => readHello(message, easyParams, '10.0.0.9');
   const refusal = (message: BodyOf<'hello'>): string => read(message).kind;
 
-  it('carries the peer\'s identity, address and tip', () => {
+  it("carries the peer's identity, address and tip", () => {
     expect(read(hello())).toEqual({
       kind: 'accepted',
       identity: {

@@ -29,7 +29,7 @@ export class Incoming {
     return this.#largeBytes + Math.max(0, this.bytes - this.#beforeNext);
   }
 
-  came(bytes: number): void {
+  messageReceived(bytes: number): void {
     if (bytes >= LARGE_BYTES) this.#largeBytes += bytes;
     this.#beforeNext = this.bytes;
   }

@@ -48,12 +48,12 @@ export interface OpenRequestsInit {
 
 /** Our requests that are waiting for a response. */
 export class OpenRequests {
-  readonly #given: OpenRequestsInit;
+  readonly #deps: OpenRequestsInit;
   readonly #open = new Map<number, OpenRequest>();
   #lastId = 0;
 
-  constructor(given: OpenRequestsInit) {
-    this.#given = given;
+  constructor(deps: OpenRequestsInit) {
+    this.#deps = deps;
   }
 
   get count(): number {
@@ -70,7 +70,7 @@ export class OpenRequests {
     timeoutMs: number,
     mayTakeLonger: () => boolean,
   ): { readonly id: number; readonly answer: Promise<BodyOf<C>> } {
-    const { clock } = this.#given;
+    const { clock } = this.#deps;
     const id = (this.#lastId = this.#lastId === MAX_ID ? 1 : this.#lastId + 1);
     const { promise, resolve, reject } = Promise.withResolvers<unknown>();
     const isComing = this.#watchAnswer(kind);
@@ -119,19 +119,19 @@ export class OpenRequests {
 
   /** Returns a function, to be polled, that reports whether the response may still be on its way. */
   #watchAnswer(kind: BodyCase): () => boolean {
-    const { clock, incoming, isSendingBlocked } = this.#given;
-    const line = new LineWatch(incoming, clock);
+    const { clock, incoming, isSendingBlocked } = this.#deps;
+    const link = new LineWatch(incoming, clock);
     let { bytes } = incoming;
     let movedAtMs = -Infinity;
     return () => {
       const nowMs = clock.monotonicMs();
-      if (line.lap()) movedAtMs = nowMs;
+      if (link.lap()) movedAtMs = nowMs;
       const before = bytes;
       ({ bytes } = incoming);
-      const isThere = bytes > before;
+      const isAlive = bytes > before;
       // Any received byte is enough for a ping, which only tests liveness, and for a request that may be queued behind
       // a block that we are sending.
-      return nowMs - movedAtMs < PAUSE_MS || (isThere && (kind === 'ping' || isSendingBlocked()));
+      return nowMs - movedAtMs < PAUSE_MS || (isAlive && (kind === 'ping' || isSendingBlocked()));
     };
   }
 }

@@ -6,7 +6,7 @@ import { OutgoingMemory, OutgoingQueue } from './outgoing-queue.js';
 class NarrowChannel implements Channel {
   readonly remoteHost = 'narrow';
   readonly sent: string[] = [];
-  room = 0;
+  capacity = 0;
 
   open(): void {}
   pause(): void {}
@@ -14,15 +14,15 @@ class NarrowChannel implements Channel {
   close(): void {}
   send(bytes: Uint8Array): boolean {
     this.sent.push(Buffer.from(bytes).toString());
-    this.room -= 1;
-    return this.room > 0;
+    this.capacity -= 1;
+    return this.capacity > 0;
   }
 }
 
 describe('OutgoingQueue', () => {
-  const create = (room: number): { channel: NarrowChannel; queue: OutgoingQueue } => {
+  const create = (capacity: number): { channel: NarrowChannel; queue: OutgoingQueue } => {
     const channel = new NarrowChannel();
-    channel.room = room;
+    channel.capacity = capacity;
     return { channel, queue: new OutgoingQueue(channel, 10, 5) };
   };
   const push = (queue: OutgoingQueue, text: string, bulk = false): boolean => queue.push(Buffer.from(text), bulk);
@@ -41,10 +41,10 @@ describe('OutgoingQueue', () => {
     for (const text of ['u1', 'u2']) push(queue, text);
     expect(channel.sent).toEqual(['-']);
     expect(queue.bytes).toBe(8);
-    channel.room = 3;
+    channel.capacity = 3;
     queue.drained();
     expect(channel.sent).toEqual(['-', 'u1', 'u2', 'B1']);
-    channel.room = 9;
+    channel.capacity = 9;
     queue.drained();
     expect(channel.sent.at(-1)).toBe('B2');
     expect(queue.bytes).toBe(0);
@@ -55,7 +55,7 @@ describe('OutgoingQueue', () => {
     for (const text of ['1', '2', '3']) push(queue, text);
     for (const expected of [['1'], ['1', '2'], ['1', '2', '3']]) {
       expect(channel.sent).toEqual(expected);
-      channel.room = 1;
+      channel.capacity = 1;
       queue.drained();
     }
   });
@@ -65,11 +65,11 @@ describe('OutgoingQueue', () => {
     push(queue, '-');
     expect(push(queue, '0123456789')).toBe(true);
     expect(push(queue, 'x', true)).toBe(false);
-    channel.room = 1;
+    channel.capacity = 1;
     queue.drained();
     for (let count = 0; count < 5; count++) expect(push(queue, '.', count % 2 === 0)).toBe(true);
     expect(push(queue, '')).toBe(false);
-    channel.room = 99;
+    channel.capacity = 99;
     queue.drained();
     expect(channel.sent.join('')).toBe('-0123456789.....');
   });
@@ -97,15 +97,15 @@ describe('OutgoingMemory', () => {
       });
       queue.push(Buffer.from('-'), true);
       queue.push(Buffer.alloc(bytes), true);
-      memory.makeRoom();
+      memory.enforceLimit();
       return queue;
     });
     expect(ended).toEqual([]);
     queues[2]!.push(Buffer.alloc(4), true);
-    memory.makeRoom();
+    memory.enforceLimit();
     expect(ended).toEqual([1]);
     queues[0]!.push(Buffer.alloc(7), true);
-    memory.makeRoom();
+    memory.enforceLimit();
     expect(ended).toEqual([1]);
   });
 });

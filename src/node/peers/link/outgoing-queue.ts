@@ -77,7 +77,7 @@ export class OutgoingMemory {
     this.#queues.delete(queue);
   }
 
-  makeRoom(): void {
+  enforceLimit(): void {
     let total = 0;
     let largest: OutgoingQueue | undefined;
     for (const queue of this.#queues.keys()) {

@@ -103,7 +103,7 @@ describe('Session', () => {
   });
 
   describe('incoming messages', () => {
-    it('are answered with the handler\'s result, synchronous or asynchronous', async () => {
+    it("are answered with the handler's result, synchronous or asynchronous", async () => {
       open({ ping: () => PONG, getPeers: async () => ({ $case: 'peers', value: { peers: [] } }) });
       channel.deliver(GET_PEERS, { id: 5 });
       channel.deliver(PING, { id: 6 });
@@ -301,7 +301,7 @@ describe('Session', () => {
       expect(misbehaved).toEqual([]);
     });
 
-    it('from a handler suppresses that handler\'s response', () => {
+    it("from a handler suppresses that handler's response", () => {
       const session = open({
         ping: () => {
           session.close('not you');

@@ -203,12 +203,12 @@ export class Session {
     const bytes = encodeMessage({ id, inReplyTo, body });
     this.#meter.sent(body.$case, bytes.length);
     if (!this.#queue.push(bytes, MESSAGES[body.$case].isBulk === true)) this.#hangUp(NOT_READ);
-    else if (this.#queue.bytes > 0) this.#memory.makeRoom();
+    else if (this.#queue.bytes > 0) this.#memory.enforceLimit();
   }
 
   #receive(bytes: Uint8Array): void {
     if (this.#closed) return;
-    this.#incoming.came(bytes.length);
+    this.#incoming.messageReceived(bytes.length);
     let kind: BodyCase | undefined;
     try {
       const { id, inReplyTo, body } = decodeMessage(bytes);
@@ -217,13 +217,13 @@ export class Session {
       if (body === undefined) this.#meter.receivedUnknown(roleOf(id, inReplyTo));
       if (this.#requests.answered(inReplyTo, body)) return;
       // A response that arrives after its timeout has no open request. It is ignored without blame.
-      if (this.gate(body, bytes.length) && inReplyTo === 0) this.#asked(id, body);
+      if (this.gate(body, bytes.length) && inReplyTo === 0) this.#handle(id, body);
     } catch (error) {
       this.#blame(error, kind);
     }
   }
 
-  #asked(id: number, body: Body | undefined): void {
+  #handle(id: number, body: Body | undefined): void {
     if (body === undefined) {
       if (id !== 0) this.#send(0, id, { $case: 'unsupported', value: {} });
       return;

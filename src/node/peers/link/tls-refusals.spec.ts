@@ -24,11 +24,11 @@ describe('TlsRefusals', () => {
     const log = pino({ level: 'warn' }, { write: (line) => void lines.push(line) });
     const clock = new VirtualClock();
     const refusals = new TlsRefusals(log, clock);
-    for (let i = 0; i < 100; i++) refusals.tell('10.0.0.1', 'it shows no certificate', 'CODE');
-    refusals.tell('10.0.0.2', 'it shows no certificate', 'CODE');
+    for (let i = 0; i < 100; i++) refusals.report('10.0.0.1', 'it shows no certificate', 'CODE');
+    refusals.report('10.0.0.2', 'it shows no certificate', 'CODE');
     expect(lines).toHaveLength(2);
     await clock.advance(60_000);
-    refusals.tell('10.0.0.1', 'it shows no certificate', 'CODE');
+    refusals.report('10.0.0.1', 'it shows no certificate', 'CODE');
     expect(lines).toHaveLength(4);
     expect(lines[2]).toContain('Suppressed 99 more lines about failed TLS handshakes from 10.0.0.1');
     expect(JSON.parse(lines[3]!)).toMatchObject({

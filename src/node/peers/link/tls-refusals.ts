@@ -43,7 +43,7 @@ export class TlsRefusals {
   }
 
   /** @param peer the remote host. */
-  tell(peer: string, reason: string, detail: string): void {
+  report(peer: string, reason: string, detail: string): void {
     const line = { level: 'warn', kind: 'failed TLS handshakes', host: peer, perHost: 1 } as const;
     this.#lines.write(line, { address: peer, reason, detail }, `Peer at ${peer} not accepted: ${reason}`);
   }
