@@ -6,6 +6,7 @@ import { BlockDamagedError } from '../chain/store/block-damaged-error.js';
 import { ChainEvents } from '../chain/chain.events.js';
 import type { BlockNode } from '../../consensus/block-tree.js';
 import type { ChainService } from '../chain/chain.service.js';
+import { Warnings } from '../common/warnings.js';
 import type { PeersEventMap } from '../peers/peers.events.js';
 import type { PeersService } from '../peers/peers.service.js';
 import { EventHub } from '../common/event-hub.js';
@@ -22,6 +23,7 @@ let peerEvents: EventHub<PeersEventMap>;
 let faults: Faults;
 let sync: { height: number; targetHeight: number; isCatchingUp: boolean };
 let damagedBlocks: Map<BlockNode, BlockDamagedError>;
+let warnings: Warnings;
 let health: HealthService;
 
 beforeEach(() => {
@@ -32,6 +34,7 @@ beforeEach(() => {
   peerEvents = new EventHub(faults.report);
   sync = { height: 10, targetHeight: 10, isCatchingUp: false };
   damagedBlocks = new Map();
+  warnings = new Warnings();
   const chain = { events: chainEvents, damagedBlocks } as unknown as ChainService;
   const peers = {
     events: peerEvents,
@@ -41,7 +44,7 @@ beforeEach(() => {
     },
   } as unknown as PeersService;
   const watch = new StorageWatch(database, clock, pino({ level: 'silent' }), faults);
-  health = new HealthService(clock, chain, peers, faults, new HealthStore(database), watch);
+  health = new HealthService(clock, chain, peers, faults, new HealthStore(database), watch, warnings);
   health.onApplicationBootstrap();
 });
 
@@ -59,6 +62,18 @@ describe('HealthService', () => {
     expect(health.reasons()).toEqual([]);
     health.beforeApplicationShutdown();
     expect(health.reasons()).toEqual(['shutdown: the node is shutting down']);
+  });
+
+  it('lists the warnings of other modules in a fixed order, and stays ready', () => {
+    health.setReady('listening', true);
+    let alarm: string | undefined = 'alarm';
+    warnings.register('members', () => ['one', 'two']);
+    warnings.register('witness', () => alarm);
+    warnings.register('tokens', () => 'file');
+    expect(health.warnings()).toEqual(['file', 'alarm', 'one', 'two']);
+    alarm = undefined;
+    expect(health.warnings()).toEqual(['file', 'one', 'two']);
+    expect(health.reasons()).toEqual([]);
   });
 
   it('lists every reason', () => {

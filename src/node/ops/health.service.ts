@@ -4,6 +4,7 @@ import { Faults, PassingFault } from '../common/faults.js';
 import { CLOCK } from '../common/tokens.js';
 import { BlockDamagedError } from '../chain/store/block-damaged-error.js';
 import { ChainService } from '../chain/chain.service.js';
+import { Warnings } from '../common/warnings.js';
 import { PeersService } from '../peers/peers.service.js';
 import { DatabaseBusyError } from '../storage/storage-errors.js';
 import { StorageWatch } from '../storage/storage-watch.js';
@@ -29,10 +30,6 @@ const MAX_BLOCKS_BEHIND = 24;
 export class HealthService implements OnApplicationBootstrap, BeforeApplicationShutdown {
   readonly #objections = new Map<string, string>([['listening', 'the servers are not listening yet']]);
   readonly #listeners = new Set<(ready: boolean) => void>();
-  readonly #warnings: (() => string | readonly string[] | undefined)[] = [
-    () => this.peers.clockProblem,
-    () => this.chain.refusedBranch && `branch: ${this.chain.refusedBranch}`,
-  ];
   #announced = false;
   #probedMs = -Infinity;
   #faultMs = -Infinity;
@@ -44,6 +41,7 @@ export class HealthService implements OnApplicationBootstrap, BeforeApplicationS
     private readonly faults: Faults,
     private readonly store: HealthStore,
     private readonly watch: StorageWatch,
+    private readonly moduleWarnings: Warnings,
   ) {}
 
   onApplicationBootstrap(): void {
@@ -92,17 +90,14 @@ export class HealthService implements OnApplicationBootstrap, BeforeApplicationS
     return [...this.#objections].map(([reason, detail]) => `${reason}: ${detail}`);
   }
 
-  /** Adds warnings that last as long as `problem` returns them. */
-  warnOf(problem: () => string | readonly string[] | undefined): void {
-    this.#warnings.push(problem);
-  }
-
   /**
    * Returns problems that need an operator's attention although the node still serves correctly, in the format of
    * reasons().
    */
   warnings(): string[] {
-    return this.#warnings.flatMap((problem) => problem() ?? []);
+    const { refusedBranch } = this.chain;
+    const own = [this.peers.clockProblem, refusedBranch && `branch: ${refusedBranch}`];
+    return [...own.filter((warning) => warning !== undefined), ...this.moduleWarnings.current()];
   }
 
   /**

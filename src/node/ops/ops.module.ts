@@ -3,6 +3,7 @@ import { ChainModule } from '../chain/chain.module.js';
 import { ChainService } from '../chain/chain.service.js';
 import type { Clock } from '../common/clock.js';
 import { CLOCK, NODE_CONFIG } from '../common/tokens.js';
+import { Warnings } from '../common/warnings.js';
 import type { NodeConfig } from '../config/node-config.js';
 import { EventsModule } from '../events/events.module.js';
 import { MembersModule } from '../members/members.module.js';
@@ -41,6 +42,10 @@ const statusQuery = {
   imports: [ChainModule, MembersModule, MempoolModule, MinerModule, PeersModule, EventsModule],
   controllers: [HealthController, MetricsController, StatusController],
   providers: [HealthService, HealthStore, OpsMetrics, statusQuery],
-  exports: [HealthService, StatusQuery],
+  exports: [HealthService, OpsMetrics, StatusQuery],
 })
-export class OpsModule {}
+export class OpsModule {
+  constructor(members: MembersService, warnings: Warnings) {
+    warnings.register('members', () => members.warnings);
+  }
+}

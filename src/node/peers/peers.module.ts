@@ -4,15 +4,17 @@ import { LogModule } from '../log/log.module.js';
 import { MembersModule } from '../members/members.module.js';
 import { MempoolModule } from '../mempool/mempool.module.js';
 import { GrpcServerController } from './link/grpc-server.controller.js';
+import { PeerServer } from './link/peer-server.js';
+import { dialerProvider, peerTlsProvider } from './link/transport.js';
 import { PeersController } from './peers.controller.js';
 import { PeersMetrics } from './peers.metrics.js';
 import { PeersService } from './peers.service.js';
 
-/** Sessions with other nodes, gossip, sync and discovery. The dialer comes from outside (see node.ts). */
+/** Sessions with other nodes, gossip, sync and discovery. */
 @Module({
   imports: [ChainModule, MembersModule, LogModule, MempoolModule],
   controllers: [GrpcServerController, PeersController],
-  providers: [PeersService, PeersMetrics],
-  exports: [PeersService],
+  providers: [PeersService, PeersMetrics, PeerServer, peerTlsProvider, dialerProvider],
+  exports: [PeersService, PeerServer],
 })
 export class PeersModule {}

@@ -1,21 +1,18 @@
 import type { AddressInfo } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import { Counter, type Registry } from 'prom-client';
-import { ChainService } from '../chain/chain.service.js';
 import { callerSignal } from '../common/caller-signal.js';
 import type { Clock } from '../common/clock.js';
-import { Faults } from '../common/faults.js';
+import type { Faults } from '../common/faults.js';
 import { HttpProblem } from '../common/http-problem.js';
 import { LogLimiter } from '../common/log-limiter.js';
 import type { Logger } from '../common/logger.js';
-import { REGISTRY } from '../common/tokens.js';
 import { longAnswerTurns } from '../common/write-json.js';
 import { clientOf } from '../config/client-address.js';
 import type { NodeConfig } from '../config/node-config.js';
 import { formatAddress } from '../config/address.js';
-import { chainCalls } from './chain-calls.js';
+import { chainCalls, type RpcChain } from './chain-calls.js';
 import { RpcCredentials } from './credentials.js';
 import { FAULT_MESSAGE, RpcDispatcher, refusal, type RpcAnswer, type RpcMeter } from './rpc-dispatcher.js';
 import { RPC_CODES } from './rpc-error.js';
@@ -131,18 +128,22 @@ async function send(reply: FastifyReply, { status, body }: RpcAnswer): Promise<v
   else await reply.header('Content-Type', JSON_TYPE).send(Buffer.from(body));
 }
 
+interface RpcDeps {
+  readonly config: NodeConfig;
+  readonly logger: Logger;
+  readonly clock: Clock;
+  readonly faults: Faults;
+  readonly chain: RpcChain;
+  readonly registry: Registry;
+}
+
 /** Creates the node's JSON-RPC server with all supported calls. */
-export function createRpc(
-  app: NestFastifyApplication,
-  config: NodeConfig,
-  { logger, clock }: { readonly logger: Logger; readonly clock: Clock },
-): RpcServer {
+export function createRpc({ config, logger, clock, faults, chain, registry }: RpcDeps): RpcServer {
   const log = new LogLimiter(logger.child({ module: 'rpc' }), clock);
-  const faults = app.get(Faults);
   const onFault = (error: Error): void => faults.report(error);
-  const calls = chainCalls(app.get(ChainService));
+  const calls = chainCalls(chain);
   const meter = countCalls(
-    app.get<Registry>(REGISTRY),
+    registry,
     calls.map(({ method }) => method),
   );
   const dispatcher = new RpcDispatcher({ calls, turns: longAnswerTurns, meter, onFault });

@@ -1,5 +1,19 @@
 import { Module } from '@nestjs/common';
+import { NODE_CONFIG } from '../common/tokens.js';
+import { Warnings } from '../common/warnings.js';
+import type { NodeConfig } from '../config/node-config.js';
 import { QuotasService } from './quotas.service.js';
+import { WriteTokens } from './write-tokens.js';
 
-@Module({ providers: [QuotasService], exports: [QuotasService] })
-export class TokensModule {}
+const tokens = {
+  provide: WriteTokens,
+  useFactory: ({ http }: NodeConfig) => new WriteTokens(http),
+  inject: [NODE_CONFIG],
+};
+
+@Module({ providers: [tokens, QuotasService], exports: [WriteTokens, QuotasService] })
+export class TokensModule {
+  constructor(quotas: QuotasService, warnings: Warnings) {
+    warnings.register('tokens', () => quotas.fileWarning);
+  }
+}

@@ -8,12 +8,15 @@ import type { Logger } from '../../common/logger.js';
 import { mirrorGauge } from '../../common/mirror-metrics.js';
 import { CLOCK, LOGGER, NODE_CONFIG, REGISTRY } from '../../common/tokens.js';
 import { Turns } from '../../common/turns.js';
+import { Warnings } from '../../common/warnings.js';
 import type { NodeConfig } from '../../config/node-config.js';
 import { fingerprintOf } from '../../../consensus/ssh-signature.js';
 import { EventFeed } from '../../events/event-feed.js';
 import { EventsModule } from '../../events/events.module.js';
 import { MempoolModule } from '../../mempool/mempool.module.js';
 import { MempoolService } from '../../mempool/mempool.service.js';
+import { PeersModule } from '../../peers/peers.module.js';
+import { PeersService } from '../../peers/peers.service.js';
 import { DATABASE } from '../../storage/database-token.js';
 import type { Database } from '../../storage/database.js';
 import { OwnChain } from './own-chain.js';
@@ -81,7 +84,7 @@ const service = {
 
 /** Indexes the witnesses' signatures of settled blocks, and signs blocks if this node is a witness. */
 @Module({
-  imports: [ChainModule, MempoolModule, EventsModule],
+  imports: [ChainModule, MempoolModule, EventsModule, PeersModule],
   controllers: [WitnessesController],
   providers: [
     { provide: StatementStore, useFactory: (database: Database) => new StatementStore(database), inject: [DATABASE] },
@@ -92,4 +95,9 @@ const service = {
   ],
   exports: [WitnessQueries],
 })
-export class WitnessModule {}
+export class WitnessModule {
+  constructor(witness: WitnessService, peers: PeersService, warnings: Warnings) {
+    peers.events.on('majority', (isInMajority) => witness.setInMajority(isInMajority));
+    warnings.register('witness', () => witness.problem);
+  }
+}

@@ -1,0 +1,110 @@
+import { createServer } from 'node:net';
+import { Module, type DynamicModule, type Provider, type Type } from '@nestjs/common';
+import type { FastifyAdapter } from '@nestjs/platform-fastify';
+import { Registry } from 'prom-client';
+import { ADDITIONS, type Addition } from './addition.js';
+import { loadingLog, type LoadingReport } from './chain/store/load-in-turns.js';
+import { systemClock, type Clock } from './common/clock.js';
+import { Faults } from './common/faults.js';
+import { createLogger, type LogOutput, type Logger } from './common/logger.js';
+import { systemRandom, type Random } from './common/random.js';
+import {
+  CLOCK,
+  CONSENSUS_PARAMS,
+  LOADING_REPORT,
+  LOGGER,
+  LOG_OUTPUT,
+  MAX_WAITING_REQUESTS,
+  NODE_CONFIG,
+  RANDOM,
+  REGISTRY,
+} from './common/tokens.js';
+import { Warnings } from './common/warnings.js';
+import { paramsOf } from './config/consensus-params.js';
+import type { NodeConfig } from './config/node-config.js';
+import { waitingRequestsOf } from './http/descriptors.js';
+import { HTTP_SERVER, createHttpServer } from './http/http.js';
+import type { Dialer } from './peers/link/channel.js';
+import { TRANSPORT_OPTIONS, type TransportOptions } from './peers/link/transport.js';
+
+/** Dependencies that the caller, such as a simulation, may replace. */
+export interface NodeOverrides {
+  readonly clock?: Clock;
+  readonly random?: Random;
+  readonly logger?: Logger;
+  /** The destination of `logger`. Without it, dropped log lines are not counted. */
+  readonly logOutput?: LogOutput;
+  /** Receives progress reports while a long chain loads. By default they are logged. */
+  readonly loading?: LoadingReport | undefined;
+  readonly dialer?: Dialer;
+  /**
+   * Whether other nodes can dial this one over gRPC (default true). If false, inbound channels arrive only through
+   * `peers.acceptInbound`.
+   */
+  readonly grpcServer?: boolean;
+  /** Returns the extensions to add for this configuration. By default there are none. */
+  readonly additions?: ((config: NodeConfig) => Promise<readonly Addition[]>) | undefined;
+}
+
+/** Everything that must exist before the Nest application is created. */
+interface Environment {
+  /** The configuration, with a concrete port for peers. */
+  readonly config: NodeConfig;
+  readonly logger: Logger;
+  readonly adapter: FastifyAdapter;
+  /** The global module that provides the environment, followed by the modules of the additions. */
+  readonly imports: (Type | DynamicModule)[];
+}
+
+@Module({})
+class EnvironmentModule {}
+
+/** Combines the caller's overrides with the defaults, and makes the result injectable in every module. */
+export async function createEnvironment(settings: NodeConfig, overrides: NodeOverrides): Promise<Environment> {
+  const { clock = systemClock, random = systemRandom, dialer, grpcServer: hasServer = true } = overrides;
+  const config = hasServer ? await withFreeP2pPort(settings) : settings;
+  const log = overrides.logger
+    ? { logger: overrides.logger, output: overrides.logOutput ?? { linesDropped: 0 } }
+    : createLogger(config.node);
+  const logger = log.logger.child({ node: config.node.nodeId });
+  const http = createHttpServer(config, clock);
+  const additions = (await overrides.additions?.(config)) ?? [];
+  const providers: Provider[] = [
+    { provide: NODE_CONFIG, useValue: config },
+    { provide: CONSENSUS_PARAMS, useValue: paramsOf(config) },
+    { provide: CLOCK, useValue: clock },
+    { provide: RANDOM, useValue: random },
+    { provide: LOGGER, useValue: logger },
+    { provide: LOG_OUTPUT, useValue: log.output },
+    { provide: REGISTRY, useValue: createRegistry(config) },
+    { provide: LOADING_REPORT, useValue: overrides.loading ?? loadingLog(logger.child({ module: 'chain' })) },
+    { provide: MAX_WAITING_REQUESTS, useValue: waitingRequestsOf(config) },
+    { provide: TRANSPORT_OPTIONS, useValue: { dialer, hasServer } satisfies TransportOptions },
+    { provide: HTTP_SERVER, useValue: http },
+    { provide: ADDITIONS, useValue: additions },
+    Faults,
+    Warnings,
+  ];
+  const environment = { module: EnvironmentModule, global: true, providers, exports: providers };
+  return { config, logger, adapter: http.adapter, imports: [environment, ...additions.map(({ module }) => module)] };
+}
+
+/** Labels every series with the node id, so that dashboards and alerts do not depend on the scraper's labels. */
+function createRegistry(config: NodeConfig): Registry {
+  const registry = new Registry();
+  registry.setDefaultLabels({ node: config.node.nodeId });
+  return registry;
+}
+
+/** Replaces port 0 with a free port before anything starts, because the node must advertise its port. */
+async function withFreeP2pPort(config: NodeConfig): Promise<NodeConfig> {
+  if (config.node.p2pPort !== 0) return config;
+  const p2pPort = await new Promise<number>((resolve, reject) => {
+    const probe = createServer().once('error', reject);
+    probe.listen(0, config.node.p2pHost, () => {
+      const address = probe.address();
+      probe.close(() => resolve(typeof address === 'object' && address !== null ? address.port : 0));
+    });
+  });
+  return Object.freeze({ ...config, node: Object.freeze({ ...config.node, p2pPort }) });
+}
