@@ -7,7 +7,7 @@ import { linkHeader } from '../../src/consensus/block-tree.js';
 import { createParams } from '../../src/consensus/params.js';
 import { PEER_SERVICE_DEFINITION } from '../../src/node/peers/link/grpc-definition.js';
 import { GRPC_OPTIONS } from '../../src/node/peers/link/grpc-dialer.js';
-import { serverCredentials } from '../../src/node/peers/link/grpc-tls.js';
+import { serverCredentials } from '../support/server-credentials.js';
 import { createHello } from '../../src/node/peers/link/hello.js';
 import { encodeMessage } from '../../src/node/peers/link/messages.js';
 import { TestAuthority, validFor } from '../support/certs.js';

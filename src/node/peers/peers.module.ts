@@ -5,7 +5,7 @@ import { MembersModule } from '../members/members.module.js';
 import { MempoolModule } from '../mempool/mempool.module.js';
 import { GrpcServerController } from './link/grpc-server.controller.js';
 import { PeerServer } from './link/peer-server.js';
-import { dialerProvider, peerTlsProvider } from './link/transport.js';
+import { dialerProvider, peerTlsProvider, privateApisProvider } from './link/transport.js';
 import { PeersController } from './peers.controller.js';
 import { PeersMetrics } from './peers.metrics.js';
 import { PeersService } from './peers.service.js';
@@ -14,7 +14,7 @@ import { PeersService } from './peers.service.js';
 @Module({
   imports: [ChainModule, MembersModule, LogModule, MempoolModule],
   controllers: [GrpcServerController, PeersController],
-  providers: [PeersService, PeersMetrics, PeerServer, peerTlsProvider, dialerProvider],
+  providers: [PeersService, PeersMetrics, PeerServer, peerTlsProvider, privateApisProvider, dialerProvider],
   exports: [PeersService, PeerServer],
 })
 export class PeersModule {}

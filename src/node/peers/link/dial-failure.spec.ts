@@ -7,7 +7,7 @@ import { TestAuthority, validFor } from '../../../../test/support/certs.js';
 import type { TlsSection } from '../../config/node-config.js';
 import { isForOperators } from './dial-failure.js';
 import { GrpcDialer } from './grpc-dialer.js';
-import { serverCredentials } from './grpc-tls.js';
+import { serverCredentials } from '../../../../test/support/server-credentials.js';
 
 async function listen(server: Server): Promise<number> {
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));

@@ -3,6 +3,7 @@ import { systemClock } from '../../common/clock.js';
 import type { ChannelEvents } from './channel.js';
 import type { DialledSockets } from './dialled-sockets.js';
 import { GrpcChannel } from './grpc-channel.js';
+import type { PrivateApis } from './private-apis.js';
 
 /** Time allowed for flushing sent data and closing the HTTP/2 session before the sockets are destroyed. */
 const LINGER_MS = 1_000;
@@ -12,6 +13,7 @@ type Stream = ClientDuplexStream<Uint8Array, Uint8Array>;
 export interface DialledChannelInit {
   readonly stream: Stream;
   readonly sockets: DialledSockets;
+  readonly privateApis: PrivateApis;
   /** Frees the grpc-js client of this dial. */
   readonly closeClient: () => void;
   /** Converts the error text of grpc-js into a readable reason. Never rejects. */
@@ -23,8 +25,8 @@ export class DialledChannel extends GrpcChannel {
   readonly #deps: DialledChannelInit;
 
   constructor(deps: DialledChannelInit) {
-    const { stream, sockets, closeClient } = deps;
-    super(stream, sockets.link, () => {
+    const { stream, sockets, privateApis, closeClient } = deps;
+    super(stream, sockets.link, privateApis, () => {
       closeClient();
       if (sockets.isAnswered) systemClock.after(LINGER_MS, () => sockets.destroy());
       else sockets.destroy();

@@ -10,6 +10,7 @@ import { PEER_SERVICE_DEFINITION } from './grpc-definition.js';
 import { GRPC_OPTIONS, GrpcDialer } from './grpc-dialer.js';
 import { linkOf } from './grpc-line.js';
 import type { Body } from './messages.js';
+import { PrivateApis } from './private-apis.js';
 import { Session } from './session.js';
 
 type Stream = ServerDuplexStream<Uint8Array, Uint8Array>;
@@ -40,7 +41,7 @@ describe('GrpcChannel', () => {
   beforeEach(async () => {
     server = new Server(GRPC_OPTIONS);
     server.addService(PEER_SERVICE_DEFINITION, {
-      connect: (call: Stream) => accept(new GrpcChannel(call, linkOf(call)), call),
+      connect: (call: Stream) => accept(new GrpcChannel(call, linkOf(call), new PrivateApis(expect.unreachable)), call),
     });
     port = await new Promise<number>((resolve, reject) => {
       server.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (error, bound) =>

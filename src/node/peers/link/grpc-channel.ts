@@ -1,10 +1,10 @@
-import { constants } from 'node:http2';
 import type { ClientDuplexStream, ServerDuplexStream } from '@grpc/grpc-js';
 import { systemClock } from '../../common/clock.js';
 import { unmapAddress } from '../../config/address.js';
 import { certifiedNodeId } from './certificate.js';
 import type { Channel, ChannelEvents } from './channel.js';
 import type { GrpcLink } from './grpc-line.js';
+import type { PrivateApis } from './private-apis.js';
 
 const LINGER_MS = 1_000;
 /**
@@ -27,11 +27,12 @@ export class GrpcChannel implements Channel {
   constructor(
     private readonly stream: Stream,
     private readonly link: GrpcLink,
+    private readonly privateApis: PrivateApis,
     private readonly release: () => void = () => {},
   ) {
     // An 'error' without a listener would crash the process, and one may occur before the session opens the channel.
     stream.on('error', () => {});
-    readOneByOne(stream);
+    privateApis.limitReadBuffer(stream);
     this.#remoteHost = this.remoteHost;
   }
 
@@ -102,27 +103,10 @@ export class GrpcChannel implements Channel {
     // Otherwise a peer that does not read would keep the stream half-closed and block our shutdown forever.
     systemClock.after(LINGER_MS, () => {
       if ('cancel' in this.stream) this.stream.cancel();
-      else abort(this.stream);
+      else this.privateApis.resetStream(this.stream);
       this.stream.destroy();
     });
   }
-}
-
-/**
- * Limits the read buffer to one message. A paused stream would otherwise buffer sixteen messages of up to 8 MiB each.
- * Node has no public way to change the limit of an existing stream, and grpc-js creates the stream.
- */
-function readOneByOne(stream: Stream): void {
-  const { _readableState: state } = stream as unknown as { _readableState?: { highWaterMark: number } };
-  if (state !== undefined) state.highWaterMark = 1;
-}
-
-/**
- * Resets the underlying HTTP/2 stream. grpc-js has no public way for a server to cut off a client that does not read.
- */
-function abort(stream: ServerDuplexStream<Uint8Array, Uint8Array>): void {
-  const { call } = stream as unknown as { call?: { stream?: { close?(code: number): void } } };
-  call?.stream?.close?.(constants.NGHTTP2_CANCEL);
 }
 
 /**

@@ -1,11 +1,13 @@
-import type { Http2Server, IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { Socket } from 'node:net';
-import type { Server } from '@grpc/grpc-js';
 import { every, type Clock, type Timer } from '../../common/clock.js';
 import { OpenConnections } from '../../common/open-connections.js';
 import { clientOf } from '../../config/client-address.js';
 import { PEER_SERVICE } from './grpc-definition.js';
+import type { CreatedStream } from './grpc-line.js';
 
+/** The diagnostics channel on which Node publishes each inbound HTTP/2 stream. */
+const STREAM_CREATED = 'http2.server.stream.created';
 /** A connection without a stream is closed after this long. Nodes and probes open a stream immediately. */
 const IDLE_MS = 10_000;
 const SWEEP_MS = 1_000;
@@ -22,7 +24,7 @@ export const MAX_STREAMS_PER_CONNECTION = 8;
  */
 export class GrpcConnections {
   readonly open: OpenConnections;
-  /** The raw sockets by remote address and port. HTTP/2 and TLS do not expose their underlying socket. */
+  /** The raw sockets by their addresses and ports. HTTP/2 and TLS do not expose their underlying socket. */
   readonly #sockets = new Map<string, Socket>();
   /** The number of peer streams on each connection. */
   readonly #peerStreams = new WeakMap<Socket, number>();
@@ -39,33 +41,38 @@ export class GrpcConnections {
     this.open = new OpenConnections({ limits, clientOf, isStalled });
   }
 
-  /** `server` must be listening already. */
-  watch(server: Server): void {
-    for (const http2Server of http2ServersOf(server)) {
-      http2Server.prependListener('connection', (socket: Socket) => {
-        const key = keyOf(socket);
-        this.#sockets.set(key, socket);
-        socket.once('close', () => this.#sockets.delete(key));
-        this.open.add(socket);
-      });
-      http2Server.on('stream', (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) =>
-        this.#watchStream(stream, headers[':path']?.startsWith(`/${PEER_SERVICE}/`) === true),
-      );
-    }
+  /** Starts counting the streams of each connection and closing idle connections. */
+  start(): void {
+    subscribe(STREAM_CREATED, this.#onStream);
     this.#sweep = every(this.clock, SWEEP_MS, () => this.open.closeIdle(IDLE_MS));
+  }
+
+  /** Registers a newly accepted connection. @returns false if it was closed because of the limits. */
+  admit(socket: Socket): boolean {
+    this.open.add(socket);
+    if (socket.destroyed) return false;
+    const key = keyOf(socket);
+    this.#sockets.set(key, socket);
+    socket.once('close', () => {
+      if (this.#sockets.get(key) === socket) this.#sockets.delete(key);
+    });
+    return true;
   }
 
   /** Closes all connections, whatever their state, and rejects new ones. */
   close(): void {
+    unsubscribe(STREAM_CREATED, this.#onStream);
     this.#sweep?.cancel();
     this.open.closeAll();
   }
 
-  #watchStream(stream: ServerHttp2Stream, isOfPeer: boolean): void {
-    const socket = this.#sockets.get(keyOf(stream.session!.socket));
+  readonly #onStream = (message: unknown): void => {
+    const { stream, headers } = message as CreatedStream;
+    const socket = stream.session && this.#sockets.get(keyOf(stream.session.socket));
     if (socket === undefined) return;
+    const isPeerStream = String(headers[':path']).startsWith(`/${PEER_SERVICE}/`);
     const count = (change: number): void => {
-      if (isOfPeer) this.#peerStreams.set(socket, (this.#peerStreams.get(socket) ?? 0) + change);
+      if (isPeerStream) this.#peerStreams.set(socket, (this.#peerStreams.get(socket) ?? 0) + change);
     };
     count(1);
     this.open.begin(socket);
@@ -73,15 +80,10 @@ export class GrpcConnections {
       count(-1);
       this.open.end(socket);
     });
-  }
+  };
 }
 
-/** The servers below a gRPC server, one for each address; grpc-js hides them. */
-export function http2ServersOf(server: Server): Iterable<Http2Server> {
-  const { http2Servers } = server as unknown as { http2Servers?: ReadonlyMap<Http2Server, unknown> };
-  return http2Servers?.keys() ?? [];
-}
-
-function keyOf({ remoteAddress, remotePort }: Socket | ServerHttp2Session['socket']): string {
-  return `${remoteAddress} ${remotePort}`;
+/** The local end is part of the key, because the streams of all servers in this process are published together. */
+function keyOf({ localAddress, localPort, remoteAddress, remotePort }: Socket): string {
+  return `${localAddress} ${localPort} ${remoteAddress} ${remotePort}`;
 }

@@ -7,6 +7,7 @@ import { DialledChannel } from './dialled-channel.js';
 import { DialledSockets } from './dialled-sockets.js';
 import { PeerClient } from './grpc-definition.js';
 import { TLS_TARGET_NAME, clientCredentials } from './grpc-tls.js';
+import { PrivateApis } from './private-apis.js';
 import { LIMITS } from './wire.js';
 
 /**
@@ -25,7 +26,10 @@ export class GrpcDialer implements Dialer {
   readonly #credentials: ChannelCredentials;
 
   /** @param tls our certificate, or undefined for unencrypted connections. */
-  constructor(private readonly tls?: TlsSection) {
+  constructor(
+    private readonly tls?: TlsSection,
+    private readonly privateApis = new PrivateApis(),
+  ) {
     this.#credentials = tls === undefined ? credentials.createInsecure() : clientCredentials(tls);
   }
 
@@ -45,6 +49,7 @@ export class GrpcDialer implements Dialer {
     return new DialledChannel({
       stream,
       sockets,
+      privateApis: this.privateApis,
       closeClient: () => client.close(),
       explain: (details) => explainDialFailure(address, details, this.tls !== undefined),
     });

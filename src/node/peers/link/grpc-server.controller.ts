@@ -4,14 +4,18 @@ import { GrpcStreamCall } from '@nestjs/microservices';
 import { GrpcChannel } from './grpc-channel.js';
 import { linkOf } from './grpc-line.js';
 import { PeersService } from '../peers.service.js';
+import { PrivateApis } from './private-apis.js';
 
 /** Accepts inbound gRPC streams from peers. */
 @Controller()
 export class GrpcServerController {
-  constructor(private readonly peers: PeersService) {}
+  constructor(
+    private readonly peers: PeersService,
+    private readonly privateApis: PrivateApis,
+  ) {}
 
   @GrpcStreamCall('PeerService', 'connect')
   connect(call: ServerDuplexStream<Uint8Array, Uint8Array>): void {
-    this.peers.acceptInbound(new GrpcChannel(call, linkOf(call)));
+    this.peers.acceptInbound(new GrpcChannel(call, linkOf(call), this.privateApis));
   }
 }

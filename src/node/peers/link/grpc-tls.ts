@@ -1,21 +1,15 @@
 import type { Socket } from 'node:net';
-import type { TLSSocket } from 'node:tls';
-import { ServerCredentials, credentials, type ChannelCredentials, type Server } from '@grpc/grpc-js';
+import { createServer, type TLSSocket } from 'node:tls';
+import { credentials, type ChannelCredentials } from '@grpc/grpc-js';
 import { unmapAddress } from '../../config/address.js';
 import type { TlsSection } from '../../config/node-config.js';
-import { http2ServersOf } from './grpc-connections.js';
+import type { PrivateApis } from './private-apis.js';
 import { tlsReason, type TlsRefusals } from './tls-refusals.js';
 
 /**
  * A placeholder server name. grpc-js requires a name to check, and Node requires an SNI name that is not an IP address.
  */
 export const TLS_TARGET_NAME = 'minichain.invalid';
-
-/** Accepts only clients whose certificate is from the network's authority. */
-export function serverCredentials({ ca, cert, key }: TlsSection): ServerCredentials {
-  const pair = { private_key: pemOf(key), cert_chain: Buffer.from(cert) };
-  return ServerCredentials.createSsl(Buffer.from(ca), [pair], true);
-}
 
 /**
  * Presents our certificate and accepts only servers whose certificate is from the network's authority. The dialled name
@@ -30,23 +24,51 @@ export function clientCredentials({ ca, cert, key }: TlsSection): ChannelCredent
   });
 }
 
-/** Logs connections that fail in the TLS handshake. `server` must be listening already. */
-export function watchHandshakes(server: Server, refusals: TlsRefusals): void {
-  // grpc-js does not report failed handshakes.
-  for (const http2Server of http2ServersOf(server)) {
+/**
+ * Returns a function that performs the server's side of the TLS handshake on a TCP socket. Only clients with a
+ * certificate from the network's authority are passed to `accept`. Failed handshakes are reported to `refusals`.
+ */
+export function createTlsAcceptor(
+  { ca, cert, key }: TlsSection,
+  { refusals, privateApis }: { readonly refusals: TlsRefusals; readonly privateApis: PrivateApis },
+  accept: (socket: TLSSocket) => void,
+): (socket: Socket) => void {
+  const server = createServer({
+    ca,
+    cert,
+    key: pemOf(key),
+    requestCert: true,
+    rejectUnauthorized: true,
+    ALPNProtocols: ['h2'],
+    // grpc-js applies this variable to outbound connections, so inbound ones follow it too.
+    ciphers: process.env['GRPC_SSL_CIPHER_SUITES'],
+  });
+  server.on('secureConnection', (socket) => {
+    // An 'error' without a listener would crash the process. The socket closes after an error anyway.
+    socket.on('error', () => {});
+    accept(socket);
+  });
+  server.on('tlsClientError', (error, socket) => {
+    reportFailure(refusals, error, socket, privateApis.tcpSocketOf(socket));
+    // Node does not close the socket after a handshake timeout.
+    socket.destroy();
+  });
+  return (socket) => {
     // Node remembers the address of a closed socket only if it was read while the socket was open.
-    http2Server.prependListener('connection', (socket: Socket) => void socket.remoteAddress);
-    http2Server.on('tlsClientError', (error: NodeJS.ErrnoException, socket: TLSSocket) => {
-      const raw = (socket as unknown as { _parent?: Socket })._parent;
-      const host = unmapAddress(socket.remoteAddress ?? raw?.remoteAddress ?? 'unknown');
-      const verdict = socket.authorizationError as unknown as string | null;
-      const reason = tlsReason(verdict ?? error.code ?? '');
-      if (reason !== undefined) refusals.report(host, reason, verdict ?? error.code!);
-      // A connection that sent no byte is a port scan or a load balancer's probe.
-      else if (raw !== undefined && raw.bytesRead > 0) {
-        refusals.report(host, 'it broke off the TLS handshake; its log says why', error.code ?? error.message);
-      }
-    });
+    void socket.remoteAddress;
+    server.emit('connection', socket);
+  };
+}
+
+function reportFailure(refusals: TlsRefusals, error: NodeJS.ErrnoException, socket: TLSSocket, tcp?: Socket): void {
+  const host = unmapAddress(socket.remoteAddress ?? tcp?.remoteAddress ?? 'unknown');
+  // @types/node declares an Error, but the value is the code of the verification failure.
+  const code = (socket.authorizationError as unknown as string | null) ?? error.code ?? '';
+  const reason = tlsReason(code);
+  if (reason !== undefined) refusals.report(host, reason, code);
+  // A connection that sent no byte is a port scan or a load balancer's probe.
+  else if (tcp !== undefined && tcp.bytesRead > 0) {
+    refusals.report(host, 'it broke off the TLS handshake; its log says why', error.code ?? error.message);
   }
 }
 

@@ -1,16 +1,18 @@
-import * as grpc from '@grpc/grpc-js';
+import type { Socket, Server as TcpServer } from 'node:net';
+import type { ConnectionInjector, Server } from '@grpc/grpc-js';
 import { Inject, Injectable, type INestApplication } from '@nestjs/common';
-import { ServerGrpc } from '@nestjs/microservices';
 import type { Clock } from '../../common/clock.js';
 import type { Logger } from '../../common/logger.js';
 import { CLOCK, LOGGER, NODE_CONFIG } from '../../common/tokens.js';
-import { formatAddress } from '../../config/address.js';
 import type { NodeConfig, TlsSection } from '../../config/node-config.js';
 import { GrpcConnections, MAX_STREAMS_PER_CONNECTION } from './grpc-connections.js';
 import { PEER_SERVICE, PEER_SERVICE_DEFINITION } from './grpc-definition.js';
 import { GRPC_OPTIONS } from './grpc-dialer.js';
 import { addGrpcHealth, type Readiness } from './grpc-health.js';
-import { serverCredentials, watchHandshakes } from './grpc-tls.js';
+import { GrpcStrategy } from './grpc-strategy.js';
+import { createTlsAcceptor } from './grpc-tls.js';
+import { PrivateApis } from './private-apis.js';
+import { listenOnHost } from './tcp-listeners.js';
 import { TlsRefusals } from './tls-refusals.js';
 import { PEER_TLS, TRANSPORT_OPTIONS, type TransportOptions } from './transport.js';
 
@@ -24,6 +26,7 @@ export class PeerServer {
     @Inject(NODE_CONFIG) private readonly config: NodeConfig,
     @Inject(TRANSPORT_OPTIONS) private readonly transport: TransportOptions,
     @Inject(PEER_TLS) private readonly tls: TlsSection | null,
+    private readonly privateApis: PrivateApis,
     @Inject(CLOCK) clock: Clock,
     @Inject(LOGGER) logger: Logger,
   ) {
@@ -34,29 +37,30 @@ export class PeerServer {
   /** Opens the port, unless the node has no gRPC server. The server stops when the application closes. */
   async listen(app: INestApplication, readiness: Readiness): Promise<void> {
     if (!this.transport.hasServer) return;
-    const { node, network } = this.config;
-    const reflection = network.grpcReflection ? await import('./grpc-reflection.js') : undefined;
-    const strategy = new GrpcStrategy({
-      url: formatAddress({ host: node.p2pHost, port: node.p2pPort }),
+    const reflection = this.config.network.grpcReflection ? await import('./grpc-reflection.js') : undefined;
+    const options = {
       package: 'minichain.v1',
       packageDefinition: { [PEER_SERVICE]: PEER_SERVICE_DEFINITION },
-      onLoadPackageDefinition: (_definition: unknown, server: grpc.Server) => {
+      onLoadPackageDefinition: (_definition: unknown, server: Server) => {
         addGrpcHealth(server, readiness, [PEER_SERVICE]);
         reflection?.addGrpcReflection(server);
-        this.connections.watch(server);
-        if (this.tls !== null) watchHandshakes(server, this.#refusals);
       },
       channelOptions: { ...GRPC_OPTIONS, 'grpc.max_concurrent_streams': MAX_STREAMS_PER_CONNECTION },
-      ...(this.tls === null ? {} : { credentials: serverCredentials(this.tls) }),
-    });
+    };
+    const strategy = new GrpcStrategy(options, (injector) => this.#openListeners(injector));
     app.connectMicroservice({ strategy }, { inheritAppConfig: false });
     await app.startAllMicroservices();
   }
-}
 
-class GrpcStrategy extends ServerGrpc {
-  /** Stops Nest from loading a second copy of grpc-js, and proto-loader, which a predefined service does not need. */
-  protected override loadPackageSynchronously(name: string): never {
-    return (name === '@grpc/grpc-js' ? grpc : {}) as never;
+  /** Each connection passes the connection limits, then the TLS handshake if mTLS is on, and then reaches gRPC. */
+  #openListeners(injector: ConnectionInjector): Promise<TcpServer[]> {
+    const { p2pHost, p2pPort } = this.config.node;
+    const inject = (socket: Socket): void => injector.injectConnection(socket);
+    const deps = { refusals: this.#refusals, privateApis: this.privateApis };
+    const accept = this.tls === null ? inject : createTlsAcceptor(this.tls, deps, inject);
+    this.connections.start();
+    return listenOnHost(p2pHost, p2pPort, (socket) => {
+      if (this.connections.admit(socket)) accept(socket);
+    });
   }
 }

@@ -6,6 +6,7 @@ import type { NodeConfig, TlsSection } from '../../config/node-config.js';
 import { expiryWarning } from './certificate.js';
 import { DIALER, type Dialer } from './channel.js';
 import { GrpcDialer } from './grpc-dialer.js';
+import { PrivateApis } from './private-apis.js';
 
 /** Which directions of the peer transport use gRPC. */
 export interface TransportOptions {
@@ -31,8 +32,15 @@ export const peerTlsProvider: FactoryProvider<TlsSection | null> = {
   inject: [NODE_CONFIG, TRANSPORT_OPTIONS, CLOCK, LOGGER],
 };
 
+export const privateApisProvider: FactoryProvider<PrivateApis> = {
+  provide: PrivateApis,
+  useFactory: (logger: Logger) => new PrivateApis((message) => logger.child({ module: 'peers' }).warn(message)),
+  inject: [LOGGER],
+};
+
 export const dialerProvider: FactoryProvider<Dialer> = {
   provide: DIALER,
-  useFactory: ({ dialer }: TransportOptions, tls: TlsSection | null) => dialer ?? new GrpcDialer(tls ?? undefined),
-  inject: [TRANSPORT_OPTIONS, PEER_TLS],
+  useFactory: ({ dialer }: TransportOptions, tls: TlsSection | null, privateApis: PrivateApis) =>
+    dialer ?? new GrpcDialer(tls ?? undefined, privateApis),
+  inject: [TRANSPORT_OPTIONS, PEER_TLS, PrivateApis],
 };
