@@ -15,6 +15,7 @@ import { OpsModule } from './ops/ops.module.js';
 import { PeersModule } from './peers/peers.module.js';
 import { ProofsModule } from './proofs/proofs.module.js';
 import { rpcServerProvider } from './rpc/rpc.provider.js';
+import { SafetyModule } from './safety/safety.module.js';
 import { StorageModule } from './storage/storage.module.js';
 import { TokensModule } from './tokens/tokens.module.js';
 import { WaitingModule } from './waiting/waiting.module.js';
@@ -29,6 +30,7 @@ const modules = [
   WaitingModule,
   HistoryProofsModule,
   MinerModule,
+  SafetyModule,
   PeersModule,
   ProofsModule,
   EventsModule,

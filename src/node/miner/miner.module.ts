@@ -1,22 +1,17 @@
 import { Module } from '@nestjs/common';
 import { ChainModule } from '../chain/chain.module.js';
-import { ChainService } from '../chain/chain.service.js';
 import type { Clock } from '../common/clock.js';
 import type { Logger } from '../common/logger.js';
 import { CLOCK, LOGGER, NODE_CONFIG } from '../common/tokens.js';
 import type { NodeConfig } from '../config/node-config.js';
 import { MembersModule } from '../members/members.module.js';
 import { MempoolModule } from '../mempool/mempool.module.js';
-import { MempoolService } from '../mempool/mempool.service.js';
-import { SafetyQueries } from './entry-safety.js';
 import { HashPool } from './hash-pool.js';
 import { HASHER, type Hasher } from './hasher.js';
 import { InlineHasher } from './inline-hasher.js';
-import { machineSpeed } from './machine-speed.js';
 import { MinerController } from './miner.controller.js';
 import { MinerMetrics } from './miner.metrics.js';
 import { MinerService } from './miner.service.js';
-import { SafetyController } from './safety.controller.js';
 
 /** With `threads = 0` the node mines on its main thread, which suits simulations of many nodes. */
 function createHasher({ blockchain: { threads, maxHashRate } }: NodeConfig, log: Logger, clock: Clock): Hasher {
@@ -25,23 +20,10 @@ function createHasher({ blockchain: { threads, maxHashRate } }: NodeConfig, log:
     : new HashPool({ threads, log: log.child({ module: 'miner' }), maxHashRate, triesEasyTargets: true });
 }
 
-const safety = {
-  provide: SafetyQueries,
-  useFactory: (chain: ChainService, mempool: MempoolService, miner: MinerService) =>
-    new SafetyQueries({
-      chain,
-      mempool,
-      minesAlways: () => miner.settings.autoMine && miner.settings.mineEmptyBlocks === 'always',
-      hashesPerSecond: machineSpeed,
-    }),
-  inject: [ChainService, MempoolService, MinerService],
-};
-
 @Module({
   imports: [ChainModule, MembersModule, MempoolModule],
-  controllers: [MinerController, SafetyController],
+  controllers: [MinerController],
   providers: [
-    safety,
     MinerService,
     MinerMetrics,
     { provide: HASHER, useFactory: createHasher, inject: [NODE_CONFIG, LOGGER, CLOCK] },

@@ -6,7 +6,7 @@ import type { BlockNode } from '../../consensus/block-tree.js';
 import { createParams } from '../../consensus/params.js';
 import type { Transaction } from '../../consensus/transaction.js';
 import { SafetyQueries } from './entry-safety.js';
-import { machineSpeed } from './machine-speed.js';
+import { machineSpeed } from '../miner/machine-speed.js';
 
 let clock: VirtualClock;
 let node: TestChain;

@@ -4,7 +4,7 @@ import { hashText } from '../common/http-input.js';
 import { Reads } from '../common/operation.js';
 import { transactionNotFound } from '../mempool/transaction-not-found.js';
 import { SafetyQueries } from './entry-safety.js';
-import { entrySafetySchema, type EntrySafety } from './miner-schemas.js';
+import { entrySafetySchema, type EntrySafety } from '../miner/miner-schemas.js';
 
 @ApiTags('transactions')
 @Controller()

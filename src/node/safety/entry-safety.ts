@@ -4,7 +4,7 @@ import { count, plural } from '../../common/words.js';
 import type { BlockNode } from '../../consensus/block-tree.js';
 import type { Hash } from '../../consensus/codec.js';
 import type { MempoolService } from '../mempool/mempool.service.js';
-import type { EntrySafety } from './miner-schemas.js';
+import type { EntrySafety } from '../miner/miner-schemas.js';
 
 /** The attacker's shares of the total hash rate, in percent, for which chances are reported. */
 const POWERS = [10, 30, 50] as const;
