@@ -3,24 +3,27 @@ import type { Logger } from './logger.js';
 import { plural } from '../../common/words.js';
 
 const PERIOD_MS = 60_000;
-/** Enough to see what happens; the rest says the same. */
+/** Ten lines are enough to show what is happening. Further lines would only repeat them. */
 const LINES_PER_HOST = 10;
-/** Of all hosts together, so that many of them are not a flood either. */
+/** Limit for all hosts together, so that many hosts cannot flood the log either. */
 const LINES_PER_KIND = 100;
-/** Hosts that are counted one by one; the lines of all others are counted together. */
+/** Maximum number of hosts that are counted individually. All further hosts share one counter. */
 const MAX_HOSTS = 1_000;
-/** Hosts of which the end of a period says one by one how much was left out. */
+/** Maximum number of hosts that get their own summary line at the end of a period. */
 const MAX_SUMMARIES = 10;
 
 export interface LimitedLine {
   readonly level: 'info' | 'warn' | 'error';
-  /** What such lines are about, in the plural, for "left out 7 more lines about ...". Chosen by this program, never by a stranger. */
+  /**
+   * The subject of the lines, in the plural, as in "Suppressed 7 more lines about ...". Must never come from untrusted
+   * input.
+   */
   readonly kind: string;
-  /** Whose doing it is; undefined for this machine itself. */
+  /** The host that caused the line, or undefined for the local machine. */
   readonly host: string | undefined;
   /**
-   * How many of a host are written in a minute (and in all, if that is more than 100); ten, if undefined. The same for all
-   * lines of one kind.
+   * Lines written per host and minute (default 10). A value above 100 also raises the limit for all hosts together.
+   * Must be the same for all lines of one kind.
    */
   readonly perHost?: number;
 }
@@ -29,17 +32,17 @@ interface Period {
   readonly level: LimitedLine['level'];
   readonly perHost: number;
   readonly endsAtMs: number;
-  /** Is something left out, so that the end of the period says so? */
-  hasEnd: boolean;
-  told: number;
-  readonly hosts: Map<string, { told: number; leftOut: number }>;
-  /** Of hosts beyond MAX_HOSTS. */
+  /** Whether a summary is scheduled for the end of the period, because lines were suppressed. */
+  isSummaryScheduled: boolean;
+  written: number;
+  readonly hosts: Map<string, { written: number; leftOut: number }>;
+  /** Suppressed lines of the hosts beyond MAX_HOSTS. */
   leftOutOfOthers: number;
 }
 
 /**
- * Log lines that a stranger can cause as often as he likes. In a minute it writes a few of each kind for each host, and a
- * hundred of each kind in all. The end of the minute says what was left out.
+ * Rate-limits log lines that a remote client can trigger at will. Each minute it writes a few lines of each kind per
+ * host, and at most a hundred of each kind in total. At the end of the minute it logs how many lines were suppressed.
  */
 export class LogLimiter {
   readonly #periods = new Map<string, Period>();
@@ -49,41 +52,51 @@ export class LogLimiter {
     private readonly clock: Clock,
   ) {}
 
-  /** @param facts fields of the line, as for the logger itself; `message` is its text. */
+  /** @param facts the structured fields of the line, as passed to the logger. */
   write(line: LimitedLine, facts: object, message: string): void {
     const { level, kind, host = 'this machine' } = line;
     const period = this.#current(kind) ?? this.#begin(line);
     const { perHost } = period;
     let counts = period.hosts.get(host);
     if (counts === undefined && period.hosts.size < MAX_HOSTS) {
-      counts = { told: 0, leftOut: 0 };
+      counts = { written: 0, leftOut: 0 };
       period.hosts.set(host, counts);
     }
-    if (counts !== undefined && counts.told < perHost && period.told < Math.max(perHost, LINES_PER_KIND)) {
-      counts.told += 1;
-      period.told += 1;
+    if (counts !== undefined && counts.written < perHost && period.written < Math.max(perHost, LINES_PER_KIND)) {
+      counts.written += 1;
+      period.written += 1;
       return this.log[level](facts, message);
     }
     if (counts === undefined) period.leftOutOfOthers += 1;
     else counts.leftOut += 1;
-    if (!period.hasEnd) this.#awaitEnd(kind, period);
+    if (!period.isSummaryScheduled) this.#scheduleSummary(kind, period);
   }
 
-  /** The period that lasts still. */
+  /** Returns the current period for this kind, or undefined if it has ended. */
   #current(kind: string): Period | undefined {
     const period = this.#periods.get(kind);
-    return period !== undefined && (period.hasEnd || this.clock.monotonicMs() < period.endsAtMs) ? period : undefined;
+    return period !== undefined && (period.isSummaryScheduled || this.clock.monotonicMs() < period.endsAtMs)
+      ? period
+      : undefined;
   }
 
   #begin({ kind, level, perHost = LINES_PER_HOST }: LimitedLine): Period {
     const endsAtMs = this.clock.monotonicMs() + PERIOD_MS;
-    const period: Period = { level, perHost, endsAtMs, hasEnd: false, told: 0, hosts: new Map(), leftOutOfOthers: 0 };
+    const period: Period = {
+      level,
+      perHost,
+      endsAtMs,
+      isSummaryScheduled: false,
+      written: 0,
+      hosts: new Map(),
+      leftOutOfOthers: 0,
+    };
     this.#periods.set(kind, period);
     return period;
   }
 
-  #awaitEnd(kind: string, period: Period): void {
-    period.hasEnd = true;
+  #scheduleSummary(kind: string, period: Period): void {
+    period.isSummaryScheduled = true;
     this.clock.after(period.endsAtMs - this.clock.monotonicMs(), () => {
       this.#periods.delete(kind);
       this.#summarise(kind, period);
@@ -96,11 +109,11 @@ export class LogLimiter {
       .filter(({ leftOut }) => leftOut > 0)
       .sort((one, other) => other.leftOut - one.leftOut);
     const rest = silenced.slice(MAX_SUMMARIES).reduce((sum, { leftOut }) => sum + leftOut, leftOutOfOthers);
-    const told = silenced.slice(0, MAX_SUMMARIES);
-    if (rest > 0) told.push({ host: 'other hosts', leftOut: rest });
-    for (const { host, leftOut } of told) {
+    const written = silenced.slice(0, MAX_SUMMARIES);
+    if (rest > 0) written.push({ host: 'other hosts', leftOut: rest });
+    for (const { host, leftOut } of written) {
       const lines = plural(leftOut, 'more line');
-      this.log[level]({ kind, host, leftOut }, `Left out ${lines} about ${kind} from ${host}, of the last minute`);
+      this.log[level]({ kind, host, leftOut }, `Suppressed ${lines} about ${kind} from ${host} in the last minute`);
     }
   }
 }

@@ -2,38 +2,40 @@ import type { Clock, Timer } from './clock.js';
 
 export interface SteppedJobInit {
   readonly clock: Clock;
-  /** Is there something that a step can do? */
+  /** Reports whether there is work to do. */
   readonly isDue: () => boolean;
-  /** Does a bounded part of the work. @throws faults of our own; the step is tried again after `retryMs`. */
+  /**
+   * Does a bounded part of the work. If it throws, the error goes to `fault` and the step is retried after `retryMs`.
+   */
   readonly step: () => void;
   readonly fault: (error: Error) => void;
   readonly retryMs: number;
 }
 
-/** Work that would hold the event loop for long, done in steps as long as something is due: each in a turn of its own. */
+/** Runs long work in steps, one per event-loop iteration, for as long as work is due. */
 export class SteppedJob {
-  readonly #given: SteppedJobInit;
+  readonly #deps: SteppedJobInit;
   #next: Timer | undefined;
 
-  constructor(given: SteppedJobInit) {
-    this.#given = given;
+  constructor(deps: SteppedJobInit) {
+    this.#deps = deps;
   }
 
-  /** Something may be due now. */
+  /** Schedules a step if work is due. */
   soon(): void {
     this.#schedule(0);
   }
 
-  /** Does the next step at once. */
+  /** Runs the next step immediately if work is due. */
   now(): void {
     this.cancel();
-    if (!this.#given.isDue()) return;
+    if (!this.#deps.isDue()) return;
     try {
-      this.#given.step();
+      this.#deps.step();
       this.#schedule(0);
     } catch (error) {
-      this.#given.fault(error as Error);
-      this.#schedule(this.#given.retryMs);
+      this.#deps.fault(error as Error);
+      this.#schedule(this.#deps.retryMs);
     }
   }
 
@@ -43,6 +45,6 @@ export class SteppedJob {
   }
 
   #schedule(delayMs: number): void {
-    if (this.#given.isDue()) this.#next ??= this.#given.clock.after(delayMs, () => this.now());
+    if (this.#deps.isDue()) this.#next ??= this.#deps.clock.after(delayMs, () => this.now());
   }
 }

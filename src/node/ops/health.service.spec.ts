@@ -6,6 +6,7 @@ import { BlockDamagedError } from '../chain/store/block-damaged-error.js';
 import { ChainEvents } from '../chain/chain.events.js';
 import type { BlockNode } from '../../consensus/block-tree.js';
 import type { ChainService } from '../chain/chain.service.js';
+import { Warnings } from '../common/warnings.js';
 import type { PeersEventMap } from '../peers/peers.events.js';
 import type { PeersService } from '../peers/peers.service.js';
 import { EventHub } from '../common/event-hub.js';
@@ -22,6 +23,7 @@ let peerEvents: EventHub<PeersEventMap>;
 let faults: Faults;
 let sync: { height: number; targetHeight: number; isCatchingUp: boolean };
 let damagedBlocks: Map<BlockNode, BlockDamagedError>;
+let warnings: Warnings;
 let health: HealthService;
 
 beforeEach(() => {
@@ -32,6 +34,7 @@ beforeEach(() => {
   peerEvents = new EventHub(faults.report);
   sync = { height: 10, targetHeight: 10, isCatchingUp: false };
   damagedBlocks = new Map();
+  warnings = new Warnings();
   const chain = { events: chainEvents, damagedBlocks } as unknown as ChainService;
   const peers = {
     events: peerEvents,
@@ -41,33 +44,45 @@ beforeEach(() => {
     },
   } as unknown as PeersService;
   const watch = new StorageWatch(database, clock, pino({ level: 'silent' }), faults);
-  health = new HealthService(clock, chain, peers, faults, new HealthStore(database), watch);
+  health = new HealthService(clock, chain, peers, faults, new HealthStore(database), watch, warnings);
   health.onApplicationBootstrap();
 });
 
 afterEach(() => database.close());
 
-/** Stands for any block that was stored. */
+/** Simulates that a block was stored. */
 function storeBlock(): void {
   chainEvents.emit('block', {} as never);
 }
 
 describe('HealthService', () => {
   it('is unready until the servers listen, and when they stop', () => {
-    expect(health.reasons()).toEqual(['listening: the servers do not listen yet']);
+    expect(health.reasons()).toEqual(['listening: the servers are not listening yet']);
     health.setReady('listening', true);
     expect(health.reasons()).toEqual([]);
     health.beforeApplicationShutdown();
     expect(health.reasons()).toEqual(['shutdown: the node is shutting down']);
   });
 
-  it('names every reason', () => {
-    health.setReady('disk', false, 'slow');
-    health.setReady('disk', false, 'slower');
-    expect(health.reasons()).toEqual(['listening: the servers do not listen yet', 'disk: slower']);
+  it('lists the warnings of other modules in a fixed order, and stays ready', () => {
+    health.setReady('listening', true);
+    let alarm: string | undefined = 'alarm';
+    warnings.register('members', () => ['one', 'two']);
+    warnings.register('witness', () => alarm);
+    warnings.register('tokens', () => 'file');
+    expect(health.warnings()).toEqual(['file', 'alarm', 'one', 'two']);
+    alarm = undefined;
+    expect(health.warnings()).toEqual(['file', 'one', 'two']);
+    expect(health.reasons()).toEqual([]);
   });
 
-  it('is unready while it catches up from far behind, not for a few blocks, and not for blocks that never come', () => {
+  it('lists every reason', () => {
+    health.setReady('disk', false, 'slow');
+    health.setReady('disk', false, 'slower');
+    expect(health.reasons()).toEqual(['listening: the servers are not listening yet', 'disk: slower']);
+  });
+
+  it('is unready only while it is actively catching up from far behind', () => {
     health.setReady('listening', true);
     sync = { height: 10, targetHeight: 34, isCatchingUp: true };
     expect(health.reasons()).toEqual([]);
@@ -85,7 +100,7 @@ describe('HealthService', () => {
     expect(health.reasons()).toEqual([]);
   });
 
-  it('is ready again without traffic, half a minute after the last fault', async () => {
+  it('becomes ready again half a minute after the last fault, even without traffic', async () => {
     health.setReady('listening', true);
     faults.report(new Error('full'));
     await clock.advance(20_000);
@@ -97,12 +112,12 @@ describe('HealthService', () => {
     expect(health.reasons()).toEqual([]);
   });
 
-  it('is unready while a stored block is damaged', () => {
+  it('is unready while a stored block is corrupt', () => {
     health.setReady('listening', true);
     const node = { height: 7 } as BlockNode;
     for (const [isMendable, reason] of [
-      [true, 'no peer has sent them again yet'],
-      [false, 'not all can be mended while the node runs: stop it and run `minichain reindex`'],
+      [true, 'no peer has sent a replacement yet'],
+      [false, 'not all can be repaired while the node runs: stop it and run `minichain reindex`'],
     ] as const) {
       const fault = new BlockDamagedError(node, 'node.db', 'a bit flipped', { isMendable });
       damagedBlocks.set(node, fault);
@@ -115,7 +130,7 @@ describe('HealthService', () => {
     expect(health.reasons()).toEqual([]);
   });
 
-  it('finds out by itself that the database takes no writes', async () => {
+  it('detects by itself that the database rejects writes', async () => {
     health.setReady('listening', true);
     expect(health.reasons()).toEqual([]);
     database.pragma('query_only = ON');
@@ -126,7 +141,7 @@ describe('HealthService', () => {
     expect(health.reasons()).toEqual([]);
   });
 
-  it('probes the database at most every 5 s, however often it is asked', async () => {
+  it('probes the database at most every 5 s, however often it is queried', async () => {
     health.reasons();
     const probes = () => database.prepare(`SELECT value FROM meta WHERE key = 'health_probe_ms'`).pluck().get();
     const first = probes();
@@ -138,9 +153,9 @@ describe('HealthService', () => {
     expect(probes()).toBe(clock.nowMs());
   });
 
-  it('tells listeners of every change, and of nothing else', () => {
-    const told: boolean[] = [];
-    health.onChange((ready) => told.push(ready));
+  it('notifies listeners only when readiness changes', () => {
+    const reported: boolean[] = [];
+    health.onChange((ready) => reported.push(ready));
     health.setReady('a', false);
     health.setReady('a', true);
     health.setReady('listening', true);
@@ -151,6 +166,6 @@ describe('HealthService', () => {
     peerEvents.emit('catchingUp', false);
     faults.report(new Error('full'));
     storeBlock();
-    expect(told).toEqual([false, true, false, true, false, true]);
+    expect(reported).toEqual([false, true, false, true, false, true]);
   });
 });

@@ -3,8 +3,8 @@ import { Registry, collectDefaultMetrics } from 'prom-client';
 import { mirrorCounter } from '../common/mirror-metrics.js';
 
 /**
- * Of what prom-client can tell of a process: what a dashboard or an alert looks at. Some are here because it reads others
- * off them at a scrape (the lag's quantiles off the lag, the heap in use off its size).
+ * The subset of prom-client's default metrics that dashboards and alerts use. A few more are needed because collecting
+ * them updates others: the lag updates its quantiles, and the total heap size updates the used size.
  */
 const PROCESS_METRICS = [
   'process_start_time_seconds',
@@ -24,37 +24,37 @@ const PROCESS_METRICS = [
   'nodejs_gc_duration_seconds',
 ];
 
-const LOOK_EVERY_MS = 50;
-/** Shorter delays are ordinary work, and trouble nobody. */
+const POLL_MS = 50;
+/** Shorter delays are normal and harmless. */
 const STALL_MS = 100;
 
-let ofProcess: Registry | undefined;
+let processRegistry: Registry | undefined;
 let stalledMs = 0;
 let hasBegun = false;
 
 /** All nodes of a process share these metrics: prom-client starts timers for them that nothing can stop. */
 export function registerProcessMetrics(registry: Registry): void {
-  if (ofProcess === undefined) {
-    ofProcess = new Registry();
-    collectDefaultMetrics({ register: ofProcess });
+  if (processRegistry === undefined) {
+    processRegistry = new Registry();
+    collectDefaultMetrics({ register: processRegistry });
   }
   for (const name of PROCESS_METRICS) {
-    // Not all systems can tell all of it: open files are known on Linux alone.
-    const metric = ofProcess.getSingleMetric(name);
+    // Some metrics are missing on some systems. For example, open files are reported only on Linux.
+    const metric = processRegistry.getSingleMetric(name);
     if (metric !== undefined) registry.registerMetric(metric);
   }
   mirrorCounter(
     registry,
     'minichain_event_loop_stalled_seconds_total',
-    'Time lost in turns of the event loop that took longer than 0.1 s; the node answers nobody meanwhile.',
+    'Time lost in event-loop iterations that took longer than 0.1 s, during which the node cannot respond.',
     stalledSeconds,
   );
 }
 
 /**
- * How long this process could do nothing else because single turns of its event loop took longer than 0.1 s, since the first
- * call. A quantile of turns hides this time: a turn of a second counts as much there as one of the hundred short ones after it.
- * Each stall counts up to 0.05 s too little.
+ * Returns the total time lost in event-loop iterations longer than 0.1 s, since the first call. Quantiles hide this
+ * time, because they give a one-second iteration the same weight as each of the hundred short ones that follow it. Each
+ * stall is undercounted by up to 0.05 s.
  */
 function stalledSeconds(): number {
   if (!hasBegun) watch();
@@ -63,12 +63,12 @@ function stalledSeconds(): number {
 
 function watch(): void {
   hasBegun = true;
-  let lookedMs = performance.now();
-  const look = (): void => {
+  let polledMs = performance.now();
+  const poll = (): void => {
     const nowMs = performance.now();
-    const lateMs = nowMs - lookedMs - LOOK_EVERY_MS;
-    lookedMs = nowMs;
+    const lateMs = nowMs - polledMs - POLL_MS;
+    polledMs = nowMs;
     if (lateMs > STALL_MS) stalledMs += lateMs;
   };
-  setInterval(look, LOOK_EVERY_MS).unref();
+  setInterval(poll, POLL_MS).unref();
 }

@@ -61,7 +61,7 @@ export interface PeersAssemblyInit {
   readonly events: EventHub<PeersEventMap>;
 }
 
-/** The parts that PeersService runs and asks. */
+/** The components that PeersService runs and queries. */
 export interface PeersParts {
   readonly key: NodeKey;
   readonly store: PeerStore;
@@ -81,8 +81,8 @@ export interface PeersParts {
   readonly views: PeerViews;
 }
 
-/** Makes the parts of this module and connects them. Nothing is dialled or announced before they are started. */
-export function assemblePeers(given: PeersAssemblyInit): PeersParts {
+/** Creates and connects the components of the peers module. Nothing is dialled or announced until they are started. */
+export function assemblePeers(deps: PeersAssemblyInit): PeersParts {
   const {
     config,
     database,
@@ -98,7 +98,7 @@ export function assemblePeers(given: PeersAssemblyInit): PeersParts {
     wrapChannel,
     members,
     logService,
-  } = given;
+  } = deps;
   const { bootstrapNodes, banSeconds, heartbeatSeconds, maxPeers, tls, trustedRanges } = config.network;
   const key = openNodeKey(config.node.dataDir, random, log);
   const store = new PeerStore(database, faults.report);

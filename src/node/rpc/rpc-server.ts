@@ -1,21 +1,18 @@
 import type { AddressInfo } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import { Counter, type Registry } from 'prom-client';
-import { ChainService } from '../chain/chain.service.js';
 import { callerSignal } from '../common/caller-signal.js';
 import type { Clock } from '../common/clock.js';
-import { Faults } from '../common/faults.js';
+import type { Faults } from '../common/faults.js';
 import { HttpProblem } from '../common/http-problem.js';
 import { LogLimiter } from '../common/log-limiter.js';
 import type { Logger } from '../common/logger.js';
-import { REGISTRY } from '../common/tokens.js';
 import { longAnswerTurns } from '../common/write-json.js';
 import { clientOf } from '../config/client-address.js';
 import type { NodeConfig } from '../config/node-config.js';
 import { formatAddress } from '../config/address.js';
-import { chainCalls } from './chain-calls.js';
+import { chainCalls, type RpcChain } from './chain-calls.js';
 import { RpcCredentials } from './credentials.js';
 import { FAULT_MESSAGE, RpcDispatcher, refusal, type RpcAnswer, type RpcMeter } from './rpc-dispatcher.js';
 import { RPC_CODES } from './rpc-error.js';
@@ -26,18 +23,18 @@ import { RequestQueue, queueRequests } from '../http/request-queue.js';
 import { boundWork } from '../http/work-in-hand.js';
 
 const RPC_CONNECTIONS_PER_ADDRESS = 25;
-/** A block of 1 MiB as hex digits, and what stands around it. */
+/** Large enough for a 1 MiB block in hex plus the surrounding JSON. */
 const BODY_LIMIT_BYTES = 3 * 1024 * 1024;
-/** As Bitcoin Core, so that passwords cannot be tried out quickly. */
+/** The same delay as in Bitcoin Core, to slow down password guessing. */
 const REFUSAL_DELAY_MS = 250;
-/** Exactly so: some clients refuse a charset behind it. */
+/** The type has no charset parameter, because some clients reject one. */
 const JSON_TYPE = 'application/json';
 
-interface RpcServerParts {
+interface RpcServerDeps {
   readonly config: NodeConfig;
   readonly dispatcher: RpcDispatcher;
   readonly log: LogLimiter;
-  /** An answer failed for a reason that is this node's own. */
+  /** Receives the error of a response that failed through a fault of this node. */
   readonly onFault: (error: Error) => void;
 }
 
@@ -47,9 +44,9 @@ export class RpcServer {
   readonly #server: FastifyInstance;
   #credentials: RpcCredentials | undefined;
 
-  constructor(private readonly parts: RpcServerParts) {
+  constructor(private readonly deps: RpcServerDeps) {
     const limits = { total: RPC_CONNECTIONS, perAddress: RPC_CONNECTIONS_PER_ADDRESS };
-    this.connections = new HttpConnections(parts.config.rpc.host, limits);
+    this.connections = new HttpConnections(deps.config.rpc.host, limits);
     this.#server = fastify({
       bodyLimit: BODY_LIMIT_BYTES,
       serverFactory: this.connections.serverFactory,
@@ -59,13 +56,13 @@ export class RpcServer {
     const queue = new RequestQueue();
     queueRequests(this.#server, queue);
     this.#server.addHook('onRequest', async (request, reply) => {
-      // Whatever a client says of it, the body is JSON.
+      // Parse the body as JSON regardless of its declared type.
       delete request.raw.headers['content-type'];
-      if (this.#credentials?.areIn(request.headers.authorization) === true) return;
+      if (this.#credentials?.matches(request.headers.authorization) === true) return;
       await sleep(REFUSAL_DELAY_MS);
       const host = clientOf(request.ip);
       const line = { level: 'warn', kind: 'wrong credentials for JSON-RPC', host } as const;
-      parts.log.write(line, {}, `Wrong credentials for JSON-RPC from ${host ?? 'this machine'}`);
+      deps.log.write(line, {}, `Wrong credentials for JSON-RPC from ${host ?? 'this machine'}`);
       await reply.status(401).header('WWW-Authenticate', 'Basic realm="jsonrpc"').send();
     });
     this.#server.removeAllContentTypeParsers();
@@ -83,9 +80,9 @@ export class RpcServer {
         .send('JSON-RPC is answered at POST /\n');
     });
     this.#server.setErrorHandler(async (error: Error & { statusCode?: number }, _request, reply) => {
-      // Fastify and this server give their refusals a status; whatever has none is no fault of the caller.
+      // Rejections by Fastify and by this server have a status. An error without one is a fault of this node.
       if (error.statusCode === undefined && !(error instanceof HttpProblem)) {
-        parts.onFault(error);
+        deps.onFault(error);
         return send(reply, refusal(RPC_CODES.internal, FAULT_MESSAGE));
       }
       const isStopping = error instanceof HttpProblem && error.code === 'shutting-down';
@@ -94,17 +91,17 @@ export class RpcServer {
     });
   }
 
-  /** Opens the port, and writes the cookie file if there is one. @returns where it listens, as host:port. */
+  /** Opens the port, and writes the cookie file if one is needed. @returns the listening address as host:port. */
   async listen(): Promise<string> {
-    const { host, port = 0 } = this.parts.config.rpc;
+    const { host, port = 0 } = this.deps.config.rpc;
     await this.#server.listen({ host, port });
-    this.#credentials = new RpcCredentials(this.parts.config);
+    this.#credentials = new RpcCredentials(this.deps.config);
     return formatAddress({ host, port: (this.#server.server.address() as AddressInfo).port });
   }
 
-  /** Refuses calls from now on, gives those under way a short while, and closes all connections. */
+  /** Rejects new calls, gives calls in progress a short time to finish, and closes all connections. */
   async close(): Promise<void> {
-    this.parts.dispatcher.stop();
+    this.deps.dispatcher.stop();
     this.#credentials?.close();
     await this.#server.close();
   }
@@ -118,7 +115,7 @@ export class RpcServer {
       return send(reply, refusal(RPC_CODES.parse, error.status === 413 ? error.detail : 'Parse error'));
     }
     if (request === undefined) return send(reply, refusal(RPC_CODES.parse, 'Parse error'));
-    const answer = await this.parts.dispatcher.answer(request, callerSignal(reply));
+    const answer = await this.deps.dispatcher.answer(request, callerSignal(reply));
     endWork?.();
     await send(reply, answer);
   }
@@ -127,33 +124,37 @@ export class RpcServer {
 async function send(reply: FastifyReply, { status, body }: RpcAnswer): Promise<void> {
   void reply.status(status);
   if (body === undefined) await reply.send();
-  // As bytes, because Fastify would add a charset to a text.
+  // Send a Buffer, because Fastify would add a charset for a string.
   else await reply.header('Content-Type', JSON_TYPE).send(Buffer.from(body));
 }
 
-/** The JSON-RPC server of a node, with all calls that there are. */
-export function createRpc(
-  app: NestFastifyApplication,
-  config: NodeConfig,
-  { logger, clock }: { readonly logger: Logger; readonly clock: Clock },
-): RpcServer {
+interface RpcDeps {
+  readonly config: NodeConfig;
+  readonly logger: Logger;
+  readonly clock: Clock;
+  readonly faults: Faults;
+  readonly chain: RpcChain;
+  readonly registry: Registry;
+}
+
+/** Creates the node's JSON-RPC server with all supported calls. */
+export function createRpc({ config, logger, clock, faults, chain, registry }: RpcDeps): RpcServer {
   const log = new LogLimiter(logger.child({ module: 'rpc' }), clock);
-  const faults = app.get(Faults);
   const onFault = (error: Error): void => faults.report(error);
-  const calls = chainCalls(app.get(ChainService));
+  const calls = chainCalls(chain);
   const meter = countCalls(
-    app.get<Registry>(REGISTRY),
+    registry,
     calls.map(({ method }) => method),
   );
   const dispatcher = new RpcDispatcher({ calls, turns: longAnswerTurns, meter, onFault });
   return new RpcServer({ config, dispatcher, log, onFault });
 }
 
-/** Registers the counter of calls, from 0 on for each method. */
+/** Registers the call counter, with each method's series starting at 0. */
 function countCalls(registry: Registry, methods: readonly string[]): RpcMeter {
   const calls = new Counter({
     name: 'minichain_rpc_calls_total',
-    help: 'Calls of JSON-RPC by method (unknown for those that there are not), and what came of them: answered, refused, failed.',
+    help: 'JSON-RPC calls by method (unknown for unsupported methods) and outcome: answered, refused, failed.',
     labelNames: ['method', 'outcome'],
     registers: [registry],
   });

@@ -3,8 +3,9 @@ import { systemClock } from '../../common/clock.js';
 import type { ChannelEvents } from './channel.js';
 import type { DialledSockets } from './dialled-sockets.js';
 import { GrpcChannel } from './grpc-channel.js';
+import type { PrivateApis } from './private-apis.js';
 
-/** What was sent, and the end of the HTTP/2 session, get as long to leave. */
+/** Time allowed for flushing sent data and closing the HTTP/2 session before the sockets are destroyed. */
 const LINGER_MS = 1_000;
 
 type Stream = ClientDuplexStream<Uint8Array, Uint8Array>;
@@ -12,24 +13,25 @@ type Stream = ClientDuplexStream<Uint8Array, Uint8Array>;
 export interface DialledChannelInit {
   readonly stream: Stream;
   readonly sockets: DialledSockets;
-  /** Frees what grpc-js keeps for the dial. */
+  readonly privateApis: PrivateApis;
+  /** Frees the grpc-js client of this dial. */
   readonly closeClient: () => void;
-  /** Says for people why nobody answered; `details` is the text of grpc-js. Never rejects. */
+  /** Converts the error text of grpc-js into a readable reason. Never rejects. */
   readonly explain: (details: string) => Promise<string>;
 }
 
-/** A channel that this side dialled. Its connection ends with it, however far it got. */
+/** An outbound channel. Closing it also closes its TCP connection, even one that is not fully established. */
 export class DialledChannel extends GrpcChannel {
-  readonly #given: DialledChannelInit;
+  readonly #deps: DialledChannelInit;
 
-  constructor(given: DialledChannelInit) {
-    const { stream, sockets, closeClient } = given;
-    super(stream, sockets.line, () => {
+  constructor(deps: DialledChannelInit) {
+    const { stream, sockets, privateApis, closeClient } = deps;
+    super(stream, sockets.link, privateApis, () => {
       closeClient();
       if (sockets.isAnswered) systemClock.after(LINGER_MS, () => sockets.destroy());
       else sockets.destroy();
     });
-    this.#given = given;
+    this.#deps = deps;
   }
 
   override open(events: ChannelEvents): void {
@@ -42,14 +44,14 @@ export class DialledChannel extends GrpcChannel {
       drained: () => events.drained(),
       closed: (details) => {
         if (isNode) events.closed(details);
-        else void this.#given.explain(details).then((reason) => events.closed(reason));
+        else void this.#deps.explain(details).then((reason) => events.closed(reason));
       },
     });
   }
 
   override close(): void {
-    if (this.#given.sockets.isAnswered) super.close();
+    if (this.#deps.sockets.isAnswered) super.close();
     // Nothing was sent, so there is nothing to wait for.
-    else this.#given.stream.cancel();
+    else this.#deps.stream.cancel();
   }
 }

@@ -1,30 +1,32 @@
-import type { Http2Server, IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { Socket } from 'node:net';
-import type { Server } from '@grpc/grpc-js';
 import { every, type Clock, type Timer } from '../../common/clock.js';
 import { OpenConnections } from '../../common/open-connections.js';
 import { clientOf } from '../../config/client-address.js';
 import { PEER_SERVICE } from './grpc-definition.js';
+import type { CreatedStream } from './grpc-line.js';
 
-/** A connection without a stream serves nobody: nodes and probes open one at once. */
+/** The diagnostics channel on which Node publishes each inbound HTTP/2 stream. */
+const STREAM_CREATED = 'http2.server.stream.created';
+/** A connection without a stream is closed after this long. Nodes and probes open a stream immediately. */
 const IDLE_MS = 10_000;
 const SWEEP_MS = 1_000;
-/** Beside those of peers: for newcomers and probes. */
+/** Connections allowed in addition to those of peers, for new nodes and probes. */
 export const MORE_THAN_PEERS = 128;
-/** Of one machine that is not this one: some nodes behind one router. */
+/** Limit per remote address. It allows for several nodes behind one router. */
 const MAX_PER_ADDRESS = 64;
-/** A node has one stream with another one, a probe has one for a moment. */
+/** A peer needs one stream, and a probe needs one briefly. */
 export const MAX_STREAMS_PER_CONNECTION = 8;
 
 /**
- * The TCP connections of a gRPC server, which grpc-js neither counts nor limits: a TLS handshake that never ends and an
- * HTTP/2 connection without a stream never reach it.
+ * Tracks and limits the TCP connections of a gRPC server, which grpc-js does not do. An unfinished TLS handshake or an
+ * HTTP/2 connection without a stream never reaches a gRPC handler.
  */
 export class GrpcConnections {
   readonly open: OpenConnections;
-  /** By the client's address and port: HTTP/2 and TLS do not show the socket below them. */
+  /** The raw sockets by their addresses and ports. HTTP/2 and TLS do not expose their underlying socket. */
   readonly #sockets = new Map<string, Socket>();
-  /** How many streams with peers each connection has. */
+  /** The number of peer streams on each connection. */
   readonly #peerStreams = new WeakMap<Socket, number>();
   #sweep: Timer | undefined;
 
@@ -33,38 +35,44 @@ export class GrpcConnections {
     private readonly clock: Clock,
   ) {
     const limits = { total: maxPeers + MORE_THAN_PEERS, perAddress: MAX_PER_ADDRESS };
-    // Whoever watches the health of this node, or never ends a question about it, keeps no node out.
+    // Connections without a peer stream can be evicted, so that health watchers and unfinished health checks cannot
+    // lock out nodes.
     const isStalled = (socket: Socket): boolean => (this.#peerStreams.get(socket) ?? 0) === 0;
     this.open = new OpenConnections({ limits, clientOf, isStalled });
   }
 
-  /** `server` must be listening already. */
-  watch(server: Server): void {
-    for (const http2Server of http2ServersOf(server)) {
-      http2Server.prependListener('connection', (socket: Socket) => {
-        const key = keyOf(socket);
-        this.#sockets.set(key, socket);
-        socket.once('close', () => this.#sockets.delete(key));
-        this.open.add(socket);
-      });
-      http2Server.on('stream', (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) =>
-        this.#watchStream(stream, headers[':path']?.startsWith(`/${PEER_SERVICE}/`) === true),
-      );
-    }
+  /** Starts counting the streams of each connection and closing idle connections. */
+  start(): void {
+    subscribe(STREAM_CREATED, this.#onStream);
     this.#sweep = every(this.clock, SWEEP_MS, () => this.open.closeIdle(IDLE_MS));
   }
 
-  /** Closes all connections, in whatever state, and every newcomer. */
+  /** Registers a newly accepted connection. @returns false if it was closed because of the limits. */
+  admit(socket: Socket): boolean {
+    this.open.add(socket);
+    if (socket.destroyed) return false;
+    const key = keyOf(socket);
+    this.#sockets.set(key, socket);
+    socket.once('close', () => {
+      if (this.#sockets.get(key) === socket) this.#sockets.delete(key);
+    });
+    return true;
+  }
+
+  /** Closes all connections, whatever their state, and rejects new ones. */
   close(): void {
+    unsubscribe(STREAM_CREATED, this.#onStream);
     this.#sweep?.cancel();
     this.open.closeAll();
   }
 
-  #watchStream(stream: ServerHttp2Stream, isOfPeer: boolean): void {
-    const socket = this.#sockets.get(keyOf(stream.session!.socket));
+  readonly #onStream = (message: unknown): void => {
+    const { stream, headers } = message as CreatedStream;
+    const socket = stream.session && this.#sockets.get(keyOf(stream.session.socket));
     if (socket === undefined) return;
+    const isPeerStream = String(headers[':path']).startsWith(`/${PEER_SERVICE}/`);
     const count = (change: number): void => {
-      if (isOfPeer) this.#peerStreams.set(socket, (this.#peerStreams.get(socket) ?? 0) + change);
+      if (isPeerStream) this.#peerStreams.set(socket, (this.#peerStreams.get(socket) ?? 0) + change);
     };
     count(1);
     this.open.begin(socket);
@@ -72,15 +80,10 @@ export class GrpcConnections {
       count(-1);
       this.open.end(socket);
     });
-  }
+  };
 }
 
-/** The servers below a gRPC server, one for each address; grpc-js hides them. */
-export function http2ServersOf(server: Server): Iterable<Http2Server> {
-  const { http2Servers } = server as unknown as { http2Servers?: ReadonlyMap<Http2Server, unknown> };
-  return http2Servers?.keys() ?? [];
-}
-
-function keyOf({ remoteAddress, remotePort }: Socket | ServerHttp2Session['socket']): string {
-  return `${remoteAddress} ${remotePort}`;
+/** The local end is part of the key, because the streams of all servers in this process are published together. */
+function keyOf({ localAddress, localPort, remoteAddress, remotePort }: Socket): string {
+  return `${localAddress} ${localPort} ${remoteAddress} ${remotePort}`;
 }

@@ -5,14 +5,14 @@ import {
   type HealthServer,
 } from '../generated/grpc/health/v1/health.js';
 
-/** Says whether the node is ready: at once, and again whenever that changes. */
+/** Reports the node's readiness, immediately and on every change. */
 export interface Readiness {
   onChange(listener: (isReady: boolean) => void): void;
 }
 
 /**
- * Adds the standard service grpc.health.v1.Health to a server. It says SERVING of the server ('') and of `services` as long
- * as the node is ready.
+ * Adds the standard grpc.health.v1.Health service to a server. It reports SERVING for the whole server ('') and for
+ * `services` while the node is ready.
  */
 export function addGrpcHealth(server: Server, readiness: Readiness, services: readonly string[]): void {
   const known = new Set(['', ...services]);
@@ -20,7 +20,7 @@ export function addGrpcHealth(server: Server, readiness: Readiness, services: re
   let current = ServingStatus.NOT_SERVING;
   readiness.onChange((isReady) => {
     current = isReady ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
-    for (const tell of watchers) tell(current);
+    for (const notify of watchers) notify(current);
   });
   const health: HealthServer = {
     check({ request: { service } }, answer) {
@@ -32,10 +32,10 @@ export function addGrpcHealth(server: Server, readiness: Readiness, services: re
         call.write({ status: ServingStatus.SERVICE_UNKNOWN });
         return;
       }
-      const tell = (status: ServingStatus): void => void call.write({ status });
-      watchers.add(tell);
-      call.on('cancelled', () => watchers.delete(tell));
-      tell(current);
+      const notify = (status: ServingStatus): void => void call.write({ status });
+      watchers.add(notify);
+      call.on('cancelled', () => watchers.delete(notify));
+      notify(current);
     },
   };
   server.addService(HealthService, health);

@@ -2,16 +2,20 @@ import type { ServerDuplexStream } from '@grpc/grpc-js';
 import { Controller } from '@nestjs/common';
 import { GrpcStreamCall } from '@nestjs/microservices';
 import { GrpcChannel } from './grpc-channel.js';
-import { lineOf } from './grpc-line.js';
+import { linkOf } from './grpc-line.js';
 import { PeersService } from '../peers.service.js';
+import { PrivateApis } from './private-apis.js';
 
-/** The accepting end of gRPC sessions. */
+/** Accepts inbound gRPC streams from peers. */
 @Controller()
 export class GrpcServerController {
-  constructor(private readonly peers: PeersService) {}
+  constructor(
+    private readonly peers: PeersService,
+    private readonly privateApis: PrivateApis,
+  ) {}
 
   @GrpcStreamCall('PeerService', 'connect')
   connect(call: ServerDuplexStream<Uint8Array, Uint8Array>): void {
-    this.peers.acceptInbound(new GrpcChannel(call, lineOf(call)));
+    this.peers.acceptInbound(new GrpcChannel(call, linkOf(call), this.privateApis));
   }
 }
