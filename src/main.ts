@@ -1,6 +1,6 @@
 import 'reflect-metadata';
 import { limitHeapGrowth } from './common/heap-growth.js';
-import { leave } from './common/leave.js';
+import { exitImmediately } from './common/exit.js';
 import { EXIT } from './cli/exit.js';
 import { wasStopped } from './cli/live/until-stopped.js';
 import { flushStandardOutput, standardOutput } from './cli/output/standard-output.js';
@@ -38,4 +38,4 @@ const outcome = await runCli(process.argv.slice(2), { env, stdin, stdout, stderr
 if (!wasStopped()) await flushStandardOutput();
 const code = isOutputLost ? EXIT.failed : outcome;
 process.exitCode = code;
-setTimeout(() => leave(code), LINGER_MS).unref();
+setTimeout(() => exitImmediately(code), LINGER_MS).unref();

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { stopSelf } from '../common/leave.js';
+import { stopSelf } from '../common/exit.js';
 import type { Terminal } from './output/terminal.js';
 
 const CHECK_EVERY_MS = 500;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { fitsHash, foldText, readPastedHash, readPastedHeight } from './pasted.js';
+import { matchesHashPart, foldText, readPastedHash, readPastedHeight } from './pasted.js';
 
 const HASH = '00008e01e0b92fd2a1b2c3d4e5f60718293a4b5c6d7e8f901a2b3c4d5e6f0548';
 
@@ -25,8 +25,8 @@ describe('a pasted hash', () => {
     (text) => {
       const part = readPastedHash(text)!;
       expect(part.isWhole).toBe(false);
-      expect(fitsHash(part, HASH)).toBe(true);
-      expect(fitsHash(part, `1${HASH.slice(1)}`)).toBe(false);
+      expect(matchesHashPart(part, HASH)).toBe(true);
+      expect(matchesHashPart(part, `1${HASH.slice(1)}`)).toBe(false);
     },
   );
 

@@ -31,7 +31,7 @@ export function readPastedHash(text: string): HashPart | undefined {
   return start === undefined ? undefined : { start, end, isWhole: start.length === HASH_DIGITS };
 }
 
-export function fitsHash({ start, end }: HashPart, hash: string): boolean {
+export function matchesHashPart({ start, end }: HashPart, hash: string): boolean {
   return hash.startsWith(start) && hash.endsWith(end);
 }
 

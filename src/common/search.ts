@@ -1,4 +1,4 @@
-import { fitsHash, foldText, readPastedHash } from './pasted.js';
+import { matchesHashPart, foldText, readPastedHash } from './pasted.js';
 
 const MEMPOOL_PAGE_ENTRIES = 1_000;
 const DIGEST_DIGITS = 64;
@@ -22,7 +22,7 @@ export function matcherOf(query: string): Matcher {
   const text = foldText(query).trim();
   const part = readPastedHash(text.replace(/^sha-?256[:=]/, ''));
   const digests = new Set(text.match(DIGEST)?.map((digest) => digest.replaceAll(' ', '')));
-  const matchesHash = (hash: string): boolean => part !== undefined && fitsHash(part, hash);
+  const matchesHash = (hash: string): boolean => part !== undefined && matchesHashPart(part, hash);
   return {
     matchesHash,
     matchesEntry: ({ id, data, salt, author }) =>

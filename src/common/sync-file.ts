@@ -29,7 +29,7 @@ export function syncContent(path: string): void {
 /**
  * Renames a finished file durably. After a power failure, `file` has either the whole new content or the old content.
  */
-export function renameForGood(temporary: string, file: string): void {
+export function renameDurably(temporary: string, file: string): void {
   syncContent(temporary);
   renameSync(temporary, file);
   syncFile(file);

@@ -1,4 +1,4 @@
-// Translated texts for the pages. Each text has a name and is defined in languages/ (docs/languages.md).
+// Translated texts for the pages. Each text has a name and is defined in languages/ (docs/teaching.md).
 import type english from './languages/en.json';
 
 export type TextName = keyof typeof english;
@@ -6,7 +6,7 @@ export type TextName = keyof typeof english;
 type Value = string | number | readonly string[];
 
 /** Matches `{name}` or `{name, plural, =0 {none} one {# block} other {# blocks}}`, a subset of ICU's MessageFormat. */
-export const PLACE = /\{(\w+)(?:, plural,((?: =?\w+ \{(?:[^{}]|\{\w+\})*\})+))?\}/g;
+export const PLACEHOLDER = /\{(\w+)(?:, plural,((?: =?\w+ \{(?:[^{}]|\{\w+\})*\})+))?\}/g;
 export const FORM = / (=?\w+) \{((?:[^{}]|\{\w+\})*)\}/g;
 
 const texts: Record<string, string> = {};
@@ -40,7 +40,7 @@ export function t(name: TextName, values: Readonly<Record<string, Value>> = {}):
 
 /** Like t, for a sentence whose placeholders contain links or other elements. */
 export function rich<T extends object>(name: TextName, values: Readonly<Record<string, Value | T>>): (string | T)[] {
-  const chosen = (texts[name] ?? name).replaceAll(PLACE, (whole, placeholder: string, forms?: string) => {
+  const chosen = (texts[name] ?? name).replaceAll(PLACEHOLDER, (whole, placeholder: string, forms?: string) => {
     if (forms === undefined) return whole;
     const value = values[placeholder];
     const amount = Array.isArray(value) ? value.length : Number(value);

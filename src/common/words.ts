@@ -32,7 +32,7 @@ export function capital(sentence: string): string {
 export interface NodeLetter {
   readonly letter: string;
   /** The zero-based index of the letter, which also selects the node's colour. */
-  readonly place: number;
+  readonly index: number;
 }
 
 /** An id that ends in a number up to this is treated as a numbered cluster node. */
@@ -54,17 +54,17 @@ export class NodeLetters {
     const [numbered, others] = [fresh.filter(isNumbered), fresh.filter((nodeId) => !isNumbered(nodeId))];
     for (const nodeId of [...numbered, ...others]) {
       const wanted = isNumbered(nodeId) ? numberOf(nodeId) - 1 : 0;
-      const place = this.#taken.has(wanted) ? this.#firstFree() : wanted;
-      this.#taken.add(place);
-      this.#letters.set(nodeId, { letter: letterAt(place), place });
+      const index = this.#taken.has(wanted) ? this.#firstFree() : wanted;
+      this.#taken.add(index);
+      this.#letters.set(nodeId, { letter: letterAt(index), index });
     }
     return this.#letters;
   }
 
   #firstFree(): number {
-    let place = 0;
-    while (this.#taken.has(place)) place++;
-    return place;
+    let index = 0;
+    while (this.#taken.has(index)) index++;
+    return index;
   }
 }
 
@@ -77,7 +77,7 @@ function isNumbered(nodeId: string): boolean {
 }
 
 /** Returns the letter for an index: A to Z, then AA and so on. */
-function letterAt(place: number): string {
-  const last = String.fromCodePoint(65 + (place % 26));
-  return place < 26 ? last : letterAt(Math.floor(place / 26) - 1) + last;
+function letterAt(index: number): string {
+  const last = String.fromCodePoint(65 + (index % 26));
+  return index < 26 ? last : letterAt(Math.floor(index / 26) - 1) + last;
 }

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { blocks, damaged } from '../../test/support/arbitraries.js';
+import { blocks, corrupted } from '../../test/support/arbitraries.js';
 import { committedBlock, rawData, rawDataBytes } from '../../test/support/consensus.js';
 import { brokenRule } from '../../test/support/rule-code.js';
 import { createBlock, decodeBlock } from './block.js';
@@ -92,7 +92,7 @@ describe('block', () => {
 
   it('decodes arbitrary and corrupt bytes only if they are canonical, and throws only rule errors', () => {
     const body = fc.uint8Array({ maxLength: 100 }).map((bytes) => Buffer.concat([header, bytes]));
-    const bytes = fc.oneof(fc.uint8Array({ maxLength: 200 }), body, damaged(blocks.map((any) => any.bytes)));
+    const bytes = fc.oneof(fc.uint8Array({ maxLength: 200 }), body, corrupted(blocks.map((any) => any.bytes)));
     fc.assert(
       fc.property(bytes, (input) => {
         brokenRule(() => {

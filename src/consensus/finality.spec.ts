@@ -2,7 +2,14 @@ import { describe, expect, it } from 'vitest';
 import { fakeHash } from '../../test/support/consensus.js';
 import { linkHeader, type BlockNode } from './block-tree.js';
 import type { Hash } from './codec.js';
-import { Finality, convicts, quorumOf, type FinalityOptions, type Vote, type VotedChain } from './finality.js';
+import {
+  Finality,
+  provesEquivocation,
+  quorumOf,
+  type FinalityOptions,
+  type Vote,
+  type VotedChain,
+} from './finality.js';
 
 /** Numbered blocks of equal difficulty. A smaller number has a smaller hash. Block 0 is the genesis. */
 class Tree implements VotedChain {
@@ -77,26 +84,26 @@ describe('finalising a block', () => {
   it('succeeds after a quorum has prepared the block and committed to it', () => {
     const core = ann(linearChain(1));
     expect(core.next(sign)).toEqual([vote('ann', 'prepare', 1, 1)]);
-    core.take([vote('bob', 'prepare', 1, 1)]);
+    core.addVotes([vote('bob', 'prepare', 1, 1)]);
     expect(core.certified.hash).toBe(fakeHash(1));
     expect(core.next(sign)).toEqual([vote('ann', 'commit', 1, 1)]);
     expect(core.final.hash).toBe(fakeHash(0));
-    core.take([vote('bob', 'commit', 1, 1)]);
+    core.addVotes([vote('bob', 'commit', 1, 1)]);
     expect(core.final.hash).toBe(fakeHash(1));
     expect(core.next(sign, OVERDUE)).toEqual([]);
   });
 
   it('does not succeed with prepare votes alone, even from all members', () => {
     const core = ann(linearChain(1));
-    core.take(THREE.map((name) => vote(name, 'prepare', 1, 1)));
+    core.addVotes(THREE.map((name) => vote(name, 'prepare', 1, 1)));
     expect(core.final.hash).toBe(fakeHash(0));
   });
 
   it('does not succeed with votes from one member, from non-members, or for different blocks or rounds', () => {
     const core = ann(linearChain(2), { self: undefined });
-    expect(core.take(['zoe', 'yan', 'xia'].map((name) => vote(name, 'commit', 1, 1)))).toEqual([]);
-    core.take([vote('bob', 'commit', 1, 1), vote('bob', 'commit', 1, 1)]);
-    core.take([vote('cyd', 'commit', 2, 1), vote('ann', 'commit', 1, 2)]);
+    expect(core.addVotes(['zoe', 'yan', 'xia'].map((name) => vote(name, 'commit', 1, 1)))).toEqual([]);
+    core.addVotes([vote('bob', 'commit', 1, 1), vote('bob', 'commit', 1, 1)]);
+    core.addVotes([vote('cyd', 'commit', 2, 1), vote('ann', 'commit', 1, 2)]);
     expect(core.final.hash).toBe(fakeHash(0));
     expect(core.view.map(({ member }) => member).sort()).toEqual(THREE);
   });
@@ -104,17 +111,17 @@ describe('finalising a block', () => {
   it('accepts a quorum of the previous list until a block is final under the new one', () => {
     const lists = [[...THREE, 'dee'], THREE];
     const core = ann(linearChain(1), { lists });
-    core.take([vote('bob', 'commit', 1, 1), vote('cyd', 'commit', 1, 1)]);
+    core.addVotes([vote('bob', 'commit', 1, 1), vote('cyd', 'commit', 1, 1)]);
     expect(core.final.hash).toBe(fakeHash(1));
     lists.pop();
-    core.take([vote('bob', 'commit', 2, 1), vote('cyd', 'commit', 2, 1)]);
+    core.addVotes([vote('bob', 'commit', 2, 1), vote('cyd', 'commit', 2, 1)]);
     expect(core.final.round).toBe(1);
   });
 
   it('waits for the block if its votes arrive first', () => {
     const chain = linearChain(1);
     const core = ann(chain);
-    core.take([vote('bob', 'commit', 4, 2), vote('cyd', 'commit', 4, 2)]);
+    core.addVotes([vote('bob', 'commit', 4, 2), vote('cyd', 'commit', 4, 2)]);
     expect(core.missing?.hash).toBe(fakeHash(2));
     core.onBlocks();
     expect(core.final.hash).toBe(fakeHash(0));
@@ -125,15 +132,15 @@ describe('finalising a block', () => {
 
   it('stops fetching a block that was only prepared in an earlier round', () => {
     const core = ann(linearChain(1));
-    core.take([vote('bob', 'prepare', 1, 9), vote('cyd', 'prepare', 1, 9)]);
+    core.addVotes([vote('bob', 'prepare', 1, 9), vote('cyd', 'prepare', 1, 9)]);
     expect(core.missing?.hash).toBe(fakeHash(9));
-    core.take([vote('bob', 'commit', 2, 1), vote('cyd', 'commit', 2, 1)]);
+    core.addVotes([vote('bob', 'commit', 2, 1), vote('cyd', 'commit', 2, 1)]);
     expect([core.final.hash, core.missing]).toEqual([fakeHash(1), undefined]);
   });
 
   it('reports the final block as missing after a restart without the chain', () => {
     const core = ann(linearChain(1));
-    core.take([vote('bob', 'commit', 4, 1), vote('cyd', 'commit', 4, 1)]);
+    core.addVotes([vote('bob', 'commit', 4, 1), vote('cyd', 'commit', 4, 1)]);
     const chain = new Tree();
     const after = ann(chain, { record: core.record });
     expect(after.missing?.hash).toBe(fakeHash(1));
@@ -148,10 +155,10 @@ describe('finalising a block', () => {
       const chain = linearChain(1);
       chain.add(9, 0);
       const core = ann(chain, { self: undefined });
-      core.take([vote('ann', 'commit', 2, 1), vote('bob', 'commit', 2, 1)]);
-      core.take([vote('ann', 'commit', 1, 0), vote('bob', 'commit', 1, 0)]);
+      core.addVotes([vote('ann', 'commit', 2, 1), vote('bob', 'commit', 2, 1)]);
+      core.addVotes([vote('ann', 'commit', 1, 0), vote('bob', 'commit', 1, 0)]);
       expect(core.contradiction).toBeUndefined();
-      core.take([vote('bob', 'commit', round, 9), vote('cyd', 'commit', round, 9)]);
+      core.addVotes([vote('bob', 'commit', round, 9), vote('cyd', 'commit', round, 9)]);
       expect(core.final.hash).toBe(fakeHash(1));
       expect(core.contradiction?.hash).toBe(fakeHash(9));
     },
@@ -179,7 +186,7 @@ describe('fork choice', () => {
   it('prefers the certified block over more work', () => {
     const { chain, short, long } = fork();
     const core = ann(chain);
-    core.take([vote('bob', 'prepare', 1, 1), vote('cyd', 'prepare', 1, 1)]);
+    core.addVotes([vote('bob', 'prepare', 1, 1), vote('cyd', 'prepare', 1, 1)]);
     expect([core.isBetter(long, short), core.isBetter(short, long)]).toEqual([false, true]);
     expect(core.decides(short, long)).toBe('one');
   });
@@ -187,10 +194,10 @@ describe('fork choice', () => {
   it('prefers the final block over more work, and then the certificate of the highest round', () => {
     const { chain, short, long } = fork();
     const core = ann(chain);
-    core.take([vote('bob', 'commit', 1, 1), vote('cyd', 'commit', 1, 1)]);
+    core.addVotes([vote('bob', 'commit', 1, 1), vote('cyd', 'commit', 1, 1)]);
     expect(core.isBetter(short, long)).toBe(true);
     const certified = chain.add(5, 1);
-    core.take([vote('bob', 'prepare', 2, 5), vote('cyd', 'prepare', 2, 5)]);
+    core.addVotes([vote('bob', 'prepare', 2, 5), vote('cyd', 'prepare', 2, 5)]);
     const longer = chain.add(4, 2);
     expect([core.isBetter(certified, longer), core.isBetter(longer, certified)]).toEqual([true, false]);
   });
@@ -201,27 +208,27 @@ describe('a member', () => {
     const chain = linearChain(1);
     chain.add(11, 0);
     const core = ann(chain);
-    core.take([vote('bob', 'prepare', 1, 1), vote('cyd', 'prepare', 1, 1)]);
+    core.addVotes([vote('bob', 'prepare', 1, 1), vote('cyd', 'prepare', 1, 1)]);
     expect(core.next(sign, OVERDUE)).toEqual([]);
   });
 
   it('does not join others who prepare an ancestor of the certified block', () => {
     const core = ann(linearChain(3));
-    core.take([vote('bob', 'prepare', 1, 2), vote('cyd', 'prepare', 1, 2)]);
-    core.take([vote('bob', 'prepare', 2, 1), vote('cyd', 'prepare', 2, 1)]);
+    core.addVotes([vote('bob', 'prepare', 1, 2), vote('cyd', 'prepare', 1, 2)]);
+    core.addVotes([vote('bob', 'prepare', 2, 1), vote('cyd', 'prepare', 2, 1)]);
     expect(core.next(sign).at(-1)).toEqual(vote('ann', 'prepare', 3, 3, 2));
     const other = ann(linearChain(3));
-    other.take([vote('bob', 'prepare', 1, 2), vote('cyd', 'prepare', 1, 2)]);
-    other.take([vote('bob', 'prepare', 2, 1)]);
+    other.addVotes([vote('bob', 'prepare', 1, 2), vote('cyd', 'prepare', 1, 2)]);
+    other.addVotes([vote('bob', 'prepare', 2, 1)]);
     expect(other.next(sign)).toEqual([vote('ann', 'commit', 1, 2), vote('ann', 'prepare', 2, 3, 1)]);
   });
 
   it('does not commit to a certificate after it has prepared in a later round', () => {
     const core = ann(linearChain(1));
     const [first] = core.next(sign);
-    core.take([vote('cyd', 'prepare', 1, 7)]);
+    core.addVotes([vote('cyd', 'prepare', 1, 7)]);
     expect(core.next(sign, OVERDUE)).toEqual([vote('ann', 'prepare', 2, 1)]);
-    core.take([first!, vote('bob', 'prepare', 1, 1)]);
+    core.addVotes([first!, vote('bob', 'prepare', 1, 1)]);
     expect(core.certified.round).toBe(1);
     expect(core.next(sign)).toEqual([]);
     expect(core.evidence.size).toBe(0);
@@ -231,7 +238,7 @@ describe('a member', () => {
     const core = ann(linearChain(1));
     core.next(sign);
     expect([core.next(sign), core.next(sign, OVERDUE)]).toEqual([[], []]);
-    core.take([vote('bob', 'prepare', 1, 8)]);
+    core.addVotes([vote('bob', 'prepare', 1, 8)]);
     expect(core.next(sign)).toEqual([]);
     expect(core.next(sign, OVERDUE)).toEqual([vote('ann', 'prepare', 2, 1)]);
     expect(core.next(sign, OVERDUE)).toEqual([]);
@@ -240,12 +247,12 @@ describe('a member', () => {
   it('catches up immediately with a quorum that is rounds ahead, but ignores a single vote for an implausibly high round', () => {
     const core = ann(linearChain(1), { lists: [['ann', 'bob', 'cyd', 'dee']] });
     core.next(sign);
-    core.take([vote('bob', 'prepare', 9, 7), vote('cyd', 'prepare', 8, 8), vote('dee', 'prepare', 6, 8)]);
+    core.addVotes([vote('bob', 'prepare', 9, 7), vote('cyd', 'prepare', 8, 8), vote('dee', 'prepare', 6, 8)]);
     // Two of four members have left round 6, so it can no longer reach a quorum.
     expect(core.next(sign)).toEqual([vote('ann', 'prepare', 8, 1)]);
     const alone = ann(linearChain(1));
     alone.next(sign);
-    alone.take([vote('bob', 'prepare', 4_000_000_000, 1)]);
+    alone.addVotes([vote('bob', 'prepare', 4_000_000_000, 1)]);
     expect(alone.next(sign, OVERDUE)).toEqual([]);
     alone.recover();
     expect(alone.record.forgotten).toBe(2);
@@ -258,7 +265,7 @@ describe('a member', () => {
     const playRound = (): void => {
       let votes = cores.flatMap((core) => [...core.next(sign, OVERDUE), ...core.view]);
       while (votes.length > 0) {
-        for (const core of cores) core.take(votes);
+        for (const core of cores) core.addVotes(votes);
         votes = cores.flatMap((core) => core.next(sign));
       }
     };
@@ -273,7 +280,7 @@ describe('a member', () => {
 
   it('discards undone votes and the certificates that depended on them', () => {
     const core = ann(linearChain(1));
-    core.take([vote('bob', 'prepare', 1, 1), vote('bob', 'commit', 1, 1)]);
+    core.addVotes([vote('bob', 'prepare', 1, 1), vote('bob', 'commit', 1, 1)]);
     const [record, view] = [core.record, core.view];
     const undo = core.savepoint();
     const votes = core.next(sign);
@@ -286,12 +293,12 @@ describe('a member', () => {
   it('joins the block that others have prepared, if that is on its own chain', () => {
     const chain = linearChain(3);
     const core = ann(chain);
-    core.take([vote('bob', 'prepare', 1, 2)]);
+    core.addVotes([vote('bob', 'prepare', 1, 2)]);
     expect(core.next(sign)[0]).toEqual(vote('ann', 'prepare', 1, 2));
     chain.add(11, 0);
     expect(ann(chain).next(sign)).toEqual([vote('ann', 'prepare', 1, 11)]);
     const elsewhere = ann(chain);
-    elsewhere.take([vote('bob', 'prepare', 1, 2)]);
+    elsewhere.addVotes([vote('bob', 'prepare', 1, 2)]);
     expect(elsewhere.next(sign)).toEqual([vote('ann', 'prepare', 1, 11)]);
   });
 
@@ -302,13 +309,13 @@ describe('a member', () => {
     chain.add(2, 0);
     const after = ann(chain, { record: before.record });
     expect(after.next(sign)).toEqual([]);
-    after.take([vote('bob', 'prepare', 1, 2)]);
+    after.addVotes([vote('bob', 'prepare', 1, 2)]);
     expect(after.next(sign, OVERDUE)).toEqual([vote('ann', 'prepare', 2, 2)]);
   });
 
   it('skips the rounds in which it may have voted, when it has lost its record', () => {
     const core = ann(linearChain(2));
-    core.take([vote('bob', 'prepare', 5, 1), vote('cyd', 'prepare', 5, 1)]);
+    core.addVotes([vote('bob', 'prepare', 5, 1), vote('cyd', 'prepare', 5, 1)]);
     core.recover();
     expect(core.next(sign)).toEqual([vote('ann', 'prepare', 7, 2, 5)]);
   });
@@ -316,13 +323,13 @@ describe('a member', () => {
   it('honours its own commit that others relay after it has lost its record and the certificate', () => {
     const chain = linearChain(1);
     const core = ann(chain);
-    core.take([vote('ann', 'commit', 5, 1)]);
+    core.addVotes([vote('ann', 'commit', 5, 1)]);
     core.recover();
     expect(core.next(sign)).toEqual([vote('ann', 'prepare', 7, 1, 5)]);
     expect(core.evidence.size).toBe(0);
     chain.add(11, 0);
     const elsewhere = ann(chain);
-    elsewhere.take([vote('ann', 'commit', 5, 1)]);
+    elsewhere.addVotes([vote('ann', 'commit', 5, 1)]);
     elsewhere.recover();
     expect(elsewhere.next(sign)).toEqual([]);
   });
@@ -352,10 +359,10 @@ describe('evidence of equivocation', () => {
     ['allows a commit in a later round', vote('bob', 'prepare', 3, 1), vote('bob', 'commit', 4, 2), false],
     ['allows different votes from two members', vote('bob', 'prepare', 3, 1), vote('cyd', 'prepare', 3, 2), false],
   ])('%s', (_, one, other, isProof) => {
-    expect([convicts(one, other), convicts(other, one)]).toEqual([isProof, isProof]);
+    expect([provesEquivocation(one, other), provesEquivocation(other, one)]).toEqual([isProof, isProof]);
     const core = ann(linearChain(2));
-    core.take([one]);
-    core.take([other]);
+    core.addVotes([one]);
+    core.addVotes([other]);
     expect([...core.evidence.keys()]).toEqual(isProof ? ['bob'] : []);
   });
 });

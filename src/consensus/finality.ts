@@ -70,7 +70,7 @@ export function quorumOf(members: number): number {
 }
 
 /** Reports whether two votes prove that the member who signed both broke the voting rules. */
-export function convicts(one: Vote, other: Vote): boolean {
+export function provesEquivocation(one: Vote, other: Vote): boolean {
   if (one.member !== other.member) return false;
   if (one.kind === other.kind) return one.round === other.round && one.hash !== other.hash;
   const [prepare, commit] = one.kind === 'prepare' ? [one, other] : [other, one];
@@ -161,7 +161,7 @@ export class Finality<V extends Vote> {
    * Records and counts votes. Afterwards the caller must choose the tip again and then call next().
    * @returns the votes that were new and should be relayed.
    */
-  take(votes: readonly V[]): V[] {
+  addVotes(votes: readonly V[]): V[] {
     const members = new Set(this.#options.lists.flat());
     const known = votes.filter(({ member }) => members.has(member));
     const unseen = known.filter((vote) => this.#recordVote(vote));
@@ -171,7 +171,7 @@ export class Finality<V extends Vote> {
 
   /** Records evidence of equivocation if `vote` conflicts with one of `others`. */
   compare(vote: V, others: Iterable<V>): void {
-    for (const other of others) if (convicts(vote, other)) this.evidence.set(vote.member, [vote, other]);
+    for (const other of others) if (provesEquivocation(vote, other)) this.evidence.set(vote.member, [vote, other]);
   }
 
   /** Must be called after blocks are stored, because a certificate may be waiting for one of them. */
@@ -179,7 +179,7 @@ export class Finality<V extends Vote> {
     const missing = this.#missing;
     if (missing === undefined || this.#options.chain.node(missing.hash) === undefined) return;
     this.#missing = undefined;
-    this.take(missing.votes);
+    this.addVotes(missing.votes);
   }
 
   /**
@@ -200,7 +200,7 @@ export class Finality<V extends Vote> {
     const unsigned = this.#commit() ?? this.#prepare(isOverdue);
     if (unsigned === undefined) return [];
     const vote = sign(unsigned);
-    this.take([vote]);
+    this.addVotes([vote]);
     return [vote, ...this.next(sign)];
   }
 

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { damaged, headers } from '../../test/support/arbitraries.js';
+import { corrupted, headers } from '../../test/support/arbitraries.js';
 import { brokenRule } from '../../test/support/rule-code.js';
 import { ZERO_HASH } from './codec.js';
 import { HEADER_BYTES, decodeHeader, encodeHeader, hashHeader, type BlockHeader } from './header.js';
@@ -58,7 +58,7 @@ describe('header', () => {
   });
 
   it('throws only bad-header-encoding for invalid bytes', () => {
-    const bytes = fc.oneof(fc.uint8Array({ maxLength: 200 }), damaged(headers.map(encodeHeader)));
+    const bytes = fc.oneof(fc.uint8Array({ maxLength: 200 }), corrupted(headers.map(encodeHeader)));
     fc.assert(
       fc.property(bytes, (input) => {
         const expected = input.length === HEADER_BYTES ? undefined : 'bad-header-encoding';

@@ -12,7 +12,7 @@ describe('RuleError', () => {
   });
 
   it('invalidates a block only if the block itself is at fault', () => {
-    const invalidating = RULE_CODES.filter((code) => new RuleError(code, '').condemnsBlock);
+    const invalidating = RULE_CODES.filter((code) => new RuleError(code, '').invalidatesBlock);
     expect(invalidating).not.toContain('time-too-new');
     expect(invalidating).not.toContain('bad-txnmrklroot');
     expect(invalidating).not.toContain('high-hash');

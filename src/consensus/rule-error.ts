@@ -73,7 +73,7 @@ export class RuleError extends Error {
   }
 
   /** Whether the block itself is certainly invalid, and with it every descendant. */
-  get condemnsBlock(): boolean {
+  get invalidatesBlock(): boolean {
     return this.verdict === 'forever' || this.verdict === 'until-restart';
   }
 }

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { coinbases, damaged, dataTransactions, transactions, unicode } from '../../test/support/arbitraries.js';
+import { coinbases, corrupted, dataTransactions, transactions, unicode } from '../../test/support/arbitraries.js';
 import { rawDataBytes } from '../../test/support/consensus.js';
 import { hash256 } from './hash.js';
 import { brokenRule } from '../../test/support/rule-code.js';
@@ -198,7 +198,7 @@ describe('decodeTransaction', () => {
     const bytes = fc.oneof(
       fc.uint8Array({ maxLength: 120 }),
       arbitrary,
-      damaged(transactions.map((transaction) => transaction.bytes)),
+      corrupted(transactions.map((transaction) => transaction.bytes)),
     );
     const encodeAgain = (input: Uint8Array): Buffer => {
       const decoded = decodeTransaction(input);

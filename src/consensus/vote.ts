@@ -51,7 +51,12 @@ export function decodeListStatus(bytes: Uint8Array): ListStatus | undefined {
  * @param nonce the nonce of the request.
  * @param signatures the signatures of the votes in the response.
  */
-export function answerBytes(genesis: Hash, nonce: bigint, list: Uint8Array, signatures: readonly Uint8Array[]): Buffer {
+export function responseBytes(
+  genesis: Hash,
+  nonce: bigint,
+  list: Uint8Array,
+  signatures: readonly Uint8Array[],
+): Buffer {
   const number = Buffer.alloc(8);
   number.writeBigUInt64LE(nonce);
   const votes = sha256(Buffer.concat(signatures));

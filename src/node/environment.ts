@@ -3,7 +3,7 @@ import { Module, type DynamicModule, type Provider, type Type } from '@nestjs/co
 import type { FastifyAdapter } from '@nestjs/platform-fastify';
 import { Registry } from 'prom-client';
 import { ADDITIONS, type Addition } from './addition.js';
-import { loadingLog, type LoadingReport } from './chain/store/load-in-turns.js';
+import { loadingLog, type LoadingReport } from './chain/store/load-incrementally.js';
 import { systemClock, type Clock } from './common/clock.js';
 import { Faults } from './common/faults.js';
 import { createLogger, type LogOutput, type Logger } from './common/logger.js';

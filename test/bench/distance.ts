@@ -1,5 +1,5 @@
 import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
-import { SlowLine } from '../support/slow-line.js';
+import { SlowLink } from '../support/slow-link.js';
 import { unlessInterrupted } from './interruption.js';
 import { median, type Report, type Row } from './report.js';
 
@@ -23,7 +23,7 @@ export async function run(): Promise<Report> {
     nodes.push(node);
     return node;
   };
-  const lines = ROUND_TRIPS_MS.map((roundTripMs) => new SlowLine({ roundTripMs }));
+  const lines = ROUND_TRIPS_MS.map((roundTripMs) => new SlowLink({ roundTripMs }));
   try {
     return await unlessInterrupted(async (signal) => {
       const rows: Row[] = [];
@@ -35,7 +35,7 @@ export async function run(): Promise<Report> {
         for (let round = 0; round < ROUNDS; round++) {
           for (const [index, line] of lines.entries()) {
             signal.throwIfAborted();
-            const joiner = await create((await line.place()).settings);
+            const joiner = await create((await line.reserveAddress()).settings);
             const seconds = await join(joiner, await line.to(source.p2pPort), chain.blocks);
             rates[index]!.push(chain.blocks / seconds);
           }

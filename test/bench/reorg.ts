@@ -78,7 +78,7 @@ async function reorganise({ chain, mempool }: TestChain, last: VerifiedBlock): P
   watch.start();
   const startMs = performance.now();
   const acceptMs = watch.measure(() => void chain.accept(last)).heldMs;
-  await waitFor('the mempool is settled', async () => !mempool.isSettling, 60_000);
+  await waitFor('the mempool is settled', async () => !mempool.isReconciling, 60_000);
   const settledMs = performance.now() - startMs;
   return { acceptMs, longestStallMs: watch.stop().heldMs, settledMs };
 }

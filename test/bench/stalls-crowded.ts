@@ -2,7 +2,7 @@ import { statSync } from 'node:fs';
 import Sqlite from 'better-sqlite3';
 import { hashToBytes } from '../../src/consensus/codec.js';
 import { encodeDataTransaction, type DataTransaction } from '../../src/consensus/data-transaction.js';
-import { LOG_LIMIT_BYTES } from '../../src/node/storage/database.js';
+import { WAL_LIMIT_BYTES } from '../../src/node/storage/database.js';
 import { waitFor } from '../support/wait.js';
 import {
   announce,
@@ -70,7 +70,7 @@ export const crowded: readonly Scenario[] = [
           'cut',
           async () => {
             await post('/blocks', '{"data":"meanwhile"}');
-            return statSync(`${databaseFile}-wal`).size <= LOG_LIMIT_BYTES;
+            return statSync(`${databaseFile}-wal`).size <= WAL_LIMIT_BYTES;
           },
           WAIT_MS,
         );

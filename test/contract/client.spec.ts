@@ -16,7 +16,7 @@ import type { BodyOf, QueryOf } from '../../src/client/routes.js';
 import { feedEventSchema } from '../../src/node/events/event-schemas.js';
 import { labSchema } from '../../src/playground/lab/in-node/lab-schemas.js';
 import {
-  anyReceiptSchema,
+  anyAcknowledgementSchema,
   authorPageSchema,
   mempoolPageSchema,
   transactionStatusSchema,
@@ -48,7 +48,7 @@ const ANSWERS = {
   'GET /headers': headerPageSchema,
   'GET /forks': forksSchema,
   'GET /blocks/:id': storedBlockSchema,
-  'POST /blocks': anyReceiptSchema,
+  'POST /blocks': anyAcknowledgementSchema,
   'GET /transactions': authorPageSchema,
   'GET /transactions/:id': transactionStatusSchema,
   'GET /transactions/:id/proof': jsonProofSchema,

@@ -331,7 +331,7 @@ function minedAndWaiting(database: Sqlite.Database): number {
   const params = createParams({ network: 'minichain', difficulty: DIFFICULTY });
   const { store, state } = loadChain(database, params, 0);
   const unsettled = new Set(database.prepare<[], number>('SELECT block_id FROM unsettled_blocks').pluck().all());
-  const reader = new BlockReader(store, state, { damaged: () => {}, mended: () => {} });
+  const reader = new BlockReader(store, state, { damaged: () => {}, repaired: () => {} });
   const isSettled = (node: BlockNode): boolean => state.isActive(node) && !unsettled.has(node.id);
   const waiting = database.prepare<[], Buffer>('SELECT id FROM mempool').pluck().all();
   return waiting.filter((id) => reader.findEntry(hashFromBytes(id), isSettled) !== undefined).length;

@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { buildImage, engineProblem, newRunName, removeOnSignal, settleReaper } from '../support/docker-engine.js';
+import { buildImage, engineProblem, newRunName, removeOnSignal, configureReaper } from '../support/docker-engine.js';
 import { runChaos } from './chaos-run.js';
 
 const USAGE = `npm run test:chaos [-- options]
@@ -24,7 +24,7 @@ export async function main(args: string[]): Promise<number> {
     console.error(problem);
     return 1;
   }
-  await settleReaper();
+  await configureReaper();
   const run = newRunName();
   removeOnSignal(run);
   const image = process.env['MINICHAIN_IMAGE'] ?? IMAGE;

@@ -5,7 +5,7 @@ import {
   newRunName,
   removeAllOf,
   removeOnSignal,
-  settleReaper,
+  configureReaper,
 } from '../support/docker-engine.js';
 
 declare module 'vitest' {
@@ -28,7 +28,7 @@ export default async function setup(project: TestProject): Promise<() => Promise
     project.provide('image', undefined);
     return async () => {};
   }
-  await settleReaper();
+  await configureReaper();
   removeOnSignal(run);
   project.provide('image', process.env['MINICHAIN_IMAGE'] ?? build());
   return async () => {

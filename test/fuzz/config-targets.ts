@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { parseConfig } from '../../src/node/config/load-config.js';
 import { ConfigError } from '../../src/node/config/node-config.js';
 import { SETTINGS } from '../../src/node/config/schema.js';
-import { damaged } from '../support/arbitraries.js';
+import { corrupted } from '../support/arbitraries.js';
 import type { FuzzTarget, Outcome } from './fuzz.js';
 import { check } from './outcome.js';
 
@@ -50,7 +50,7 @@ export function tomlTarget(): FuzzTarget {
   return {
     seeds: [text(FILE), text('node.node_id = "a"'), text('[node]\n"node_id" = \'b\'\n[[network]]')],
     tokens: ['[', '[[', '{', '"""', "'''", '__proto__', 'constructor', '\\u', '= ', '\n', '.', '#', '1e9'].map(text),
-    structured: fc.oneof(files, damaged(files.filter((file) => file.length > 0))),
+    structured: fc.oneof(files, corrupted(files.filter((file) => file.length > 0))),
     run: (input) => configOutcome({ toml: input.toString('utf8'), source: 'fuzz.toml' }),
   };
 }

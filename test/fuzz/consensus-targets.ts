@@ -14,7 +14,7 @@ import {
 import { decodeArmour, encodeArmour } from '../../src/consensus/ssh-signature.js';
 import { checkSignature, checkTransaction, decodeTransaction } from '../../src/consensus/transaction.js';
 import { verifyBlock } from '../../src/consensus/verify-block.js';
-import { blocks, damaged, hashes, headers, transactions, uint32 } from '../support/arbitraries.js';
+import { blocks, corrupted, hashes, headers, transactions, uint32 } from '../support/arbitraries.js';
 import { easyParams, genesisNode, mineChain } from '../support/chain-builders.js';
 import { armourOf, signedEntry } from '../support/signing.js';
 import type { FuzzTarget } from './fuzz.js';
@@ -30,7 +30,7 @@ const mined = mineChain(genesisNode(), 4, (index) =>
 export function headerTarget(): FuzzTarget {
   return {
     seeds: mined.blocks.map(({ header }) => encodeHeader(header)),
-    structured: fc.oneof(headers.map(encodeHeader), damaged(headers.map(encodeHeader))),
+    structured: fc.oneof(headers.map(encodeHeader), corrupted(headers.map(encodeHeader))),
     run: (input) =>
       outcomeOf(() => {
         const header = decodeHeader(input);
@@ -72,7 +72,7 @@ export function transactionTarget(): FuzzTarget {
   const bytes = transactions.map((transaction) => transaction.bytes);
   return {
     seeds: mined.blocks.flatMap((block) => block.transactions.map((transaction) => transaction.bytes)),
-    structured: fc.oneof(bytes, damaged(bytes)),
+    structured: fc.oneof(bytes, corrupted(bytes)),
     run: (input) =>
       outcomeOf(() => {
         const transaction = decodeTransaction(input);
@@ -87,7 +87,7 @@ export function blockTarget(): FuzzTarget {
   const bytes = blocks.map((block) => block.bytes);
   return {
     seeds: mined.blocks.map((block) => block.bytes),
-    structured: fc.oneof(bytes, damaged(bytes)),
+    structured: fc.oneof(bytes, corrupted(bytes)),
     run: (input) =>
       outcomeOf(() => {
         const block = decodeBlock(input);
@@ -101,7 +101,7 @@ export function armourTarget(): FuzzTarget {
   const seeds = ['', 'x', 'Grüße'].map((data) => Buffer.from(armourOf(data, genesis)));
   return {
     seeds,
-    structured: damaged(fc.constantFrom(...seeds)),
+    structured: corrupted(fc.constantFrom(...seeds)),
     run: (input) => {
       const decoded = decodeArmour(input.toString('utf8'));
       if (decoded.kind !== 'decoded') return 'rejected';

@@ -17,7 +17,7 @@ import {
 } from '../../src/consensus/proofs/work/verify-proof.js';
 import { describeProof } from '../../src/consensus/proofs/work/words.js';
 import { encodeDataTransaction } from '../../src/consensus/data-transaction.js';
-import { damaged } from '../support/arbitraries.js';
+import { corrupted } from '../support/arbitraries.js';
 import { ProofChain } from '../support/proof-rig.js';
 import { keyFileOf, signedEntry, testKey } from '../support/signing.js';
 import type { FuzzTarget } from './fuzz.js';
@@ -67,7 +67,7 @@ export function jsonProofTarget(): FuzzTarget {
       Buffer.from(token),
     ),
     structured: fc.oneof(
-      damaged(fc.constantFrom(...seeds)),
+      corrupted(fc.constantFrom(...seeds)),
       fc
         .tuple(fc.constantFrom(...Object.keys(chain.json(HEIGHT, 1))), fc.jsonValue())
         .map(([key, value]) => text({ ...chain.json(HEIGHT, 1), [key]: value })),
@@ -93,7 +93,7 @@ export function otsTarget(): FuzzTarget {
     tokens: ['ff', 'f0', 'f120', '08', '000588960d73d71901', '0083dfe30d2ef90c8e'].map((hex) =>
       Buffer.from(hex, 'hex'),
     ),
-    structured: damaged(fc.constantFrom(...seeds)),
+    structured: corrupted(fc.constantFrom(...seeds)),
     run: (input) => {
       const outcome = outcomeOf(() => checkProven(verifyOtsProof(input, trusted)));
       outcomeOf(() => checkProven(verifyOtsProof(input, trusted, { data })));
@@ -110,7 +110,7 @@ export function merkleBlockTarget(): FuzzTarget {
   const data = { sha256: sha256(bytes), bytes };
   return {
     seeds,
-    structured: damaged(fc.constantFrom(...seeds)),
+    structured: corrupted(fc.constantFrom(...seeds)),
     run: (input) => {
       const check = (options = {}): void =>
         checkProven(verifyMerkleBlock(readProofFile(input).bytes, trusted, options));
@@ -142,7 +142,7 @@ export function headersTarget(): FuzzTarget {
     seeds,
     tokens: ['"from":', '1e300', '-1', '0.5', '{', '\n', ' '].map((token) => Buffer.from(token)),
     structured: fc.oneof(
-      damaged(fc.constantFrom(...seeds)),
+      corrupted(fc.constantFrom(...seeds)),
       fc
         .tuple(fc.jsonValue(), fc.array(fc.oneof(fc.jsonValue(), fc.constantFrom(...hex))))
         .map(([from, headers]) => text({ from, headers })),
@@ -179,7 +179,7 @@ export function keyFileTarget(): FuzzTarget {
     );
   return {
     seeds,
-    structured: damaged(fc.constant(blob)).map(armoured),
+    structured: corrupted(fc.constant(blob)).map(armoured),
     run: (input) => {
       const file = readKeyFile(input.toString('latin1'));
       if (file.kind !== 'private') {

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { readHello } from '../../src/node/peers/link/hello.js';
-import { decodePlaces } from '../../src/node/peers/relay/entry-places.js';
+import { decodePositions } from '../../src/node/peers/relay/entry-positions.js';
 import { PeerMessage } from '../../src/node/peers/generated/minichain/v1/peer.js';
 import { LAST_BODY_FIELD, decodeMessage, encodeMessage, type Body } from '../../src/node/peers/link/messages.js';
 import { SHORT_ID_BYTES } from '../../src/node/peers/relay/short-ids.js';
@@ -13,7 +13,7 @@ import {
   decodeHeaders,
 } from '../../src/node/peers/link/wire.js';
 import { decodeTip, decodeTransactions } from '../../src/node/peers/link/wire.js';
-import { blocks, damaged, headers, transactions, uint32, unicode } from '../support/arbitraries.js';
+import { blocks, corrupted, headers, transactions, uint32, unicode } from '../support/arbitraries.js';
 import { easyParams, genesisNode } from '../support/chain-builders.js';
 import { encodeHeader } from '../../src/consensus/header.js';
 import type { FuzzTarget } from './fuzz.js';
@@ -30,7 +30,7 @@ const hash = fc.oneof(
   { arbitrary: bytes(fc.uint8Array({ maxLength: 40 })), weight: 1 },
 );
 const raw = (valid: fc.Arbitrary<Buffer>): fc.Arbitrary<{ raw: Buffer }> =>
-  fc.oneof(valid, damaged(valid)).map((value) => ({ raw: value }));
+  fc.oneof(valid, corrupted(valid)).map((value) => ({ raw: value }));
 const many = <T>(item: fc.Arbitrary<T>): fc.Arbitrary<T[]> => fc.array(item, { maxLength: 4 });
 const rawBlocks = raw(blocks.map((block) => block.bytes));
 const rawTransactions = many(raw(transactions.map((transaction) => transaction.bytes)));
@@ -112,7 +112,7 @@ export async function messageTarget(): Promise<FuzzTarget> {
   return {
     seeds: await recordConversation(),
     tokens: wireTokens,
-    structured: fc.oneof(messages, damaged(messages)),
+    structured: fc.oneof(messages, corrupted(messages)),
     run: (input) =>
       outcomeOf(() => {
         const message = decodeMessage(input);
@@ -147,11 +147,11 @@ function readBody(body: Body): void {
       return;
     case 'newCompactBlock':
       decodeTip(body.value.tip);
-      decodePlaces(body.value.included, body.value.shortIds.length / SHORT_ID_BYTES);
+      decodePositions(body.value.included, body.value.shortIds.length / SHORT_ID_BYTES);
       return;
     case 'getBlockEntries':
       decodeHash(body.value.hash);
-      decodePlaces(body.value.wanted, 10);
+      decodePositions(body.value.wanted, 10);
       return;
     case 'getHeaders':
       decodeHashes(body.value.locator, LIMITS.locator);

@@ -75,7 +75,7 @@ describe('a process killed inside the commit of a reorganisation', () => {
       expect(mempool.ids()).toEqual([]);
       expect(accept(chain, last)).toMatchObject({ kind: 'reorganised', depth: 40 });
       expect(chain.tip.hash).toBe(nodeOf(last, theirs.nodes[39]!).hash);
-      await clock.until('the mempool is settled', () => !mempool.isSettling, 10_000);
+      await clock.until('the mempool is settled', () => !mempool.isReconciling, 10_000);
       expect(mempool.size).toBe(39);
       expect(mempool.has(shared.id)).toBe(false);
     } finally {

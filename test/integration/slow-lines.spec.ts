@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { NodeProcess } from '../support/node-process.js';
 import { useNodeProcesses } from '../support/node-processes.js';
-import { SlowLine, type LineConditions } from '../support/slow-line.js';
+import { SlowLink, type SlowLinkConditions } from '../support/slow-link.js';
 import { waitFor } from '../support/wait.js';
 
 /** What HTTP/2 lets a sender have on its way at first. */
@@ -10,13 +10,13 @@ const ENTRY_BYTES = 16_000;
 
 describe('A late joiner', () => {
   const { create } = useNodeProcesses({ BLOCKCHAIN_AUTO_MINE: 'false', BLOCKCHAIN_DIFFICULTY: '0' });
-  let line: SlowLine | undefined;
+  let line: SlowLink | undefined;
   afterEach(() => line?.close());
 
   /** Two nodes that reach each other over the line only. The source has blocks of so many entries when they meet. */
-  const join = async (conditions: LineConditions, blocks: readonly number[], dialler = 'joiner') => {
-    line = new SlowLine(conditions);
-    const [sourcePlace, joinerPlace] = [await line.place(), await line.place()];
+  const join = async (conditions: SlowLinkConditions, blocks: readonly number[], dialler = 'joiner') => {
+    line = new SlowLink(conditions);
+    const [sourcePlace, joinerPlace] = [await line.reserveAddress(), await line.reserveAddress()];
     const source = await create('source', sourcePlace.settings);
     const joiner = await create('joiner', joinerPlace.settings);
     await source.spawn().ready();
@@ -44,7 +44,7 @@ describe('A late joiner', () => {
     'far away gets more than 64 KiB in a round trip, where the %s dials',
     async (dialler) => {
       await join({ roundTripMs: 100 }, [30], dialler);
-      expect(line!.mostOnItsWay).toBeGreaterThan(4 * FIRST_WINDOW_BYTES);
+      expect(line!.maxInFlight).toBeGreaterThan(4 * FIRST_WINDOW_BYTES);
     },
   );
 

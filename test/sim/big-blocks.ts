@@ -15,7 +15,7 @@ export const bigBlocks: Scenario = {
     const { net, dice, names } = stage;
     await grow(stage, names, () => ({ autoMine: false }));
     await net.pass(10_000);
-    net.weather({ lossRate: 0.1, latencyMs: [5, 80] });
+    net.setConditions({ lossRate: 0.1, latencyMs: [5, 80] });
     for (let round = 0; round < ROUNDS; round++) {
       const count = 2 + dice.below(4);
       for (let n = 0; n < count; n++) await net.post(dice.pick(names), `${round} ${n} ${TEXT}`);

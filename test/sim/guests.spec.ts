@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { WorkDesk } from '../../src/playground/class/in-node/desk/work-desk.js';
-import { Hand } from '../support/hand.js';
+import { SimulatedMiner } from '../support/simulated-miner.js';
 import { eachEntryOnce, noViolations, oneTip, sameHashes, type Invariant } from '../support/sim-invariants.js';
 import { SimNetwork } from '../support/sim-network.js';
 
@@ -18,7 +18,7 @@ it('while guests mine for one node, and the network is cut and healed, nothing i
   for (const name of NODES) await net.add(name, { settings, bootstrap: name === 'a' ? [] : ['a'] });
   await net.meshed();
   const desk = net.node('a').app.get(WorkDesk);
-  const hands = [400, 1_600, 6_400].map((speed, i) => new Hand(desk, `guest ${i + 1}`, speed, speed));
+  const hands = [400, 1_600, 6_400].map((speed, i) => new SimulatedMiner(desk, `guest ${i + 1}`, speed, speed));
   const mine = async (seconds: number): Promise<void> => {
     for (let step = 0; step < 2 * seconds; step++) {
       await net.pass(500);

@@ -229,7 +229,7 @@ it('the record names the version in force, so that minichain 0.2 refuses it', as
 
 it('two nodes with one key and different files do not fill the chain with approvals', async () => {
   await found([...THREE, 'dora']);
-  net.liars.add('acme');
+  net.equivocators.add('acme');
   await net.add('twin', {
     bootstrap: THREE,
     settings: {

@@ -58,6 +58,8 @@ export function showJunk(net: Stage['net'], dice: Stage['dice'], member: string)
     const kind = dice.pick(['prepare', 'commit'] as const);
     const round = dice.pick([dice.below(40), dice.below(40), 0xffff_ffff]);
     const source = kind === 'commit' ? round : dice.below(round + 1);
-    partsOf(node).voting.take([signVote({ member, kind, round, source, hash }, key, partsOf(node).voters.version.id)]);
+    partsOf(node).voting.accept([
+      signVote({ member, kind, round, source, hash }, key, partsOf(node).voters.version.id),
+    ]);
   }
 }

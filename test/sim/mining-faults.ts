@@ -14,6 +14,6 @@ export function censor({ mempool }: Node): void {
 export function ignoreClaims(node: Node): void {
   const lead = leadOf(node);
   lead.accept = () => 'ignore';
-  lead.take = () => {};
+  lead.claimRole = () => {};
   lead.noteFailure();
 }

@@ -15,7 +15,7 @@ afterEach(() => net.close());
 /** Starts three members and a follower, and makes alice the mining member. All times in this file are virtual. */
 async function start({ latencyMs = 1, idle = [] as string[] } = {}): Promise<void> {
   net = new SimNetwork({ settings: { NETWORK_NAME: 'members' } });
-  net.weather({ latencyMs: [latencyMs, latencyMs] });
+  net.setConditions({ latencyMs: [latencyMs, latencyMs] });
   found = [];
   for (const name of [...MEMBERS, 'follower']) {
     const folder = MEMBERS.includes(name) && { MEMBERS_FOLDER: memberFolder(net.directory, name) };
@@ -30,7 +30,7 @@ async function start({ latencyMs = 1, idle = [] as string[] } = {}): Promise<voi
   await net.meshed();
   await net.inVersion(1);
   await net.pass(20_000);
-  leadOf(net.node('alice')).take();
+  leadOf(net.node('alice')).claimRole();
   await net.pass(2_000);
   found = [];
 }
@@ -117,7 +117,7 @@ it('a member that leaves entries out loses the role, and cannot keep taking it b
   censor(net.node('alice'));
   const slow: number[] = [];
   for (let round = 0; round < 6; round++) {
-    leadOf(net.node('alice')).take();
+    leadOf(net.node('alice')).claimRole();
     await net.pass(50);
     const id = await net.post('carol', `unwanted ${round}`);
     let waitedMs = 0;
@@ -152,7 +152,7 @@ it('claims reach members that are not directly connected', async () => {
   ] as const) {
     net.node(one).peers.refuse(other);
   }
-  leadOf(net.node('carol')).take();
+  leadOf(net.node('carol')).claimRole();
   await net.pass(100);
   await writeEverywhere(10, 90);
   expect(new Set(found)).toEqual(new Set(['carol']));

@@ -178,13 +178,13 @@ const churn: Scenario = {
 };
 
 /** How links behave while everybody mines and posts. */
-function weather(name: string, conditions: Parameters<Stage['net']['weather']>[0]): Scenario {
+function weather(name: string, conditions: Parameters<Stage['net']['setConditions']>[0]): Scenario {
   return {
     name,
     nodes: 10,
     async run(stage) {
       const { net, dice, names } = stage;
-      net.weather(conditions);
+      net.setConditions(conditions);
       await grow(stage, names);
       // One link in five is slow besides.
       for (const a of names) {

@@ -37,7 +37,7 @@ async function proven(name: string, id: string): Promise<TlogProven> {
 }
 
 it('checkpoints keep coming in a minute of posts, with unequal clocks and blocks that come faster than votes', async () => {
-  net.weather({ latencyMs: [50, 55] });
+  net.setConditions({ latencyMs: [50, 55] });
   net.jumpClock('bolt', 7_300);
   const sizes = new Set<number>();
   for (let n = 1; n <= 1_200; n++) {

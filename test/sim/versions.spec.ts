@@ -58,7 +58,7 @@ describe('nodes that speak an older and a newer protocol', () => {
       expect(received > 0).toBe(!isOlder);
     }
     // Nodes of today send an older one nothing that it does not know. The newer ones here send new bodies to everybody.
-    expect([...older.strangers].sort()).toEqual(['new-1', 'new-2']);
+    expect([...older.unknownSenders].sort()).toEqual(['new-1', 'new-2']);
     expect(Object.values(newer.sent).every((count) => count > 10)).toBe(true);
     expect(newer.refusals).toBeGreaterThan(newer.sent.requests / 2);
   });

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { BlockNode } from '../../src/consensus/block-tree.js';
-import { convicts, type Vote } from '../../src/consensus/finality.js';
+import { provesEquivocation, type Vote } from '../../src/consensus/finality.js';
 import type { Version } from '../../src/consensus/membership/version.js';
 import { HistoryKeeper } from '../../src/node/members/history-keeper.js';
 import { MembersService } from '../../src/node/members/members.service.js';
@@ -34,7 +34,7 @@ export function watchVotes(net: SimNetwork, isPlain: boolean): void {
     members.events.on('final', ({ hash }) => {
       if (hasCommits(hash)) committed.add(hash);
     });
-    if (net.liars.has(member ?? name) || name === 'twin') return;
+    if (net.equivocators.has(member ?? name) || name === 'twin') return;
     const blame = (what: string): void => void net.violations.push(`${name} ${what}`);
     // It recovers the votes that others know. Those that never arrived bind nobody.
     if (members.problem !== undefined || !castByKey.has(key)) castByKey.set(key, new Map());
@@ -47,7 +47,7 @@ export function watchVotes(net: SimNetwork, isPlain: boolean): void {
       const cast = castByVersion.get(version.id) ?? [];
       castByVersion.set(version.id, cast);
       for (const vote of votes) {
-        if (cast.some((old) => convicts(vote, old))) blame(`contradicts itself in round ${vote.round}`);
+        if (cast.some((old) => provesEquivocation(vote, old))) blame(`contradicts itself in round ${vote.round}`);
         if (isPastHandover(node, vote)) blame('voted for a block after the handover block');
         cast.push(vote);
       }

@@ -39,7 +39,7 @@ export const votingWith = (troubles: readonly Trouble[]): Scenario => ({
         settings: { MEMBERS_LIST: list, MEMBERS_FOLDER: memberFolder(join(net.directory, 'keys'), name, key) },
         ...(disk !== undefined && name === first && { dialect: watchDisk(net, first, disk) }),
       });
-    if (trouble === 'twin' || trouble === 'junk') net.liars.add(first);
+    if (trouble === 'twin' || trouble === 'junk') net.equivocators.add(first);
     watchVotes(net, trouble === 'none');
     for (const name of voters) await add(name);
     const all = trouble === 'twin' ? [...voters, 'twin'] : voters;
@@ -62,7 +62,7 @@ export const votingWith = (troubles: readonly Trouble[]): Scenario => ({
       if (trouble === 'junk' && dice.next() < 0.3) showJunk(net, dice, first);
       if (trouble === 'censor' && !net.dead.includes(first)) {
         censor(net.node(first));
-        leadOf(net.node(first)).take();
+        leadOf(net.node(first)).claimRole();
       }
       await happen({ net, dice, names: all }, step).catch((error: Error) => {
         // A node whose clock was set back refuses to mine on its own blocks from the future.

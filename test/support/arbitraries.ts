@@ -60,7 +60,7 @@ export const blocks: fc.Arbitrary<Block> = fc
   .map(({ header, transactions: list }) => createBlock(header, list));
 
 /** Corrupts valid bytes in one way: by flipping bits, truncating, or inserting bytes. */
-export function damaged(valid: fc.Arbitrary<Buffer>): fc.Arbitrary<Buffer> {
+export function corrupted(valid: fc.Arbitrary<Buffer>): fc.Arbitrary<Buffer> {
   return fc
     .record({
       bytes: valid,

@@ -166,7 +166,7 @@ export function openChain(options: TestChainOptions = {}): TestChain {
  * @throws RuleError
  */
 export function accept(chain: ChainService, block: Block): AcceptOutcome {
-  return chain.judgeHeader(block.hash, block.header) ?? chain.accept(chain.verify(block));
+  return chain.validateHeader(block.hash, block.header) ?? chain.accept(chain.verify(block));
 }
 
 /** Verifies and accepts blocks, stopping at the first that breaks a rule. */

@@ -48,7 +48,7 @@ export interface Dialect {
  */
 export class OlderDialect implements Dialect {
   /** Hosts that sent a message type that an older node does not know. */
-  readonly strangers = new Set<string>();
+  readonly unknownSenders = new Set<string>();
 
   outgoing(bytes: Uint8Array): Uint8Array[] {
     return [withoutFeatures(bytes)];
@@ -56,7 +56,7 @@ export class OlderDialect implements Dialect {
 
   incoming(bytes: Uint8Array, host: string): Uint8Array {
     const { kind } = readMessage(bytes);
-    if (kind === 0 || (kind > MESSAGE.goodbye && kind !== MESSAGE.proof)) this.strangers.add(host);
+    if (kind === 0 || (kind > MESSAGE.goodbye && kind !== MESSAGE.proof)) this.unknownSenders.add(host);
     return withoutFeatures(bytes);
   }
 }

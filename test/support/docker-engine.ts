@@ -34,7 +34,7 @@ export async function engineProblem(): Promise<string | undefined> {
  * Disables the testcontainers reaper, which cleans up after a killed run, if its image is missing and cannot be pulled.
  * Child processes inherit the setting through the environment.
  */
-export async function settleReaper(): Promise<void> {
+export async function configureReaper(): Promise<void> {
   if (process.env[RYUK_DISABLED] !== undefined) return;
   try {
     await getReaper(await getContainerRuntimeClient());

@@ -11,7 +11,7 @@ import { encodeMerkleBlock } from '../../src/consensus/proofs/bitcoin/merkle-blo
 import { branchOf, type MerkleBranch } from '../../src/consensus/proofs/work/merkle-branch.js';
 import { MerkleTree } from '../../src/consensus/proofs/work/merkle-tree.js';
 import { networkOf } from '../../src/consensus/proofs/work/network-rules.js';
-import { otsOfWay, wayOfEntry, wayOfStampedFile } from '../../src/consensus/proofs/bitcoin/ots-proof.js';
+import { otsOfRoute, routeOfEntry, routeOfStampedFile } from '../../src/consensus/proofs/bitcoin/ots-proof.js';
 import { ProofError } from '../../src/consensus/proofs/proof-error.js';
 import {
   trustHeaders,
@@ -117,13 +117,16 @@ export class ProofChain {
   }
 
   ots(height: number, pos: number): Buffer {
-    return otsOfWay(wayOfEntry(this.blocks[height]!.transactions[pos]!.bytes, this.branch(height, pos)), height);
+    return otsOfRoute(routeOfEntry(this.blocks[height]!.transactions[pos]!.bytes, this.branch(height, pos)), height);
   }
 
   /** Returns the OpenTimestamps proof of the file whose digest is the entry's salt. */
   fileOts(height: number, pos: number): Buffer {
     const transaction = this.blocks[height]!.transactions[pos]!;
-    return otsOfWay(wayOfStampedFile(transaction.bytes, stampedDigest(transaction)!, this.branch(height, pos)), height);
+    return otsOfRoute(
+      routeOfStampedFile(transaction.bytes, stampedDigest(transaction)!, this.branch(height, pos)),
+      height,
+    );
   }
 
   merkleBlock(height: number, pos: number): Buffer {

@@ -64,7 +64,7 @@ export function* noViolations({ violations }: SimNetwork): Iterable<string> {
  * Evidence exists only against equivocating members. Final blocks may conflict only in a three-member network, and only
  * with evidence against a member.
  */
-function* honestMembers({ nodes, liars, contradictions }: SimNetwork): Iterable<string> {
+function* honestMembers({ nodes, equivocators: liars, contradictions }: SimNetwork): Iterable<string> {
   const provenEquivocators = new Set<string>();
   for (const node of nodes) {
     for (const { name, evidence } of node.app.get(MembersService).members()) {

@@ -56,12 +56,12 @@ export class SimNetwork {
   /** Invariant violations observed during the run. */
   readonly violations: string[] = [];
   /** Names of the equivocating members, whose keys are used by several nodes. */
-  readonly liars = new Set<string>();
+  readonly equivocators = new Set<string>();
   /** Conflicting final blocks, and quorums that voted against a final block. Only an equivocating member can cause them. */
   readonly contradictions: string[] = [];
   readonly #finals = new Map<number, string>();
   /** Called with a description of each action and its virtual time, to trace a run. */
-  onVerb: (action: string, atMs: number) => void = () => {};
+  onAction: (action: string, atMs: number) => void = () => {};
   /** Called with each node before it starts, also after a restart. */
   readonly startWatchers: ((node: Node) => void)[] = [];
   /** Counters for events that a scenario wants to report. */
@@ -191,7 +191,7 @@ export class SimNetwork {
    * Sets the conditions of all links that have none of their own. Omitted fields default to GOOD_LINK. Without
    * conditions, it also resets the individually configured links.
    */
-  weather(conditions: Partial<LinkConditions> = {}): void {
+  setConditions(conditions: Partial<LinkConditions> = {}): void {
     this.#trace(`weather ${JSON.stringify(conditions)}`);
     this.net.conditions = { ...GOOD_LINK, ...conditions };
     if (Object.keys(conditions).length === 0) this.net.resetLinks();
@@ -397,7 +397,7 @@ export class SimNetwork {
   #trace(action: string): void {
     const nowMs = this.clock.nowMs();
     if (this.#isRecording) this.log.push(`${nowMs} ${action}\n`);
-    this.onVerb(action, this.clock.monotonicMs());
+    this.onAction(action, this.clock.monotonicMs());
   }
 
   #logger(): pino.Logger {

@@ -1,4 +1,4 @@
-import { fitsHash, readPastedHash } from '../../common/pasted.js';
+import { matchesHashPart, readPastedHash } from '../../common/pasted.js';
 import { CliError, EXIT } from '../exit.js';
 import { count, plural, printable } from '../output/format.js';
 import type { NodeClient } from './node-client.js';
@@ -23,7 +23,7 @@ export async function resolveHash(client: NodeClient, given: string, kind: keyof
   if (part === undefined) throw new CliError(`${KINDS[kind]}, got "${printable(given, 80)}"`, EXIT.usage);
   const found = new Set<string>();
   const collect = (hash: string): void => {
-    if (fitsHash(part, hash)) found.add(hash);
+    if (matchesHashPart(part, hash)) found.add(hash);
   };
   let blocksRead = 0;
   for await (const { entries, blocks } of newestEntries(client, MAX_SEARCHED_BLOCKS)) {

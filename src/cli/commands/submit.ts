@@ -136,7 +136,7 @@ async function signatureOf(
   }
   const { genesis } = (await client.ask('GET /network', {})).body;
   if (key !== undefined) return signEntry(data, key, genesis, env);
-  const bytes = await readInput({ path: signature!, stdin, what: 'the signature', most: MAX_SIGNATURE_BYTES });
+  const bytes = await readInput({ path: signature!, stdin, what: 'the signature', maxBytes: MAX_SIGNATURE_BYTES });
   // Editors and mail programs may leave trailing white space.
   const armour = plainText(bytes)
     .toString('latin1')

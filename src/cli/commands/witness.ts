@@ -24,7 +24,7 @@ import {
 import { clientCommand, clientOf, type ClientOptions } from '../ask/client-command.js';
 import { NodeBusyError, type NodeClient } from '../ask/node-client.js';
 import { CliError, EXIT } from '../exit.js';
-import { isThere, readInput } from '../files/files.js';
+import { pathExists, readInput } from '../files/files.js';
 import { checkOut, writeOut } from '../files/out-file.js';
 import { untilStopped } from '../live/until-stopped.js';
 import { count, printable } from '../output/format.js';
@@ -98,7 +98,7 @@ export function witnessCommand(terminal: Terminal): Command {
 }
 
 async function readKey(path: string): Promise<OwnKey> {
-  const bytes = await readInput({ path, what: 'the key', most: MAX_KEY_BYTES });
+  const bytes = await readInput({ path, what: 'the key', maxBytes: MAX_KEY_BYTES });
   const key = readOwnKey(plainText(bytes).toString('latin1'));
   if (typeof key === 'string') throw new CliError(`the key ${printable(path)} cannot be used: ${key}`, EXIT.failed);
   const reason = whyOpenToOthers(path);
@@ -139,7 +139,7 @@ class NodeChain implements WitnessedChain {
     return { signed: witness?.signed ?? null, missing: witness?.missing[0] ?? null };
   }
 
-  async hasNews(from: number, to: number): Promise<boolean> {
+  async hasNewEntries(from: number, to: number): Promise<boolean> {
     for (let at = from; at <= to; at += PAGE_BLOCKS) {
       const query = { from: at, limit: Math.min(PAGE_BLOCKS, to - at + 1) };
       const { blocks } = (await this.client.ask('GET /chain', { query })).body;
@@ -175,7 +175,7 @@ function stateFile(path: string, { genesis, author }: StateOwner): WitnessMemory
   checkOut(path);
   const memory: WitnessMemory = {
     load: () => {
-      if (!isThere(path)) return undefined;
+      if (!pathExists(path)) return undefined;
       const state = readState(path);
       if (state.genesis === genesis && state.author === author) return { height: state.height, hash: state.hash };
       throw new CliError(

@@ -18,7 +18,8 @@ export async function entryText(data: string | undefined, file: string | undefin
   if ((data === undefined) === (file === undefined)) {
     throw new CliError('give the entry either as an argument (- for stdin) or with --file', EXIT.usage);
   }
-  const read = (path: string): Promise<Buffer> => readInput({ path, stdin, what: 'the entry', most: MAX_INPUT_BYTES });
+  const read = (path: string): Promise<Buffer> =>
+    readInput({ path, stdin, what: 'the entry', maxBytes: MAX_INPUT_BYTES });
   if (file !== undefined) return decode(await read(file), file === '-' ? 'stdin' : file);
   // Shells append a line break to piped text. Windows shells may also add a byte order mark or write UTF-16.
   return data === '-' ? decode(plainText(await read('-')), 'stdin').replace(/\r?\n$/, '') : data!;

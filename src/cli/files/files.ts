@@ -31,24 +31,24 @@ interface Input {
   /** Name of the input in error messages, such as "the proof". */
   readonly what: string;
   /** Size limit in bytes. A device may never reach end of file. */
-  readonly most: number;
+  readonly maxBytes: number;
 }
 
 /** @throws CliError (usage) */
-export async function readInput({ most, what, ...source }: Input): Promise<Buffer> {
+export async function readInput({ maxBytes, what, ...source }: Input): Promise<Buffer> {
   const { path } = source;
   if (path === '-' && source.stdin === undefined) {
     throw new CliError(`${what} cannot be read from -: name its file, which can be /dev/stdin`, EXIT.usage);
   }
-  const limitText = `the limit is ${bytes(most)}`;
+  const limitText = `the limit is ${bytes(maxBytes)}`;
   const size = path === '-' ? 0 : statOf(path, what).size;
-  if (size > most) throw new CliError(`${nameOf(path)} has ${bytes(size)}, and ${limitText}`, EXIT.usage);
+  if (size > maxBytes) throw new CliError(`${nameOf(path)} has ${bytes(size)}, and ${limitText}`, EXIT.usage);
   const chunks: Buffer[] = [];
   let length = 0;
   await readAll(source, what, (chunk) => {
     chunks.push(chunk);
     length += chunk.length;
-    if (length > most) throw new CliError(`${nameOf(path)} is too long for ${what}: ${limitText}`, EXIT.usage);
+    if (length > maxBytes) throw new CliError(`${nameOf(path)} is too long for ${what}: ${limitText}`, EXIT.usage);
   });
   return Buffer.concat(chunks);
 }
@@ -78,7 +78,7 @@ export async function readDataFile(
 }
 
 /** Reports whether anything exists at this path. "-" always exists. */
-export function isThere(path: string): boolean {
+export function pathExists(path: string): boolean {
   return path === '-' || tryStat(path) !== undefined;
 }
 
@@ -147,6 +147,6 @@ function unreadable(path: string, what: string, error: unknown): CliError {
 /** Returns the first of `<path>.old1`, `<path>.old2`, ... that does not exist. */
 export function unusedOldPath(path: string): string {
   let number = 1;
-  while (isThere(`${path}.old${number}`)) number++;
+  while (pathExists(`${path}.old${number}`)) number++;
   return `${path}.old${number}`;
 }

@@ -45,7 +45,7 @@ export async function readMembersFile(path: string, stdin?: Readable): Promise<F
 
 /** @param stdin lets `-` name standard input. @throws CliError (usage) */
 export function readMembersBytes(path: string, stdin?: Readable): Promise<Uint8Array> {
-  return readInput({ path, ...(stdin && { stdin }), what: 'the member list', most: MAX_SIGNERS_BYTES });
+  return readInput({ path, ...(stdin && { stdin }), what: 'the member list', maxBytes: MAX_SIGNERS_BYTES });
 }
 
 /** @param path for error messages. @throws CliError (usage) */

@@ -16,7 +16,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { makeDirectory } from '../../common/make-directory.js';
-import { renameForGood } from '../../common/sync-file.js';
+import { renameDurably } from '../../common/sync-file.js';
 import { CliError, EXIT } from '../exit.js';
 import { printable } from '../output/format.js';
 
@@ -51,7 +51,7 @@ export function writeOut(path: string, content: string | Uint8Array): void {
     const { partial, file } = openBeside(target);
     try {
       writeFileSync(file, content);
-      renameForGood(partial, target);
+      renameDurably(partial, target);
     } catch (error) {
       rmSync(partial, { force: true });
       throw error;

@@ -14,7 +14,7 @@ export async function readSignersFile(path: string, stdin: Readable): Promise<Si
  * Like `readSignersFile`, but also returns the bytes, because an export is checked as a whole. @throws CliError (usage)
  */
 export async function readListFile(path: string, stdin: Readable): Promise<{ bytes: Buffer; lines: SignerLine[] }> {
-  const bytes = await readInput({ path, stdin, what: 'the list of signers', most: MAX_SIGNERS_BYTES });
+  const bytes = await readInput({ path, stdin, what: 'the list of signers', maxBytes: MAX_SIGNERS_BYTES });
   try {
     return { bytes, lines: readSigners(bytes) };
   } catch (error) {

@@ -11,7 +11,7 @@ export function lettersOf({ nodes, letters }: Pick<NetworkView, 'nodes' | 'lette
   const ids = nodes.map(({ nodeId }) => nodeId);
   for (const { peers } of nodes) for (const { id } of peers) if (id !== null) ids.push(nodeName(id));
   const styled = [...letters.name(ids)].map(
-    ([id, { letter, place }]) => [id, { letter, style: NODE_STYLES[place % NODE_STYLES.length]! }] as const,
+    ([id, { letter, index: place }]) => [id, { letter, style: NODE_STYLES[place % NODE_STYLES.length]! }] as const,
   );
   return new Map(styled);
 }

@@ -1,4 +1,4 @@
-import { stopSelf } from '../../common/leave.js';
+import { stopSelf } from '../../common/exit.js';
 
 /**
  * Stops the process cleanly on SIGHUP if its output is a terminal, and otherwise ignores the signal, as nohup expects.

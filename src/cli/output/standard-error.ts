@@ -1,7 +1,7 @@
 import { write } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { leave } from '../../common/leave.js';
+import { exitImmediately } from '../../common/exit.js';
 import type { ExitCode } from '../exit.js';
 import type { Output } from './terminal.js';
 
@@ -46,7 +46,7 @@ export class StandardError implements Output {
     await Promise.race([this.write(text), sleep(REPORT_LIMIT_MS)]);
     // Exit listeners flush any remaining output.
     process.emit('exit', code);
-    leave(code);
+    exitImmediately(code);
   }
 }
 

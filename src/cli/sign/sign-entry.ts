@@ -60,7 +60,7 @@ interface LoadedKey {
 
 /** @throws CliError if the file is not a usable key, or is a private key that other users can read. */
 export async function loadKey(keyPath: string): Promise<LoadedKey> {
-  const bytes = await readInput({ path: keyPath, what: 'the key', most: MAX_KEY_BYTES });
+  const bytes = await readInput({ path: keyPath, what: 'the key', maxBytes: MAX_KEY_BYTES });
   const plain = plainText(bytes);
   const file = readKeyFile(plain.toString('latin1'));
   if (file.kind === 'refused') throw refusedKey(keyPath, file.reason);

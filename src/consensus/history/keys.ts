@@ -1,4 +1,4 @@
-// Version 1 of the rule that extracts keys from an entry (docs/history-formats.md). Members sign histories that depend
+// Version 1 of the rule that extracts keys from an entry (src/consensus/history/README.md). Members sign histories that depend
 // on this rule, so it must never change.
 
 export const MAX_KEYS = 8;

@@ -1,4 +1,4 @@
-// Version 1 of a history's bytes (docs/history-formats.md). Members must compute identical bytes, so it must never change.
+// Version 1 of a history's bytes (src/consensus/history/README.md). Members must compute identical bytes, so it must never change.
 import type { Hash } from '../codec.js';
 
 /** The position of an entry in the chain. */

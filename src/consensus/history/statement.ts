@@ -1,4 +1,4 @@
-// The two signed entries of a completeness proof (docs/history-formats.md). Each has exactly one valid text.
+// The two signed entries of a completeness proof (src/consensus/history/README.md). Each has exactly one valid text.
 import type { Hash } from '../codec.js';
 import { RESERVED_KEY_PREFIX } from './keys.js';
 import type { Position } from './line.js';

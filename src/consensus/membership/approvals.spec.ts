@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { GENESIS, historyOf, member, successorOf } from '../../../test/support/member-history.js';
-import { acceptedBy, approvalText, pendingChanges, readApproval, standingAfter, type Approval } from './approvals.js';
+import { acceptedBy, approvalText, pendingChanges, readApproval, approvalsAfter, type Approval } from './approvals.js';
 import { proposalText, versionZero, type History, type Proposal } from './version.js';
 
 const OLD = ['acme', 'bolt', 'corp'];
@@ -13,7 +13,7 @@ function by(labels: readonly string[], proposal: Proposal, serial = 1): Approval
 }
 
 function isAccepted(blocks: readonly Approval[][], history = HISTORY): boolean {
-  const current = blocks.reduce<readonly Approval[]>((before, added) => standingAfter(history, before, added), []);
+  const current = blocks.reduce<readonly Approval[]>((before, added) => approvalsAfter(history, before, added), []);
   return acceptedBy(history, current) !== undefined;
 }
 
@@ -72,6 +72,6 @@ it('discards a flood of approvals from unknown keys, even if they name themselve
     return { key, proposal, text: proposalText(proposal), serial: 1 };
   });
   const current = by(['acme', 'dora'], ADD);
-  expect(standingAfter(HISTORY, current, flood)).toEqual(current);
-  expect(standingAfter(HISTORY, current, by(['acme'], KEEP, 2))).toHaveLength(1);
+  expect(approvalsAfter(HISTORY, current, flood)).toEqual(current);
+  expect(approvalsAfter(HISTORY, current, by(['acme'], KEEP, 2))).toHaveLength(1);
 });

@@ -43,7 +43,7 @@ export function readApproval(key: MemberKey, data: string): Approval | undefined
  * @param current the approvals that counted before the block.
  * @param added the approvals in the block, in order.
  */
-export function standingAfter(
+export function approvalsAfter(
   history: History,
   current: readonly Approval[],
   added: readonly Approval[],

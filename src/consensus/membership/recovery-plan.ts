@@ -8,7 +8,7 @@ import type { FileKey } from './member-file.js';
 import { everyoneIn, hasKey, hasSameMembers, inForce, isRetired, isWellFormed } from './version.js';
 import { readVersion, stolenIn, versionText } from './version.js';
 import type { History, ListedMember, MemberKey, Version } from './version.js';
-import { listsBeforeTheLog } from './wish.js';
+import { listsBeforeTheLog } from './intent.js';
 
 /** A plan that is invalid, or does not apply to this node. The message says what to do. */
 export class RecoveryError extends Error {
@@ -64,7 +64,7 @@ export interface RecoveryPlan {
 
 const DOMAIN = Buffer.from('minichain recovery');
 
-export function placeOf(block: BlockNode): LocatedBlock {
+export function locateBlock(block: BlockNode): LocatedBlock {
   const heights = new Set(locatorHeights(block.height));
   const locator: Hash[] = [];
   for (let ancestor = block.parent; ancestor !== undefined; ancestor = ancestor.parent) {

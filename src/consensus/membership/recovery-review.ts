@@ -2,7 +2,7 @@
 import { locatorHeights, type BlockNode } from '../block-tree.js';
 import type { Hash } from '../codec.js';
 import type { VotedChain } from '../finality.js';
-import { RecoveryError, placeOf, type RecoveryPlan } from './recovery-plan.js';
+import { RecoveryError, locateBlock, type RecoveryPlan } from './recovery-plan.js';
 import { hasSameMembers, inForce, type History, type Version } from './version.js';
 
 /** The state of a stopped node. */
@@ -72,7 +72,7 @@ export function amend(original: RecoveryPlan, node: NodeKnowledge): Amended {
   }
   const higher = plan.start.kind === 'highest-final' ? higherFinalBlock(plan, node) : undefined;
   if (higher !== undefined) {
-    change('higher-final-block', { start: { kind: 'highest-final', block: placeOf(higher) } });
+    change('higher-final-block', { start: { kind: 'highest-final', block: locateBlock(higher) } });
   }
   return { plan, amendments };
 }

@@ -1,4 +1,4 @@
-// Versions of the member list, and their text format (docs/member-formats.md).
+// Versions of the member list, and their text format (src/consensus/membership/README.md).
 import type { Hash } from '../codec.js';
 import { sha256 } from '../hash.js';
 import { publicKeyLine, fingerprintOf } from '../ssh-signature.js';

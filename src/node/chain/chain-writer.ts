@@ -7,7 +7,7 @@ import type { VerifiedBlock } from '../../consensus/verify-block.js';
 import type { Durability } from '../storage/transact.js';
 import { findForkPoint, linkHeader, type BlockNode } from '../../consensus/block-tree.js';
 import { WORK_DECIDES, planReorg, type ForkRule } from '../../consensus/fork-choice.js';
-import type { BlockValidator, BlockValidatorOptions } from './block-judge.js';
+import type { BlockValidator, BlockValidatorOptions } from './block-validator.js';
 import type { AcceptOutcome, ChainEventMap, ChainEvents, StoredBlock, TipChange } from './chain.events.js';
 import type { ChainMetrics } from './chain.metrics.js';
 import { Draft, type StoredOutcome } from './draft.js';
@@ -315,5 +315,5 @@ export class ChainWriter {
 
 /** Reports whether the block is now stored or permanently invalid, so that its children can be validated. */
 function isDecided(result: AcceptOutcome | RuleError): boolean {
-  return result instanceof RuleError ? result.condemnsBlock : result.kind !== 'orphan';
+  return result instanceof RuleError ? result.invalidatesBlock : result.kind !== 'orphan';
 }

@@ -145,7 +145,7 @@ describe('GET /blocks/:id', () => {
       expect(json).toMatchObject({ code: 'block-damaged', detail: expect.stringMatching(/^block 70 is damaged/) });
     }
     expect((await rest.get('/blocks/71')).status).toBe(200);
-    chain.mend(chain.verify(block));
+    chain.repair(chain.verify(block));
     expect((await rest.get('/blocks/70')).json.hash).toBe(block.hash);
     expect((await rest.get('/health/ready')).status).toBe(200);
   });

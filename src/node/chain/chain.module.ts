@@ -9,7 +9,7 @@ import { ChainController } from './chain.controller.js';
 import { ChainMetrics } from './chain.metrics.js';
 import { ChainService } from './chain.service.js';
 import { ForkQueries } from './views/fork-queries.js';
-import { STORED_CHAIN, loadChainInTurns, type LoadingReport } from './store/load-in-turns.js';
+import { STORED_CHAIN, loadChainIncrementally, type LoadingReport } from './store/load-incrementally.js';
 
 const queries = {
   provide: ChainQueries,
@@ -26,7 +26,7 @@ const forkQueries = {
 const stored = {
   provide: STORED_CHAIN,
   useFactory: (database: Database, params: ConsensusParams, clock: Clock, report: LoadingReport) =>
-    loadChainInTurns(database, params, clock.nowMs(), report),
+    loadChainIncrementally(database, params, clock.nowMs(), report),
   inject: [DATABASE, CONSENSUS_PARAMS, CLOCK, LOADING_REPORT],
 };
 

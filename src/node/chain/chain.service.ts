@@ -19,12 +19,12 @@ import { BlockReader, type FoundTransaction, type LookedUp } from './store/block
 import { ChainEvents, type AcceptOutcome, type ChainEventMap } from './chain.events.js';
 import { ChainMetrics } from './chain.metrics.js';
 import type { ChainState } from './chain-state.js';
-import { BlockValidator } from './block-judge.js';
+import { BlockValidator } from './block-validator.js';
 import { ChainWriter, type Arrival, type BatchResult } from './chain-writer.js';
 import type { BlockDamagedError } from './store/block-damaged-error.js';
 import type { ChainStore } from './store/chain.store.js';
 import type { StoredChain } from './store/load-chain.js';
-import { STORED_CHAIN } from './store/load-in-turns.js';
+import { STORED_CHAIN } from './store/load-incrementally.js';
 import { OrphanPool, type Orphan } from './orphan-pool.js';
 import { ReorgGuard } from './reorg-guard.js';
 import { SignatureMemory } from './signature-memory.js';
@@ -60,7 +60,7 @@ export class ChainService implements BeforeApplicationShutdown {
         faults.report(error);
         this.#events.emit('damaged', error.node);
       },
-      mended: (node) => {
+      repaired: (node) => {
         log.info({ hash: node.hash, height: node.height }, `Block ${node.height} repaired`);
         this.#events.emit('mended', node);
       },
@@ -108,7 +108,7 @@ export class ChainService implements BeforeApplicationShutdown {
   }
 
   /** Describes the latest conflict with a pinned block since the tip last switched branches, if any. */
-  get brokenCheckpoint(): string | undefined {
+  get pinnedBlockConflict(): string | undefined {
     return this.#guard.pinnedBlockConflict;
   }
 
@@ -276,7 +276,7 @@ export class ChainService implements BeforeApplicationShutdown {
   /**
    * Like hasTransactions(), but spreads the work over several event-loop iterations. The first part runs immediately.
    */
-  lookUpInTurns(ids: readonly Hash[], turns: Turns, caller?: AbortSignal): Promise<Set<Hash>> {
+  lookUpIncrementally(ids: readonly Hash[], turns: Turns, caller?: AbortSignal): Promise<Set<Hash>> {
     return this.#reader.lookUpIncrementally(ids, (node) => this.#state.isActive(node), turns, caller);
   }
 
@@ -295,7 +295,7 @@ export class ChainService implements BeforeApplicationShutdown {
   }
 
   /** Counts and logs a peer's headers that conflict with a pinned block, once per branch. */
-  refusedByCheckpoint(error: RuleError): void {
+  reportPinnedBlockConflict(error: RuleError): void {
     this.#guard.reportPinnedBlockConflict(error);
   }
 
@@ -304,7 +304,7 @@ export class ChainService implements BeforeApplicationShutdown {
    * @returns the outcome if the block is already known, or undefined if its body must be validated.
    * @throws RuleError if the header violates a rule or was found invalid before.
    */
-  judgeHeader(hash: Hash, header: BlockHeader): AcceptOutcome | undefined {
+  validateHeader(hash: Hash, header: BlockHeader): AcceptOutcome | undefined {
     return this.#validator.header(hash, header);
   }
 
@@ -327,7 +327,7 @@ export class ChainService implements BeforeApplicationShutdown {
    * it mined before storing it.
    * @throws RuleError
    */
-  judgeOnTip(block: VerifiedBlock): void {
+  validateOnTip(block: VerifiedBlock): void {
     this.#validator.onTip(block);
   }
 
@@ -381,12 +381,12 @@ export class ChainService implements BeforeApplicationShutdown {
   /**
    * Replaces a corrupt stored block with a fetched copy. Does nothing if the stored block is not known to be corrupt.
    */
-  mend(block: VerifiedBlock): void {
+  repair(block: VerifiedBlock): void {
     this.#writer.repair(block);
   }
 
   /** Repairs the genesis block, which every node can derive without fetching it. */
-  mendGenesis(): void {
+  repairGenesis(): void {
     this.#writer.repairGenesis();
   }
 

@@ -69,14 +69,14 @@ describe('a stored body in which one bit flipped', () => {
     const { chain } = node;
     const damaged = blocks[7]!;
     expect(() => storedBlock(chain, damaged.hash)).toThrow(BlockDamagedError);
-    chain.mend(chain.verify(blocks[6]!));
+    chain.repair(chain.verify(blocks[6]!));
     expect([...chain.damagedBlocks.keys()]).toEqual([chain.nodeAt(8)]);
-    chain.mend(chain.verify(damaged));
+    chain.repair(chain.verify(damaged));
     expect(storedBlock(chain, damaged.hash)).toEqual(damaged);
     expect(chain.findTransaction(damaged.transactions[1]!.id)?.transaction).toEqual(damaged.transactions[1]);
     expect(chain.damagedBlocks.size).toBe(0);
     expect(events.map(([name]) => name)).toEqual(['damaged', 'mended']);
-    chain.mend(chain.verify(damaged));
+    chain.repair(chain.verify(damaged));
     expect(events).toHaveLength(2);
   });
 });
@@ -104,7 +104,7 @@ describe('a stored body that was changed together with its CRC-32', () => {
       }
     }
     expect(faults).toEqual([expect.objectContaining({ message: expect.stringContaining('Merkle root') })]);
-    chain.mend(chain.verify(forged));
+    chain.repair(chain.verify(forged));
     expect(activeBlocks(chain).slice(1)).toEqual(blocks);
   });
 });
@@ -128,7 +128,7 @@ describe('a block on a page that SQLite can no longer read', () => {
     const { node, blocks, faults, events } = damagedNode;
     const { chain } = node;
     expect(() => storedBlock(chain, blocks[9]!.hash)).toThrow(BlockDamagedError);
-    for (let time = 0; time < 3; time++) chain.mend(chain.verify(blocks[9]!));
+    for (let time = 0; time < 3; time++) chain.repair(chain.verify(blocks[9]!));
     expect(() => storedBlock(chain, blocks[9]!.hash)).toThrow(/cannot be repaired .* run `minichain reindex`/);
     expect(faults.map(({ message }) => message.includes('minichain reindex'))).toEqual([false, true]);
     expect(events.map(([name]) => name)).toEqual(['damaged', 'damaged']);
@@ -150,7 +150,7 @@ it('does not serve a header that changed on disk while the node was running, unt
     expect.objectContaining({ message: expect.stringContaining('its header has another hash') }),
   ]);
   expect(events).toEqual([['damaged', damaged]]);
-  chain.mend(chain.verify(blocks[3]!));
+  chain.repair(chain.verify(blocks[3]!));
   expect(chain.getHeaderBytes(1, 10)).toEqual(blocks.map(({ bytes }) => bytes.subarray(0, 80)));
   expect(chain.damagedBlocks.size).toBe(0);
 });

@@ -12,7 +12,7 @@ const TRANSIENT_FAULT_GAP_MS = 60_000;
  * A fault with a cause outside this process. The node cannot repair it, and it ends when the cause does. No data is
  * corrupted or lost, and the caller may retry.
  */
-export class PassingFault extends Error {
+export class TransientFault extends Error {
   /** @param code a stable kebab-case word for programs. */
   constructor(
     message: string,
@@ -47,7 +47,7 @@ export class Faults {
   }
 
   readonly report = (error: Error): void => {
-    if (error instanceof PassingFault) this.#recordTransient(error);
+    if (error instanceof TransientFault) this.#recordTransient(error);
     else this.#record(error);
     this.#hub.emit('fault', error);
   };
@@ -63,7 +63,7 @@ export class Faults {
   }
 
   /** Records a transient fault only once, although every write reports it while it lasts. */
-  #recordTransient(error: PassingFault): void {
+  #recordTransient(error: TransientFault): void {
     const nowMs = systemClock.monotonicMs();
     const lastMs = this.#lastMs.get(error.code) ?? -Infinity;
     this.#lastMs.set(error.code, nowMs);
@@ -73,7 +73,7 @@ export class Faults {
   #record(error: Error): void {
     this.#count.inc();
     // The message of a transient fault names its origin, so a stack trace would add nothing.
-    const facts = error instanceof PassingFault ? { code: error.code } : { err: error };
+    const facts = error instanceof TransientFault ? { code: error.code } : { err: error };
     this.#log.error(facts, `Fault of this node: ${error.message}`);
   }
 }

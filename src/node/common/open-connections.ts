@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { BoundedMap } from './bounded-map.js';
-import { Places } from './client-places.js';
+import { Slots } from './client-slots.js';
 import { RateLimiter } from './token-bucket.js';
 
 /**
@@ -47,7 +47,7 @@ interface State {
  */
 export class OpenConnections {
   readonly #deps: OpenConnectionsInit;
-  readonly #slots: Places<Socket>;
+  readonly #slots: Slots<Socket>;
   readonly #states = new WeakMap<Socket, State>();
   readonly #waste = new RateLimiter(MAX_DROPPED);
   /** When the block on each client expires, on the monotonic clock. */
@@ -59,7 +59,7 @@ export class OpenConnections {
     const { total, perAddress } = deps.limits;
     const share = Math.ceil(total * SHARE);
     this.#deps = deps;
-    this.#slots = new Places(
+    this.#slots = new Slots(
       { total, perClient: perAddress, local: share, remote: share },
       (socket) => (this.busyOn(socket) === 0 ? 2 : Number(deps.isStalled?.(socket) === true)),
       (socket) => void socket.destroy(),

@@ -1,6 +1,6 @@
 import type { StoredBlock, TipChange } from '../chain/chain.events.js';
 import type { ChainService } from '../chain/chain.service.js';
-import { placeOf, viewWork } from '../chain/views/block-view.js';
+import { heightAndHashOf, viewWork } from '../chain/views/block-view.js';
 import { viewOrphan, type ForkQueries } from '../chain/views/fork-queries.js';
 import type { BlockNode } from '../../consensus/block-tree.js';
 import type { Hash } from '../../consensus/codec.js';
@@ -21,7 +21,7 @@ export interface ChainReportsDeps {
   readonly chain: Pick<ChainService, 'events' | 'tip' | 'isActive'>;
   readonly forks: Pick<ForkQueries, 'view'>;
   readonly members: Pick<MembersService, 'events'>;
-  readonly mempool: Pick<MempoolService, 'events' | 'isSettling'>;
+  readonly mempool: Pick<MempoolService, 'events' | 'isReconciling'>;
   /** Whether a long sync is running. Its blocks get no events of their own; `syncEnded` reports the resulting tip. */
   readonly isCatchingUp: () => boolean;
   readonly emit: (event: EmittedEvent) => void;
@@ -115,14 +115,14 @@ export class ChainReports {
   #emitTip(change: Pick<TipChange, 'tip' | 'previousTip' | 'forkPoint'> & { readonly afterSync: boolean }): void {
     const { tip, previousTip, forkPoint, afterSync } = change;
     const depth = previousTip.height - forkPoint.height;
-    const returned = this.#deps.mempool.isSettling ? null : this.#returned.length;
+    const returned = this.#deps.mempool.isReconciling ? null : this.#returned.length;
     this.#reportedTip = tip;
     this.#deps.emit({
       type: 'tip',
-      tip: { ...placeOf(tip), chainWork: viewWork(tip.chainWork) },
-      previous: placeOf(previousTip),
+      tip: { ...heightAndHashOf(tip), chainWork: viewWork(tip.chainWork) },
+      previous: heightAndHashOf(previousTip),
       connected: tip.height - forkPoint.height,
-      reorg: depth === 0 ? null : { depth, fork: placeOf(forkPoint), returned },
+      reorg: depth === 0 ? null : { depth, fork: heightAndHashOf(forkPoint), returned },
       afterSync,
     });
   }
@@ -131,7 +131,7 @@ export class ChainReports {
   #emitHeldBack(): void {
     if (this.#returned.length > 0) this.#deps.emit(entryEvent('returned', summarise(this.#returned)));
     this.#returned = [];
-    if (this.#final !== undefined) this.#deps.emit({ type: 'final', block: placeOf(this.#final) });
+    if (this.#final !== undefined) this.#deps.emit({ type: 'final', block: heightAndHashOf(this.#final) });
     this.#final = undefined;
   }
 

@@ -2,7 +2,7 @@ import type { Writable } from 'node:stream';
 import { Inject, Injectable, type BeforeApplicationShutdown } from '@nestjs/common';
 import type { Clock } from '../common/clock.js';
 import { tryAgainLater } from '../common/http-problem.js';
-import { Places } from '../common/client-places.js';
+import { Slots } from '../common/client-slots.js';
 import type { Random } from '../common/random.js';
 import { CLOCK, RANDOM } from '../common/tokens.js';
 import { EventRing, textOf } from './event-ring.js';
@@ -32,7 +32,7 @@ export class EventFeed implements BeforeApplicationShutdown {
   readonly #random: Random;
   readonly #ring = new EventRing(RING_EVENTS, () => this.#bootId);
   readonly #streams: EventStreams;
-  readonly #slots = new Places<Writable>(LIMITS);
+  readonly #slots = new Slots<Writable>(LIMITS);
   #boot: string | undefined;
   #isEnded = false;
 
@@ -53,7 +53,7 @@ export class EventFeed implements BeforeApplicationShutdown {
     return this.#ring.idOf(this.#ring.last);
   }
 
-  tell(event: EmittedEvent): void {
+  emit(event: EmittedEvent): void {
     this.#ring.add({ ...event, atMs: this.#clock.nowMs() });
     this.#streams.notify();
   }

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { hashSchema, placeSchema } from '../chain/views/chain-schemas.js';
+import { hashSchema, heightAndHashSchema } from '../chain/views/chain-schemas.js';
 import { treeBlockSchema } from '../chain/views/fork-schemas.js';
 import { SEARCH_ENDS } from '../miner/miner.events.js';
 import { syncSchema } from '../peers/peers-schemas.js';
@@ -11,7 +11,7 @@ const workSchema = z
   .string()
   .meta({ description: 'Expected number of hashes needed to produce the chain up to this block, as 64 hex digits.' });
 
-const tipSchema = placeSchema.extend({ chainWork: workSchema });
+const tipSchema = heightAndHashSchema.extend({ chainWork: workSchema });
 
 /** Fields common to all events. */
 const base = { atMs: z.int().meta({ description: "Milliseconds since the epoch, by this node's clock." }) };
@@ -25,12 +25,12 @@ const tipEventSchema = z
     type: z.literal('tip'),
     ...base,
     tip: tipSchema,
-    previous: placeSchema.meta({ description: 'The previous tip.' }),
+    previous: heightAndHashSchema.meta({ description: 'The previous tip.' }),
     connected: z.int().meta({ description: 'Number of blocks that entered the active chain.' }),
     reorg: z
       .object({
         depth: z.int().meta({ description: 'Number of blocks that left the active chain.' }),
-        fork: placeSchema.meta({ description: 'The last block that both branches have in common.' }),
+        fork: heightAndHashSchema.meta({ description: 'The last block that both branches have in common.' }),
         returned: z.int().nullable().meta({
           description:
             'Number of entries that returned to the mempool. Null if they are still being returned; `entry` events with state `returned` follow.',
@@ -57,7 +57,9 @@ const entryEventSchema = z
       .array(hashSchema)
       .max(MAX_NAMED_IDS)
       .meta({ description: `Ids of the first ${MAX_NAMED_IDS} entries.` }),
-    block: placeSchema.nullable().meta({ description: 'For `confirmed`: the block that contains the entries.' }),
+    block: heightAndHashSchema
+      .nullable()
+      .meta({ description: 'For `confirmed`: the block that contains the entries.' }),
     from: z.string().nullable().meta({
       description: 'For `pending`: node id of the peer that sent the entries; null if they were posted to this node.',
     }),
@@ -85,12 +87,12 @@ const miningEventSchema = z
     type: z.literal('mining'),
     ...base,
     state: z.enum(['started', 'found', 'cancelled']),
-    parent: placeSchema.meta({ description: 'The block on which this node is mining.' }),
+    parent: heightAndHashSchema.meta({ description: 'The block on which this node is mining.' }),
     entries: z.int().meta({ description: 'Number of entries in the block.' }),
     reason: z
       .enum(['request', 'own-entries', 'others-entries', 'always', 'tie', 'settling'])
       .meta({ description: 'Why the node is mining.' }),
-    block: placeSchema.nullable().meta({ description: 'For `found`: the new block.' }),
+    block: heightAndHashSchema.nullable().meta({ description: 'For `found`: the new block.' }),
     end: z.enum(SEARCH_ENDS).exclude(['found']).nullable().meta({
       description:
         'For `cancelled`: the reason. `stale`: the tip changed; `refreshed`: the search restarts to include new entries.',
@@ -135,13 +137,13 @@ const witnessEventSchema = z
       description:
         '`signed`: this node has signed the block; `alarm`: a block that this node signed is no longer in the chain.',
     }),
-    block: placeSchema,
+    block: heightAndHashSchema,
     entry: hashSchema.nullable().meta({ description: 'For `signed`: id of the entry that contains the statement.' }),
   })
   .meta({ id: 'WitnessEvent', description: 'An action of this node as a witness (`witness.key`).' });
 
 const finalEventSchema = z
-  .object({ type: z.literal('final'), ...base, block: placeSchema })
+  .object({ type: z.literal('final'), ...base, block: heightAndHashSchema })
   .meta({ id: 'FinalEvent', description: 'The members made this block and all before it final.' });
 
 const alarmEventSchema = z

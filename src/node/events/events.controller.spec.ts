@@ -81,11 +81,11 @@ describe('GET /events', () => {
     const first = await open();
     // The client has an id to resume from even before the first event.
     const start = first.lastId;
-    for (let i = 0; i < 500; i++) feed.tell(sampleEvent(200));
+    for (let i = 0; i < 500; i++) feed.emit(sampleEvent(200));
     await waitFor('the client has the first events', () => first.events.length >= 500);
     const id = first.events[99]!.id;
     first.close();
-    for (let i = 0; i < 400; i++) feed.tell(sampleEvent(200));
+    for (let i = 0; i < 400; i++) feed.emit(sampleEvent(200));
     const [again, fromStart] = [await open(options(id)), await open(options(start))];
     await waitFor('both clients have all events', () => again.events.length >= 800 && fromStart.events.length >= 900);
     expect(again.numbers).toEqual(Array.from({ length: 800 }, (__, i) => 101 + i));
@@ -97,7 +97,7 @@ describe('GET /events', () => {
     rest = await startRestApp();
     const feed = rest.node.app.get(EventFeed);
     const { lastId: start } = await open();
-    for (let i = 0; i < RING_EVENTS + 1; i++) feed.tell(sampleEvent());
+    for (let i = 0; i < RING_EVENTS + 1; i++) feed.emit(sampleEvent());
     const present = feed.lastId;
     const boot = start.split('-')[0];
     for (const id of [start, `${boot}-${RING_EVENTS + 2}`, '0123456789ab-5', 'nonsense', '%0A']) {
@@ -107,7 +107,7 @@ describe('GET /events', () => {
       ]);
     }
     const client = clients.at(-1)!;
-    feed.tell(sampleEvent());
+    feed.emit(sampleEvent());
     await waitFor('the next event arrives', () => client.events.length === 2);
     expect(client.numbers).toEqual([RING_EVENTS + 1, RING_EVENTS + 2]);
   });
@@ -122,7 +122,7 @@ describe('GET /events', () => {
     clients[50]!.close();
     await waitFor('a stream is free again', async () => (await metric('event_streams')) < MAX_STREAMS);
     await open();
-    rest.node.app.get(EventFeed).tell(sampleEvent());
+    rest.node.app.get(EventFeed).emit(sampleEvent());
     await waitFor(
       'all clients have the event',
       () => clients.filter(({ events }) => events.length === 1).length === MAX_STREAMS,
@@ -167,7 +167,7 @@ describe('GET /events', () => {
       'the slow client is dropped',
       async () => {
         for (let i = 0; i < 200; i++) {
-          for (let j = 0; j < 10; j++) feed.tell(sampleEvent(8_000));
+          for (let j = 0; j < 10; j++) feed.emit(sampleEvent(8_000));
           emitted += 10;
           await nextTurn();
           maxBuffered = Math.max(maxBuffered, theirs.writableLength);

@@ -30,7 +30,7 @@ export class Reporters implements OnApplicationBootstrap, BeforeApplicationShutd
 
   onApplicationBootstrap(): void {
     const { chain, clock, feed, forks, members, mempool, miner, peers } = this;
-    const emit = (event: EmittedEvent): void => feed.tell(event);
+    const emit = (event: EmittedEvent): void => feed.emit(event);
     const isCatchingUp = (): boolean => peers.isCatchingUp;
     const chainReports = new ChainReports({ chain, forks, members, mempool, isCatchingUp, emit });
     this.#reports = [

@@ -17,7 +17,7 @@ import { HistoryProofsService, type ProofOutcome } from './history-proofs.servic
 const PROVEN = { description: 'A quorum has signed the history', standardSchema: historyProofSchema };
 const PENDING = { description: 'The wait ended without a quorum', standardSchema: pendingHistoryProofSchema };
 const REFUSALS =
-  "409 `no-members`, `not-migrated`, `not-a-member`, `log-split`; 409 `history-disputed` if this node's history differs from the quorum's; 422 `query-too-broad`; 503 `history-indexing`. Docs: docs/history-formats.md.";
+  "409 `no-members`, `not-migrated`, `not-a-member`, `log-split`; 409 `history-disputed` if this node's history differs from the quorum's; 422 `query-too-broad`; 503 `history-indexing`. Docs: src/consensus/history/README.md.";
 
 @ApiTags('transactions')
 @Controller('history/proofs')

@@ -1,4 +1,4 @@
-// The limits of completeness proofs (docs/history-formats.md).
+// The limits of completeness proofs (src/consensus/history/README.md).
 import type { Rate } from '../common/token-bucket.js';
 
 export const MAX_HISTORY_ENTRIES = 10_000;

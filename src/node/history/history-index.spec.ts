@@ -308,7 +308,7 @@ describe('the history index', () => {
     const rig = new Rig(directory);
     rig.clock.step();
     await expect(rig.page({ key: 'a' })).rejects.toThrow(BlockDamagedError);
-    rig.chain.mend(rig.chain.verify(block));
+    rig.chain.repair(rig.chain.verify(block));
     rig.catchUp();
     expect(rig.find({ key: 'a' })).toHaveLength(2);
   });

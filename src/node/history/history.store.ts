@@ -2,7 +2,7 @@ import type { BlockNode } from '../../consensus/block-tree.js';
 import { hashFromBytes, hashToBytes } from '../../consensus/codec.js';
 import type { Position } from '../../consensus/history/line.js';
 import type { Database } from '../storage/database.js';
-import { namingDamage } from '../storage/storage-errors.js';
+import { translatingCorruption } from '../storage/storage-errors.js';
 import { createTransact, type Transact } from '../storage/transact.js';
 
 /** Maps one term to one entry of one stored block. */
@@ -31,7 +31,7 @@ export class HistoryStore {
 
   /** Returns the last block whose rows, and whose ancestors' rows, are all on disk. */
   loadProgress(): StoredBlock | undefined {
-    const row = namingDamage(this.#file, () => this.#statements.progress.get());
+    const row = translatingCorruption(this.#file, () => this.#statements.progress.get());
     return row && { id: row.id, hash: hashFromBytes(row.hash) };
   }
 
@@ -54,11 +54,11 @@ export class HistoryStore {
 
   /** The first position of a term at or after `from`, on any branch. */
   firstPosition(term: number, from: Position): Position | undefined {
-    return namingDamage(this.#file, () => this.#statements.first.get(term, from.height, from.index));
+    return translatingCorruption(this.#file, () => this.#statements.first.get(term, from.height, from.index));
   }
 
   find(term: number, { height, index }: Position, blockId: number): IndexRow | undefined {
-    const row = namingDamage(this.#file, () => this.#statements.find.get(term, height, index, blockId));
+    const row = translatingCorruption(this.#file, () => this.#statements.find.get(term, height, index, blockId));
     return row && { term, height, index, blockId, ...row };
   }
 }

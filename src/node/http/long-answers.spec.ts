@@ -3,7 +3,7 @@ import fastify, { type FastifyInstance } from 'fastify';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { VirtualClock } from '../../../test/support/virtual-clock.js';
 import { waitFor } from '../../../test/support/wait.js';
-import type { Places } from '../common/client-places.js';
+import type { Slots } from '../common/client-slots.js';
 import { boundLongAnswers, createLongAnswerSlots, type LongAnswer } from './long-answers.js';
 
 /** Larger than the operating system's buffers for a connection. */
@@ -11,7 +11,7 @@ const UNREAD = Buffer.alloc(16 * 1024 * 1024);
 
 let server: FastifyInstance;
 let clock: VirtualClock;
-let slots: Places<LongAnswer>;
+let slots: Slots<LongAnswer>;
 /** The server-side sockets. */
 let sockets: Socket[];
 let clients: Socket[];

@@ -4,9 +4,9 @@ import type { FastifyInstance, FastifyReply } from 'fastify';
 import type { Clock } from '../common/clock.js';
 import { tryAgainLater } from '../common/http-problem.js';
 import type { LogLimiter } from '../common/log-limiter.js';
-import { Places } from '../common/client-places.js';
+import { Slots } from '../common/client-slots.js';
 import { clientOf } from '../config/client-address.js';
-import { mustGetThrough } from './work-in-hand.js';
+import { mustGetThrough } from './work-limiter.js';
 
 /**
  * A response up to this size needs no slot. It fits in the operating system's socket buffer, and the client pays for it
@@ -37,9 +37,9 @@ export interface LongAnswer {
   waitsSinceMs?: number | undefined;
 }
 
-export function createLongAnswerSlots(clock: Clock): Places<LongAnswer> {
+export function createLongAnswerSlots(clock: Clock): Slots<LongAnswer> {
   const waitedMs = ({ waitsSinceMs = Infinity }: LongAnswer): number => clock.monotonicMs() - waitsSinceMs;
-  return new Places(
+  return new Slots(
     LIMITS,
     (answer) => (waitedMs(answer) < EVICTABLE_AFTER_MS ? 0 : waitedMs(answer)),
     ({ socket }) => void socket.destroy(),
@@ -50,7 +50,7 @@ export function createLongAnswerSlots(clock: Clock): Places<LongAnswer> {
  * Sends each response at the pace at which the client reads it. A response longer than 64 KiB needs one of the `slots`,
  * and becomes a 503 if none is available. Evicting a response closes its connection.
  */
-export function boundLongAnswers(instance: FastifyInstance, slots: Places<LongAnswer>, clock: Clock): void {
+export function boundLongAnswers(instance: FastifyInstance, slots: Slots<LongAnswer>, clock: Clock): void {
   instance.addHook('onSend', (request, reply, payload, done) => {
     // Fast path for most responses. A UTF-16 code unit takes at most 3 bytes in UTF-8.
     if (typeof payload === 'string' && payload.length <= SHORT_BYTES / 3) return done(null, payload);

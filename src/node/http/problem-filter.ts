@@ -1,7 +1,7 @@
 import { Catch, HttpException, type ArgumentsHost, type ExceptionFilter } from '@nestjs/common';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { callerLeft } from '../common/caller-signal.js';
-import { PassingFault } from '../common/faults.js';
+import { TransientFault } from '../common/faults.js';
 import { HttpProblem, tryAgainLater } from '../common/http-problem.js';
 import { BlockDamagedError } from '../chain/store/block-damaged-error.js';
 import type { LogLimiter } from '../common/log-limiter.js';
@@ -84,7 +84,7 @@ export class ProblemFilter implements ExceptionFilter {
       return { status: 503, code: 'shutting-down', detail: exception.message };
     }
     if (exception instanceof BlockDamagedError) return refusalOfDamage(exception);
-    if (exception instanceof PassingFault) {
+    if (exception instanceof TransientFault) {
       return tryAgainLater(
         503,
         exception.code,

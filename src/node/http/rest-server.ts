@@ -22,7 +22,7 @@ import { serveOpenApi } from './openapi.js';
 import { labOrigins, shareWithOrigins } from './origins.js';
 import { servePage } from './page.js';
 import { refuseUnknownParameters } from './validation.js';
-import { boundWork, isBoundedRead } from './work-in-hand.js';
+import { boundWork, isBoundedRead } from './work-limiter.js';
 import { chargeOtherWrites, requireWriteToken } from './write-access.js';
 
 /**

@@ -89,7 +89,7 @@ export class SignedLog {
    * @param onCheck called before each signature check.
    * @returns a note with the unseen signatures, to be relayed, or undefined if there are none.
    */
-  take({ text, size, signatures, network }: Checkpoint, onCheck: () => void): string | undefined {
+  accept({ text, size, signatures, network }: Checkpoint, onCheck: () => void): string | undefined {
     if (network.genesis !== this.chain.genesis.hash) return undefined;
     const unseen = signatures.filter((signature) => {
       const known = this.#recent.get(signerOf(signature)) ?? [];

@@ -87,7 +87,7 @@ function checkBlock(link: BlockLink, tree: BlockIndex, store: ChainStore, indexe
   }
   const entries = decodeBlock(store.loadBlockBytes(node)).transactions.filter(isEntry);
   if (link.id > indexedTo) return;
-  const places = store.findPlaces(entries.map(({ id }) => id));
+  const places = store.findLocations(entries.map(({ id }) => id));
   for (const { id } of entries) {
     if (!places.get(id)?.some(({ blockId }) => blockId === link.id)) fail(`the index lacks its entry ${id}`);
   }

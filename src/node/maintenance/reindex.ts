@@ -8,7 +8,7 @@ import { WrongNetworkError, loadChain } from '../chain/store/load-chain.js';
 import { systemClock } from '../common/clock.js';
 import { Faults } from '../common/faults.js';
 import { createLogger, type Logger } from '../common/logger.js';
-import { renameForGood, syncFile } from '../../common/sync-file.js';
+import { renameDurably, syncFile } from '../../common/sync-file.js';
 import { decodeBlock, type Block } from '../../consensus/block.js';
 import { ZERO_HASH, type Hash } from '../../consensus/codec.js';
 import type { ConsensusParams } from '../../consensus/params.js';
@@ -278,9 +278,9 @@ function copyEntries(old: Salvage, database: Database, chain: ChainService): { e
     }
   }
   store.transact(() => {
-    for (const hash of old.unsettledBlocks()) {
+    for (const hash of old.unreconciledBlocks()) {
       const node = chain.node(hash);
-      if (node !== undefined) store.saveUnsettled(node.id);
+      if (node !== undefined) store.saveUnreconciled(node.id);
     }
     for (const { transaction, isAcknowledged } of copied.values()) store.append(transaction, isAcknowledged);
   });
@@ -306,7 +306,7 @@ function swap(file: string, spare: string): string {
   // Salvage has already merged what it could of the old WAL. Move the WAL away, or SQLite would apply it to the new
   // database.
   for (const part of ['-wal', '-shm']) if (existsSync(file + part)) renameSync(file + part, keptAs + part);
-  renameForGood(spare, file);
+  renameDurably(spare, file);
   return keptAs;
 }
 

@@ -4,7 +4,7 @@ import {
   acceptedBy,
   approvalText,
   readApproval,
-  standingAfter,
+  approvalsAfter,
   type Approval,
 } from '../../consensus/membership/approvals.js';
 import { PROPOSAL_PREFIX, inForce, type History, type Proposal } from '../../consensus/membership/version.js';
@@ -130,7 +130,7 @@ export class ApprovalScan {
     const added = bytes.includes(PROPOSAL_PREFIX) ? approvalsIn(bytes) : [];
     this.#position = block;
     if (added.length === 0) return bytes.length;
-    const standing = standingAfter(this.history, this.standing, added);
+    const standing = approvalsAfter(this.history, this.standing, added);
     const isUnchanged =
       standing.length === this.standing.length && standing.every((one) => this.standing.includes(one));
     if (isUnchanged) return bytes.length;

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
-import { renameForGood } from '../../common/sync-file.js';
+import { renameDurably } from '../../common/sync-file.js';
 import type { Hash } from '../../consensus/codec.js';
 import {
   lastRecoveryTime,
@@ -77,7 +77,7 @@ export class HistoryKeeper {
     this.#stored.save(text, 'at once');
     if (this.#path === undefined) return;
     writeFileSync(`${this.#path}.new`, text, { mode: 0o600 });
-    renameForGood(`${this.#path}.new`, this.#path);
+    renameDurably(`${this.#path}.new`, this.#path);
   }
 
   #readFile(): string | undefined {

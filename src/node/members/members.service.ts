@@ -2,7 +2,7 @@ import { Inject, Injectable, type BeforeApplicationShutdown, type OnApplicationB
 import type { BlockNode } from '../../consensus/block-tree.js';
 import { writeExport } from '../../consensus/membership/export.js';
 import { ChainService } from '../chain/chain.service.js';
-import { placeOf } from '../chain/views/block-view.js';
+import { heightAndHashOf } from '../chain/views/block-view.js';
 import type { Clock } from '../common/clock.js';
 import { EventHub, type EventSource } from '../common/event-hub.js';
 import { Faults } from '../common/faults.js';
@@ -109,7 +109,7 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     const report = this.#watch?.report;
     return {
       summary,
-      final: finalBlock === undefined ? null : placeOf(finalBlock),
+      final: finalBlock === undefined ? null : heightAndHashOf(finalBlock),
       list: this.voters?.digest ?? null,
       members: this.members(),
       miner: this.membership?.lead.member ?? null,

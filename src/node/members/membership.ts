@@ -4,7 +4,7 @@ import { rosterOfFile, rosterOfHistory, type Roster } from '../../consensus/memb
 import { hasKey, inForce, lastRecoveryTime, readHistory } from '../../consensus/membership/version.js';
 import { versionOf, versionZero } from '../../consensus/membership/version.js';
 import type { History, MemberKey, Version } from '../../consensus/membership/version.js';
-import { wishOf, type Wish } from '../../consensus/membership/wish.js';
+import { intentOf, type MemberFileIntent } from '../../consensus/membership/intent.js';
 import type { ListStatus, SignedVote } from '../../consensus/vote.js';
 import { Alarms } from './alarms.js';
 import { assembleMembers, type MemberDeps, type MemberParts } from './assemble-members.js';
@@ -50,7 +50,7 @@ export class Membership {
    */
   #hasSeenLaterVersion = false;
   #parts: MemberParts;
-  #wish: Wish;
+  #wish: MemberFileIntent;
   #uninstalledRecovery: number | undefined;
 
   /** @throws ConfigError if the vote record or the stored versions are corrupt. */
@@ -70,7 +70,7 @@ export class Membership {
     const pinned = pinnedListOf(keeper.record, file.keys);
     this.#isReleased = pinned?.isReleased ?? false;
     this.#kept = stored ?? this.#versionZero(pinned?.members ?? votersIn(file.keys));
-    this.#wish = wishOf(this.history, file.keys);
+    this.#wish = intentOf(this.history, file.keys);
     this.#parts = this.#assemble(state);
     events.on('overdue', () => this.#parts.rollCall.noteRequest());
   }
@@ -88,7 +88,7 @@ export class Membership {
   }
 
   /** The list that members.txt asks for, and how it relates to the list in force. */
-  get wish(): Wish {
+  get wish(): MemberFileIntent {
     return this.#wish;
   }
 
@@ -155,10 +155,10 @@ export class Membership {
 
   /** Checks members.txt for changes, and retries a handover that could not be saved. */
   poll(): void {
-    if (this.version.number === 0) this.migration.look();
+    if (this.version.number === 0) this.migration.poll();
     if (this.file.poll()) {
       this.#deps.log.info(`${this.file.path} has changed`);
-      this.#wish = wishOf(this.history, this.file.keys);
+      this.#wish = intentOf(this.history, this.file.keys);
       if (this.isProvisional) this.#enter(this.#versionZero(votersIn(this.file.keys)));
       // Request votes again. The responses show whether members on minichain 0.2 have already changed their list.
       else if (this.version.number === 0) this.#deps.events.emit('version', this.version);
@@ -166,7 +166,7 @@ export class Membership {
     this.#handOver();
   }
 
-  takeResponse(response: MemberResponse): void {
+  acceptResponse(response: MemberResponse): void {
     const { rollCall, voters, voting } = this.#parts;
     const member = voters.voterOf(response.key);
     if (member === undefined) return;
@@ -187,7 +187,7 @@ export class Membership {
    * @param texts the texts of the peer's versions, or an empty list if the peer is in the same version.
    * @param onCheck called before each signature check.
    */
-  takeOffer(
+  acceptOffer(
     versionId: string,
     texts: readonly string[],
     endorsements: readonly Endorsement[],
@@ -252,7 +252,7 @@ export class Membership {
     this.#kept = kept;
     this.#confirmers.clear();
     this.#uninstalledRecovery = undefined;
-    this.#wish = wishOf(this.history, this.file.keys);
+    this.#wish = intentOf(this.history, this.file.keys);
     this.#parts = this.#assemble(recovery.state);
     const { voters, voting: next } = this.#parts;
     log.info(`Version ${this.version.number} of the member list is in force: ${voters.names.join(', ')}`);

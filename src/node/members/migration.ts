@@ -32,7 +32,7 @@ export class Migration {
   }
 
   /** Restarts the wait if an old peer is connected. */
-  look(): void {
+  poll(): void {
     if (this.oldPeers().length > 0) this.#quietSinceMs = this.clock.monotonicMs();
   }
 

@@ -59,11 +59,11 @@ it('rejects claims from unknown keys or other networks, and terms that are alter
 it('supersedes the claim of a member whose clock is ahead, and renews its own claim only when due', async () => {
   const ahead = claimOf('alice', HOUR_MS);
   offer(ahead);
-  lead.take();
-  lead.take();
+  lead.claimRole();
+  lead.claimRole();
   expect([lead.isOwn, lead.claim?.term]).toEqual([true, ahead.term + 1]);
   await clock.advance(10_000);
-  lead.take();
+  lead.claimRole();
   expect(lead.claim?.term).toBe(ahead.term + 2);
 });
 

@@ -82,7 +82,7 @@ export class MiningLead {
   }
 
   /** Claims the role for this node's member, or renews its claim if that is due. Does nothing on a follower. */
-  take(): void {
+  claimRole(): void {
     const { clock, events, parts } = this.#deps;
     const { gate } = parts();
     if (gate.key === undefined || (this.isOwn && this.#ageMs < RENEWAL_MS)) return;

@@ -16,7 +16,7 @@ export interface ObstaclesDeps {
   readonly voting: Voting;
 }
 
-const RUNBOOK = 'see docs/alerts.md';
+const RUNBOOK = 'see docs/recovery.md';
 
 /** Explains why blocks do not become final on this node, and why its member does not vote. */
 export class Obstacles {

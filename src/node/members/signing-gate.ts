@@ -11,7 +11,7 @@ import type { MemberKey } from '../../consensus/membership/version.js';
 import type { OwnKey } from '../../consensus/private-key.js';
 import { cosign } from '../../consensus/proofs/log/checkpoint.js';
 import { bytesToSign, signatureNamespace, type KeyAndSignature } from '../../consensus/ssh-signature.js';
-import { answerBytes, claimBytes, signVote, type SignedVote } from '../../consensus/vote.js';
+import { responseBytes, claimBytes, signVote, type SignedVote } from '../../consensus/vote.js';
 import type { RecordKeeper } from './record-keeper.js';
 import type { Recovery } from './recovery.js';
 import { isPinned, type PinnedList } from './version-zero.js';
@@ -135,7 +135,7 @@ export class SigningGate {
    * Signs a response without the gate's conditions, because two recovering members would otherwise wait for each other.
    */
   signResponse(nonce: bigint, list: Uint8Array, votes: readonly Uint8Array[]): KeyAndSignature | undefined {
-    return this.member === undefined ? undefined : this.#sign(answerBytes(this.#options.network, nonce, list, votes));
+    return this.member === undefined ? undefined : this.#sign(responseBytes(this.#options.network, nonce, list, votes));
   }
 
   /** Signs a mining claim without the gate's conditions, because a claim asserts nothing about any block. */

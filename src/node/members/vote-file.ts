@@ -1,6 +1,6 @@
 import { closeSync, fdatasyncSync, openSync, readFileSync, statSync, writeFileSync, writeSync } from 'node:fs';
 import { z } from 'zod';
-import { renameForGood, syncFile } from '../../common/sync-file.js';
+import { renameDurably, syncFile } from '../../common/sync-file.js';
 import type { Hash } from '../../consensus/codec.js';
 import type { VoteRecord } from '../../consensus/finality.js';
 import type { SignedVote } from '../../consensus/vote.js';
@@ -139,7 +139,7 @@ export class VoteFile {
     line.copy(content);
     const temporary = `${this.path}.new`;
     writeFileSync(temporary, content, { mode: 0o600 });
-    renameForGood(temporary, this.path);
+    renameDurably(temporary, this.path);
     return { inode: statSync(this.path).ino, size: content.length, offset: line.length };
   }
 }

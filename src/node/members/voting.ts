@@ -73,7 +73,7 @@ export class Voting {
     });
     this.#finality = finality;
     // If the record is lost or old, the database still has the last final block's commits.
-    finality.take(pastVotes.lastFinal().filter(({ round }) => round > finality.final.round));
+    finality.addVotes(pastVotes.lastFinal().filter(({ round }) => round > finality.final.round));
     this.#savedFinal = this.#latestFinal;
     this.#isContradictionSaved = finality.contradiction !== undefined;
     this.#firstRound = finality.final.round;
@@ -169,10 +169,10 @@ export class Voting {
   }
 
   /** Accepts votes whose signatures have been verified. Returns the unseen votes, which should be relayed. */
-  take(votes: readonly SignedVote[]): readonly SignedVote[] {
+  accept(votes: readonly SignedVote[]): readonly SignedVote[] {
     if (votes.length === 0) return [];
     const { chain, gate, pastVotes } = this.#deps;
-    const unseen = this.#finality.take(votes);
+    const unseen = this.#finality.addVotes(votes);
     if (this.#finality.contradiction !== undefined) {
       for (const vote of votes) this.#finality.compare(vote, [...votes, ...pastVotes.from(vote.round)]);
     }
@@ -219,9 +219,9 @@ export class Voting {
 
   #onTimeout(): void {
     const { alarms, chain, events } = this.#deps;
-    if (this.missingBlock !== undefined && chain.brokenCheckpoint !== undefined) {
+    if (this.missingBlock !== undefined && chain.pinnedBlockConflict !== undefined) {
       alarms.raise(
-        `a pinned block of this node (blockchain.checkpoints) contradicts the members: ${chain.brokenCheckpoint}`,
+        `a pinned block of this node (blockchain.checkpoints) contradicts the members: ${chain.pinnedBlockConflict}`,
       );
     }
     this.#isOverdue = !this.isTipFinal || this.missingBlock !== undefined;

@@ -4,7 +4,7 @@ import type { BlockNode } from '../../consensus/block-tree.js';
 import type { Hash } from '../../consensus/codec.js';
 import type { Entry } from '../../consensus/transaction.js';
 import type { Pool } from './pool.js';
-import type { Reconciler } from './settlement.js';
+import type { Reconciler } from './reconciler.js';
 
 /** Entries for a block on `parent`, in order of arrival. */
 export interface Selection {
@@ -13,7 +13,7 @@ export interface Selection {
 }
 
 export interface EntrySelectionDeps {
-  readonly chain: Pick<ChainService, 'tip' | 'lookUpInTurns'>;
+  readonly chain: Pick<ChainService, 'tip' | 'lookUpIncrementally'>;
   readonly pool: Pick<Pool, 'select'>;
   readonly reconciler: Pick<Reconciler, 'isOpen'>;
   readonly turns: Turns;
@@ -39,7 +39,7 @@ export class EntrySelection {
       const entries = pool.select(maxBytes, maxEntries, ({ id }) => !inChain.has(id));
       const unknown = reconciler.isOpen ? entries.map(({ id }) => id).filter((id) => !free.has(id)) : [];
       if (unknown.length === 0) return { parent: chain.tip, entries };
-      const found = await chain.lookUpInTurns(unknown, turns);
+      const found = await chain.lookUpIncrementally(unknown, turns);
       for (const id of unknown) (found.has(id) ? inChain : free).add(id);
       await turns.next();
       // The lookup results are valid for only one tip.

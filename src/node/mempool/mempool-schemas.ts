@@ -40,7 +40,7 @@ const listAcknowledgementSchema = z
   .meta({ id: 'Receipts' });
 
 /** The JSON response of POST /blocks. */
-export const anyReceiptSchema = z.union([acknowledgementSchema, listAcknowledgementSchema]);
+export const anyAcknowledgementSchema = z.union([acknowledgementSchema, listAcknowledgementSchema]);
 
 /** The query of GET /transactions/:id. */
 export const transactionFormatQuerySchema = z.object({

@@ -311,6 +311,6 @@ it('starts even if a corrupt block may contain pending entries, because only a r
   const { chain, mempool } = open({ dataDir });
   expect(dataOf(mempool)).toEqual(['waits']);
   expect(chain.damagedBlocks.size).toBe(1);
-  chain.mend(chain.verify(block));
+  chain.repair(chain.verify(block));
   expect((await post(mempool, 'more')).map(({ data }) => data)).toEqual(['more']);
 });

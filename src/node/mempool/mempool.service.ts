@@ -31,7 +31,7 @@ import { MempoolMetrics } from './mempool.metrics.js';
 import { MempoolStore } from './mempool.store.js';
 import { RETRY_AFTER_SECONDS, hasCapacity, limitsForGossip, type MempoolLimits } from './policy.js';
 import { Pool, type PoolEntry } from './pool.js';
-import { Reconciler } from './settlement.js';
+import { Reconciler } from './reconciler.js';
 import { TipFollower } from './tip-follower.js';
 
 /** Optional fields that the submitter of an entry may set. With both set, the id is deterministic. */
@@ -169,7 +169,7 @@ export class MempoolService implements BeforeApplicationShutdown {
    * Whether the mempool is still being reconciled after a reorganisation. If so, some pending entries may already be in
    * the chain.
    */
-  get isSettling(): boolean {
+  get isReconciling(): boolean {
     return this.#reconciler.isDue;
   }
 
@@ -232,7 +232,7 @@ export class MempoolService implements BeforeApplicationShutdown {
     // commit.
     if (entries.some(({ salt, signed }) => salt !== undefined || signed !== undefined)) {
       const ids = transactions.map(({ id }) => id);
-      await this.chain.lookUpInTurns(ids, this.#turns, caller);
+      await this.chain.lookUpIncrementally(ids, this.#turns, caller);
       await this.#turns.next(caller);
     }
     await this.#postCharged(transactions, charge);

@@ -2,7 +2,7 @@ import { RuleError } from '../../consensus/rule-error.js';
 import { hashFromBytes, hashToBytes } from '../../consensus/codec.js';
 import { decodeTransaction, isEntry, type Entry } from '../../consensus/transaction.js';
 import { checkFiles, type Database } from '../storage/database.js';
-import { DatabaseDamagedError, namingDamage } from '../storage/storage-errors.js';
+import { DatabaseDamagedError, translatingCorruption } from '../storage/storage-errors.js';
 import { createTransact, type Durability, type Transact } from '../storage/transact.js';
 import type { PoolEntry } from './pool.js';
 
@@ -32,7 +32,7 @@ export class MempoolStore {
     this.#database = database;
     this.#statements = prepareStatements(database);
     this.#transact = createTransact(database);
-    const { first, last } = namingDamage(database.name, () => this.#statements.ends.get()!);
+    const { first, last } = translatingCorruption(database.name, () => this.#statements.ends.get()!);
     this.#first = first;
     this.#last = last;
   }
@@ -49,7 +49,7 @@ export class MempoolStore {
 
   /** Returns all pending entries in mining order. */
   load(): PoolEntry[] {
-    return namingDamage(this.#database.name, () => this.#statements.all.all()).map((row) => ({
+    return translatingCorruption(this.#database.name, () => this.#statements.all.all()).map((row) => ({
       transaction: this.#decode(row),
       isAcknowledged: row.acknowledged === 1,
       sequence: row.sequence,
@@ -83,7 +83,7 @@ export class MempoolStore {
     return this.#statements.unreconciled.all();
   }
 
-  saveUnsettled(blockId: number): void {
+  saveUnreconciled(blockId: number): void {
     this.#statements.insertUnreconciled.run(blockId);
   }
 

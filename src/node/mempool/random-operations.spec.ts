@@ -204,7 +204,7 @@ class Run {
 
   /** Waits for reconciliation, which takes several event-loop iterations after a deep reorganisation. */
   async reconcile(): Promise<void> {
-    await this.clock.until('the mempool is reconciled', () => !this.node.mempool.isSettling, 10_000);
+    await this.clock.until('the mempool is reconciled', () => !this.node.mempool.isReconciling, 10_000);
   }
 
   get found(): Image {

@@ -8,7 +8,7 @@ import { isEntry, type Entry } from '../../consensus/transaction.js';
 import type { MempoolMetrics } from './mempool.metrics.js';
 import type { MempoolStore } from './mempool.store.js';
 import type { Pool } from './pool.js';
-import type { Reconciler } from './settlement.js';
+import type { Reconciler } from './reconciler.js';
 
 /** Delay before a reconciliation step that failed is retried. */
 const RECONCILE_RETRY_MS = 5_000;
@@ -86,7 +86,7 @@ export class TipFollower {
     const effect = planTipEffect(change, pool);
     this.#effects.set(change, effect);
     store.delete(pool.sequencesOf(effect.mined));
-    for (const { id } of effect.unreconciled) store.saveUnsettled(id);
+    for (const { id } of effect.unreconciled) store.saveUnreconciled(id);
   }
 
   #applyEffect(change: TipChange): void {

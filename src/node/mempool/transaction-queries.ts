@@ -22,7 +22,7 @@ export interface TransactionQueriesDeps {
     | 'findTransaction'
     | 'hasTransactions'
   >;
-  readonly mempool: Pick<MempoolService, 'size' | 'bytes' | 'find' | 'has' | 'isSettling' | 'list'>;
+  readonly mempool: Pick<MempoolService, 'size' | 'bytes' | 'find' | 'has' | 'isReconciling' | 'list'>;
 }
 
 /** A page whose entries are formatted lazily, as the caller iterates, because a full page is megabytes of text. */
@@ -72,7 +72,7 @@ export class TransactionQueries {
   /** Returns 'confirmed' if all of these stored entries are on the active chain, otherwise 'pending'. */
   statusOf(ids: readonly Hash[]): TransactionStatus['status'] {
     // An entry in the mempool cannot also be in the chain, except during reconciliation.
-    if (!this.#mempool.isSettling && ids.some((id) => this.#mempool.has(id))) return 'pending';
+    if (!this.#mempool.isReconciling && ids.some((id) => this.#mempool.has(id))) return 'pending';
     return this.#chain.hasTransactions(ids).size === new Set(ids).size ? 'confirmed' : 'pending';
   }
 

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ChainService } from '../chain/chain.service.js';
 import type { Clock } from '../common/clock.js';
-import { PassingFault } from '../common/faults.js';
+import { TransientFault } from '../common/faults.js';
 import type { Block } from '../../consensus/block.js';
 import type { BlockNode } from '../../consensus/block-tree.js';
 import { RuleError } from '../../consensus/rule-error.js';
@@ -52,7 +52,7 @@ export class FoundBlocks {
   }
 
   /** Whether a block is waiting for a retry. */
-  get isKeeping(): boolean {
+  get hasKeptBlock(): boolean {
     return this.#kept !== undefined;
   }
 
@@ -60,7 +60,7 @@ export class FoundBlocks {
    * Validates and stores a block. Resolves with the outcome of its search.
    * @throws (by rejecting) RuleError if the chain rejects the block, or the error that prevented storing it.
    */
-  async take(sealed: Block, search: SearchStarted): Promise<Extract<SearchEnd, 'found' | 'stale' | 'halted'>> {
+  async submit(sealed: Block, search: SearchStarted): Promise<Extract<SearchEnd, 'found' | 'stale' | 'halted'>> {
     if (this.#countIfStale(search)) return 'stale';
     const foundMs = this.#deps.clock.nowMs();
     const isBig = sealed.transactions.length > BIG_BLOCK_TRANSACTIONS;
@@ -69,7 +69,7 @@ export class FoundBlocks {
     if (this.#isStopped) return 'halted';
     if (this.#countIfStale(search)) return 'stale';
     if (this.#isStoring) {
-      this.#countIfLost(() => this.#deps.chain.judgeOnTip(block));
+      this.#countIfLost(() => this.#deps.chain.validateOnTip(block));
       this.#deps.sealed(block);
       // Yield so that the block is sent to peers now. Nothing is sent while the commit runs.
       await nextTurn();
@@ -81,7 +81,7 @@ export class FoundBlocks {
   }
 
   /** Tries again to store the kept block. @throws as `submit` */
-  offerAgain(): void {
+  retry(): void {
     if (this.#kept === undefined) return;
     const { search } = this.#kept;
     if (this.#store(this.#kept) === 'stale') this.#deps.dropped(search, 'stale');
@@ -117,7 +117,7 @@ export class FoundBlocks {
       chain.accept(block, { receivedMs: [foundMs] });
     } catch (error) {
       this.#isStoring = false;
-      this.#kept = error instanceof PassingFault || isStorageFull(error) ? found : undefined;
+      this.#kept = error instanceof TransientFault || isStorageFull(error) ? found : undefined;
       if (this.#kept === undefined) this.#countLost(error);
       throw error;
     }

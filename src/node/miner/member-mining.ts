@@ -36,7 +36,7 @@ type Pace =
   | { readonly name: 'undecided' | 'free' }
   | { readonly name: 'pausing'; readonly untilMs: number; readonly timer: Timer };
 
-/** Automatic mining in a network with members: who mines, and how soon after the previous block (docs/protocol.md). */
+/** Automatic mining in a network with members: who mines, and how soon after the previous block (proto/README.md). */
 export class MemberMining implements MemberRules {
   readonly #options: MemberMiningOptions;
   readonly #watch: LeadWatch;
@@ -115,7 +115,7 @@ export class MemberMining implements MemberRules {
 
   /** Called when this node starts to mine entries automatically. */
   onMiningEntries(): void {
-    this.#options.membership.lead.take();
+    this.#options.membership.lead.claimRole();
   }
 
   #takeOver(failure: LeadFailure): void {
@@ -123,7 +123,7 @@ export class MemberMining implements MemberRules {
     const { member } = membership.lead;
     log.info({ member }, `The mining member ${member} ${failure}, so this node mines`);
     membership.lead.noteFailure();
-    membership.lead.take();
+    membership.lead.claimRole();
     onDue();
   }
 

@@ -440,10 +440,10 @@ describe('a search', () => {
     await rig.post(...data.slice(0, 600));
     await rig.post(...data.slice(600));
     accept(rig.chain, mineOn(rig.chain.tip, rig.mempool.list(0, 1_150)));
-    expect(rig.mempool.isSettling).toBe(true);
+    expect(rig.mempool.isReconciling).toBe(true);
     rig.miner.setPaused('test', false);
     await rig.pass(1_000);
-    expect([rig.mempool.isSettling, rig.mempool.size, rig.hasher.headers.length]).toEqual([false, 50, 1]);
+    expect([rig.mempool.isReconciling, rig.mempool.size, rig.hasher.headers.length]).toEqual([false, 50, 1]);
   });
 
   it('does not start while mining is paused for any reason', async () => {
@@ -595,7 +595,7 @@ describe('faults', () => {
     accept(rig.chain, mineOn(rig.chain.genesis));
     let sent = 0;
     rig.miner.events.on('sealed', () => (sent += 1));
-    vi.spyOn(rig.chain, 'judgeOnTip').mockImplementationOnce(() => {
+    vi.spyOn(rig.chain, 'validateOnTip').mockImplementationOnce(() => {
       throw new RuleError('time-too-new', 'it lies too far in the future');
     });
     const refused = rig.miner.mine(1).catch((error: Error) => error.message);

@@ -20,7 +20,7 @@ import { MemberMining } from './member-mining.js';
 import { MineQueue } from './mine-queue.js';
 import type { MinerEventMap, SearchEnd, SearchStarted } from './miner.events.js';
 import { MinerMetrics } from './miner.metrics.js';
-import { noteFailure } from './note-failure.js';
+import { handleFailure } from './handle-failure.js';
 import { MiningPolicy, type MiningReason, type MiningSettings } from './mining-policy.js';
 import { RetryBackoff } from './retry-backoff.js';
 import { TemplateSource } from './block-template.js';
@@ -255,19 +255,19 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
   };
 
   get #reason(): MiningReason | undefined {
-    return this.#backoff.isWaiting || this.#found.isKeeping ? undefined : this.#policy.reason;
+    return this.#backoff.isWaiting || this.#found.hasKeptBlock ? undefined : this.#policy.reason;
   }
 
   /** Whether the loop has work. A kept block is stored even while mining is paused. */
   get #hasWork(): boolean {
-    return this.#reason !== undefined || (this.#found.isKeeping && !this.#backoff.isWaiting);
+    return this.#reason !== undefined || (this.#found.hasKeptBlock && !this.#backoff.isWaiting);
   }
 
   async #loop(): Promise<void> {
     this.#isLooping = true;
     while (this.#hasWork) {
       try {
-        this.#found.offerAgain();
+        this.#found.retry();
         await this.hasher.start();
         const reason = this.#reason;
         if (reason !== undefined) await this.#mineBlock();
@@ -296,12 +296,12 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
       this.#isSubmitting = outcome.kind === 'found';
       end =
         outcome.kind === 'found'
-          ? await this.#found.take(sealTemplate(template, outcome.nonce), started)
+          ? await this.#found.submit(sealTemplate(template, outcome.nonce), started)
           : outcome.kind;
     } finally {
       this.#isSubmitting = false;
       this.#resolveAborted();
-      if (end !== 'found' && !this.#found.isKeeping) this.#events.emit('cancelled', { ...started, end });
+      if (end !== 'found' && !this.#found.hasKeptBlock) this.#events.emit('cancelled', { ...started, end });
     }
   }
 
@@ -314,7 +314,7 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
 
   /** Delays the next attempt, longer each time, and immediately rejects the request that the block was for. */
   #onFailure(error: unknown): void {
-    noteFailure(error, this.#backoff, this.#log);
+    handleFailure(error, this.#backoff, this.#log);
     this.#requests.rejectNext(error);
   }
 }

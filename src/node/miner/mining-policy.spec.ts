@@ -6,7 +6,7 @@ import { MiningPolicy, type MiningReason } from './mining-policy.js';
 describe('MiningPolicy', () => {
   let clock: VirtualClock;
   let requests: { isEmpty: boolean };
-  let mempool: { size: number; acknowledgedCount: number; isSettling: boolean };
+  let mempool: { size: number; acknowledgedCount: number; isReconciling: boolean };
   let isTied: boolean;
   let unsettled: { exist: boolean };
   /** The policy's reason at the end of each delay. */
@@ -14,7 +14,7 @@ describe('MiningPolicy', () => {
   beforeEach(() => {
     clock = new VirtualClock();
     requests = { isEmpty: true };
-    mempool = { size: 0, acknowledgedCount: 0, isSettling: false };
+    mempool = { size: 0, acknowledgedCount: 0, isReconciling: false };
     isTied = false;
     unsettled = { exist: false };
     due = [];
@@ -92,13 +92,13 @@ describe('MiningPolicy', () => {
   });
 
   it('suspends automatic mining until the mempool has reconciled a reorganisation', () => {
-    mempool = { size: 1, acknowledgedCount: 1, isSettling: true };
+    mempool = { size: 1, acknowledgedCount: 1, isReconciling: true };
     const policy = policyWith();
     expect(policy.reason).toBeUndefined();
     requests.isEmpty = false;
     expect(policy.reason).toBe('request');
     requests.isEmpty = true;
-    mempool.isSettling = false;
+    mempool.isReconciling = false;
     expect(policy.reason).toBe('own-entries');
   });
 

@@ -56,7 +56,7 @@ interface MiningPolicyOptions {
    * `acknowledgedCount` is the number of entries that were submitted here and that this node has promised to keep.
    * While the mempool is reconciling after a reorganisation, some of its entries may already be in the chain.
    */
-  readonly mempool: { readonly size: number; readonly acknowledgedCount: number; readonly isSettling: boolean };
+  readonly mempool: { readonly size: number; readonly acknowledgedCount: number; readonly isReconciling: boolean };
   readonly chain: { competingTips(): readonly unknown[] };
   readonly unsettled: { readonly exist: boolean };
   readonly targetSpacingMs: number;
@@ -146,7 +146,7 @@ export class MiningPolicy {
 
   #mayMineAutomatically(): boolean {
     const { mempool } = this.#options;
-    return this.settings.autoMine && this.#pausedFor.size === 0 && !mempool.isSettling;
+    return this.settings.autoMine && this.#pausedFor.size === 0 && !mempool.isReconciling;
   }
 
   #hasOnlyOthersEntries(): boolean {

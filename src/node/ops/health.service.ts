@@ -1,6 +1,6 @@
 import { Inject, Injectable, type BeforeApplicationShutdown, type OnApplicationBootstrap } from '@nestjs/common';
 import type { Clock } from '../common/clock.js';
-import { Faults, PassingFault } from '../common/faults.js';
+import { Faults, TransientFault } from '../common/faults.js';
 import { CLOCK } from '../common/tokens.js';
 import { BlockDamagedError } from '../chain/store/block-damaged-error.js';
 import { ChainService } from '../chain/chain.service.js';
@@ -73,14 +73,14 @@ export class HealthService implements OnApplicationBootstrap, BeforeApplicationS
   /** Marks the node unready after a fault (a full disk, a broken invariant) until a later write succeeds. */
   reportFault(error: Error): void {
     // These faults have their own reasons, and do not imply that writes fail.
-    if (error instanceof BlockDamagedError || error instanceof PassingFault) return;
+    if (error instanceof BlockDamagedError || error instanceof TransientFault) return;
     this.#faultMs = this.clock.monotonicMs();
     this.setReady('storage', false, `the last write failed: ${error.message}`);
   }
 
   /** Returns the reasons why the node is not ready, each as "reason: detail". Probes the database at most every 5 s. */
   reasons(): string[] {
-    this.watch.look();
+    this.watch.check();
     return this.#knownReasons();
   }
 

@@ -1,4 +1,4 @@
-import { placeOf, viewWork } from '../chain/views/block-view.js';
+import { heightAndHashOf, viewWork } from '../chain/views/block-view.js';
 import type { ChainService } from '../chain/chain.service.js';
 import type { Clock } from '../common/clock.js';
 import { VERSION } from '../../common/version.js';
@@ -49,7 +49,7 @@ export class StatusQuery {
       height: tip.height,
       length: tip.height + 1,
       tip: tip.hash,
-      final: finalBlock && placeOf(finalBlock),
+      final: finalBlock && heightAndHashOf(finalBlock),
       chainWork: viewWork(tip.chainWork),
       difficulty: difficultyOf(tip.bits),
       peers: { connected, known, problem },

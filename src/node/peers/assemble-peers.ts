@@ -158,7 +158,7 @@ export function assemblePeers(deps: PeersAssemblyInit): PeersParts {
       clockAgreed: (peer) => clockWatch.agreed(peer),
       refusedAsTooNew: (peer) => clockWatch.refusedAsTooNew(peer),
       delivered: (tookMs) => metrics.delivered(tookMs),
-      tellTip: () => connections.tellTip(),
+      broadcastTip: () => connections.broadcastTip(),
       isCatchingUp: () => sync.isCatchingUp,
     },
   });

@@ -17,7 +17,12 @@ import { branchOf, type MerkleBranch } from '../../consensus/proofs/work/merkle-
 import { MerkleTree } from '../../consensus/proofs/work/merkle-tree.js';
 import { networkOf } from '../../consensus/proofs/work/network-rules.js';
 import { encodeOtsPaths, MAX_MESSAGE } from '../../consensus/proofs/bitcoin/ots-file.js';
-import { otsOfWay, wayOfEntry, wayOfStampedFile, type OtsWay } from '../../consensus/proofs/bitcoin/ots-proof.js';
+import {
+  otsOfRoute,
+  routeOfEntry,
+  routeOfStampedFile,
+  type OtsRoute,
+} from '../../consensus/proofs/bitcoin/ots-proof.js';
 import type { Steps } from '../../consensus/steps.js';
 import type { EntryLocation, ProofQuery } from './proof-schemas.js';
 import type { WitnessQueries } from './witness/witness-queries.js';
@@ -144,7 +149,7 @@ export class ProofQueries {
     const { entry, tree, pos } = await this.#open(request);
     const { node, transaction } = entry;
     const path = otsPathOf(transaction, branchOf(tree, pos), stamped);
-    if (anchor === undefined) return otsOfWay(path, node.height);
+    if (anchor === undefined) return otsOfRoute(path, node.height);
     const paths = await this.#anchors.pathsFrom(node, request.caller);
     return encodeOtsPaths(
       path.digest,
@@ -162,7 +167,7 @@ export class ProofQueries {
     const { hash } = this.find(id, block).node;
     const tree = await this.#trees.get(hash, caller);
     // Look the entry up again, because a reorganisation may have occurred while the tree was built.
-    return { entry: this.find(id, block ?? hash), tree, pos: tree.placeOf(id) };
+    return { entry: this.find(id, block ?? hash), tree, pos: tree.positionOf(id) };
   }
 
   async #buildTree(block: Hash, signal: AbortSignal): Promise<MerkleTree> {
@@ -249,15 +254,15 @@ export class ProofQueries {
   }
 }
 
-function otsPathOf(transaction: Transaction, branch: MerkleBranch, stamped: ProofQuery['stamped']): OtsWay {
+function otsPathOf(transaction: Transaction, branch: MerkleBranch, stamped: ProofQuery['stamped']): OtsRoute {
   const { id, bytes } = transaction;
-  if (stamped !== 'file') return wayOfEntry(bytes, branch);
+  if (stamped !== 'file') return routeOfEntry(bytes, branch);
   const digest = stampedDigest(transaction);
   if (digest === undefined) {
     const detail = `entry ${id} stamps no file: its salt would have to be the 32 bytes of a SHA-256`;
     throw new HttpProblem(409, 'no-stamped-file', detail);
   }
-  if (bytes.length <= MAX_MESSAGE) return wayOfStampedFile(bytes, digest, branch);
+  if (bytes.length <= MAX_MESSAGE) return routeOfStampedFile(bytes, digest, branch);
   const limit = `steps of OpenTimestamps have at most ${MAX_MESSAGE} bytes, entry ${id} has ${bytes.length}`;
   throw new HttpProblem(409, 'entry-too-long', `${limit}: ask for format=json, or for stamped=entry`);
 }

@@ -20,7 +20,7 @@ import { parseJson } from '../http/body-parser.js';
 import { RPC_CONNECTIONS } from '../http/descriptors.js';
 import { HttpConnections } from '../http/http-connections.js';
 import { RequestQueue, queueRequests } from '../http/request-queue.js';
-import { boundWork } from '../http/work-in-hand.js';
+import { boundWork } from '../http/work-limiter.js';
 
 const RPC_CONNECTIONS_PER_ADDRESS = 25;
 /** Large enough for a 1 MiB block in hex plus the surrounding JSON. */

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import type { Logger } from '../common/logger.js';
-import { renameForGood } from '../../common/sync-file.js';
+import { renameDurably } from '../../common/sync-file.js';
 import { Connection, hasContent, hasDatabase, removeDatabaseFile } from './database-file.js';
 import { DatabaseDamagedError } from './storage-errors.js';
 
@@ -52,5 +52,5 @@ function create(file: string): void {
   } finally {
     database.close();
   }
-  renameForGood(spare, file);
+  renameDurably(spare, file);
 }

@@ -63,7 +63,7 @@ describe('every connection to SQLite', () => {
     const database = openDatabase(dataDir, silentLog);
     loadChain(database, easyParams, systemClock.nowMs());
     seen.workerData = { file: database.name, settings: FULL_SYNC };
-    await import('./checkpoint-worker.js');
+    await import('./wal-checkpoint-worker.js');
     seen.onMessage!();
     await waitFor('the worker has copied the WAL', () => seen.replies > 0);
     const file = join(other, 'copy.db');
@@ -85,6 +85,6 @@ describe('every connection to SQLite', () => {
     const makers = files.filter((name) =>
       /new Sqlite\(|extends Sqlite\b/.test(readFileSync(join(source, name), 'utf8')),
     );
-    expect(makers.sort()).toEqual(['node/storage/checkpoint-worker.ts', 'node/storage/database-file.ts']);
+    expect(makers.sort()).toEqual(['node/storage/database-file.ts', 'node/storage/wal-checkpoint-worker.ts']);
   });
 });

@@ -13,7 +13,7 @@ import {
   DatabaseBusyError,
   DatabaseDamagedError,
   checkSchema,
-  namingDamage,
+  translatingCorruption,
   translatingDiskErrors,
 } from './storage-errors.js';
 import { createOptionalTables } from './table-schema.js';
@@ -30,7 +30,7 @@ export type Database = Sqlite.Database;
 const WHOLE_CHECK_MAX_BYTES = 16 * 1024 * 1024;
 const PAGE_CACHE_KIB = 8 * 1024;
 /** Size to which the WAL file is truncated. It can temporarily grow larger during a long read or heavy writing. */
-export const LOG_LIMIT_BYTES = 8 * 1024 * 1024;
+export const WAL_LIMIT_BYTES = 8 * 1024 * 1024;
 
 /**
  * A connection that releases the data directory's lock when it is closed, and can check that its files are still in
@@ -83,7 +83,7 @@ export function openDatabase(dataDir: string, log: Logger): Database {
   let database: LockedDatabase | undefined;
   try {
     return translatingDiskErrors(file, () =>
-      namingDamage(file, () => {
+      translatingCorruption(file, () => {
         beginDatabase(file, join(directory, NODE_KEY_FILE), log);
         database = new LockedDatabase(directory, lock);
         prepare(database, file, log);
@@ -139,7 +139,7 @@ export function lockDirectory(dataDir: string): Database {
   const lock = translatingDiskErrors(file, () => new Connection(file, { timeout: 0 }));
   try {
     translatingDiskErrors(file, () =>
-      namingDamage(file, () => lock.exec('BEGIN EXCLUSIVE'), 'delete it; it contains no data'),
+      translatingCorruption(file, () => lock.exec('BEGIN EXCLUSIVE'), 'delete it; it contains no data'),
     );
     return lock;
   } catch (error) {
@@ -154,7 +154,7 @@ function prepare(database: Database, file: string, log: Logger): Database {
   setPragma(database, 'journal_mode', 'wal', inMemory ? 'memory' : 'wal');
   setPragma(database, 'synchronous', 'FULL', 2);
   setPragma(database, 'foreign_keys', 'ON', 1);
-  database.pragma(`journal_size_limit = ${LOG_LIMIT_BYTES}`);
+  database.pragma(`journal_size_limit = ${WAL_LIMIT_BYTES}`);
   if (!inMemory) checkDamage(database, file);
   database.pragma(`cache_size = -${PAGE_CACHE_KIB}`);
   migrate(database, file, log);

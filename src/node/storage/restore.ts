@@ -1,7 +1,7 @@
 import { accessSync, chmodSync, constants, createReadStream, createWriteStream, existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { renameForGood } from '../../common/sync-file.js';
+import { renameDurably } from '../../common/sync-file.js';
 import { VERSION } from '../../common/version.js';
 import { RULE_SET, ruleSetOf, type ConsensusParams, differsOnlyInFastBlocks } from '../../consensus/params.js';
 import { BackupError, checkBackupFile, plainError, type BackupSummary } from './backup-file.js';
@@ -48,7 +48,7 @@ export async function restore({ file, dataDir, params, onProgress, build }: Rest
     }
     const summary = checkBackupFile(spare, file);
     if (summary.genesis !== params.genesis.hash) throw otherNetwork(file, summary, params);
-    renameForGood(spare, database);
+    renameDurably(spare, database);
     return summary;
   } finally {
     removeDatabaseFile(spare);

@@ -113,7 +113,7 @@ export class Salvage {
   }
 
   /** Returns the hashes of the blocks that the mempool has not reconciled yet. */
-  unsettledBlocks(): Hash[] {
+  unreconciledBlocks(): Hash[] {
     const headers = tryRead(() =>
       this.#database
         .prepare<[], Buffer | null>('SELECT header FROM unsettled_blocks JOIN blocks ON blocks.id = block_id')

@@ -1,5 +1,5 @@
 import Sqlite from 'better-sqlite3';
-import { PassingFault } from '../common/faults.js';
+import { TransientFault } from '../common/faults.js';
 import { FIRST_SCHEMA, SCHEMA } from './migrations.js';
 
 /** Another process, or another node in this process, has locked the data directory. */
@@ -72,7 +72,7 @@ export class DatabaseUnusableError extends Error {
 /**
  * Another program is writing to the database or has it locked. Nothing was written, and the next attempt may succeed.
  */
-export class DatabaseBusyError extends PassingFault {
+export class DatabaseBusyError extends TransientFault {
   override readonly name = 'DatabaseBusyError';
 
   constructor(file: string, options?: ErrorOptions) {
@@ -84,7 +84,7 @@ export class DatabaseBusyError extends PassingFault {
 export const DATA_DIR_LOST = 'data-dir-lost';
 
 /** The files that this process has open are no longer those in the data directory. Nothing was written. */
-export class DataDirLostError extends PassingFault {
+export class DataDirLostError extends TransientFault {
   override readonly name = 'DataDirLostError';
 
   constructor(dataDir: string, what: string) {
@@ -123,7 +123,7 @@ export function isStorageFull(error: unknown): boolean {
  * Runs `read` and converts SQLite's corruption errors to a DatabaseDamagedError about `file`, and its locking errors to
  * a DatabaseBusyError. Other errors are rethrown.
  */
-export function namingDamage<T>(file: string, read: () => T, remedy?: string): T {
+export function translatingCorruption<T>(file: string, read: () => T, remedy?: string): T {
   try {
     return read();
   } catch (error) {

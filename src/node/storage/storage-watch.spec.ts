@@ -9,7 +9,7 @@ import { waitFor } from '../../../test/support/wait.js';
 import { VirtualClock } from '../../../test/support/virtual-clock.js';
 import { Faults } from '../common/faults.js';
 import { DATABASE_FILE } from './data-files.js';
-import { LOG_LIMIT_BYTES, openDatabase, type Database } from './database.js';
+import { WAL_LIMIT_BYTES, openDatabase, type Database } from './database.js';
 import { DatabaseBusyError, DataDirLostError } from './storage-errors.js';
 import { StorageWatch } from './storage-watch.js';
 import { createTransact } from './transact.js';
@@ -127,7 +127,7 @@ describe('the WAL', () => {
     await waitFor('the WAL is truncated', async () => {
       insert('meanwhile');
       await clock.advance(100);
-      return logBytes() <= LOG_LIMIT_BYTES;
+      return logBytes() <= WAL_LIMIT_BYTES;
     });
     expect(lines).toEqual([]);
   });
@@ -140,7 +140,7 @@ describe('the WAL', () => {
     reader.close();
     await waitFor('the WAL is truncated', async () => {
       await clock.advance(100);
-      return logBytes() <= LOG_LIMIT_BYTES;
+      return logBytes() <= WAL_LIMIT_BYTES;
     });
   });
 

@@ -3,7 +3,7 @@ import { every, type Clock, type Timer } from '../common/clock.js';
 import { Faults } from '../common/faults.js';
 import type { Logger } from '../common/logger.js';
 import { CLOCK, LOGGER } from '../common/tokens.js';
-import { WalCheckpointer } from './checkpointer.js';
+import { WalCheckpointer } from './wal-checkpointer.js';
 import { checkFiles, type Database } from './database.js';
 import { DATABASE } from './database-token.js';
 import { DATA_DIR_LOST, DataDirLostError } from './storage-errors.js';
@@ -35,7 +35,7 @@ export class StorageWatch implements OnApplicationBootstrap, BeforeApplicationSh
     if (this.database.memory) return;
     this.#walCheckpointer.start();
     this.#timers = [
-      every(this.clock, CHECK_FILES_EVERY_MS, () => this.look()),
+      every(this.clock, CHECK_FILES_EVERY_MS, () => this.check()),
       every(this.clock, POLL_WAL_EVERY_MS, () => {
         if (this.#problem === undefined) this.#walCheckpointer.poll();
       }),
@@ -53,7 +53,7 @@ export class StorageWatch implements OnApplicationBootstrap, BeforeApplicationSh
   }
 
   /** Checks the files now, and reports any change. */
-  look(): void {
+  check(): void {
     const fault = this.#fault();
     if (fault?.message === this.#problem) return;
     const wasLost = this.#problem !== undefined;

@@ -1,6 +1,6 @@
 import { syncContent, syncFile } from '../../common/sync-file.js';
 import { checkFiles, type Database } from './database.js';
-import { namingDamage } from './storage-errors.js';
+import { translatingCorruption } from './storage-errors.js';
 
 /**
  * When a commit becomes safe from a power cut:
@@ -49,7 +49,7 @@ export function createTransact(database: Database): Transact {
   };
   return (work, durability = 'at once') => {
     checkFiles(database);
-    namingDamage(database.name, () => (durability === 'soon' ? soon : atOnce)(work));
+    translatingCorruption(database.name, () => (durability === 'soon' ? soon : atOnce)(work));
   };
 }
 

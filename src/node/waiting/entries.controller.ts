@@ -10,7 +10,7 @@ import { Reads, Writes } from '../common/operation.js';
 import { answerBytes, answerText, rawContent } from '../common/raw-format.js';
 import { entrySchema, type EntryInput } from '../mempool/entry-input.js';
 import {
-  anyReceiptSchema,
+  anyAcknowledgementSchema,
   transactionFormatQuerySchema,
   transactionStatusSchema,
   type Receipt,
@@ -54,9 +54,9 @@ export class EntriesController {
   })
   @ApiAcceptedResponse({
     description: 'In the mempool, or in the chain already. With `wait`: stored, but the wait ended before its goal',
-    standardSchema: anyReceiptSchema,
+    standardSchema: anyAcknowledgementSchema,
   })
-  @ApiOkResponse({ description: 'The goal of `wait` is reached', standardSchema: anyReceiptSchema })
+  @ApiOkResponse({ description: 'The goal of `wait` is reached', standardSchema: anyAcknowledgementSchema })
   @ApiOkResponse({
     description: 'With `wait=proof` and one entry: its tlog-proof',
     content: { 'text/plain': { schema: { type: 'string' } } },

@@ -184,7 +184,7 @@ export class WaitingService implements OnModuleDestroy {
 
   #blockOf(id: Hash): BlockNode | undefined {
     // An entry in the mempool is in no block, except while the mempool is being reconciled after a reorganisation.
-    if (!this.mempool.isSettling && this.mempool.has(id)) return undefined;
+    if (!this.mempool.isReconciling && this.mempool.has(id)) return undefined;
     return this.chain.findTransaction(id)?.node;
   }
 

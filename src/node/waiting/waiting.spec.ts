@@ -86,7 +86,7 @@ const need = needOf('bash', 'curl');
 
 it.skipIf(need.isMissing)(`the curl call of the manual saves a proof${need.note}`, async () => {
   const [rest, cwd] = [await startNode(['alice'], AUTO_MINE), temporaryDirectory()];
-  const fence = fencesOf('docs/shared-log.md').find(({ text }) => text.includes('wait=proof'));
+  const fence = fencesOf('docs/rest.md').find(({ text }) => text.includes('wait=proof'));
   const command = String(fence?.text).replace('localhost:8091', urlOf(rest));
   expect((await promisify(execFile)('bash', ['-c', command], { cwd })).stdout).toBe('200\n');
   const { entry } = readTlogProof(readFileSync(join(cwd, 'shipment.tlog-proof'), 'utf8'));

@@ -1,6 +1,6 @@
 import type { ConsensusParams } from '../../consensus/params.js';
 import { HOME_URL } from '../model/network.js';
-import { ask } from '../model/rest.js';
+import { request } from '../model/rest.js';
 
 export type Consensus = typeof import('./consensus.js');
 
@@ -13,7 +13,7 @@ let params: Promise<ConsensusParams> | undefined;
 
 /** Fetches and caches the consensus parameters of the node's network. */
 export function loadParams(): Promise<ConsensusParams> {
-  params ??= Promise.all([loadConsensus(), ask(HOME_URL, 'GET /network', {})]).then(([rules, network]) =>
+  params ??= Promise.all([loadConsensus(), request(HOME_URL, 'GET /network', {})]).then(([rules, network]) =>
     rules.createParams({
       network: network.network,
       difficulty: Math.round(network.difficulty),

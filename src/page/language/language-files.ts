@@ -1,5 +1,5 @@
 import type { Plugin } from 'vite';
-import { FORM, PLACE } from '../../common/texts.js';
+import { FORM, PLACEHOLDER } from '../../common/texts.js';
 import { listLanguages, readLanguage, type Texts } from './language-folder.js';
 
 export const CODES = listLanguages().codes;
@@ -7,16 +7,17 @@ export const CODES = listLanguages().codes;
 /** Returns why `text` is not a valid translation of `english`, or undefined if it is valid. */
 export function faultOf(text: string | undefined, english: string): string | undefined {
   if (!text) return 'is missing';
-  if (/[{}]/.test(text.replaceAll(PLACE, ''))) return 'has a brace that is not part of a placeholder';
+  if (/[{}]/.test(text.replaceAll(PLACEHOLDER, ''))) return 'has a brace that is not part of a placeholder';
   const hasOther = (forms: string): boolean => [...forms.matchAll(FORM)].some(([, form]) => form === 'other');
-  if ([...text.matchAll(PLACE)].some(([, , forms]) => forms && !hasOther(forms))) return 'has a plural without "other"';
+  if ([...text.matchAll(PLACEHOLDER)].some(([, , forms]) => forms && !hasOther(forms)))
+    return 'has a plural without "other"';
   const [own, wanted] = [text, english].map((each) => [...new Set(placeholdersOf(each))].sort().join(', '));
   return own === wanted ? undefined : `has the placeholders (${own}), but English has (${wanted})`;
 }
 
 function placeholdersOf(text: string): string[] {
   const inForms = (forms = ''): string[] => [...forms.matchAll(FORM)].flatMap((form) => placeholdersOf(form[2]!));
-  return [...text.matchAll(PLACE)].flatMap(([, place, forms]) => inForms(forms).concat(place!));
+  return [...text.matchAll(PLACEHOLDER)].flatMap(([, place, forms]) => inForms(forms).concat(place!));
 }
 
 /** Returns the texts whose keys match `names`. Missing or invalid translations fall back to English. */

@@ -21,7 +21,10 @@ const badges = computed(() => {
   const ids = nodeTips.value.map(({ nodeId }) => nodeId);
   for (const { peers } of nodes.value) for (const { id } of peers) if (id !== null) ids.push(id);
   return new Map(
-    [...letters.name(ids)].map(([id, { letter, place }]): [string, Badge] => [id, { letter, colour: place % COLOURS }]),
+    [...letters.name(ids)].map(([id, { letter, index: place }]): [string, Badge] => [
+      id,
+      { letter, colour: place % COLOURS },
+    ]),
   );
 });
 

@@ -2,7 +2,7 @@ import { batch, computed, signal } from '@preact/signals';
 import type { Status } from '../../client/answers.js';
 import { BlockStore } from './block-store.js';
 import { t } from './format.js';
-import { ask } from './rest.js';
+import { request } from './rest.js';
 import { DrawnSteps, STEP_MS } from './drawn-steps.js';
 import { NodeFeed, TREE_HEIGHTS } from './node-feed.js';
 import { extendReorg, recordReorg, type ReorgRecord } from './reorgs.js';
@@ -250,7 +250,7 @@ function withTip(peer: PeerRow, { id, tip }: PeerEvent): PeerRow {
 async function refreshTree(url: string): Promise<void> {
   const { nodeId, tip } = states.value.get(url)!;
   const from = Math.max(0, (tip?.height ?? 0) - TREE_HEIGHTS + 1);
-  const forks = await ask(url, 'GET /forks', { query: { from } }).catch(() => undefined);
+  const forks = await request(url, 'GET /forks', { query: { from } }).catch(() => undefined);
   if (forks !== undefined) blocks.addForks(forks, nodeId);
 }
 

@@ -1,6 +1,6 @@
 import { MEMPOOL_PAGE } from './node-feed.js';
 import { change, nodes, states } from './node-states.js';
-import { ask } from './rest.js';
+import { request } from './rest.js';
 import type { EntryEvent } from './wire.js';
 
 /**
@@ -17,8 +17,8 @@ export async function refresh(url: string, part: 'mempool' | 'peers'): Promise<v
   }
   refreshing.set(key, 'once');
   try {
-    if (part === 'peers') change(url, { peers: (await ask(url, 'GET /peers', {})).peers });
-    else change(url, { mempool: await ask(url, 'GET /mempool', { query: { limit: MEMPOOL_PAGE } }) });
+    if (part === 'peers') change(url, { peers: (await request(url, 'GET /peers', {})).peers });
+    else change(url, { mempool: await request(url, 'GET /mempool', { query: { limit: MEMPOOL_PAGE } }) });
   } catch {
     // The event stream detects an unresponsive node.
   }
@@ -33,7 +33,7 @@ export async function refreshFigures(): Promise<void> {
     nodes.value
       .filter(({ link }) => link === 'live')
       .map(async ({ url }) => {
-        const status = await ask(url, 'GET /status', {}).catch(() => undefined);
+        const status = await request(url, 'GET /status', {}).catch(() => undefined);
         const state = states.value.get(url)!;
         // Leave the height and tip unchanged, because they must match what the page has drawn.
         if (status !== undefined && state.status !== undefined) {
@@ -60,7 +60,7 @@ export async function drawEntries(url: string, { state, count, ids }: EntryEvent
   const confirmedBefore = confirmedEvents.get(url) ?? 0;
   if (state === 'confirmed') confirmedEvents.set(url, confirmedBefore + 1);
   if (state === 'confirmed' || count > FEW_ENTRIES) return refresh(url, 'mempool');
-  const answers = ids.map((id) => ask(url, 'GET /transactions/:id', { params: { id } }).catch(() => undefined));
+  const answers = ids.map((id) => request(url, 'GET /transactions/:id', { params: { id } }).catch(() => undefined));
   const fresh = (await Promise.all(answers)).filter((entry) => entry !== undefined);
   if ((confirmedEvents.get(url) ?? 0) !== confirmedBefore) return refresh(url, 'mempool');
   const { mempool } = states.value.get(url)!;

@@ -30,7 +30,7 @@ export function retryNoticeOf(error: MinichainError): string {
  * Requests a route from the node at the given URL.
  * @throws MinichainError if the node rejects the request, is unreachable or times out.
  */
-export async function ask<R extends Route>(
+export async function request<R extends Route>(
   node: string,
   route: R,
   input: InputOf<R>,

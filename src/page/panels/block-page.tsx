@@ -4,7 +4,7 @@ import type { Block } from '../../consensus/block.js';
 import { loadConsensus } from '../browser/load-consensus.js';
 import { t } from '../model/format.js';
 import { finalBlock, home, HOME_URL, nodes } from '../model/network.js';
-import { ask, getBytes } from '../model/rest.js';
+import { request, getBytes } from '../model/rest.js';
 import { hrefOf } from '../model/route.js';
 import { NodeName } from '../ui/node-badge.jsx';
 import { Panel } from '../ui/panel.jsx';
@@ -111,7 +111,7 @@ async function findBlock(id: string): Promise<Found> {
   for (const base of urls) {
     const url = `${base}/blocks/${encodeURIComponent(id)}`;
     try {
-      const view = await ask(base, 'GET /blocks/:id', { params: { id } });
+      const view = await request(base, 'GET /blocks/:id', { params: { id } });
       const [rules, bytes] = await Promise.all([loadConsensus(), getBytes(`${base}/blocks/${view.hash}?format=raw`)]);
       return { view, url, block: rules.decodeBlock(bytes) };
     } catch (error) {

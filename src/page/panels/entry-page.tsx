@@ -3,7 +3,7 @@ import type { TransactionStatus } from '../../client/answers.js';
 import { LazyKeyLinks } from '../history/lazy-history.jsx';
 import { t } from '../model/format.js';
 import { finalBlock, home, HOME_URL, labChanges, nodes } from '../model/network.js';
-import { ask } from '../model/rest.js';
+import { request } from '../model/rest.js';
 import { hrefOf } from '../model/route.js';
 import { NodeName } from '../ui/node-badge.jsx';
 import { LazyProof } from '../proof/lazy-proof.jsx';
@@ -22,10 +22,10 @@ export function EntryPage({ id }: { readonly id: string }): JSX.Element {
   const tips = nodes.value.map(({ tip, link }) => `${tip?.hash} ${link}`).join();
   const url = `${HOME_URL}/transactions/${encodeURIComponent(id)}`;
   const now = `${id} ${home.value?.tip?.hash} ${home.value?.mempool.transactions} ${finalBlock.value?.hash}`;
-  const { value, error } = useAnswer(now, () => ask(HOME_URL, 'GET /transactions/:id', { params: { id } }));
+  const { value, error } = useAnswer(now, () => request(HOME_URL, 'GET /transactions/:id', { params: { id } }));
   // Safety also depends on the node's mining mode, which the lab can change.
   const { value: safety } = useAnswer(`${now} ${labChanges.value}`, () =>
-    ask(HOME_URL, 'GET /transactions/:id/safety', { params: { id } }),
+    request(HOME_URL, 'GET /transactions/:id/safety', { params: { id } }),
   );
   const { value: everywhere = [] } = useAnswer(`${id} ${tips}`, () =>
     Promise.all(
@@ -33,7 +33,7 @@ export function EntryPage({ id }: { readonly id: string }): JSX.Element {
         .filter(({ nodeId }) => nodeId !== '')
         .map(async (node) => ({
           nodeId: node.nodeId,
-          status: await ask(node.url, 'GET /transactions/:id', { params: { id } }).catch(() => undefined),
+          status: await request(node.url, 'GET /transactions/:id', { params: { id } }).catch(() => undefined),
         })),
     ),
   );

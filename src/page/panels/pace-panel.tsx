@@ -3,7 +3,7 @@ import type { Pace } from '../../client/answers.js';
 import { describePace, longestShown } from '../../common/block-times.js';
 import { duration, t } from '../model/format.js';
 import { home, HOME_URL } from '../model/network.js';
-import { ask } from '../model/rest.js';
+import { request } from '../model/rest.js';
 import { Panel } from '../ui/panel.jsx';
 import { useAnswer } from '../ui/use-answer.js';
 
@@ -17,7 +17,7 @@ const DOT = 5;
 /** Charts the recent block intervals against the target interval, and the difficulty of each block. */
 export function PacePanel(): JSX.Element {
   const { value: pace } = useAnswer(home.value?.tip?.hash ?? '', () =>
-    ask(HOME_URL, 'GET /chain/pace', { query: { blocks: BLOCKS } }),
+    request(HOME_URL, 'GET /chain/pace', { query: { blocks: BLOCKS } }),
   );
   return (
     <Panel

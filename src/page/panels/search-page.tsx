@@ -7,7 +7,7 @@ import { LazyTimeline } from '../history/lazy-history.jsx';
 import { t } from '../model/format.js';
 import { HOME_URL } from '../model/network.js';
 import { excerpt } from '../model/printable.js';
-import { ask, MinichainError } from '../model/rest.js';
+import { request, MinichainError } from '../model/rest.js';
 import { hrefOf, type Route } from '../model/route.js';
 import { Panel } from '../ui/panel.jsx';
 import { useAnswer } from '../ui/use-answer.js';
@@ -75,7 +75,7 @@ async function search(query: string): Promise<Result> {
 }
 
 async function findHash(hash: string): Promise<Hit[]> {
-  const entry = await known(ask(HOME_URL, 'GET /transactions/:id', { params: { id: hash } }));
+  const entry = await known(request(HOME_URL, 'GET /transactions/:id', { params: { id: hash } }));
   const found: Hit[] =
     entry === undefined
       ? []
@@ -90,7 +90,7 @@ async function findHash(hash: string): Promise<Hit[]> {
 }
 
 async function findBlock(id: string): Promise<Hit[]> {
-  const block = await known(ask(HOME_URL, 'GET /blocks/:id', { params: { id } }));
+  const block = await known(request(HOME_URL, 'GET /blocks/:id', { params: { id } }));
   if (block === undefined) return [];
   return [hitOf(block)];
 }
@@ -115,7 +115,7 @@ async function findText(query: string): Promise<{ hits: Hit[]; blocks: number; h
       about: excerpt(data ?? t('search.coinbase'), MAX_TEXT_CHARS),
     });
   };
-  for await (const entries of mempoolPages((page) => ask(HOME_URL, 'GET /mempool', { query: page }))) {
+  for await (const entries of mempoolPages((page) => request(HOME_URL, 'GET /mempool', { query: page }))) {
     for (const entry of entries) collect(entry, t('search.mempool'));
     if (hits.length >= MAX_HITS) break;
   }
@@ -125,7 +125,7 @@ async function findText(query: string): Promise<{ hits: Hit[]; blocks: number; h
     const end: number | undefined = next;
     const from = end === undefined ? undefined : Math.max(0, end - PAGE_BLOCKS + 1);
     const limit = from === undefined ? PAGE_BLOCKS : end! - from + 1;
-    const page: ChainPage = await ask(HOME_URL, 'GET /chain', { query: { from, limit } });
+    const page: ChainPage = await request(HOME_URL, 'GET /chain', { query: { from, limit } });
     for (const block of page.blocks.toReversed()) {
       const { index, hash, transactions } = block;
       if (matchesHash(hash)) hits.push(hitOf(block));

@@ -3,7 +3,7 @@ import type { ConsensusParams } from '../../consensus/params.js';
 import { loadConsensus, loadParams, type Consensus } from '../browser/load-consensus.js';
 import { t } from '../model/format.js';
 import { home, HOME_URL } from '../model/network.js';
-import { ask, getBytes } from '../model/rest.js';
+import { request, getBytes } from '../model/rest.js';
 
 /** Maximum number of later blocks to load and mine again. This is more than enough for the demonstration. */
 const MAX_LATER_BLOCKS = 40;
@@ -33,7 +33,7 @@ export async function loadPast(place: string): Promise<Past> {
   const [rules, params, first] = await Promise.all([
     loadConsensus(),
     loadParams(),
-    ask(HOME_URL, 'GET /blocks/:id', { params: { id: firstHeight } }),
+    request(HOME_URL, 'GET /blocks/:id', { params: { id: firstHeight } }),
   ]);
   const entry = first.transactions.find(({ id }) => id === entryId);
   if (typeof entry?.data !== 'string') throw new Error(t('past.noEntry', { height: firstHeight }));

@@ -13,9 +13,9 @@ import {
 } from '../../consensus/proofs/work/verify-proof.js';
 import { t } from '../model/format.js';
 import { HOME_URL } from '../model/network.js';
-import { ask } from '../model/rest.js';
+import { request } from '../model/rest.js';
 import { checkTlog } from './check-tlog.js';
-import { runInSlices } from './in-turns.js';
+import { runInSlices } from './time-slices.js';
 import { runCheck, type Verdict } from './verdict.js';
 
 /**
@@ -71,10 +71,10 @@ export async function checkProof(file: Uint8Array, signal: AbortSignal): Promise
 /** Fetches all headers of the home node's active chain. The user already trusts that node by using its page. */
 async function homeHeaders(signal: AbortSignal): Promise<TrustedHeaders> {
   const headers = await readHeaders({
-    network: () => ask(HOME_URL, 'GET /network', {}),
+    network: () => request(HOME_URL, 'GET /network', {}),
     headers: async ({ from, limit }) => {
       signal.throwIfAborted();
-      return ask(HOME_URL, 'GET /headers', { query: { from, limit } });
+      return request(HOME_URL, 'GET /headers', { query: { from, limit } });
     },
   });
   return runInSlices(stepsToTrust([headers]), signal);
@@ -90,9 +90,9 @@ export type ChainRelation =
  * @throws MinichainError
  */
 export async function locateOnChain({ tip, network: of }: Proven): Promise<ChainRelation> {
-  const { network, genesis } = await ask(HOME_URL, 'GET /network', {});
+  const { network, genesis } = await request(HOME_URL, 'GET /network', {});
   if (of !== undefined && of.genesis !== genesis) return { kind: 'other-network', network, genesis };
-  const { headers } = await ask(HOME_URL, 'GET /headers', { query: { from: tip.height, limit: 1 } });
+  const { headers } = await request(HOME_URL, 'GET /headers', { query: { from: tip.height, limit: 1 } });
   const isThere = headers[0] !== undefined && hash256(Buffer.from(headers[0], 'hex')) === tip.hash;
   return { kind: isThere ? 'on-chain' : 'off-chain' };
 }

@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks';
 import type { JSX } from 'preact';
 import { finalBlock, home, HOME_URL } from '../model/network.js';
 import { rich, t } from '../model/format.js';
-import { ask as askNode, getBytes, MinichainError, reasonOf, send } from '../model/rest.js';
+import { request as askNode, getBytes, MinichainError, reasonOf, send } from '../model/rest.js';
 import { hrefOf } from '../model/route.js';
 import { useAnswer } from '../ui/use-answer.js';
 import { TlogOffer } from './tlog-offer.jsx';

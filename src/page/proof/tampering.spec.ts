@@ -7,10 +7,10 @@ import type { JsonProof } from '../../consensus/proofs/work/json-proof.js';
 import type { Steps } from '../../consensus/steps.js';
 import { nextForgery } from './forgery.js';
 import { headerRows } from './header-rows.js';
-import { runInSlices } from './in-turns.js';
+import { runInSlices } from './time-slices.js';
 import { pathOf } from './merkle-path.js';
 import { hexOf, shiftedDigit, withDigit, withHex, type Part } from './proof-bytes.js';
-import { isHeaderGood, runCheck, judgeJson, whyOf, type Verdict } from './verdict.js';
+import { isHeaderGood, runCheck, checkJsonProof, whyOf, type Verdict } from './verdict.js';
 
 const LENGTH = 9;
 const HEIGHT = 4;
@@ -23,7 +23,7 @@ function* endless(): Steps<never> {
   for (;;) yield 1;
 }
 
-const verdictOf = (changed: JsonProof): Promise<Verdict> => judgeJson(changed, new AbortController().signal);
+const verdictOf = (changed: JsonProof): Promise<Verdict> => checkJsonProof(changed, new AbortController().signal);
 
 function tampered(part: Part, digit: number, by = 1): JsonProof {
   const hex = hexOf(proof, part);

@@ -3,7 +3,7 @@ import { ProofError, type ProofCheck } from '../../consensus/proofs/proof-error.
 import { stepsOfJsonProof, type Proven } from '../../consensus/proofs/work/verify-proof.js';
 import { describeProof, type ProofWords } from '../../consensus/proofs/work/words.js';
 import { t } from '../model/format.js';
-import { runInSlices } from './in-turns.js';
+import { runInSlices } from './time-slices.js';
 
 export interface ValidVerdict {
   readonly holds: true;
@@ -40,7 +40,7 @@ export async function runCheck(verify: () => Promise<Proven>): Promise<Verdict> 
  * Checks a JSON proof using only its own contents.
  * @throws the abort reason of `signal`.
  */
-export function judgeJson(proof: JsonProof, signal: AbortSignal): Promise<Verdict> {
+export function checkJsonProof(proof: JsonProof, signal: AbortSignal): Promise<Verdict> {
   return runCheck(() => runInSlices(stepsOfJsonProof(proof), signal));
 }
 

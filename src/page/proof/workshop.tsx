@@ -19,7 +19,7 @@ import {
   type Change,
   type Part,
 } from './proof-bytes.js';
-import { judgeJson, type Verdict, titleOf } from './verdict.js';
+import { checkJsonProof, type Verdict, titleOf } from './verdict.js';
 import { VerdictCard } from './verdict-card.jsx';
 
 const MAX_NAMED = 3;
@@ -51,7 +51,7 @@ export function Workshop({ before, first, mayRewrite }: WorkshopProps): JSX.Elem
     // Checking all headers of a long chain takes a while, so abort the check if the user changes another byte.
     const running = new AbortController();
     const { signal } = running;
-    void (number === 0 ? Promise.resolve(first) : judgeJson(proof, signal)).then(
+    void (number === 0 ? Promise.resolve(first) : checkJsonProof(proof, signal)).then(
       (result) => !signal.aborted && setChecked({ verdict: result, of: number }),
       (failure: unknown) => !signal.aborted && setError(reasonOf(failure)),
     );

@@ -1,5 +1,5 @@
 import { blocks, HOME_URL, home } from '../model/network.js';
-import { ask } from '../model/rest.js';
+import { request } from '../model/rest.js';
 import type { ForkBlock } from '../model/wire.js';
 import { unfolded } from './scene.js';
 import type { CapsuleBox } from './tree-block.js';
@@ -20,7 +20,7 @@ export async function openCapsule({ from, to }: CapsuleBox): Promise<void> {
 async function fetchRun(hash: string, from: number, to: number): Promise<void> {
   const nodeId = home.value!.nodeId;
   const start = Math.max(from, to - MAX_SHOWN + 1);
-  const page = await ask(HOME_URL, 'GET /chain', { query: { from: start, limit: to - start + 1 } });
+  const page = await request(HOME_URL, 'GET /chain', { query: { from: start, limit: to - start + 1 } });
   const found = page.blocks.map((block): ForkBlock => ({
     height: block.index,
     hash: block.hash,

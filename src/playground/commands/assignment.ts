@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Argument, Command, InvalidArgumentError, Option } from 'commander';
 import { wholeNumberArgument } from '../../cli/ask/client-command.js';
 import { CliError, EXIT } from '../../cli/exit.js';
-import { isThere } from '../../cli/files/files.js';
+import { pathExists } from '../../cli/files/files.js';
 import { makeOutDirectory, writeOut } from '../../cli/files/out-file.js';
 import { untilStopped } from '../../cli/live/until-stopped.js';
 import { endWithNpm } from '../../cli/npm-parent.js';
@@ -82,7 +82,7 @@ const shareUpTo =
   };
 
 function handOut(name: Name, folder: string, { stdout }: Terminal): void {
-  if (isThere(folder)) throw new CliError(`${printable(folder)} already exists: choose another --out`, EXIT.failed);
+  if (pathExists(folder)) throw new CliError(`${printable(folder)} already exists: choose another --out`, EXIT.failed);
   makeOutDirectory(folder);
   for (const file of ['README.md', ASSIGNMENTS[name].file]) writeOut(join(folder, file), handoutOf(name, file));
   stdout.write(`Begin with ${printable(join(folder, 'README.md'))}\n`);

@@ -2,7 +2,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { Command } from 'commander';
 import { CliError, EXIT } from '../../cli/exit.js';
-import { isThere, readInput } from '../../cli/files/files.js';
+import { pathExists, readInput } from '../../cli/files/files.js';
 import { commandName, endWithNpm } from '../../cli/npm-parent.js';
 import { printable, table } from '../../cli/output/format.js';
 import { widthOf, type Terminal } from '../../cli/output/terminal.js';
@@ -45,7 +45,7 @@ export function playCommand(terminal: Terminal): Command {
       else if (show) warnOfUnused(command, ['--step', '--logs', '--json'], 'with --show', terminal);
       if (file === undefined) return list(terminal, json === true);
       const path = pathOf(file);
-      const bytes = await readInput({ path, stdin: terminal.stdin, what: 'the scenario', most: MAX_FILE_BYTES });
+      const bytes = await readInput({ path, stdin: terminal.stdin, what: 'the scenario', maxBytes: MAX_FILE_BYTES });
       if (show) return void terminal.stdout.write(bytes);
       const scenario = readScenario(bytes, file === '-' ? 'standard input' : printable(file));
       endWithNpm(terminal);
@@ -58,7 +58,7 @@ export function playCommand(terminal: Terminal): Command {
 function pathOf(file: string): string {
   const names = namesOfBuiltIn();
   if (names.includes(file)) return join(BUILT_IN, `${file}.toml`);
-  if (isThere(file)) return file;
+  if (pathExists(file)) return file;
   const hint = suggest(file, names);
   throw new CliError(`there is no file ${printable(file)}, and no built-in scenario of this name${hint}`, EXIT.usage);
 }

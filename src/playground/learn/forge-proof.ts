@@ -1,6 +1,6 @@
 import '../../consensus/browser/buffer.js';
 import type { JsonProof } from '../../consensus/proofs/work/json-proof.js';
-import { judgeJson, whyOf } from '../../page/proof/verdict.js';
+import { checkJsonProof, whyOf } from '../../page/proof/verdict.js';
 
 /**
  * Verifies a proof after replacing the entry's text with `forged`.
@@ -8,7 +8,7 @@ import { judgeJson, whyOf } from '../../page/proof/verdict.js';
  */
 export async function checkForged(proof: JsonProof, text: string, forged: string): Promise<string | undefined> {
   const transaction = proof.transaction.replace(hexOf(text), hexOf(forged));
-  const verdict = await judgeJson({ ...proof, transaction }, new AbortController().signal);
+  const verdict = await checkJsonProof({ ...proof, transaction }, new AbortController().signal);
   return verdict.holds ? undefined : whyOf(verdict.check);
 }
 

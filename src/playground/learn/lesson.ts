@@ -2,7 +2,7 @@ import { signal } from '@preact/signals';
 import { lab } from '../lab/page/lab.js';
 import { announce } from '../../page/model/announce.js';
 import { home, HOME_URL } from '../../page/model/network.js';
-import { ask, MinichainError, reasonOf } from '../../page/model/rest.js';
+import { request, MinichainError, reasonOf } from '../../page/model/rest.js';
 import { goTo } from '../../page/model/route.js';
 import type { Chapter, Play } from './chapter.js';
 import { CHAPTERS } from './chapters.js';
@@ -103,7 +103,7 @@ async function prepare(chapter: Chapter, ended: AbortSignal): Promise<void> {
 
 async function hasLab(): Promise<boolean> {
   try {
-    await ask(HOME_URL, 'GET /lab', {});
+    await request(HOME_URL, 'GET /lab', {});
     return true;
   } catch (error) {
     if (error instanceof MinichainError && error.status === 404) return false;

@@ -1,6 +1,6 @@
 import { home, nodes, nodeTips } from '../../page/model/network.js';
 import { watchEntry } from '../../page/model/follow.js';
-import { ask, send } from '../../page/model/rest.js';
+import { request, send } from '../../page/model/rest.js';
 
 /** A node that is reachable from the page. */
 export interface LiveNode {
@@ -44,7 +44,7 @@ export async function mineAt({ url }: LiveNode, blocks = 1): Promise<void> {
  * not respond.
  */
 export async function blockOf({ url }: LiveNode, id: string): Promise<{ hash: string; height: number } | undefined> {
-  const status = await ask(url, 'GET /transactions/:id', { params: { id } }).catch(() => undefined);
+  const status = await request(url, 'GET /transactions/:id', { params: { id } }).catch(() => undefined);
   return status?.block == null ? undefined : { hash: status.block.hash, height: status.block.index };
 }
 

@@ -5,7 +5,7 @@ import { MinichainClient } from '../../../src/client/client.js';
 import { MEMBER_DIFFICULTY } from '../../../src/node/config/schema.js';
 import { memberFolder, writeMembers } from '../../support/members.js';
 import { NodeProcess } from '../../support/node-process.js';
-import { SlowLine } from '../../support/slow-line.js';
+import { SlowLink } from '../../support/slow-link.js';
 import { waitFor } from '../../support/wait.js';
 import type { ReplicatedLog } from './writers.js';
 
@@ -26,7 +26,7 @@ export class MemberNetwork implements ReplicatedLog {
 
   private constructor(
     readonly nodes: readonly NodeProcess[],
-    private readonly lines: readonly SlowLine[],
+    private readonly lines: readonly SlowLink[],
   ) {
     this.clients = nodes.map(({ url }) => new MinichainClient(url));
   }
@@ -36,10 +36,10 @@ export class MemberNetwork implements ReplicatedLog {
     mkdirSync(directory, { recursive: true });
     const names = Array.from({ length: size }, (_, n) => `member${n + 1}`);
     const list = writeMembers(directory, names);
-    const lines = roundTripMs === undefined ? [] : names.map(() => new SlowLine({ roundTripMs }));
+    const lines = roundTripMs === undefined ? [] : names.map(() => new SlowLink({ roundTripMs }));
     const started = await Promise.all(
       names.map(async (name, n) => {
-        const place = await lines[n]?.place();
+        const place = await lines[n]?.reserveAddress();
         const node = await NodeProcess.create(name, join(directory, `${name}-data`), {
           NETWORK_NAME: 'bench',
           ...(hasMembers && { MEMBERS_LIST: list, MEMBERS_FOLDER: memberFolder(directory, name) }),

@@ -52,6 +52,6 @@ export class ListWatch {
   #hasCause(name: string, alarm: string): boolean {
     if (alarm.includes('contradicts the final block')) return this.maySplit;
     if (alarm.includes('is an old copy')) return this.restored.has(name);
-    return [...this.companies.net.liars].some((liar) => alarm.startsWith(`${liar} has signed two votes`));
+    return [...this.companies.net.equivocators].some((liar) => alarm.startsWith(`${liar} has signed two votes`));
   }
 }

@@ -14,8 +14,8 @@ const MISHAPS: readonly (readonly [weight: number, mishap: Mishap])[] = [
   [8, cut],
   [2, ({ net, dice, names }) => net.partitionSilently(...deal(dice, names, 2))],
   [18, ({ net }) => net.heal()],
-  [6, ({ net, dice }) => net.weather(weatherOf(dice))],
-  [5, ({ net }) => net.weather()],
+  [6, ({ net, dice }) => net.setConditions(weatherOf(dice))],
+  [5, ({ net }) => net.setConditions()],
   [7, (companies) => companies.alive.length > 2 && companies.net.kill(anyAlive(companies))],
   [14, ({ net, dice }) => net.dead.length > 0 && net.restart(dice.pick(net.dead))],
 ];
@@ -49,6 +49,6 @@ export async function passWithAmbush(companies: Companies, durationMs: number): 
 /** Ends all cuts and bad links, and starts the dead nodes. */
 export async function heal({ net }: Companies): Promise<void> {
   net.heal();
-  net.weather();
+  net.setConditions();
   for (const name of net.dead) await net.restart(name);
 }

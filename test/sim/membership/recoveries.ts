@@ -42,7 +42,7 @@ const split: Variant = {
       await settle(companies);
       const [liar, left, right] = companies.voters as [string, string, string];
       const { today } = companies;
-      net.liars.add(lineOf(liar).name);
+      net.equivocators.add(lineOf(liar).name);
       companies.faulty.add(liar).add('twin');
       watch.maySplit = true;
       await companies.add('twin', today, { key: liar });

@@ -1,6 +1,6 @@
 import { votersIn } from '../../../src/consensus/membership/member-file.js';
 import { hasKey } from '../../../src/consensus/membership/version.js';
-import { wishOf } from '../../../src/consensus/membership/wish.js';
+import { intentOf } from '../../../src/consensus/membership/intent.js';
 import { MembersService } from '../../../src/node/members/members.service.js';
 import type { Scenario } from '../scenario.js';
 import { watchVotes } from '../vote-watch.js';
@@ -94,7 +94,7 @@ async function changeOnceMore(companies: Companies): Promise<void> {
     const file = leaver === undefined ? joined : companies.end(today, leaver);
     return gone.reduce((edited, { key }) => companies.end(edited, key), file);
   };
-  const isDone = (): boolean => wishOf(companies.newest, wished()).kind === 'same';
+  const isDone = (): boolean => intentOf(companies.newest, wished()).kind === 'same';
   if (leaver === undefined) await companies.add(LAST, companies.today);
   for (let waitedMs = 0; !isDone(); waitedMs += COPY_EVERY_MS) {
     if (waitedMs > SETTLE_MS) await net.until('one more change takes effect', isDone, 0);

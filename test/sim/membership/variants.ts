@@ -43,7 +43,7 @@ export interface Variant {
 }
 
 function makeLiar({ faulty, net }: Companies): void {
-  net.liars.add('n1');
+  net.equivocators.add('n1');
   faulty.add('n1').add('twin');
 }
 

@@ -49,7 +49,7 @@ export async function fingerprintsOf(author: string, members: readonly NamedKey[
 }
 
 async function fingerprintOfKeyFile(path: string, stdin: Readable): Promise<string> {
-  const bytes = await readInput({ path, stdin, what: 'the public key', most: MAX_KEY_FILE_BYTES });
+  const bytes = await readInput({ path, stdin, what: 'the public key', maxBytes: MAX_KEY_FILE_BYTES });
   const [, blob] = PUBLIC_KEY.exec(bytes.toString().trim()) ?? [];
   if (blob === undefined) {
     throw new CliError(`${printable(path)} is not an Ed25519 public key: name the file that ends in .pub`, EXIT.usage);

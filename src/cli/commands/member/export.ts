@@ -5,7 +5,7 @@ import { CliError, EXIT } from '../../exit.js';
 import { writeOut } from '../../files/out-file.js';
 import { paragraphs } from '../../output/describe-members.js';
 import { widthOf, type Terminal } from '../../output/terminal.js';
-import { fetchVersions } from './ask-versions.js';
+import { fetchVersions } from './fetch-versions.js';
 
 interface ExportOptions extends ClientOptions {
   readonly out?: string;

@@ -4,7 +4,7 @@ import { capital } from '../../../common/words.js';
 import { clientCommand, clientOf, print, type ClientOptions } from '../../ask/client-command.js';
 import type { NodeClient } from '../../ask/node-client.js';
 import { CliError } from '../../exit.js';
-import { isThere } from '../../files/files.js';
+import { pathExists } from '../../files/files.js';
 import { hasVote, nameOf, parseMembersFile, readMembersBytes, type KeyLine } from '../../files/members-file.js';
 import { THREE_MEMBERS, describeChanges, paragraphs } from '../../output/describe-members.js';
 import { moment, printable, table } from '../../output/format.js';
@@ -52,7 +52,7 @@ export function listCommand(terminal: Terminal): Command {
         terminal.stdout.write(`${JSON.stringify({ ...answer.body, match })}\n`);
         return;
       }
-      const path = options.members ?? (isThere(DEFAULT_FILE) ? DEFAULT_FILE : undefined);
+      const path = options.members ?? (pathExists(DEFAULT_FILE) ? DEFAULT_FILE : undefined);
       const file = path === undefined ? undefined : { path, bytes: await readMembersBytes(path, terminal.stdin) };
       const lines = file === undefined ? [] : parseMembersFile(file.path, file.bytes);
       const keys = lines.filter((line) => line.kind === 'key');

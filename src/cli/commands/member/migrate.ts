@@ -3,7 +3,7 @@ import type { Members } from '../../../client/answers.js';
 import { clientCommand, clientOf, print, type ClientOptions } from '../../ask/client-command.js';
 import { describeChanges, paragraphs } from '../../output/describe-members.js';
 import { widthOf, type Terminal } from '../../output/terminal.js';
-import { fetchVersions } from './ask-versions.js';
+import { fetchVersions } from './fetch-versions.js';
 
 const CONSEQUENCES =
   'Migration cannot be undone. Afterwards, nodes of older releases receive blocks but no finality until they upgrade.';

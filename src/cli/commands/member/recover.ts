@@ -163,7 +163,7 @@ async function confirm({ stdin, stderr }: Terminal, action: string): Promise<voi
 
 async function loadPlan(path: string): Promise<RecoveryPlan> {
   const { readPlan } = await import('../../../node/maintenance/recover/plan-file.js');
-  return readPlan(decodeSignerText(await readInput({ path, what: 'the plan', most: MAX_PLAN_BYTES })));
+  return readPlan(decodeSignerText(await readInput({ path, what: 'the plan', maxBytes: MAX_PLAN_BYTES })));
 }
 
 function readKeyLine(text: string): ListedMember {

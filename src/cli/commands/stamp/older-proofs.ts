@@ -15,7 +15,7 @@ import { printable } from '../../output/format.js';
 /** @returns the .ots file at this path if it proves this document. @throws CliError if it does not, unless forced. */
 export async function readOlderOts(path: string, file: DataFile, isForced: boolean): Promise<Buffer | undefined> {
   if (!isFile(path) || path === '-') return undefined;
-  const bytes = await readInput({ path, what: 'the older proof', most: MAX_OTS_BYTES }).catch((error: unknown) => {
+  const bytes = await readInput({ path, what: 'the older proof', maxBytes: MAX_OTS_BYTES }).catch((error: unknown) => {
     if (!isForced) throw error;
   });
   if (bytes && unlessRefused(() => decodeOts(bytes))?.digest.equals(file.sha256)) return bytes;
@@ -39,7 +39,7 @@ export async function entryOfTlog(
   isForced: boolean,
 ): Promise<PreparedEntry | undefined> {
   if (!isFile(path)) return undefined;
-  const bytes = await readInput({ path, what: 'the older proof', most: MAX_TLOG_BYTES });
+  const bytes = await readInput({ path, what: 'the older proof', maxBytes: MAX_TLOG_BYTES });
   const proof = unlessRefused(() => readTlogProof(bytes));
   if (proof === undefined) return undefined;
   const { network } = proof.checkpoint;

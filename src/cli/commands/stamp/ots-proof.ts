@@ -1,7 +1,7 @@
 // Waits for the block of a stamp, and writes its OpenTimestamps proof.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { PreparedEntry } from '../../../client/prepare-entry.js';
-import { otsOfWay, wayOfStampedFile, type BitcoinTime } from '../../../consensus/proofs/bitcoin/ots-proof.js';
+import { otsOfRoute, routeOfStampedFile, type BitcoinTime } from '../../../consensus/proofs/bitcoin/ots-proof.js';
 import { ProofError, unlessRefused } from '../../../consensus/proofs/proof-error.js';
 import { parseHeaderFile } from '../../../consensus/proofs/work/header-file.js';
 import { parseJsonProof } from '../../../consensus/proofs/work/json-proof.js';
@@ -102,7 +102,7 @@ async function write(job: OtsJob, json: string, anchor: boolean, terminal: Termi
   };
   if (!anchor) {
     const { merkle, pos, block_height } = parseJsonProof(json);
-    if (!isOlderValid) save(otsOfWay(wayOfStampedFile(entry.bytes, file.sha256, { merkle, pos }), block_height));
+    if (!isOlderValid) save(otsOfRoute(routeOfStampedFile(entry.bytes, file.sha256, { merkle, pos }), block_height));
     return undefined;
   }
   const content = await anchoredProof(client, entry.id);

@@ -46,7 +46,7 @@ export class TlogProofs {
     const exported = await api.memberExport().catch(unlessStatus(404, 409));
     let fault: string | undefined;
     if (isFile(path)) {
-      const older = await readInput({ path, what: 'the older proof', most: MAX_TLOG_BYTES });
+      const older = await readInput({ path, what: 'the older proof', maxBytes: MAX_TLOG_BYTES });
       fault = faultOf(() => this.#check(older, job, exported ?? listInForce(view)));
       if (fault === undefined) return true;
     }

@@ -70,7 +70,7 @@ async function readFolder(folder: string, names: readonly string[]): Promise<His
   const read = (name: string): Promise<Buffer> => {
     const path = join(folder, name);
     if (!isFile(path)) throw new ProofError('format', `the folder has no file ${textOf([{ name }])}`);
-    return readInput({ path, what: 'the proof', most: MAX_HISTORY_FILE_BYTES });
+    return readInput({ path, what: 'the proof', maxBytes: MAX_HISTORY_FILE_BYTES });
   };
   const signatures = [];
   for (const name of names.filter(isSignatureName)) signatures.push({ name, bytes: await read(name) });

@@ -8,7 +8,7 @@ import { checkPair, isAllProven, type Audit, type AuditRow } from '../../../cons
 import { pairFiles, type GivenFile, type Pair } from '../../../consensus/proofs/log/pair-files.js';
 import { MAX_TLOG_BYTES, TLOG_SUFFIX } from '../../../consensus/proofs/log/tlog-proof.js';
 import { CliError, EXIT } from '../../exit.js';
-import { isFile, isFolder, isThere, readDataFile } from '../../files/files.js';
+import { isFile, isFolder, pathExists, readDataFile } from '../../files/files.js';
 import { printable, wrapped } from '../../output/format.js';
 import { widthOf, type Terminal } from '../../output/terminal.js';
 import type { VerifyOptions } from './options.js';
@@ -48,7 +48,7 @@ export async function verifyMany(paths: readonly string[], options: VerifyOption
 /** Returns all files below a folder, or a file together with its proof or document. @throws CliError (usage) */
 function filesAt(path: string): string[] {
   if (path === '-') throw new CliError('standard input can only be a single proof: name files', EXIT.usage);
-  if (!isThere(path)) throw new CliError(`there is no file or folder ${printable(path)}`, EXIT.usage);
+  if (!pathExists(path)) throw new CliError(`there is no file or folder ${printable(path)}`, EXIT.usage);
   if (isFolder(path)) return filesBelow(path);
   const partner = path.endsWith(TLOG_SUFFIX) ? path.slice(0, -TLOG_SUFFIX.length) : `${path}${TLOG_SUFFIX}`;
   return (isFile(partner) ? [path, partner] : [path]).map((one) => normalize(one));
@@ -71,7 +71,7 @@ function filesBelow(folder: string): string[] {
 async function read(path: string, stdin: Readable): Promise<GivenFile> {
   const unread = { path, sha256: Buffer.alloc(0), bytes: undefined };
   // Node.js decodes a name that is not UTF-8 with replacement characters, and then cannot open the file.
-  if (path.includes('\uFFFD') && !isThere(path)) return { ...unread, problem: 'its name is not UTF-8: rename it' };
+  if (path.includes('\uFFFD') && !pathExists(path)) return { ...unread, problem: 'its name is not UTF-8: rename it' };
   if (!isFile(path)) return { ...unread, problem: 'it is neither a regular file nor a folder that can be listed' };
   try {
     return { path, ...(await readDataFile(path, stdin, MAX_TLOG_BYTES)) };

@@ -119,7 +119,7 @@ async function readOptions(given: GivenOptions, stdin: Readable): Promise<Verify
 /** @param path a proof, or a document with a .tlog-proof next to it. @throws ProofError, CliError (usage) */
 async function verifyOne(path: string, options: VerifyOptions, terminal: Terminal): Promise<void> {
   const read = (proofPath: string): Promise<Buffer> =>
-    readInput({ path: proofPath, stdin: terminal.stdin, what: 'the proof', most: MAX_PROOF_BYTES });
+    readInput({ path: proofPath, stdin: terminal.stdin, what: 'the proof', maxBytes: MAX_PROOF_BYTES });
   if (options.list !== undefined && isFile(`${path}${TLOG_SUFFIX}`)) {
     return verifyTlogProof(await read(`${path}${TLOG_SUFFIX}`), options.data ?? path, options, terminal);
   }

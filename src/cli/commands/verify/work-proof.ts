@@ -16,7 +16,7 @@ import { textOf } from '../../../consensus/proofs/log/sentence.js';
 import { bitcoinTimeIn } from '../../ask/anchored-proof.js';
 import { NodeClient } from '../../ask/node-client.js';
 import { CliError, EXIT } from '../../exit.js';
-import { isFile, isThere, readDataFile, readInput } from '../../files/files.js';
+import { isFile, pathExists, readDataFile, readInput } from '../../files/files.js';
 import { printable } from '../../output/format.js';
 import type { Terminal } from '../../output/terminal.js';
 import { MAX_PROOF_BYTES, type VerifyOptions } from './options.js';
@@ -98,7 +98,7 @@ function viewOf({ entry, work, ...proven }: Proven, form: ProofForm): object {
 async function readHeaders(locations: readonly string[], stdin: Readable): Promise<TrustedHeaders> {
   const sources: HeaderSource[] = [];
   for (const location of locations) {
-    const isUrl = /^https?:\/\//.test(location) || !isThere(location);
+    const isUrl = /^https?:\/\//.test(location) || !pathExists(location);
     sources.push(isUrl ? await fromNode(location) : await fromFile(location, stdin));
   }
   return trustHeaders(sources);
@@ -112,7 +112,7 @@ async function fromNode(url: string): Promise<HeaderSource> {
 }
 
 async function fromFile(path: string, stdin: Readable): Promise<HeaderSource> {
-  const bytes = await readInput({ path, stdin, what: 'the headers', most: MAX_PROOF_BYTES });
+  const bytes = await readInput({ path, stdin, what: 'the headers', maxBytes: MAX_PROOF_BYTES });
   try {
     return parseHeaderFile(bytes);
   } catch (error) {

@@ -4,13 +4,13 @@ import { encodeDataTransaction } from '../../data-transaction.js';
 import { encodeHeader } from '../../header.js';
 import { sha256 } from '../../hash.js';
 import { encodeOtsPaths, type KnownPath, type OtsStep } from './ots-file.js';
-import { stepsToBlock, wayOfStampedFile } from './ots-proof.js';
+import { stepsToBlock, routeOfStampedFile } from './ots-proof.js';
 import { verifyOtsProof } from '../work/verify-proof.js';
 
 const FILE = sha256(Buffer.from('a file'));
 const chain = ProofChain.mine(4, (height) => (height === 2 ? ['one', encodeDataTransaction('x', 0, FILE), 'two'] : []));
 const block = chain.blocks[2]!;
-const route = wayOfStampedFile(block.transactions[2]!.bytes, FILE, chain.branch(2, 2));
+const route = routeOfStampedFile(block.transactions[2]!.bytes, FILE, chain.branch(2, 2));
 const toBlock = [...route.steps, ...stepsToBlock(encodeHeader(block.header))];
 /** Sample steps from the block hash to the calendars. */
 const further: OtsStep[] = [{ op: 'append', argument: Buffer.from('others') }, { op: 'sha256' }];

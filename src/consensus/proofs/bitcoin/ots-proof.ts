@@ -12,25 +12,25 @@ const ROOT_OFFSET = 36;
 const DOUBLE_HASH: readonly OtsStep[] = [{ op: 'sha256' }, { op: 'sha256' }];
 
 /** The steps from a stamped file's SHA-256 to the Merkle root of a block. */
-export interface OtsWay {
+export interface OtsRoute {
   readonly digest: Uint8Array;
   readonly steps: readonly OtsStep[];
 }
 
 /** Encodes a proof that ends at the block with this height. */
-export function otsOfWay({ digest, steps }: OtsWay, height: number): Buffer {
+export function otsOfRoute({ digest, steps }: OtsRoute, height: number): Buffer {
   return encodeOts(digest, steps, height);
 }
 
 /**
  * Returns the route that stamps the entry itself as a file. `entry` is the body of `GET /transactions/:id?format=raw`.
  */
-export function wayOfEntry(entry: Uint8Array, branch: MerkleBranch): OtsWay {
+export function routeOfEntry(entry: Uint8Array, branch: MerkleBranch): OtsRoute {
   return { digest: sha256(entry), steps: [{ op: 'sha256' }, ...stepsOf(branch)] };
 }
 
 /** Returns the route for a file whose SHA-256 is the entry's salt. */
-export function wayOfStampedFile(entry: Uint8Array, digest: Uint8Array, branch: MerkleBranch): OtsWay {
+export function routeOfStampedFile(entry: Uint8Array, digest: Uint8Array, branch: MerkleBranch): OtsRoute {
   const bytes = Buffer.from(entry);
   const at = bytes.indexOf(digest);
   const head = bytes.subarray(0, at);

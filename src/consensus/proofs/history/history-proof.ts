@@ -1,4 +1,4 @@
-// The offline check that a history is complete (docs/history-proofs.md).
+// The offline check that a history is complete (docs/history.md).
 import { sha256 } from '../../hash.js';
 import { historyLine, type HistoryEntry } from '../../history/line.js';
 import { readStatement, type HistoryStatement } from '../../history/statement.js';

@@ -14,7 +14,7 @@ export interface WitnessedChain {
   /** Returns the chain's record of the key with this fingerprint. */
   recordOf(author: string): Promise<WitnessRecord>;
   /** Reports whether the blocks from `from` to `to` contain an entry other than a witness statement. */
-  hasNews(from: number, to: number): Promise<boolean>;
+  hasNewEntries(from: number, to: number): Promise<boolean>;
   /** @returns the id of the entry. */
   submit(text: string, signed: KeyAndSignature): Promise<Hash>;
 }
@@ -53,7 +53,7 @@ export async function signSettled(chain: WitnessedChain, memory: WitnessMemory, 
   const hash = height > 0 ? await chain.hashAt(height) : undefined;
   const from = Math.max(last?.height ?? 0, await quietHeight(chain, memory)) + 1;
   // Statements are entries too. They are ignored here, or each signature would trigger another one.
-  const hasNews = height >= from && (await chain.hasNews(from, height));
+  const hasNewEntries = height >= from && (await chain.hasNewEntries(from, height));
   if (last !== undefined) {
     // Fetched after the hash to sign, so that a reorganisation before that fetch is detected.
     const found = await chain.hashAt(last.height);
@@ -63,7 +63,7 @@ export async function signSettled(chain: WitnessedChain, memory: WitnessMemory, 
   }
   if (hash === undefined || height < from) return { kind: 'nothing-new' };
   const block = { height, hash };
-  if (!hasNews) {
+  if (!hasNewEntries) {
     memory.quietTo = block;
     return { kind: 'nothing-new' };
   }
@@ -84,5 +84,5 @@ function higher(one: BlockPlace | undefined, other: BlockPlace | undefined): Blo
 
 /** Returns the alarm message, which says what happened and what to do. */
 export function alarmInWords({ height, hash }: BlockPlace): string {
-  return `ALARM: the chain no longer has block ${height} (${hash}), which this key has signed; it signs nothing more (docs/proofs.md#after-an-alarm)`;
+  return `ALARM: the chain no longer has block ${height} (${hash}), which this key has signed; it signs nothing more (docs/older-proofs.md#after-an-alarm)`;
 }

@@ -33,7 +33,7 @@ export class MerkleTree {
   }
 
   /** Returns the transaction's position in the block, starting at 0. */
-  placeOf(id: Hash): number {
+  positionOf(id: Hash): number {
     return this.#rows[0]!.indexOf(hashToBytes(id)) / HASH_BYTES;
   }
 

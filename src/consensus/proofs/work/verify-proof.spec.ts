@@ -20,7 +20,7 @@ import type { Steps } from '../../steps.js';
 import { HEADERS_IN_STEP } from './header-tree.js';
 import { stepsToTrust, trustHeaders, type TrustedHeaders } from './trusted-headers.js';
 import { readProofFile } from '../formats.js';
-import { otsOfWay, wayOfEntry } from '../bitcoin/ots-proof.js';
+import { otsOfRoute, routeOfEntry } from '../bitcoin/ots-proof.js';
 import {
   stepsOfJsonProof,
   verifyJsonProof,
@@ -143,7 +143,7 @@ describe('a hash inside the Merkle tree', () => {
     const preimage = pairs[1]!;
     return {
       merkleBlock: encodeMerkleBlock(encodeHeader(chain.blocks[HEIGHT]!.header), tree, [1]),
-      ots: otsOfWay(wayOfEntry(preimage, branchOf(tree, 1)), HEIGHT),
+      ots: otsOfRoute(routeOfEntry(preimage, branchOf(tree, 1)), HEIGHT),
       preimage,
     };
   };

@@ -35,7 +35,7 @@ const FIRST_READ = 6;
 export interface BlockReaderEvents {
   /** Called once for each block found to be corrupt, and once more if the block cannot be repaired. */
   damaged(error: BlockDamagedError): void;
-  mended(node: BlockNode): void;
+  repaired(node: BlockNode): void;
 }
 
 /**
@@ -98,7 +98,7 @@ export class BlockReader {
     id: Hash,
     isWanted: (node: BlockNode) => boolean,
     nodes: Pick<ChainState, 'nodeById'> = this.state,
-    locations = this.store.findPlaces([id]).get(id) ?? [],
+    locations = this.store.findLocations([id]).get(id) ?? [],
   ): FoundTransaction | undefined {
     for (const { blockId, offset } of locations) {
       const node = nodes.nodeById(blockId);
@@ -130,7 +130,7 @@ export class BlockReader {
     const found = new Set<Hash>();
     let read = 0;
     for (const id of ids) if (this.#isCachedInWantedBlock(id, isWanted)) found.add(id);
-    const locations = this.store.findPlaces(ids.filter((id) => !found.has(id)));
+    const locations = this.store.findLocations(ids.filter((id) => !found.has(id)));
     const unread = Map.groupBy(
       [...locations].flatMap(([id, all]) => all.map((location) => ({ id, ...location }))),
       ({ blockId }) => blockId,
@@ -191,7 +191,7 @@ export class BlockReader {
       return;
     }
     this.#damaged.delete(node);
-    this.events.mended(node);
+    this.events.repaired(node);
   }
 
   /** Reports whether the cache alone shows that a wanted block contains the entry. */

@@ -8,7 +8,7 @@ import { HEADER_BYTES, type BlockHeader } from '../../../consensus/header.js';
 import { RuleError, type RuleCode } from '../../../consensus/rule-error.js';
 import { readTransaction, type Transaction } from '../../../consensus/transaction.js';
 import type { Database } from '../../storage/database.js';
-import { DatabaseDamagedError, namingDamage } from '../../storage/storage-errors.js';
+import { DatabaseDamagedError, translatingCorruption } from '../../storage/storage-errors.js';
 import {
   createReadTogether,
   createTransact,
@@ -58,7 +58,7 @@ export class ChainStore {
     this.#index = new EntryIndex(database);
     this.verdicts = new VerdictStore(database);
     this.treePages = new TreePageStore(database);
-    this.#lastId = namingDamage(this.file, () => this.#statements.lastId.get()) ?? 0;
+    this.#lastId = translatingCorruption(this.file, () => this.#statements.lastId.get()) ?? 0;
   }
 
   get isOpen(): boolean {
@@ -109,7 +109,7 @@ export class ChainStore {
    */
   *loadLinks(fromId = 0, batchSize = LINKS_PER_READ): Generator<BlockLink> {
     for (let next = fromId; ;) {
-      const rows = namingDamage(this.file, () => this.#statements.links.all(next, batchSize));
+      const rows = translatingCorruption(this.file, () => this.#statements.links.all(next, batchSize));
       for (const row of rows) {
         const header = Buffer.from(row.slice(0, 2 * HEADER_BYTES), 'hex');
         const id = Number(row.slice(2 * HEADER_BYTES));
@@ -128,7 +128,7 @@ export class ChainStore {
 
   /** Returns the tip of the active chain, or undefined if the database is empty. */
   loadTip(): { readonly id: number; readonly hash: Hash } | undefined {
-    const row = namingDamage(this.file, () => this.#statements.tip.get());
+    const row = translatingCorruption(this.file, () => this.#statements.tip.get());
     return row && { id: row.block_id, hash: hashFromBytes(row.hash) };
   }
 
@@ -160,7 +160,7 @@ export class ChainStore {
    * Returns the candidate locations of these entries. Only 48 bits of each id are compared, so the caller must compare
    * the full id.
    */
-  findPlaces(ids: readonly Hash[]): ReadonlyMap<Hash, readonly EntryLocation[]> {
+  findLocations(ids: readonly Hash[]): ReadonlyMap<Hash, readonly EntryLocation[]> {
     return this.#index.find(ids);
   }
 
@@ -191,7 +191,7 @@ export class ChainStore {
 
   /** The id of the last block up to which all entries are in the on-disk index. */
   get indexedTo(): number {
-    return namingDamage(this.file, () => this.#index.loadIndexed());
+    return translatingCorruption(this.file, () => this.#index.loadIndexed());
   }
 
   /**
@@ -328,7 +328,7 @@ export class ChainStore {
    */
   #translatingErrors<T>(node: BlockNode, read: () => T): T {
     try {
-      return namingDamage(this.file, read);
+      return translatingCorruption(this.file, read);
     } catch (cause) {
       if (cause instanceof RuleError) throw new BlockDamagedError(node, this.file, cause.message, { cause });
       if (cause instanceof DatabaseDamagedError) throw new BlockDamagedError(node, this.file, cause.what, { cause });

@@ -190,7 +190,7 @@ describe('the entry index', () => {
     node = openChain({ dataDir, clock });
     const unknown = entry('elsewhere');
     expect(() => node.chain.hasTransaction(unknown.id)).toThrow(BlockDamagedError);
-    node.chain.mend(node.chain.verify(block));
+    node.chain.repair(node.chain.verify(block));
     expect(node.chain.hasTransaction(unknown.id)).toBe(false);
     expect(node.chain.hasTransactions(idsOf(block)).size).toBe(MANY);
     node.chain.finishIndex();

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import type { Database } from '../../storage/database.js';
-import { namingDamage } from '../../storage/storage-errors.js';
+import { translatingCorruption } from '../../storage/storage-errors.js';
 import { PAGE, type BlockIndex, type TreePage } from '../block-index.js';
 
 /**
@@ -24,7 +24,7 @@ export class TreePageStore {
    */
   loadInto(tree: BlockIndex): number {
     for (;;) {
-      const page = namingDamage(this.#file, () => this.#statements.load.get(this.#count));
+      const page = translatingCorruption(this.#file, () => this.#statements.load.get(this.#count));
       if (page === undefined || crcOf(page) !== page.crc) return this.#count * PAGE;
       tree.loadPage(this.#count, page);
       this.#count += 1;

@@ -54,7 +54,7 @@ function* viewTransactions(first: Transaction | undefined, rest: Iterator<Transa
   for (let next = rest.next(); next.done !== true; next = rest.next()) yield viewTransaction(next.value);
 }
 
-export function placeOf({ height, hash }: BlockNode): { readonly height: number; readonly hash: Hash } {
+export function heightAndHashOf({ height, hash }: BlockNode): { readonly height: number; readonly hash: Hash } {
   return { height, hash };
 }
 

@@ -5,7 +5,7 @@ import { MAX_SALT_BYTES, MAX_TIMESTAMP_MS } from '../../../consensus/data-transa
 import { MAX_DATA_BYTES } from '../../../consensus/data-field.js';
 import { RULE_SET } from '../../../consensus/params.js';
 import { difficultyOf, formatBits, workOf } from '../../../consensus/target.js';
-import { placeOf, viewBlock, type LazyBlockView } from './block-view.js';
+import { heightAndHashOf, viewBlock, type LazyBlockView } from './block-view.js';
 import type { ChainPage, HeaderPage, NetworkView, Pace, StoredBlock } from './chain-schemas.js';
 import type { ChainService } from '../chain.service.js';
 
@@ -115,7 +115,7 @@ export class ChainQueries {
       if (corruption !== undefined) throw corruption;
       nodes.push(node);
     }
-    const final = finalBlock && placeOf(finalBlock);
+    const final = finalBlock && heightAndHashOf(finalBlock);
     return { length: tip.height + 1, tip: tip.hash, final, from: first, blocks: this.#views(nodes) };
   }
 

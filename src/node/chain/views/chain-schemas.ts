@@ -6,9 +6,9 @@ export const hashSchema = z
   .meta({ id: 'Hash', description: '32 bytes as hex digits, byte-reversed as Bitcoin shows them.' });
 
 /** A block identified by its height and hash. */
-export const placeSchema = z.object({ height: z.int(), hash: hashSchema });
+export const heightAndHashSchema = z.object({ height: z.int(), hash: hashSchema });
 
-export const finalBlockSchema = placeSchema
+export const finalBlockSchema = heightAndHashSchema
   .nullable()
   .meta({ description: 'The highest block that the members made final; null in a network without members.' });
 

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { hashSchema, placeSchema } from './chain-schemas.js';
+import { hashSchema, heightAndHashSchema } from './chain-schemas.js';
 
 /** A block and its position in the tree, as used in GET /forks and in events. */
 export const treeBlockSchema = z
@@ -30,7 +30,7 @@ export const treeBlockSchema = z
 /** The response of GET /forks. */
 export const forksSchema = z
   .object({
-    tip: placeSchema.meta({ description: 'The tip of the active chain.' }),
+    tip: heightAndHashSchema.meta({ description: 'The tip of the active chain.' }),
     from: z.int().meta({ description: 'The lowest height in the response.' }),
     to: z.int().meta({ description: 'The highest height in the response.' }),
     runs: z

@@ -3,7 +3,12 @@
 import { list } from '../../../common/words.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import { RecoveryError, checkSignatures, missingSigners } from '../../../consensus/membership/recovery-plan.js';
-import { placeOf, recoveredVersion, recoveryBytes, unknownKeys } from '../../../consensus/membership/recovery-plan.js';
+import {
+  locateBlock,
+  recoveredVersion,
+  recoveryBytes,
+  unknownKeys,
+} from '../../../consensus/membership/recovery-plan.js';
 import type { RecoveryPlan, RecoveryStart } from '../../../consensus/membership/recovery-plan.js';
 import {
   amend,
@@ -170,15 +175,15 @@ function startOf(node: StoppedNode, { at, before }: RecoveryRequest): RecoverySt
     if (handover !== undefined && !chain.contains(block, handover) && !chain.contains(handover, block)) {
       throw new RecoveryError("this node's member list is from another branch: make the plan on the chosen branch");
     }
-    return { kind: 'at', block: placeOf(block) };
+    return { kind: 'at', block: locateBlock(block) };
   }
   if (before !== undefined) {
     const { hash, parent } = findBlock(node, before);
     if (parent === undefined) throw new RecoveryError('the genesis cannot be dropped: name a later block');
-    return { kind: 'before', block: placeOf(parent), droppedChild: hash };
+    return { kind: 'before', block: locateBlock(parent), droppedChild: hash };
   }
   const final = node.chain.node(node.final);
-  if (final !== undefined) return { kind: 'highest-final', block: placeOf(final) };
+  if (final !== undefined) return { kind: 'highest-final', block: locateBlock(final) };
   throw new RecoveryError(
     `this node lacks its final block ${node.final}: make the plan on another node, or choose a block with --at`,
   );

@@ -12,7 +12,7 @@ describe('The allowances of a peer', () => {
 
   it('blame excess rare messages once a second, and report a flood when the excess exceeds a burst', async () => {
     const allowances = book.enter('host:x');
-    const send = (times: number): RareDecision[] => Array.from({ length: times }, () => allowances.judgeRare());
+    const send = (times: number): RareDecision[] => Array.from({ length: times }, () => allowances.countRare());
     expect(send(RARE_MESSAGES.burst)).not.toContain('blame');
     expect(send(3)).toEqual(['blame', 'drop', 'drop']);
     await clock.advance(1_000);

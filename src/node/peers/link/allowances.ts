@@ -38,7 +38,7 @@ export class Allowances {
   }
 
   /** Counts a rare message and decides how to treat it. @param weight 1, or more for a large message. */
-  judgeRare(weight = 1): RareDecision {
+  countRare(weight = 1): RareDecision {
     const nowMs = this.clock.monotonicMs();
     if (this.#rare.takeWhole(weight, nowMs)) return 'pass';
     if (this.#rare.isFlooded) return 'flood';

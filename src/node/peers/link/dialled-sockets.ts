@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { subscribe } from 'node:diagnostics_channel';
 import type { Socket } from 'node:net';
-import { GrpcLink, type CreatedStream } from './grpc-line.js';
+import { GrpcLink, type CreatedStream } from './grpc-link.js';
 
 /** The dial to which the running code belongs, including asynchronous callbacks inside grpc-js. */
 const current = new AsyncLocalStorage<DialledSockets>();

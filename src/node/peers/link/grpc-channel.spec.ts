@@ -8,7 +8,7 @@ import type { Channel } from './channel.js';
 import { GrpcChannel } from './grpc-channel.js';
 import { PEER_SERVICE_DEFINITION } from './grpc-definition.js';
 import { GRPC_OPTIONS, GrpcDialer } from './grpc-dialer.js';
-import { linkOf } from './grpc-line.js';
+import { linkOf } from './grpc-link.js';
 import type { Body } from './messages.js';
 import { PrivateApis } from './private-apis.js';
 import { Session } from './session.js';

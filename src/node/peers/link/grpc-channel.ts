@@ -3,7 +3,7 @@ import { systemClock } from '../../common/clock.js';
 import { unmapAddress } from '../../config/address.js';
 import { certifiedNodeId } from './certificate.js';
 import type { Channel, ChannelEvents } from './channel.js';
-import type { GrpcLink } from './grpc-line.js';
+import type { GrpcLink } from './grpc-link.js';
 import type { PrivateApis } from './private-apis.js';
 
 const LINGER_MS = 1_000;

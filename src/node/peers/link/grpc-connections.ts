@@ -4,7 +4,7 @@ import { every, type Clock, type Timer } from '../../common/clock.js';
 import { OpenConnections } from '../../common/open-connections.js';
 import { clientOf } from '../../config/client-address.js';
 import { PEER_SERVICE } from './grpc-definition.js';
-import type { CreatedStream } from './grpc-line.js';
+import type { CreatedStream } from './grpc-link.js';
 
 /** The diagnostics channel on which Node publishes each inbound HTTP/2 stream. */
 const STREAM_CREATED = 'http2.server.stream.created';

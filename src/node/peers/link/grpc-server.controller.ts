@@ -2,7 +2,7 @@ import type { ServerDuplexStream } from '@grpc/grpc-js';
 import { Controller } from '@nestjs/common';
 import { GrpcStreamCall } from '@nestjs/microservices';
 import { GrpcChannel } from './grpc-channel.js';
-import { linkOf } from './grpc-line.js';
+import { linkOf } from './grpc-link.js';
 import { PeersService } from '../peers.service.js';
 import { PrivateApis } from './private-apis.js';
 

@@ -9,7 +9,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Logger } from '../../common/logger.js';
 import type { Random } from '../../common/random.js';
-import { renameForGood } from '../../../common/sync-file.js';
+import { renameDurably } from '../../../common/sync-file.js';
 import { NODE_KEY_FILE } from '../../storage/data-files.js';
 
 export const PUBLIC_KEY_BYTES = 32;
@@ -112,7 +112,7 @@ function saveKey(file: string, key: NodeKey): void {
   try {
     rmSync(spare, { force: true });
     writeFileSync(spare, key.toPem(), { flag: 'wx', mode: 0o600 });
-    renameForGood(spare, file);
+    renameDurably(spare, file);
   } catch (error) {
     throw new NodeKeyError(`the key of the node cannot be written to ${file}: ${(error as Error).message}`, {
       cause: error,

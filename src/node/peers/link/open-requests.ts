@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '../../common/clock.js';
-import type { Incoming } from './line-watch.js';
-import { LineWatch } from './line-watch.js';
+import type { Incoming } from './link-watch.js';
+import { LinkWatch } from './link-watch.js';
 import { WireError, type Body, type BodyCase, type BodyOf } from './messages.js';
 
 /**
@@ -120,7 +120,7 @@ export class OpenRequests {
   /** Returns a function, to be polled, that reports whether the response may still be on its way. */
   #watchAnswer(kind: BodyCase): () => boolean {
     const { clock, incoming, isSendingBlocked } = this.#deps;
-    const link = new LineWatch(incoming, clock);
+    const link = new LinkWatch(incoming, clock);
     let { bytes } = incoming;
     let movedAtMs = -Infinity;
     return () => {

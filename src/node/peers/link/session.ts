@@ -11,7 +11,7 @@ import {
   type BodyOf,
   type MessageKind,
 } from './messages.js';
-import { Incoming, LineWatch } from './line-watch.js';
+import { Incoming, LinkWatch } from './link-watch.js';
 import { OpenRequests, RequestFailedError } from './open-requests.js';
 import { OutgoingMemory, OutgoingQueue } from './outgoing-queue.js';
 
@@ -128,8 +128,8 @@ export class Session {
   }
 
   /** Starts a watch that shows whether the peer is sending slowly or not at all. */
-  watchLine(): LineWatch {
-    return new LineWatch(this.#incoming, this.#clock);
+  watchLink(): LinkWatch {
+    return new LinkWatch(this.#incoming, this.#clock);
   }
 
   /** See Channel. */

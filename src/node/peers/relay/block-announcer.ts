@@ -35,7 +35,7 @@ export interface BlockAnnouncerPorts {
   /** Called with the time that a peer took to confirm an announced block. */
   delivered(tookMs: number): void;
   /** Sends the current tip to all peers. */
-  tellTip(): void;
+  broadcastTip(): void;
   /** Whether a long sync is running. Its blocks are not announced, because other nodes already have them. */
   isCatchingUp(): boolean;
 }
@@ -116,7 +116,7 @@ export class BlockAnnouncer {
     this.#tipTimer ??= this.#clock.after(Math.max(0, this.#tipDueMs - nowMs), () => {
       this.#tipTimer = undefined;
       this.#tipDueMs = this.#clock.monotonicMs() + TIP_INTERVAL_MS;
-      this.#ports.tellTip();
+      this.#ports.broadcastTip();
     });
   }
 

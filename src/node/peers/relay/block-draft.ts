@@ -1,7 +1,7 @@
 import { MAX_BLOCK_TRANSACTIONS } from '../../../consensus/block.js';
 import { encodeVarint } from '../../../consensus/codec.js';
 import { DEFAULT_MAX_BLOCK_BYTES } from '../../../consensus/params.js';
-import { decodePlaces } from './entry-places.js';
+import { decodePositions } from './entry-positions.js';
 import { WireError, type BodyOf } from '../link/messages.js';
 import { SHORT_ID_BYTES, shortIdAt } from './short-ids.js';
 import { checkBlockBytes, checkCount } from '../link/wire.js';
@@ -22,7 +22,7 @@ export class BlockDraft {
     checkCount(bytes, DEFAULT_MAX_BLOCK_BYTES, 'bytes of a block');
     this.#message = message;
     this.#entries = Array.from({ length: count }, () => undefined);
-    this.putAll(decodePlaces(included, count), entries);
+    this.putAll(decodePositions(included, count), entries);
   }
 
   get count(): number {

@@ -2,7 +2,7 @@ import type { Turns } from '../../common/turns.js';
 import { hashToBytes, type Hash } from '../../../consensus/codec.js';
 import type { BlockDraft } from './block-draft.js';
 import type { EntryGossip } from './entry-gossip.js';
-import { encodePositions } from './entry-places.js';
+import { encodePositions } from './entry-positions.js';
 import { costOf } from '../link/budget.js';
 import type { Peer } from '../link/peer.js';
 import { RequestFailedError } from '../link/open-requests.js';

@@ -130,7 +130,7 @@ export class BlockReceiver {
       if (!peer.announced.add(hash) && !this.#deps.ports.mayRepeat(peer, bytes)) return DUPLICATE;
       const block = { peer, hash, header };
       const outcome =
-        this.#deps.chain.judgeHeader(hash, header) ??
+        this.#deps.chain.validateHeader(hash, header) ??
         (await ('raw' in body ? this.#acceptFull(block, body.raw) : this.#acceptCompact(block, body.compact)));
       return this.#verdictFor(block, outcome);
     } catch (error) {
@@ -199,7 +199,7 @@ export class BlockReceiver {
           if (!(error instanceof RuleError) || !filled.isGuessed) throw error;
         }
         // If the block itself is invalid, its header has been marked invalid by now.
-        const outcome = chain.judgeHeader(hash, header);
+        const outcome = chain.validateHeader(hash, header);
         if (outcome !== undefined) return outcome;
         if (await rebuilder.fetchAll(peer, hash, draft)) return acceptDraft('all');
       }
@@ -225,7 +225,7 @@ export class BlockReceiver {
   #recheckHeader({ hash, header }: NewBlock): Received | undefined {
     const { chain } = this.#deps;
     // Do not verify a block whose parent is unknown. If the peer has more work, a header sync will reach the block.
-    return chain.judgeHeader(hash, header) ?? (chain.node(header.previousHash) === undefined ? BUSY : undefined);
+    return chain.validateHeader(hash, header) ?? (chain.node(header.previousHash) === undefined ? BUSY : undefined);
   }
 
   #store(peer: Peer, block: VerifiedBlock): AcceptOutcome {

@@ -6,7 +6,7 @@ import { hashToBytes } from '../../../consensus/codec.js';
 import { HEADER_BYTES } from '../../../consensus/header.js';
 import { BlockDraft } from './block-draft.js';
 import { CompactBlocks } from './compact-blocks.js';
-import { encodePositions } from './entry-places.js';
+import { encodePositions } from './entry-positions.js';
 import { encodeMessage } from '../link/messages.js';
 import { SHORT_ID_BYTES } from './short-ids.js';
 import { encodeTip } from '../link/wire.js';

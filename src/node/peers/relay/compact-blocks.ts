@@ -4,7 +4,7 @@ import type { Hash } from '../../../consensus/codec.js';
 import { HEADER_BYTES } from '../../../consensus/header.js';
 import type { Transaction } from '../../../consensus/transaction.js';
 import type { MempoolService } from '../../mempool/mempool.service.js';
-import { decodePlaces, encodePositions } from './entry-places.js';
+import { decodePositions, encodePositions } from './entry-positions.js';
 import type { BodyOf } from '../link/messages.js';
 import { KNOWN_ITEMS, type Peer } from '../link/peer.js';
 import { shortIdsOf } from './short-ids.js';
@@ -61,7 +61,7 @@ export class CompactBlocks {
     const outline = this.#outlines.get(decodeHash(hash));
     if (outline === undefined) return { entries: [] };
     const { bytes, offsets } = outline;
-    const positions = decodePlaces(wanted, offsets.length - 1);
+    const positions = decodePositions(wanted, offsets.length - 1);
     return {
       entries: positions.map((position) => ({ raw: bytes.subarray(offsets[position], offsets[position + 1]) })),
     };

@@ -9,7 +9,7 @@ import type { Block } from '../../../consensus/block.js';
 import { hashToBytes } from '../../../consensus/codec.js';
 import { HEADER_BYTES } from '../../../consensus/header.js';
 import type { Transaction } from '../../../consensus/transaction.js';
-import { decodePlaces, encodePositions } from './entry-places.js';
+import { decodePositions, encodePositions } from './entry-positions.js';
 import { Verdict_Result } from '../generated/minichain/v1/peer.js';
 import type { BodyOf } from '../link/messages.js';
 import { shortIdsOf } from './short-ids.js';
@@ -68,7 +68,7 @@ describe('Compact blocks', () => {
     getBlockEntries: ({ hash, wanted }) => {
       expect(hash).toEqual(hashToBytes(block.hash));
       const entries = block.transactions.slice(1);
-      const positions = decodePlaces(wanted, entries.length);
+      const positions = decodePositions(wanted, entries.length);
       return { $case: 'blockEntries', value: { entries: rawOf(positions.map((position) => entries[position]!)) } };
     },
   });
@@ -107,7 +107,7 @@ describe('Compact blocks', () => {
       accept(host.chain, mineOn(host.chain.tip, [...old.slice(40), ...Array.from({ length: 30 }, () => entry(DATA))]));
       await clock.advance(100);
       const { included, entries, shortIds } = peer.last('newCompactBlock')!;
-      expect([decodePlaces(included, 42), entries]).toEqual([[40, 41], rawOf(fresh)]);
+      expect([decodePositions(included, 42), entries]).toEqual([[40, 41], rawOf(fresh)]);
       expect(shortIds).toHaveLength(42 * 5);
       expect([peer.count('newCompactBlock'), peer.count('newBlock')]).toEqual([1, 1]);
     });
@@ -149,7 +149,7 @@ describe('Compact blocks', () => {
       const peer = await greet(net, host, 'x', servingEntriesOf(block));
       expect((await announce(peer, compact(block))).result).toBe(RESULT_ACCEPTED);
       expect(host.chain.tip.hash).toBe(block.hash);
-      expect(decodePlaces(peer.last('getBlockEntries')!.wanted, 42)).toEqual([0, 41]);
+      expect(decodePositions(peer.last('getBlockEntries')!.wanted, 42)).toEqual([0, 41]);
       expect(await rebuilds(host)).toEqual({ missing: 1 });
     });
 
@@ -255,7 +255,7 @@ describe('Compact blocks', () => {
       const block = mineOn(host.chain.genesis, [...pending, entry('one')]);
       const peer = await greet(net, host, 'x', {
         getBlockEntries: ({ wanted }) => {
-          const entries = rawOf(decodePlaces(wanted, 11).map(() => entry('another')));
+          const entries = rawOf(decodePositions(wanted, 11).map(() => entry('another')));
           return { $case: 'blockEntries', value: { entries } };
         },
       });

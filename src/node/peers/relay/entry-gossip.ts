@@ -180,7 +180,7 @@ export class EntryGossip {
   /** Returns the ids that are neither in the mempool nor in the chain. */
   async #missing(ids: readonly Hash[]): Promise<Hash[]> {
     const unknown = ids.filter((id) => !this.#deps.mempool.has(id));
-    const mined = await this.#deps.chain.lookUpInTurns(unknown, this.#deps.turns);
+    const mined = await this.#deps.chain.lookUpIncrementally(unknown, this.#deps.turns);
     return unknown.filter((id) => !mined.has(id));
   }
 

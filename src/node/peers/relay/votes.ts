@@ -5,7 +5,7 @@ import { readCheckpoint } from '../../../consensus/proofs/log/checkpoint.js';
 import { ProofError } from '../../../consensus/proofs/proof-error.js';
 import { versionText } from '../../../consensus/membership/version.js';
 import {
-  answerBytes,
+  responseBytes,
   decodeListStatus,
   encodeListStatus,
   isGenuine,
@@ -112,7 +112,7 @@ export class VoteGossip {
 
   /** Both sides of a new session send the votes that they know, and request the other side's. */
   connected(peer: Peer): void {
-    if (isOld(peer)) this.#deps.membership.migration.look();
+    if (isOld(peer)) this.#deps.membership.migration.poll();
     this.#request([peer]);
   }
 
@@ -144,7 +144,9 @@ export class VoteGossip {
     checkCount(endorsements.length, MAX_SIGNATURES, 'endorsements');
     checkCount(charsOf(history), MAX_HISTORY_CHARS, 'characters of the member list');
     peer.budget.charge(COST * history.length);
-    this.#deps.membership.takeOffer(versionId, history, endorsements.map(decodeSigned), () => peer.budget.charge(COST));
+    this.#deps.membership.acceptOffer(versionId, history, endorsements.map(decodeSigned), () =>
+      peer.budget.charge(COST),
+    );
   }
 
   /**
@@ -159,7 +161,7 @@ export class VoteGossip {
     if (isExcess) return [];
     checkCount(votes.length, this.#maxVotes, 'votes');
     const { voting } = membership.parts;
-    const unseen = voting.take(votes.flatMap((vote) => this.#check(peer, vote) ?? []));
+    const unseen = voting.accept(votes.flatMap((vote) => this.#check(peer, vote) ?? []));
     // Refund only votes up to one round past the last certified round. A member can sign any number of votes for later
     // rounds.
     peer.budget.refund(COST * unseen.filter(({ round }) => round <= voting.certifiedRound + 1).length);
@@ -196,7 +198,7 @@ export class VoteGossip {
         const checkpoint = readCheckpoint(note.slice(0, MAX_NOTE_CHARS));
         checkCount((count += checkpoint.signatures.length), MAX_SIGNATURES, 'signatures');
         peer.budget.charge(costOf(0, 1 + checkpoint.signatures.length));
-        return this.#deps.signedLog.take(checkpoint, () => peer.budget.charge(COST)) ?? [];
+        return this.#deps.signedLog.accept(checkpoint, () => peer.budget.charge(COST)) ?? [];
       } catch (error) {
         throw error instanceof ProofError ? new WireError('malformed-message', 'a malformed checkpoint') : error;
       }
@@ -210,8 +212,8 @@ export class VoteGossip {
     const status = decodeListStatus(list);
     if (!this.#nonces.includes(asked) || status === undefined || key.length !== 32 || signature.length !== 64) return;
     if (membership.parts.voters.voterOf(hexOf(key)) === undefined) return;
-    if (!isSignedBy(answerBytes(genesis, asked, list, signaturesOf(votes)), key, signature)) return;
-    membership.takeResponse({
+    if (!isSignedBy(responseBytes(genesis, asked, list, signaturesOf(votes)), key, signature)) return;
+    membership.acceptResponse({
       ...status,
       key: hexOf(key),
       versionId,

@@ -174,7 +174,7 @@ export class Connections {
     this.redial();
   }
 
-  tellTip(): void {
+  broadcastTip(): void {
     for (const peer of this.peers.all) this.#heartbeat.sendTip(peer);
   }
 

@@ -1,6 +1,6 @@
 import type { ChainService } from '../../chain/chain.service.js';
 import type { Clock, Timer } from '../../common/clock.js';
-import { PassingFault } from '../../common/faults.js';
+import { TransientFault } from '../../common/faults.js';
 import type { LogLimiter } from '../../common/log-limiter.js';
 import type { Logger } from '../../common/logger.js';
 import type { Random } from '../../common/random.js';
@@ -110,14 +110,14 @@ export class Openings {
       events: {
         misbehaved: (error) => penalties.penalise(session, peer, error),
         failed: (error, kind) => {
-          // A PassingFault is logged once at its source, not for every message that it affects.
+          // A TransientFault is logged once at its source, not for every message that it affects.
           const facts = { err: error, peer: peer?.nodeId, message: kind };
           const line = {
             level: 'error',
             kind: 'messages that this node failed to handle',
             host: session.remoteHost,
           } as const;
-          if (error instanceof PassingFault) log.debug(facts, `Failed to handle a message (${kind})`);
+          if (error instanceof TransientFault) log.debug(facts, `Failed to handle a message (${kind})`);
           else lines.write(line, facts, `Failed to handle a message (${kind})`);
         },
         closed: (reason) => {

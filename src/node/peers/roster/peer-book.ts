@@ -2,7 +2,7 @@ import type { Clock } from '../../common/clock.js';
 import { between, type Random } from '../../common/random.js';
 import { hostOf } from '../link/address.js';
 import { isNamed, retryLimitMs, type Entry, type KnownAddress } from './book-entry.js';
-import { planEvictions } from './book-room.js';
+import { planEvictions } from './book-limits.js';
 import type { HostRanges } from './host-ranges.js';
 import type { KeyId } from '../link/node-key.js';
 import type { PeerIdentity } from '../link/peer.js';

@@ -1,5 +1,5 @@
 import type { Database } from 'better-sqlite3';
-import { PassingFault } from '../../common/faults.js';
+import { TransientFault } from '../../common/faults.js';
 import { createTransact, type Transact } from '../../storage/transact.js';
 import type { KeyId } from '../link/node-key.js';
 import type { MetaKey } from '../../storage/tables.js';
@@ -135,7 +135,7 @@ export class PeerStore {
       this.#unwritten.clear();
       this.#isFaultTransient = false;
     } catch (error) {
-      this.#isFaultTransient = error instanceof PassingFault;
+      this.#isFaultTransient = error instanceof TransientFault;
       this.onFault(error as Error);
     }
   }

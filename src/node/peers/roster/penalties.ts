@@ -57,12 +57,12 @@ export class Penalties {
   mayHandle(peer: Peer, body: Body | undefined, bytes: number): boolean {
     peer.budget.received(bytes);
     const isRare = body === undefined || MESSAGES[body.$case].isRare === true;
-    return !isRare || this.#enforce(peer, peer.allowances.judgeRare(), body?.$case ?? 'unknown');
+    return !isRare || this.#enforce(peer, peer.allowances.countRare(), body?.$case ?? 'unknown');
   }
 
   /** Counts a block that the peer announces again. Returns false if the announcement must be ignored. */
   mayRepeat(peer: Peer, bytes: number): boolean {
-    return this.#enforce(peer, peer.allowances.judgeRare(Math.ceil(bytes / REPEAT_BYTES)), 'newBlock');
+    return this.#enforce(peer, peer.allowances.countRare(Math.ceil(bytes / REPEAT_BYTES)), 'newBlock');
   }
 
   #enforce(peer: Peer, decision: RareDecision, kind: MessageKind): boolean {

@@ -6,7 +6,7 @@ import { HEADER_BYTES } from '../../../consensus/header.js';
 import { RuleError } from '../../../consensus/rule-error.js';
 import { BlockConnector, type BlockConnectorPorts } from './block-connector.js';
 import { BlockWindow, type BlockRequest } from './block-window.js';
-import type { LineWatch } from '../link/line-watch.js';
+import type { LinkWatch } from '../link/link-watch.js';
 import { WireError, type BodyOf } from '../link/messages.js';
 import type { Peer } from '../link/peer.js';
 import type { RequestPace } from './request-pace.js';
@@ -62,7 +62,7 @@ export class BlockDownload {
   readonly #window: BlockWindow;
   readonly #connector: BlockConnector;
   /** Requests in flight, each with a monitor of the incoming data rate. */
-  readonly #requests = new Map<BlockRequest, LineWatch>();
+  readonly #requests = new Map<BlockRequest, LinkWatch>();
   /** Peers that get no more requests in this download. */
   readonly #excluded = new Set<Peer>();
   /** Peers that have sent at least one block of this branch. */
@@ -136,7 +136,7 @@ export class BlockDownload {
       for (let load = this.#loadOf(peer); load < REQUESTS_PER_PEER; load++) {
         const request = this.#window.claim(peer, pace.batchBlocks(peer), clock.monotonicMs());
         if (request === undefined) break;
-        const watch = peer.session.watchLine();
+        const watch = peer.session.watchLink();
         this.#requests.set(request, watch);
         this.#fetch(request, watch).catch((error: unknown) => this.#fail(error));
       }
@@ -150,7 +150,7 @@ export class BlockDownload {
     return load;
   }
 
-  async #fetch(request: BlockRequest, watch: LineWatch): Promise<void> {
+  async #fetch(request: BlockRequest, watch: LinkWatch): Promise<void> {
     const { clock, pace, ports } = this.#deps;
     const { peer, wanted, requestedAtMs } = request;
     const value = { hashes: encodeHashes(wanted.map((block) => block.node.hash)), startIndex: 0, limit: 0 };

@@ -69,7 +69,7 @@ export class BlockRepair {
     this.#isRunning = true;
     try {
       for (const node of this.#repairable()) {
-        if (node === chain.genesis) chain.mendGenesis();
+        if (node === chain.genesis) chain.repairGenesis();
         else await this.#repair(node);
       }
     } finally {
@@ -110,7 +110,7 @@ export class BlockRepair {
     if (block === undefined) return false;
     const hash = hashHeader(decodeHeader(block.raw.subarray(0, HEADER_BYTES)));
     if (hash !== node.hash) throw new WireError('unrequested-data', `block ${hash} was not requested`);
-    chain.mend(await new SteppedWork(verifyWireBlock(block.raw, chain)).finish(() => turns.next()));
+    chain.repair(await new SteppedWork(verifyWireBlock(block.raw, chain)).finish(() => turns.next()));
     return true;
   }
 }

@@ -1,6 +1,6 @@
 import type { ChainService } from '../../chain/chain.service.js';
 import type { Clock, Timer } from '../../common/clock.js';
-import { PassingFault } from '../../common/faults.js';
+import { TransientFault } from '../../common/faults.js';
 import { LogLimiter } from '../../common/log-limiter.js';
 import type { Logger } from '../../common/logger.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
@@ -254,14 +254,14 @@ export class Sync {
   }
 
   #failed(peer: Peer, error: unknown, timeoutMs: number): void {
-    if (error instanceof RuleError && error.code === 'checkpoint-mismatch') this.chain.refusedByCheckpoint(error);
+    if (error instanceof RuleError && error.code === 'checkpoint-mismatch') this.chain.reportPinnedBlockConflict(error);
     else if (error instanceof RuleError || error instanceof WireError) this.ports.blame(peer, error);
     else if (error instanceof RequestFailedError) {
       this.log.debug({ peer: peer.nodeId, reason: error.message }, `Sync stopped: ${error.message}`);
       if (error.reason === 'timeout' && timeoutMs >= STALLING_MS) {
         this.ports.blame(peer, new WireError('stalling', `no headers of its branch in ${timeoutMs} ms`));
       }
-    } else if (error instanceof PassingFault) {
+    } else if (error instanceof TransientFault) {
       const line = { level: 'info', kind: 'syncs without a database', host: peer.session.remoteHost } as const;
       const text = 'Sync stopped because the database is not accepting writes; trying again soon';
       this.#logLimiter.write(line, { reason: error.message }, text);

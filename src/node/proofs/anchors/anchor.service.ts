@@ -5,7 +5,7 @@ import type { Faults } from '../../common/faults.js';
 import { HttpProblem } from '../../common/http-problem.js';
 import type { Logger } from '../../common/logger.js';
 import type { Turns } from '../../common/turns.js';
-import { hasNewEntries } from '../has-news.js';
+import { hasNewEntries } from '../has-new-entries.js';
 import type { KnownPath } from '../../../consensus/proofs/bitcoin/ots-file.js';
 import { bitcoinTimeOf } from '../../../consensus/proofs/bitcoin/ots-proof.js';
 import { bitcoinInWords } from '../../../consensus/proofs/work/words.js';

@@ -3,7 +3,7 @@ import type { Turns } from '../../common/turns.js';
 import type { Hash } from '../../../consensus/codec.js';
 import type { KeyAndSignature } from '../../../consensus/ssh-signature.js';
 import type { MempoolService } from '../../mempool/mempool.service.js';
-import { hasNewEntries } from '../has-news.js';
+import { hasNewEntries } from '../has-new-entries.js';
 import type { WitnessedChain } from '../../../consensus/proofs/witness/witness.js';
 import type { WitnessQueries } from './witness-queries.js';
 
@@ -34,7 +34,7 @@ export class OwnChain implements WitnessedChain {
     return { signed, missing: missing[0] ?? null };
   }
 
-  hasNews(from: number, to: number): Promise<boolean> {
+  hasNewEntries(from: number, to: number): Promise<boolean> {
     return hasNewEntries(this.chain, from, to, this.turns);
   }
 

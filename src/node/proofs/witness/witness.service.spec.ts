@@ -40,7 +40,7 @@ function open() {
   const emitted: unknown[] = [];
   const witness = new WitnessService({
     ...{ chain, clock, faults, index, log: silentLog },
-    feed: { tell: (event) => emitted.push(event) },
+    feed: { emit: (event) => emitted.push(event) },
     signer: { key, memory, chain: own },
   });
   return { clock, chain, mempool, key, memory, own, emitted, witness };

@@ -28,7 +28,7 @@ interface WitnessDeps {
   readonly clock: Clock;
   readonly log: Logger;
   readonly faults: Pick<Faults, 'report'>;
-  readonly feed: Pick<EventFeed, 'tell'>;
+  readonly feed: Pick<EventFeed, 'emit'>;
   readonly index: StatementIndex;
   /** Undefined if the node has no witness key. */
   readonly signer: { readonly key: OwnKey; readonly memory: WitnessMemory; readonly chain: WitnessedChain } | undefined;
@@ -97,7 +97,7 @@ export class WitnessService implements OnApplicationBootstrap, BeforeApplication
       if (outcome.kind !== 'signed') return;
       const { block, entry } = outcome;
       log.info({ ...block, entry }, `Block ${block.height} signed as a witness`);
-      feed.tell({ type: 'witness', state: 'signed', block, entry });
+      feed.emit({ type: 'witness', state: 'signed', block, entry });
     } catch (error) {
       if (this.#isEnded) return;
       if (error instanceof MempoolFullError) log.warn(`No block signed: ${error.message}`);
@@ -125,6 +125,6 @@ export class WitnessService implements OnApplicationBootstrap, BeforeApplication
     this.#alarm = block;
     const { height, hash } = block;
     this.#deps.log.error({ height, hash }, alarmInWords(block));
-    this.#deps.feed.tell({ type: 'witness', state: 'alarm', block: { height, hash }, entry: null });
+    this.#deps.feed.emit({ type: 'witness', state: 'alarm', block: { height, hash }, entry: null });
   }
 }

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { Hand } from '../../../../test/support/hand.js';
+import { SimulatedMiner } from '../../../../test/support/simulated-miner.js';
 import { SimNetwork } from '../../../../test/support/sim-network.js';
 import type { Node } from '../../../node/node.js';
 import { WorkDesk } from './desk/work-desk.js';
@@ -30,7 +30,7 @@ afterEach(() => network.close());
 /** Mines until the guest has found a share. */
 async function work(guest: Guest): Promise<void> {
   const desk = node.app.get(WorkDesk);
-  const hand = new Hand(desk, guest.miner!, 1_000_000);
+  const hand = new SimulatedMiner(desk, guest.miner!, 1_000_000);
   await network.clock.until('there is work', () => desk.latest !== undefined);
   let nonce: number | undefined;
   while (nonce === undefined) [nonce] = hand.search(100);
@@ -70,7 +70,7 @@ it('a mining mode set in the lab applies whether or not guests mine', async () =
 });
 
 it('guests of a later lesson on the same chain get new numbers', async () => {
-  const hand = new Hand(node.app.get(WorkDesk), 'guest 2', 5_000, 100);
+  const hand = new SimulatedMiner(node.app.get(WorkDesk), 'guest 2', 5_000, 100);
   for (let ms = 0; hand.blocks === 0 && ms < 60_000; ms += 500) {
     await network.pass(500);
     hand.mine(500);

@@ -8,7 +8,7 @@ import type { Random } from '../../../node/common/random.js';
 import { CLOCK, NODE_CONFIG, RANDOM } from '../../../node/common/tokens.js';
 import { formatAddress } from '../../../node/config/address.js';
 import type { NodeConfig } from '../../../node/config/node-config.js';
-import { WorkDesk, type Verdict } from './desk/work-desk.js';
+import { WorkDesk, type SubmitResult } from './desk/work-desk.js';
 import { EventFeed } from '../../../node/events/event-feed.js';
 import type { ClassEvent } from '../../../node/events/event-schemas.js';
 import { LabService } from '../../lab/in-node/lab.service.js';
@@ -17,7 +17,7 @@ import { BlockBoard } from './block-board.js';
 import type { ChainEnd, ClassSettings, ClassView, GuestChange } from './class-schemas.js';
 import { Guests, type Guest, type GuestStream } from './guests.js';
 import { charactersOf, plainLine } from './plain-line.js';
-import { RoomNotifier } from './room-news.js';
+import { RoomNotifier } from './room-notifier.js';
 
 /** Alphabet of room codes. It omits letters and digits that look alike. */
 const CODE_LETTERS = '23456789ABCDEFGHJKMNPQRSTUVWXYZ';
@@ -153,7 +153,7 @@ export class ClassService implements OnApplicationBootstrap, BeforeApplicationSh
   }
 
   /** @throws HttpProblem */
-  async found(guest: Guest, work: unknown, nonce: unknown): Promise<Verdict> {
+  async found(guest: Guest, work: unknown, nonce: unknown): Promise<SubmitResult> {
     if (typeof work !== 'string' || typeof nonce !== 'number' || nonce !== nonce >>> 0) {
       throw new HttpProblem(400, 'bad-request', 'Expected the work and a nonce from 0 to 4294967295.');
     }
@@ -296,7 +296,7 @@ export class ClassService implements OnApplicationBootstrap, BeforeApplicationSh
   }
 
   #emit(change: ClassEvent['change'], number: number | null = null): void {
-    this.feed.tell({ type: 'class', change, number });
+    this.feed.emit({ type: 'class', change, number });
   }
 }
 

@@ -3,7 +3,7 @@ import type { BodyOf, Route } from '../../../client/routes.js';
 import { announce } from '../../../page/model/announce.js';
 import { classroom } from '../../../page/model/classroom.js';
 import { classChanges, home, homeRestarts, HOME_URL } from '../../../page/model/network.js';
-import { ask, reasonOf, send } from '../../../page/model/rest.js';
+import { request, reasonOf, send } from '../../../page/model/rest.js';
 
 /** The reason why the node rejected the last change. */
 export const classError = signal('');
@@ -25,7 +25,7 @@ let reading = 0;
 async function readClass(): Promise<void> {
   const own = ++reading;
   try {
-    const view = await ask(HOME_URL, 'GET /class', {});
+    const view = await request(HOME_URL, 'GET /class', {});
     // Ignore the response if a newer request has been sent.
     if (own === reading) classroom.value = view;
   } catch {

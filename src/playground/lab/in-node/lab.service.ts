@@ -384,6 +384,6 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
 
   #report(change: LabEvent['change'], text: string): void {
     this.#log.warn({ change }, `Lab: ${text}`);
-    this.feed.tell({ type: 'lab', change, text });
+    this.feed.emit({ type: 'lab', change, text });
   }
 }

@@ -4,7 +4,7 @@ import { isForEachNode, labCalls } from '../../../client/lab-calls.js';
 import { requestOf } from '../../../client/routes.js';
 import { announce } from '../../../page/model/announce.js';
 import { follow, home, HOME_URL, isCut, labChanges, nodes, urlHere } from '../../../page/model/network.js';
-import { ask, curlLine, MinichainError, reasonOf, send } from '../../../page/model/rest.js';
+import { request, curlLine, MinichainError, reasonOf, send } from '../../../page/model/rest.js';
 
 export interface LabNode {
   readonly nodeId: string;
@@ -124,7 +124,7 @@ function isRefusal(error: unknown): error is MinichainError {
 }
 
 async function askLab(url: string): Promise<LabReading> {
-  return { ...(await ask(url, 'GET /lab', {}, { timeoutMs: TIMEOUT_MS })), readAtMs: Date.now() };
+  return { ...(await request(url, 'GET /lab', {}, { timeoutMs: TIMEOUT_MS })), readAtMs: Date.now() };
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { Pace } from '../../../client/answers.js';
 import { t } from '../../../page/model/format.js';
 import { home, HOME_URL } from '../../../page/model/network.js';
-import { ask } from '../../../page/model/rest.js';
+import { request } from '../../../page/model/rest.js';
 import { labNodes, labs, newChain, setMining, steady } from '../../lab/page/lab.js';
 import { PacePanel } from '../../../page/panels/pace-panel.jsx';
 import { arrange, forgetArrangement } from '../arrange.js';
@@ -31,7 +31,7 @@ function play(): Play {
   const oldNetwork = home.peek()?.status?.network;
   let before: Pace | undefined;
   let after: Pace | undefined;
-  const read = (blocks: number): Promise<Pace> => ask(HOME_URL, 'GET /chain/pace', { query: { blocks } });
+  const read = (blocks: number): Promise<Pace> => request(HOME_URL, 'GET /chain/pace', { query: { blocks } });
   const first = () => liveNodes()[0]!;
   return {
     steps: [

@@ -3,7 +3,7 @@ import type { JsonProof } from '../../../consensus/proofs/work/json-proof.js';
 import { t } from '../../../page/model/format.js';
 import { HOME_URL } from '../../../page/model/network.js';
 import { followEntry } from '../../../page/model/follow.js';
-import { ask, send } from '../../../page/model/rest.js';
+import { request, send } from '../../../page/model/rest.js';
 import type { Chapter, Play } from '../chapter.js';
 import { MessageField } from '../message-field.jsx';
 import { blockOf, isMinedEverywhere, liveNodes } from '../world.js';
@@ -37,7 +37,7 @@ function play(): Play {
         async act() {
           const [{ signOnce }, { genesis }] = await Promise.all([
             import('../sign-here.js'),
-            ask(HOME_URL, 'GET /network', {}),
+            request(HOME_URL, 'GET /network', {}),
           ]);
           const signed = await signOnce(text.peek(), genesis);
           await send('POST', `${HOME_URL}/blocks`, signed.entry.body);
@@ -52,7 +52,7 @@ function play(): Play {
         text: () => t('learn.proof.inBlock'),
         button: t('learn.proof.take'),
         async act() {
-          taken.value = await ask(HOME_URL, 'GET /transactions/:id/proof', { params: { id: id.peek() } });
+          taken.value = await request(HOME_URL, 'GET /transactions/:id/proof', { params: { id: id.peek() } });
           height = (await blockOf(liveNodes()[0]!, id.peek()))?.height ?? taken.value.block_height;
           forged.value = changed(text.peek());
         },

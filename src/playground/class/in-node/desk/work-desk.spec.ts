@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { Hand } from '../../../../../test/support/hand.js';
+import { SimulatedMiner } from '../../../../../test/support/simulated-miner.js';
 import { SimNetwork } from '../../../../../test/support/sim-network.js';
-import { PassingFault } from '../../../../node/common/faults.js';
+import { TransientFault } from '../../../../node/common/faults.js';
 import type { Node } from '../../../../node/node.js';
-import { WorkDesk, type Verdict } from './work-desk.js';
+import { WorkDesk, type SubmitResult } from './work-desk.js';
 
 let network: SimNetwork;
 let node: Node;
@@ -19,7 +19,7 @@ beforeEach(async () => {
 afterEach(() => network.close());
 
 /** Mines until the test miner has found a block. */
-async function findBlock(hand: Hand): Promise<Verdict> {
+async function findBlock(hand: SimulatedMiner): Promise<SubmitResult> {
   const before = hand.blocks;
   while (hand.blocks === before) {
     await network.pass(100);
@@ -29,7 +29,10 @@ async function findBlock(hand: Hand): Promise<Verdict> {
 }
 
 it('each of thirty miners whose speeds differ by 16:1 finds a block within ten minutes', async () => {
-  const hands = Array.from({ length: 30 }, (_, i) => new Hand(desk, `guest ${i + 1}`, 30 * 16 ** (i / 29), 1_000));
+  const hands = Array.from(
+    { length: 30 },
+    (_, i) => new SimulatedMiner(desk, `guest ${i + 1}`, 30 * 16 ** (i / 29), 1_000),
+  );
   const step = 500;
   for (let ms = 0; ms < 600_000; ms += step) {
     await network.pass(step);
@@ -47,7 +50,7 @@ it('each of thirty miners whose speeds differ by 16:1 finds a block within ten m
 describe('a submitted nonce', () => {
   it('extends the tip with a block that names its miner if it solves the work', async () => {
     await network.post('a', 'hello');
-    const hand = new Hand(desk, 'guest 7', 5_000);
+    const hand = new SimulatedMiner(desk, 'guest 7', 5_000);
     expect(await findBlock(hand)).toMatchObject({ kind: 'block', height: 1, hash: node.chain.tip.hash });
     const [coinbase, entry] = [...(node.chain.transactionsOf(node.chain.tip) as IterableIterator<unknown>)];
     expect([coinbase, entry]).toMatchObject([{ miner: 'guest 7' }, { data: 'hello' }]);
@@ -57,14 +60,14 @@ describe('a submitted nonce', () => {
   it('withdraws the work as soon as it yields a block, before the next work is ready', async () => {
     const offered: unknown[] = [];
     desk.events.on('block', () => offered.push(desk.latest));
-    await findBlock(new Hand(desk, 'guest 7', 5_000));
+    await findBlock(new SimulatedMiner(desk, 'guest 7', 5_000));
     expect(offered).toEqual([undefined]);
     await network.pass(100);
     expect(desk.latest!.parent).toBe(node.chain.tip);
   });
 
   it('is rejected if it is wrong, is a duplicate, or belongs to another miner', async () => {
-    const [one, other] = [new Hand(desk, 'guest 1', 5_000), new Hand(desk, 'guest 2', 5_000)];
+    const [one, other] = [new SimulatedMiner(desk, 'guest 1', 5_000), new SimulatedMiner(desk, 'guest 2', 5_000)];
     await network.pass(100);
     desk.mode = 'fastest';
     await network.pass(100);
@@ -79,7 +82,7 @@ describe('a submitted nonce', () => {
   });
 
   it('is late if the tip has changed or the miner is unknown', async () => {
-    const hand = new Hand(desk, 'guest 1', 5_000, 1_000);
+    const hand = new SimulatedMiner(desk, 'guest 1', 5_000, 1_000);
     await network.pass(100);
     const [work, nonces] = [desk.latest!.id, hand.search(60_000)];
     await network.mine('a', 1);
@@ -93,14 +96,14 @@ describe('a submitted nonce', () => {
 });
 
 it("POST /mine does not respond with a guest's block", async () => {
-  const hand = new Hand(desk, 'guest 1', 5_000);
+  const hand = new SimulatedMiner(desk, 'guest 1', 5_000);
   await findBlock(hand);
   const [mined] = await network.mine('a', 1);
   expect(mined!.height).toBe(2);
 });
 
 it('issues no work during a sync and resumes afterwards', async () => {
-  const hand = new Hand(desk, 'guest 1', 5_000);
+  const hand = new SimulatedMiner(desk, 'guest 1', 5_000);
   await network.pass(100);
   desk.setPaused('sync', true);
   expect(desk.latest).toBeUndefined();
@@ -114,9 +117,9 @@ it('issues no work during a sync and resumes afterwards', async () => {
 });
 
 it('keeps a block that cannot be stored yet and stores it later', async () => {
-  const hand = new Hand(desk, 'guest 1', 5_000);
+  const hand = new SimulatedMiner(desk, 'guest 1', 5_000);
   const accepting = vi.spyOn(node.chain, 'accept').mockImplementationOnce(() => {
-    throw new PassingFault('another program locks the database', 'database-locked', 1);
+    throw new TransientFault('another program locks the database', 'database-locked', 1);
   });
   await network.pass(100);
   while (accepting.mock.calls.length === 0) {

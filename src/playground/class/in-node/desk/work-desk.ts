@@ -19,7 +19,7 @@ import { MempoolService } from '../../../../node/mempool/mempool.service.js';
 import { TemplateSource } from '../../../../node/miner/block-template.js';
 import { FoundBlocks } from '../../../../node/miner/found-blocks.js';
 import type { SearchStarted } from '../../../../node/miner/miner.events.js';
-import { noteFailure } from '../../../../node/miner/note-failure.js';
+import { handleFailure } from '../../../../node/miner/handle-failure.js';
 import { RetryBackoff } from '../../../../node/miner/retry-backoff.js';
 import { PeersService } from '../../../../node/peers/peers.service.js';
 import { rootOf } from '../../../../consensus/proofs/work/merkle-branch.js';
@@ -52,7 +52,7 @@ export interface Found {
   readonly version?: number;
 }
 
-export type Verdict =
+export type SubmitResult =
   | { readonly kind: 'block'; readonly height: number; readonly hash: Hash }
   | { readonly kind: 'share' }
   | { readonly kind: Exclude<(typeof SUBMIT_RESULTS)[number], 'block' | 'share'>; readonly detail: string };
@@ -221,13 +221,13 @@ export class WorkDesk implements OnApplicationBootstrap, BeforeApplicationShutdo
     this.#source.stop();
   }
 
-  async submit(miner: Miner, found: Found): Promise<Verdict> {
+  async submit(miner: Miner, found: Found): Promise<SubmitResult> {
     const result = await this.#validate(miner, found);
     this.metrics.finds.inc({ result: result.kind });
     return result;
   }
 
-  async #validate(miner: Miner, found: Found): Promise<Verdict> {
+  async #validate(miner: Miner, found: Found): Promise<SubmitResult> {
     const work = this.#source.withId(found.work);
     if (work === undefined || !this.#goals.has(miner)) return this.#late();
     const isLate = work.parent !== this.chain.tip;
@@ -251,36 +251,38 @@ export class WorkDesk implements OnApplicationBootstrap, BeforeApplicationShutdo
     return this.#accept(miner, work, createBlock(header, [this.coinbaseOf(miner, work, suffix), ...work.entries]));
   }
 
-  async #accept(miner: Miner, work: Work, block: Block): Promise<Verdict> {
+  async #accept(miner: Miner, work: Work, block: Block): Promise<SubmitResult> {
     const search: SearchStarted = { parent: work.parent, entries: work.entries.length, reason: 'request' };
     this.#finders.set(search, miner);
     // Process blocks one at a time, so that peers see only the first of two blocks on the same tip.
-    const accepting = this.#accepting.then(() => (this.#found.isKeeping ? 'stale' : this.#found.take(block, search)));
+    const accepting = this.#accepting.then(() =>
+      this.#found.hasKeptBlock ? 'stale' : this.#found.submit(block, search),
+    );
     this.#accepting = accepting.catch(() => undefined);
     try {
       const end = await accepting;
       return end === 'found' ? { kind: 'block', height: work.parent.height + 1, hash: block.hash } : this.#late();
     } catch (error) {
       if (error instanceof RuleError) return { kind: 'refused', detail: `The block breaks a rule: ${error.message}` };
-      noteFailure(error, this.#backoff, this.#log);
-      this.setPaused('storage', this.#found.isKeeping);
-      const next = this.#found.isKeeping ? 'It keeps yours, and tries again.' : 'Yours is lost.';
+      handleFailure(error, this.#backoff, this.#log);
+      this.setPaused('storage', this.#found.hasKeptBlock);
+      const next = this.#found.hasKeptBlock ? 'It keeps yours, and tries again.' : 'Yours is lost.';
       return { kind: 'refused', detail: `The node cannot store blocks at the moment. ${next}` };
     }
   }
 
-  #late(): Verdict {
+  #late(): SubmitResult {
     const { height } = this.chain.tip;
     return { kind: 'late', detail: `Too late: somebody else has found block ${height}.` };
   }
 
   #offerAgain(): void {
     try {
-      this.#found.offerAgain();
+      this.#found.retry();
     } catch (error) {
-      noteFailure(error, this.#backoff, this.#log);
+      handleFailure(error, this.#backoff, this.#log);
     }
-    this.setPaused('storage', this.#found.isKeeping);
+    this.setPaused('storage', this.#found.hasKeptBlock);
   }
 
   readonly #onStored = (node: BlockNode, search: SearchStarted): void => {

@@ -12,7 +12,7 @@ export function encodePositions(positions: readonly number[]): Buffer {
  * @param count the number of entries in the block.
  * @throws WireError `malformed-message` if the bitmap reaches beyond the last entry.
  */
-export function decodePlaces(bits: Uint8Array, count: number): number[] {
+export function decodePositions(bits: Uint8Array, count: number): number[] {
   // Do not scan an oversized bitmap, which may be megabytes long.
   const length = bits.length > (count + 7) >> 3 ? 0 : bits.length * 8;
   const positions: number[] = [];

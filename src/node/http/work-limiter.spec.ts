@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { WorkLimiter, type Work } from './work-in-hand.js';
+import { WorkLimiter, type Work } from './work-limiter.js';
 
 function rig() {
   const limiter = new WorkLimiter();

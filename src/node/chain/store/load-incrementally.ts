@@ -20,7 +20,7 @@ const QUIET_MS = 2_000;
 const LOG_EVERY_MS = 10_000;
 
 /** Like loadChain(), but yields to the event loop regularly so that the progress reports can be written. */
-export async function loadChainInTurns(
+export async function loadChainIncrementally(
   database: Database,
   params: ConsensusParams,
   nowMs: number,

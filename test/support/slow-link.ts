@@ -2,7 +2,7 @@ import { connect, createServer, type AddressInfo, type Server, type Socket } fro
 import { freePort } from './node-process.js';
 
 /** The latency and bandwidth of a link. */
-export interface LineConditions {
+export interface SlowLinkConditions {
   readonly roundTripMs: number;
   /** Bandwidth in each direction, shared by all connections on the link. Unlimited by default. */
   readonly bytesPerSecond?: number;
@@ -17,9 +17,9 @@ const QUEUE_BYTES = 64 * 1024;
 class Direction {
   #freeAtMs = 0;
   #inFlight = 0;
-  mostOnItsWay = 0;
+  maxInFlight = 0;
 
-  constructor(private readonly conditions: LineConditions) {}
+  constructor(private readonly conditions: SlowLinkConditions) {}
 
   carry(from: Socket, to: Socket): void {
     const { roundTripMs, bytesPerSecond = Infinity, jitterMs = 0 } = this.conditions;
@@ -37,7 +37,7 @@ class Direction {
       this.#freeAtMs = Math.max(this.#freeAtMs, performance.now()) + (bytes.length / bytesPerSecond) * 1_000;
       waiting += bytes.length;
       this.#inFlight += bytes.length;
-      this.mostOnItsWay = Math.max(this.mostOnItsWay, this.#inFlight);
+      this.maxInFlight = Math.max(this.maxInFlight, this.#inFlight);
       if (bytesPerSecond < Infinity && waiting > QUEUE_BYTES) from.pause();
       later(() => {
         waiting -= bytes.length;
@@ -51,20 +51,20 @@ class Direction {
 }
 
 /** A TCP relay to local nodes that adds latency and limits bandwidth. */
-export class SlowLine {
+export class SlowLink {
   readonly #there: Direction;
   readonly #back: Direction;
   readonly #servers: Server[] = [];
   readonly #sockets = new Set<Socket>();
 
-  constructor(conditions: LineConditions) {
+  constructor(conditions: SlowLinkConditions) {
     this.#there = new Direction(conditions);
     this.#back = new Direction(conditions);
   }
 
   /** The peak number of bytes in flight in either direction. */
-  get mostOnItsWay(): number {
-    return Math.max(this.#there.mostOnItsWay, this.#back.mostOnItsWay);
+  get maxInFlight(): number {
+    return Math.max(this.#there.maxInFlight, this.#back.maxInFlight);
   }
 
   /** Returns the address at which the node with this port can be reached through the link. */
@@ -87,7 +87,10 @@ export class SlowLine {
    * Prepares a node that others reach only through the link. Returns the address to dial and the settings that the node
    * needs.
    */
-  async place(): Promise<{ readonly p2pAddress: string; readonly settings: Readonly<Record<string, string>> }> {
+  async reserveAddress(): Promise<{
+    readonly p2pAddress: string;
+    readonly settings: Readonly<Record<string, string>>;
+  }> {
     const port = await freePort();
     const { p2pAddress } = await this.to(port);
     return { p2pAddress, settings: { NODE_P2P_PORT: String(port), NODE_ADVERTISED_ADDRESS: p2pAddress } };

@@ -13,7 +13,7 @@ export interface SlotLimits {
  * evict a holder that is waiting for its client. The victim is chosen from the client with the most slots. A client
  * therefore cannot lock others out merely by occupying slots.
  */
-export class Places<Holder> {
+export class Slots<Holder> {
   /**
    * The client of each holder, oldest holder first. Clients are named by clientOf(), so undefined means the local
    * machine.

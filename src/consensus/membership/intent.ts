@@ -3,7 +3,7 @@ import { votersIn, type FileKey } from './member-file.js';
 import { hasKey, hasSameMembers, inForce, isRetired, isWellFormed, stolenIn } from './version.js';
 import type { History, ListedMember, Proposal } from './version.js';
 
-export type Wish =
+export type MemberFileIntent =
   /** The file describes the list in force. Approving `proposal` withdraws an earlier approval. */
   | { readonly kind: 'same'; readonly proposal: Proposal }
   /** The file lists different members, or declares a key stolen. */
@@ -11,7 +11,7 @@ export type Wish =
   /** The file is older than the list in force, or was edited incorrectly. The node approves nothing. */
   | { readonly kind: 'stale'; readonly reason: string };
 
-export function wishOf(history: History, file: readonly FileKey[]): Wish {
+export function intentOf(history: History, file: readonly FileKey[]): MemberFileIntent {
   const reason = whyStale(history, file);
   if (reason !== undefined) return { kind: 'stale', reason };
   const now = inForce(history);

@@ -3,7 +3,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
 import Sqlite from 'better-sqlite3';
-import type { WalWorkerData } from './checkpointer.js';
+import type { WalWorkerData } from './wal-checkpointer.js';
 
 /** Delay after an incomplete WAL checkpoint. Only part of the WAL can be copied while a reader still needs the rest. */
 const RETRY_MS = 500;

@@ -51,7 +51,7 @@ describe('a reorganisation that moves many entries', () => {
     mempool.events.on('settled', () => reconciled++);
     accept(chain, theirs[4]!);
     expect(chain.tip.hash).toBe(theirs[4]!.hash);
-    expect(mempool.isSettling).toBe(true);
+    expect(mempool.isReconciling).toBe(true);
     expect(reconciled).toBe(0);
     // An entry that has not been returned yet can still be found.
     const early = mine[0]!.transactions.find(isEntry)!;
@@ -64,7 +64,7 @@ describe('a reorganisation that moves many entries', () => {
     expect(selected!.parent).toBe(chain.tip);
     expect(selected!.entries.some(({ data }) => data === 'young')).toBe(true);
     for (const { id } of selected!.entries) expect(inChain.has(id)).toBe(false);
-    await clock.until('the mempool is reconciled', () => !mempool.isSettling, 10_000);
+    await clock.until('the mempool is reconciled', () => !mempool.isReconciling, 10_000);
     expect(reconciled).toBe(1);
     const expected = mine
       .flatMap(({ transactions }) => transactions.filter(isEntry))
@@ -82,7 +82,7 @@ describe('a reorganisation that moves many entries', () => {
     const big = Array.from({ length: 1_100 }, (_, index) => `${index}`);
     acceptBatch(chain, mineChain(genesisNode(), 2, (index) => (index === 0 ? [both] : big)).blocks);
     acceptBatch(chain, mineChain(genesisNode(), 3).blocks);
-    await clock.until('the mempool is reconciled', () => !mempool.isSettling, 10_000);
+    await clock.until('the mempool is reconciled', () => !mempool.isReconciling, 10_000);
     const counts = (): unknown[] => [
       database.prepare('SELECT count(*) FROM mempool').pluck().get(),
       mempool.size,
@@ -91,7 +91,7 @@ describe('a reorganisation that moves many entries', () => {
     expect(counts()).toEqual([1_101, 1_101, 1_101]);
     expect(mempool.bytes).toBe(mempool.list(0, 2_000).reduce((sum, { bytes }) => sum + bytes.length, 0));
     accept(chain, mineOn(chain.tip, mempool.list(0, 2_000)));
-    await clock.until('the mempool is reconciled', () => !mempool.isSettling, 10_000);
+    await clock.until('the mempool is reconciled', () => !mempool.isReconciling, 10_000);
     expect([...counts(), mempool.bytes]).toEqual([0, 0, 0, 0]);
   });
 
@@ -120,13 +120,13 @@ describe('a reorganisation that moves many entries', () => {
     const mine = fullChain(4, 'mine');
     acceptBatch(first.chain, mine);
     acceptBatch(first.chain, mineChain(genesisNode(), 5).blocks);
-    expect(first.mempool.isSettling).toBe(true);
+    expect(first.mempool.isReconciling).toBe(true);
     const before = first.mempool.size;
     expect(before).toBeLessThan(4 * PER_BLOCK);
     first.close();
     const again = open({ dataDir });
     expect(again.mempool.size).toBe(before);
-    await clock.until('the mempool is reconciled', () => !again.mempool.isSettling, 10_000);
+    await clock.until('the mempool is reconciled', () => !again.mempool.isReconciling, 10_000);
     expect(again.mempool.ids()).toEqual(
       mine.flatMap(({ transactions }) => transactions.filter(isEntry)).map(({ id }) => id),
     );
@@ -156,7 +156,7 @@ describe('a reorganisation that moves many entries', () => {
       return lookUp(ids);
     });
     acceptBatch(chain, mineChain(genesisNode(), 4).blocks);
-    await clock.until('the mempool is reconciled', () => !mempool.isSettling, 10_000);
+    await clock.until('the mempool is reconciled', () => !mempool.isReconciling, 10_000);
     expect(mempool.ids()).toEqual(mine.flatMap(({ transactions }) => transactions.filter(isEntry)).map(({ id }) => id));
     const steps = decodedBefore.map((count, step) => count - (decodedBefore[step - 1] ?? 0));
     expect(decoded).toBeGreaterThan(4_500);
@@ -168,13 +168,13 @@ describe('a reorganisation that moves many entries', () => {
     const mine = mineChain(genesisNode(), 1, () => Array.from({ length: 4_500 }, (_, entry) => `mine ${entry}`)).blocks;
     acceptBatch(chain, mine);
     acceptBatch(chain, mineChain(genesisNode(), 2).blocks);
-    expect(mempool.isSettling).toBe(true);
+    expect(mempool.isReconciling).toBe(true);
     expect(mempool.size).toBe(0);
     acceptBatch(chain, mineChain(chain.node(mine[0]!.hash)!, 2).blocks);
-    await clock.until('the mempool is reconciled', () => !mempool.isSettling, 10_000);
+    await clock.until('the mempool is reconciled', () => !mempool.isReconciling, 10_000);
     expect(mempool.size).toBe(0);
     acceptBatch(chain, mineChain(genesisNode(), 4, () => ['other']).blocks);
-    await clock.until('the mempool is reconciled', () => !mempool.isSettling, 10_000);
+    await clock.until('the mempool is reconciled', () => !mempool.isReconciling, 10_000);
     expect(mempool.size).toBe(4_500);
   });
 
@@ -187,7 +187,7 @@ describe('a reorganisation that moves many entries', () => {
     const theirs = mineChain(genesisNode(), kept.length, (index) => [kept[index]!]).blocks;
     const lookUp = vi.spyOn(chain, 'lookUp');
     acceptBatch(chain, theirs);
-    await clock.until('the mempool is reconciled', () => !mempool.isSettling, 10_000);
+    await clock.until('the mempool is reconciled', () => !mempool.isReconciling, 10_000);
     expect(Math.min(...lookUp.mock.results.map(({ value }) => (value as { count: number }).count))).toBeLessThan(100);
     expect(lookUp.mock.calls.length).toBeGreaterThan(1);
     expect(mempool.ids()).toEqual(entries.filter((_, index) => index % 3 === 0).map(({ id }) => id));
@@ -198,11 +198,11 @@ describe('a reorganisation that moves many entries', () => {
     const mine = fullChain(4, 'mine');
     acceptBatch(chain, mine);
     acceptBatch(chain, mineChain(genesisNode(), 5).blocks);
-    expect(mempool.isSettling).toBe(true);
+    expect(mempool.isReconciling).toBe(true);
     const mineTip = chain.node(mine[3]!.hash)!;
     acceptBatch(chain, mineChain(mineTip, 2).blocks);
     expect(chain.isActive(mineTip)).toBe(true);
-    await clock.until('the mempool is reconciled', () => !mempool.isSettling, 10_000);
+    await clock.until('the mempool is reconciled', () => !mempool.isReconciling, 10_000);
     expect(mempool.size).toBe(0);
   });
 
@@ -215,7 +215,7 @@ describe('a reorganisation that moves many entries', () => {
     expect(mempool.has(early.id)).toBe(false);
     const taken = await clock.during('the entry is processed', mempool.acceptFromPeer([early], 'peer'));
     expect(taken).toMatchObject([{ result: 'accepted' }]);
-    await clock.until('the mempool is reconciled', () => !mempool.isSettling, 10_000);
+    await clock.until('the mempool is reconciled', () => !mempool.isReconciling, 10_000);
     expect(mempool.size).toBe(3 * PER_BLOCK);
     expect(mempool.acknowledgedCount).toBe(mempool.size);
   });

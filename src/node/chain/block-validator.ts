@@ -152,7 +152,7 @@ export class BlockValidator {
     const ahead = this.#lookAheads.get(block);
     const locations = ahead?.isDone
       ? ahead.locations
-      : store.findPlaces(block.transactions.filter(isEntry).map(({ id }) => id));
+      : store.findLocations(block.transactions.filter(isEntry).map(({ id }) => id));
     if (locations.size === 0) return;
     const ancestry = new Ancestry(state, parent);
     checkConnect(block, (id) => {
@@ -165,7 +165,7 @@ export class BlockValidator {
   #refused(hash: Hash, error: unknown): unknown {
     if (!(error instanceof RuleError)) return error;
     const { faults, guard, metrics, store } = this.#options;
-    if (error.condemnsBlock) {
+    if (error.invalidatesBlock) {
       try {
         store.markInvalid(hash, error.code);
       } catch (fault) {

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { Places } from './client-places.js';
+import { Slots } from './client-slots.js';
 
 const LIMITS = { total: 10, perClient: 3, local: 6, remote: 8 };
 
 function rig() {
   const waiting = new Map<string, number>();
   const evicted: string[] = [];
-  const slots = new Places<string>(
+  const slots = new Slots<string>(
     LIMITS,
     (holder) => waiting.get(holder) ?? 0,
     (holder) => evicted.push(holder),

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { decodePlaces, encodePositions } from './entry-places.js';
+import { decodePositions, encodePositions } from './entry-positions.js';
 
 describe('the bitmap of entry indexes', () => {
   it('decodes to the same indexes in ascending order, for any block size', () => {
@@ -8,7 +8,7 @@ describe('the bitmap of entry indexes', () => {
     fc.assert(
       fc.property(lists, fc.nat(100), (positions, more) => {
         const sorted = positions.toSorted((one, other) => one - other);
-        expect(decodePlaces(encodePositions(positions), (sorted.at(-1) ?? -1) + 1 + more)).toEqual(sorted);
+        expect(decodePositions(encodePositions(positions), (sorted.at(-1) ?? -1) + 1 + more)).toEqual(sorted);
       }),
     );
   });
@@ -23,6 +23,6 @@ describe('the bitmap of entry indexes', () => {
     ['megabytes of set bits', Buffer.alloc(4_000_000, 0xff), 9_999],
     ['megabytes of zeros', Buffer.alloc(4_000_000), 9_999],
   ])('is rejected if it reaches beyond the block: %s', (_, bits, count) => {
-    expect(() => decodePlaces(bits, count)).toThrow(`a position beyond the last of ${count} entries`);
+    expect(() => decodePositions(bits, count)).toThrow(`a position beyond the last of ${count} entries`);
   });
 });

@@ -5,7 +5,7 @@ import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { createParams } from '../../../consensus/params.js';
 import { openDatabase, type Database } from '../../storage/database.js';
 import { WrongNetworkError } from './load-chain.js';
-import { loadChainInTurns, loadingLog, untilAborted } from './load-in-turns.js';
+import { loadChainIncrementally, loadingLog, untilAborted } from './load-incrementally.js';
 
 const silent = pino({ level: 'silent' });
 
@@ -38,7 +38,7 @@ describe('loading a long chain', () => {
       if (reported.at(-1) !== undefined || reported.length === 0) setImmediate(count);
     };
     setImmediate(count);
-    const { state } = await loadChainInTurns(database, easyParams, 0, (text) => reported.push(text));
+    const { state } = await loadChainIncrementally(database, easyParams, 0, (text) => reported.push(text));
     expect(state.tip.height).toBe(9);
     expect(reported).toEqual([
       'Loading the chain: headers 50 %, 5 of 10 blocks',
@@ -58,17 +58,17 @@ describe('loading a long chain', () => {
       reported.push(text);
       stop.abort();
     });
-    await expect(loadChainInTurns(database, easyParams, 0, report)).rejects.toThrow('aborted');
+    await expect(loadChainIncrementally(database, easyParams, 0, report)).rejects.toThrow('aborted');
     expect(reported).toEqual(['Loading the chain: headers 50 %, 5 of 10 blocks', undefined]);
-    const { state } = await loadChainInTurns(database, easyParams, 0, () => undefined);
+    const { state } = await loadChainIncrementally(database, easyParams, 0, () => undefined);
     expect(state.tip.height).toBe(9);
   });
 
   it('signals only the end if it finishes quickly, even on failure', async () => {
     const reported: (string | undefined)[] = [];
-    await loadChainInTurns(database, easyParams, 0, (text) => reported.push(text));
+    await loadChainIncrementally(database, easyParams, 0, (text) => reported.push(text));
     const other = createParams({ network: 'other', difficulty: 0 });
-    const failing = loadChainInTurns(database, other, 0, (text) => reported.push(text));
+    const failing = loadChainIncrementally(database, other, 0, (text) => reported.push(text));
     await expect(failing).rejects.toThrow(WrongNetworkError);
     expect(reported).toEqual([undefined, undefined]);
   });

@@ -40,7 +40,7 @@ export class Incoming {
  * even though the peer is sending at full speed. If the transport reports no byte counts, every peer that has not
  * responded counts as silent.
  */
-export class LineWatch {
+export class LinkWatch {
   readonly #startMs: number;
   readonly #startBytes: number;
   #lapMs: number;

@@ -2,7 +2,7 @@ import { statSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';
 import type { Clock } from '../common/clock.js';
 import { FULL_SYNC } from './database-file.js';
-import { LOG_LIMIT_BYTES, type Database } from './database.js';
+import { WAL_LIMIT_BYTES, type Database } from './database.js';
 
 /** Number of uncopied WAL pages that triggers a WAL checkpoint. This is SQLite's own default. */
 const DUE_PAGES = 1_000;
@@ -94,7 +94,7 @@ export class WalCheckpointer {
 
   #startWorker(): Worker {
     const extension = import.meta.url.slice(import.meta.url.lastIndexOf('.'));
-    const url = new URL(`./checkpoint-worker${extension}`, import.meta.url);
+    const url = new URL(`./wal-checkpoint-worker${extension}`, import.meta.url);
     const workerData: WalWorkerData = { file: this.database.name, settings: FULL_SYNC };
     const worker = new Worker(url, { workerData, name: 'checkpoint' })
       .on('message', () => (this.#isCopying = false))
@@ -118,6 +118,6 @@ export class WalCheckpointer {
 
   #isFileLong(): boolean {
     const stats = statSync(`${this.database.name}-wal`, { throwIfNoEntry: false });
-    return stats !== undefined && stats.size > LOG_LIMIT_BYTES;
+    return stats !== undefined && stats.size > WAL_LIMIT_BYTES;
   }
 }

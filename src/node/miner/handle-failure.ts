@@ -1,4 +1,4 @@
-import { PassingFault } from '../common/faults.js';
+import { TransientFault } from '../common/faults.js';
 import type { Logger } from '../common/logger.js';
 import { RuleError } from '../../consensus/rule-error.js';
 import type { RetryBackoff } from './retry-backoff.js';
@@ -10,15 +10,15 @@ import type { RetryBackoff } from './retry-backoff.js';
 const STORE_RETRY_MS = 1_000;
 
 /** Handles a failure to search for or store a block: starts the retry delay and logs the cause. */
-export function noteFailure(error: unknown, backoff: RetryBackoff, log: Logger): void {
-  const retryMs = backoff.fail(error instanceof PassingFault ? STORE_RETRY_MS : undefined);
+export function handleFailure(error: unknown, backoff: RetryBackoff, log: Logger): void {
+  const retryMs = backoff.fail(error instanceof TransientFault ? STORE_RETRY_MS : undefined);
   const next = `next attempt in ${retryMs / 1000} s`;
   if (error instanceof RuleError && error.code === 'time-too-new') {
     log.warn(
       { reason: error.message, retryMs },
       `Cannot mine, because the chain is ahead of this machine's clock; ${next}`,
     );
-  } else if (error instanceof PassingFault) {
+  } else if (error instanceof TransientFault) {
     log.debug({ reason: error.message, retryMs }, `Mining failed, because nothing can be stored now; ${next}`);
   } else {
     const what =

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { fileOf, GENESIS, historyOf, member } from '../../../test/support/member-history.js';
 import { memberLine } from '../../../test/support/tlog.js';
 import { versionZero } from './version.js';
-import { wishOf } from './wish.js';
+import { intentOf } from './intent.js';
 
 const UNTIL = 'valid-before="20270101Z"';
 const [ACME, BOLT, CORP] = [memberLine('acme'), memberLine('bolt'), memberLine('corp')];
@@ -22,13 +22,13 @@ it.each([
   ['stale', 'two voting keys of one member', [ACME, BOLT, memberLine('bolt', 'namespaces="*"', 'new')]],
   ['stale', 'no voter', [memberLine('acme', UNTIL), memberLine('bolt', UNTIL)]],
 ])('returns "%s" for a file with %s', (kind, _, lines) => {
-  expect(wishOf(HISTORY, fileOf(...lines)).kind).toBe(kind);
+  expect(intentOf(HISTORY, fileOf(...lines)).kind).toBe(kind);
 });
 
 it('records version 0 and all dated lines in version 1, including stolen ones', () => {
   const zero = ['acme', 'bolt', 'corp'].map(member);
   const file = fileOf(ACME, memberLine('bolt', UNTIL), `# stolen ${CORP}`);
-  expect(wishOf([versionZero(GENESIS, zero)], file)).toMatchObject({
+  expect(intentOf([versionZero(GENESIS, zero)], file)).toMatchObject({
     proposal: {
       number: 1,
       after: GENESIS,

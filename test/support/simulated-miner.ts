@@ -1,13 +1,13 @@
 import { encodeHeader } from '../../src/consensus/header.js';
 import { targetBytes } from '../../src/playground/class/in-node/desk/work.js';
-import type { Miner, Verdict, WorkDesk } from '../../src/playground/class/in-node/desk/work-desk.js';
+import type { Miner, SubmitResult, WorkDesk } from '../../src/playground/class/in-node/desk/work-desk.js';
 import { createKernel, loadKernel } from '../../src/node/miner/kernel/kernel.js';
 
 const kernel = createKernel(loadKernel());
 
 /** A simulated miner that takes work from a WorkDesk and tries a fixed number of nonces per second. */
-export class Hand {
-  readonly verdicts: Verdict[] = [];
+export class SimulatedMiner {
+  readonly verdicts: SubmitResult[] = [];
   readonly miner: Miner;
   #work: string | undefined;
   #nonce = 0;
@@ -46,7 +46,7 @@ export class Hand {
     return found;
   }
 
-  async submit(nonce: number, work = this.#work!): Promise<Verdict> {
+  async submit(nonce: number, work = this.#work!): Promise<SubmitResult> {
     const verdict = await this.desk.submit(this.miner, { work, nonce });
     this.verdicts.push(verdict);
     return verdict;

@@ -7,7 +7,7 @@ import { accessSync, constants } from 'node:fs';
  * nobody reads or on a DNS lookup that gets no response. A signal would end the process, but with code 143, which a
  * service manager does not treat as a clean exit. The process therefore replaces itself with one that only exits.
  */
-export function leave(code: number): never {
+export function exitImmediately(code: number): never {
   // On Windows, process.execve exists but throws.
   if (process.platform !== 'win32' && process.execve !== undefined && isExecutable(process.execPath)) {
     const { NODE_OPTIONS: _, ...env } = process.env;
