@@ -6,6 +6,17 @@ import { waitFor } from '../../test/support/wait.js';
 import { paramsOf } from './config/consensus-params.js';
 import { parseConfig } from './config/load-config.js';
 import { createNode, type Node, type NodeOverrides } from './node.js';
+import { PeerServer } from './peers/link/peer-server.js';
+
+/** A channel that discards everything. */
+const silentChannel = {
+  remoteHost: 'nowhere',
+  open: () => {},
+  pause: () => {},
+  resume: () => {},
+  send: () => true,
+  close: () => {},
+};
 
 describe('createNode', () => {
   const nodes: Node[] = [];
@@ -31,24 +42,31 @@ describe('createNode', () => {
 
   it('uses a custom dialer and still opens a gRPC server', async () => {
     const dialled: string[] = [];
-    const deaf = {
-      remoteHost: 'nowhere',
-      open: () => {},
-      pause: () => {},
-      resume: () => {},
-      send: () => true,
-      close: () => {},
-    };
     const dialer = {
       dial: (address: string) => {
         dialled.push(address);
-        return deaf;
+        return silentChannel;
       },
     };
     const node = await listen({ dialer });
     expect(await greet(node)).toBe('a');
     await waitFor('it dials', () => dialled.length > 0);
     expect(dialled).toEqual(['b:1']);
+  });
+
+  it('counts a connection with a peer stream as busy, so that it is not closed as idle', async () => {
+    const node = await listen({ dialer: { dial: () => silentChannel } });
+    const { open } = node.app.get(PeerServer).connections;
+    expect(open.isBusy).toBe(false);
+    await greet(node);
+    expect([open.size, open.isBusy]).toEqual([1, true]);
+  });
+
+  it('closes the gRPC port with the node', async () => {
+    const node = await listen({ dialer: { dial: () => silentChannel } });
+    await greet(node);
+    await nodes.pop()!.close();
+    await expect(greet(node)).rejects.toThrow('turned away');
   });
 
   it('opens no gRPC server if grpcServer is false', async () => {

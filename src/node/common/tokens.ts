@@ -1,4 +1,4 @@
-/** Injection tokens for the values that a node receives from outside (see node.ts). Services are injected by class. */
+/** Injection tokens for the values that a node receives from outside (see environment.ts). Services are injected by class. */
 export const CLOCK = Symbol('Clock');
 export const RANDOM = Symbol('Random');
 export const LOGGER = Symbol('Logger');

@@ -14,8 +14,8 @@ const FIRST_WINDOW_BYTES = 512 * 1024;
  */
 const MIN_SPEEDUP = 1.25;
 /**
- * No round trip takes a second. A link that needs longer to deliver the first window is limited by bandwidth, not by
- * distance.
+ * Real round trips take less than a second. A link that needs longer to deliver the first window is therefore limited
+ * by bandwidth, not by distance.
  */
 const SLOW_BYTES_PER_MS = FIRST_WINDOW_BYTES / 1_000;
 /** Minimum interval between measurements, except while the window is growing. */
