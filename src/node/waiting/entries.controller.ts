@@ -17,11 +17,9 @@ import {
   type Receipts,
   type TransactionStatus,
 } from '../mempool/mempool-schemas.js';
-import { MempoolService, type Charge } from '../mempool/mempool.service.js';
-import { readArmour } from '../mempool/signature-input.js';
 import { transactionNotFound } from '../mempool/transaction-not-found.js';
 import { TransactionQueries } from '../mempool/transaction-queries.js';
-import { QuotasService } from '../tokens/quotas.service.js';
+import { EntryPoster } from './entry-poster.js';
 import { DEFAULT_WAIT_MS, waitQuerySchema, type WaitQuery } from './wait-schemas.js';
 import { WaitingService } from './waiting.service.js';
 
@@ -39,10 +37,9 @@ const WAIT_REFUSALS =
 @Controller()
 export class EntriesController {
   constructor(
-    private readonly mempool: MempoolService,
+    private readonly poster: EntryPoster,
     private readonly queries: TransactionQueries,
     private readonly waiting: WaitingService,
-    private readonly quotas: QuotasService,
   ) {}
 
   @Post('blocks')
@@ -67,19 +64,10 @@ export class EntriesController {
     @Caller() caller: AbortSignal,
     @Res({ passthrough: true }) reply: FastifyReply,
   ): Promise<Receipt | Receipts | string> {
-    const { writer } = reply.request;
-    const charge: Charge | undefined = writer && ((bytes) => this.quotas.charge(writer, bytes));
-    const isList = typeof entry.data !== 'string';
-    if (goal === undefined) {
-      const ids = await this.#post(entry, caller, charge);
-      const status = this.queries.statusOf(ids);
-      return isList ? { ids, status } : { id: ids[0]!, status };
-    }
-    const outcome = await this.waiting.wait({ goal, timeoutMs, caller }, () => this.#post(entry, caller, charge));
-    const { ids, isReached, progress, proofs } = outcome;
+    const wait = goal === undefined ? undefined : { goal, timeoutMs };
+    const { body, isReached } = await this.poster.post(entry, { writer: reply.request.writer, caller, wait });
     if (isReached) void reply.status(200);
-    if (isList) return { ids: [...ids], ...progress, ...(proofs && { proofs: [...proofs] }) };
-    return proofs?.[0] ?? { id: ids[0]!, ...progress };
+    return body;
   }
 
   @Get('transactions/:id')
@@ -113,28 +101,6 @@ export class EntriesController {
     const { isReached, progress, proofs } = await this.waiting.wait(request, () => [id]);
     if (!isReached) void reply.status(202);
     return proofs?.[0] ?? { ...status, ...progress };
-  }
-
-  /** Resolves with the ids once the entries are on disk. */
-  async #post(
-    { data, timestamp: timestampMs, salt, signature }: EntryInput,
-    caller: AbortSignal,
-    charge: Charge | undefined,
-  ): Promise<Hash[]> {
-    if (typeof data === 'string') {
-      const { id } =
-        signature === undefined
-          ? await this.mempool.submit(data, { timestampMs, salt }, charge)
-          : await this.mempool.submitSigned(data, readArmour(signature, this.queries.genesis), charge);
-      return [id];
-    }
-    const entries = data.map((item, index) => {
-      if (typeof item === 'string') return { data: item, timestampMs, salt };
-      const { signature: own } = item;
-      const signed = own === undefined ? own : readArmour(own, this.queries.genesis, `data.${index}.signature`);
-      return { data: item.data, timestampMs: item.timestamp ?? timestampMs, salt: item.salt ?? salt, signed };
-    });
-    return (await this.mempool.submitAll(entries, {}, caller, charge)).map(({ id }) => id);
   }
 }
 
