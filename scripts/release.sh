@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # The steps of a release. .github/workflows/release.yml calls them when a tag is pushed; each runs on any machine.
+#   scripts/release.sh all [NAME]          builds every artefact: the steps package, windows and image
 #   scripts/release.sh check v0.3.0        checks that the tag matches package.json and the top of the changelog
 #   scripts/release.sh package             release/minichain-0.3.0.tgz, verify.html for auditors, and their SHA-256
 #   scripts/release.sh windows             release/minichain-0.3.0-windows.zip: the package with Node.js, to double-click
@@ -53,6 +54,11 @@ windows)
   (cd "$work/zip" && python3 -m zipfile -c "$zip" ./*)
   (cd release && sha256sum ./*.tgz ./*.html ./*.zip | tee SHA256SUMS)
   ;;
+all)
+  scripts/release.sh package
+  scripts/release.sh windows
+  scripts/release.sh image "${2:-minichain}"
+  ;;
 notes) sed -n "/^## $version\$/,/^## /{/^## /d;p;}" CHANGELOG.md ;;
 image)
   [ -n "${2:-}" ] || fail 'give the name of the image'
@@ -61,5 +67,5 @@ image)
   shift 2
   docker build --tag "$name:$version" --build-arg "VERSION=$version" --build-arg "REVISION=$(git rev-parse HEAD)" "$@" .
   ;;
-*) fail "${1:-nothing} is not a step: check, package, windows, notes or image" ;;
+*) fail "${1:-nothing} is not a step: all, check, package, windows, notes or image" ;;
 esac
