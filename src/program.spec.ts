@@ -57,7 +57,12 @@ describe('docs/cli.md', () => {
   const page = readFileSync('docs/cli.md', 'utf8');
 
   it('names every command', () => {
-    expect(paths.filter((path) => !page.includes(`minichain ${path}`))).toEqual([]);
+    // Subcommands are listed in brackets after their command.
+    const named = [...page.matchAll(/`minichain ([a-z-]+)[^`]*`(?: \((.*?)\))?/g)].flatMap(([, command, list = '']) => [
+      command,
+      ...[...list.matchAll(/`(.*?)`/g)].map(([, subcommand]) => `${command} ${subcommand}`),
+    ]);
+    expect(paths.filter((path) => !named.includes(path))).toEqual([]);
   });
 
   it('mentions only commands and options that exist', () => {

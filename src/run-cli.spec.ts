@@ -61,7 +61,7 @@ describe('errors', () => {
   it('exits with code 1 if the server is not a minichain node', async () => {
     const url = await serve({ 'GET /status': () => ({ body: '<html>' }) });
     const { code, err } = await run(['status', '--url', url]);
-    expect([code, err]).toEqual([1, `minichain: what answers at ${url} is not a minichain node: check --url\n`]);
+    expect([code, err]).toEqual([1, `minichain: the server at ${url} is not a minichain node: check --url\n`]);
   });
 
   it('exits with code 2 for an argument or a token that is not UTF-8', async () => {
@@ -129,7 +129,7 @@ describe('errors', () => {
       "minichain: option '--limit <n>' is '0': it must be a whole number from 1 to 1000; see `minichain chain --help`\n",
     ],
     [['block'], "minichain: missing required argument 'height|hash'; see `minichain block --help`\n"],
-    [['status', '--url', 'ftp://x'], 'minichain: the address of a node is like http://127.0.0.1:8091, got "ftp://x"\n'],
+    [['status', '--url', 'ftp://x'], 'minichain: a node\'s address looks like http://127.0.0.1:8091, got "ftp://x"\n'],
     [['cluster', '--config-dir', '/nowhere'], '/nowhere/node1.toml does not exist: name the directory'],
     [['start', '--config', '/nowhere.toml'], 'minichain: /nowhere.toml: does not exist\n'],
   ])('exits with code 2 for %j', async (argv, message) => {

@@ -132,7 +132,7 @@ describe('proofs', () => {
     const proof = await client.proof(id);
     const proven = verifyProof(proof, { file: await client.transactionBytes(id) });
     expect([proven.id, proven.entry?.data, proven.block.hash]).toEqual([id, 'proven', block.hash]);
-    expect(describeProof(proven).proven[0]).toContain('The text "proven" stands in block 1');
+    expect(describeProof(proven).proven[0]).toContain('The text "proven" is in block 1');
     const headers = trustHeaders([await client.allHeaders()]);
     const file = await client.transactionBytes(id);
     expect(verifyOtsProof(await client.otsProof(id), headers, { file }).id).toBe(id);

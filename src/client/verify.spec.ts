@@ -21,7 +21,7 @@ describe('verifyProof with a list of signers', () => {
     expect(() => verifyProof(proof, { signers, need: 0 })).toThrow('from 1 up');
     const other = chain.merkleBlock(2, 1).toString('hex');
     expect(() => verifyMerkleBlock(other, chain.trusted(), { signers })).toThrow(
-      'only a proof as JSON holds signatures',
+      'only a proof as JSON contains signatures',
     );
   });
 });

@@ -56,7 +56,7 @@ describe('sentence', () => {
       'Both nodes agree on block 12. node-1 is down.',
       [on('node-1', 'a12', true), on('node-2', 'a12'), on('node-3', 'a12')],
     ],
-    ['node-1 does not answer. This is the last that was known.', [on('node-1', 'a12', true)]],
+    ['node-1 is not responding. This is the last known state.', [on('node-1', 'a12', true)]],
     ['Looking for the node…', []],
   ])('%s', (text, nodes) => {
     expect(summarise(nodes)).toBe(text);

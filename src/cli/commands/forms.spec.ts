@@ -111,7 +111,7 @@ describe('pasted node addresses', () => {
     ['8091', '8091 is a port without a host: write localhost:8091'],
     ['http://:8091', '8091 is a port without a host: write localhost:8091'],
     ['http://localhost:8091\u200b', 'got "http://localhost:8091\\u200b"'],
-    ['http://localhost:8091?token=x', 'the address of a node is like http://127.0.0.1:8091, got '],
+    ['http://localhost:8091?token=x', "a node's address looks like http://127.0.0.1:8091, got "],
   ])('rejects %j', async (address, reason) => {
     const { code, err } = await run(['status'], { env: { MINICHAIN_URL: address } });
     expect([code, err]).toEqual([2, expect.stringMatching(/^minichain: [^\n]+\n$/)]);
@@ -206,7 +206,7 @@ describe('verify', () => {
     const path = await proof();
     expect(await run(['verify', path, '--data', file('text', TEXT)])).toMatchObject({ code: 0, err: '' });
     const other = await run(['verify', path, '--data', file('text', `${TEXT}.`)]);
-    expect(other).toMatchObject({ code: 1, err: expect.stringContaining('give the file as it was then') });
+    expect(other).toMatchObject({ code: 1, err: expect.stringContaining('use the original, unchanged file') });
     const saved = await run(['verify', path, '--data', file('text', `\ufeff${TEXT}\r\n`)]);
     expect(saved).toMatchObject({ code: 1, err: expect.stringContaining('in line breaks or a byte order mark alone') });
   });
@@ -224,11 +224,7 @@ describe('verify', () => {
 
 describe('files saved by mistake instead of a proof', () => {
   it.each([
-    [
-      'an error response',
-      `/transactions/${'ab'.repeat(32)}/proof`,
-      'what a node answered when it refused: no entry abab',
-    ],
+    ['an error response', `/transactions/${'ab'.repeat(32)}/proof`, 'an error response from a node: no entry abab'],
     ['headers', '/headers?from=0', 'this JSON is not a proof: `minichain proof`'],
   ])('recognises %s', async (_, path, reason) => {
     const saved = file('saved.json', (await rest.get(path)).text);
@@ -239,7 +235,7 @@ describe('files saved by mistake instead of a proof', () => {
   it('recognises an error response saved instead of headers', async () => {
     const saved = file('saved.json', (await rest.get('/headers?from=x')).text);
     const { err } = await run(['verify', await proof('--format', 'merkleblock'), '--headers', saved]);
-    expect(err).toContain('what a node answered when it refused: from: expected a whole number');
+    expect(err).toContain('an error response from a node: from: expected a whole number');
   });
 });
 

@@ -46,7 +46,7 @@ describe('proof and verify', () => {
     const { code, out, err } = await run(['verify', path]);
     expect([code, err]).toEqual([0, '']);
     expect(out).toMatch(
-      /^The proof holds: a proof as JSON\.\n\nThe text "Hi \\u001b\[2J" stands in block 1 of network cli-proofs, with 2 blocks of work on it\.\n/,
+      /^The proof holds: a proof as JSON\.\n\nThe text "Hi \\u001b\[2J" is in block 1 of network cli-proofs, with 2 blocks of work on it\.\n/,
     );
     expect(out).toContain('about 768 hashes');
     expect(out).toContain('It does not prove:\n- that no other chain has more work');
@@ -95,7 +95,7 @@ describe('proof and verify', () => {
       ]) {
         const { code, out, err } = await run(['verify', path, '--data', raw, '--headers', ...sources]);
         expect([form, sources.length, code, err]).toEqual([form, sources.length, 0, '']);
-        expect(out).toContain('The text "Hello" stands in block 1');
+        expect(out).toContain('The text "Hello" is in block 1');
       }
     }
   });
@@ -139,7 +139,7 @@ describe('proof and verify', () => {
       const { code, err } = await run(['verify', path, '--headers', `http://127.0.0.1:${other.port}`]);
       expect([code, err]).toEqual([
         1,
-        expect.stringContaining('check "network" failed: the proof is of network cli-proofs'),
+        expect.stringContaining('check "network" failed: the proof is from network cli-proofs'),
       ]);
     } finally {
       await other.close();
@@ -238,7 +238,7 @@ describe('stamp', () => {
     const { code, out } = await run(['verify', ots, '--headers', url]);
     expect(code).toBe(0);
     expect(out).toContain(`The proof holds: an OpenTimestamps proof of ${path}.`);
-    expect(out).toContain('The text "The salt is the SHA-256 of contract.pdf" stands in block 1');
+    expect(out).toContain('The text "The salt is the SHA-256 of contract.pdf" is in block 1');
     writeFileSync(path, 'the contract, changed');
     const changed = await run(['verify', ots, '--headers', url]);
     expect(changed).toMatchObject({ code: 1, err: expect.stringContaining('check "data" failed') });

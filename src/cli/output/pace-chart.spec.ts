@@ -48,7 +48,7 @@ describe('block interval chart', () => {
     const say = (pace: BlockTimes): string => describePace(pace, duration);
     expect(say(paceOf([]))).toBe('Nothing mined yet.');
     expect(say(paceOf([null], { averageSeconds: null, targetSpacingSeconds: null, nextRetarget: null }))).toBe(
-      'The second block will give the first time between two. One in 16 hashes meets the target. The difficulty is fixed.',
+      'The time between blocks will appear after the second block. One in 16 hashes meets the target. The difficulty is fixed.',
     );
     expect(say(paceOf([null, 4, 6, 5]))).toBe(
       'A block every 5 s on average; the goal is 5 s. One in 64 hashes meets the target; at block 1 it was one in 16. The next adjustment is at block 20.',

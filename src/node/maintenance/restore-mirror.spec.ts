@@ -86,7 +86,7 @@ function signOtherLog(): void {
 it.each<[string, () => void, RegExp]>([
   ['a changed entry', edit(TILE, (text) => text.replace('entry 1', 'entry 9')), /not a valid mirror.*merkle/is],
   ['a truncated tile', edit(TILE, (text) => text.slice(0, -1)), /not a valid mirror/],
-  ['a missing tile', () => rmSync(at(TILE)), /000\.p.5 is not there/],
+  ['a missing tile', () => rmSync(at(TILE)), /000\.p.5 does not exist/],
   ['too few signatures', edit('mirror/checkpoint', (text) => text.replace(/.+\n$/, '')), /too few members/],
   ['a changed checkpoint', edit('mirror/checkpoint', (text) => text.replace('\n5\n', '\n1\n')), /has not signed/],
   ['valid blocks that the members did not sign', signOtherLog, /not the 5 leaves that the members signed/],
@@ -99,7 +99,7 @@ it.each<[string, () => void, RegExp]>([
 it('explains the error for a missing member list, a wrong network and a missing checkpoint', async () => {
   expect((await restore('new', [])).err).toContain('add --members members.txt');
   expect((await restore('new', undefined, { ...ENV, MINICHAIN_NETWORK_NAME: 'x' })).err).toContain(
-    'of network members',
+    'from network members',
   );
   rmSync(at('mirror/checkpoint'));
   expect((await restore('new')).err).toContain('a folder with a file "checkpoint"');

@@ -282,7 +282,7 @@ describe('signed entries over REST', () => {
       (g) => ({ data: 'x', signature: `${armourOf('x', g)}x` }),
       400,
       'bad-signature-armour',
-      /nothing may stand around it/,
+      /no other text around it/,
     ],
     ['no armour', () => ({ data: 'x', signature: 'hello' }), 400, 'bad-signature-armour', /not an SSH signature/],
     ['a number', () => ({ data: 'x', signature: 7 }), 400, 'invalid-request', /^signature: expected an SSH signature/],

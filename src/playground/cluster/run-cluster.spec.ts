@@ -227,7 +227,7 @@ describe('runCluster', () => {
     for (const holder of holders) holder.on('connection', (socket) => socket.destroy());
     const run = runCluster({ nodes, ...common() }, terminal());
     await expect(run).rejects.toThrow(
-      `ports are taken: ${httpPort} (REST of n1), ${p2pPort} (gRPC of n3); stop what holds them (\`lsof -i :${httpPort}\``,
+      `ports are taken: ${httpPort} (REST of n1), ${p2pPort} (gRPC of n3); stop the process that listens there (find it with \`lsof -i :${httpPort}\``,
     );
     // The advice must not suggest an environment variable, which a cluster rejects.
     await expect(run).rejects.toThrow('node.http_port (in config/node1.toml and so on)');

@@ -95,7 +95,7 @@ describe('the entry index', () => {
   it('rejects an entry that is already in a block whose rows are still buffered', () => {
     const block = next(many('big'));
     accept(node.chain, block);
-    expect(() => accept(node.chain, next([entriesOf(block).at(-1)!]))).toThrow('already stands in this chain');
+    expect(() => accept(node.chain, next([entriesOf(block).at(-1)!]))).toThrow('is already in this chain');
   });
 
   it('recovers unwritten rows after a crash, before or during a flush', () => {
@@ -217,7 +217,7 @@ describe('the entry index', () => {
           const steps = lookingUp(mineOn(above, [...many('ahead'), again]), wait);
           if (node.chain.tip === parent) accept(node.chain, meanwhile);
           const block = finishNow(steps);
-          expect(() => node.chain.accept(block)).toThrow('already stands in this chain');
+          expect(() => node.chain.accept(block)).toThrow('is already in this chain');
         }
       }
     });
