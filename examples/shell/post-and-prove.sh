@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Posts an entry, waits until it is in the chain, and checks its id and its way to the Merkle root of the block.
+# Posts an entry, waits until it is in the chain, and checks its id and its Merkle branch.
 # Needs curl, jq, and sha256sum or shasum.
 #
 #   examples/shell/post-and-prove.sh "measured 4.2 bar" [confirmations]
@@ -11,7 +11,7 @@ text=${1:-Hello from the shell}
 confirmations=${2:-1}
 url=${MINICHAIN_URL:-http://localhost:8091}
 url=${url%/}
-# No proxy leads to a node on this machine.
+# Bypass any HTTP proxy for nodes on this machine.
 export no_proxy="localhost,127.0.0.1,::1,${no_proxy:-${NO_PROXY:-}}"
 
 fail() {
@@ -21,6 +21,7 @@ fail() {
 
 hex() { od -An -v -tx1 | tr -d ' \n'; }
 
+# Reverses the byte order of a hex string.
 reversed() {
   local rest=$1 out=
   while [ -n "$rest" ]; do
@@ -30,20 +31,21 @@ reversed() {
   echo "$out"
 }
 
-# From hex digits to hex digits.
+# Computes SHA-256. Input and output are hex strings.
 sha256() {
   printf '%b' "$(sed 's/../\\x&/g' <<<"$1")" |
     if command -v sha256sum >/dev/null; then sha256sum; else shasum -a 256; fi | cut -c1-64
 }
 sha256d() { sha256 "$(sha256 "$1")"; }
 
-# Bitcoin's CompactSize, of up to 65,535.
+# Encodes a number up to 65,535 in Bitcoin's CompactSize format.
 compact() { if [ "$1" -lt 253 ]; then printf %02x "$1"; else printf 'fd%s' "$(reversed "$(printf %04x "$1")")"; fi; }
 
-# The entry: kind, time in milliseconds, salt, text. Its id is the double hash, byte-reversed as Bitcoin shows hashes.
+# An entry consists of a kind byte, a timestamp in milliseconds, a salt and the text. Its id is the double SHA-256 of
+# those bytes, displayed in reverse byte order as in Bitcoin.
 data=$(printf %s "$text" | hex)
 salt=$(head -c 16 /dev/urandom | hex)
-# An entry must not have 64 bytes.
+# A 64-byte entry is invalid, so pad the salt if the text (37 bytes) would produce one.
 [ ${#data} -eq 74 ] && salt=${salt}00
 timestamp=$(date +%s)000
 entry=01$(reversed "$(printf %016x "$timestamp")")$(compact $((${#salt} / 2)))$salt$(compact $((${#data} / 2)))$data
@@ -51,19 +53,19 @@ hash=$(sha256d "$entry")
 id=$(reversed "$hash")
 echo "entry $id"
 
-# The same time and salt are the same entry, so curl may repeat the request as often as it likes.
+# The timestamp and salt fix the entry id, so curl can retry the request without creating a duplicate.
 body=$(jq -cn --arg data "$text" --arg salt "$salt" --argjson timestamp "$timestamp" '{$data, $timestamp, $salt}')
 token=()
 [ -n "${MINICHAIN_TOKEN:-}" ] && token=(-H "Authorization: Bearer $MINICHAIN_TOKEN")
-answer=$(curl -sS --retry 8 --retry-all-errors ${token[@]+"${token[@]}"} -d "$body" "$url/blocks")
-# Of several attempts the last counts.
-[ "$(jq -rs 'last.id' <<<"$answer")" = "$id" ] || fail "not posted: $answer"
+response=$(curl -sS --retry 8 --retry-all-errors ${token[@]+"${token[@]}"} -d "$body" "$url/blocks")
+# After retries, the output contains one response per attempt. Use the last.
+[ "$(jq -rs 'last.id' <<<"$response")" = "$id" ] || fail "not posted: $response"
 
 tries=240
 until [ "$(curl -fsS --retry 8 --retry-all-errors "$url/transactions/$id" | jq .confirmations)" -ge "$confirmations" ]; do
   tries=$((tries - 1))
   if [ "$tries" -eq 230 ]; then
-    echo "no confirmation yet: nodes may rest until the next entry; \`minichain mine $confirmations\` mines blocks now" >&2
+    echo "no confirmation yet: nodes may be idle until the next entry; \`minichain mine $confirmations\` mines blocks now" >&2
   fi
   [ "$tries" -gt 0 ] || fail 'not confirmed: is any node mining?'
   sleep 0.5
@@ -81,4 +83,4 @@ header=$(jq -r '.headers[0]' <<<"$proof")
 [ "$hash" = "${header:72:64}" ] || fail 'not proven: the entry is not in the block'
 block=$(reversed "$(sha256d "$header")")
 echo "block $(jq .block_height <<<"$proof") $block"
-echo "proven: the text is in this block; a node that you trust says whether the block is in the chain: $url/blocks/$block"
+echo "proven: the text is in this block; check with a node that you trust that the block is in the chain: $url/blocks/$block"

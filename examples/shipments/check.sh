@@ -17,7 +17,7 @@ for file in "$statement" "$folder/history.jsonl" "$members"; do
   [ -f "$file" ] || fail "there is no file $file"
 done
 
-# The patterns are anchored at the ends of the statement, so that a key in the query cannot match them.
+# The pattern matches fields only at the start and end of the statement, so that a key in the query cannot imitate them.
 fields=$(sed -n 's|^{"key":"minichain/statement/[0-9a-f]*","v":1,.*,"listVersion":\([0-9]*\),"count":\([0-9]*\),"sha256":"\([0-9a-f]*\)"}$|\1 \2 \3|p' <"$statement")
 [ -n "$fields" ] || fail 'statement.json is not a statement about a history'
 read -r version count digest <<END
@@ -26,7 +26,7 @@ END
 [ "$(sha256sum <"$folder/history.jsonl" | cut -c 1-64)" = "$digest" ] ||
   fail 'history.jsonl is not the history that the statement describes'
 
-# The export has every version of the member list in its comments. Version 1 names the network.
+# The export's comments contain every version of the member list. Version 1 contains the network's genesis hash.
 genesis=$(sed -n 's/^#| minichain members: version 1 after \([0-9a-f]*\)$/\1/p' <"$members")
 [ -n "$genesis" ] || fail 'the member list is not an unchanged file from `minichain member export`'
 listed=$(awk -v wanted="$version" '$1 == "#|" && $4 == "version" { number = $5 }
@@ -48,7 +48,7 @@ done | sort -u)
 total=$(printf '%s\n' "$listed" | cut -d ' ' -f 1 | sort -u | wc -l)
 quorum=$((total / 2 + 1 + (total > 3 && total % 2 == 1)))
 signed=$(printf '%s' "$signers" | awk 'END { print NR }')
-[ "$signed" -ge "$quorum" ] || fail "too few members have signed: $signed, and it takes $quorum"
+[ "$signed" -ge "$quorum" ] || fail "too few members have signed: $signed, but the quorum is $quorum"
 
 echo "The history is complete. Entries: $count. Signed by: $(printf '%s\n' "$signers" | paste -s -d ' ' -)"
 echo 'Compare the query and the cut-off ("before") with what you asked for:'

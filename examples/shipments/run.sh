@@ -8,7 +8,7 @@ shipper=${SHIPPER_URL:-http://127.0.0.1:8091}
 carrier=${CARRIER_URL:-http://127.0.0.1:8092}
 receiver=${RECEIVER_URL:-http://127.0.0.1:8093}
 
-# MINICHAIN is a shell command, so it may have several words and quotes.
+# MINICHAIN is evaluated as a shell command, so it may contain several words and quotes.
 minichain() { eval "command ${MINICHAIN:-npx minichain}" '"$@"'; }
 
 mkdir "$out" "$out/keys"
@@ -28,7 +28,7 @@ record carrier "$carrier" shipment/4711 'picked up'
 record carrier "$carrier" shipment/4711 'too warm: 11 C'
 record receiver "$receiver" shipment/4711 delivered
 
-# The carrier might prefer to omit the temperature, but it needs another member's signature.
+# The carrier cannot omit the temperature event, because the proof needs another member's signature.
 minichain history shipment/4711 --prove "$out/shipment-4711" --url "$carrier"
 
 # The auditor gets the member list from another company.

@@ -1,12 +1,13 @@
-// An audit log for a web service: what happened goes into the chain, where nobody can change it later.
+// An audit log for a web service. Each event is recorded in the chain, where it cannot be changed later.
 //
-//   node audit-log.mts                                          serves it
-//   curl localhost:8300 -d '{"who":"alice","did":"sign in"}'    answers the id of the entry
-//   curl localhost:8300/ID                                      answers its receipt, once it is settled
-//   node audit-log.mts check                                    checks all receipts; this also works without any node
+//   node audit-log.mts                                          starts the service
+//   curl localhost:8300 -d '{"who":"alice","did":"sign in"}'    records an event and returns its entry id
+//   curl localhost:8300/ID                                      returns the receipt, once the entry is settled
+//   node audit-log.mts check                                    checks all receipts; also works offline
 //
-// Environment: MINICHAIN_URL (nodes of one network, with commas between them; default http://localhost:8091), MINICHAIN_TOKEN, PORT
-// (default 8300), AUDIT_DIR (default audit-log), CONFIRMATIONS (default 6; where nodes rest when no entry waits, more events have to follow).
+// Environment: MINICHAIN_URL (comma-separated nodes of one network; default http://localhost:8091), MINICHAIN_TOKEN,
+// PORT (default 8300), AUDIT_DIR (default audit-log), CONFIRMATIONS (default 6). If the nodes mine only when entries
+// are pending, an event gets its confirmations only as further events are posted.
 import { mkdir, readFile, readdir, writeFile } from 'node:fs/promises';
 import { createServer, type IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
@@ -19,20 +20,21 @@ if (process.argv[2] === 'check') await check();
 else await serve();
 
 async function serve(): Promise<void> {
-  // Events wait in this folder until they have their receipts, whatever crashes.
+  // The outbox keeps each event in AUDIT_DIR until it has a receipt, so events survive a crash of the service or a node.
   const outbox = await openOutbox(client, AUDIT_DIR, {
     confirmations: Number(process.env['CONFIRMATIONS'] ?? 6),
     onReceipt: ({ id, block_height: height }) => console.log(`${id} is in block ${height}`),
     onError: (error) => console.error(String(error)),
   });
-  const answer = async (request: IncomingMessage): Promise<string | Buffer> => {
+  const handle = async (request: IncomingMessage): Promise<string | Buffer> => {
     const [id] = /[0-9a-f]{64}$/.exec(request.url ?? '') ?? [];
     if (request.method !== 'POST') return readFile(`${AUDIT_DIR}/receipts/${id}.json`);
     const event = { at: new Date().toISOString(), ...(JSON.parse(await text(request)) as object) };
-    return `${await outbox.add(JSON.stringify(event))}\n`; // from here on no crash loses the event
+    // Once add() resolves, the event is on disk.
+    return `${await outbox.add(JSON.stringify(event))}\n`;
   };
   const server = createServer((request, response) => {
-    answer(request).then(
+    handle(request).then(
       (body) => response.end(body),
       (error: NodeJS.ErrnoException) => {
         const status = error.code === 'ENOENT' ? 404 : error instanceof SyntaxError ? 400 : 503;
@@ -46,8 +48,9 @@ async function serve(): Promise<void> {
 async function check(): Promise<void> {
   const file = `${AUDIT_DIR}/headers`;
   await mkdir(`${AUDIT_DIR}/receipts`, { recursive: true });
-  const kept = await readFile(file).catch(() => new Uint8Array());
-  const bytes = await client.headerFile(kept).catch(() => kept);
+  // Update the saved block headers from a node. If no node is reachable, use the saved headers as they are.
+  const saved = await readFile(file).catch(() => new Uint8Array());
+  const bytes = await client.headerFile(saved).catch(() => saved);
   await writeFile(file, bytes);
   const headers = trustHeaders([bytes]);
   for (const name of await readdir(`${AUDIT_DIR}/receipts`)) {

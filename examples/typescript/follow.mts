@@ -1,9 +1,9 @@
-// Prints every entry of the chain once and in order, then new ones as they come. Ctrl-C ends it; the next run goes on where this one
-// ended, whatever was restarted meanwhile.
+// Prints every entry in the chain once and in order, then prints new entries as they arrive. Stop it with Ctrl-C. The
+// next run resumes from the same position, even if the nodes have restarted in the meantime.
 //
-//   node follow.mts [file]     keeps its position in the file, by default follow.position
+//   node follow.mts [file]     saves its position in the file (default follow.position)
 //
-// Environment: MINICHAIN_URL (nodes of one network, with commas between them; default http://localhost:8091).
+// Environment: MINICHAIN_URL (comma-separated nodes of one network; default http://localhost:8091).
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { MinichainClient } from 'minichain/client';
 
@@ -13,12 +13,12 @@ const stop = new AbortController();
 process.once('SIGINT', () => stop.abort());
 
 const from = existsSync(file) ? readFileSync(file, 'utf8') : undefined;
-const onRetry = (): void => console.error('no node answers; waiting for one');
+const onRetry = (): void => console.error('no node is responding; retrying');
 for await (const item of client.follow({ from, signal: stop.signal, onRetry })) {
-  // Texts of others may hold control characters, which JSON escapes.
+  // Entry texts are untrusted and may contain control characters, which JSON.stringify escapes.
   if (item.type === 'entry') console.log(`block ${item.block.height}: ${JSON.stringify(item.entry.data)}`);
-  else console.log(`a reorganisation has undone all after block ${item.height}`);
-  // The file is the old one or the new one, never half of it.
+  else console.log(`a reorganisation has undone all blocks after block ${item.height}`);
+  // Write to a temporary file and rename it, so that a crash cannot leave a partly written position.
   writeFileSync(`${file}.new`, item.position);
   renameSync(`${file}.new`, file);
 }
