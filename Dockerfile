@@ -1,4 +1,4 @@
-# The image of one node, configured by environment variables (`docker run minichain start --help` lists every setting).
+# Image for one node, configured by environment variables. `docker run minichain start --help` lists all settings.
 # Works with the classic builder and with BuildKit.
 ARG NODE_IMAGE=node:24-bookworm-slim
 
@@ -13,7 +13,7 @@ COPY LICENSE nest-cli.json .swcrc tsconfig.json tsconfig.build.json buf.yaml buf
 COPY proto proto
 COPY scripts scripts
 COPY src src
-# What the package has, and the one package that is not in its bundle: the native one, of which a node needs a small part.
+# Collect the package's files, plus the required parts of better-sqlite3, the only dependency that is not bundled.
 RUN node scripts/build.mjs \
  && npm pack --silent --ignore-scripts --pack-destination /tmp \
  && mkdir /tmp/app \
@@ -22,13 +22,13 @@ RUN node scripts/build.mjs \
     node_modules/better-sqlite3/lib "node_modules/better-sqlite3/prebuilds/linux-$(node -p process.arch).node" /tmp/app/
 
 FROM ${NODE_IMAGE}
-# As PID 1, Node.js would ignore a SIGTERM that arrives before its handlers are installed.
+# Use tini as PID 1, because Node.js as PID 1 would ignore a SIGTERM that arrives before its handlers are installed.
 RUN apt-get update \
  && apt-get install -y --no-install-recommends tini \
  && rm -rf /var/lib/apt/lists/* \
  && ln -s /app/scripts/minichain.mjs /usr/local/bin/minichain \
  && install -d -o 1000 -g 1000 /data
-# A new volume takes the owner of its mount point. deploy/compose.members.yml mounts one here.
+# A new volume inherits the owner of its mount point. deploy/compose.members.yml mounts a volume here.
 RUN install -d -o 1000 -g 1000 /founding
 COPY --from=build /tmp/app /app
 
@@ -40,9 +40,10 @@ ENV NODE_ENV=production \
 VOLUME /data
 WORKDIR /data
 EXPOSE 8091 9091
-# The user `node` of the image: by number, so that Kubernetes knows that it is not root.
+# This is the base image's `node` user. The id is numeric so that Kubernetes can verify that it is not root.
 USER 1000:1000
-# Prints the reasons, for `docker inspect`. `fetch` would refuse some ports, and a proxy of the environment is not for this.
+# The check prints the response, so that `docker inspect` shows why a node is not ready. It avoids `fetch`, which blocks
+# some ports, and it must bypass any proxy set in the environment.
 HEALTHCHECK --interval=5s --timeout=5s --start-period=30s --retries=3 CMD ["node", "-e", \
   "require('node:http').get({ host: '127.0.0.1', port: process.env.MINICHAIN_NODE_HTTP_PORT || 8091, path: '/health/ready', agent: false }, (r) => { process.exitCode = r.statusCode === 200 ? 0 : 1; r.pipe(process.stdout); }).on('error', (e) => { console.log(String(e)); process.exitCode = 1; })"]
 ENTRYPOINT ["tini", "--", "minichain"]

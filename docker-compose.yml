@@ -1,4 +1,4 @@
-# Three nodes, Prometheus, Grafana. For Compose v2 and docker-compose 1.29.
+# Runs three nodes, Prometheus and Grafana. Works with Compose v2 and docker-compose 1.29.
 #   docker compose up -d --build
 #   docker compose --profile more up -d --scale node=3     three more nodes, which find the others by DNS
 #   deploy/compose.members.yml makes the nodes members, whose votes make blocks final
@@ -23,9 +23,9 @@ x-environment: &environment
   MINICHAIN_NETWORK_BOOTSTRAP_NODES: peer1:9091,peer2:9091,peer3:9091
   MINICHAIN_BLOCKCHAIN_DIFFICULTY: ${MINICHAIN_BLOCKCHAIN_DIFFICULTY:-4}
   MINICHAIN_BLOCKCHAIN_AUTO_MINE: ${MINICHAIN_BLOCKCHAIN_AUTO_MINE:-true}
-  # The default is all cores of the machine except one, whatever the CPU limit of the container.
+  # The default is all of the machine's cores but one, regardless of the container's CPU limit.
   MINICHAIN_BLOCKCHAIN_THREADS: ${MINICHAIN_BLOCKCHAIN_THREADS:-1}
-  # For grpcurl. The ports are published on loopback only.
+  # Reflection lets grpcurl list the services. The ports are published on loopback only.
   MINICHAIN_NETWORK_GRPC_REFLECTION: 'true'
   MINICHAIN_NODE_LOG_LEVEL: ${MINICHAIN_NODE_LOG_LEVEL:-info}
   MINICHAIN_NODE_LOG_FORMAT: ${MINICHAIN_NODE_LOG_FORMAT:-pretty}
@@ -33,7 +33,7 @@ x-environment: &environment
 services:
   node1:
     <<: *node
-    # Only here, for all nodes: several builds of one tag at the same time fail with `image ... already exists`.
+    # Only node1 builds the shared image, because concurrent builds of one tag fail with `image ... already exists`.
     build:
       context: .
       args:
@@ -66,7 +66,7 @@ services:
     ports: ['127.0.0.1:8093:8091', '127.0.0.1:9093:9091']
     networks: { front: {}, peers: { aliases: [peer3] } }
 
-  # Any number of further nodes. Each is named after its container and loses its chain with it.
+  # Template for additional nodes. Each is named after its container, and loses its chain when the container is removed.
   node:
     <<: *node
     profiles: [more]
@@ -97,7 +97,8 @@ services:
     cap_drop: [ALL]
     security_opt: ['no-new-privileges:true']
     environment:
-      # Published on loopback only, and read-only without a login. Set GRAFANA_PASSWORD before you publish it elsewhere.
+      # Grafana is published on loopback only, and is read-only without a login. Set GRAFANA_PASSWORD before you expose
+      # it.
       GF_SECURITY_ADMIN_PASSWORD: ${GRAFANA_PASSWORD:-admin}
       GF_AUTH_ANONYMOUS_ENABLED: 'true'
       GF_AUTH_ANONYMOUS_ORG_ROLE: Viewer
@@ -114,15 +115,15 @@ services:
     healthcheck:
       test: [CMD, wget, -q, -O, /dev/null, 'http://127.0.0.1:3000/api/health']
       interval: 5s
-      # The first start creates its database.
+      # Grafana creates its database on the first start.
       start_period: 60s
     deploy:
       resources:
         limits: { cpus: '0.5', memory: 512M }
     logging: *logging
 
-# One network for sessions between nodes, one for everything else. So a node that is cut off from its peers still answers
-# REST. Docker publishes ports on the network whose name comes first.
+# Peer sessions use their own network, so that a node that is cut off from its peers still serves REST. Docker publishes
+# ports on the network whose name sorts first.
 networks:
   front: {}
   peers: {}

@@ -14,7 +14,7 @@ x-member: &member
 # /usr/local/sbin precedes the real command in PATH, so `docker compose exec` uses the wrapper too.
 x-wrapper: &wrapper ./deploy/members/minichain:/usr/local/sbin/minichain:ro
 
-# Commands that work on the files of the host's current directory. `docker compose run` starts them; `up` does not.
+# Tools that work on files in the host's current directory. `docker compose run` starts them; `up` does not.
 x-tool: &tool
   image: ${MINICHAIN_IMAGE:-minichain:local}
   pull_policy: ${IMAGE_PULL_POLICY:-never}
@@ -43,7 +43,7 @@ services:
     environment: *member
     volumes: ['member3:/data', 'founding:/founding', *wrapper]
 
-  # Further nodes follow the members and have no vote.
+  # Additional nodes follow the members and do not vote.
   node:
     environment: *follower
     volumes: ['founding:/founding', *wrapper]

@@ -1,8 +1,9 @@
 # mTLS between the nodes, and a token for writers:
 #   export COMPOSE_FILE=docker-compose.yml:deploy/compose.tls.yml MINICHAIN_HTTP_WRITE_TOKEN=...
 #   docker compose up -d
-# The first start creates an authority and three certificates. Each node sees only its own. The authority's key stays in the
-# volume `authority`, which no node mounts. Nodes of the template service `node` have no certificate and cannot join.
+# The first start creates a certificate authority and three certificates. Each node sees only its own certificate. The
+# authority's key stays in the volume `authority`, which no node mounts. Nodes of the template service `node` have no
+# certificate and cannot join.
 x-node: &node
   depends_on:
     certificates: { condition: service_completed_successfully }
@@ -15,7 +16,7 @@ x-environment: &environment
 
 services:
   certificates:
-    # The nodes' image under a separate tag: it is built before that of node1, and two builds of one tag conflict.
+    # Uses the node image under a separate tag. It is built before node1's image, and two builds of one tag conflict.
     image: ${MINICHAIN_IMAGE:-minichain:certificates}
     pull_policy: ${IMAGE_PULL_POLICY:-never}
     build:
@@ -25,7 +26,7 @@ services:
     read_only: true
     tmpfs: [/tmp]
     cap_drop: [ALL]
-    # root owns new volumes. The script gives the files in them to the user that the nodes run as.
+    # New volumes belong to root. The script changes their owner to the user that the nodes run as.
     cap_add: [CHOWN, DAC_OVERRIDE]
     security_opt: ['no-new-privileges:true']
     network_mode: none

@@ -7,7 +7,7 @@ usage() {
 Usage: members.sh [-n NAMESPACE] COMMAND
   found                    make all pods the members of a new network
   add POD [--stolen]       make a pod a member, or replace its lost key
-  remove NAME [--stolen]   end a member's vote
+  remove NAME [--stolen]   remove a member from the list
 USAGE
   exit 2
 }
@@ -19,7 +19,8 @@ fail() {
 
 kube() { kubectl ${namespace:+--namespace "$namespace"} "$@"; }
 
-# Prints the line that the init container of a pod has logged. The first start may have to pull the image.
+# Prints the member line that a pod's init container logged. Retries, because the first start may have to pull the
+# image.
 logged_line() {
   attempts=300
   until kube logs "$1" --container member 2>/dev/null | grep "^$1 ssh-ed25519 "; do

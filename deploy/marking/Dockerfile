@@ -1,4 +1,4 @@
-# minichain with Python, to mark assignments (docs/assignments.md). Add what other languages need.
+# minichain with Python, for marking assignments (docs/assignments.md). Add packages for other languages as needed.
 ARG IMAGE=minichain
 FROM ${IMAGE}
 USER root

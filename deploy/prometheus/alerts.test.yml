@@ -1,10 +1,12 @@
-# promtool test rules alerts.test.yml: for each alert a case in which it fires and one in which it does not.
-# Values, one every 5 s: 1x6 is 1 and six more 1s, 1+2x6 is 1, 3, 5 and so on. src/**/*.metrics.ts defines the metrics.
+# Run with `promtool test rules alerts.test.yml`. Each alert has a case in which it fires and a case in which it does
+# not.
+# Series have one value every 5 s: 1x6 is 1 and six more 1s, and 1+2x6 is 1, 3, 5 and so on. The metrics are defined in
+# src/**/*.metrics.ts.
 rule_files:
   - alerts.yml
 evaluation_interval: 5s
 tests:
-  - name: a node that does not answer for 30 s is down, a missed scrape is not
+  - name: reports a node that is unreachable for 30 s, but not a missed scrape
     interval: 5s
     input_series:
       - series: up{job="minichain",instance="node1:8091"}
@@ -23,8 +25,8 @@ tests:
               job: minichain
               instance: node1:8091
             exp_annotations:
-              summary: node1:8091 does not answer
-              description: Prometheus has had no metrics from this node for 30 s. It is down, hangs, or is unreachable.
+              summary: node1:8091 is not responding
+              description: Prometheus has had no metrics from this node for 30 s. The node is down, hung or unreachable.
               runbook: docs/alerts.md#minichainnodedown
       - eval_time: 2m
         alertname: MinichainNodeDown
@@ -34,11 +36,11 @@ tests:
               job: minichain
               instance: node1:8091
             exp_annotations:
-              summary: node1:8091 does not answer
-              description: Prometheus has had no metrics from this node for 30 s. It is down, hangs, or is unreachable.
+              summary: node1:8091 is not responding
+              description: Prometheus has had no metrics from this node for 30 s. The node is down, hung or unreachable.
               runbook: docs/alerts.md#minichainnodedown
 
-  - name: three restarts are a loop, two are an upgrade and its correction
+  - name: reports three restarts as a loop, but not two
     interval: 5s
     input_series:
       - series: process_start_time_seconds{job="minichain",instance="node-1:8091",node="node-1"}
@@ -56,13 +58,13 @@ tests:
               node: node-1
             exp_annotations:
               summary: node-1 restarts repeatedly
-              description: It was started 3 times within 15 minutes. The last lines of its log say why it ended.
+              description: The node was started 3 times within 15 minutes. The end of its log shows why it exited.
               runbook: docs/alerts.md#minichainrestartloop
       - eval_time: 5m
         alertname: MinichainRestartLoop
         exp_alerts: []
 
-  - name: three restarts of a pod that has another address each time
+  - name: reports three restarts of a pod whose address changes each time
     interval: 5s
     input_series:
       - series: process_start_time_seconds{job="minichain",instance="10.0.0.1:8091",node="minichain-0"}
@@ -86,10 +88,10 @@ tests:
               node: minichain-0
             exp_annotations:
               summary: minichain-0 restarts repeatedly
-              description: It was started 3 times within 15 minutes. The last lines of its log say why it ended.
+              description: The node was started 3 times within 15 minutes. The end of its log shows why it exited.
               runbook: docs/alerts.md#minichainrestartloop
 
-  - name: no session in either direction for a minute, and a node that has never known another
+  - name: reports a node without sessions for a minute, unless it knows no peers
     interval: 5s
     input_series:
       - series: minichain_peers_connected{job="minichain",instance="node-1:8091",node="node-1",direction="inbound"}
@@ -130,10 +132,10 @@ tests:
               node: node-1
             exp_annotations:
               summary: node-1 has no peers
-              description: It receives no blocks and cannot announce its own. Blocks that it mines now will be disconnected later.
+              description: The node receives no blocks and cannot announce its own. Blocks that it mines now will be disconnected later.
               runbook: docs/alerts.md#minichainnopeers
 
-  - name: one tip stands still while the others move
+  - name: reports a tip that does not change while the others advance
     interval: 5s
     input_series:
       - series: minichain_chain_tip_fingerprint{job="minichain",instance="node-1:8091",node="node-1"}
@@ -161,11 +163,11 @@ tests:
               instance: node-3:8091
               node: node-3
             exp_annotations:
-              summary: The tip of node-3 does not change while others do
-              description: Its tip has not changed for 2 minutes, and the chain of another node has more work. It is cut off, or refuses the blocks of the others.
+              summary: The tip of node-3 is not advancing with the other nodes
+              description: The node's tip has not changed for 2 minutes, and another node's chain has more work. The node is cut off, or rejects the other nodes' blocks.
               runbook: docs/alerts.md#minichaintipstale
 
-  - name: 'no tip moves, there is nothing to mine; then one block is mined, and reaches one node a scrape later'
+  - name: ignores an idle network, and a block that reaches one node a scrape late
     interval: 5s
     input_series:
       - series: minichain_chain_tip_fingerprint{job="minichain",instance="node-1:8091",node="node-1"}
@@ -190,7 +192,7 @@ tests:
         alertname: MinichainTipStale
         exp_alerts: []
 
-  - name: a block every 5 minutes, which one node does not take until it is mended
+  - name: reports a stale tip until the node catches up, with a block every 5 minutes
     interval: 5s
     input_series:
       - series: minichain_chain_tip_fingerprint{job="minichain",instance="node-1:8091",node="node-1"}
@@ -214,8 +216,8 @@ tests:
               instance: node-2:8091
               node: node-2
             exp_annotations:
-              summary: The tip of node-2 does not change while others do
-              description: Its tip has not changed for 2 minutes, and the chain of another node has more work. It is cut off, or refuses the blocks of the others.
+              summary: The tip of node-2 is not advancing with the other nodes
+              description: The node's tip has not changed for 2 minutes, and another node's chain has more work. The node is cut off, or rejects the other nodes' blocks.
               runbook: docs/alerts.md#minichaintipstale
       - eval_time: 5m50s
         alertname: MinichainTipStale
@@ -226,8 +228,8 @@ tests:
               instance: node-2:8091
               node: node-2
             exp_annotations:
-              summary: The tip of node-2 does not change while others do
-              description: Its tip has not changed for 2 minutes, and the chain of another node has more work. It is cut off, or refuses the blocks of the others.
+              summary: The tip of node-2 is not advancing with the other nodes
+              description: The node's tip has not changed for 2 minutes, and another node's chain has more work. The node is cut off, or rejects the other nodes' blocks.
               runbook: docs/alerts.md#minichaintipstale
       - eval_time: 10m
         alertname: MinichainTipStale
@@ -238,14 +240,14 @@ tests:
               instance: node-2:8091
               node: node-2
             exp_annotations:
-              summary: The tip of node-2 does not change while others do
-              description: Its tip has not changed for 2 minutes, and the chain of another node has more work. It is cut off, or refuses the blocks of the others.
+              summary: The tip of node-2 is not advancing with the other nodes
+              description: The node's tip has not changed for 2 minutes, and another node's chain has more work. The node is cut off, or rejects the other nodes' blocks.
               runbook: docs/alerts.md#minichaintipstale
       - eval_time: 13m40s
         alertname: MinichainTipStale
         exp_alerts: []
 
-  - name: two parts of a network mine on
+  - name: reports a partition in which both sides keep mining
     interval: 5s
     input_series:
       - series: minichain_chain_settled_fingerprint{job="minichain",instance="node-1:8091",node="node-1"}
@@ -272,10 +274,10 @@ tests:
               job: minichain
             exp_annotations:
               summary: The nodes are on different chains
-              description: For more than a minute the nodes have had no common tip. The network is cut, or some nodes refuse the blocks of others.
+              description: The nodes have had no common tip for more than a minute. The network is partitioned, or some nodes reject the other nodes' blocks.
               runbook: docs/alerts.md#minichaintipsdisagree
 
-  - name: nodes that agree move on one after the other, and a newcomer fetches what they have
+  - name: ignores agreeing nodes that advance at different times, and a new node that is syncing
     interval: 5s
     input_series:
       - series: minichain_chain_settled_fingerprint{job="minichain",instance="node-1:8091",node="node-1"}
@@ -301,7 +303,7 @@ tests:
         alertname: MinichainTipsDisagree
         exp_alerts: []
 
-  - name: a reorganisation of 4 blocks or more, whichever way Prometheus writes the bucket
+  - name: reports a reorganisation of 4 or more blocks with either form of the bucket label
     interval: 5s
     input_series:
       - series: minichain_reorg_depth_blocks_count{job="minichain",instance="node-1:8091",node="node-1"}
@@ -330,7 +332,7 @@ tests:
               node: node-1
             exp_annotations:
               summary: node-1 disconnected more than 3 blocks
-              description: Within 10 minutes a reorganisation replaced more than 3 blocks of its chain. Their entries may be pending again.
+              description: In the last 10 minutes, a reorganisation replaced more than 3 blocks of the node's chain. Their entries may be pending again.
               runbook: docs/alerts.md#minichaindeepreorg
           - exp_labels:
               severity: warning
@@ -339,10 +341,10 @@ tests:
               node: node-2
             exp_annotations:
               summary: node-2 disconnected more than 3 blocks
-              description: Within 10 minutes a reorganisation replaced more than 3 blocks of its chain. Their entries may be pending again.
+              description: In the last 10 minutes, a reorganisation replaced more than 3 blocks of the node's chain. Their entries may be pending again.
               runbook: docs/alerts.md#minichaindeepreorg
 
-  - name: a reorganisation of 4 blocks just after an upgrade of Prometheus, which then writes the bucket the other way
+  - name: reports a reorganisation of 4 blocks just after a Prometheus upgrade changes the bucket label
     interval: 5s
     input_series:
       - series: minichain_reorg_depth_blocks_count{job="minichain",instance="node-1:8091",node="node-1"}
@@ -365,10 +367,10 @@ tests:
               node: node-1
             exp_annotations:
               summary: node-1 disconnected more than 3 blocks
-              description: Within 10 minutes a reorganisation replaced more than 3 blocks of its chain. Their entries may be pending again.
+              description: In the last 10 minutes, a reorganisation replaced more than 3 blocks of the node's chain. Their entries may be pending again.
               runbook: docs/alerts.md#minichaindeepreorg
 
-  - name: many reorganisations of 3 blocks at most, and a restart of the node that has seen a deep one
+  - name: ignores reorganisations of up to 3 blocks, and the restart of a node that had a deep one
     interval: 5s
     input_series:
       - series: minichain_reorg_depth_blocks_count{job="minichain",instance="node-1:8091",node="node-1"}
@@ -387,7 +389,7 @@ tests:
         alertname: MinichainDeepReorg
         exp_alerts: []
 
-  - name: a branch is refused for its depth
+  - name: reports a branch that is refused because of its depth
     interval: 5s
     input_series:
       - series: minichain_reorgs_refused_total{job="minichain",instance="node-1:8091",node="node-1",reason="max_reorg_depth"}
@@ -411,14 +413,14 @@ tests:
               instance: node-1:8091
               node: node-1
             exp_annotations:
-              summary: node-1 refused a branch of its peers
-              description: A checkpoint or max_reorg_depth forbids the branch. If the others follow it, this node stays behind permanently.
+              summary: node-1 refused a branch from its peers
+              description: A pinned block or max_reorg_depth forbids the branch. If the other nodes follow that branch, this node stays behind permanently.
               runbook: docs/alerts.md#minichainreorgrefused
       - eval_time: 15m
         alertname: MinichainReorgRefused
         exp_alerts: []
 
-  - name: a block that a witness signed is undone
+  - name: reports that a block signed by a witness was undone
     interval: 5s
     input_series:
       - series: minichain_witness_alarm{job="minichain",instance="node-1:8091",node="node-1"}
@@ -438,11 +440,11 @@ tests:
               instance: node-1:8091
               node: node-1
             exp_annotations:
-              summary: The chain of node-1 lost a block that its member had signed
-              description: The key of this member signs nothing more. Find out which chain is right, then go on with a new key.
+              summary: The chain of node-1 lost a block that its witness had signed
+              description: The witness key has stopped signing. Find out which chain is correct, then continue with a new key.
               runbook: docs/alerts.md#minichainwitnessalarm
 
-  - name: a block that waits for votes, and a newcomer that fetches old blocks
+  - name: reports a block that waits for votes, except on a syncing node
     interval: 5s
     input_series:
       - series: minichain_not_final_seconds{job="minichain",instance="node-1:8091",node="node-1"}
@@ -466,11 +468,11 @@ tests:
               instance: node-1:8091
               node: node-1
             exp_annotations:
-              summary: Blocks of node-1 do not become final
-              description: A block has waited for more than 2 minutes for the votes of enough members. Until they vote, its entries can still move.
+              summary: Blocks of node-1 are not becoming final
+              description: A block has waited more than 2 minutes for enough members to vote. Until they do, a reorganisation can still move its entries.
               runbook: docs/alerts.md#minichainnotfinal
 
-  - name: a member that is away for more than 5 minutes, whoever misses it
+  - name: reports a member that any node cannot reach for more than 5 minutes
     interval: 5s
     input_series:
       - series: minichain_member_missing{job="minichain",instance="node-1:8091",node="node-1",member="bolt"}
@@ -492,10 +494,10 @@ tests:
               member: bolt
             exp_annotations:
               summary: Member bolt cannot be reached
-              description: Another member has had no answer from its node for more than 5 minutes. If more go missing, no block becomes final.
+              description: The member's node has not responded to another member for more than 5 minutes. If more members go missing, blocks may stop becoming final.
               runbook: docs/alerts.md#minichainmembermissing
 
-  - name: a split log on one node, and a full disk on another
+  - name: reports a split log on one node and a full disk on another
     interval: 5s
     input_series:
       - series: minichain_finality_obstacle{job="minichain",instance="node-1:8091",node="node-1",reason="contradiction"}
@@ -516,7 +518,7 @@ tests:
               node: node-1
               reason: contradiction
             exp_annotations:
-              summary: node-1 knows two final blocks that contradict each other
+              summary: node-1 has seen two conflicting final blocks
               description: The node casts no votes and serves no proofs until the members have chosen one branch.
               runbook: docs/alerts.md#minichainlogsplit
       - eval_time: 3m
@@ -532,11 +534,11 @@ tests:
               node: node-2
               reason: disk
             exp_annotations:
-              summary: 'Finality on node-2 is held up: disk'
-              description: For 2 minutes, this has kept blocks from becoming final on the node, or its member from voting.
+              summary: 'Finality on node-2 is blocked: disk'
+              description: For 2 minutes, this obstacle has prevented blocks from becoming final on the node, or prevented its member from voting.
               runbook: docs/alerts.md#minichainfinalityobstacle
 
-  - name: a member that signed two votes which contradict each other
+  - name: reports a member that signed two conflicting votes
     interval: 5s
     input_series:
       - series: minichain_members_alarms{job="minichain",instance="node-1:8091",node="node-1"}
@@ -557,10 +559,10 @@ tests:
               node: node-1
             exp_annotations:
               summary: node-1 has proof that a member broke the rules
-              description: A member signed votes that contradict each other, or two final blocks do. People have to decide whom to trust.
+              description: A member signed conflicting votes, or two final blocks conflict. The operators must decide whom to trust.
               runbook: docs/alerts.md#minichainmembersalarm
 
-  - name: a new node whose sync gets nothing for a minute and a half
+  - name: ignores a new node whose sync receives nothing for 90 s
     interval: 5s
     input_series:
       - series: minichain_sync_active{job="minichain",instance="node-1:8091",node="node-1"}
@@ -577,7 +579,7 @@ tests:
         alertname: MinichainSyncStuck
         exp_alerts: []
 
-  - name: a sync that gets nothing for two minutes
+  - name: reports a sync that receives nothing for two minutes
     interval: 5s
     input_series:
       - series: minichain_sync_active{job="minichain",instance="node-1:8091",node="node-1"}
@@ -605,11 +607,11 @@ tests:
               instance: node-1:8091
               node: node-1
             exp_annotations:
-              summary: The sync of node-1 makes no progress
-              description: It has requested headers or blocks for 2 minutes and received none.
+              summary: The sync of node-1 is making no progress
+              description: The node has requested headers or blocks for 2 minutes and received none.
               runbook: docs/alerts.md#minichainsyncstuck
 
-  - name: a long sync that gets on, at its tip or on a branch that is not yet the active one
+  - name: ignores a long sync that makes progress, on the active chain or on a side branch
     interval: 5s
     input_series:
       - series: minichain_sync_active{job="minichain",instance="node-1:8091",node="node-1"}
@@ -641,7 +643,7 @@ tests:
         alertname: MinichainSyncStuck
         exp_alerts: []
 
-  - name: syncs that fail one after the other while the chain does not grow, grows, or is at rest
+  - name: reports repeated sync failures only while the chain does not grow
     interval: 5s
     input_series:
       - series: minichain_syncs_failed_total{job="minichain",instance="node-1:8091",node="node-1"}
@@ -669,11 +671,11 @@ tests:
               instance: node-1:8091
               node: node-1
             exp_annotations:
-              summary: The sync of node-1 makes no progress
-              description: It has requested headers or blocks for 2 minutes and received none.
+              summary: The sync of node-1 is making no progress
+              description: The node has requested headers or blocks for 2 minutes and received none.
               runbook: docs/alerts.md#minichainsyncstuck
 
-  - name: three quarters of the entries or of the bytes that fit
+  - name: reports a mempool at 75% of its entry limit or byte limit
     interval: 5s
     input_series:
       - series: minichain_mempool_transactions{job="minichain",instance="node-1:8091",node="node-1",kind="acknowledged"}
@@ -732,7 +734,7 @@ tests:
               description: Above 80% the node accepts no entries from peers; when the mempool is full, posts get 503. Blocks are mined too slowly, or not at all.
               runbook: docs/alerts.md#minichainmempoolnearfull
 
-  - name: an entry finds no room, another has come before
+  - name: reports a post that is refused because the mempool is full, but not refused gossip
     interval: 5s
     input_series:
       - series: minichain_mempool_refused_total{job="minichain",instance="node-1:8091",node="node-1",reason="full"}
@@ -755,14 +757,14 @@ tests:
               node: node-1
               reason: full
             exp_annotations:
-              summary: node-1 refuses posted entries
-              description: Within the last 5 minutes its mempool was full, and posts were answered 503.
+              summary: node-1 is refusing posted entries
+              description: The node's mempool was full within the last 5 minutes, and posts were refused with status 503.
               runbook: docs/alerts.md#minichainmempoolfull
       - eval_time: 8m
         alertname: MinichainMempoolFull
         exp_alerts: []
 
-  - name: one commit fails
+  - name: reports a single failed commit
     interval: 5s
     input_series:
       - series: minichain_faults_total{job="minichain",instance="node-1:8091",node="node-1"}
@@ -783,13 +785,13 @@ tests:
               node: node-1
             exp_annotations:
               summary: node-1 could not store blocks or entries
-              description: The disk is full or failing, or the database is damaged. The log has the error.
+              description: The disk is full or failing, or the database is corrupt. See the node's log for the error.
               runbook: docs/alerts.md#minichaindiskerrors
       - eval_time: 9m
         alertname: MinichainDiskErrors
         exp_alerts: []
 
-  - name: the event loop is blocked for 1 s of every 2.5, once for 4 s, or for 0.2 s now and then
+  - name: reports stalls of 1 s in every 2.5 s, but not one stall of 4 s or occasional stalls of 0.2 s
     interval: 5s
     input_series:
       - series: minichain_event_loop_stalled_seconds_total{job="minichain",instance="node-1:8091",node="node-1"}
@@ -811,11 +813,11 @@ tests:
               instance: node-1:8091
               node: node-1
             exp_annotations:
-              summary: node-1 is too busy to answer in time
-              description: It spent 40% of the last minute in single pieces of work of more than 0.1 s, and answered nobody meanwhile. If they last for seconds, heartbeats fail.
+              summary: node-1 is too busy to respond in time
+              description: The node spent 40% of the last minute in event-loop stalls longer than 0.1 s, during which it could not respond. Stalls of several seconds make heartbeats fail.
               runbook: docs/alerts.md#minichaineventlooplag
 
-  - name: rules broken by the dozen, or now and then
+  - name: reports frequent rule violations, but not occasional ones
     interval: 5s
     input_series:
       - series: minichain_peer_misbehaviour_total{job="minichain",instance="node-1:8091",node="node-1",code="bad-diffbits"}
@@ -839,11 +841,11 @@ tests:
               instance: node-1:8091
               node: node-1
             exp_annotations:
-              summary: Peers of node-1 break the rules
-              description: More than 20 violations within 5 minutes. A peer attacks, or runs a version or settings that do not fit this network.
+              summary: Peers of node-1 are breaking the rules
+              description: Peers committed more than 20 violations within 5 minutes. A peer is attacking, or its version or settings do not match this network.
               runbook: docs/alerts.md#minichainmisbehaviour
 
-  - name: three bans within ten minutes, or two
+  - name: reports three bans within ten minutes, but not two
     interval: 5s
     input_series:
       - series: minichain_peer_bans_total{job="minichain",instance="node-1:8091",node="node-1"}
@@ -863,11 +865,11 @@ tests:
               instance: node-1:8091
               node: node-1
             exp_annotations:
-              summary: node-1 bans one peer after another
-              description: 3 or more bans within 10 minutes. Peers attack, or this node's rules differ from those of the others.
+              summary: node-1 is banning peers repeatedly
+              description: The node issued 3 or more bans within 10 minutes. Peers are attacking, or this node's rules differ from theirs.
               runbook: docs/alerts.md#minichainpeersbanned
 
-  - name: a block from the future, and one that breaks another rule
+  - name: reports a block from the future, but not a block that breaks another rule
     interval: 5s
     input_series:
       - series: minichain_blocks_rejected_total{job="minichain",instance="node-1:8091",node="node-1",code="time-too-new"}
@@ -891,10 +893,10 @@ tests:
               code: time-too-new
             exp_annotations:
               summary: The clock of node-1 is slow, or a miner's clock is fast
-              description: It refused a block whose time is more than 2 hours ahead of its clock.
+              description: The node rejected a block whose timestamp is more than 2 hours ahead of its clock.
               runbook: docs/alerts.md#minichainclockoff
 
-  - name: no node is scraped any more, for a minute or for a moment
+  - name: reports that there are no targets for a minute, but not for a moment
     interval: 5s
     input_series:
       - series: up{job="minichain",instance="node-1:8091"}
@@ -909,11 +911,11 @@ tests:
           - exp_labels:
               severity: critical
             exp_annotations:
-              summary: Prometheus knows no node
-              description: The job minichain has no targets. Its nodes may work, but nothing watches them.
+              summary: Prometheus has no nodes to scrape
+              description: The job minichain has no targets. The nodes may be running, but they are not monitored.
               runbook: docs/alerts.md#minichainnonodes
 
-  - name: single events before the first scrape of a process, on a new node and after a restart that had one before
+  - name: reports single events that precede the first scrape, on a new node and on a restarted node
     interval: 5s
     input_series:
       - series: process_start_time_seconds{job="minichain",instance="new:8091",node="new"}
@@ -958,7 +960,7 @@ tests:
               node: again
             exp_annotations:
               summary: again disconnected more than 3 blocks
-              description: Within 10 minutes a reorganisation replaced more than 3 blocks of its chain. Their entries may be pending again.
+              description: In the last 10 minutes, a reorganisation replaced more than 3 blocks of the node's chain. Their entries may be pending again.
               runbook: docs/alerts.md#minichaindeepreorg
           - exp_labels:
               severity: warning
@@ -967,7 +969,7 @@ tests:
               node: new
             exp_annotations:
               summary: new disconnected more than 3 blocks
-              description: Within 10 minutes a reorganisation replaced more than 3 blocks of its chain. Their entries may be pending again.
+              description: In the last 10 minutes, a reorganisation replaced more than 3 blocks of the node's chain. Their entries may be pending again.
               runbook: docs/alerts.md#minichaindeepreorg
       - eval_time: 13m
         alertname: MinichainDeepReorg
@@ -984,8 +986,8 @@ tests:
               instance: again:8091
               node: again
             exp_annotations:
-              summary: again refused a branch of its peers
-              description: A checkpoint or max_reorg_depth forbids the branch. If the others follow it, this node stays behind permanently.
+              summary: again refused a branch from its peers
+              description: A pinned block or max_reorg_depth forbids the branch. If the other nodes follow that branch, this node stays behind permanently.
               runbook: docs/alerts.md#minichainreorgrefused
           - exp_labels:
               severity: critical
@@ -993,8 +995,8 @@ tests:
               instance: new:8091
               node: new
             exp_annotations:
-              summary: new refused a branch of its peers
-              description: A checkpoint or max_reorg_depth forbids the branch. If the others follow it, this node stays behind permanently.
+              summary: new refused a branch from its peers
+              description: A pinned block or max_reorg_depth forbids the branch. If the other nodes follow that branch, this node stays behind permanently.
               runbook: docs/alerts.md#minichainreorgrefused
       - eval_time: 13m
         alertname: MinichainReorgRefused
@@ -1012,8 +1014,8 @@ tests:
               node: again
               reason: full
             exp_annotations:
-              summary: again refuses posted entries
-              description: Within the last 5 minutes its mempool was full, and posts were answered 503.
+              summary: again is refusing posted entries
+              description: The node's mempool was full within the last 5 minutes, and posts were refused with status 503.
               runbook: docs/alerts.md#minichainmempoolfull
           - exp_labels:
               severity: critical
@@ -1022,8 +1024,8 @@ tests:
               node: new
               reason: full
             exp_annotations:
-              summary: new refuses posted entries
-              description: Within the last 5 minutes its mempool was full, and posts were answered 503.
+              summary: new is refusing posted entries
+              description: The node's mempool was full within the last 5 minutes, and posts were refused with status 503.
               runbook: docs/alerts.md#minichainmempoolfull
       - eval_time: 13m
         alertname: MinichainMempoolFull
@@ -1041,7 +1043,7 @@ tests:
               node: again
             exp_annotations:
               summary: again could not store blocks or entries
-              description: The disk is full or failing, or the database is damaged. The log has the error.
+              description: The disk is full or failing, or the database is corrupt. See the node's log for the error.
               runbook: docs/alerts.md#minichaindiskerrors
           - exp_labels:
               severity: critical
@@ -1050,7 +1052,7 @@ tests:
               node: new
             exp_annotations:
               summary: new could not store blocks or entries
-              description: The disk is full or failing, or the database is damaged. The log has the error.
+              description: The disk is full or failing, or the database is corrupt. See the node's log for the error.
               runbook: docs/alerts.md#minichaindiskerrors
       - eval_time: 13m
         alertname: MinichainDiskErrors
@@ -1069,7 +1071,7 @@ tests:
               code: time-too-new
             exp_annotations:
               summary: The clock of again is slow, or a miner's clock is fast
-              description: It refused a block whose time is more than 2 hours ahead of its clock.
+              description: The node rejected a block whose timestamp is more than 2 hours ahead of its clock.
               runbook: docs/alerts.md#minichainclockoff
           - exp_labels:
               severity: warning
@@ -1079,7 +1081,7 @@ tests:
               code: time-too-new
             exp_annotations:
               summary: The clock of new is slow, or a miner's clock is fast
-              description: It refused a block whose time is more than 2 hours ahead of its clock.
+              description: The node rejected a block whose timestamp is more than 2 hours ahead of its clock.
               runbook: docs/alerts.md#minichainclockoff
       - eval_time: 13m
         alertname: MinichainClockOff

@@ -1,12 +1,12 @@
 # docs/alerts.md explains each alert and what to do. alerts.test.yml shows when each fires and when it does not.
-# The alerts treat one job as one network: they compare a node with the others of its job.
+# The alerts treat each job as one network, and compare a node with the other nodes of its job.
 #
-# increase() sees only what changes between two scrapes. An event just after a start stands in the first sample, and a counter
-# that was 1 before a restart and is 1 again does not change. So alerts of single events also look at all that a process has
-# counted while it is younger than their range.
+# increase() sees only changes between two scrapes. It misses an event just after startup, which is already in the first
+# sample, and a counter that is 1 both before and after a restart. Alerts on single events therefore also check the
+# counter's total while the process is younger than the alert's range.
 groups:
   - name: minichain
-    # The same as the scrape interval: a slower evaluation could hit the same unlucky moment every time.
+    # Matches the scrape interval. A slower evaluation could hit the same unlucky moment every time.
     interval: 5s
     rules:
       - alert: MinichainNodeDown
@@ -15,22 +15,23 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ $labels.instance }} does not answer'
-          description: Prometheus has had no metrics from this node for 30 s. It is down, hangs, or is unreachable.
+          summary: '{{ $labels.instance }} is not responding'
+          description: Prometheus has had no metrics from this node for 30 s. The node is down, hung or unreachable.
           runbook: docs/alerts.md#minichainnodedown
 
-      # A target that is not known any more has no `up` that could be 0.
+      # A target that is no longer discovered has no `up` series, so MinichainNodeDown cannot fire for it.
       - alert: MinichainNoNodes
         expr: (count(up{job="minichain"}) or vector(0)) == 0
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: Prometheus knows no node
-          description: The job minichain has no targets. Its nodes may work, but nothing watches them.
+          summary: Prometheus has no nodes to scrape
+          description: The job minichain has no targets. The nodes may be running, but they are not monitored.
           runbook: docs/alerts.md#minichainnonodes
 
-      # Where each start has another address, as that of a new pod, each start is a series of its own: the second line joins them.
+      # If a node gets a new address on each start, as a pod does, each start has its own series. The second line merges
+      # them.
       - alert: MinichainRestartLoop
         expr: |
           changes(process_start_time_seconds{job="minichain"}[15m]) > 2
@@ -39,21 +40,22 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.node }} restarts repeatedly'
-          description: It was started {{ $value }} times within 15 minutes. The last lines of its log say why it ended.
+          description: The node was started {{ $value }} times within 15 minutes. The end of its log shows why it exited.
           runbook: docs/alerts.md#minichainrestartloop
 
       - alert: MinichainNoPeers
-        # A node that knows no other address is alone on purpose.
+        # A node that knows no peer addresses is meant to run alone.
         expr: sum without (direction) (minichain_peers_connected) < 1 and minichain_peers_known > 0
         for: 1m
         labels:
           severity: critical
         annotations:
           summary: '{{ $labels.node }} has no peers'
-          description: It receives no blocks and cannot announce its own. Blocks that it mines now will be disconnected later.
+          description: The node receives no blocks and cannot announce its own. Blocks that it mines now will be disconnected later.
           runbook: docs/alerts.md#minichainnopeers
 
-      # More work shows that others make progress. Changes of their tips do not, because blocks may be rare.
+      # Compare chain work to tell whether other nodes are ahead. Tip changes are unreliable, because blocks may be
+      # rare.
       - alert: MinichainTipStale
         expr: |
           changes(minichain_chain_tip_fingerprint[1m]) == 0
@@ -62,12 +64,12 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The tip of {{ $labels.node }} does not change while others do
-          description: Its tip has not changed for 2 minutes, and the chain of another node has more work. It is cut off, or refuses the blocks of the others.
+          summary: The tip of {{ $labels.node }} is not advancing with the other nodes
+          description: The node's tip has not changed for 2 minutes, and another node's chain has more work. The node is cut off, or rejects the other nodes' blocks.
           runbook: docs/alerts.md#minichaintipstale
 
-      # Compares the blocks that were the tips a moment ago: if blocks come every second, two nodes that agree rarely show
-      # the same tip in one scrape. Nodes that fetch old blocks are left out.
+      # Compares the blocks that were the tips a moment ago. With a block every second, nodes that agree rarely have the
+      # same current tip in one scrape. Nodes that are syncing are excluded.
       - alert: MinichainTipsDisagree
         expr: |
           count by (job) (
@@ -81,10 +83,11 @@ groups:
           severity: critical
         annotations:
           summary: The nodes are on different chains
-          description: For more than a minute the nodes have had no common tip. The network is cut, or some nodes refuse the blocks of others.
+          description: The nodes have had no common tip for more than a minute. The network is partitioned, or some nodes reject the other nodes' blocks.
           runbook: docs/alerts.md#minichaintipsdisagree
 
-      # Prometheus 3 normalises the bucket's label to 3.0. For minutes after an upgrade to it both labels exist.
+      # Prometheus 3 normalises the bucket's label to 3.0. Both labels exist for some minutes after an upgrade to
+      # version 3.
       - alert: MinichainDeepReorg
         expr: |
           increase((
@@ -99,7 +102,7 @@ groups:
           severity: warning
         annotations:
           summary: '{{ $labels.node }} disconnected more than 3 blocks'
-          description: Within 10 minutes a reorganisation replaced more than 3 blocks of its chain. Their entries may be pending again.
+          description: In the last 10 minutes, a reorganisation replaced more than 3 blocks of the node's chain. Their entries may be pending again.
           runbook: docs/alerts.md#minichaindeepreorg
 
       - alert: MinichainReorgRefused
@@ -110,8 +113,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ $labels.node }} refused a branch of its peers'
-          description: A checkpoint or max_reorg_depth forbids the branch. If the others follow it, this node stays behind permanently.
+          summary: '{{ $labels.node }} refused a branch from its peers'
+          description: A pinned block or max_reorg_depth forbids the branch. If the other nodes follow that branch, this node stays behind permanently.
           runbook: docs/alerts.md#minichainreorgrefused
 
       - alert: MinichainWitnessAlarm
@@ -119,19 +122,19 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The chain of {{ $labels.node }} lost a block that its member had signed
-          description: The key of this member signs nothing more. Find out which chain is right, then go on with a new key.
+          summary: The chain of {{ $labels.node }} lost a block that its witness had signed
+          description: The witness key has stopped signing. Find out which chain is correct, then continue with a new key.
           runbook: docs/alerts.md#minichainwitnessalarm
 
-      # A newcomer fetches blocks that have long been final.
+      # Syncing nodes are excluded, because they fetch blocks that became final long ago.
       - alert: MinichainNotFinal
         expr: minichain_not_final_seconds > 120 unless on (job, instance) minichain_sync_active == 1
         for: 30s
         labels:
           severity: critical
         annotations:
-          summary: Blocks of {{ $labels.node }} do not become final
-          description: A block has waited for more than 2 minutes for the votes of enough members. Until they vote, its entries can still move.
+          summary: Blocks of {{ $labels.node }} are not becoming final
+          description: A block has waited more than 2 minutes for enough members to vote. Until they do, a reorganisation can still move its entries.
           runbook: docs/alerts.md#minichainnotfinal
 
       - alert: MinichainLogSplit
@@ -139,7 +142,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ $labels.node }} knows two final blocks that contradict each other'
+          summary: '{{ $labels.node }} has seen two conflicting final blocks'
           description: The node casts no votes and serves no proofs until the members have chosen one branch.
           runbook: docs/alerts.md#minichainlogsplit
 
@@ -149,8 +152,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'Finality on {{ $labels.node }} is held up: {{ $labels.reason }}'
-          description: For 2 minutes, this has kept blocks from becoming final on the node, or its member from voting.
+          summary: 'Finality on {{ $labels.node }} is blocked: {{ $labels.reason }}'
+          description: For 2 minutes, this obstacle has prevented blocks from becoming final on the node, or prevented its member from voting.
           runbook: docs/alerts.md#minichainfinalityobstacle
 
       - alert: MinichainMemberMissing
@@ -160,7 +163,7 @@ groups:
           severity: warning
         annotations:
           summary: Member {{ $labels.member }} cannot be reached
-          description: Another member has had no answer from its node for more than 5 minutes. If more go missing, no block becomes final.
+          description: The member's node has not responded to another member for more than 5 minutes. If more members go missing, blocks may stop becoming final.
           runbook: docs/alerts.md#minichainmembermissing
 
       - alert: MinichainMembersAlarm
@@ -169,10 +172,11 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $labels.node }} has proof that a member broke the rules'
-          description: A member signed votes that contradict each other, or two final blocks do. People have to decide whom to trust.
+          description: A member signed conflicting votes, or two final blocks conflict. The operators must decide whom to trust.
           runbook: docs/alerts.md#minichainmembersalarm
 
-      # A sync that gets nothing ends within seconds, and the next one begins up to a minute later. So scrapes rarely show one.
+      # A sync that receives nothing ends within seconds, and the next starts up to a minute later. Scrapes rarely catch
+      # such a sync in progress, so failed syncs are counted too.
       - alert: MinichainSyncStuck
         expr: |
           increase(minichain_syncs_failed_total[10m]) >= 4 and changes(minichain_chain_height[10m]) == 0
@@ -183,8 +187,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The sync of {{ $labels.node }} makes no progress
-          description: It has requested headers or blocks for 2 minutes and received none.
+          summary: The sync of {{ $labels.node }} is making no progress
+          description: The node has requested headers or blocks for 2 minutes and received none.
           runbook: docs/alerts.md#minichainsyncstuck
 
       - alert: MinichainMempoolNearFull
@@ -207,8 +211,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ $labels.node }} refuses posted entries'
-          description: Within the last 5 minutes its mempool was full, and posts were answered 503.
+          summary: '{{ $labels.node }} is refusing posted entries'
+          description: The node's mempool was full within the last 5 minutes, and posts were refused with status 503.
           runbook: docs/alerts.md#minichainmempoolfull
 
       - alert: MinichainDiskErrors
@@ -219,18 +223,18 @@ groups:
           severity: critical
         annotations:
           summary: '{{ $labels.node }} could not store blocks or entries'
-          description: The disk is full or failing, or the database is damaged. The log has the error.
+          description: The disk is full or failing, or the database is corrupt. See the node's log for the error.
           runbook: docs/alerts.md#minichaindiskerrors
 
       - alert: MinichainEventLoopLag
-        # Time, not a quantile of turns: a second is one turn among hundreds of short ones.
+        # Uses total stalled time, because a quantile would hide a one-second stall among hundreds of short iterations.
         expr: rate(minichain_event_loop_stalled_seconds_total[1m]) > 0.1
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.node }} is too busy to answer in time'
-          description: It spent {{ $value | humanizePercentage }} of the last minute in single pieces of work of more than 0.1 s, and answered nobody meanwhile. If they last for seconds, heartbeats fail.
+          summary: '{{ $labels.node }} is too busy to respond in time'
+          description: The node spent {{ $value | humanizePercentage }} of the last minute in event-loop stalls longer than 0.1 s, during which it could not respond. Stalls of several seconds make heartbeats fail.
           runbook: docs/alerts.md#minichaineventlooplag
 
       - alert: MinichainMisbehaviour
@@ -238,8 +242,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Peers of {{ $labels.node }} break the rules
-          description: More than 20 violations within 5 minutes. A peer attacks, or runs a version or settings that do not fit this network.
+          summary: Peers of {{ $labels.node }} are breaking the rules
+          description: Peers committed more than 20 violations within 5 minutes. A peer is attacking, or its version or settings do not match this network.
           runbook: docs/alerts.md#minichainmisbehaviour
 
       - alert: MinichainPeersBanned
@@ -247,8 +251,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.node }} bans one peer after another'
-          description: 3 or more bans within 10 minutes. Peers attack, or this node's rules differ from those of the others.
+          summary: '{{ $labels.node }} is banning peers repeatedly'
+          description: The node issued 3 or more bans within 10 minutes. Peers are attacking, or this node's rules differ from theirs.
           runbook: docs/alerts.md#minichainpeersbanned
 
       - alert: MinichainClockOff
@@ -260,5 +264,5 @@ groups:
           severity: warning
         annotations:
           summary: The clock of {{ $labels.node }} is slow, or a miner's clock is fast
-          description: It refused a block whose time is more than 2 hours ahead of its clock.
+          description: The node rejected a block whose timestamp is more than 2 hours ahead of its clock.
           runbook: docs/alerts.md#minichainclockoff

@@ -1,5 +1,6 @@
-# Scrapes the nodes of docker-compose.yml. Elsewhere change the targets, but keep the job's name: the alerts use it.
-# To send alerts, add an `alerting:` section with an Alertmanager. Without it alerts show on /alerts and in Grafana.
+# Scrapes the nodes of docker-compose.yml. For other setups, change the targets but keep the job name, which the alerts
+# use. To send alerts, add an `alerting:` section with an Alertmanager. Otherwise they appear only on /alerts and in
+# Grafana.
 global:
   scrape_interval: 5s
   scrape_timeout: 4s
@@ -12,7 +13,7 @@ scrape_configs:
   - job_name: minichain
     static_configs:
       - targets: [node1:8091, node2:8091, node3:8091]
-    # The containers of the template service `node`. There are none until it is scaled up.
+    # Discovers the containers of the template service `node`. There are none until the service is scaled up.
     dns_sd_configs:
       - names: [node]
         type: A

@@ -1,5 +1,5 @@
-# Allows sessions with other nodes of the set in both directions, REST from this namespace, and DNS. It allows nothing
-# more. For peers outside the cluster add a policy with their addresses in an overlay (docs/kubernetes.md).
+# Allows only peer sessions within the StatefulSet, REST from this namespace, and DNS. For peers outside the cluster,
+# add a policy with their addresses in an overlay (docs/kubernetes.md).
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -38,7 +38,7 @@ spec:
       ports:
         - port: 9091
           protocol: TCP
-    # To any address, because a DNS cache on the machine itself is not a pod and cannot be selected.
+    # Allow DNS to any address, because a DNS cache on the host is not a pod and cannot be selected.
     - ports:
         - port: 53
           protocol: UDP

@@ -7,7 +7,7 @@ metadata:
     app.kubernetes.io/component: node
 spec:
   maxUnavailable: 1
-  # A pod that is not ready must not prevent the draining of its machine.
+  # A pod that is not ready must not prevent its machine from being drained.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:

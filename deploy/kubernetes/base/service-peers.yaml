@@ -1,5 +1,5 @@
-# A headless service: its name resolves to the addresses of all pods, for the nodes and for Prometheus. It includes pods that
-# are not ready, because a node that is catching up needs the others.
+# A headless service whose name resolves to the addresses of all pods. The nodes and Prometheus use it for discovery. It
+# includes pods that are not ready, because a node that is catching up needs peers.
 apiVersion: v1
 kind: Service
 metadata:

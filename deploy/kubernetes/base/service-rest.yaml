@@ -1,4 +1,4 @@
-# REST, answered by any ready node.
+# The REST API, served by any ready node.
 apiVersion: v1
 kind: Service
 metadata:
@@ -7,7 +7,7 @@ metadata:
     app.kubernetes.io/name: minichain
     app.kubernetes.io/component: rest
 spec:
-  # A client stays with one node, so it can read at once what it has just written.
+  # Each client stays with one node, so that it can immediately read its own writes.
   sessionAffinity: ClientIP
   selector:
     app.kubernetes.io/name: minichain

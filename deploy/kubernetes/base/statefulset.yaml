@@ -8,11 +8,11 @@ metadata:
 spec:
   replicas: 3
   serviceName: minichain-peers
-  # No pod waits for another at start. Updates still replace pods one by one.
+  # Pods start in parallel. Updates still replace them one by one.
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
-  # Time for an updated node to pass on its blocks before the next node stops.
+  # Gives an updated node time to relay its blocks before the next node stops.
   minReadySeconds: 10
   selector:
     matchLabels:
@@ -27,7 +27,7 @@ spec:
       automountServiceAccountToken: false
       # Service links would add variables such as MINICHAIN_PEERS_PORT, which nothing reads.
       enableServiceLinks: false
-      # Covers the preStop delay, and the 8 seconds within which a node ends after SIGTERM.
+      # Covers the preStop delay, plus the 8 seconds that a node may take to exit after SIGTERM.
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
@@ -37,7 +37,8 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
-      # Two nodes on one machine fail together. Only a preference, so that a small cluster can run three nodes.
+      # Spread the pods, because nodes on the same machine fail together. This is only a preference, so that a small
+      # cluster can still run three nodes.
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -82,7 +83,7 @@ spec:
                 command:
                   - sleep
                   - '5'
-          # The server listens after it has loaded the chain. A long chain on a slow disk gets five minutes.
+          # The server listens only after the chain is loaded. Allow five minutes for a long chain on a slow disk.
           startupProbe:
             httpGet:
               path: /health/live
@@ -90,7 +91,8 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 150
-          # Checks only that the node answers: a restart does not help a node that is behind or whose disk is full.
+          # Checks only that the node responds, because a restart does not help a node that is behind or whose disk is
+          # full.
           livenessProbe:
             httpGet:
               path: /health/live
@@ -98,8 +100,9 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          # Not ready while the node catches up or cannot write; an update waits for it. The standard gRPC health service
-          # on port p2p reports the same, but with TLS it requires a certificate, which the kubelet does not have.
+          # A node is not ready while it catches up or cannot write, and a rolling update waits for it. The standard
+          # gRPC health service on the p2p port reports the same state, but with TLS it requires a certificate that the
+          # kubelet does not have.
           readinessProbe:
             httpGet:
               path: /health/ready
@@ -123,7 +126,7 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 64Mi
-  # Removing a pod or the set never removes a chain.
+  # Deleting a pod or the StatefulSet never deletes a chain.
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain

@@ -3,12 +3,12 @@ kind: StatefulSet
 metadata:
   name: minichain
 spec:
-  # Running pods stay as they are. Only a pod that is deleted returns with this template.
+  # Running pods are not changed. Only a pod that is deleted is recreated from this template.
   updateStrategy:
     type: OnDelete
   template:
     spec:
-      # As the first process `sleep` ignores SIGTERM.
+      # As PID 1, `sleep` ignores SIGTERM.
       terminationGracePeriodSeconds: 1
       containers:
         - name: node
@@ -16,6 +16,6 @@ spec:
             - sleep
             - infinity
           lifecycle: null
-          # The readiness probe stays and fails, which keeps the pod out of the REST service.
+          # The readiness probe is kept. It fails, which keeps the pod out of the REST service.
           startupProbe: null
           livenessProbe: null

@@ -1,6 +1,6 @@
 # Each pod gets a member key in its own volume, and reads the member list from the ConfigMap minichain-members.
-# ../../members.sh creates that ConfigMap. It is not a resource here, so `kubectl apply` never resets the list and its
-# name has no hash that would restart the pods. The network needs a name of its own: see ../../overlays/members.
+# ../../members.sh creates that ConfigMap. It is not listed as a resource, so `kubectl apply` never resets the list, and
+# its name has no content hash that would restart the pods. The network needs its own name: see ../../overlays/members.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

@@ -9,7 +9,8 @@ spec:
         kubectl.kubernetes.io/default-container: node
     spec:
       initContainers:
-        # Makes a key if the volume has none, and prints its line. The node is a follower until the list has that line.
+        # Creates a key if the volume has none, and prints the key's line for the member list. The node is a follower
+        # until the list contains that line.
         - name: member
           image: minichain
           command:
@@ -48,7 +49,7 @@ spec:
             - name: MINICHAIN_MEMBERS_FOLDER
               value: /data/member
           volumeMounts:
-            # The whole directory: a subPath mount would not follow changes of the ConfigMap.
+            # Mount the whole directory, because a subPath mount does not receive updates of the ConfigMap.
             - name: members
               mountPath: /members
               readOnly: true
@@ -56,5 +57,5 @@ spec:
         - name: members
           configMap:
             name: minichain-members
-            # The pods have to make their keys before the list can exist.
+            # The pods must create their keys before the list can exist.
             optional: true

@@ -1,4 +1,4 @@
-# Prometheus usually has its own namespace. Patch the name if yours is different.
+# Allows scrapes from the namespace `monitoring`. Patch the name if your Prometheus runs in a different namespace.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

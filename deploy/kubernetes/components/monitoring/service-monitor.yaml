@@ -7,7 +7,7 @@ metadata:
 spec:
   # Gives the job the name `minichain`, which the alerts and dashboards use.
   jobLabel: app.kubernetes.io/name
-  # Only the headless service, because it includes nodes that are not ready.
+  # Select only the headless service, because it includes nodes that are not ready.
   selector:
     matchLabels:
       app.kubernetes.io/name: minichain
@@ -15,6 +15,6 @@ spec:
   endpoints:
     - port: http
       path: /metrics
-      # The alerts compare samples that nodes gave at about the same time.
+      # The interval is short because the alerts compare samples taken from different nodes at about the same time.
       interval: 5s
       scrapeTimeout: 4s

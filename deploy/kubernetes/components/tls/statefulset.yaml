@@ -14,8 +14,8 @@ spec:
               value: /tls/node.crt
             - name: MINICHAIN_NETWORK_TLS_KEY
               value: /tls/node.key
-          # Each pod gets only its own key. Such mounts do not follow changes of the secret, which does not matter: a node
-          # reads its certificate only at start.
+          # Each pod mounts only its own key. subPath mounts do not receive updates of the secret, which is harmless
+          # because a node reads its certificate only at startup.
           volumeMounts:
             - name: tls
               mountPath: /tls/ca.crt
@@ -33,5 +33,5 @@ spec:
         - name: tls
           secret:
             secretName: minichain-tls
-            # 0440, with the group of fsGroup.
+            # 288 is octal 0440. The files belong to the group set by fsGroup.
             defaultMode: 288

@@ -5,7 +5,7 @@ resources:
   - ../../base
 components:
   - ../../components/members
-# Part of the genesis, so they cannot change after the first start. Choose your own name.
+# These settings determine the genesis, so they cannot change after the first start. Choose your own network name.
 configMapGenerator:
   - name: minichain-settings
     behavior: merge

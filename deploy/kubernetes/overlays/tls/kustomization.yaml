@@ -7,7 +7,7 @@ resources:
 components:
   - ../../components/tls
   - ../../components/write-token
-# Your image, in a registry that the machines of the cluster can reach:
+# To use your own image, push it to a registry that the cluster can reach, and uncomment these lines:
 # images:
 #   - name: minichain
 #     newName: ghcr.io/OWNER/minichain
