@@ -5,12 +5,12 @@ lint:
   use:
     - STANDARD
   except:
-    # Connect is one stream of one message type in both directions.
+    # Connect is a bidirectional stream with the same message type in both directions.
     - RPC_REQUEST_STANDARD_NAME
     - RPC_RESPONSE_STANDARD_NAME
     - RPC_REQUEST_RESPONSE_UNIQUE
   ignore:
-    # Its names are gRPC's own.
+    # The names in these files are defined by gRPC.
     - proto/grpc
 breaking:
   use:

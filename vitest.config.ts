@@ -9,22 +9,22 @@ const MINUTE_MS = 60_000;
 
 /** Tests that run in the worker's own process. */
 const UNITS = ['src/**/*.spec.ts', 'test/{bench,compat,contract,fuzz,sim}/**/*.spec.ts', 'test/history/checks.spec.ts'];
-/** Unit tests that replace a module or change the PATH. They need a worker of their own. */
+/** Unit tests that mock a module or change the PATH, and therefore need their own worker. */
 const ISOLATED_UNITS = globSync(UNITS).filter((path) => /\bvi\.mock\(|\bneedOf\w*\(/.test(readFileSync(path, 'utf8')));
 /** The process tests in `npm test`. They include clusters of three nodes, with and without members. */
 const FAST_PROCESSES = ['test/integration/{anchors,class,cluster,completion,environment,ssh-keygen,tlog}.spec.ts'];
 const SLOW_SIMULATIONS = ['test/sim/{bad-votes,scenarios,small-network,versions}.spec.ts'];
 const EXECUTED_MANUALS = ['test/contract/{commands,members-guide,readme}.spec.ts'];
-/** Processes that are attacked, killed or put under load. */
+/** Tests that attack or kill processes, or put them under load. */
 const STRESS = [
   'test/attack/**/*.spec.ts',
   'test/history/history.spec.ts',
   'test/integration/{audit-log,backup,blocked-log,clock-jumps,crash-*,events,lab-chains,lingering-*,play}.spec.ts',
 ];
-/** These measure the speed of the page, so no other test may run at the same time. */
+/** Tests that measure the speed of the page. No other test may run at the same time. */
 const PAGE_SPEED = ['test/web/{first-visit,large-tree}.spec.ts'];
 
-/** Starts the longest files first, so that they do not run on alone at the end. */
+/** Starts the longest files first, so that they are not left running alone at the end. */
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const longest = /(web\/(learn|learn-network|lab)|members-guide|sim\/scenarios)\.spec\.ts$/;
@@ -33,9 +33,9 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
-/** Projects of one group share their workers. The groups run one after the other. */
+/** Projects in the same group share their workers. The groups run sequentially. */
 const GROUPS = {
-  // More workers than cores: most of the longer tests wait for processes of their own.
+  // Use more workers than cores, because most of the longer tests wait for child processes.
   ordinary: { maxWorkers: 4, sequence: { groupOrder: 1 } },
   // The long form checks response times, which requires an otherwise idle machine.
   stress: { maxWorkers: IS_LONG ? 1 : 3, sequence: { groupOrder: 2 } },
@@ -43,13 +43,15 @@ const GROUPS = {
   alone: { maxWorkers: 1, sequence: { groupOrder: 4 } },
 } satisfies Record<string, ProjectOptions>;
 
-/** For tests that need only Node.js. They have fixed seeds, and find only the tools that they declare. */
+/**
+ * Options for tests that need only Node.js. These tests have fixed seeds, and can use only the tools that they declare.
+ */
 const SELF_CONTAINED = {
   globalSetup: ['test/support/skip-summary.ts', 'test/support/hidden-tools.ts'],
   setupFiles: ['test/support/name-seeds.ts'],
 } satisfies ProjectOptions;
 
-/** @param timeoutMinutes many times what a test takes on an idle machine, because CI machines are not idle. */
+/** @param timeoutMinutes should be many times a test's duration on an idle machine, because CI machines are busy. */
 function project(name: string, timeoutMinutes: number, options: ProjectOptions): TestProjectInlineConfiguration {
   const timeoutMs = timeoutMinutes * MINUTE_MS;
   return { test: { name, testTimeout: timeoutMs, hookTimeout: timeoutMs, ...options } };
@@ -62,7 +64,8 @@ export default defineConfig({
   test: {
     sequence: { sequencer: LongestFirst },
     projects: [
-      // `npm test`. Loading the modules again for each file would take longer than most unit tests.
+      // `npm test` runs these two projects. Unit tests are not isolated, because reloading the modules for each file
+      // would take longer than most of the tests.
       ordinary('fast-units', {
         include: UNITS,
         exclude: [...ISOLATED_UNITS, ...SLOW_SIMULATIONS, ...EXECUTED_MANUALS],
@@ -70,7 +73,7 @@ export default defineConfig({
       }),
       ordinary('fast-processes', { include: [...ISOLATED_UNITS, ...FAST_PROCESSES], exclude: EXECUTED_MANUALS }),
 
-      // `npm run test:all` adds these.
+      // `npm run test:all` adds these three projects.
       ordinary('slow-simulations', { include: SLOW_SIMULATIONS, isolate: false }),
       ordinary('slow-processes', {
         include: [...EXECUTED_MANUALS, 'test/integration/**/*.spec.ts'],
@@ -78,10 +81,11 @@ export default defineConfig({
       }),
       project('slow-stress', 15, { ...SELF_CONTAINED, ...GROUPS.stress, include: STRESS }),
 
-      // `npm run test:long` adds this. It builds released versions from the git history.
+      // `npm run test:long` adds this project, which builds released versions from the git history.
       project('releases', 15, { ...SELF_CONTAINED, ...GROUPS.alone, include: ['test/long/**/*.spec.ts'] }),
 
-      // `npm run test:web`. Loading Playwright again for each file would take seconds.
+      // `npm run test:web` runs these two projects. Isolation is off, because reloading Playwright for each file would
+      // take seconds.
       project('web', 4, {
         ...GROUPS.ordinary,
         include: ['test/web/**/*.spec.ts'],

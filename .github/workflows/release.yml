@@ -1,4 +1,5 @@
-# A pushed tag such as v0.3.0 is tested, built and published here. Not on npmjs.com, where the name belongs to somebody else.
+# Tests, builds and publishes a release on GitHub when a tag such as v0.3.0 is pushed. The package is not published on
+# npmjs.com, where the name is taken.
 name: Release
 on:
   push: { tags: ['v*'] }

@@ -10,11 +10,11 @@ const BLOCKS = 10_000;
 const BATCH = 200;
 const SINGLES = 2_000;
 const SUBMISSIONS = 5_000;
-/** As many posters at once as the HTTP bench has connections. */
+/** Number of concurrent posters. Matches the number of connections in the HTTP benchmark. */
 const POSTERS = 32;
 const ROUNDS = 5;
 
-/** How fast blocks and entries get to disk: real SQLite in a temporary directory, medians of several rounds. */
+/** Measures how fast blocks and entries are written to SQLite in a temporary directory. Reports medians. */
 export async function run(): Promise<Report> {
   const { blocks } = mineChain(genesisNode(), BLOCKS, (index) => [`entry ${index}`]);
   const batch: number[] = [];
@@ -70,7 +70,7 @@ function acceptOneByOne(dataDir: string, blocks: readonly Block[]): void {
   node.close();
 }
 
-/** A commit at once, for each entry by itself: what grouping is measured against. */
+/** A clock that fires timers immediately, so that each entry gets its own commit. Baseline for grouped commits. */
 const flushAtOnce: Clock = {
   nowMs: () => Date.now(),
   monotonicMs: () => performance.now(),

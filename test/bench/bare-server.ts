@@ -2,15 +2,15 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 
 /**
- * Baselines in a process of their own (node bare-server.js PORT MODE [DIRECTORY]): a node:http server that parses the JSON
- * of a POST and answers 202, either at once (`parse`) or after a durable SQLite commit (`commit`), which requests that came in
- * one turn of the event loop share.
+ * Baseline server that runs in its own process: node bare-server.js PORT MODE [DIRECTORY].
+ * It parses the JSON body of a POST and responds with 202, either immediately (mode `parse`) or after a durable SQLite
+ * commit (mode `commit`). Requests that arrive in the same event-loop iteration share one commit.
  */
 const [port, mode, directory] = process.argv.slice(2);
 /** Calls back once the text is stored. */
 let store = (_text: string, done: () => void): void => done();
 if (mode === 'commit') {
-  // Only here: loading it takes as long as the rest of a start.
+  // Imported only in this mode, because loading SQLite doubles the startup time.
   const { default: Sqlite } = await import('better-sqlite3');
   const database = new Sqlite(join(directory!, 'bare.db'));
   database.pragma('journal_mode = wal');

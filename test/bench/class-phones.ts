@@ -1,7 +1,7 @@
 import { parentPort } from 'node:worker_threads';
 import { Phone } from '../support/phone.js';
 
-/** A phone that is this many times as fast as the slowest is the fastest. */
+/** Ratio of the fastest phone's hash rate to the slowest phone's. */
 const RANGE = 16;
 const SLOWEST = 2_000;
 const STEP_MS = 250;
@@ -11,7 +11,7 @@ export interface PhonesOrder {
   readonly phones: number;
 }
 
-/** These phones mine from now on; their speeds are spread evenly on a scale of ratios. */
+/** Joins the phones to the class and starts mining. Their hash rates are spaced evenly on a logarithmic scale. */
 async function join({ link, phones }: PhonesOrder): Promise<void> {
   const joined = await Promise.all(
     Array.from({ length: phones }, async (_, i) => {
@@ -22,11 +22,11 @@ async function join({ link, phones }: PhonesOrder): Promise<void> {
   let lastMs = performance.now();
   setInterval(() => {
     const nowMs = performance.now();
-    // Where all phones share a core that is busy, all are slower.
+    // The elapsed time is capped, so all phones slow down if the core that they share is busy.
     const seconds = Math.min(2 * STEP_MS, nowMs - lastMs) / 1000;
     lastMs = nowMs;
     for (const { phone, hashesPerSecond } of joined) {
-      // The node may have ended meanwhile.
+      // The node may have stopped in the meantime.
       phone.try(Math.round(hashesPerSecond * seconds)).catch(() => undefined);
     }
   }, STEP_MS);

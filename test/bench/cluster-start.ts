@@ -6,7 +6,7 @@ import { median, type Report } from './report.js';
 
 const ROUNDS = 5;
 
-/** `npm start`, already built: from the command to the line that says that three nodes are connected. */
+/** Measures the time from `npm start` (already built) until it reports that three nodes are connected. */
 export async function run(): Promise<Report> {
   const ours: number[] = [];
   const bare: number[] = [];
@@ -68,6 +68,6 @@ function textOf(child: ChildProcess, pattern: RegExp): Promise<void> {
       text += String(chunk);
       if (pattern.test(text)) resolve();
     });
-    child.once('exit', (code) => reject(new Error(`ended with ${code}:\n${text}`)));
+    child.once('exit', (code) => reject(new Error(`the process exited with ${code}:\n${text}`)));
   });
 }

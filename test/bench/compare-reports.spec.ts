@@ -9,13 +9,13 @@ function results(benchmarks: Readonly<Record<string, readonly Row[]>>): Results 
   return { kind: 'minichain-bench', date: '2026-01-01T00:00:00.000Z', machine, benchmarks: list };
 }
 
-/** Lines with that word, their columns separated by one space. */
+/** Returns the lines that contain `word`, with their columns separated by single spaces. */
 function linesOf(lines: readonly string[], word: string): string[] {
   return lines.filter((line) => line.includes(word)).map((line) => line.trim().replaceAll(/ +/g, ' '));
 }
 
 describe('compareResults', () => {
-  it('marks fewer per second and more milliseconds, and not the reverse', () => {
+  it('marks a lower rate or a longer time as worse, but not the reverse', () => {
     const of = (rate: number, ms: number): Results =>
       results({
         posts: [
@@ -30,7 +30,7 @@ describe('compareResults', () => {
     expect(linesOf(compareResults(of(100, 10), of(95, 10.5)), 'WORSE')).toEqual([]);
   });
 
-  it('goes by the ratio where there is one, and never blames a baseline', () => {
+  it('compares ratios if there are any, and never marks a baseline as worse', () => {
     const of = (value: number, ratio: number): Results =>
       results({
         start: [
@@ -43,7 +43,7 @@ describe('compareResults', () => {
     expect(linesOf(compareResults(of(100, 2), of(100, 3)), 'WORSE')).toHaveLength(1);
   });
 
-  it('says which benchmark or line only one of them has', () => {
+  it('reports benchmarks and rows that appear in only one result', () => {
     const row = { label: 'wait', value: 1, unit: 'ms' };
     const lines = compareResults(
       results({ posts: [row], reorg: [row] }),
@@ -57,11 +57,11 @@ describe('compareResults', () => {
 });
 
 describe('readResults', () => {
-  it.each(['', 'null', '[]', '{"kind": "minichain-bench"}', '{"benchmarks": []}'])('refuses %j', (text) => {
+  it.each(['', 'null', '[]', '{"kind": "minichain-bench"}', '{"benchmarks": []}'])('rejects %j', (text) => {
     expect(() => readResults(text)).toThrow(/^it (is not JSON|was not written by)/);
   });
 
-  it('takes what was written', () => {
+  it('parses valid results', () => {
     const written = results({ posts: [] });
     expect(readResults(JSON.stringify(written))).toEqual(written);
   });

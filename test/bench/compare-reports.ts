@@ -1,9 +1,9 @@
 import type { Report, Row } from './report.js';
 
-/** What `npm run bench -- --json FILE` writes. */
+/** Contents of the file that `npm run bench -- --json FILE` writes. */
 export interface Results {
   readonly kind: 'minichain-bench';
-  /** ISO 8601. */
+  /** Time of the run in ISO 8601 format. */
   readonly date: string;
   readonly machine: {
     readonly cores: number;
@@ -11,14 +11,14 @@ export interface Results {
     readonly memoryMiB: number;
     readonly node: string;
   };
-  /** `id` is the name on the command line; `name` may say what was measured with which programs. */
+  /** `id` is the name used on the command line. `name` describes the measurement and may name the programs used. */
   readonly benchmarks: readonly (Report & { readonly id: string })[];
 }
 
 const WORSE_BY = 0.1;
 const HEADINGS = ['', 'old', 'new', 'change', 'old ratio', 'new ratio', 'change', ''];
 
-/** @throws Error that says why the text is not what `--json` wrote. */
+/** @throws Error with the reason if `text` is not a file written by `--json`. */
 export function readResults(text: string): Results {
   let value: unknown;
   try {
@@ -33,7 +33,7 @@ export function readResults(text: string): Results {
   return value as Results;
 }
 
-/** Both results side by side, line by line, with what got worse by more than 10 %. */
+/** Formats two results side by side, and marks the rows that got worse by more than 10 %. Rows are matched by label. */
 export function compareResults(before: Results, after: Results): string[] {
   const lines = [`old: ${describe(before)}`, `new: ${describe(after)}`];
   for (const id of new Set([...before.benchmarks, ...after.benchmarks].map((benchmark) => benchmark.id))) {
@@ -56,7 +56,8 @@ function compareRows(before: readonly Row[], after: readonly Row[]): string[][] 
     const [old, now] = [before, after].map((rows) => rows.find((row) => row.label === label));
     const value = changeOf(old?.value, now?.value);
     const ratio = changeOf(old?.ratio, now?.ratio);
-    // A ratio depends less on the machine. A baseline says something about the machine alone.
+    // Prefer the ratio, which depends less on the machine. A baseline row measures only the machine and is never
+    // marked.
     const judged = ratio ?? (label.includes('(baseline)') ? undefined : value);
     const isWorse = judged !== undefined && worsening(judged, (now ?? old)!.unit) > WORSE_BY;
     return [
@@ -70,12 +71,12 @@ function compareRows(before: readonly Row[], after: readonly Row[]): string[][] 
   });
 }
 
-/** As a share of the old value; undefined if there is nothing to compare. */
+/** Returns the change as a fraction of the old value, or undefined if there is nothing to compare. */
 function changeOf(old: number | undefined, now: number | undefined): number | undefined {
   return old === undefined || now === undefined || old === 0 ? undefined : now / old - 1;
 }
 
-/** Of rates more is better, of times and sizes less. */
+/** Returns `change` with its sign set so that positive means worse: a lower rate, or a larger time or size. */
 function worsening(change: number, unit: string): number {
   const isRate = /^\S*[^B]\/s$|per CPU second$/.test(unit);
   return isRate ? -change : change;

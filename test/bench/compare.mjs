@@ -1,4 +1,4 @@
-// npm run bench:compare -- OLD NEW: two files that `npm run bench -- --json FILE` wrote, side by side.
+// npm run bench:compare -- OLD NEW: compares two files written by `npm run bench -- --json FILE`.
 import { readFileSync } from 'node:fs';
 import { readOptions, stop } from '../support/options.mjs';
 import { compareResults, readResults } from './compare-reports.ts';

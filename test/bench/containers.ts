@@ -11,7 +11,7 @@ const PORTS = [8091, 8092, 8093];
 const LIMIT_MS = 60_000;
 const BARE = "require('node:http').createServer((_, answer) => answer.end('ok')).listen(8091)";
 
-/** `docker compose up -d` of the shipped file, image built before: until three nodes are healthy and connected. */
+/** Measures the time from `docker compose up -d` until three nodes are connected and healthy, with a prebuilt image. */
 export async function run(): Promise<Report> {
   const problem = await engineProblem();
   if (problem !== undefined) return { name: `launch of three containers: left out, ${problem}`, rows: [] };
@@ -51,12 +51,12 @@ async function composeStart(): Promise<{ readonly connectedMs: number; readonly 
   const startMs = performance.now();
   try {
     compose('up', '-d', ...SERVICES);
-    await waitFor('all are connected', async () => (await connected()).every((count) => count === 2), LIMIT_MS);
+    await waitFor('all nodes are connected', async () => (await connected()).every((count) => count === 2), LIMIT_MS);
     const connectedMs = performance.now() - startMs;
     const ids = compose('ps', '-q', ...SERVICES)
       .trim()
       .split('\n');
-    await waitFor('all are healthy', () => healths(ids).every((health) => health === 'healthy'), LIMIT_MS);
+    await waitFor('all nodes are healthy', () => healths(ids).every((health) => health === 'healthy'), LIMIT_MS);
     return { connectedMs, healthyMs: performance.now() - startMs };
   } finally {
     compose('down', '--volumes');
@@ -70,7 +70,7 @@ async function bareStart(): Promise<number> {
   );
   try {
     await Promise.all(
-      PORTS.map((port) => waitFor('it answers', async () => (await fetch(`http://127.0.0.1:${port}/`)).ok, LIMIT_MS)),
+      PORTS.map((port) => waitFor('the server responds', async () => (await fetch(`http://127.0.0.1:${port}/`)).ok, LIMIT_MS)),
     );
     return performance.now() - startMs;
   } finally {

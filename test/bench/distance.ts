@@ -6,14 +6,14 @@ import { median, type Report, type Row } from './report.js';
 const ROUND_TRIPS_MS = [0, 50, 100, 250];
 const ROUNDS = 3;
 const SETTINGS = { BLOCKCHAIN_AUTO_MINE: 'false', BLOCKCHAIN_DIFFICULTY: '0', NODE_LOG_LEVEL: 'warn' };
-/** Of one size each: what a line has to carry counts here, and there how often it is asked. */
+/** Chains to sync. Large blocks test the use of the link's bandwidth; empty blocks test the number of round trips. */
 const CHAINS = [
   { label: 'blocks of 100 kB', blocks: 200, entries: 6 },
   { label: 'empty blocks', blocks: 10_000, entries: 0 },
 ];
 const ENTRY_BYTES = 16_000;
 
-/** How fast a late joiner gets the chain from a node that is some round trip away, beside one on the same machine. */
+/** Measures how fast a new node syncs at various round-trip times, compared with a link without delay. */
 export async function run(): Promise<Report> {
   const directory = temporaryDirectory();
   const nodes: NodeProcess[] = [];
@@ -70,7 +70,7 @@ async function fill(source: NodeProcess, blocks: number, entries: number): Promi
   }
 }
 
-/** @returns seconds from the session on until all blocks are there. */
+/** Starts `joiner`, and returns the seconds from its first session until it has all blocks. */
 async function join(joiner: NodeProcess, source: { readonly p2pAddress: string }, blocks: number): Promise<number> {
   joiner.spawn([source]);
   let startMs: number | undefined;

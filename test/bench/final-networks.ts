@@ -15,7 +15,7 @@ const NETWORKS: Readonly<Record<string, NetworkOptions>> = {
   'difficulty 5, no fast_blocks': { settings: { BLOCKCHAIN_DIFFICULTY: '5' } },
 };
 
-/** The writes of `final` in other networks, each compared with a new network of three members. */
+/** Runs the writes of the `final` benchmark in other networks, and compares each with a new three-member network. */
 export async function run(): Promise<Report> {
   const directory = temporaryDirectory();
   const rows: Row[] = [];

@@ -5,7 +5,9 @@ import type { Report, Row } from './report.js';
 
 const MINUTES = 5;
 
-/** 63 writers that wait for final, for long enough to show a slowdown or a block time that runs ahead. */
+/**
+ * Runs 63 writers that wait for finality, long enough to reveal a slowdown or block times that run ahead of the clock.
+ */
 export async function run(): Promise<Report> {
   const directory = temporaryDirectory();
   try {

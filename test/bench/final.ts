@@ -15,7 +15,7 @@ interface Comparison {
   readonly etcd: WriteFigures;
 }
 
-/** What a caller waits for when it writes an entry that must be final: three members beside three etcd nodes. */
+/** Measures writes that wait for finality on three members, compared with writes to three etcd nodes. */
 export async function run(): Promise<Report> {
   const directory = temporaryDirectory();
   const etcd = await Etcd.start(directory.path);
@@ -43,7 +43,9 @@ export async function run(): Promise<Report> {
   }
 }
 
-/** Writers that share a client also share requests. Separate programs cannot. */
+/**
+ * Gives each writer its own client. Writers that share a client also share requests, which separate programs cannot.
+ */
 function withClientPerWriter({ nodes, pids }: MemberNetwork): ReplicatedLog {
   const clients: MinichainClient[] = [];
   return {
@@ -53,7 +55,7 @@ function withClientPerWriter({ nodes, pids }: MemberNetwork): ReplicatedLog {
   };
 }
 
-/** The two sides alternate, because the speed of a shared machine drifts. */
+/** Measures minichain and etcd alternately, because the speed of a shared machine drifts. */
 async function compare(network: ReplicatedLog, etcd: Etcd, writers: number): Promise<Comparison> {
   const rounds: Comparison[] = [];
   for (let round = 0; round < ROUNDS; round++) {

@@ -10,19 +10,19 @@ import { waitFor } from '../support/wait.js';
 import { median, type Report, type Row } from './report.js';
 import { residentMiB } from './resident-memory.js';
 
-/** Up to a million make sense: BENCH_BLOCKS=1000000. */
+/** Length of the longest chain. Set BENCH_BLOCKS to change it; values up to 1000000 are practical. */
 const MOST = Number(process.env['BENCH_BLOCKS'] ?? 100_000);
 const SIZES = [...[10_000, 100_000, 500_000].filter((size) => size < MOST), MOST];
-/** The most that a late joiner takes. */
+/** Length of the longest chain that a new node syncs. */
 const MOST_JOINED = 500_000;
 const ENTRY_BYTES = 100;
 const RESTARTS = 3;
 const BATCH = 256;
-/** A second chain, of full blocks, shows what a single entry takes. */
+/** Size of a second chain of full blocks, which measures the disk space per entry. */
 const FULL = { blocks: 100, entries: 1_000 };
 const SETTINGS = { BLOCKCHAIN_DIFFICULTY: '0', BLOCKCHAIN_AUTO_MINE: 'false', NODE_LOG_LEVEL: 'warn' };
 
-/** How a node does as its chain grows: restart, memory, disk and a late joiner, with blocks of one entry each. */
+/** Measures restart time, memory, disk space and sync speed as a chain of one-entry blocks grows. */
 export async function run(): Promise<Report> {
   const directory = temporaryDirectory();
   const rows: Row[] = [];
@@ -59,7 +59,7 @@ export async function run(): Promise<Report> {
   return { name: 'a growing chain', rows };
 }
 
-/** Adds blocks straight to the database of a node that does not run. */
+/** Adds blocks directly to the database of a stopped node, until the chain has the height `size`. */
 async function grow(dataDir: string, size: number, entries: number): Promise<void> {
   const params = createParams({ network: 'minichain', difficulty: 0 });
   const node = openChain({ dataDir, params, clock: systemClock });
@@ -75,7 +75,7 @@ async function grow(dataDir: string, size: number, entries: number): Promise<voi
     );
     const { error } = chain.acceptBatch(blocks.map((block) => chain.verify(block)));
     if (error !== undefined) throw error;
-    // As in a node that runs, the tree of blocks is saved between commits.
+    // Yield so that the block tree is saved between commits, as it is in a running node.
     await nextTurn();
   }
   chain.finishIndex();
@@ -91,9 +91,9 @@ function fileBytes(directory: string): number {
 async function joinLate(one: NodeProcess, path: string, size: number): Promise<Row[]> {
   const late = await NodeProcess.create('node-2', `${path}/late-${size}`, SETTINGS);
   late.spawn([one]);
-  await waitFor('the late joiner answers', async () => (await heightOf(late)) >= 0);
+  await waitFor('the late joiner responds', async () => (await heightOf(late)) >= 0);
   const startMs = performance.now();
-  await waitFor('the late joiner has all', async () => (await heightOf(late)) === size, 600_000);
+  await waitFor('the late joiner has all blocks', async () => (await heightOf(late)) === size, 600_000);
   const seconds = (performance.now() - startMs) / 1000;
   const memoryMiB = residentMiB(late.pid!);
   await late.kill();

@@ -25,7 +25,7 @@ function kernel(kind: KernelKind): Contender {
   return (start, count) => void loaded.scan(start, count);
 }
 
-/** What a miner would do that knows nothing but node:crypto. */
+/** A naive miner that uses only node:crypto. */
 function plain(sha256: (bytes: Uint8Array) => Buffer): Contender {
   return (start, count) => {
     for (let nonce = start; nonce < start + count; nonce++) {
@@ -35,7 +35,7 @@ function plain(sha256: (bytes: Uint8Array) => Buffer): Contender {
   };
 }
 
-/** Hashes per second of CPU time, which other processes on the machine disturb less than wall time. */
+/** Returns hashes per second of CPU time, which other processes affect less than wall-clock time. */
 function rateOf(scan: Contender, forMs: number): number {
   const before = process.cpuUsage();
   const endMs = performance.now() + forMs;
@@ -48,7 +48,7 @@ function rateOf(scan: Contender, forMs: number): number {
   return (hashes * 1e6) / (user + system);
 }
 
-/** Interleaved, so that a slow minute of the machine hits all alike. */
+/** Measures the contenders in interleaved rounds, so that a temporary slowdown of the machine affects all equally. */
 function measureRates(): Row[] {
   const contenders: Record<string, Contender> = {
     'WASM SIMD kernel': kernel('simd'),
@@ -65,7 +65,7 @@ function measureRates(): Row[] {
   for (let round = 0; round < ROUNDS; round++) {
     for (const [label, scan] of Object.entries(contenders)) rates.get(label)!.push(rateOf(scan, ROUND_MS));
   }
-  // The fastest way with node:crypto alone.
+  // The baseline is the fastest method that uses only node:crypto.
   const base = percentile(rates.get('crypto.hash')!, 0.5);
   return [...rates].map(([label, values]) => {
     const value = percentile(values, 0.5);
@@ -73,7 +73,9 @@ function measureRates(): Row[] {
   });
 }
 
-/** From a new search to its first result, when the threads are idle, and when they have to leave another one first. */
+/**
+ * Measures the time from starting a search to its first result, with idle threads and with a search to cancel first.
+ */
 async function measureCancel(): Promise<Row[]> {
   const threads = Math.max(1, availableParallelism() - 1);
   const pool = new HashPool({ threads, log: pino({ level: 'silent' }) });
@@ -83,7 +85,7 @@ async function measureCancel(): Promise<Row[]> {
     for (const state of ['idle', 'busy'] as const) {
       if (state === 'busy') {
         void pool.search(randomBytes(80), hopeless);
-        // Well into the search, where chunks have their full length.
+        // Wait until the search has run long enough for its chunks to reach their full length.
         const enough = pool.hashesDone + 50_000 * threads;
         while (pool.hashesDone < enough) await new Promise((resolve) => setTimeout(resolve, 3));
       }
@@ -103,7 +105,7 @@ async function measureCancel(): Promise<Row[]> {
   );
 }
 
-/** The kernels beside plain node:crypto, and how quickly the pool goes from one header to the next. */
+/** Compares the mining kernels with plain node:crypto, and measures how fast the pool switches to a new header. */
 export async function run(): Promise<Report> {
   return { name: 'mining', rows: [...measureRates(), ...(await measureCancel())] };
 }

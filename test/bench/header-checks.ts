@@ -25,7 +25,7 @@ interface Link {
   readonly parent: BlockNode;
 }
 
-/** A chain of difficulty 0 on the genesis, in real time: every header is checked as a late joiner would. */
+/** Builds a chain of difficulty 0 with realistic block times, so that each header is checked as it is during a sync. */
 function buildChain(): Link[] {
   const chain: Link[] = [];
   let parent = linkHeader(params.genesis.hash, params.genesis.header, undefined);
@@ -52,8 +52,8 @@ function perSecond(task: () => void): number {
 }
 
 /**
- * How many headers a second pass proof of work and context (and, on top, decoding, hashing and linking, which is what
- * headers-first sync does to each), beside bare SHA-256d of 80 bytes by node:crypto in the same rounds.
+ * Measures how many headers per second pass the proof-of-work and context checks. A second measurement adds decoding,
+ * hashing and linking, as in a headers-first sync. The baseline is SHA-256d of 80 bytes with node:crypto.
  */
 export async function run(): Promise<Report> {
   const chain = buildChain();

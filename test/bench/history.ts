@@ -12,21 +12,24 @@ import { postRate } from './post-rate.js';
 import { median, type Report, type Row } from './report.js';
 import { TURN_LIMIT_MS, TurnWatch } from './turn-watch.js';
 
-/** BENCH_SCALE=0.02 tries the benchmark quickly. */
+/** Scale factor for the workload. Use BENCH_SCALE=0.02 for a quick run. */
 const SCALE = Number(process.env['BENCH_SCALE'] ?? 1);
 const SIZES = [100_000, 1_000_000].map((size) => Math.ceil(size * SCALE));
 const ENTRIES_PER_KEY = 30;
 const ENTRIES_PER_BLOCK = 1_000;
 const QUERIES = 41;
 const PROOFS = 5;
-/** All rounds together fill several batches of the index. */
+/** Posts per round. All rounds together fill several batches of the index. */
 const POSTS = Math.ceil(10_000 * SCALE);
 const ROUNDS = 12;
 const CONNECTIONS = 32;
 const params = createParams({ network: 'minichain', difficulty: 0 });
 const SETTINGS = { BLOCKCHAIN_DIFFICULTY: '0', BLOCKCHAIN_AUTO_MINE: 'false', NODE_LOG_LEVEL: 'warn' };
 
-/** Queries, index size and stalls at two sizes of the log; what keys cost a writer; the time of a completeness proof. */
+/**
+ * Measures query time, index size and stalls at two log sizes, the cost of keys to a writer, and the time to build a
+ * completeness proof.
+ */
 export async function run(): Promise<Report> {
   const directory = temporaryDirectory();
   try {
@@ -54,7 +57,7 @@ function keyCount(size: number): number {
   return Math.floor(size / ENTRIES_PER_KEY);
 }
 
-/** The entries of each key are spread evenly, so each is in a block of its own. */
+/** Writes a chain of `size` entries. The entries of each key are spread evenly, so that no two share a block. */
 function writeChain(dataDir: string, size: number): void {
   const node = openChain({ dataDir, params, clock: systemClock });
   for (let first = 0; first < size; first += ENTRIES_PER_BLOCK) {
@@ -65,7 +68,7 @@ function writeChain(dataDir: string, size: number): void {
   node.close();
 }
 
-/** Builds the index of an existing chain in this process, where the event loop can be watched. */
+/** Builds the index of an existing chain in this process, so that event-loop stalls can be measured. */
 async function indexRows(dataDir: string, size: number): Promise<Row[]> {
   const node = openChain({ dataDir, params, clock: systemClock });
   const { chain, database } = node;
@@ -104,7 +107,7 @@ async function indexRows(dataDir: string, size: number): Promise<Row[]> {
   ];
 }
 
-/** Over HTTP, from a node that has just started, and with another key each time. */
+/** Measures history queries over HTTP on a freshly started node, with a different key each time. */
 async function queryRow(dataDir: string, size: number): Promise<Row> {
   const node = await (await NodeProcess.create('node-1', dataDir, SETTINGS)).spawn().ready();
   try {
@@ -124,7 +127,7 @@ async function queryRow(dataDir: string, size: number): Promise<Row> {
 
 async function postingRows(directory: string): Promise<Row[]> {
   const rates = { key: [] as number[], tag: [] as number[] };
-  // Two networks, so that the keyless side never pays for a batch of the other.
+  // Use two networks, so that the keyless posts never pay for an index batch of the keyed posts.
   await withNetwork(join(directory, 'keyed'), {}, (keyed) =>
     withNetwork(join(directory, 'keyless'), {}, async (keyless) => {
       for (let round = -1; round < ROUNDS; round++) {

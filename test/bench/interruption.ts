@@ -1,7 +1,7 @@
 /**
- * The result of `work`, unless SIGINT or SIGTERM comes first: then it rejects at once, so that whoever started processes can
- * end them.
- * @param work begins nothing new once the signal is aborted.
+ * Returns the result of `work`. If SIGINT or SIGTERM arrives first, rejects immediately so that the caller can stop the
+ * processes that it started.
+ * @param work must not start anything new once the signal is aborted.
  */
 export async function unlessInterrupted<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const controller = new AbortController();
@@ -11,7 +11,7 @@ export async function unlessInterrupted<T>(work: (signal: AbortSignal) => Promis
     controller.abort(error);
     reject(error);
   };
-  // They stay: a second Ctrl-C must not end the process while it cleans up.
+  // The handlers are never removed, so that a second Ctrl-C cannot kill the process during cleanup.
   process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
   return Promise.race([work(controller.signal), promise]);
 }

@@ -7,10 +7,10 @@ import { median, percentile, type Report, type Row } from './report.js';
 
 const REQUESTS = 1_000;
 const LIMIT_MS = 20;
-/** No block is ever found. */
+/** A difficulty so high that no block is ever found. */
 const HARDEST = '16';
 
-/** How fast a node answers while it mines on all cores, beside the same node at rest. */
+/** Measures a node's response times while it mines on all cores, compared with the same node when idle. */
 export async function run(): Promise<Report> {
   const threads = availableParallelism();
   const directory = temporaryDirectory();
@@ -29,10 +29,10 @@ export async function run(): Promise<Report> {
       for (const path of paths) times.push(await timesOf(agent, node.httpPort, path));
       return times;
     };
-    // The first time warms up.
+    // The first run is a warm-up.
     await measure();
     const resting = await measure();
-    // It is answered when a block is found, so never.
+    // This request never completes, because no block is ever found.
     const mining = node.post('/mine', {}).catch(() => undefined);
     await waitFor('the node mines', async () => (await node.get<Status>('/status')).mining.active);
     const busy = await measure();

@@ -24,7 +24,7 @@ function cpuMicroseconds(work: () => void): number {
   return user + system;
 }
 
-/** What the log of a million entries costs a member: to take them in, to keep them, and to prove one. */
+/** Measures a member's costs for a log of a million entries: CPU time to append, disk space, and time per proof. */
 export async function run(): Promise<Report> {
   const directory = temporaryDirectory();
   const list = writeMembers(directory.path, ['acme']);

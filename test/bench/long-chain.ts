@@ -14,10 +14,10 @@ const BLOCKS = 10_000;
 const BATCH = 256;
 const ROUNDS = 3;
 const RESTARTS = 5;
-/** Nearly every nonce is good, so that building the chain takes no time; what is measured checks it all the same. */
+/** At difficulty 0 nearly every nonce is valid, so the chain is quick to build. Nodes still check the proof of work. */
 const SETTINGS = { BLOCKCHAIN_DIFFICULTY: '0', BLOCKCHAIN_AUTO_MINE: 'false', NODE_LOG_LEVEL: 'warn' };
 
-/** Late joiner, restart and memory at 10,000 blocks of one entry each. */
+/** Measures sync speed, restart time and memory for a chain of 10,000 one-entry blocks. */
 export async function run(): Promise<Report> {
   const directory = temporaryDirectory();
   const params = createParams({ network: 'minichain', difficulty: 0 });

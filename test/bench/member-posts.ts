@@ -10,14 +10,14 @@ const ROUNDS = 16;
 const WARM_UP_ROUNDS = 2;
 const CONNECTIONS = 32;
 
-/** The rate of posts that do not wait, on three members and on the same network without members. */
+/** Measures the rate of posts that do not wait for finality, on three members and on three nodes without members. */
 export async function run(): Promise<Report> {
   const directory = temporaryDirectory();
   try {
     const rates = await withNetwork(join(directory.path, 'members'), {}, (members) =>
       withNetwork(join(directory.path, 'plain'), { hasMembers: false }, (plain) => alternate({ members, plain })),
     );
-    // Round by round, because the speed of a shared machine drifts by more than members cost.
+    // Compute the ratio per round, because the speed of a shared machine drifts by more than the cost of members.
     const ratio = median(rates.members.map((rate, round) => rate / rates.plain[round]!));
     return {
       name: `posts that do not wait, three nodes; medians of ${ROUNDS} rounds of ${POSTS} posts`,
@@ -43,7 +43,9 @@ async function alternate(networks: Record<'members' | 'plain', MemberNetwork>) {
   return rates;
 }
 
-/** Returns once the network is idle, because its remaining work would slow the next measurement. */
+/**
+ * Returns posts per second. Waits until the network is idle, because remaining work would slow the next measurement.
+ */
 async function rateOf(network: MemberNetwork): Promise<number> {
   const bodies = Array.from({ length: POSTS }, () => JSON.stringify({ data: nextText() }));
   const rate = await postRate({ port: network.nodes[0]!.httpPort, path: '/blocks', status: 202 }, bodies, CONNECTIONS);

@@ -12,7 +12,7 @@ const ENTRIES_PER_ROUND = 10;
 const POSTS_PER_ROUND = 5_000;
 const CONNECTIONS = 32;
 
-/** What was measured of one contender, each list in the order of the rounds. */
+/** Measurements of one contender. Each list is in round order. */
 class Results {
   readonly launchMs: number[] = [];
   readonly memoryMiB: number[] = [];
@@ -21,7 +21,7 @@ class Results {
   readonly postsPerSecond: number[] = [];
 }
 
-/** Three connected nodes of minichain beside three of Litecoin Core, if that is installed, in turn. */
+/** Compares three connected minichain nodes with three Litecoin Core nodes, if litecoind is installed. */
 export async function run(): Promise<Report> {
   const version = litecoinVersion();
   const directory = temporaryDirectory();
@@ -47,7 +47,7 @@ export async function run(): Promise<Report> {
   }
 }
 
-/** @param start makes new contenders, always in the same order. */
+/** @param start creates new contenders, always in the same order. */
 async function measure(start: () => Contender[], signal: AbortSignal): Promise<Results[]> {
   const results = [new Results(), new Results()];
   let contenders: Contender[] = [];
@@ -70,13 +70,13 @@ async function measure(start: () => Contender[], signal: AbortSignal): Promise<R
   await inTurn((contender) => contender.prepare());
   for (let round = 0; round <= ROUNDS; round++) {
     await inTurn(async (contender, { blocks, entries }) => {
-      // The first round warms up.
+      // The first round is a warm-up.
       const keep = (list: Delivery[], delivery: Delivery): unknown => round > 0 && list.push(delivery);
       for (let block = 0; block < BLOCKS_PER_ROUND; block++) keep(blocks, await contender.mineOne());
       for (let entry = 0; entry < ENTRIES_PER_ROUND; entry++) keep(entries, await contender.postOne());
     });
   }
-  // One after the other, since litecoind goes on telling its peers of these for minutes.
+  // Finish and stop one contender before the next, because litecoind keeps relaying these transactions for minutes.
   for (const [index, contender] of [...contenders.entries()].toReversed()) {
     for (let round = 0; round <= ROUNDS; round++) {
       signal.throwIfAborted();
@@ -88,14 +88,14 @@ async function measure(start: () => Contender[], signal: AbortSignal): Promise<R
   return results.slice(0, contenders.length);
 }
 
-/** Without `theirs`, our values alone. */
+/** Builds the report rows. If `theirs` is undefined, the rows contain only minichain's values. */
 function rowsOf(ours: Results, theirs?: Results): Row[] {
   const compare = (label: string, unit: string, valueOf: (results: Results) => number, note?: string): Row[] => {
     const value = valueOf(ours);
     if (theirs === undefined) return [{ label, value, unit }];
     const baseline = valueOf(theirs);
     return [
-      // Where a peer has it before the answer, there is nothing to compare with.
+      // The baseline is 0 if the peer has the data before the response arrives. There is no ratio in that case.
       { label, value, unit, ...(baseline > 0 && { ratio: value / baseline }) },
       { label: `litecoind (baseline): ${label}`, value: baseline, unit, ...(note !== undefined && { note }) },
     ];
@@ -107,7 +107,7 @@ function rowsOf(ours: Results, theirs?: Results): Row[] {
     ...compare('launch to three connected nodes', 'ms', ({ launchMs }) => median(launchMs)),
     ...compare('memory of a node after that', 'MiB', ({ memoryMiB }) => median(memoryMiB)),
     ...compare('request that mines a block', 'ms', ({ blocks }) => median(blocks.map(called)), 'generatetoaddress'),
-    // A node may tell its peers of the block before it answers: only the sum of both is comparable in every case.
+    // A node may announce the block before it responds, so only the total time is always comparable.
     ...compare('that request until a peer has the block', 'ms', ({ blocks }) => median(blocks.map(taken))),
     ...compare('its answer until a peer has it', 'ms', ({ blocks }) => median(blocks.map(travelled))),
     ...compare('its answer until a peer has it, p99', 'ms', ({ blocks }) => percentile(blocks.map(travelled), 0.99)),
@@ -115,13 +115,13 @@ function rowsOf(ours: Results, theirs?: Results): Row[] {
       'entry posted until a peer has it',
       'ms',
       ({ entries }) => median(entries.map(travelled)),
-      'sent at once, as to whitelisted peers; to others it waits for seconds on purpose',
+      'relayed immediately to whitelisted peers; other peers get it after a deliberate delay of seconds',
     ),
     ...compare(
       'entries, one a request',
       'posts/s',
       ({ postsPerSecond }) => median(postsPerSecond),
-      'sendrawtransaction, signed before; checks a signature and coins, and stores nothing durably',
+      'sendrawtransaction, signed in advance; checks a signature and coins, and stores nothing durably',
     ),
   ];
 }

@@ -4,16 +4,16 @@ import { connect } from 'node:net';
 export interface PostTarget {
   readonly port: number;
   readonly path: string;
-  /** Further lines of the head, each ended by CR LF. */
+  /** Additional header lines, each terminated by CR LF. */
   readonly headers?: string;
-  /** Status of a good answer. */
+  /** Expected response status. */
   readonly status: number;
 }
 
 /**
- * Posts all bodies (ASCII) over so many keep-alive connections, on each one after the other.
+ * Posts all bodies, which must be ASCII, over keep-alive connections. Each connection has one request in flight.
  * @returns requests per second.
- * @throws Error with the answer, if one has another status.
+ * @throws Error containing the response if a response has an unexpected status.
  */
 export async function postRate(target: PostTarget, bodies: readonly string[], connections: number): Promise<number> {
   const waiting = bodies.values();
@@ -22,7 +22,9 @@ export async function postRate(target: PostTarget, bodies: readonly string[], co
   return bodies.length / ((performance.now() - startMs) / 1000);
 }
 
-/** A client as light as can be, since it shares the cores with the server: a raw socket. */
+/**
+ * Posts bodies over a raw socket. The client must be as light as possible, because it shares the cores with the server.
+ */
 async function postEach(
   { port, path, headers = '', status }: PostTarget,
   waiting: IterableIterator<string>,

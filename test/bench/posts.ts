@@ -7,14 +7,14 @@ import { median, type Report } from './report.js';
 
 const CONNECTIONS = 32;
 const POSTS = 6_000;
-/** Requests of a round that hold a list, and the entries in each. */
+/** Number of list requests per round, and number of entries in each list. */
 const LISTS = 200;
 const LIST_ENTRIES = 100;
 const ROUNDS = 5;
 
 let posted = 0;
 
-/** POST /blocks accepted per second: 32 keep-alive connections, each answer durable, beside two bare servers. */
+/** Measures durable POST /blocks requests per second over 32 keep-alive connections, compared with two bare servers. */
 export async function run(): Promise<Report> {
   const directory = temporaryDirectory();
   const settings = {
@@ -37,7 +37,7 @@ export async function run(): Promise<Report> {
         parse: await rateOf(parse.port),
         commit: await rateOf(commit.port),
       };
-      // The first round warms all up.
+      // The first round is a warm-up.
       if (round > 0) for (const key of ['node', 'lists', 'parse', 'commit'] as const) rates[key].push(measured[key]);
     }
   } finally {
@@ -77,7 +77,7 @@ async function bareServer(mode: string, directory: string): Promise<{ port: numb
   return { port, child };
 }
 
-/** Bodies of `count` requests: of one entry each, or of a list of entries. */
+/** Returns `count` request bodies. Each contains one entry, or a list of `listed` entries if that is given. */
 function bodies(count: number, listed?: number): string[] {
   const text = (): string => `entry ${posted++}: ${'x'.repeat(150)}`;
   return Array.from({ length: count }, () =>

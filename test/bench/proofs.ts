@@ -17,7 +17,7 @@ import type { Report, Row } from './report.js';
 import { TurnWatch, type Turn } from './turn-watch.js';
 
 const LENGTHS = [1_000, 10_000, 100_000, 500_000];
-/** What a node does after its start is over by then. */
+/** Time allowed for the node to finish its background work after startup. */
 const SETTLE_MS = 2_000;
 const BATCH = 256;
 const BRANCHES = 20;
@@ -32,7 +32,9 @@ const CLIENT = `
   });
 `;
 
-/** Size of a proof as JSON with all headers, and what it costs to serve and to verify, by the length of the chain. */
+/**
+ * Measures the size of a JSON proof with all headers, and the time to serve and verify it, at several chain lengths.
+ */
 export async function run(): Promise<Report> {
   const rows: Row[] = [];
   for (const length of LENGTHS) rows.push(...(await measure(length)));
@@ -72,7 +74,7 @@ async function measure(length: number): Promise<Row[]> {
   }
 }
 
-/** A chain whose first block has an entry. @returns its id. */
+/** Builds a chain whose first block contains an entry, and returns the id of that entry. */
 function build(dataDir: string, length: number): string {
   const params = createParams({ network: 'minichain', difficulty: 0 });
   const node = openChain({ dataDir, params, clock: systemClock });
@@ -100,7 +102,7 @@ interface Served {
   readonly branchMs: number;
 }
 
-/** Asks a real node from another thread. */
+/** Starts a real node and requests the proof from another thread. */
 async function serve(dataDir: string, id: string): Promise<Served> {
   const port = await freePort();
   const config = parseConfig({
@@ -120,7 +122,7 @@ async function serve(dataDir: string, id: string): Promise<Served> {
   await sleep(SETTLE_MS);
   const watch = new TurnWatch();
   watch.start();
-  // Into a file, because taking it over as a message would count as a turn of the node.
+  // The client writes the proof to a file, because receiving it as a message would count as a stall of the node.
   const client = new Worker(CLIENT, { eval: true, workerData: { url, file } });
   let servedMs = 0;
   client.on('message', (tookMs: number) => (servedMs = tookMs));

@@ -4,7 +4,10 @@ import { median, percentile, type Report } from './report.js';
 
 const BLOCKS = 100;
 
-/** From the answer of node 1 to POST /mine until nodes 2 and 3 show the block over REST, beside node 1 itself. */
+/**
+ * Measures the time from node 1's response to POST /mine until nodes 2 and 3 serve the block over REST. Polling node 1
+ * itself is the baseline.
+ */
 export async function run(): Promise<Report> {
   const directory = temporaryDirectory();
   const settings = { BLOCKCHAIN_AUTO_MINE: 'false', BLOCKCHAIN_DIFFICULTY: '1', NODE_LOG_LEVEL: 'warn' };
@@ -24,7 +27,7 @@ export async function run(): Promise<Report> {
       await mineOne(agent, one.httpPort);
       const answeredMs = performance.now();
       const times = await Promise.all(seen);
-      // The first ten warm the code up.
+      // The first ten blocks are a warm-up.
       if (height > 10) times.forEach((atMs, index) => delays[index]!.push(Math.max(0, atMs - answeredMs)));
     }
     agent.destroy();

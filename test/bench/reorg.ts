@@ -14,14 +14,14 @@ const ENTRIES = MAX_BLOCK_TRANSACTIONS - 1;
 const ROUNDS = 3;
 
 interface Measured {
-  /** The call that takes in the block which tips the balance. */
+  /** Duration of the call that accepts the block that triggers the reorganisation. */
   readonly acceptMs: number;
-  /** The longest turn of the event loop from that call until the mempool is settled (see TurnWatch). */
+  /** Longest event-loop iteration from that call until the mempool is reconciled (see StallWatch). */
   readonly longestStallMs: number;
   readonly settledMs: number;
 }
 
-/** A reorganisation of 12 blocks with 9,999 entries each on both sides, and what it does to the event loop. */
+/** Measures event-loop stalls during a reorganisation of 12 blocks, with 9,999 entries per block on both branches. */
 export async function run(): Promise<Report> {
   const mine = branch('mine', DEPTH);
   const theirs = branch('theirs', DEPTH + 1);
@@ -78,7 +78,7 @@ async function reorganise({ chain, mempool }: TestChain, last: VerifiedBlock): P
   watch.start();
   const startMs = performance.now();
   const acceptMs = watch.measure(() => void chain.accept(last)).heldMs;
-  await waitFor('the mempool is settled', async () => !mempool.isReconciling, 60_000);
+  await waitFor('the mempool is reconciled', async () => !mempool.isReconciling, 60_000);
   const settledMs = performance.now() - startMs;
   return { acceptMs, longestStallMs: watch.stop().heldMs, settledMs };
 }

@@ -1,11 +1,11 @@
-/** One line of a result. */
+/** One measurement in a report. `npm run bench:compare` matches rows by label, so labels must stay stable. */
 export interface Row {
   readonly label: string;
   readonly value: number;
   readonly unit: string;
-  /** To the baseline that the same run measured. */
+  /** Ratio of `value` to the baseline measured in the same run. */
   readonly ratio?: number;
-  /** What this project promises: the run fails if `value` is above it. */
+  /** Upper limit that the project promises. The run fails if `value` exceeds it. */
   readonly limit?: number;
   readonly note?: string;
 }

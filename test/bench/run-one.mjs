@@ -1,4 +1,4 @@
-// One benchmark in a process of its own (node run-one.mjs MODULE): its report goes to standard output as JSON after an @.
+// Runs one benchmark in its own process: node run-one.mjs MODULE. Prints "@" and the report as JSON to standard output.
 const { run } = await import(process.argv[2]);
 try {
   process.stdout.write(`\n@${JSON.stringify(await run())}`, () => process.exit(0));

@@ -1,5 +1,5 @@
-// npm run bench [-- name ...]: compiles sources and benchmarks into .bench/ and runs each in a process of its own. Exits with 1
-// if a value is above the limit that the project promises.
+// npm run bench [-- name ...]: compiles the sources and benchmarks into .bench/, and runs each benchmark in its own
+// process. Exits with 1 if a value exceeds the limit that the project promises.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, writeFileSync } from 'node:fs';
@@ -24,7 +24,7 @@ const SUPPORT = new Set([
   'stalls-signed',
   'turn-watch',
 ]);
-/** These take minutes. */
+/** Benchmarks that take minutes and run only when named. */
 const LONG = new Set(['class', 'final-networks', 'final-soak', 'growth', 'history', 'scaling', 'soak']);
 const all = readdirSync(new URL('.', import.meta.url))
   .filter((file) => file.endsWith('.ts') && !file.endsWith('.spec.ts'))
@@ -56,7 +56,7 @@ const machine = {
   node: process.version,
 };
 const benchmarks = [];
-/** After each benchmark, so that a failure costs none of those before it. */
+/** Writes the results so far. Called after each benchmark, so that a failure does not lose earlier results. */
 function save() {
   if (values.json === undefined) return;
   const results = { kind: 'minichain-bench', date: new Date().toISOString(), machine, benchmarks };
@@ -77,7 +77,7 @@ async function run(name) {
   const child = spawn(process.execPath, [runOne, `${output}/test/bench/${name}.js`], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
-  // It ends what it has started before it ends itself.
+  // Forward signals, so that the benchmark can stop its own child processes before it exits.
   const forward = (signal) => void child.kill(signal);
   process.on('SIGINT', forward).on('SIGTERM', forward);
   let text = '';
@@ -85,7 +85,7 @@ async function run(name) {
   const [code, signal] = await once(child, 'close');
   process.off('SIGINT', forward).off('SIGTERM', forward);
   if (code !== 0) {
-    console.error(`the benchmark ${name} ended with ${signal ?? `code ${code}`}`);
+    console.error(`the benchmark ${name} exited with ${signal ?? `code ${code}`}`);
     process.exit(code ?? 1);
   }
   return JSON.parse(text.slice(text.lastIndexOf('\n@') + 2));
@@ -94,7 +94,7 @@ async function run(name) {
 const digits = (value) =>
   value >= 100 ? Math.round(value).toLocaleString('en') : Number(value.toPrecision(3)).toString();
 for (const name of wanted) {
-  if (LONG.has(name)) console.error(`\n${name} takes some minutes`);
+  if (LONG.has(name)) console.error(`\n${name} takes several minutes`);
   const report = await run(name);
   benchmarks.push({ id: name, ...report });
   save();

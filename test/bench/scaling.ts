@@ -2,12 +2,12 @@ import { percentile, type Report, type Row } from './report.js';
 import { floodDelays } from './scaling/flood.js';
 import { RealNetwork } from './scaling/real-network.js';
 
-/** The largest network of real nodes. */
+/** Size of the largest network of real nodes. Larger networks are modelled. */
 const MOST = Number(process.env['BENCH_NODES'] ?? 200);
 const SIZES = [10, 50, 100, 200, 500];
 const BLOCKS = 20;
 const SEED = 1;
-/** Blocks that are mined to count forks, by size of the network and interval in seconds. */
+/** Number of blocks to mine when counting forks, for each network size and block interval. */
 const COUNTED: readonly { readonly size: number; readonly seconds: number; readonly blocks: number }[] = [
   { size: 10, seconds: 1, blocks: 2_000 },
   { size: 10, seconds: 5, blocks: 2_000 },
@@ -15,7 +15,7 @@ const COUNTED: readonly { readonly size: number; readonly seconds: number; reado
 ];
 const INTERVALS_SECONDS = [1, 5, 30, 600];
 
-/** Block propagation and forks by the number of nodes and the interval between blocks, on virtual time. */
+/** Measures block propagation and fork rates for several network sizes and block intervals, on virtual time. */
 export async function run(): Promise<Report> {
   const rows: Row[] = [];
   let sessions = 0;
@@ -48,8 +48,9 @@ export async function run(): Promise<Report> {
 }
 
 /**
- * The theory: while a block travels, those who do not have it yet may find another one. So forks go by the mean delay
- * (Decker and Wattenhofer, "Information Propagation in the Bitcoin Network", 2013).
+ * Adds rows for the delays and the theoretical fork rates. While a block propagates, nodes that lack it may find a
+ * competing block, so the fork rate depends on the mean delay (Decker and Wattenhofer, "Information Propagation in the
+ * Bitcoin Network", 2013).
  */
 function addDelays(
   add: (label: string, value: number, unit: string, note?: string) => unknown,

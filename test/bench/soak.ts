@@ -6,15 +6,15 @@ import type { Report, Row } from './report.js';
 import { residentMiB } from './resident-memory.js';
 
 const PARTS = 10;
-/** BENCH_POSTS makes it shorter. */
+/** Posts between two memory samples. Set BENCH_POSTS, the total, for a shorter run. */
 const PART_POSTS = Math.ceil(Number(process.env['BENCH_POSTS'] ?? 1_000_000) / PARTS);
 const POSTS = PARTS * PART_POSTS;
 const CONNECTIONS = 32;
 const LIMIT_MIB = 250;
-/** Requests whose bodies are made at a time, so that this process stays small, too. */
+/** Number of request bodies created at a time, which limits the memory of this process. */
 const CHUNK = 10_000;
 
-/** Does the memory of a node stay flat while it takes entries and mines them? */
+/** Checks that a node's memory stays flat while it accepts and mines entries. */
 export async function run(): Promise<Report> {
   const directory = temporaryDirectory();
   const node = await NodeProcess.create('node-1', `${directory.path}/node-1`, { NODE_LOG_LEVEL: 'warn' });
@@ -31,7 +31,7 @@ export async function run(): Promise<Report> {
       }
       memory.push(residentMiB(node.pid!));
     }
-    const height = await waitFor('all are mined', async () => {
+    const height = await waitFor('all entries are mined', async () => {
       const status = await node.get<Status>('/status');
       return status.mempool.transactions === 0 && status.height;
     });

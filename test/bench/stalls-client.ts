@@ -5,7 +5,7 @@ import { signed } from './stalls-signed.js';
 import { hostile, messages } from './stalls-messages.js';
 import { requests } from './stalls-requests.js';
 
-// The hostile ones come last, for the node closes the sessions of a peer that does such things.
+// The hostile scenarios run last, because the node closes the sessions of a peer that sends such messages.
 const scenarios: readonly Scenario[] = [...messages, ...signed, ...crowded, ...requests, ...hostile];
 
 let run: () => Promise<unknown> = async () => {};

@@ -19,13 +19,13 @@ import {
 } from './stalls-lab.js';
 
 const LOG_BLOCKS = 61;
-/** Small ones, beside 62 of 16 KiB. */
+/** Number of small entries per block, in addition to 62 entries of 16 KiB. */
 const ENTRIES = 250;
-/** The same for all, so that one request can post them again. */
+/** All small entries share a timestamp and salt, so that a single request can post them again. */
 const TIMESTAMP_MS = 1_780_000_000_000;
 const SALT = Buffer.alloc(8, 1);
 
-/** The node says nothing when it has looked all of them up, so this long is given to it. */
+/** Time allowed for the node to look up all entries, because it does not signal when it has finished. */
 const READ_MS = 8_000;
 
 interface Confirmed {
@@ -43,7 +43,7 @@ function confirmable(): Confirmed {
 }
 
 let taken = 0;
-/** Entries of the chain, none asked for before, each in another block than its neighbours. */
+/** Returns confirmed entries that were not returned before. Consecutive entries are in different blocks. */
 function take(count: number): Confirmed[] {
   return Array.from({ length: count }, () => {
     const at = taken++;
@@ -51,7 +51,7 @@ function take(count: number): Confirmed[] {
   });
 }
 
-/** What concerns many blocks of 1 MiB at once, and the log that they leave behind. */
+/** Scenarios that touch many 1 MiB blocks at a time, or the write-ahead log that such blocks produce. */
 export const crowded: readonly Scenario[] = [
   {
     name: 'cutting a log (-wal) of 60 MiB, while entries are posted',

@@ -14,15 +14,15 @@ import { genesisNode, mineOn, nodeOf } from '../support/chain-builders.js';
 import { connectGrpcPeer, type GrpcPeer } from '../support/grpc-peer.js';
 import { waitFor } from '../support/wait.js';
 
-/** What the bench tells this thread: which node to send to. */
+/** Data that the benchmark passes to the client thread to identify the node under test. */
 export interface ClientData {
   readonly httpPort: number;
   readonly p2pAddress: string;
-  /** The node's database. */
+  /** Path of the node's database. */
   readonly databaseFile: string;
 }
 
-/** One thing that a client may do; `prepare` is not measured, what it returns is. */
+/** One client action. `prepare` is not measured; the function that it returns is. */
 export interface Scenario {
   readonly name: string;
   prepare(round: number): Promise<() => Promise<unknown>>;
@@ -30,28 +30,28 @@ export interface Scenario {
 
 export const { httpPort, p2pAddress, databaseFile } = workerData as ClientData;
 export const params = createParams({ network: 'minichain', difficulty: 0 });
-/** Entries of one block. */
+/** Maximum number of entries in a block. */
 export const MOST = 9_999;
 export const WAIT_MS = 300_000;
 
 let counter = 0;
 let peers = 0;
-/** A block without its decoded transactions: a hundred full ones would take a gigabyte. */
+/** A block without its decoded transactions, which would take a gigabyte for a hundred full blocks. */
 export type Served = Pick<Block, 'hash' | 'bytes'>;
 
-/** The node's active chain, as far as this thread made it, and the session that most scenarios use. */
+/** The part of the node's active chain that this thread has mined, and the session that most scenarios use. */
 export const lab: { tip: BlockNode; blocks: readonly Served[]; peer: GrpcPeer } = {
   tip: genesisNode(params),
   blocks: [],
   peer: await connect(),
 };
 
-/** 12 bytes and up, by the length of its text; no two are equal. */
+/** Creates a unique entry. Its size is at least 12 bytes and depends on the length of the text. */
 const entryOf = (text: string): DataTransaction => createDataTransaction(text, ++counter, () => Buffer.alloc(0));
 export const entriesOf = (count: number, text = 'x'): DataTransaction[] =>
   Array.from({ length: count }, () => entryOf(text));
 export const smallest = (): DataTransaction[] => entriesOf(MOST);
-/** As many entries as a block may have, and 1 MiB of them. */
+/** Returns the maximum number of entries for a block, with a total size of 1 MiB. */
 export const fullest = (): DataTransaction[] => entriesOf(MOST, 'x'.repeat(93));
 export const largest = (): DataTransaction[] => entriesOf(63, '\u0001'.repeat(16_384));
 
@@ -95,19 +95,21 @@ async function announceAs(body: Body): Promise<void> {
   if (verdict.result !== Verdict_Result.RESULT_ACCEPTED) throw new Error(`${verdict.result}: ${verdict.detail}`);
 }
 
-/** The node gives up on a peer that builds blocks for too long to answer its pings. */
+/**
+ * Reconnects if the node has closed the session, as it does if building blocks here delays the replies to its pings.
+ */
 export async function revive(): Promise<void> {
   if (lab.peer.session.isClosed) lab.peer = await connect();
 }
 
 const served = ({ hash, bytes }: Served): Served => ({ hash, bytes });
 
-/** Announces the blocks of a side branch but its last. */
+/** Announces blocks that the node stores as a side branch. The caller omits the last block of the branch. */
 export async function storeAside(branch: readonly Served[], nodes: readonly BlockNode[]): Promise<void> {
   for (const [index, block] of branch.entries()) await announce(block, nodes[index]);
 }
 
-/** Announces the last block of a chain whose others the node has. */
+/** Announces the last block of `chain`. The node must already have the other blocks. */
 export async function announceLast(chain: readonly Served[], end: BlockNode): Promise<void> {
   await announce(chain.at(-1)!, end);
   lab.tip = end;
@@ -116,7 +118,7 @@ export async function announceLast(chain: readonly Served[], end: BlockNode): Pr
 
 export const ask = (body: Body, answer: BodyCase): Promise<unknown> => lab.peer.session.request(body, answer, WAIT_MS);
 
-/** Serves a chain to the node, which syncs to it. */
+/** Serves `chain` to the node, and waits until the node has synced to it. */
 export async function syncTo(chain: readonly Served[], end: BlockNode): Promise<void> {
   const byHash = new Map(chain.map((block, index) => [block.hash, index]));
   const known = (raw: Uint8Array): number => byHash.get(Buffer.from(raw).reverse().toString('hex')) ?? -1;
@@ -143,7 +145,7 @@ export async function syncTo(chain: readonly Served[], end: BlockNode): Promise<
   await waitFor(
     'synced',
     async () => {
-      // On a busy machine the node may lose patience with it.
+      // On a busy machine the session may time out, so reconnect if necessary.
       if (source === undefined || source.session.isClosed) {
         source = await connect(handlers);
         source.session.notify({ $case: 'ping', value: { tip: encodeTip(end) } });
@@ -157,7 +159,7 @@ export async function syncTo(chain: readonly Served[], end: BlockNode): Promise<
   lab.blocks = chain.map(served);
 }
 
-/** Not measured by itself: makes entries wait in the node's mempool. */
+/** Sends entries to the node, and waits until they are in its mempool. */
 export async function fill(entries: readonly Entry[]): Promise<void> {
   const { transactions: before } = (await status()).mempool;
   for (let start = 0; start < entries.length; start += 1_000) {
@@ -165,7 +167,7 @@ export async function fill(entries: readonly Entry[]): Promise<void> {
     lab.peer.session.notify({ $case: 'newTransactions', value: { transactions: part } });
   }
   const end = before + entries.length;
-  await waitFor('they wait', async () => (await status()).mempool.transactions >= end, WAIT_MS);
+  await waitFor('the entries are in the mempool', async () => (await status()).mempool.transactions >= end, WAIT_MS);
 }
 
 export const request = (name: string, run: () => Promise<unknown>): Scenario => ({ name, prepare: async () => run });

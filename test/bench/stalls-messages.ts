@@ -28,17 +28,17 @@ import {
 } from './stalls-lab.js';
 
 const DEPTH = 12;
-/** Entries of blocks that wait in the mempool, since they left the active chain. */
+/** Entries that the last reorganisation returned to the mempool, grouped by block. */
 let returned: DataTransaction[][] | undefined;
-/** How many others wait there. */
+/** Number of other entries in the mempool. */
 let othersWait: number | undefined;
 
 const waiting = async (): Promise<number> => (await status()).mempool.transactions;
 
 /**
- * A branch of full blocks takes the place of another one.
- * @param bring makes the node take the branch.
- * @param branch the entries of its blocks, by those of the present one.
+ * Creates a scenario in which one branch of full blocks replaces another.
+ * @param bring makes the node switch to the new branch.
+ * @param branch returns the entries of the new branch's blocks, given those of the current branch.
  */
 function reorganisation(
   name: string,
@@ -50,7 +50,7 @@ function reorganisation(
     prepare: async () => {
       const fork = lab.tip;
       const shared = lab.blocks;
-      // What the last one gave back is mined again here, so that the mempool does not grow from round to round.
+      // Mine the entries that the previous round returned to the mempool, so that it does not grow with each round.
       othersWait ??= await waiting();
       const base = othersWait;
       const entries = (returned ??= Array.from({ length: DEPTH }, fullest));
@@ -62,7 +62,7 @@ function reorganisation(
       const missing = entries.flat().filter(({ id }) => !kept.has(id));
       const chain = [...shared, ...theirs.blocks];
       if (bring === announceLast) await storeAside(theirs.blocks.slice(0, -1), theirs.nodes);
-      await waitFor('mined again', async () => (await waiting()) <= base, WAIT_MS);
+      await waitFor('the returned entries are mined again', async () => (await waiting()) <= base, WAIT_MS);
       return async () => {
         await bring(chain, theirs.nodes.at(-1)!);
         await waitFor('settled', async () => (await waiting()) >= base + missing.length, WAIT_MS);
@@ -74,7 +74,7 @@ function reorganisation(
   };
 }
 
-/** Messages of peers, with the largest content that is legal. */
+/** Scenarios that send peer messages of the maximum valid size. */
 export const messages: readonly Scenario[] = [
   {
     name: 'NewBlock of 10,000 transactions, the smallest',
@@ -121,9 +121,9 @@ export const messages: readonly Scenario[] = [
   }),
   reorganisation('... with the same entries on both sides, in other blocks', syncTo, (ours) => {
     const all = ours.flat();
-    // Neighbours in a block of the old branch stand in twelve different ones of the new one.
+    // Spread adjacent entries of an old block over twelve different blocks of the new branch.
     const dealt = ours.map((_, start) => all.filter((_entry, index) => index % ours.length === start));
-    // These are in the old branch alone, and come back last.
+    // Leave one entry only in the old branch. It returns to the mempool last.
     dealt[0] = dealt[0]!.slice(1);
     return [...dealt, []];
   }),
@@ -208,7 +208,7 @@ export const messages: readonly Scenario[] = [
   },
 ];
 
-/** What makes the node close the session. */
+/** Scenarios that make the node close the session. */
 export const hostile: readonly Scenario[] = [
   {
     name: 'a Goodbye of 8 MiB',

@@ -1,7 +1,7 @@
 import { decodeBlock } from '../../src/consensus/block.js';
 import { fill, get, lab, largest, post, posting, request, rest, status, type Scenario } from './stalls-lab.js';
 
-/** Requests to REST, with the largest content that is legal. */
+/** Scenarios that send REST requests of the maximum valid size. */
 export const requests: readonly Scenario[] = [
   rest('/chain?from=0&limit=1000'),
   rest('/blocks/1'),

@@ -4,9 +4,12 @@ import { fingerprintOf } from '../../src/consensus/ssh-signature.js';
 import { armourOf, signedEntry, testKey } from '../support/signing.js';
 import { announce, extend, fill, get, lab, params, posting, request, syncTo, type Scenario } from './stalls-lab.js';
 
-/** As many as fit into 1 MiB with a text of four characters. */
+/** Number of signed four-character entries that fit in 1 MiB. */
 const MOST_SIGNED = 9_999;
-/** As many as fit into 32 KiB, which is verified in one turn if nothing in it is expensive. */
+/**
+ * Number of signed entries that fit in 32 KiB. A block of that size is verified in one event-loop iteration unless it
+ * is expensive to check.
+ */
 const SMALL_BLOCK = 300;
 
 const key = testKey('bench');
@@ -17,12 +20,12 @@ const author = encodeURIComponent(fingerprintOf(key.publicKey));
 const mempoolPath = `/mempool?limit=1000&author=${author}`;
 const searchPath = `/transactions?limit=1000&author=${author}`;
 
-/** Entries that no node has seen. */
+/** Returns signed entries that the node has not seen. */
 function signedOf(count: number): SignedTransaction[] {
   return Array.from({ length: count }, () => signedEntry((++counter).toString(36).padStart(4, '0'), genesis, key));
 }
 
-/** Entries whose signatures are the most that a message can ask to be checked. */
+/** Scenarios with the maximum number of signatures to verify per message. */
 export const signed: readonly Scenario[] = [
   {
     name: 'NewBlock of 10,000 signed entries never seen before',

@@ -14,12 +14,12 @@ import type { ClientData } from './stalls-lab.js';
 import { longestOf, TURN_LIMIT_MS, TurnWatch, type Turn } from './turn-watch.js';
 
 const ROUNDS = 3;
-/** Deferred work of the node follows an answer within this. */
+/** Time after a response within which the node runs its deferred work. */
 const AFTER_MS = 300;
 
 /**
- * The longest turn of a real node's event loop under each message and request with the largest content that is legal (see
- * TurnWatch for what counts). The client is in a thread of its own.
+ * Measures a real node's longest event-loop iteration for each message and request at its maximum valid size. See
+ * StallWatch for what is counted. The client runs in a separate thread.
  */
 export async function run(): Promise<Report> {
   const directory = temporaryDirectory();
@@ -87,7 +87,7 @@ async function answerOf(client: Worker): Promise<{ names?: string[]; error?: str
   return message;
 }
 
-/** `held (CPU)` in milliseconds. */
+/** Formats an iteration as `held (CPU)`, in milliseconds. */
 function describe({ heldMs, cpuMs }: Turn): string {
   return `${heldMs.toFixed(0)} (${cpuMs.toFixed(0)})`;
 }

@@ -1,23 +1,24 @@
 import { openSync, readSync } from 'node:fs';
 
-/** No message and no request may hold the event loop for longer. */
+/** Maximum time for which a message or request may block the event loop. */
 export const TURN_LIMIT_MS = 100;
 
-/** One turn of the event loop: from one look at its end to the next. All in milliseconds. */
+/** Duration of one event-loop iteration, measured between two consecutive setImmediate callbacks, in milliseconds. */
 export interface Turn {
-  /** How long others had to wait because of the node: the CPU time it used, and all that it waited for, such as the disk. */
+  /** Time for which the node blocked the event loop: its CPU time plus synchronous waits, such as for the disk. */
   readonly heldMs: number;
   readonly cpuMs: number;
-  /** `heldMs` and the time for which other threads had the CPU. */
+  /** Wall-clock time, which is `heldMs` plus the time spent waiting for a CPU. */
   readonly wallMs: number;
 }
 
 const NO_TURN: Turn = { heldMs: 0, cpuMs: 0, wallMs: 0 };
 
 /**
- * Measures the longest turn of this process's main thread. On a busy machine a thread that could run waits for a CPU, which
- * is not the node's doing: the kernel counts that time (/proc/self/schedstat), and it is subtracted. Waiting for the
- * disk or for a lock is the node's doing and stays in. Where the kernel does not count it (not Linux), nothing is subtracted.
+ * Measures the longest event-loop iteration of this process's main thread.
+ * On a busy machine, a runnable thread waits for a CPU through no fault of the node. Linux reports that time in
+ * /proc/self/schedstat, and it is subtracted; on other systems nothing is subtracted. Time spent waiting for the disk
+ * or for a lock is always counted.
  */
 export class TurnWatch {
   readonly #schedstat = openSchedstat();
@@ -32,13 +33,13 @@ export class TurnWatch {
     this.#ticker = setImmediate(this.#tick);
   }
 
-  /** @returns the longest turn since start(). */
+  /** Stops measuring, and returns the longest iteration since `start`. */
   stop(): Turn {
     clearImmediate(this.#ticker);
     return this.#longest;
   }
 
-  /** Runs `work` as one turn, and measures it. */
+  /** Runs `work` synchronously, and measures it as one iteration. */
   measure(work: () => void): Turn {
     const before = this.#now();
     work();
@@ -58,7 +59,7 @@ export class TurnWatch {
     return { wallMs: performance.now(), cpuMs: (user + system) / 1000, queuedMs: this.#queuedMs() };
   }
 
-  /** How long the main thread has waited for a CPU so far. */
+  /** Returns the total time that the main thread has waited for a CPU. */
   #queuedMs(): number {
     if (this.#schedstat === undefined) return 0;
     const length = readSync(this.#schedstat, this.#buffer, 0, this.#buffer.length, 0);

@@ -1,12 +1,12 @@
-/** An output of a transaction, which another one spends. */
+/** A transaction output that another transaction can spend. */
 export interface Coin {
   readonly txid: string;
   readonly vout: number;
-  /** In the smallest unit, 1 / 100,000,000. */
+  /** Amount in the smallest unit, 1/100,000,000 of a coin. */
   readonly amount: bigint;
 }
 
-/** Hex of a transaction, not signed yet, that spends a coin in `count` equal parts, paid to one script (hex). */
+/** Returns an unsigned transaction, in hex, that splits a coin into `count` equal outputs paid to `script` (hex). */
 export function splitCoin({ txid, vout, amount }: Coin, count: number, fee: bigint, script: string): string {
   const input = `01${Buffer.from(txid, 'hex').reverse().toString('hex')}${number(vout, 4)}00ffffffff`;
   const output = `${number((amount - fee) / BigInt(count), 8)}${number(script.length / 2, 1)}${script}`;
@@ -14,7 +14,7 @@ export function splitCoin({ txid, vout, amount }: Coin, count: number, fee: bigi
   return `${number(2, 4)}${input}${size}${output.repeat(count)}${number(0, 4)}`;
 }
 
-/** Little-endian hex. */
+/** Encodes `value` as little-endian hex. */
 function number(value: number | bigint, bytes: number): string {
   const buffer = Buffer.alloc(8);
   buffer.writeBigUInt64LE(BigInt(value));

@@ -1,27 +1,30 @@
-/** Times on the clock of performance.now(), in ms. */
+/** Timestamps of one block or entry on its way from node 1 to node 2, in ms from performance.now(). */
 export interface Delivery {
   readonly askedMs: number;
-  /** When node 1 had answered. */
+  /** Time at which node 1 responded. */
   readonly answeredMs: number;
-  /** When node 2 had it. */
+  /** Time at which node 2 had the block or entry. */
   readonly arrivedMs: number;
 }
 
-/** Three nodes of one implementation on this machine, which do the same work as those of another one. */
+/** Three local nodes of one implementation. Every contender runs the same workload. */
 export interface Contender {
   readonly name: string;
-  /** Launches the nodes; resolves when each is connected to both others. */
+  /** Launches the nodes, and resolves when each node is connected to the other two. */
   launch(): Promise<void>;
-  /** Of node 1, in MiB. */
+  /** Returns the resident memory of node 1, in MiB. */
   residentMiB(): Promise<number>;
-  /** Whatever the work below needs, after the launch: funds, connections. */
+  /** Sets up what the methods below need, such as funds or connections. Call it after `launch`. */
   prepare(): Promise<void>;
-  /** Asks node 1 for a block. */
+  /** Mines one block on node 1. */
   mineOne(): Promise<Delivery>;
   /** Posts an entry to node 1. */
   postOne(): Promise<Delivery>;
-  /** Posts `count` entries to node 1, each in a request of its own. @returns how many per second. */
+  /**
+   * Posts `count` entries to node 1, one per request.
+   * @returns entries per second.
+   */
   postMany(count: number, connections: number): Promise<number>;
-  /** Ends all nodes. What they have written stays in the directory that they were given. */
+  /** Stops all nodes. Their data directories are not removed. */
   stop(): Promise<void>;
 }

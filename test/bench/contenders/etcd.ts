@@ -80,7 +80,7 @@ export class Etcd implements ReplicatedLog {
   }
 }
 
-/** A protobuf field of fewer than 128 bytes, whose length takes one byte. */
+/** Encodes a protobuf string field. The text must be shorter than 128 bytes, so that its length fits in one byte. */
 function field(tag: number, text: string): Buffer {
   return Buffer.concat([Buffer.of(tag, Buffer.byteLength(text)), Buffer.from(text)]);
 }

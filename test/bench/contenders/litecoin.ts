@@ -14,16 +14,16 @@ import { postJson } from './post-json.js';
 
 const USER = 'bench';
 const AUTHORIZATION = `Basic ${Buffer.from(`${USER}:${USER}`).toString('base64')}`;
-/** A coinbase can be spent after 100 blocks; each round spends one. */
+/** Blocks mined in advance. A coinbase can be spent after 100 blocks, and each round spends one coinbase. */
 const MATURE_BLOCKS = 130;
-/** Outputs of one transaction; more of them would make it larger than nodes relay. */
+/** Maximum number of outputs per transaction. With more, the transaction would be too large for nodes to relay. */
 const MAX_OUTPUTS = 2_000;
 const COIN = 100_000_000;
-/** Above what nodes ask for, for each output. */
+/** Fee per output, which is above the minimum that nodes require. */
 const FEE = 10_000n;
 const STOP_MS = 20_000;
 
-/** Is the program installed? @returns the first line of `litecoind -version`, or undefined. */
+/** Returns the first line of `litecoind -version`, or undefined if litecoind is not installed. */
 export function litecoinVersion(): string | undefined {
   try {
     return execFileSync('litecoind', ['-version'], { encoding: 'utf8' }).split('\n')[0];
@@ -33,16 +33,16 @@ export function litecoinVersion(): string | undefined {
   }
 }
 
-/** Three daemons of Litecoin Core, of Bitcoin Core's family, on a regtest network of their own. */
+/** Three daemons of Litecoin Core, a fork of Bitcoin Core, on a private regtest network. */
 export class Litecoin implements Contender {
   readonly name = 'litecoind';
   readonly #agent = new Agent({ keepAlive: true });
   readonly #children: ChildProcess[] = [];
   #rpcPorts: readonly number[] = [];
-  /** Who is paid: the wallet takes no part in what is measured. */
+  /** Recipient of all payments. The key is kept here so that the wallet plays no part in the measurements. */
   #owner = { address: '', key: '', script: '' };
   #coinbases = 0;
-  /** Transactions for postOne. */
+  /** Transactions signed in advance for `postOne`. */
   readonly #signed: string[] = [];
   #isStopped = false;
 
@@ -59,14 +59,15 @@ export class Litecoin implements Contender {
         ...['-regtest', `-datadir=${dataDir}`, '-printtoconsole=0', '-server', `-rpcport=${rpcPorts[index]}`],
         ...[`-rpcuser=${USER}`, `-rpcpassword=${USER}`, '-rpcthreads=16', '-rpcworkqueue=4096'],
         ...['-listen=1', `-bind=127.0.0.1:${port}`, '-listenonion=0', '-dnsseed=0'],
-        // Otherwise it holds transactions back for seconds on purpose, so that nobody sees where they come from.
+        // Without this option, litecoind delays transactions for seconds to hide their origin.
         '-whitelist=noban@127.0.0.1',
         '-connect=0',
       ];
       this.#children.push(spawn('litecoind', options, { stdio: ['ignore', 'ignore', 'inherit'] }));
     }
-    // With -connect or -addnode a daemon dials before the others listen, and tries again after half a second or a minute.
-    await waitFor('three daemons answer', async () => {
+    // Connect the daemons only when all of them listen. With -connect or -addnode, a daemon dials too early and retries
+    // only after half a second or a minute.
+    await waitFor('three daemons respond', async () => {
       await Promise.all([1, 2, 3].map((n) => this.#call(n, 'getblockcount')));
       return true;
     });
@@ -108,7 +109,7 @@ export class Litecoin implements Contender {
     const askedMs = performance.now();
     const id = await this.#call<string>(1, 'sendrawtransaction', transaction);
     const answeredMs = performance.now();
-    // No call waits for a transaction.
+    // Poll, because litecoind has no RPC call that waits for a transaction.
     while (!(await this.#isPending(2, id))) await delay(1);
     return { askedMs, answeredMs, arrivedMs: performance.now() };
   }
@@ -134,7 +135,7 @@ export class Litecoin implements Contender {
     );
   }
 
-  /** Signed transactions of one input and one output each, which spend confirmed coins. */
+  /** Returns signed transactions that spend confirmed coins. Each has one input and one output. */
   async #sign(count: number): Promise<string[]> {
     const { key, script } = this.#owner;
     const coins: Coin[] = [];
@@ -145,7 +146,7 @@ export class Litecoin implements Contender {
     return signed.map(({ hex }) => hex);
   }
 
-  /** Splits the oldest coinbase into `count` coins, and mines that. */
+  /** Splits the oldest unspent coinbase into `count` coins, and mines the transaction. */
   async #split(count: number): Promise<Coin[]> {
     const { key, script } = this.#owner;
     const hash = await this.#call<string>(1, 'getblockhash', ++this.#coinbases);
@@ -161,7 +162,7 @@ export class Litecoin implements Contender {
     return Array.from({ length: count }, (_, vout) => ({ txid, vout, amount }));
   }
 
-  /** Resolves when node 2 has the blocks, too. */
+  /** Mines blocks on node 1, and resolves when node 2 has them too. */
   async #mine(blocks: number): Promise<void> {
     await this.#call(1, 'generatetoaddress', blocks, this.#owner.address);
     await this.#call(2, 'waitforblockheight', await this.#call<number>(1, 'getblockcount'));

@@ -9,7 +9,7 @@ import { SlowLink } from '../../support/slow-link.js';
 import { waitFor } from '../../support/wait.js';
 import type { ReplicatedLog } from './writers.js';
 
-/** What the manual advises for a new member network. */
+/** Settings that the manual recommends for a new member network. */
 const NEW_NETWORK = { BLOCKCHAIN_DIFFICULTY: String(MEMBER_DIFFICULTY), BLOCKCHAIN_FAST_BLOCKS: 'true' };
 
 export interface NetworkOptions {
@@ -20,7 +20,7 @@ export interface NetworkOptions {
   readonly hasMembers?: boolean;
 }
 
-/** Fully connected nodes in processes of their own. A write is `client.submit(text, { final: true })`. */
+/** Fully connected nodes, each in its own process. A write is `client.submit(text, { final: true })`. */
 export class MemberNetwork implements ReplicatedLog {
   readonly clients: readonly MinichainClient[];
 
@@ -74,7 +74,7 @@ export class MemberNetwork implements ReplicatedLog {
 
   idle(): Promise<void> {
     return this.#allReport(
-      'all entries are in blocks, and these are final',
+      'all entries are in final blocks',
       ({ mempool, final, tip }, first) => mempool.transactions === 0 && (final?.hash ?? tip) === first.tip,
     );
   }

@@ -7,7 +7,7 @@ import { postJson, type JsonPost } from './post-json.js';
 
 const SETTINGS = 'auto_mine = false\n[mempool]\nmax_transactions = 1000000';
 
-/** The built `minichain cluster`. */
+/** Three nodes started by the built `minichain cluster` command. */
 export class Minichain implements Contender {
   readonly name = 'minichain';
   readonly #agent = new Agent({ keepAlive: true });
@@ -50,7 +50,7 @@ export class Minichain implements Contender {
   }
 
   postMany(count: number, connections: number): Promise<number> {
-    // The other contender reports nothing meanwhile either.
+    // Close the event stream for fairness: litecoind sends no events during this measurement either.
     this.#events?.destroy();
     const bodies = Array.from({ length: count }, () => JSON.stringify({ data: this.#text() }));
     return postRate({ port: this.#port, path: '/blocks', status: 202 }, bodies, connections);
@@ -59,7 +59,7 @@ export class Minichain implements Contender {
   async stop(): Promise<void> {
     this.#events?.destroy();
     this.#agent.destroy();
-    // One that did not come up has ended by itself.
+    // A cluster that failed to start has already exited.
     const cluster = await this.#launch?.catch(() => undefined);
     await cluster?.stop();
   }
@@ -80,7 +80,9 @@ export class Minichain implements Contender {
     return { agent: this.#agent, port: this.#port, path, body };
   }
 
-  /** @param ask resolves with the id of what node 2 is to get. */
+  /**
+   * @param send sends the request to node 1, and resolves with the id of the block or entry that node 2 should receive.
+   */
   async #deliver(ask: () => Promise<string>): Promise<Delivery> {
     const askedMs = performance.now();
     const id = await ask();
@@ -89,7 +91,7 @@ export class Minichain implements Contender {
   }
 }
 
-/** When a node had a block or an entry, by what its event stream says. */
+/** Records when each block or entry appears in a node's event stream. */
 class Arrivals {
   readonly #times = new Map<string, number>();
   readonly #waiting = new Map<string, (atMs: number) => void>();

@@ -8,7 +8,10 @@ export interface JsonPost {
   readonly body: unknown;
 }
 
-/** @returns the answer, whatever its status. @throws Error if it is not JSON. */
+/**
+ * Posts JSON and returns the parsed response body, whatever the status.
+ * @throws Error if the response is not JSON.
+ */
 export function postJson<T>({ agent, port, path, headers = {}, body }: JsonPost): Promise<T> {
   return new Promise((resolve, reject) => {
     const options = { host: '127.0.0.1', port, path, method: 'POST', agent, headers };

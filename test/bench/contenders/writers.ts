@@ -4,7 +4,7 @@ import { median, percentile } from '../report.js';
 /** A cluster whose writes return once they can no longer be undone. */
 export interface ReplicatedLog {
   readonly pids: readonly number[];
-  /** Writers are spread evenly over the nodes. */
+  /** Writes `text` to the node assigned to `writer`. Writers are spread evenly over the nodes. */
   write(writer: number, text: string): Promise<unknown>;
 }
 
@@ -12,14 +12,14 @@ export interface WriteFigures {
   readonly perSecond: number;
   readonly medianMs: number;
   readonly p99Ms: number;
-  /** CPU time of all nodes for one write; 0 on systems without /proc. */
+  /** CPU time per write, summed over all nodes, or 0 on systems without /proc. */
   readonly cpuMs: number;
 }
 
 const MS_PER_TICK = 10;
 let serial = 0;
 
-/** Each writer waits for its write to return before it starts the next. */
+/** Runs concurrent writers for `seconds`. Each writer waits for its write to return before it starts the next. */
 export async function measureWrites(log: ReplicatedLog, writers: number, seconds: number): Promise<WriteFigures> {
   const times: number[] = [];
   const [cpuBeforeMs, startMs] = [cpuMsOf(log.pids), performance.now()];
@@ -40,7 +40,7 @@ export async function measureWrites(log: ReplicatedLog, writers: number, seconds
   };
 }
 
-/** About 100 bytes. */
+/** Returns a unique entry text of about 100 bytes. */
 export function nextText(): string {
   const n = serial++;
   return JSON.stringify({ n, shipment: n % 997, event: 'loaded', note: 'x'.repeat(50) });

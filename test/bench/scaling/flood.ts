@@ -7,9 +7,9 @@ interface Link {
 }
 
 /**
- * A model of gossip, for networks that are too large to run: nodes linked at random, each with so many sessions, that pass a
- * block on to all others at once.
- * @returns for each block the delays of all nodes, in their order; the first is the miner's.
+ * Models gossip in networks that are too large to run. Each node is linked to up to `sessions` random nodes, and
+ * forwards a block to all of them immediately.
+ * @returns for each block, the delays of all nodes in ascending order. The first delay is the miner's.
  */
 export function floodDelays(size: number, sessions: number, blocks: number, seed: number): number[][] {
   const random = new SeededRandom(seed);
@@ -28,7 +28,7 @@ export function floodDelays(size: number, sessions: number, blocks: number, seed
   return Array.from({ length: blocks }, () => arrivals(links, random.below(size)).sort((a, b) => a - b));
 }
 
-/** Shortest paths from the miner (Dijkstra). */
+/** Returns the arrival time at each node, which is the shortest path from the miner (Dijkstra). */
 function arrivals(links: readonly (readonly Link[])[], miner: number): number[] {
   const times = links.map(() => Infinity);
   const open = new Set(links.keys());

@@ -12,20 +12,20 @@ const ENTRIES = 20;
 const ENTRY_BYTES = 100;
 
 export interface Propagation {
-  /** For each block the delays of all nodes, in their order: from when its miner had stored it, which is the first. */
+  /** For each block, the delays of all nodes in ascending order, measured from when the miner stored the block. */
   readonly delaysMs: readonly (readonly number[])[];
-  /** What a node sends while nothing happens. */
+  /** Bytes per second that an idle node sends. */
   readonly idleBytesPerSecond: number;
-  /** What a node sends for a block of 20 entries and for these entries. */
+  /** Bytes that a node sends for one block of 20 entries, including the gossip of those entries. */
   readonly bytesPerBlock: number;
 }
 
-/** Whole nodes on virtual time, spread over the world: everything but the time that they compute for. */
+/** Complete nodes with worldwide latencies, running on virtual time. Only their computation time is not simulated. */
 export class RealNetwork {
   readonly #net: SimNetwork;
   readonly #random: SeededRandom;
   readonly #names: string[] = [];
-  /** When each node had stored a block. */
+  /** For each block, the times at which the nodes stored it. */
   readonly #arrivals = new Map<Hash, number[]>();
 
   private constructor(seed: number) {
@@ -33,7 +33,7 @@ export class RealNetwork {
     this.#random = this.#net.random.fork();
   }
 
-  /** Resolves when the nodes have found each other. */
+  /** Starts `size` nodes, and resolves when they have discovered each other. */
   static async start(size: number, seed: number): Promise<RealNetwork> {
     const network = new RealNetwork(seed);
     for (let index = 0; index < size; index++) await network.#add(index);
@@ -41,13 +41,13 @@ export class RealNetwork {
     return network;
   }
 
-  /** The median number of sessions of a node. */
+  /** Median number of sessions per node. */
   get sessions(): number {
     const counts = this.#net.nodes.map(({ peers }) => peers.summary().connected).sort((a, b) => a - b);
     return counts[Math.floor(counts.length / 2)]!;
   }
 
-  /** Lets random nodes mine one after the other, each when everybody has the block before. */
+  /** Mines blocks on random nodes, one at a time. Each block reaches all nodes before the next is mined. */
   async propagate(blocks: number): Promise<Propagation> {
     const { clock } = this.#net;
     const idleFrom = await this.#sentBytes();
@@ -66,7 +66,7 @@ export class RealNetwork {
       const [mined] = await this.#net.mine(miner, 1);
       await this.#net.pass(TRAVEL_MS);
       const times = this.#arrivals.get(mined!.hash)!;
-      if (times.length !== this.#names.length) throw new Error(`${times.length} nodes have the block`);
+      if (times.length !== this.#names.length) throw new Error(`only ${times.length} nodes have the block`);
       delaysMs.push(times.map((atMs) => atMs - times[0]!));
     }
     const tookMs = clock.monotonicMs() - fromMs;
@@ -78,7 +78,10 @@ export class RealNetwork {
     };
   }
 
-  /** All nodes mine with equal power, a block every `intervalMs` on average. @returns stale blocks / all blocks. */
+  /**
+   * Mines on all nodes with equal hash power, one block every `intervalMs` on average.
+   * @returns the fraction of blocks that became stale.
+   */
   async forkRate(blocks: number, intervalMs: number): Promise<number> {
     const { chain } = this.#net.nodes[0]!;
     const from = chain.tip.height;
@@ -109,7 +112,7 @@ export class RealNetwork {
     });
   }
 
-  /** Of all nodes, since their start. */
+  /** Returns the total bytes that all nodes have sent since they started. */
   async #sentBytes(): Promise<number> {
     let sum = 0;
     for (const { app } of this.#net.nodes) {
