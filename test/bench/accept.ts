@@ -31,7 +31,7 @@ export async function run(): Promise<Report> {
       single.push(SINGLES / secondsOf(() => acceptOneByOne(dataDir, blocks.slice(0, SINGLES))));
     });
     await inTemporaryDirectory(async (dataDir) => void grouped.push(await submitRate(dataDir, POSTERS)));
-    await inTemporaryDirectory(async (dataDir) => void oneByOne.push(await submitRate(dataDir, 1, flushAtOnce)));
+    await inTemporaryDirectory(async (dataDir) => void oneByOne.push(await submitRate(dataDir, 1, immediateClock)));
   }
   return {
     name: 'chain and mempool on disk',
@@ -71,7 +71,7 @@ function acceptOneByOne(dataDir: string, blocks: readonly Block[]): void {
 }
 
 /** A clock that fires timers immediately, so that each entry gets its own commit. Baseline for grouped commits. */
-const flushAtOnce: Clock = {
+const immediateClock: Clock = {
   nowMs: () => Date.now(),
   monotonicMs: () => performance.now(),
   after(_delayMs, task) {

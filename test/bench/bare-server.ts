@@ -36,9 +36,11 @@ createServer((request, response) => {
   request.on('data', (chunk: Buffer) => chunks.push(chunk));
   request.on('end', () => {
     const body = Buffer.concat(chunks).toString();
-    const answer = JSON.stringify({ id: '0'.repeat(64), status: 'pending' });
+    const responseBody = JSON.stringify({ id: '0'.repeat(64), status: 'pending' });
     const respond = (): void =>
-      void response.writeHead(202, { 'content-type': 'application/json', 'content-length': answer.length }).end(answer);
+      void response
+        .writeHead(202, { 'content-type': 'application/json', 'content-length': responseBody.length })
+        .end(responseBody);
     if (body === '') respond();
     else store((JSON.parse(body) as { data: string }).data, respond);
   });

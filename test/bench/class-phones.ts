@@ -6,13 +6,13 @@ const RANGE = 16;
 const SLOWEST = 2_000;
 const STEP_MS = 250;
 
-export interface PhonesOrder {
+export interface JoinRequest {
   readonly link: string;
   readonly phones: number;
 }
 
 /** Joins the phones to the class and starts mining. Their hash rates are spaced evenly on a logarithmic scale. */
-async function join({ link, phones }: PhonesOrder): Promise<void> {
+async function join({ link, phones }: JoinRequest): Promise<void> {
   const joined = await Promise.all(
     Array.from({ length: phones }, async (_, i) => {
       const hashesPerSecond = SLOWEST * RANGE ** (i / (phones - 1));
@@ -32,7 +32,7 @@ async function join({ link, phones }: PhonesOrder): Promise<void> {
   }, STEP_MS);
 }
 
-parentPort!.on('message', (order: PhonesOrder) => {
+parentPort!.on('message', (request: JoinRequest) => {
   // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a thread, not a window
-  void join(order).then(() => parentPort!.postMessage('joined'));
+  void join(request).then(() => parentPort!.postMessage('joined'));
 });

@@ -35,7 +35,7 @@ async function clusterStart(): Promise<number> {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   try {
-    await textOf(child, /nodes connected in/);
+    await waitForOutput(child, /nodes connected in/);
     return performance.now() - startMs;
   } finally {
     child.kill('SIGINT');
@@ -52,7 +52,7 @@ async function bareStarts(): Promise<number> {
       const child = spawn(process.execPath, [script, String(await freePort()), 'parse'], {
         stdio: ['ignore', 'pipe', 'inherit'],
       });
-      await textOf(child, /listening/);
+      await waitForOutput(child, /listening/);
       return child;
     }),
   );
@@ -61,7 +61,7 @@ async function bareStarts(): Promise<number> {
   return tookMs;
 }
 
-function textOf(child: ChildProcess, pattern: RegExp): Promise<void> {
+function waitForOutput(child: ChildProcess, pattern: RegExp): Promise<void> {
   return new Promise((resolve, reject) => {
     let text = '';
     child.stdout!.on('data', (chunk: Buffer) => {

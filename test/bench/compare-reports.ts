@@ -58,8 +58,8 @@ function compareRows(before: readonly Row[], after: readonly Row[]): string[][] 
     const ratio = changeOf(old?.ratio, now?.ratio);
     // Prefer the ratio, which depends less on the machine. A baseline row measures only the machine and is never
     // marked.
-    const judged = ratio ?? (label.includes('(baseline)') ? undefined : value);
-    const isWorse = judged !== undefined && worsening(judged, (now ?? old)!.unit) > WORSE_BY;
+    const relevantChange = ratio ?? (label.includes('(baseline)') ? undefined : value);
+    const isWorse = relevantChange !== undefined && worsening(relevantChange, (now ?? old)!.unit) > WORSE_BY;
     return [
       `  ${label}`,
       ...[old, now].map((row) => (row === undefined ? '-' : `${digits(row.value)} ${row.unit}`)),

@@ -9,7 +9,7 @@ const PROJECT = 'minichain-bench';
 const SERVICES = ['node1', 'node2', 'node3'];
 const PORTS = [8091, 8092, 8093];
 const LIMIT_MS = 60_000;
-const BARE = "require('node:http').createServer((_, answer) => answer.end('ok')).listen(8091)";
+const BARE = "require('node:http').createServer((_, response) => response.end('ok')).listen(8091)";
 
 /** Measures the time from `docker compose up -d` until three nodes are connected and healthy, with a prebuilt image. */
 export async function run(): Promise<Report> {
@@ -17,13 +17,13 @@ export async function run(): Promise<Report> {
   if (problem !== undefined) return { name: `launch of three containers: left out, ${problem}`, rows: [] };
   compose('build', 'node1');
   const megabytes = Number(docker('image', 'inspect', '--format', '{{.Size}}', IMAGE)) / 1e6;
-  const answering: number[] = [];
+  const connectedTimes: number[] = [];
   const healthy: number[] = [];
   const bare: number[] = [];
   for (let round = 0; round < ROUNDS; round++) {
     bare.push(await bareStart());
     const took = await composeStart();
-    answering.push(took.connectedMs);
+    connectedTimes.push(took.connectedMs);
     healthy.push(took.healthyMs);
   }
   return {
@@ -31,9 +31,9 @@ export async function run(): Promise<Report> {
     rows: [
       {
         label: 'docker compose up -d to three connected nodes',
-        value: median(answering),
+        value: median(connectedTimes),
         unit: 'ms',
-        ratio: median(answering) / median(bare),
+        ratio: median(connectedTimes) / median(bare),
       },
       {
         label: 'the same to three healthy connected nodes',
@@ -70,7 +70,9 @@ async function bareStart(): Promise<number> {
   );
   try {
     await Promise.all(
-      PORTS.map((port) => waitFor('the server responds', async () => (await fetch(`http://127.0.0.1:${port}/`)).ok, LIMIT_MS)),
+      PORTS.map((port) =>
+        waitFor('the server responds', async () => (await fetch(`http://127.0.0.1:${port}/`)).ok, LIMIT_MS),
+      ),
     );
     return performance.now() - startMs;
   } finally {

@@ -23,7 +23,7 @@ export async function run(): Promise<Report> {
     nodes.push(node);
     return node;
   };
-  const lines = ROUND_TRIPS_MS.map((roundTripMs) => new SlowLink({ roundTripMs }));
+  const links = ROUND_TRIPS_MS.map((roundTripMs) => new SlowLink({ roundTripMs }));
   try {
     return await unlessInterrupted(async (signal) => {
       const rows: Row[] = [];
@@ -33,10 +33,10 @@ export async function run(): Promise<Report> {
         await source.spawn().ready();
         await fill(source, chain.blocks, chain.entries);
         for (let round = 0; round < ROUNDS; round++) {
-          for (const [index, line] of lines.entries()) {
+          for (const [index, link] of links.entries()) {
             signal.throwIfAborted();
-            const joiner = await create((await line.reserveAddress()).settings);
-            const seconds = await join(joiner, await line.to(source.p2pPort), chain.blocks);
+            const joiner = await create((await link.reserveAddress()).settings);
+            const seconds = await join(joiner, await link.to(source.p2pPort), chain.blocks);
             rates[index]!.push(chain.blocks / seconds);
           }
         }
@@ -51,7 +51,7 @@ export async function run(): Promise<Report> {
       return { name: `a late joiner, medians of ${ROUNDS} rounds, from its first block to its last`, rows };
     });
   } finally {
-    for (const line of lines) line.close();
+    for (const link of links) link.close();
     await Promise.all(
       nodes.filter(({ exit, pid }) => exit === null && pid !== undefined).map((node) => node.kill('SIGKILL')),
     );
@@ -60,13 +60,13 @@ export async function run(): Promise<Report> {
 }
 
 async function fill(source: NodeProcess, blocks: number, entries: number): Promise<void> {
-  const atOnce = entries === 0 ? 500 : 1;
-  for (let block = 0; block < blocks; block += atOnce) {
+  const blocksPerRequest = entries === 0 ? 500 : 1;
+  for (let block = 0; block < blocks; block += blocksPerRequest) {
     if (entries > 0) {
       const data = Array.from({ length: entries }, (_, n) => `${block} ${n} `.padEnd(ENTRY_BYTES, 'x'));
       await source.post('/blocks', { data });
     }
-    await source.post('/mine', { blocks: atOnce });
+    await source.post('/mine', { blocks: blocksPerRequest });
   }
 }
 

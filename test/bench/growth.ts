@@ -1,4 +1,4 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as nextIteration } from 'node:timers/promises';
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { systemClock } from '../../src/node/common/clock.js';
@@ -11,10 +11,10 @@ import { median, type Report, type Row } from './report.js';
 import { residentMiB } from './resident-memory.js';
 
 /** Length of the longest chain. Set BENCH_BLOCKS to change it; values up to 1000000 are practical. */
-const MOST = Number(process.env['BENCH_BLOCKS'] ?? 100_000);
-const SIZES = [...[10_000, 100_000, 500_000].filter((size) => size < MOST), MOST];
+const MAX_BLOCKS = Number(process.env['BENCH_BLOCKS'] ?? 100_000);
+const SIZES = [...[10_000, 100_000, 500_000].filter((size) => size < MAX_BLOCKS), MAX_BLOCKS];
 /** Length of the longest chain that a new node syncs. */
-const MOST_JOINED = 500_000;
+const MAX_SYNCED_BLOCKS = 500_000;
 const ENTRY_BYTES = 100;
 const RESTARTS = 3;
 const BATCH = 256;
@@ -45,7 +45,7 @@ export async function run(): Promise<Report> {
         { label: `resident memory at ${size} blocks`, value: residentMiB(one.pid!), unit: 'MiB' },
         { label: `disk for a block of one entry, at ${size} blocks`, value: bytes, unit: 'B' },
       );
-      if (size <= MOST_JOINED) rows.push(...(await joinLate(one, directory.path, size)));
+      if (size <= MAX_SYNCED_BLOCKS) rows.push(...(await joinLate(one, directory.path, size)));
       await one.kill();
     }
     const full = `${directory.path}/full`;
@@ -76,7 +76,7 @@ async function grow(dataDir: string, size: number, entries: number): Promise<voi
     const { error } = chain.acceptBatch(blocks.map((block) => chain.verify(block)));
     if (error !== undefined) throw error;
     // Yield so that the block tree is saved between commits, as it is in a running node.
-    await nextTurn();
+    await nextIteration();
   }
   chain.finishIndex();
   node.close();

@@ -13,7 +13,7 @@ const WARM_UP_MS = 500;
 const CANCELS = 300;
 
 const easy = encodeTarget(bitsOfDifficulty(0));
-const hopeless = encodeTarget(bitsOfDifficulty(63));
+const unreachableTarget = encodeTarget(bitsOfDifficulty(63));
 const header = randomBytes(80);
 
 /** Tries `count` nonces from `start`. */
@@ -21,7 +21,7 @@ type Contender = (start: number, count: number) => void;
 
 function kernel(kind: KernelKind): Contender {
   const loaded = createKernel(loadKernel(kind));
-  loaded.setJob(header, hopeless);
+  loaded.setJob(header, unreachableTarget);
   return (start, count) => void loaded.scan(start, count);
 }
 
@@ -84,7 +84,7 @@ async function measureCancel(): Promise<Row[]> {
   for (let round = -10; round < CANCELS; round++) {
     for (const state of ['idle', 'busy'] as const) {
       if (state === 'busy') {
-        void pool.search(randomBytes(80), hopeless);
+        void pool.search(randomBytes(80), unreachableTarget);
         // Wait until the search has run long enough for its chunks to reach their full length.
         const enough = pool.hashesDone + 50_000 * threads;
         while (pool.hashesDone < enough) await new Promise((resolve) => setTimeout(resolve, 3));

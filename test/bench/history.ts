@@ -10,7 +10,7 @@ import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
 import { withNetwork, type MemberNetwork } from './contenders/member-network.js';
 import { postRate } from './post-rate.js';
 import { median, type Report, type Row } from './report.js';
-import { TURN_LIMIT_MS, TurnWatch } from './turn-watch.js';
+import { STALL_LIMIT_MS, StallWatch } from './stall-watch.js';
 
 /** Scale factor for the workload. Use BENCH_SCALE=0.02 for a quick run. */
 const SCALE = Number(process.env['BENCH_SCALE'] ?? 1);
@@ -72,7 +72,7 @@ function writeChain(dataDir: string, size: number): void {
 async function indexRows(dataDir: string, size: number): Promise<Row[]> {
   const node = openChain({ dataDir, params, clock: systemClock });
   const { chain, database } = node;
-  const watch = new TurnWatch();
+  const watch = new StallWatch();
   const built = Promise.withResolvers<void>();
   const index = new HistoryIndex({ chain, database, clock: systemClock, fault: built.reject });
   index.events.on('indexed', (height) => {
@@ -101,8 +101,8 @@ async function indexRows(dataDir: string, size: number): Promise<Row[]> {
   node.close();
   return [
     { label: 'building the index', value: seconds, unit: 's' },
-    { label: 'longest stall while building', value: building.heldMs, unit: 'ms', limit: TURN_LIMIT_MS },
-    { label: 'longest stall of a query', value: querying.heldMs, unit: 'ms', limit: TURN_LIMIT_MS },
+    { label: 'longest stall while building', value: building.heldMs, unit: 'ms', limit: STALL_LIMIT_MS },
+    { label: 'longest stall of a query', value: querying.heldMs, unit: 'ms', limit: STALL_LIMIT_MS },
     { label: 'index per entry', value: Number(bytes) / size, unit: 'bytes', limit: 80 },
   ];
 }

@@ -31,18 +31,23 @@ export async function run(): Promise<Report> {
     };
     // The first run is a warm-up.
     await measure();
-    const resting = await measure();
+    const idle = await measure();
     // This request never completes, because no block is ever found.
     const mining = node.post('/mine', {}).catch(() => undefined);
     await waitFor('the node mines', async () => (await node.get<Status>('/status')).mining.active);
     const busy = await measure();
     const rows = ['GET /chain', 'GET /status', 'GET /transactions/:id'].flatMap((label, index): Row[] => {
-      const [rest, work] = [resting[index]!, busy[index]!];
-      const [restP99, workP99] = [percentile(rest, 0.99), percentile(work, 0.99)];
+      const [idleTimes, busyTimes] = [idle[index]!, busy[index]!];
+      const [idleP99, busyP99] = [percentile(idleTimes, 0.99), percentile(busyTimes, 0.99)];
       return [
-        { label: `${label}, median`, value: median(work), unit: 'ms', ratio: median(work) / median(rest) },
-        { label: `${label}, p99`, value: workP99, unit: 'ms', ratio: workP99 / restP99, limit: LIMIT_MS },
-        { label: `${label}, p99 at rest (baseline)`, value: restP99, unit: 'ms' },
+        {
+          label: `${label}, median`,
+          value: median(busyTimes),
+          unit: 'ms',
+          ratio: median(busyTimes) / median(idleTimes),
+        },
+        { label: `${label}, p99`, value: busyP99, unit: 'ms', ratio: busyP99 / idleP99, limit: LIMIT_MS },
+        { label: `${label}, p99 at rest (baseline)`, value: idleP99, unit: 'ms' },
       ];
     });
     await node.kill('SIGKILL');

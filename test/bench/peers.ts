@@ -51,25 +51,25 @@ export async function run(): Promise<Report> {
 async function measure(start: () => Contender[], signal: AbortSignal): Promise<Results[]> {
   const results = [new Results(), new Results()];
   let contenders: Contender[] = [];
-  const inTurn = async (work: (contender: Contender, results: Results) => Promise<void>): Promise<void> => {
+  const forEachContender = async (work: (contender: Contender, results: Results) => Promise<void>): Promise<void> => {
     for (const [index, contender] of contenders.entries()) {
       signal.throwIfAborted();
       await work(contender, results[index]!);
     }
   };
   for (let launch = 0; launch < LAUNCHES; launch++) {
-    await inTurn((contender) => contender.stop());
+    await forEachContender((contender) => contender.stop());
     contenders = start();
-    await inTurn(async (contender, { launchMs, memoryMiB }) => {
+    await forEachContender(async (contender, { launchMs, memoryMiB }) => {
       const startMs = performance.now();
       await contender.launch();
       launchMs.push(performance.now() - startMs);
       memoryMiB.push(await contender.residentMiB());
     });
   }
-  await inTurn((contender) => contender.prepare());
+  await forEachContender((contender) => contender.prepare());
   for (let round = 0; round <= ROUNDS; round++) {
-    await inTurn(async (contender, { blocks, entries }) => {
+    await forEachContender(async (contender, { blocks, entries }) => {
       // The first round is a warm-up.
       const keep = (list: Delivery[], delivery: Delivery): unknown => round > 0 && list.push(delivery);
       for (let block = 0; block < BLOCKS_PER_ROUND; block++) keep(blocks, await contender.mineOne());
@@ -100,9 +100,9 @@ function rowsOf(ours: Results, theirs?: Results): Row[] {
       { label: `litecoind (baseline): ${label}`, value: baseline, unit, ...(note !== undefined && { note }) },
     ];
   };
-  const called = ({ askedMs, answeredMs }: Delivery): number => answeredMs - askedMs;
-  const taken = ({ askedMs, arrivedMs }: Delivery): number => arrivedMs - askedMs;
-  const travelled = ({ answeredMs, arrivedMs }: Delivery): number => Math.max(0, arrivedMs - answeredMs);
+  const called = ({ requestedMs, respondedMs }: Delivery): number => respondedMs - requestedMs;
+  const taken = ({ requestedMs, arrivedMs }: Delivery): number => arrivedMs - requestedMs;
+  const travelled = ({ respondedMs, arrivedMs }: Delivery): number => Math.max(0, arrivedMs - respondedMs);
   return [
     ...compare('launch to three connected nodes', 'ms', ({ launchMs }) => median(launchMs)),
     ...compare('memory of a node after that', 'MiB', ({ memoryMiB }) => median(memoryMiB)),

@@ -14,11 +14,11 @@ import { verifyJsonProof } from '../../src/consensus/proofs/work/verify-proof.js
 import { acceptBatch, mineOn, openChain, silentLog } from '../support/chain-builders.js';
 import { freePort, temporaryDirectory } from '../support/node-process.js';
 import type { Report, Row } from './report.js';
-import { TurnWatch, type Turn } from './turn-watch.js';
+import { StallWatch, type Stall } from './stall-watch.js';
 
 const LENGTHS = [1_000, 10_000, 100_000, 500_000];
 /** Time allowed for the node to finish its background work after startup. */
-const SETTLE_MS = 2_000;
+const STARTUP_MS = 2_000;
 const BATCH = 256;
 const BRANCHES = 20;
 const MIB = 1024 * 1024;
@@ -45,7 +45,7 @@ async function measure(length: number): Promise<Row[]> {
   const directory = temporaryDirectory();
   try {
     const id = build(directory.path, length);
-    const { text, servedMs, turn, rootMs, branchMs } = await serve(directory.path, id);
+    const { text, servedMs, stall, rootMs, branchMs } = await serve(directory.path, id);
     const startMs = performance.now();
     const { confirmations } = verifyJsonProof(text);
     const verifiedMs = performance.now() - startMs;
@@ -56,9 +56,9 @@ async function measure(length: number): Promise<Row[]> {
       { label: `${blocks}: from the request to the last byte`, value: servedMs, unit: 'ms' },
       {
         label: `${blocks}: longest turn of the node meanwhile`,
-        value: turn.heldMs,
+        value: stall.heldMs,
         unit: 'ms',
-        note: `${Math.round(turn.cpuMs)} ms of CPU`,
+        note: `${Math.round(stall.cpuMs)} ms of CPU`,
       },
       {
         label: `${blocks}: to verify it`,
@@ -97,7 +97,7 @@ function build(dataDir: string, length: number): string {
 interface Served {
   readonly text: string;
   readonly servedMs: number;
-  readonly turn: Turn;
+  readonly stall: Stall;
   readonly rootMs: number;
   readonly branchMs: number;
 }
@@ -119,15 +119,15 @@ async function serve(dataDir: string, id: string): Promise<Served> {
   await node.listen();
   const url = `http://127.0.0.1:${port}/transactions/${id}/proof`;
   const file = `${dataDir}/proof.json`;
-  await sleep(SETTLE_MS);
-  const watch = new TurnWatch();
+  await sleep(STARTUP_MS);
+  const watch = new StallWatch();
   watch.start();
   // The client writes the proof to a file, because receiving it as a message would count as a stall of the node.
   const client = new Worker(CLIENT, { eval: true, workerData: { url, file } });
   let servedMs = 0;
   client.on('message', (tookMs: number) => (servedMs = tookMs));
   await once(client, 'exit');
-  const turn = watch.stop();
+  const stall = watch.stop();
   const text = readFileSync(file, 'utf8');
   const tree = new BlockHashTree(node.chain, longAnswerTurns);
   const { tip } = node.chain;
@@ -137,5 +137,5 @@ async function serve(dataDir: string, id: string): Promise<Served> {
   for (let nth = 0; nth < BRANCHES; nth++) await tree.steps(Math.floor((tip.height * nth) / BRANCHES), tip);
   const branchMs = (performance.now() - startMs - rootMs) / BRANCHES;
   await node.close();
-  return { text, servedMs, turn, rootMs, branchMs };
+  return { text, servedMs, stall, rootMs, branchMs };
 }

@@ -25,10 +25,10 @@ export async function run(): Promise<Report> {
     for (let height = 1; height <= BLOCKS + 10; height++) {
       const seen = nodes.map((node) => seenAt(agent, node.httpPort, height));
       await mineOne(agent, one.httpPort);
-      const answeredMs = performance.now();
+      const respondedMs = performance.now();
       const times = await Promise.all(seen);
       // The first ten blocks are a warm-up.
-      if (height > 10) times.forEach((atMs, index) => delays[index]!.push(Math.max(0, atMs - answeredMs)));
+      if (height > 10) times.forEach((atMs, index) => delays[index]!.push(Math.max(0, atMs - respondedMs)));
     }
     agent.destroy();
   } finally {

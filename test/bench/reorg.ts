@@ -7,7 +7,7 @@ import type { VerifiedBlock } from '../../src/consensus/verify-block.js';
 import { genesisNode, mineChain, mineOn, openChain, type TestChain } from '../support/chain-builders.js';
 import { waitFor } from '../support/wait.js';
 import { median, type Report } from './report.js';
-import { TURN_LIMIT_MS, TurnWatch } from './turn-watch.js';
+import { STALL_LIMIT_MS, StallWatch } from './stall-watch.js';
 
 const DEPTH = 12;
 const ENTRIES = MAX_BLOCK_TRANSACTIONS - 1;
@@ -18,14 +18,14 @@ interface Measured {
   readonly acceptMs: number;
   /** Longest event-loop iteration from that call until the mempool is reconciled (see StallWatch). */
   readonly longestStallMs: number;
-  readonly settledMs: number;
+  readonly reconciledMs: number;
 }
 
 /** Measures event-loop stalls during a reorganisation of 12 blocks, with 9,999 entries per block on both branches. */
 export async function run(): Promise<Report> {
   const mine = branch('mine', DEPTH);
   const theirs = branch('theirs', DEPTH + 1);
-  const watch = new TurnWatch();
+  const watch = new StallWatch();
   const single: number[] = [];
   const rounds: Measured[] = [];
   for (let round = 0; round < ROUNDS; round++) {
@@ -51,9 +51,9 @@ export async function run(): Promise<Report> {
           'longest turn of the event loop until all is settled',
           median(rounds.map((each) => each.longestStallMs)),
         ),
-        limit: TURN_LIMIT_MS,
+        limit: STALL_LIMIT_MS,
       },
-      row('until every entry is in its place', median(rounds.map(({ settledMs }) => settledMs))),
+      row('until every entry is in its place', median(rounds.map(({ reconciledMs }) => reconciledMs))),
       { label: 'accept of one such block on the tip, verified before (baseline)', value: baseline, unit: 'ms' },
     ],
   };
@@ -74,11 +74,11 @@ function branch(name: string, length: number): VerifiedBlock[] {
 }
 
 async function reorganise({ chain, mempool }: TestChain, last: VerifiedBlock): Promise<Measured> {
-  const watch = new TurnWatch();
+  const watch = new StallWatch();
   watch.start();
   const startMs = performance.now();
   const acceptMs = watch.measure(() => void chain.accept(last)).heldMs;
   await waitFor('the mempool is reconciled', async () => !mempool.isReconciling, 60_000);
-  const settledMs = performance.now() - startMs;
-  return { acceptMs, longestStallMs: watch.stop().heldMs, settledMs };
+  const reconciledMs = performance.now() - startMs;
+  return { acceptMs, longestStallMs: watch.stop().heldMs, reconciledMs };
 }

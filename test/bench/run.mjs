@@ -22,7 +22,7 @@ const SUPPORT = new Set([
   'stalls-requests',
   'stalls-crowded',
   'stalls-signed',
-  'turn-watch',
+  'stall-watch',
 ]);
 /** Benchmarks that take minutes and run only when named. */
 const LONG = new Set(['class', 'final-networks', 'final-soak', 'growth', 'history', 'scaling', 'soak']);

@@ -3,7 +3,7 @@ import { floodDelays } from './scaling/flood.js';
 import { RealNetwork } from './scaling/real-network.js';
 
 /** Size of the largest network of real nodes. Larger networks are modelled. */
-const MOST = Number(process.env['BENCH_NODES'] ?? 200);
+const MAX_REAL_NODES = Number(process.env['BENCH_NODES'] ?? 200);
 const SIZES = [10, 50, 100, 200, 500];
 const BLOCKS = 20;
 const SEED = 1;
@@ -23,7 +23,7 @@ export async function run(): Promise<Report> {
     const add = (label: string, value: number, unit: string, note?: string): unknown =>
       rows.push({ label: `${size} nodes: ${label}`, value, unit, ...(note !== undefined && { note }) });
     const modelled = (): number[][] => floodDelays(size, sessions, 10 * BLOCKS, SEED);
-    if (size > MOST) {
+    if (size > MAX_REAL_NODES) {
       addDelays(add, modelled(), 'by the model');
       continue;
     }
@@ -44,7 +44,7 @@ export async function run(): Promise<Report> {
       await network.close();
     }
   }
-  return { name: `networks spread over the world, real nodes on virtual time up to ${MOST}`, rows };
+  return { name: `networks spread over the world, real nodes on virtual time up to ${MAX_REAL_NODES}`, rows };
 }
 
 /**

@@ -1,6 +1,6 @@
 import { parentPort } from 'node:worker_threads';
 import { crowded } from './stalls-crowded.js';
-import { revive, type Scenario } from './stalls-lab.js';
+import { reconnectIfClosed, type Scenario } from './stalls-lab.js';
 import { signed } from './stalls-signed.js';
 import { hostile, messages } from './stalls-messages.js';
 import { requests } from './stalls-requests.js';
@@ -14,20 +14,20 @@ async function step(index: number | undefined, round: number): Promise<void> {
   try {
     if (index === undefined) await run();
     else {
-      await revive();
+      await reconnectIfClosed();
       run = await scenarios[index]!.prepare(round);
-      await revive();
+      await reconnectIfClosed();
     }
-    tell({ done: true });
+    reply({ done: true });
   } catch (error) {
-    tell({ error: String(error) });
+    reply({ error: String(error) });
   }
 }
 
-function tell(message: object): void {
+function reply(message: object): void {
   // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a thread, not a window
   parentPort!.postMessage(message);
 }
 
 parentPort!.on('message', ({ prepare: index, round }: { prepare?: number; round: number }) => void step(index, round));
-tell({ names: scenarios.map(({ name }) => name) });
+reply({ names: scenarios.map(({ name }) => name) });

@@ -6,7 +6,7 @@ import { WAL_LIMIT_BYTES } from '../../src/node/storage/database.js';
 import { waitFor } from '../support/wait.js';
 import {
   announce,
-  ask,
+  requestFromNode,
   connect,
   databaseFile,
   extend,
@@ -83,7 +83,7 @@ export const crowded: readonly Scenario[] = [
       const transactions = take(2_000).map(({ entry }) => ({ raw: entry.bytes }));
       return async () => {
         lab.peer.session.notify({ $case: 'newTransactions', value: { transactions } });
-        await ask({ $case: 'getChainLength', value: {} }, 'chainLength');
+        await requestFromNode({ $case: 'getChainLength', value: {} }, 'chainLength');
         await new Promise((resolve) => setTimeout(resolve, READ_MS));
       };
     },
@@ -110,14 +110,14 @@ export const crowded: readonly Scenario[] = [
     prepare: async () => {
       const ids = take(10_000).map(({ entry }) => hashToBytes(entry.id));
       return async () => {
-        const asked = Promise.withResolvers<void>();
+        const requested = Promise.withResolvers<void>();
         const other = await connect({
           getMempool: () => {
-            asked.resolve();
+            requested.resolve();
             return { $case: 'mempool', value: { ids } };
           },
         });
-        await asked.promise;
+        await requested.promise;
         await new Promise((resolve) => setTimeout(resolve, READ_MS));
         other.session.close('done');
       };

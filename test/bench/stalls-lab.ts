@@ -31,7 +31,7 @@ export interface Scenario {
 export const { httpPort, p2pAddress, databaseFile } = workerData as ClientData;
 export const params = createParams({ network: 'minichain', difficulty: 0 });
 /** Maximum number of entries in a block. */
-export const MOST = 9_999;
+export const MAX_ENTRIES = 9_999;
 export const WAIT_MS = 300_000;
 
 let counter = 0;
@@ -50,9 +50,9 @@ export const lab: { tip: BlockNode; blocks: readonly Served[]; peer: GrpcPeer } 
 const entryOf = (text: string): DataTransaction => createDataTransaction(text, ++counter, () => Buffer.alloc(0));
 export const entriesOf = (count: number, text = 'x'): DataTransaction[] =>
   Array.from({ length: count }, () => entryOf(text));
-export const smallest = (): DataTransaction[] => entriesOf(MOST);
+export const smallest = (): DataTransaction[] => entriesOf(MAX_ENTRIES);
 /** Returns the maximum number of entries for a block, with a total size of 1 MiB. */
-export const fullest = (): DataTransaction[] => entriesOf(MOST, 'x'.repeat(93));
+export const fullest = (): DataTransaction[] => entriesOf(MAX_ENTRIES, 'x'.repeat(93));
 export const largest = (): DataTransaction[] => entriesOf(63, '\u0001'.repeat(16_384));
 
 export async function connect(handlers: HandlerTable = {}): Promise<GrpcPeer> {
@@ -90,7 +90,7 @@ export async function announceCompact(block: Block): Promise<void> {
 }
 
 async function announceAs(body: Body): Promise<void> {
-  await revive();
+  await reconnectIfClosed();
   const verdict = await lab.peer.session.request(body, 'verdict', WAIT_MS);
   if (verdict.result !== Verdict_Result.RESULT_ACCEPTED) throw new Error(`${verdict.result}: ${verdict.detail}`);
 }
@@ -98,14 +98,14 @@ async function announceAs(body: Body): Promise<void> {
 /**
  * Reconnects if the node has closed the session, as it does if building blocks here delays the replies to its pings.
  */
-export async function revive(): Promise<void> {
+export async function reconnectIfClosed(): Promise<void> {
   if (lab.peer.session.isClosed) lab.peer = await connect();
 }
 
 const served = ({ hash, bytes }: Served): Served => ({ hash, bytes });
 
 /** Announces blocks that the node stores as a side branch. The caller omits the last block of the branch. */
-export async function storeAside(branch: readonly Served[], nodes: readonly BlockNode[]): Promise<void> {
+export async function storeSideBranch(branch: readonly Served[], nodes: readonly BlockNode[]): Promise<void> {
   for (const [index, block] of branch.entries()) await announce(block, nodes[index]);
 }
 
@@ -116,7 +116,8 @@ export async function announceLast(chain: readonly Served[], end: BlockNode): Pr
   lab.blocks = chain.map(served);
 }
 
-export const ask = (body: Body, answer: BodyCase): Promise<unknown> => lab.peer.session.request(body, answer, WAIT_MS);
+export const requestFromNode = (body: Body, responseCase: BodyCase): Promise<unknown> =>
+  lab.peer.session.request(body, responseCase, WAIT_MS);
 
 /** Serves `chain` to the node, and waits until the node has synced to it. */
 export async function syncTo(chain: readonly Served[], end: BlockNode): Promise<void> {

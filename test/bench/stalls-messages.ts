@@ -8,7 +8,7 @@ import {
   announce,
   announceCompact,
   announceLast,
-  ask,
+  requestFromNode,
   connect,
   entriesOf,
   extend,
@@ -20,7 +20,7 @@ import {
   request,
   smallest,
   status,
-  storeAside,
+  storeSideBranch,
   syncTo,
   WAIT_MS,
   type Scenario,
@@ -31,7 +31,7 @@ const DEPTH = 12;
 /** Entries that the last reorganisation returned to the mempool, grouped by block. */
 let returned: DataTransaction[][] | undefined;
 /** Number of other entries in the mempool. */
-let othersWait: number | undefined;
+let otherPending: number | undefined;
 
 const waiting = async (): Promise<number> => (await status()).mempool.transactions;
 
@@ -51,8 +51,8 @@ function reorganisation(
       const fork = lab.tip;
       const shared = lab.blocks;
       // Mine the entries that the previous round returned to the mempool, so that it does not grow with each round.
-      othersWait ??= await waiting();
-      const base = othersWait;
+      otherPending ??= await waiting();
+      const base = otherPending;
       const entries = (returned ??= Array.from({ length: DEPTH }, fullest));
       const ours = mineChain(fork, DEPTH, (index) => entries[index]!);
       await syncTo([...shared, ...ours.blocks], ours.nodes.at(-1)!);
@@ -61,14 +61,14 @@ function reorganisation(
       const kept = new Set(others.flat().map(({ id }) => id));
       const missing = entries.flat().filter(({ id }) => !kept.has(id));
       const chain = [...shared, ...theirs.blocks];
-      if (bring === announceLast) await storeAside(theirs.blocks.slice(0, -1), theirs.nodes);
+      if (bring === announceLast) await storeSideBranch(theirs.blocks.slice(0, -1), theirs.nodes);
       await waitFor('the returned entries are mined again', async () => (await waiting()) <= base, WAIT_MS);
       return async () => {
         await bring(chain, theirs.nodes.at(-1)!);
         await waitFor('settled', async () => (await waiting()) >= base + missing.length, WAIT_MS);
         if (missing.length === entries.flat().length) return;
         returned = undefined;
-        othersWait = undefined;
+        otherPending = undefined;
       };
     },
   };
@@ -128,7 +128,7 @@ export const messages: readonly Scenario[] = [
     return [...dealt, []];
   }),
   request('GetBlocks of 512 blocks', () =>
-    ask(
+    requestFromNode(
       {
         $case: 'getBlocks',
         value: { hashes: lab.blocks.slice(-512).map(({ hash }) => hashToBytes(hash)), startIndex: 0, limit: 512 },
@@ -137,10 +137,10 @@ export const messages: readonly Scenario[] = [
     ),
   ),
   request('GetBlocks of 512 blocks, the largest first', () =>
-    ask({ $case: 'getBlocks', value: { hashes: [], startIndex: 1, limit: 512 } }, 'blocks'),
+    requestFromNode({ $case: 'getBlocks', value: { hashes: [], startIndex: 1, limit: 512 } }, 'blocks'),
   ),
   request('GetHeaders, a locator of 101', () =>
-    ask({ $case: 'getHeaders', value: { locator, stopHash: Buffer.alloc(0) } }, 'headers'),
+    requestFromNode({ $case: 'getHeaders', value: { locator, stopHash: Buffer.alloc(0) } }, 'headers'),
   ),
   {
     name: 'NewTransactions of 2,000 smallest entries',
@@ -185,12 +185,12 @@ export const messages: readonly Scenario[] = [
       };
     },
   },
-  request('GetMempool, 50,000 ids', () => ask({ $case: 'getMempool', value: {} }, 'mempool')),
+  request('GetMempool, 50,000 ids', () => requestFromNode({ $case: 'getMempool', value: {} }, 'mempool')),
   {
     name: 'GetTransactions of 2,000',
     prepare: async () => {
-      const { ids } = (await ask({ $case: 'getMempool', value: {} }, 'mempool')) as { ids: Buffer[] };
-      return () => ask({ $case: 'getTransactions', value: { ids: ids.slice(-2_000) } }, 'transactions');
+      const { ids } = (await requestFromNode({ $case: 'getMempool', value: {} }, 'mempool')) as { ids: Buffer[] };
+      return () => requestFromNode({ $case: 'getTransactions', value: { ids: ids.slice(-2_000) } }, 'transactions');
     },
   },
   {

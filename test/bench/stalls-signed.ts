@@ -5,7 +5,7 @@ import { armourOf, signedEntry, testKey } from '../support/signing.js';
 import { announce, extend, fill, get, lab, params, posting, request, syncTo, type Scenario } from './stalls-lab.js';
 
 /** Number of signed four-character entries that fit in 1 MiB. */
-const MOST_SIGNED = 9_999;
+const MAX_SIGNED = 9_999;
 /**
  * Number of signed entries that fit in 32 KiB. A block of that size is verified in one event-loop iteration unless it
  * is expensive to check.
@@ -30,14 +30,14 @@ export const signed: readonly Scenario[] = [
   {
     name: 'NewBlock of 10,000 signed entries never seen before',
     prepare: async () => {
-      const block = extend(signedOf(MOST_SIGNED));
+      const block = extend(signedOf(MAX_SIGNED));
       return () => announce(block);
     },
   },
   {
     name: 'NewBlock of 10,000 signed entries that wait in the mempool',
     prepare: async () => {
-      const entries = signedOf(MOST_SIGNED);
+      const entries = signedOf(MAX_SIGNED);
       await fill(entries);
       const block = extend(entries);
       return () => announce(block);
@@ -53,7 +53,7 @@ export const signed: readonly Scenario[] = [
   {
     name: 'a sync of 4 full blocks of signed entries',
     prepare: async () => {
-      const { blocks: more, nodes } = mineChain(lab.tip, 4, () => signedOf(MOST_SIGNED));
+      const { blocks: more, nodes } = mineChain(lab.tip, 4, () => signedOf(MAX_SIGNED));
       return () => syncTo([...lab.blocks, ...more], nodes.at(-1)!);
     },
   },
@@ -80,7 +80,7 @@ export const signed: readonly Scenario[] = [
   {
     name: 'GET /blocks/:id with 10,000 signed entries',
     prepare: async () => {
-      const block = extend(signedOf(MOST_SIGNED));
+      const block = extend(signedOf(MAX_SIGNED));
       await announce(block);
       return () => get(`/blocks/${block.hash}`);
     },

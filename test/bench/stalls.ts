@@ -11,7 +11,7 @@ import { genesisNode, mineOn, silentLog } from '../support/chain-builders.js';
 import { freePort, temporaryDirectory } from '../support/node-process.js';
 import { median, type Report, type Row } from './report.js';
 import type { ClientData } from './stalls-lab.js';
-import { longestOf, TURN_LIMIT_MS, TurnWatch, type Turn } from './turn-watch.js';
+import { longestOf, STALL_LIMIT_MS, StallWatch, type Stall } from './stall-watch.js';
 
 const ROUNDS = 3;
 /** Time after a response within which the node runs its deferred work. */
@@ -48,30 +48,30 @@ export async function run(): Promise<Report> {
     databaseFile: join(directory.path, DATABASE_FILE),
   };
   const client = new Worker(new URL('stalls-client.js', import.meta.url), { workerData: data });
-  const tell = async (message: object): Promise<{ names?: string[]; error?: string }> => {
+  const callClient = async (message: object): Promise<{ names?: string[]; error?: string }> => {
     // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a thread, not a window
     client.postMessage(message);
-    return answerOf(client);
+    return nextMessage(client);
   };
-  const watch = new TurnWatch();
+  const watch = new StallWatch();
   const baseline = baselineMs(watch);
   const rows: Row[] = [];
   try {
-    const { names = [] } = await answerOf(client);
+    const { names = [] } = await nextMessage(client);
     for (const [index, name] of names.entries()) {
-      const turns: Turn[] = [];
+      const stalls: Stall[] = [];
       for (let round = 0; round < ROUNDS; round++) {
-        const { error: early } = await tell({ prepare: index, round });
+        const { error: early } = await callClient({ prepare: index, round });
         watch.start();
-        const { error = early } = await tell({ round });
+        const { error = early } = await callClient({ round });
         if (error !== undefined) process.stderr.write(`${name}: ${error}\n`);
         await new Promise((resolve) => setTimeout(resolve, AFTER_MS));
-        turns.push(watch.stop());
+        stalls.push(watch.stop());
       }
-      const { heldMs, cpuMs, wallMs } = longestOf(turns);
+      const { heldMs, cpuMs, wallMs } = longestOf(stalls);
       const note = `CPU ${cpuMs.toFixed(0)}, wall clock ${wallMs.toFixed(0)}`;
-      rows.push({ label: name, value: heldMs, unit: 'ms', ratio: heldMs / baseline, limit: TURN_LIMIT_MS, note });
-      process.stderr.write(`${name.padEnd(60)} ${turns.map(describe).join('  ')}\n`);
+      rows.push({ label: name, value: heldMs, unit: 'ms', ratio: heldMs / baseline, limit: STALL_LIMIT_MS, note });
+      process.stderr.write(`${name.padEnd(60)} ${stalls.map(describe).join('  ')}\n`);
     }
   } finally {
     await client.terminate();
@@ -82,17 +82,17 @@ export async function run(): Promise<Report> {
   return { name: `longest turn of the event loop in ${ROUNDS} rounds, waiting for a CPU not counted`, rows };
 }
 
-async function answerOf(client: Worker): Promise<{ names?: string[]; error?: string }> {
+async function nextMessage(client: Worker): Promise<{ names?: string[]; error?: string }> {
   const [message] = (await once(client, 'message')) as [{ names?: string[]; error?: string }];
   return message;
 }
 
 /** Formats an iteration as `held (CPU)`, in milliseconds. */
-function describe({ heldMs, cpuMs }: Turn): string {
+function describe({ heldMs, cpuMs }: Stall): string {
   return `${heldMs.toFixed(0)} (${cpuMs.toFixed(0)})`;
 }
 
-function baselineMs(watch: TurnWatch): number {
+function baselineMs(watch: StallWatch): number {
   const params = createParams({ network: 'test', difficulty: 0 });
   const { bytes } = mineOn(
     genesisNode(),

@@ -1,8 +1,8 @@
 /** Timestamps of one block or entry on its way from node 1 to node 2, in ms from performance.now(). */
 export interface Delivery {
-  readonly askedMs: number;
+  readonly requestedMs: number;
   /** Time at which node 1 responded. */
-  readonly answeredMs: number;
+  readonly respondedMs: number;
   /** Time at which node 2 had the block or entry. */
   readonly arrivedMs: number;
 }

@@ -97,21 +97,21 @@ export class Litecoin implements Contender {
   async mineOne(): Promise<Delivery> {
     const height = (await this.#call<number>(1, 'getblockcount')) + 1;
     const arrived = this.#call(2, 'waitforblockheight', height).then(() => performance.now());
-    const askedMs = performance.now();
+    const requestedMs = performance.now();
     await this.#call(1, 'generatetoaddress', 1, this.#owner.address);
-    const answeredMs = performance.now();
-    return { askedMs, answeredMs, arrivedMs: await arrived };
+    const respondedMs = performance.now();
+    return { requestedMs, respondedMs, arrivedMs: await arrived };
   }
 
   async postOne(): Promise<Delivery> {
     if (this.#signed.length === 0) this.#signed.push(...(await this.#sign(100)));
     const transaction = this.#signed.pop();
-    const askedMs = performance.now();
+    const requestedMs = performance.now();
     const id = await this.#call<string>(1, 'sendrawtransaction', transaction);
-    const answeredMs = performance.now();
+    const respondedMs = performance.now();
     // Poll, because litecoind has no RPC call that waits for a transaction.
     while (!(await this.#isPending(2, id))) await delay(1);
-    return { askedMs, answeredMs, arrivedMs: performance.now() };
+    return { requestedMs, respondedMs, arrivedMs: performance.now() };
   }
 
   async postMany(count: number, connections: number): Promise<number> {
@@ -169,17 +169,17 @@ export class Litecoin implements Contender {
   }
 
   async #isPending(node: number, id: string): Promise<boolean> {
-    const { error } = await this.#post<Answer<unknown>>(node, { method: 'getmempoolentry', params: [id] });
+    const { error } = await this.#post<RpcResponse<unknown>>(node, { method: 'getmempoolentry', params: [id] });
     return error === null;
   }
 
   async #call<T>(node: number, method: string, ...params: readonly unknown[]): Promise<T> {
-    return resultOf(await this.#post<Answer<T>>(node, { method, params }));
+    return resultOf(await this.#post<RpcResponse<T>>(node, { method, params }));
   }
 
   async #batch<T>(calls: readonly (readonly [method: string, ...params: unknown[]])[]): Promise<T[]> {
     const requests = calls.map(([method, ...params]) => ({ method, params }));
-    return (await this.#post<Answer<T>[]>(1, requests)).map(resultOf);
+    return (await this.#post<RpcResponse<T>[]>(1, requests)).map(resultOf);
   }
 
   #post<T>(node: number, body: object): Promise<T> {
@@ -188,12 +188,12 @@ export class Litecoin implements Contender {
   }
 }
 
-interface Answer<T> {
+interface RpcResponse<T> {
   readonly result: T;
   readonly error: { readonly message: string } | null;
 }
 
-function resultOf<T>({ result, error }: Answer<T>): T {
+function resultOf<T>({ result, error }: RpcResponse<T>): T {
   if (error !== null) throw new Error(`litecoind: ${error.message}`);
   return result;
 }

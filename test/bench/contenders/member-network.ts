@@ -26,7 +26,7 @@ export class MemberNetwork implements ReplicatedLog {
 
   private constructor(
     readonly nodes: readonly NodeProcess[],
-    private readonly lines: readonly SlowLink[],
+    private readonly links: readonly SlowLink[],
   ) {
     this.clients = nodes.map(({ url }) => new MinichainClient(url));
   }
@@ -36,21 +36,21 @@ export class MemberNetwork implements ReplicatedLog {
     mkdirSync(directory, { recursive: true });
     const names = Array.from({ length: size }, (_, n) => `member${n + 1}`);
     const list = writeMembers(directory, names);
-    const lines = roundTripMs === undefined ? [] : names.map(() => new SlowLink({ roundTripMs }));
+    const links = roundTripMs === undefined ? [] : names.map(() => new SlowLink({ roundTripMs }));
     const started = await Promise.all(
       names.map(async (name, n) => {
-        const place = await lines[n]?.reserveAddress();
+        const address = await links[n]?.reserveAddress();
         const node = await NodeProcess.create(name, join(directory, `${name}-data`), {
           NETWORK_NAME: 'bench',
           ...(hasMembers && { MEMBERS_LIST: list, MEMBERS_FOLDER: memberFolder(directory, name) }),
           ...settings,
-          ...place?.settings,
+          ...address?.settings,
         });
-        return { node, p2pAddress: place?.p2pAddress ?? node.p2pAddress };
+        return { node, p2pAddress: address?.p2pAddress ?? node.p2pAddress };
       }),
     );
     const nodes = started.map(({ node }) => node.spawn(started.filter((other) => other.node !== node)));
-    const network = new MemberNetwork(nodes, lines);
+    const network = new MemberNetwork(nodes, links);
     try {
       await Promise.all(nodes.map((node) => node.ready()));
       for (const node of nodes) await node.connectedTo(...nodes.filter((other) => other !== node));
@@ -80,7 +80,7 @@ export class MemberNetwork implements ReplicatedLog {
   }
 
   async stop(): Promise<void> {
-    for (const line of this.lines) line.close();
+    for (const link of this.links) link.close();
     await Promise.all(this.nodes.filter(({ exit }) => exit === null).map((node) => node.kill('SIGKILL')));
   }
 

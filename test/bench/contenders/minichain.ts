@@ -83,11 +83,11 @@ export class Minichain implements Contender {
   /**
    * @param send sends the request to node 1, and resolves with the id of the block or entry that node 2 should receive.
    */
-  async #deliver(ask: () => Promise<string>): Promise<Delivery> {
-    const askedMs = performance.now();
-    const id = await ask();
-    const answeredMs = performance.now();
-    return { askedMs, answeredMs, arrivedMs: await this.#arrivals.of(id) };
+  async #deliver(send: () => Promise<string>): Promise<Delivery> {
+    const requestedMs = performance.now();
+    const id = await send();
+    const respondedMs = performance.now();
+    return { requestedMs, respondedMs, arrivedMs: await this.#arrivals.of(id) };
   }
 }
 

@@ -1,5 +1,5 @@
 import { SeededRandom } from '../../support/seeded-random.js';
-import { latencyMs, placeOf } from './world.js';
+import { latencyMs, regionOf } from './world.js';
 
 interface Link {
   readonly to: number;
@@ -19,7 +19,7 @@ export function floodDelays(size: number, sessions: number, blocks: number, seed
     for (let tries = 0; own.length < degree && tries < 20 * degree; tries++) {
       const to = random.below(size);
       if (to === from || links[to]!.length >= degree || own.some((link) => link.to === to)) continue;
-      const [low, high] = latencyMs(placeOf(from), placeOf(to));
+      const [low, high] = latencyMs(regionOf(from), regionOf(to));
       const delayMs = low + random.next() * (high - low);
       own.push({ to, delayMs });
       links[to]!.push({ to: from, delayMs });

@@ -4,9 +4,9 @@ import type { Hash } from '../../../src/consensus/codec.js';
 import { GOOD_LINK } from '../../support/memory-network.js';
 import type { SeededRandom } from '../../support/seeded-random.js';
 import { SimNetwork } from '../../support/sim-network.js';
-import { latencyMs, placeOf } from './world.js';
+import { latencyMs, regionOf } from './world.js';
 
-const SETTLE_MS = 60_000;
+const IDLE_MS = 60_000;
 const TRAVEL_MS = 1_500;
 const ENTRIES = 20;
 const ENTRY_BYTES = 100;
@@ -37,7 +37,7 @@ export class RealNetwork {
   static async start(size: number, seed: number): Promise<RealNetwork> {
     const network = new RealNetwork(seed);
     for (let index = 0; index < size; index++) await network.#add(index);
-    await network.#net.pass(SETTLE_MS);
+    await network.#net.pass(IDLE_MS);
     return network;
   }
 
@@ -51,8 +51,8 @@ export class RealNetwork {
   async propagate(blocks: number): Promise<Propagation> {
     const { clock } = this.#net;
     const idleFrom = await this.#sentBytes();
-    await this.#net.pass(SETTLE_MS);
-    const idleBytesPerMs = ((await this.#sentBytes()) - idleFrom) / SETTLE_MS;
+    await this.#net.pass(IDLE_MS);
+    const idleBytesPerMs = ((await this.#sentBytes()) - idleFrom) / IDLE_MS;
     const [fromBytes, fromMs] = [await this.#sentBytes(), clock.monotonicMs()];
     const delaysMs: number[][] = [];
     for (let block = 0; block < blocks; block++) {
@@ -100,7 +100,7 @@ export class RealNetwork {
   async #add(index: number): Promise<void> {
     const name = `n${index}`;
     for (const [other, otherName] of this.#names.entries()) {
-      this.#net.net.setLink(name, otherName, { ...GOOD_LINK, latencyMs: latencyMs(placeOf(index), placeOf(other)) });
+      this.#net.net.setLink(name, otherName, { ...GOOD_LINK, latencyMs: latencyMs(regionOf(index), regionOf(other)) });
     }
     const known = this.#names.length === 0 ? [] : [this.#names[0]!, this.#random.pick(this.#names)];
     const { chain } = await this.#net.add(name, { bootstrap: [...new Set(known)] });

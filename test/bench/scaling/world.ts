@@ -18,21 +18,21 @@ const JITTER = 0.2;
 /** The fractional parts of this number's multiples are spread more evenly than those of any other number. */
 const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2;
 
-export type Place = 0 | 1 | 2 | 3;
+export type Region = 0 | 1 | 2 | 3;
 
 /**
  * Returns the region of the node with this zero-based index. Networks of any size are distributed according to SHARES.
  */
-export function placeOf(index: number): Place {
+export function regionOf(index: number): Region {
   let rest = (index * GOLDEN_RATIO) % 1;
   return Math.max(
     0,
     SHARES.findIndex((share) => (rest -= share) < 0),
-  ) as Place;
+  ) as Region;
 }
 
 /** Returns the minimum and maximum one-way latency between two regions. */
-export function latencyMs(from: Place, to: Place): readonly [low: number, high: number] {
+export function latencyMs(from: Region, to: Region): readonly [low: number, high: number] {
   const oneWayMs = ROUND_TRIPS_MS[from][to] / 2;
   return [oneWayMs, oneWayMs * (1 + JITTER)];
 }

@@ -1,10 +1,10 @@
 import { openSync, readSync } from 'node:fs';
 
 /** Maximum time for which a message or request may block the event loop. */
-export const TURN_LIMIT_MS = 100;
+export const STALL_LIMIT_MS = 100;
 
 /** Duration of one event-loop iteration, measured between two consecutive setImmediate callbacks, in milliseconds. */
-export interface Turn {
+export interface Stall {
   /** Time for which the node blocked the event loop: its CPU time plus synchronous waits, such as for the disk. */
   readonly heldMs: number;
   readonly cpuMs: number;
@@ -12,7 +12,7 @@ export interface Turn {
   readonly wallMs: number;
 }
 
-const NO_TURN: Turn = { heldMs: 0, cpuMs: 0, wallMs: 0 };
+const NO_STALL: Stall = { heldMs: 0, cpuMs: 0, wallMs: 0 };
 
 /**
  * Measures the longest event-loop iteration of this process's main thread.
@@ -20,36 +20,36 @@ const NO_TURN: Turn = { heldMs: 0, cpuMs: 0, wallMs: 0 };
  * /proc/self/schedstat, and it is subtracted; on other systems nothing is subtracted. Time spent waiting for the disk
  * or for a lock is always counted.
  */
-export class TurnWatch {
+export class StallWatch {
   readonly #schedstat = openSchedstat();
   readonly #buffer = Buffer.alloc(80);
-  #longest = NO_TURN;
+  #longest = NO_STALL;
   #ticker: NodeJS.Immediate | undefined;
   #last = this.#now();
 
   start(): void {
-    this.#longest = NO_TURN;
+    this.#longest = NO_STALL;
     this.#last = this.#now();
     this.#ticker = setImmediate(this.#tick);
   }
 
   /** Stops measuring, and returns the longest iteration since `start`. */
-  stop(): Turn {
+  stop(): Stall {
     clearImmediate(this.#ticker);
     return this.#longest;
   }
 
   /** Runs `work` synchronously, and measures it as one iteration. */
-  measure(work: () => void): Turn {
+  measure(work: () => void): Stall {
     const before = this.#now();
     work();
-    return turnBetween(before, this.#now());
+    return stallBetween(before, this.#now());
   }
 
   readonly #tick = (): void => {
     const now = this.#now();
-    const turn = turnBetween(this.#last, now);
-    if (turn.heldMs > this.#longest.heldMs) this.#longest = turn;
+    const stall = stallBetween(this.#last, now);
+    if (stall.heldMs > this.#longest.heldMs) this.#longest = stall;
     this.#last = now;
     this.#ticker = setImmediate(this.#tick);
   };
@@ -67,10 +67,10 @@ export class TurnWatch {
   }
 }
 
-function turnBetween(
+function stallBetween(
   start: { wallMs: number; cpuMs: number; queuedMs: number },
   end: { wallMs: number; cpuMs: number; queuedMs: number },
-): Turn {
+): Stall {
   const wallMs = end.wallMs - start.wallMs;
   return { wallMs, cpuMs: end.cpuMs - start.cpuMs, heldMs: wallMs - (end.queuedMs - start.queuedMs) };
 }
@@ -83,6 +83,6 @@ function openSchedstat(): number | undefined {
   }
 }
 
-export function longestOf(turns: readonly Turn[]): Turn {
-  return turns.reduce((longest, turn) => (turn.heldMs > longest.heldMs ? turn : longest), NO_TURN);
+export function longestOf(stalls: readonly Stall[]): Stall {
+  return stalls.reduce((longest, stall) => (stall.heldMs > longest.heldMs ? stall : longest), NO_STALL);
 }
