@@ -6,7 +6,7 @@ import { median, type Report } from './report.js';
 
 const ROUNDS = 5;
 
-/** `npm start`, already built: from the command to the line that says that three nodes are connected. */
+/** Measures the time from `npm start` (already built) until it reports that three nodes are connected. */
 export async function run(): Promise<Report> {
   const ours: number[] = [];
   const bare: number[] = [];
@@ -35,7 +35,7 @@ async function clusterStart(): Promise<number> {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   try {
-    await textOf(child, /nodes connected in/);
+    await waitForOutput(child, /nodes connected in/);
     return performance.now() - startMs;
   } finally {
     child.kill('SIGINT');
@@ -52,7 +52,7 @@ async function bareStarts(): Promise<number> {
       const child = spawn(process.execPath, [script, String(await freePort()), 'parse'], {
         stdio: ['ignore', 'pipe', 'inherit'],
       });
-      await textOf(child, /listening/);
+      await waitForOutput(child, /listening/);
       return child;
     }),
   );
@@ -61,13 +61,13 @@ async function bareStarts(): Promise<number> {
   return tookMs;
 }
 
-function textOf(child: ChildProcess, pattern: RegExp): Promise<void> {
+function waitForOutput(child: ChildProcess, pattern: RegExp): Promise<void> {
   return new Promise((resolve, reject) => {
     let text = '';
     child.stdout!.on('data', (chunk: Buffer) => {
       text += String(chunk);
       if (pattern.test(text)) resolve();
     });
-    child.once('exit', (code) => reject(new Error(`ended with ${code}:\n${text}`)));
+    child.once('exit', (code) => reject(new Error(`the process exited with ${code}:\n${text}`)));
   });
 }

@@ -6,14 +6,14 @@ import { median, type Report, type Row } from './report.js';
 const ROUND_TRIPS_MS = [0, 50, 100, 250];
 const ROUNDS = 3;
 const SETTINGS = { BLOCKCHAIN_AUTO_MINE: 'false', BLOCKCHAIN_DIFFICULTY: '0', NODE_LOG_LEVEL: 'warn' };
-/** Of one size each: what a line has to carry counts here, and there how often it is asked. */
+/** Chains to sync. Large blocks test the use of the link's bandwidth; empty blocks test the number of round trips. */
 const CHAINS = [
   { label: 'blocks of 100 kB', blocks: 200, entries: 6 },
   { label: 'empty blocks', blocks: 10_000, entries: 0 },
 ];
 const ENTRY_BYTES = 16_000;
 
-/** How fast a late joiner gets the chain from a node that is some round trip away, beside one on the same machine. */
+/** Measures how fast a new node syncs at various round-trip times, compared with a link without delay. */
 export async function run(): Promise<Report> {
   const directory = temporaryDirectory();
   const nodes: NodeProcess[] = [];
@@ -23,7 +23,7 @@ export async function run(): Promise<Report> {
     nodes.push(node);
     return node;
   };
-  const lines = ROUND_TRIPS_MS.map((roundTripMs) => new SlowLink({ roundTripMs }));
+  const links = ROUND_TRIPS_MS.map((roundTripMs) => new SlowLink({ roundTripMs }));
   try {
     return await unlessInterrupted(async (signal) => {
       const rows: Row[] = [];
@@ -33,10 +33,10 @@ export async function run(): Promise<Report> {
         await source.spawn().ready();
         await fill(source, chain.blocks, chain.entries);
         for (let round = 0; round < ROUNDS; round++) {
-          for (const [index, line] of lines.entries()) {
+          for (const [index, link] of links.entries()) {
             signal.throwIfAborted();
-            const joiner = await create((await line.reserveAddress()).settings);
-            const seconds = await join(joiner, await line.to(source.p2pPort), chain.blocks);
+            const joiner = await create((await link.reserveAddress()).settings);
+            const seconds = await join(joiner, await link.to(source.p2pPort), chain.blocks);
             rates[index]!.push(chain.blocks / seconds);
           }
         }
@@ -51,7 +51,7 @@ export async function run(): Promise<Report> {
       return { name: `a late joiner, medians of ${ROUNDS} rounds, from its first block to its last`, rows };
     });
   } finally {
-    for (const line of lines) line.close();
+    for (const link of links) link.close();
     await Promise.all(
       nodes.filter(({ exit, pid }) => exit === null && pid !== undefined).map((node) => node.kill('SIGKILL')),
     );
@@ -60,17 +60,17 @@ export async function run(): Promise<Report> {
 }
 
 async function fill(source: NodeProcess, blocks: number, entries: number): Promise<void> {
-  const atOnce = entries === 0 ? 500 : 1;
-  for (let block = 0; block < blocks; block += atOnce) {
+  const blocksPerRequest = entries === 0 ? 500 : 1;
+  for (let block = 0; block < blocks; block += blocksPerRequest) {
     if (entries > 0) {
       const data = Array.from({ length: entries }, (_, n) => `${block} ${n} `.padEnd(ENTRY_BYTES, 'x'));
       await source.post('/blocks', { data });
     }
-    await source.post('/mine', { blocks: atOnce });
+    await source.post('/mine', { blocks: blocksPerRequest });
   }
 }
 
-/** @returns seconds from the session on until all blocks are there. */
+/** Starts `joiner`, and returns the seconds from its first session until it has all blocks. */
 async function join(joiner: NodeProcess, source: { readonly p2pAddress: string }, blocks: number): Promise<number> {
   joiner.spawn([source]);
   let startMs: number | undefined;

@@ -7,10 +7,10 @@ import { median, percentile, type Report, type Row } from './report.js';
 
 const REQUESTS = 1_000;
 const LIMIT_MS = 20;
-/** No block is ever found. */
+/** A difficulty so high that no block is ever found. */
 const HARDEST = '16';
 
-/** How fast a node answers while it mines on all cores, beside the same node at rest. */
+/** Measures a node's response times while it mines on all cores, compared with the same node when idle. */
 export async function run(): Promise<Report> {
   const threads = availableParallelism();
   const directory = temporaryDirectory();
@@ -29,20 +29,25 @@ export async function run(): Promise<Report> {
       for (const path of paths) times.push(await timesOf(agent, node.httpPort, path));
       return times;
     };
-    // The first time warms up.
+    // The first run is a warm-up.
     await measure();
-    const resting = await measure();
-    // It is answered when a block is found, so never.
+    const idle = await measure();
+    // This request never completes, because no block is ever found.
     const mining = node.post('/mine', {}).catch(() => undefined);
     await waitFor('the node mines', async () => (await node.get<Status>('/status')).mining.active);
     const busy = await measure();
     const rows = ['GET /chain', 'GET /status', 'GET /transactions/:id'].flatMap((label, index): Row[] => {
-      const [rest, work] = [resting[index]!, busy[index]!];
-      const [restP99, workP99] = [percentile(rest, 0.99), percentile(work, 0.99)];
+      const [idleTimes, busyTimes] = [idle[index]!, busy[index]!];
+      const [idleP99, busyP99] = [percentile(idleTimes, 0.99), percentile(busyTimes, 0.99)];
       return [
-        { label: `${label}, median`, value: median(work), unit: 'ms', ratio: median(work) / median(rest) },
-        { label: `${label}, p99`, value: workP99, unit: 'ms', ratio: workP99 / restP99, limit: LIMIT_MS },
-        { label: `${label}, p99 at rest (baseline)`, value: restP99, unit: 'ms' },
+        {
+          label: `${label}, median`,
+          value: median(busyTimes),
+          unit: 'ms',
+          ratio: median(busyTimes) / median(idleTimes),
+        },
+        { label: `${label}, p99`, value: busyP99, unit: 'ms', ratio: busyP99 / idleP99, limit: LIMIT_MS },
+        { label: `${label}, p99 at rest (baseline)`, value: idleP99, unit: 'ms' },
       ];
     });
     await node.kill('SIGKILL');
