@@ -5,32 +5,32 @@ import { PERTURBATIONS, PostStream } from '../support/docker-perturbations.js';
 import { SeededRandom } from '../support/seeded-random.js';
 
 const NODES = 4;
-/** Acknowledged entries during which a victim is away. */
+/** Minimum length of a perturbation, counted in acknowledged entries. */
 const LEAST_ENTRIES = 5;
 const ENTRIES_RANGE = 60;
 
 export interface ChaosOptions {
   readonly image: string;
-  /** Begins the names of all that it makes. */
+  /** Prefix for the names of all Docker resources that the run creates. */
   readonly run: string;
-  /** Chooses what is done to whom, and for how long; the rest is up to the machine. */
+  /** Determines the perturbations, their victims and their lengths. Timing still depends on the machine. */
   readonly seed: number;
-  /** No perturbation begins after so long; at least one is played. */
+  /** No new perturbation starts after this time. At least one always runs. */
   readonly forMs: number;
   readonly say?: (line: string) => void;
 }
 
 export interface ChaosReport {
   readonly seed: number;
-  /** How often each was survived. */
+  /** How many times the cluster survived each perturbation, by name. */
   readonly perturbations: Readonly<Record<string, number>>;
   readonly acknowledged: number;
   readonly height: number;
 }
 
 /**
- * Does at random to a cluster under load what perturbations there are, and checks its promises after each.
- * @throws Error with the seed when a promise is broken, or something does not come to its end.
+ * Applies random perturbations to a cluster under load, and checks the invariants after each one.
+ * @throws Error that names the seed if an invariant is violated or a step times out.
  */
 export async function runChaos({ image, run, seed, forMs, say = () => {} }: ChaosOptions): Promise<ChaosReport> {
   const random = new SeededRandom(seed);
@@ -57,7 +57,7 @@ export async function runChaos({ image, run, seed, forMs, say = () => {} }: Chao
       }
       height = await checkClusterInvariants(cluster);
       perturbations[name] = (perturbations[name] ?? 0) + 1;
-      tell(`all promises kept: height ${height}, ${cluster.acknowledged.size} entries`);
+      tell(`all invariants hold: height ${height}, ${cluster.acknowledged.size} entries`);
     } while (performance.now() - beginMs < forMs);
     return { seed, perturbations, acknowledged: cluster.acknowledged.size, height };
   } catch (error) {
@@ -69,7 +69,7 @@ export async function runChaos({ image, run, seed, forMs, say = () => {} }: Chao
   }
 }
 
-/** Mostly one, sometimes half of them. */
+/** Picks one node in two thirds of the cases, and otherwise two. */
 function chooseVictims(nodes: readonly DockerNode[], random: SeededRandom): DockerNode[] {
   const first = random.pick(nodes);
   if (random.below(3) > 0) return [first];

@@ -5,7 +5,7 @@ import { runChaos } from './chaos-run.js';
 const SEED = 4;
 
 describeWithEngine('chaos', () => {
-  it(`for half a minute, seed ${SEED}`, async () => {
+  it(`keeps the invariants through 30 seconds of random perturbations (seed ${SEED})`, async () => {
     const lines: string[] = [];
     const say = (line: string): unknown => lines.push(line);
     const report = await runChaos({ image: imageUnderTest(), run: inject('run'), seed: SEED, forMs: 30_000, say });

@@ -3,11 +3,14 @@ import { buildImage, engineProblem, newRunName, removeOnSignal, configureReaper 
 import { runChaos } from './chaos-run.js';
 
 const USAGE = `npm run test:chaos [-- options]
-  --minutes N   begin new perturbations for so long; default 5
-  --seed N      what is done to whom; by default another one each time`;
+  --minutes N   start new perturbations for this many minutes; default 5
+  --seed N      seed for the perturbations and their victims; default random`;
 const IMAGE = 'minichain:e2e';
 
-/** Runs chaos; @returns the exit code: 1 when a promise was broken or there is no engine, 2 when the options are wrong. */
+/**
+ * Runs the chaos test.
+ * @returns the exit code: 1 if an invariant was violated or Docker is unavailable, 2 if the options are invalid.
+ */
 export async function main(args: string[]): Promise<number> {
   if (args.includes('--help') || args.includes('-h')) {
     console.log(USAGE);
@@ -36,18 +39,18 @@ export async function main(args: string[]): Promise<number> {
     return 0;
   } catch (error) {
     console.error((error as Error).message);
-    console.error(`FAILED. Again: npm run test:chaos -- --minutes ${minutes} --seed ${seed}`);
+    console.error(`FAILED. To repeat: npm run test:chaos -- --minutes ${minutes} --seed ${seed}`);
     return 1;
   }
 }
 
-/** A string says what is wrong. */
+/** Returns the parsed options, or an error message. */
 function readOptions(args: string[]): { readonly minutes: number; readonly seed: number } | string {
   try {
     const { values } = parseArgs({ args, options: { minutes: { type: 'string' }, seed: { type: 'string' } } });
     const { minutes = '5', seed = String(Math.floor(Math.random() * 2 ** 32)) } = values;
     if (!/^\d{1,4}(\.\d{1,3})?$/.test(minutes) || Number(minutes) === 0)
-      return `--minutes ${minutes} is no length of time`;
+      return `--minutes ${minutes} is not a valid number of minutes`;
     if (!/^\d{1,10}$/.test(seed)) return `--seed ${seed} is not a whole number`;
     return { minutes: Number(minutes), seed: Number(seed) };
   } catch (error) {

@@ -1,22 +1,24 @@
 import { describe, inject, onTestFinished } from 'vitest';
 import { DockerCluster, type DockerClusterOptions } from '../support/docker-cluster.js';
 
-/** As describe, but skipped where no engine answers; global-setup.ts says so, and lets nothing be skipped in CI. */
+/**
+ * Like `describe`, but skipped if no Docker engine is available. global-setup.ts reports the skip, and fails instead in
+ * CI.
+ */
 export const describeWithEngine = inject('image') === undefined ? describe.skip : describe;
 
-/** The image under test. */
 export function imageUnderTest(): string {
   const image = inject('image');
-  if (image === undefined) throw new Error('no engine answers');
+  if (image === undefined) throw new Error('no Docker engine is available');
   return image;
 }
 
-/** A cluster for the running test, gone when it has finished. */
+/** Creates a cluster that is removed when the current test finishes. */
 export async function newCluster(options: Partial<DockerClusterOptions> = {}): Promise<DockerCluster> {
   const cluster = await DockerCluster.create(inject('run'), { image: imageUnderTest(), ...options });
   onTestFinished(() => cluster.end());
   return cluster;
 }
 
-/** Settings of a network in which only POST /mine mines. */
+/** Settings for a network that mines only on POST /mine. */
 export const BY_HAND = { BLOCKCHAIN_AUTO_MINE: 'false', BLOCKCHAIN_DIFFICULTY: '2' };

@@ -10,19 +10,19 @@ import { imageUnderTest } from './cluster.js';
 
 export const NODES = ['node1', 'node2', 'node3'] as const;
 export type NodeName = (typeof NODES)[number];
-/** Owns the files on the host. If the tests run as root, it is neither root nor the user of the image. */
+/** The uid that owns the files on the host. If the tests run as root, this is neither root nor the image's user. */
 export const HOST_USER = process.getuid?.() || 4321;
-/** Moves the ports, and leaves out Grafana, whose image is not available everywhere. */
+/** Compose file that remaps the ports and leaves out Grafana, whose image is not available everywhere. */
 export const TEST_OVERLAY = 'compose.test.yml';
 
-/** The shell block of a page that contains this text, with the image under test in place of the published one. */
+/** Returns the shell block of `page` that contains `text`, with the image under test in place of the published one. */
 export function manual(text: string, page = 'docs/docker.md'): string {
   const found = fencesOf(page).find((fence) => fence.language === 'sh' && fence.text.includes(text));
   if (found === undefined) throw new Error(`${page} has no commands with ${JSON.stringify(text)}`);
   return found.text.replaceAll(/ghcr\.io\/OWNER\/minichain:[\d.]+/g, imageUnderTest());
 }
 
-/** @returns standard output. @throws if a command fails, with its standard error. */
+/** Runs commands in bash and returns their standard output. @throws if a command fails, with its standard error. */
 export async function runShell(commands: string, cwd: string, variables: Record<string, string>): Promise<string> {
   const running = promisify(execFile)('bash', ['-ec', commands], { cwd, env: { ...process.env, ...variables } });
   running.child.stdin?.end();
@@ -70,7 +70,10 @@ export class ComposeProject {
     return project;
   }
 
-  /** Runs commands as in one terminal, where exported variables persist. The image is already built. */
+  /**
+   * Runs commands as if all calls shared one terminal, so exported variables persist. Drops `--build`, because the
+   * image is already built.
+   */
   async run(commands: string): Promise<string> {
     const adapted = commands
       .replaceAll(' --build', '')

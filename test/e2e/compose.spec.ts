@@ -12,11 +12,18 @@ const PROMETHEUS_URL = 'http://127.0.0.1:9090';
 const SERVICES = ['node1', 'node2', 'node3', 'prometheus', 'node'];
 const LIMIT_MS = 90_000;
 
-/** The compose file as it is shipped, on the ports that it says; Grafana alone stays away, to be had from its registry only. */
+/**
+ * Tests the Compose file as shipped, on its own ports. Only Grafana is left out, because its image is available only
+ * from its registry.
+ */
 describeWithEngine('docker-compose.yml', () => {
-  it('brings up nodes that find each other, more of them by DNS alone, each with its page, and a Prometheus that sees them all', async () => {
+  it('starts nodes that find each other (extra ones through DNS), serve the page, and are scraped by Prometheus', async () => {
     await up(['docker-compose.yml'], { scale: 2 });
-    await waitFor('each node has all others', async () => (await connected()).every((count) => count === 4), LIMIT_MS);
+    await waitFor(
+      'each node is connected to all others',
+      async () => (await connected()).every((count) => count === 4),
+      LIMIT_MS,
+    );
     for (const url of NODE_URLS) await checkPage(url);
     const streams = await Promise.all(NODE_URLS.map((url) => EventClient.open(url)));
     onTestFinished(() => streams.forEach((stream) => stream.close()));
@@ -25,11 +32,11 @@ describeWithEngine('docker-compose.yml', () => {
     for (const stream of streams) {
       const isConfirmed = (): boolean =>
         stream.of('entry').some(({ state, ids }) => state === 'confirmed' && ids.includes(id));
-      await waitFor('the stream says that the entry is confirmed', isConfirmed, LIMIT_MS);
+      await waitFor('the event stream reports the entry as confirmed', isConfirmed, LIMIT_MS);
     }
     const query = encodeURIComponent('count(up{job="minichain"} == 1)');
     await waitFor(
-      'all five are scraped',
+      'all five nodes are scraped',
       async () => {
         const answer = await get<{ data: { result: { value: [number, string] }[] } }>(
           `${PROMETHEUS_URL}/api/v1/query?query=${query}`,
@@ -40,12 +47,16 @@ describeWithEngine('docker-compose.yml', () => {
     );
   });
 
-  it('with deploy/compose.tls.yml: the certified keep to themselves, and who writes needs the token', async () => {
+  it('with deploy/compose.tls.yml, rejects peers without a certificate and writes without the token', async () => {
     await up(['docker-compose.yml', 'deploy/compose.tls.yml'], {
       scale: 1,
       variables: { MINICHAIN_HTTP_WRITE_TOKEN: 'correct-horse' },
     });
-    await waitFor('the three are connected', async () => (await connected()).every((count) => count === 2), LIMIT_MS);
+    await waitFor(
+      'the three nodes are connected',
+      async () => (await connected()).every((count) => count === 2),
+      LIMIT_MS,
+    );
     await expect(post('without a token')).rejects.toThrow('401');
     await expect(post('with a wrong one', 'Bearer battery-staple')).rejects.toThrow('401');
     await confirmed(await post('with the token', 'Bearer correct-horse'));
@@ -57,7 +68,7 @@ describeWithEngine('docker-compose.yml', () => {
       const script = `fetch('http://127.0.0.1:8091${path}').then(async (r) => console.log(await r.text()))`;
       return JSON.parse((await container.exec(stranger, ['node', '-e', script])).output);
     };
-    await waitFor('its refusal is logged', async () => {
+    await waitFor('node1 logs the rejection', async () => {
       const { stdout, stderr } = await outputOf(await containerOf('node1'));
       return /Peer at .* not accepted: it does not speak TLS/.test(stdout + stderr);
     });
@@ -103,7 +114,10 @@ async function get<T>(url: string): Promise<T> {
   return (await response.json()) as T;
 }
 
-/** The page and all that it loads, also later, are there in the types that a browser takes; the lab is not. */
+/**
+ * Checks that the page and all its assets, including lazily loaded ones, are served with the right content types, and
+ * that the lab is off.
+ */
 async function checkPage(url: string): Promise<void> {
   const types = new Map<string, string | null>();
   const load = async (path: string): Promise<void> => {
@@ -126,7 +140,7 @@ async function checkPage(url: string): Promise<void> {
   expect((await fetch(`${url}/lab`)).status).toBe(404);
 }
 
-/** Sessions of each of the three. */
+/** Returns the number of connected peers of each of the three nodes. */
 async function connected(): Promise<number[]> {
   const answers = await Promise.all(NODE_URLS.map((url) => get<{ connected: number }>(`${url}/peers`)));
   return answers.map((answer) => answer.connected);

@@ -58,7 +58,9 @@ describeWithEngine('docs/docker.md', () => {
         PATH: `${join(directory.path, 'bin')}:${process.env['PATH']}`,
         MINICHAIN_URL: `http://127.0.0.1:${httpPort}`,
       });
-    /** Works on files that containers own, even if the tests do not run as root. */
+    /**
+     * Runs commands as root in a container, to reach files that containers own even if the tests do not run as root.
+     */
     const asRoot = (commands: string): Promise<string> =>
       run(`docker run --rm --user 0 -v "$PWD:$PWD" -w "$PWD" --entrypoint sh ${inject('image')} -ec '${commands}'`);
     onTestFinished(async () => {
@@ -82,7 +84,7 @@ describeWithEngine('docs/docker.md', () => {
     await expect.poll(() => run(manual('submit "it works"', GUIDE)), POLL).toContain('final');
     await run(manual('acme-audit.txt', GUIDE));
     expect(readFileSync(join(directory.path, 'acme-audit.txt'), 'utf8')).toContain('acme');
-    // node.toml must win over the image, which listens on all addresses and keeps its data in /data.
+    // node.toml must override the image's defaults, which are to listen on all addresses and keep the data in /data.
     await asRoot('test -e lib/data/node.db');
     await expect(fetch(`http://127.0.0.2:${httpPort}/status`)).rejects.toThrow('fetch failed');
   });

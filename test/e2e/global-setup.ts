@@ -10,20 +10,23 @@ import {
 
 declare module 'vitest' {
   interface ProvidedContext {
-    /** Image under test; undefined where no engine answers, which skips all tests. */
+    /** The image under test. Undefined if no Docker engine is available, in which case all tests are skipped. */
     image: string | undefined;
-    /** Begins the names of all that this run makes. */
+    /** Prefix for the names of all Docker resources that this run creates. */
     run: string;
   }
 }
 
-/** Is there an engine? Then builds the image of this source, once for all tests; at the end nothing is left but that. */
+/**
+ * Builds the image once for all tests, if a Docker engine is available. The teardown removes everything that the run
+ * created except the image.
+ */
 export default async function setup(project: TestProject): Promise<() => Promise<void>> {
   const run = newRunName();
   project.provide('run', run);
   const problem = await engineProblem();
   if (problem !== undefined) {
-    if (process.env['CI']) throw new Error(`${problem}; in CI nothing is skipped`);
+    if (process.env['CI']) throw new Error(`${problem}; these tests cannot be skipped in CI`);
     console.log(`end-to-end tests skipped: ${problem}`);
     project.provide('image', undefined);
     return async () => {};
@@ -33,7 +36,7 @@ export default async function setup(project: TestProject): Promise<() => Promise
   project.provide('image', process.env['MINICHAIN_IMAGE'] ?? build());
   return async () => {
     const left = await removeAllOf(run);
-    if (left.length > 0) throw new Error(`tests left behind: ${left.join(', ')}; removed now`);
+    if (left.length > 0) throw new Error(`removed resources that the tests left behind: ${left.join(', ')}`);
   };
 }
 

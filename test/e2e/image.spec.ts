@@ -27,7 +27,7 @@ describeWithEngine('the image', () => {
     config = await inspectImage();
   });
 
-  it('says what it is, and how to ask it whether it is well', () => {
+  it('declares its labels, health check, ports, volume and user', () => {
     const { Labels, Healthcheck, ExposedPorts, Volumes, User } = config;
     const { version, license } = JSON.parse(readFileSync('package.json', 'utf8')) as Record<string, string>;
     expect(Labels).toMatchObject({
@@ -38,13 +38,13 @@ describeWithEngine('the image', () => {
     expect(Healthcheck?.Test?.join(' ')).toContain('/health/ready');
     expect(Object.keys(ExposedPorts ?? {}).toSorted()).toEqual(['8091/tcp', '9091/tcp']);
     expect(Object.keys(Volumes ?? {})).toEqual(['/data']);
-    // Kubernetes believes only a number when it asks whether that is root.
+    // Kubernetes can verify that the user is not root only if the user is numeric.
     expect(User).toBe('1000:1000');
   });
 
-  it('runs as nobody special, who can change nothing of it', async () => {
+  it('runs as an unprivileged user who cannot modify the installed files', async () => {
     expect(await inside('id -u')).toBe('1000');
-    // A read-only root file system, as compose has it, is then no more than a second lock.
+    // The read-only root file system in the Compose file is therefore only a second line of defence.
     const ours = '/data|/founding|/home/node(/.*)?|/tmp|/var/tmp|/run/lock';
     const writable = await inside(
       `find / -xdev -writable ! -type l ! -path '/proc/*' -regextype egrep ! -regex '${ours}' 2>/dev/null; true`,
@@ -52,12 +52,12 @@ describeWithEngine('the image', () => {
     expect(writable).toBe('');
   });
 
-  it('holds no compiler', async () => {
+  it('contains no compiler', async () => {
     const tools = ['cc', 'gcc', 'g++', 'make', 'python3', 'git', 'curl', 'tsc', 'nest', 'vitest', 'buf'];
     expect(await inside(`for tool in ${tools.join(' ')}; do type -P $tool; done; true`)).toBe('');
   });
 
-  it('has packages of the lock file alone, and no tool of the build', async () => {
+  it('contains only packages from the lock file, and no build tools', async () => {
     const { packages } = JSON.parse(readFileSync('package-lock.json', 'utf8')) as Lock;
     const locked = new Set(
       Object.entries(packages).map(
@@ -74,11 +74,11 @@ describeWithEngine('the image', () => {
     );
   });
 
-  it('is found healthy by the engine, and unhealthy while the node does not answer', async () => {
+  it('is reported healthy by Docker, and unhealthy while the node does not respond', async () => {
     const cluster = await newCluster({ settings: BY_HAND });
     const node = await cluster.add('node-1', { isHealthChecked: true });
     const health = async (): Promise<string | undefined> => (await node.container.inspect()).State.Health?.Status;
-    await waitFor('it is healthy', async () => (await health()) === 'healthy', 30_000);
+    await waitFor('the container is healthy', async () => (await health()) === 'healthy', 30_000);
     const signal = async (name: string): Promise<void> => {
       const script = `for (const id of require('fs').readdirSync('/proc')) if (/^\\d+$/.test(id) && +id !== process.pid) {
         if (require('fs').readFileSync('/proc/' + id + '/cmdline', 'utf8').includes('minichain\\0start')) process.kill(+id, '${name}') }`;
@@ -87,16 +87,16 @@ describeWithEngine('the image', () => {
       expect(`${exitCode} ${output}`).toBe('0 ');
     };
     await signal('SIGSTOP');
-    await waitFor('it is unhealthy', async () => (await health()) === 'unhealthy', 60_000);
+    await waitFor('the container is unhealthy', async () => (await health()) === 'unhealthy', 60_000);
     await signal('SIGCONT');
-    await waitFor('it is healthy again', async () => (await health()) === 'healthy', 30_000);
+    await waitFor('the container is healthy again', async () => (await health()) === 'healthy', 30_000);
   });
 
-  it('ends on SIGTERM by itself, with what was acknowledged on disk', async () => {
+  it('exits cleanly on SIGTERM and keeps acknowledged entries on disk', async () => {
     const cluster = await newCluster({ settings: { BLOCKCHAIN_DIFFICULTY: '16' } });
     const node = await cluster.add('node-1');
     const id = await cluster.post(node, 'mined for ever');
-    // 137 would say that the engine had to kill it.
+    // Exit code 137 would mean that Docker had to kill the node.
     expect(await node.stop()).toBe(0);
     await (await node.start()).ready();
     expect(await node.get(`/transactions/${id}`)).toMatchObject({ status: 'pending', data: 'mined for ever' });
@@ -108,7 +108,7 @@ async function inspectImage() {
   return (await container.dockerode.getImage(imageUnderTest()).inspect()).Config;
 }
 
-/** Name and version of each package that is installed, or part of the bundle. */
+/** Returns name@version of each package that is installed in the image or included in the bundle. */
 async function packagesInside(): Promise<string[]> {
   const installed = `cd /app/node_modules && node -p 'fs.readdirSync(".").map((name) => name + "@" + require("/app/node_modules/" + name + "/package.json").version).join("\\n")'`;
   const bundled = `grep -hoE '^(@[^/ ]+/)?[^@ ]+@[0-9][^ ]* \\(' /app/dist/bundle/LICENSES.txt`;

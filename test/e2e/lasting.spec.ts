@@ -6,8 +6,8 @@ import { BY_HAND, describeWithEngine, imageUnderTest, newCluster } from './clust
 
 const NEXT_VERSION = '0.1.1-e2e';
 
-describeWithEngine('what a volume holds', () => {
-  it('outlives its containers: chain, entries that wait, and peers', async () => {
+describeWithEngine('the data in a volume', () => {
+  it('outlives the containers, including the chain, pending entries and peers', async () => {
     const cluster = await newCluster({ settings: BY_HAND });
     const nodes = await cluster.startAll();
     const [one, two] = nodes;
@@ -25,7 +25,7 @@ describeWithEngine('what a volume holds', () => {
     await checkClusterInvariants(cluster, { isMinedByHand: true });
   });
 
-  it('is carried on by another image, node by node, while the others mine and take entries', async () => {
+  it('survives a rolling upgrade to another image while the other nodes mine and accept entries', async () => {
     const cluster = await newCluster();
     const nodes = await cluster.startAll();
     const next = await nextImage();
@@ -46,8 +46,9 @@ describeWithEngine('what a volume holds', () => {
 });
 
 /**
- * The image under test that says it is another version. So this shows how a node is replaced while the rest goes on, and
- * that nodes which call themselves by different versions talk to each other; not that different code would.
+ * Builds a copy of the image under test that reports a different version. The code is the same, so the test shows only
+ * that a node can be replaced while the others keep running, and that nodes with different version numbers connect. It
+ * does not show that different code is compatible.
  */
 async function nextImage(): Promise<string> {
   const tag = `minichain:${inject('run')}`;

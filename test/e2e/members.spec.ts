@@ -69,7 +69,7 @@ describeWithEngine('deploy/compose.members.yml', () => {
     await expect(project.run(manual('cli verify'))).rejects.toMatchObject({ code: 1 });
   });
 
-  it('founds one network, keeps it when volumes are lost, and leaves the plain volumes alone', async () => {
+  it('founds one network, keeps it when volumes are lost, and does not touch the volumes of plain nodes', async () => {
     const project = await ComposeProject.create('volumes');
     const [selectOverlay] = manual('compose.members.yml').split('\n');
     const genesisOfNodes = (): Promise<string[]> =>

@@ -4,7 +4,7 @@ import { DockerCluster } from '../support/docker-cluster.js';
 import { HardenedContainer, runToEnd } from '../support/docker-container.js';
 import { keyFileOf, testKey } from '../support/signing.js';
 
-/** The members of node-1, node-2 and node-3. */
+/** Names of the members that run node-1, node-2 and node-3. */
 export const MEMBERS = ['alice', 'bob', 'carol'];
 
 const LIST = '/data/members.txt';

@@ -11,12 +11,12 @@ describeWithEngine('three nodes in containers', () => {
   });
   afterAll(() => cluster.end());
 
-  it('find each other by name, and carry an entry and its block to all', async () => {
+  it('find each other by name, and relay an entry and its block to all nodes', async () => {
     const [one, two, three] = await cluster.startAll();
     const id = await cluster.post(one!, 'Test from node 1');
     for (const node of [two!, three!]) {
       await waitFor(
-        `${node.nodeId} has heard of the entry`,
+        `${node.nodeId} has received the entry`,
         async () => (await node.status()).mempool.transactions === 1,
       );
     }
@@ -26,7 +26,7 @@ describeWithEngine('three nodes in containers', () => {
     expect(found).toMatchObject({ status: 'confirmed', data: 'Test from node 1', block: { index: 1 } });
   });
 
-  it('bring a late joiner, who knows one name only, up to the chain, what is pending, and everybody', async () => {
+  it('give the chain, the pending entries and all peers to a late node that knows only one name', async () => {
     const [one, two] = cluster.nodes;
     const { height } = await one!.status();
     for (let i = 1; i <= 5; i++) {
@@ -39,13 +39,13 @@ describeWithEngine('three nodes in containers', () => {
     const late = await cluster.add('node-4', { bootstrap: ['node-1'] });
     await cluster.meshed();
     expect(await cluster.converged()).toBe(height + 305);
-    await waitFor('the pending entry is there too', async () => (await late.status()).mempool.transactions === 1);
+    await waitFor('the late node has the pending entry', async () => (await late.status()).mempool.transactions === 1);
     await checkClusterInvariants(cluster, { isMinedByHand: true });
   });
 });
 
 describeWithEngine('nodes in containers', () => {
-  it('that know nothing but one name of many addresses, as of a headless service, all connect', async () => {
+  it('all connect when they know only one name with many addresses, as with a headless service', async () => {
     const cluster = await newCluster({ settings: BY_HAND });
     const ids = ['node-1', 'node-2', 'node-3', 'node-4'];
     await Promise.all(ids.map((id) => cluster.add(id, { bootstrap: 'seed' })));
@@ -53,7 +53,7 @@ describeWithEngine('nodes in containers', () => {
     await checkClusterInvariants(cluster, { isMinedByHand: true });
   });
 
-  it('compete, and end with one chain that holds each entry once', async () => {
+  it('compete for blocks and converge on one chain that contains each entry once', async () => {
     const cluster = await newCluster();
     const nodes = await cluster.startAll();
     const rounds = Array.from({ length: 20 }, (_, round) => round);
@@ -69,7 +69,7 @@ describeWithEngine('nodes in containers', () => {
     expect(chain.flatMap(({ transactions }) => transactions.filter(({ kind }) => kind !== 'coinbase'))).toHaveLength(
       60,
     );
-    // And that what checks all this would see a loss.
+    // Confirm that the invariant check would detect a lost entry.
     cluster.acknowledged.set('0'.repeat(64), 'never posted');
     await expect(checkClusterInvariants(cluster)).rejects.toThrow('"never posted"');
   });

@@ -5,11 +5,14 @@ import { PERTURBATIONS, PostStream } from '../support/docker-perturbations.js';
 import { waitFor } from '../support/wait.js';
 import { describeWithEngine, imageUnderTest } from './cluster.js';
 
-/** While the others get so many entries, the victim is away. */
+/** Length of a perturbation, as the number of entries that the other nodes accept during it. */
 const ENTRIES = 30;
 
-/** One cluster that mines, and gets entries, all the while: what one perturbation leaves is where the next begins. */
-describeWithEngine('a cluster under load survives', () => {
+/**
+ * The tests share one cluster, which mines and receives entries throughout. Each test starts from the state that the
+ * previous one left.
+ */
+describeWithEngine('a cluster under load', () => {
   let cluster: DockerCluster;
   let stream: PostStream;
 
@@ -21,11 +24,11 @@ describeWithEngine('a cluster under load survives', () => {
   beforeEach(() => {
     stream = new PostStream(cluster);
   });
-  // A failed test must not leave its posters to the next.
+  // Stop posting even if the test failed, so that the next test is not affected.
   afterEach(() => stream.stop());
 
   it.each(PERTURBATIONS.map(({ name, play }, index) => ({ name, play, victim: `node-${(index % 4) + 1}` })))(
-    '$victim: $name',
+    'survives a perturbation of $victim: $name',
     async ({ play, victim }) => {
       const node = cluster.node(victim);
       await stream.more(ENTRIES);
@@ -36,7 +39,7 @@ describeWithEngine('a cluster under load survives', () => {
     },
   );
 
-  it('two halves that mine for themselves, and then meet again', async () => {
+  it('converges after a partition in which both halves mined', async () => {
     const [one, , three, four] = cluster.nodes;
     await cluster.cut(three!, four!);
     await cluster.meshed([three!, four!]);
@@ -53,7 +56,7 @@ describeWithEngine('a cluster under load survives', () => {
     expect([here[forkPoint + 1]!.hash, there[forkPoint + 1]!.hash]).toContain(winner);
   });
 
-  it('all nodes killed at once', async () => {
+  it('survives when all nodes are killed at the same time', async () => {
     await stream.more(ENTRIES);
     await Promise.all(cluster.nodes.map((node) => node.kill()));
     await stream.stop();
@@ -61,18 +64,23 @@ describeWithEngine('a cluster under load survives', () => {
     await checkClusterInvariants(cluster);
   });
 
-  it('a node that comes back with another address, while a stranger has its old one', async () => {
+  it('reconnects to a node that returns with a new address while an unrelated node has its old one', async () => {
     const [one, ...others] = cluster.nodes;
     const before = await one!.addressOn(cluster.p2pNetwork);
     expect(await one!.stop()).toBe(0);
-    // Engines give away the lowest free address, or the next one; the old one is not to be had again either way.
+    // Docker assigns either the lowest free address or the next one. In both cases node-1 cannot get its old address
+    // back.
     const stranger = await cluster.add('stranger', { bootstrap: [], settings: { NETWORK_NAME: 'another' } });
     await one!.start();
     const after = await one!.addressOn(cluster.p2pNetwork);
     expect(after).not.toBe(before);
     await one!.ready();
     for (const node of others) {
-      await waitFor(`${node.nodeId} has node-1 again`, async () => (await node.peerIds()).includes('node-1'), 60_000);
+      await waitFor(
+        `${node.nodeId} has reconnected to node-1`,
+        async () => (await node.peerIds()).includes('node-1'),
+        60_000,
+      );
     }
     await cluster.drop(stranger);
     await stream.stop();

@@ -11,7 +11,7 @@ import { describeWithEngine, imageUnderTest } from './cluster.js';
 import { MEMBERS, createMembersCluster, startMembers } from './monitored-members.js';
 
 const INSTANCES = ['node1:8091', 'node2:8091', 'node3:8091'];
-/** Series come with the second scrape, and some a little after what they tell of. */
+/** Series appear with the second scrape, and some lag slightly behind the events that they measure. */
 const LIMIT_MS = 60_000;
 /** Prefixes of the metrics that only a network with members has. */
 const OF_MEMBERS = [
@@ -22,7 +22,7 @@ const OF_MEMBERS = [
   'minichain_not_final_seconds',
   'minichain_post_to_final_seconds',
 ];
-/** Prefixes of the metrics that plain nodes lack: their queries have no data. */
+/** Prefixes of the metrics that plain nodes lack. Queries for these metrics return no data. */
 const OF_PARTS_THAT_ARE_OFF = [
   'minichain_lab_links',
   'minichain_rpc_calls_total',
@@ -32,7 +32,7 @@ const OF_PARTS_THAT_ARE_OFF = [
 ];
 const MEMBERS_DASHBOARD = 'deploy/grafana/dashboards/members.json';
 
-describeWithEngine('Prometheus, by the configuration of this project', () => {
+describeWithEngine("Prometheus, with the project's configuration", () => {
   let cluster: DockerCluster;
   let prometheus: DockerPrometheus;
 
@@ -46,14 +46,14 @@ describeWithEngine('Prometheus, by the configuration of this project', () => {
     prometheus.remove();
   });
 
-  /** Those of which there is an alert that fires, by a label of theirs. */
+  /** Returns the value of `label` for each firing alert with this name, sorted. */
   const firing = async (name: string, label: string): Promise<string[]> =>
     (await prometheus.alerts())
       .filter(({ labels, state }) => labels['alertname'] === name && state === 'firing')
       .map(({ labels }) => labels[label] ?? '')
       .toSorted();
 
-  it('has data for every query of a dashboard and of an alert whose part is on, and nothing to alert of', async () => {
+  it('has data for every dashboard and alert query of an enabled feature, and raises no alert', async () => {
     const stream = new PostStream(cluster);
     await stream.more(60);
     await stream.stop();
@@ -89,27 +89,42 @@ describeWithEngine('Prometheus, by the configuration of this project', () => {
     await waitFor('no alert is left', isQuiet, LIMIT_MS);
   });
 
-  it('alerts of a node that is down, and stops when it is back', async () => {
+  it('alerts while a node is down, and resolves the alert when the node is back', async () => {
     const node = cluster.node('node-2');
     await node.kill();
-    await waitFor('it fires', async () => String(await firing('MinichainNodeDown', 'instance')) === 'node2:8091');
+    await waitFor(
+      'the alert fires',
+      async () => String(await firing('MinichainNodeDown', 'instance')) === 'node2:8091',
+    );
     await (await node.start()).ready();
-    await waitFor('it is over', async () => (await firing('MinichainNodeDown', 'instance')).length === 0, LIMIT_MS);
+    await waitFor(
+      'the alert is resolved',
+      async () => (await firing('MinichainNodeDown', 'instance')).length === 0,
+      LIMIT_MS,
+    );
   });
 
-  it('alerts of a node without peers and of tips that differ, until the network is whole again', async () => {
+  it('alerts on a node without peers and on differing tips, until the partition heals', async () => {
     const lonely = cluster.node('node-3');
     const stream = new PostStream(cluster);
     await cluster.cut(lonely);
-    await waitFor('no peers', async () => String(await firing('MinichainNoPeers', 'node')) === 'node-3', LIMIT_MS);
-    await waitFor('tips differ', async () => (await firing('MinichainTipsDisagree', 'job')).length === 1, LIMIT_MS);
+    await waitFor(
+      'MinichainNoPeers fires',
+      async () => String(await firing('MinichainNoPeers', 'node')) === 'node-3',
+      LIMIT_MS,
+    );
+    await waitFor(
+      'MinichainTipsDisagree fires',
+      async () => (await firing('MinichainTipsDisagree', 'job')).length === 1,
+      LIMIT_MS,
+    );
     await stream.stop();
     await cluster.heal(lonely);
     await checkClusterInvariants(cluster);
     const names = new Set(['MinichainNoPeers', 'MinichainTipsDisagree']);
     const areOver = async (): Promise<boolean> =>
       !(await prometheus.alerts()).some(({ labels }) => names.has(labels['alertname']!));
-    await waitFor('both are over', areOver, LIMIT_MS);
+    await waitFor('both alerts are resolved', areOver, LIMIT_MS);
   });
 });
 
@@ -133,7 +148,7 @@ describeWithEngine('Prometheus, with three members', () => {
     prometheus.remove();
   });
 
-  /** The series of a panel of the members' dashboard. */
+  /** Returns the series of the panel with this title on the members dashboard. */
   const seriesOf = async (title: string): Promise<Series[]> => {
     const own = queries.filter(({ source, panel }) => source === MEMBERS_DASHBOARD && panel === title);
     return (await Promise.all(own.map(({ expr }) => prometheus.query(expr)))).flat();
@@ -143,7 +158,7 @@ describeWithEngine('Prometheus, with three members', () => {
   const namedBy = async (title: string, label = 'member'): Promise<string[]> =>
     (await seriesOf(title)).flatMap(({ metric, value }) => (value[1] === '1' ? [metric[label]!] : [])).toSorted();
 
-  it('has a number for every query about members', async () => {
+  it('returns a number for every query about members', async () => {
     const exprs = [...queries.map(({ expr }) => expr), ...alertQueries().map(({ measured }) => measured)].filter(
       (expr) => OF_MEMBERS.some((name) => expr.includes(name)),
     );
@@ -156,7 +171,7 @@ describeWithEngine('Prometheus, with three members', () => {
     await expect.poll(withoutNumber, POLL).toEqual([]);
   });
 
-  it('shows an idle, signed log, who votes and mines, and each post once', async () => {
+  it('shows an idle, signed log and which members vote and mine, and counts each post once', async () => {
     await expect.poll(() => valuesOf('Signed log'), POLL).toEqual([0]);
     await expect.poll(() => valuesOf('Members that vote'), POLL).toEqual([3, 2]);
     await expect.poll(() => valuesOf('List version'), POLL).toEqual([1, 1]);
@@ -187,7 +202,7 @@ describeWithEngine('promtool', () => {
   it.each([
     ['check', 'config', '/p/prometheus.yml'],
     ['test', 'rules', '/p/alerts.test.yml'],
-  ])('finds nothing wrong: %s %s', async (...command) => {
+  ])('passes: %s %s', async (...command) => {
     const promtool = new HardenedContainer(PROMETHEUS_IMAGE, inject('run'), `${inject('run')}-promtool-${command[0]}`)
       .withEntrypoint(['promtool'])
       .withCommand(command)

@@ -1,4 +1,4 @@
-// npm run test:chaos [-- options]: compiles the run into .chaos/ and starts it.
+// Entry point of `npm run test:chaos [-- options]`. Compiles the chaos test into .chaos/ and runs it.
 import { compile } from '../support/compile.mjs';
 
 const { main } = await import(`${compile('test/e2e', '.chaos')}/test/e2e/chaos.js`);

@@ -33,7 +33,7 @@ async function membersOfVersion(pod: string, version: number): Promise<string[]>
   return members.map(({ name }) => name).sort();
 }
 
-/** For each pod, a text that changes when the pod is replaced or its node restarts. */
+/** Returns a string for each pod that changes when the pod is replaced or its node restarts. */
 async function incarnations(pods: string[]): Promise<string[]> {
   const template = '{range .items[*]}{.metadata.uid} {.status.containerStatuses[0].restartCount}{"\\n"}{end}';
   return (await cluster.kubectl('get', 'pods', ...pods, '--output', `jsonpath=${template}`)).trim().split('\n');
@@ -84,8 +84,8 @@ it('adds and removes a member through the ConfigMap, without a restart', async (
   expect(await incarnations(FOUNDERS)).toEqual(before);
 });
 
-it('refuses and loses no post in a rolling restart, with the permissions that fsGroup gives to keys', async () => {
-  // Not every kind of volume gets fsGroup applied again.
+it('neither refuses nor loses a post in a rolling restart, with the key permissions that fsGroup sets', async () => {
+  // Set the permissions by hand, because Kubernetes does not reapply fsGroup to every kind of volume.
   await cluster.kubectl('exec', 'minichain-2', '--', 'chmod', '-R', 'g+rwX', '/data/member');
   const before = await incarnations(FOUNDERS);
   const restart = async (): Promise<void> => {

@@ -12,7 +12,7 @@ const COMMAND_TIMEOUT_MS = 8 * 60_000;
 /** The image under test. The cluster must have it, or be able to pull it. */
 export const IMAGE = process.env['MINICHAIN_IMAGE'] ?? 'minichain:local';
 
-/** The fields of an entry of kustomize's `images`. */
+/** Formats an image reference as the fields of an entry in kustomize's `images` list. */
 function imageFields(image: string): string {
   const [, name, tag = 'latest', digest] = /^(.+?)(?::([\w.-]+))?(?:@(.+))?$/.exec(image)!;
   return `newName: ${name}\n    ${digest === undefined ? `newTag: '${tag}'` : `digest: ${digest}`}`;
@@ -38,7 +38,7 @@ export class Namespace {
     return this.shell(blocks[0]!.text);
   }
 
-  /** Runs commands that are written for the namespace `minichain`. */
+  /** Runs commands that were written for the namespace `minichain` in this namespace instead. */
   shell(script: string): Promise<string> {
     return this.#run('sh', ['-ec', script.replaceAll(/(-n|namespace) minichain(?=\s)/g, `$1 ${this.name}`)]);
   }

@@ -5,20 +5,20 @@ import { seriousFaults } from './axe.js';
 import { openBrowser, visit } from './browser.js';
 import { startThreeNodes, type ThreeNodes } from './three-nodes.js';
 
-/** Nodes that were cut off dial again at their own pace. */
+/** Timeout for a partition to heal. Disconnected nodes redial on their own schedule. */
 const HEAL_MS = 90_000;
 
 const focusedName = (page: Page): Promise<string> =>
   page.evaluate(() => document.activeElement?.getAttribute('aria-label') ?? '');
 
-describe('the page for everybody', () => {
+describe('accessibility of the page', () => {
   let browser: Browser;
   let network: ThreeNodes;
   beforeAll(async () => {
     browser = await openBrowser();
     network = await startThreeNodes({ labs: [1, 2, 3] });
     const [one, two, three] = network.nodes;
-    // A fork of one block: node 3 mines alone, and the others go on without it.
+    // Create a one-block fork: node 3 mines alone while the others continue without it.
     await one.submit('common');
     await one.post('/mine', {});
     await converged(network.nodes, ({ length }) => length === 2);
@@ -33,7 +33,7 @@ describe('the page for everybody', () => {
     await network.stop();
   });
 
-  it.each(['light', 'dark'] as const)('has no serious fault that axe-core finds, in the %s', async (colorScheme) => {
+  it.each(['light', 'dark'] as const)('has no serious axe-core violations in %s mode', async (colorScheme) => {
     const [one, , three] = network.nodes;
     const { page } = await visit(browser, three, {
       colorScheme,
@@ -45,7 +45,7 @@ describe('the page for everybody', () => {
     for (const [place, ready] of [
       ['#/block/1', 'That is the proof of work.'],
       [`#/past/1/${(await one.chain()).blocks[1]!.transactions[1]!.id}`, 'Every block is valid.'],
-      ['#/search/common', 'Texts of the mempool'],
+      ['#/search/common', 'Searched the texts in the mempool'],
     ] as const) {
       await page.goto(`${three.url}/${place}`);
       await page.getByText(ready).waitFor();
@@ -54,11 +54,11 @@ describe('the page for everybody', () => {
     await page.context().close();
   });
 
-  it('can be read and opened by the keyboard alone', async () => {
+  it('lets the keyboard alone navigate the tree and open a block', async () => {
     const { page, faults } = await visit(browser, network.nodes[2]);
     await page.getByText('All 3 nodes agree').waitFor();
     await page.getByRole('searchbox').focus();
-    // Only the links and the switch of the top bar stand between them.
+    // Only the top bar's links and switch are between the search box and the tree.
     const isInTopBar = (): Promise<boolean> =>
       page.evaluate(() => document.activeElement!.closest('.top-bar') !== null);
     while (await isInTopBar()) await page.keyboard.press('Tab');

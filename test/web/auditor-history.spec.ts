@@ -28,7 +28,7 @@ async function open(): Promise<Page> {
 }
 
 it.skipIf(ssh.isMissing)(
-  `verify.html accepts the shipments example, and no falsified copy${ssh.note}`,
+  `verify.html accepts the shipments example and rejects every tampered copy${ssh.note}`,
   { timeout: 180_000 },
   async () => {
     const cluster = await ClusterProcess.startTemporary(['--members']);
@@ -51,7 +51,7 @@ it.skipIf(ssh.isMissing)(
   },
 );
 
-it('verify.html asks for missing files, shows a key as text, and saves the verdict', async () => {
+it('verify.html asks for missing files, shows a key as text, and saves the report', async () => {
   const history = historyOf([['acme', 'bolt', 'corp']]);
   const key = `<b>4711</b>\u202e${'x'.repeat(230)}`;
   const shown = key.replace('\u202e', '\\u{202e}');

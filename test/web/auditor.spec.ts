@@ -19,7 +19,7 @@ const LIST = join(directory.path, 'members/members.txt');
 let browser: Browser;
 
 beforeAll(async () => {
-  // Longer than a piece that the page reads.
+  // The document is larger than one of the chunks in which the page reads files.
   writeFileSync(DOCUMENT, Buffer.alloc(5_000_000, 'contract '));
   const cluster = await ClusterProcess.start(directory.path, { options: ['--members'] });
   await cluster.command(1, 'stamp', DOCUMENT);
@@ -49,7 +49,7 @@ async function drop(page: Page, path: string, text = readFileSync(path, 'utf8'))
   );
 }
 
-it('an auditor drops three files on verify.html, without a node or a network', async () => {
+it('verify.html checks three dropped files without a node or a network', async () => {
   const page = await open();
   await drop(page, PROOF);
   await drop(page, LIST);
@@ -66,14 +66,14 @@ it('an auditor drops three files on verify.html, without a node or a network', a
   await page.getByText('The check "signature" failed').waitFor();
 });
 
-it('the files can be chosen together, and a screen reader reads the result', async () => {
+it('accepts files that are chosen together, and announces the result to screen readers', async () => {
   const page = await open({ bypassCSP: true });
   await page.getByLabel('Choose the files').setInputFiles([LIST, DOCUMENT, PROOF]);
   await page.getByRole('status').getByText('existed by').waitFor();
   expect(await seriousFaults(page)).toEqual([]);
 });
 
-it('a weak proof is amber, and an export is recognised under any name', async () => {
+it('shows a weak proof in amber, and recognises an export under any file name', async () => {
   const page = await open();
   await drop(page, 'paid.tlog-proof', proofSignedAt({ acme: 1_000 }));
   await drop(page, 'auditor.txt', writeExport(historyOf([['acme'], ['acme', 'bolt', 'corp']])));
@@ -100,13 +100,13 @@ function invoices(count: number): Record<string, string> {
   return { ...Object.fromEntries(files), 'auditor.txt': writeExport(HISTORY) };
 }
 
-it('is green only with the confirmed fingerprint', async () => {
+it('shows green only if the fingerprint is confirmed', async () => {
   const page = await open();
   await choose(page, invoices(1));
   expect(await page.locator('section.open').innerText()).toMatch(/^This holds only if the members confirm[^✓]*$/);
   await page.getByLabel('Fingerprint').fill(fingerprintOfHistory(HISTORY));
   await page.locator('section.good').getByText('✓').waitFor();
-  // The same keys, with a date that one company has added.
+  // This list has the same keys, but one company has added an expiry date.
   const dated = memberLine('acme') + memberLine('bolt') + memberLine('corp', 'valid-before="20220202Z"');
   await choose(page, { 'auditor.txt': dated });
   await page.locator('section.bad').getByText('The check "fingerprint" failed').waitFor();
@@ -164,7 +164,7 @@ it('asks which of two lists to use, and reports the other file', async () => {
   await page.getByRole('row', { name: /no proof other\.txt/ }).waitFor();
 });
 
-it('an old browser gets a sentence', async () => {
+it('shows an explanation in an old browser', async () => {
   const page = await open({}, 'delete Array.prototype.toSorted');
   expect(await page.locator('main').innerText()).toContain('This browser cannot check proofs');
 });

@@ -9,7 +9,7 @@ interface Violation {
   readonly nodes: readonly { readonly target: readonly string[]; readonly failureSummary: string }[];
 }
 
-/** What axe-core finds on the page that is serious or worse. The visit has to bypass the page's security policy. */
+/** Returns the serious and critical violations that axe-core finds. The page must be opened with `bypassCSP`. */
 export async function seriousFaults(page: Page): Promise<string[]> {
   await page.addScriptTag({ path: AXE });
   const violations = await page.evaluate(async () => {

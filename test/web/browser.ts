@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { chromium, type Browser, type BrowserContextOptions, type Page } from 'playwright-core';
 
-/** In order of preference: the headless shell opens a page in two thirds of the time. */
+/** Browser paths in order of preference. The headless shell opens a page in two thirds of the time. */
 const BROWSERS = ['/usr/bin/chromium-headless-shell', '/usr/bin/google-chrome', '/usr/bin/chromium'];
 const CHROMIUM = process.env['CHROMIUM'] ?? BROWSERS.find((path) => existsSync(path)) ?? '/usr/bin/chromium';
 const FLAGS = [
@@ -11,9 +11,9 @@ const FLAGS = [
   '--disable-component-update',
   '--disable-sync',
   '--no-first-run',
-  // Of several lists Chromium takes the last one, so this has what Playwright turns off too.
+  // Chromium uses only the last --disable-features flag, so this list repeats the features that Playwright disables.
   `--disable-features=${[
-    // The menus of the address bar: each new page would load them, which takes longer than our page does.
+    // Each new page would load the address bar's popups, which takes longer than loading our page.
     'WebUIOmniboxPopup',
     'WebUIOmniboxAimPopup',
     'AimEnabled',
@@ -34,32 +34,35 @@ const FLAGS = [
   ].join()}`,
 ];
 
-/** @param flags further ones. @throws Error that says how to install a browser. */
+/**
+ * Launches Chromium with `flags` in addition to the default flags.
+ * @throws Error with installation advice if no browser is found.
+ */
 export async function openBrowser(flags: readonly string[] = []): Promise<Browser> {
   if (!existsSync(CHROMIUM)) {
     throw new Error(
-      `${CHROMIUM} is missing: apt-get install chromium, or name another Chromium in the variable CHROMIUM`,
+      `${CHROMIUM} is missing: run apt-get install chromium, or set CHROMIUM to the path of another Chromium`,
     );
   }
   return chromium.launch({ executablePath: CHROMIUM, args: [...FLAGS, ...flags] });
 }
 
-/** Many times what an idle machine needs. */
+/** Default timeout for page actions. It is many times what an idle machine needs. */
 const WAIT_MS = 60_000;
 
-/** The page of a node, and all that went wrong on it. */
+/** An open page of a node, with the errors and requests recorded on it. */
 export interface Visit {
   readonly page: Page;
-  /** Console errors, uncaught exceptions and requests to other hosts than the nodes'. */
+  /** Console errors, uncaught exceptions, and requests to hosts other than the nodes. */
   readonly faults: string[];
-  /** Addresses that were asked for. */
+  /** URLs that the page requested. */
   readonly requests: string[];
 }
 
 export interface VisitOptions extends BrowserContextOptions {
-  /** Behind `/`, such as `?present`. */
+  /** The part of the URL after `/`, such as `?present`. */
   readonly path?: string;
-  /** Whether the reader has switched on curl lines, JSON and hash rates. */
+  /** Whether the "Details" switch is on, which shows curl commands, JSON and hash rates. */
   readonly details?: boolean;
   /** Called before the page opens. */
   readonly prepare?: (page: Page) => Promise<void>;
@@ -82,26 +85,30 @@ export async function visit(
   const requests: string[] = [];
   page.on('pageerror', (error) => faults.push(error.stack ?? error.message));
   page.on('console', (message) => {
-    // The browser reports each 404 and 409, and the page asks for what may not be there: the lab, what a reader searches, a proof.
+    // The browser logs every 404 and 409. Those are expected for resources that may not exist: the lab, a search target
+    // or a proof.
     const isExpected = /\/(lab|blocks\/\w+|transactions\/\w+(\/proof\?.*|\/safety)?)$/.test(message.location().url);
     if (message.type() === 'error' && !isExpected) faults.push(message.text());
   });
   page.on('request', (request) => {
     requests.push(request.url());
-    if (new URL(request.url()).hostname !== '127.0.0.1') faults.push(`asked ${request.url()}`);
+    if (new URL(request.url()).hostname !== '127.0.0.1') faults.push(`requested ${request.url()}`);
   });
   await prepare?.(page);
   await page.goto(`${node.url}/${path}`);
   return { page, faults, requests };
 }
 
-/** The names that a screen reader reads of the blocks in the window. */
+/** Returns the accessible names of the blocks that the tree currently draws. */
 export function blockNames(page: Page): Promise<string[]> {
   return page
     .locator('[role=treeitem]')
     .evaluateAll((items) => items.map((item) => item.getAttribute('aria-label') ?? ''));
 }
 
-/** What "Edit the past" says of each block: the code of the rule that it breaks, which only a screen reader reads, or "valid". */
+/**
+ * Returns the result that "Edit the past" shows for each block: either "valid" or the code of the broken rule. The code
+ * is visible only to screen readers.
+ */
 export const verdicts = async (page: Page): Promise<string[]> =>
   (await page.locator('.judged .verdict').allInnerTexts()).map((text) => /\((.+)\)$/.exec(text)?.[1] ?? text);

@@ -2,10 +2,10 @@ import type { Page } from 'playwright-core';
 import { expect } from 'vitest';
 import { waitFor } from '../support/wait.js';
 
-/** Some chapters wait for luck. */
+/** Timeout for one chapter. Some chapters wait for a random event. */
 const CHAPTER_MS = 110_000;
 
-/** What the reader does on the page itself, by what the button said before. */
+/** Steps that the reader performs outside the chapter's panel, keyed by the label of the button that precedes them. */
 const OUTSIDE: Readonly<Record<string, (page: Page) => Promise<void>>> = {
   'Alten Block öffnen': async (page) => {
     await page.locator('#past-text').fill('Anna schuldet Ben 500 Euro');
@@ -24,7 +24,10 @@ const OUTSIDE: Readonly<Record<string, (page: Page) => Promise<void>>> = {
 
 const isOver = async (page: Page): Promise<boolean> => (await page.locator('.learn .over').count()) > 0;
 
-/** Does what the chapter says: guesses, and presses its one button, until it tells what happened. @returns that text. */
+/**
+ * Plays a chapter to its end by answering each question and pressing the primary button.
+ * @returns the chapter's closing summary.
+ */
 export async function play(page: Page, answer = 0): Promise<string> {
   const learn = page.locator('.learn');
   await waitFor(

@@ -9,12 +9,12 @@ import { visit } from './browser.js';
 const NAMES = 'Ben Chloé Dmitri Elif Farid Grace Hugo Ines Jun Kofi Leila Mateo Noor Oskar Priya Rosa Sam Tariq'.split(
   ' ',
 );
-/** Enough for a picture of the chain. */
+/** Number of blocks to mine, enough for a picture of the chain. */
 const BLOCKS = 9;
-/** Of one phone, between two looks at the chain. */
+/** Number of nonces that each phone tries between two checks of the chain height. */
 const TRIES = 20_000;
 
-/** Takes pictures of a class: the projector while people join and while they mine, and a phone. */
+/** Takes screenshots of a class that is mining: one of the projector and one of a phone. */
 export async function takeClass(
   browser: Browser,
   directory: string,

@@ -7,12 +7,15 @@ import { seriousFaults } from './axe.js';
 import { openBrowser, visit } from './browser.js';
 import { startThreeNodes, type ThreeNodes } from './three-nodes.js';
 
-/** Browsers trust the address itself as they trust localhost; a phone trusts no address of a teacher's computer. */
+/**
+ * Host name that maps to 127.0.0.2. Browsers treat a loopback address as a secure context, but a real phone does not
+ * treat the teacher's address as one.
+ */
 const NAME = 'phone';
 const MAPPED = `--host-resolver-rules=MAP ${NAME} 127.0.0.2`;
 const WAIT_MS = 60_000;
 
-/** A phone that has scanned the code. */
+/** Opens the page as a phone would after scanning the QR code. */
 async function scan(browser: Browser, url: string): Promise<Page> {
   const context = await browser.newContext({ viewport: { width: 390, height: 844 }, hasTouch: true, bypassCSP: true });
   context.setDefaultTimeout(WAIT_MS);
@@ -28,7 +31,7 @@ async function join(page: Page, name: string): Promise<void> {
 
 describe('a class with phones', () => {
   let network: ThreeNodes;
-  /** The last one has no WebAssembly, and no compiler for scripts either, as in Lockdown Mode. */
+  /** The last browser has neither WebAssembly nor a JIT compiler, as in Lockdown Mode. */
   let browsers: Browser[];
   let phones: Page[];
   let link: string;
@@ -56,7 +59,7 @@ describe('a class with phones', () => {
       await page.getByRole('button', { name: 'Mine' }).click();
     }
     await Promise.all(phones.map((page) => page.getByRole('heading', { name: /^You found block \d+!$/ }).waitFor()));
-    // One phone is enough for the other tests, and leaves the machine some power.
+    // One mining phone is enough for the remaining tests, and uses less CPU.
     for (const page of [phones[0]!, phones[2]!]) await page.getByRole('button', { name: 'Stop mining' }).click();
     const { blocks } = await converged(network.nodes, ({ length }) => length > 3);
     expect(blocks.length).toBeGreaterThan(3);
@@ -65,11 +68,11 @@ describe('a class with phones', () => {
     expect(await phones[0]!.getByText('<b>Ben</b>').count()).toBeGreaterThan(0);
   });
 
-  it('has no serious fault that axe-core finds on the phone', async () => {
+  it('has no serious axe-core violations on the phone', async () => {
     expect(await seriousFaults(phones[0]!)).toEqual([]);
   });
 
-  it('writes a text into the chain, and shows the teacher whose it is', async () => {
+  it('writes a text into the chain, and shows the teacher its author', async () => {
     const { page, faults } = await visit(browsers[0]!, network.nodes[0]);
     const [phone] = phones;
     await phone!.getByLabel('Write into the chain').fill('<i>hello</i>');
@@ -89,29 +92,30 @@ describe('a class with phones', () => {
     await page.context().close();
   });
 
-  it('lets nobody in with a wrong code, or when the room is full', async () => {
+  it('refuses a guest who has a wrong code, or when the room is full', async () => {
     const page = await scan(browsers[0]!, link.replace(/r=\w+/, 'r=NONE'));
     await join(page, 'Dora');
-    await page.getByText('This is not the code of the room').waitFor();
+    await page.getByText('This room code is wrong').waitFor();
     await page.getByLabel('The code on the wall').fill(new URL(link).searchParams.get('r')!.toLowerCase());
     await page.getByRole('button', { name: 'Join' }).click();
     await page.getByText('The room is full').waitFor();
     await page.context().close();
   });
 
-  it('goes on as the same guest after a lost connection, and after the page was loaded again', async () => {
+  it('continues as the same guest after a lost connection and after a reload', async () => {
     const phone = phones[1]!;
     const context: BrowserContext = phone.context();
     const before = await guestNamed('<b>Ben</b>');
     await context.setOffline(true);
-    // The room leaves the older one of two lines. Going on while offline then fails.
+    // A second connection for the same guest makes the room close the phone's connection. Reconnecting then fails,
+    // because the phone is offline.
     const id = await phone.evaluate(
       (key) => (JSON.parse(localStorage.getItem(key)!) as { id: string }).id,
       `minichain guest ${new URL(link).searchParams.get('r')}`,
     );
     const line = new AbortController();
     await fetch(`${new URL((await classroom()).url).origin}/work/${id}`, { signal: line.signal });
-    await phone.getByRole('button', { name: 'Go on here' }).click();
+    await phone.getByRole('button', { name: 'Continue here' }).click();
     await phone.getByText('The connection is lost').waitFor();
     line.abort();
     await context.setOffline(false);
@@ -122,7 +126,7 @@ describe('a class with phones', () => {
     expect((await classroom()).guests).toHaveLength(3);
   });
 
-  it('rests while nobody sees the page', async () => {
+  it('pauses mining while the page is hidden', async () => {
     const phone = phones[1]!;
     const show = (isHidden: boolean): Promise<void> =>
       phone.evaluate((value) => {
@@ -135,9 +139,9 @@ describe('a class with phones', () => {
     await phone.getByText('Looking for block').waitFor();
   });
 
-  it('tells a phone that it was removed', async () => {
+  it('notifies a phone that it was removed', async () => {
     const { number } = await guestNamed('Chloé');
     await network.nodes[0].post(`/class/guests/${number}`, { state: 'removed' });
-    await phones[2]!.getByText('You are not in the room any more').waitFor();
+    await phones[2]!.getByText('You are no longer in the room').waitFor();
   });
 });

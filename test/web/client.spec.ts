@@ -54,7 +54,7 @@ function originOf(own: Server): string {
   return `http://127.0.0.1:${(own.address() as AddressInfo).port}`;
 }
 
-it('the client library posts, waits, reads events and verifies in a page of another origin', async () => {
+it('the client library posts, waits, reads events and verifies a proof in a cross-origin page', async () => {
   const page = await browser.newPage();
   await page.goto(originOf(server));
   await page.waitForFunction(() => 'minichain' in globalThis);
@@ -86,7 +86,7 @@ it('the client library posts, waits, reads events and verifies in a page of anot
   expect(shown).toEqual({ isSame: true, data: TEXT, isConfirmed: true, code: 'block-not-found', isClean: true });
 });
 
-it('the client library checks a proof of members in a page', async () => {
+it('the client library verifies a proof signed by members in a page', async () => {
   const page = await browser.newPage();
   await page.goto(originOf(server));
   await page.waitForFunction(() => 'minichain' in globalThis);

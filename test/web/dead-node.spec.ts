@@ -16,7 +16,7 @@ describe('a page whose node dies', () => {
     await network.stop();
   });
 
-  it('says so, keeps what it knows, shows the others, and goes on when the node is back', async () => {
+  it('reports the outage, keeps its data, shows the other nodes, and resumes when the node is back', async () => {
     const { nodes } = network;
     const [one, two, three] = nodes;
     const { page } = await visit(browser, one);
@@ -43,12 +43,12 @@ describe('a page whose node dies', () => {
     await page.context().close();
   });
 
-  it('says so when it knows no other node', async () => {
+  it('reports the outage when it knows no other node', async () => {
     const [, , three] = network.nodes;
     const { page } = await visit(browser, three);
     await page.getByText('All 3 nodes agree').waitFor();
     await three.kill('SIGKILL');
-    await page.getByText('node-3 does not answer. This is the last that was known.').waitFor();
+    await page.getByText('node-3 is not responding. This is the last known state.').waitFor();
     expect((await blockNames(page)).length).toBeGreaterThan(1);
     await three.spawn([network.nodes[0]]).ready();
     await page.getByText('All 3 nodes agree').waitFor();

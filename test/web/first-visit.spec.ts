@@ -30,13 +30,13 @@ describe('the first visit', () => {
     await network.stop();
   });
 
-  it('shows the genesis with all nodes on it, and needs one key to post an entry and see it travel', async () => {
+  it('shows all nodes on the genesis block, posts an entry with one key press, and shows its progress', async () => {
     const { nodes } = network;
     const { page, faults } = await visit(browser, nodes[0]);
     const headline = page.locator('h1');
     await page.getByText('Three nodes, connected. Nothing mined yet.').waitFor();
     expect(await page.locator('#entry').inputValue()).toBe('hello');
-    await waitFor('all nodes are on the genesis', async () => {
+    await waitFor('all nodes are on the genesis block', async () => {
       const names = await blockNames(page);
       return names.length === 1 && names[0] === 'Block 0, genesis; node-1, node-2 and node-3 are here';
     });
@@ -51,13 +51,13 @@ describe('the first visit', () => {
     );
     expect(await page.locator(`[data-key="${tip}"]`).count()).toBe(1);
 
-    const journey = page.getByLabel('The way of your entry');
+    const journey = page.getByLabel('Progress of your entry');
     await waitFor(
       'the entry is in block 1 at every node',
       async () => (await journey.getByText('block 1').count()) === 3,
     );
     expect(await journey.innerText()).toMatch(/^“hello”\s+A\s+node-1\s+block 1\s/);
-    // One delay for each node, beside its chip and in words.
+    // Each of the other two nodes has a delay, which appears both beside its chip and in the progress text.
     const delays = await page.locator('.chip .delay').allTextContents();
     expect(delays).toHaveLength(2);
     for (const delay of delays)
@@ -70,7 +70,7 @@ describe('the first visit', () => {
     await page.context().close();
   });
 
-  it('shows the tips of the peers without a list of nodes, and asks no other host', async () => {
+  it('shows the tips of the peers without a node list, and contacts no other host', async () => {
     const { page, faults, requests } = await visit(browser, network.nodes[1]);
     await page.getByText('All 3 nodes agree on block').waitFor();
     expect(new Set(requests.map((url) => new URL(url).origin))).toEqual(new Set([network.nodes[1].url]));
@@ -83,7 +83,7 @@ describe('the first visit', () => {
     ['three nodes on a large screen', 3, 1280],
     ['five nodes on a large screen', 5, 1280],
     ['five nodes on a phone', 5, 390],
-  ])('keeps the letters of %s apart, and points from them to their block', async (_name, count, width) => {
+  ])('draws the chips of %s without overlap, pointing to their block', async (_name, count, width) => {
     const { page } = await visit(browser, network.nodes[1], {
       viewport: { width, height: 844 },
       reducedMotion: 'reduce',
@@ -120,7 +120,7 @@ describe('the first visit', () => {
   it('is readable within a second', async () => {
     const { page } = await visit(browser, network.nodes[0]);
     const times: number[] = [];
-    // Other programs can hold the browser up; the page itself does it each time.
+    // Other programs can delay the browser, so use the best of up to ten loads. A slow page would be slow every time.
     while (times.length < 10 && !times.some((ms) => ms < LONGEST_FIRST_VIEW_MS)) {
       await page.reload({ waitUntil: 'commit' });
       const shown = await page.waitForFunction(
@@ -132,16 +132,16 @@ describe('the first visit', () => {
     await page.context().close();
   });
 
-  it('loads at most 65 kB for the first view, compressed, and 160 kB with all that it may load later', () => {
+  it('loads at most 65 kB compressed for the first view, and 160 kB including lazily loaded files', () => {
     const page = resolve('dist/page');
     const files = readdirSync(page, { recursive: true })
       .map(String)
       .filter((name) => name.endsWith('.gz'))
-      // A reader loads one language.
+      // A reader loads only one language, so count only French.
       .filter((name) => !/\/(first|later)-(?!fr-)/.test(name));
     const weigh = (names: readonly string[]): number =>
       names.reduce((sum, name) => sum + statSync(`${page}/${name}`).size, 0);
-    // The document names all that it needs but the worker and the texts, which the script asks for.
+    // index.html references every file of the first view except the worker and the texts, which the script requests.
     const html = readFileSync(`${page}/index.html`, 'utf8');
     const isFirst = (name: string): boolean =>
       /index[.]html|hub-worker|first-fr/.test(name) || html.includes(name.slice(0, -3));
@@ -151,7 +151,7 @@ describe('the first visit', () => {
     expect(weigh(files)).toBeLessThanOrEqual(MOST_BYTES);
   });
 
-  it('stands on a projector and on a phone without a scroll bar from side to side', async () => {
+  it('fits a projector and a phone without horizontal scrolling', async () => {
     for (const [path, width] of [
       ['?present', 1280],
       ['', 390],

@@ -9,7 +9,7 @@ const REVERSED = 'abc\u202Edef\u2066ghi\u200F';
 const CONTROLS = 'bell\u0007 escape\u001b[31m null\u0000 end';
 const LONG = 'x'.repeat(16_384);
 
-describe('entries of strangers', () => {
+describe('hostile entries', () => {
   let browser: Browser;
   let network: ThreeNodes;
   const ids: string[] = [];
@@ -24,7 +24,7 @@ describe('entries of strangers', () => {
     await network.stop();
   });
 
-  it('are text in the mempool, in their block, on their own and when they are found, and break no layout', async () => {
+  it('are shown as text in the mempool, block, entry and search views, and do not break the layout', async () => {
     const [one] = network.nodes;
     for (const width of [1280, 390]) {
       const { page, faults } = await visit(browser, one, { viewport: { width, height: 800 } });

@@ -23,7 +23,7 @@ afterAll(() => browser.close());
 const mempoolOf = async (node: NodeProcess): Promise<number> =>
   (await node.get<Status>('/status')).mempool.transactions;
 
-/** The lines that the lab shows for the button that the pointer is at. */
+/** Returns the curl commands that the lab shows for the hovered button. */
 const linesOf = (page: Page): Promise<string> => page.locator('.lab .curl code').innerText();
 
 const runInShell = (lines: string): Promise<unknown> => promisify(execFile)('sh', ['-c', lines]);
@@ -45,7 +45,7 @@ describe('the lab bar of a cluster', () => {
   afterEach(() => visited.page.context().close());
   afterAll(() => cluster.stop());
 
-  it('makes a fork by one click and a reorganisation by the second, and all nodes agree about the tree', async () => {
+  it('creates a fork with one click and a reorganisation with a second, and all nodes agree on the tree', async () => {
     const { page, faults } = visited;
     await page.getByText('Three nodes, connected. Nothing mined yet.').waitFor();
 
@@ -53,7 +53,7 @@ describe('the lab bar of a cluster', () => {
     await page.getByText(/The network is cut: node-1 \/ node-2, node-3\. It heals by itself at \d\d:\d\d\./).waitFor();
     for (const n of ALL) {
       await waitFor(`node-${n} mines`, async () => (await cluster.lab(n)).mining.mode === 'always');
-      // At the pace of the button one of the sides may have bad luck for a minute.
+      // At the hash rate that the button sets, one side may find no block for a minute.
       await cluster.post(n, '/lab/mining', { hashRate: 60 });
     }
     await page.getByText(/^Split: node-1 against node-2 and node-3; .* since block 0\.$/).waitFor();
@@ -66,12 +66,13 @@ describe('the lab bar of a cluster', () => {
     for (const n of ALL) expect((await cluster.lab(n)).mining).toMatchObject({ mode: 'entries', hashRate: 0 });
     await cluster.agree((await cluster.get<Forks>(1, '/forks')).tip.hash, ...ALL);
 
-    // A block that lost at once need not have reached every node; the page has heard of it from the one that mined it.
+    // A block that lost immediately may not have reached every node. The page learned about it from its miner, so merge
+    // the views of all nodes.
     const expected = new Map<string, string>();
     for (const n of [3, 2, 1]) {
       for (const { hash, status } of (await cluster.get<Forks>(n, '/forks')).blocks) expected.set(hash, status);
     }
-    await waitFor('the tree is that of GET /forks', async () => {
+    await waitFor('the tree matches GET /forks', async () => {
       const drawn = await page
         .locator('.box.block')
         .evaluateAll((boxes) =>
@@ -80,7 +81,7 @@ describe('the lab bar of a cluster', () => {
             ['active', 'side', 'orphan'].find((state) => box.classList.contains(state)),
           ]),
         );
-      // GET /forks does not name the blocks of long runs, which are active.
+      // GET /forks omits the blocks inside long runs. Those blocks are active.
       const wrong = drawn.filter(([hash, state]) => (expected.get(hash!) ?? 'active') !== state);
       expect(wrong).toEqual([]);
       return drawn.length > 3;
@@ -89,7 +90,7 @@ describe('the lab bar of a cluster', () => {
     expect(faults).toEqual([]);
   });
 
-  it('shows what others do to the network, and how each node mines, without being asked', async () => {
+  it("updates live when other clients change the network or a node's mining", async () => {
     const { page, faults } = visited;
     await button(page, 'Pause mining: node-2').waitFor();
     await cluster.post(2, '/lab/mining', { mode: 'off', hashRate: 77 });
@@ -98,7 +99,7 @@ describe('the lab bar of a cluster', () => {
     await waitFor('the rate is shown', async () => (await rate.inputValue()) === '77');
     await cluster.post(1, '/lab/links/node-3', { delayMs: 300 });
     await button(page, 'Fast again: the link to node-3').waitFor();
-    await page.getByText(/The link of node-1 with node-3 is 300 ms slower until \d\d:\d\d\./).waitFor();
+    await page.getByText(/The link between node-1 and node-3 is 300 ms slower until \d\d:\d\d\./).waitFor();
     await cluster.post(3, '/lab/partition', { groups: [['node-3']] });
     await page.getByText('The network is cut: node-3 / node-1, node-2.').waitFor();
     await cluster.post(2, '/lab/reset');
@@ -108,22 +109,22 @@ describe('the lab bar of a cluster', () => {
     expect(faults).toEqual([]);
   });
 
-  it('ends the cut, and the mining on both sides, when the page is gone, also for a node that was down then', async () => {
+  it('ends the partition and the mining on both sides when the page closes, even for a node that was down', async () => {
     const { page } = visited;
     await cluster.post(2, '/lab/mining', { mode: 'off' });
     await button(page, 'Cut node-1 off and mine on both sides').click();
-    for (const n of ALL) await waitFor('it mines', async () => (await cluster.lab(n)).mining.mode === 'always');
+    for (const n of ALL) await waitFor('node-${n} mines', async () => (await cluster.lab(n)).mining.mode === 'always');
     await cluster.post(2, '/lab/nodes/node-1/kill');
     await page.close();
     const modeOf = async (n: number) => (await cluster.lab(n)).groups === null && (await cluster.lab(n)).mining.mode;
     await waitFor('node-3 mines as configured', async () => (await modeOf(3)) === 'entries', 40_000);
-    await waitFor('node-2 mines as it was told to', async () => (await modeOf(2)) === 'off', 40_000);
+    await waitFor('node-2 returns to the mode that was set before', async () => (await modeOf(2)) === 'off', 40_000);
     await cluster.post(2, '/lab/nodes/node-1/start');
     await cluster.connected(2, 2);
     expect(await modeOf(1)).toBe('entries');
   });
 
-  it('changes the hash rate of a node, and leaves its mode as it is', async () => {
+  it("changes a node's hash rate without changing its mode", async () => {
     const { page } = visited;
     await button(page, 'Pause mining: node-2').click();
     await button(page, 'Resume mining: node-2').waitFor();
@@ -132,7 +133,7 @@ describe('the lab bar of a cluster', () => {
     expect((await cluster.lab(2)).mining.mode).toBe('off');
   });
 
-  it('resumes a paused node, and kills and starts one; each button shows its curl line', async () => {
+  it("resumes, kills and starts a node, and shows the button's curl command", async () => {
     const { page } = visited;
     await cluster.post(1, '/lab/nodes/node-3/pause', { seconds: 300 });
     await button(page, 'Resume node-3').click();
@@ -148,21 +149,24 @@ describe('the lab bar of a cluster', () => {
     await cluster.connected(1, 2);
   });
 
-  it('lets all nodes mine steadily, draws the block that they search, and ends it', async () => {
+  it('starts steady mining on all nodes, draws the block being searched for, and stops again', async () => {
     const { page, faults } = visited;
     const steady = button(page, 'Mine steadily');
     expect(await steady.getAttribute('aria-pressed')).toBe('false');
     await steady.hover();
     await runInShell(await linesOf(page));
     await page.locator('[aria-pressed=true]', { hasText: 'Mine steadily' }).waitFor();
-    // At this pace a search lasts longer than it takes to see it.
+    // At this hash rate a search lasts long enough for the test to see it.
     for (const n of ALL) await cluster.post(n, '/lab/mining', { hashRate: 1 });
     const ghost = page.getByRole('treeitem', { name: /^node-1, node-2 and node-3 searching for block \d+$/ });
     await ghost.waitFor();
     await steady.click();
     for (const n of ALL) {
       const expected = { mode: 'entries', hashRate: 0, share: null };
-      await waitFor('it ends', async () => JSON.stringify((await cluster.lab(n)).mining) === JSON.stringify(expected));
+      await waitFor(
+        'steady mining ends',
+        async () => JSON.stringify((await cluster.lab(n)).mining) === JSON.stringify(expected),
+      );
     }
     await ghost.waitFor({ state: 'detached' });
     expect(faults).toEqual([]);
@@ -182,7 +186,7 @@ describe('the lab bar of a cluster', () => {
     expect((await cluster.lab(1)).links).toEqual([]);
   });
 
-  it('shows the curl line of every button, and nothing moves under the pointer', async () => {
+  it('shows the curl command of every button without shifting the layout', async () => {
     const { page } = visited;
     const buttons = page.locator('.lab-top button, .lab-nodes button');
     const places = (): Promise<number[][]> =>
@@ -192,7 +196,7 @@ describe('the lab bar of a cluster', () => {
           return [x, y, width, height];
         }),
       );
-    // The row of each node comes with its first answer, and makes the panel higher.
+    // Each node's row appears with its first response and makes the panel taller, so wait for all rows.
     for (const n of ALL) await page.getByRole('region', { name: 'Mining' }).getByText(`node-${n}`).waitFor();
     await button(page, 'Kill node-3').hover();
     const before = await places();
@@ -207,7 +211,7 @@ describe('the lab bar of a cluster', () => {
     expect(seen.size).toBe(await buttons.count());
   });
 
-  it('works while the node whose page it is is down, and starts it again', async () => {
+  it('works while the node that served the page is down, and restarts that node', async () => {
     const { page } = visited;
     await button(page, 'Kill node-1').click();
     await page.getByText('node-1 is down').waitFor();
@@ -217,7 +221,7 @@ describe('the lab bar of a cluster', () => {
     await page.getByText('All 3 nodes agree').waitFor();
   });
 
-  it('shows each node once, also under another name of this machine', async () => {
+  it('shows each node once when the page is opened as localhost', async () => {
     const { port } = new URL(cluster.url(1));
     await visited.page.goto(`http://localhost:${port}/`);
     await visited.page.getByText('All 3 nodes agree').waitFor();
@@ -226,7 +230,7 @@ describe('the lab bar of a cluster', () => {
     await visited.page.getByText('All 3 nodes agree').waitFor();
   });
 
-  it('stays within its frame at every width, as all panels do, also while it shows faults', async () => {
+  it('stays within its frame at every width, like all panels, even while it shows faults', async () => {
     const { page } = visited;
     await cluster.post(1, '/lab/partition', { groups: [['node-1']] });
     await page.locator('.faults').waitFor();
@@ -254,7 +258,7 @@ describe('a first visit to a cluster', () => {
   });
   afterAll(() => cluster.stop());
 
-  it('shows no curl line, JSON or hash rate before somebody asks for details, which the browser remembers', async () => {
+  it('hides curl commands, JSON and hash rates until "Details" is switched on, and remembers the switch', async () => {
     const { page, faults } = await visit(browser, { url: cluster.url(1) });
     await button(page, 'Kill node-3').hover();
     const technical = async (): Promise<string[]> =>
@@ -274,10 +278,10 @@ describe('a first visit to a cluster', () => {
     await page.context().close();
   });
 
-  it('posts to any node, and shows an entry where it waits before it is mined', async () => {
+  it('posts to any node, and shows the entry in the mempool before it is mined', async () => {
     const { page, faults, requests } = await visit(browser, { url: cluster.url(1) });
     const waiting = page.getByRole('region', { name: 'Mempool' }).getByRole('link', { name: 'for node 1' });
-    const journey = page.getByLabel('The way of your entry');
+    const journey = page.getByLabel('Progress of your entry');
     await page.locator('#entry').fill('for node 1');
     await button(page, 'Post to node-1').click();
     await waiting.waitFor();
@@ -296,7 +300,7 @@ describe('a first visit to a cluster', () => {
     await page.context().close();
   });
 
-  it('follows a new chain, and forgets the old one until the cluster goes back to it', async () => {
+  it('follows a new chain, and hides the old one until the cluster returns to it', async () => {
     const tip = await cluster.mine(1, 3);
     await cluster.agree(tip, ...ALL);
     const { height } = await cluster.get<Status>(1, '/status');
@@ -305,7 +309,7 @@ describe('a first visit to a cluster', () => {
     const first = (await cluster.lab(1)).chains!.find(({ isFirst }) => isFirst)!;
     await cluster.post(1, '/lab/new-chain', {});
     await page.getByText('Three nodes, connected. Nothing mined yet.').waitFor();
-    await waitFor('only the genesis is drawn', async () => {
+    await waitFor('only the genesis block is drawn', async () => {
       const names = await blockNames(page);
       return names.length === 1 && names[0] === 'Block 0, genesis; node-1, node-2 and node-3 are here';
     });
@@ -319,7 +323,7 @@ describe('a first visit to a cluster', () => {
 describe('a cluster with members', () => {
   it('shows what is final, and who is missing while nothing becomes final', async () => {
     const cluster = await ClusterProcess.startTemporary(['--members']);
-    // The founders' approvals come first.
+    // Wait until the founders' approvals are final.
     const start = await waitFor('the member list is in the log', async () => {
       const all = await Promise.all([1, 2, 3].map((n) => cluster.get<Status>(n, '/status')));
       const isIdle = ({ final, memberList, mempool, tip }: Status): boolean =>
@@ -362,8 +366,8 @@ describe('a cluster with members', () => {
   });
 });
 
-describe('nodes that no cluster runs, with a write token', () => {
-  it('get it once from the reader, post the entry, and do their own part of what the lab bar asks', async () => {
+describe('standalone nodes with a write token', () => {
+  it('ask for the token once, accept the entry, and each apply their part of a lab action', async () => {
     const network = await startThreeNodes({ labs: ALL, all: { HTTP_WRITE_TOKEN: TOKEN } });
     const { page, faults } = await visit(browser, network.nodes[0], { bypassCSP: true, details: true });
     const groupsOf = (n: number) => network.nodes[n]!.get<{ groups: unknown }>('/lab').then(({ groups }) => groups);
@@ -384,7 +388,7 @@ describe('nodes that no cluster runs, with a write token', () => {
     await dialog.getByText('node-1 refused this token.').waitFor();
     await field.fill(TOKEN);
     await page.keyboard.press('Enter');
-    await waitFor('the entry is there', async () => (await mempoolOf(network.nodes[0])) === 1);
+    await waitFor('the entry is in the mempool', async () => (await mempoolOf(network.nodes[0])) === 1);
     await dialog.waitFor({ state: 'detached' });
     const line = await page.locator('.composer .curl code').innerText();
     expect(line).toContain('-H "Authorization: Bearer $MINICHAIN_HTTP_WRITE_TOKEN"');
@@ -392,15 +396,15 @@ describe('nodes that no cluster runs, with a write token', () => {
     await button(page, 'Cut off node-2').click();
     await page.getByText('The network is cut: node-2 / node-1, node-3.').waitFor();
     for (const n of [0, 1, 2]) {
-      await waitFor('it does its part', async () => (await groupsOf(n)) !== null);
+      await waitFor('the node applies the partition', async () => (await groupsOf(n)) !== null);
       expect(await groupsOf(n)).toEqual([['node-2'], ['node-1', 'node-3']]);
     }
     expect(await dialog.count()).toBe(0);
     expect(await button(page, 'Kill node-2').count()).toBe(0);
     await button(page, 'Heal').click();
     await page.locator('.faults').waitFor({ state: 'detached' });
-    for (const n of [0, 1, 2]) await waitFor('it is whole again', async () => (await groupsOf(n)) === null);
-    // The browser reports each 401.
+    for (const n of [0, 1, 2]) await waitFor('the partition is healed', async () => (await groupsOf(n)) === null);
+    // The browser logs every 401 as a console error.
     expect(faults.filter((fault) => !fault.includes('401 (Unauthorized)'))).toEqual([]);
     await page.context().close();
     await network.stop();

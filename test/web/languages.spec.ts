@@ -20,7 +20,7 @@ afterAll(async () => {
   await network.stop();
 });
 
-/** Buttons whose text wraps or is cut off, and a page that is wider than its window. */
+/** Lists layout problems: buttons whose text wraps or is cut off, and a page that is wider than its window. */
 const misfits = (page: Page): Promise<string[]> =>
   page.evaluate(() => {
     const found = [...document.querySelectorAll('button')].filter((button) => {
@@ -33,7 +33,7 @@ const misfits = (page: Page): Promise<string[]> =>
     return [...found.map(({ innerText }) => innerText), ...(isWide ? [`wider than ${innerWidth}`] : [])];
   });
 
-it('three phones of one class each mine in their own language, and load no other', async () => {
+it('three phones in one class each mine in their own language, and load no other language', async () => {
   const { origin, search } = new URL((await network.nodes[0].get<ClassView>('/class')).url);
   const phones = ['es-MX', 'fr-CA', 'pt-PT'].map(async (locale) => {
     const code = locale.slice(0, 2);
@@ -62,7 +62,7 @@ it.each(CODES)('a phone loads less than 40 kB in %s, compressed', (code) => {
   expect(files.reduce((sum, name) => sum + statSync(`dist/phones/${name}`).size, 0)).toBeLessThan(40_000);
 });
 
-it('the address decides before the switch, that before the browser, and English is the last', async () => {
+it('takes the language from the URL, then the switch, then the browser, and falls back to English', async () => {
   const [node] = network.nodes;
   const { page, faults } = await visit(browser, node, { locale: 'ja', path: '?sheet&lang=xx' });
   await page.getByLabel('Language').selectOption('Deutsch');

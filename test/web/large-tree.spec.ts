@@ -8,12 +8,12 @@ const BLOCKS = 10_000;
 const FORKS = 300;
 const MOST_ELEMENTS = 400;
 const LONGEST_TASK_MS = 50;
-/** Other programs on the machine can hold the browser up; the page itself does it each time. */
+/** Maximum number of attempts. Other programs can delay the browser, but a slow page would be slow every time. */
 const ROUNDS = 5;
 
 const hashOf = (branch: number, height: number): string => (branch * 100_000 + height).toString(16).padStart(64, '0');
 
-/** What GET /forks says of a chain with many forks of one to four blocks. */
+/** Builds a GET /forks response for a chain with many forks of one to four blocks. */
 function forkedChain(): object {
   const random = new SeededRandom(10);
   const blocks: object[] = [];
@@ -41,7 +41,10 @@ function forkedChain(): object {
   return { tip, from: 0, to: BLOCKS - 1, runs: [], blocks };
 }
 
-/** Drags the tree to the right, `times` times across the window. @returns durations of long tasks, in milliseconds. */
+/**
+ * Drags the tree to the right across the window, `times` times.
+ * @returns the durations of long tasks, in milliseconds.
+ */
 function dragAcross(page: Page, times: number): Promise<number[]> {
   return page.evaluate(async (count) => {
     const long: number[] = [];
@@ -51,7 +54,7 @@ function dragAcross(page: Page, times: number): Promise<number[]> {
     const send = (type: string, clientX: number): void => {
       target.dispatchEvent(new PointerEvent(type, { pointerId: 1, clientX, clientY: 400, button: 0, bubbles: true }));
     };
-    // No such pointer is really down.
+    // The pointer is synthetic, so capturing it would fail.
     (target as HTMLElement).setPointerCapture = () => {};
     for (let time = 0; time < count; time++) {
       send('pointerdown', 100);
@@ -97,7 +100,7 @@ describe('a tree of 10,000 blocks with 300 forks', () => {
       if (tasks.every((ms) => ms <= LONGEST_TASK_MS)) break;
     }
     expect(tasks.filter((ms) => ms > LONGEST_TASK_MS)).toEqual([]);
-    // The reader moved it, so it no longer follows the tip.
+    // After a drag, the tree no longer follows the tip.
     await page.getByRole('button', { name: 'Follow the tip' }).click();
     await page.locator(`[data-key="${hashOf(0, BLOCKS - 1)}"]`).waitFor();
     for (let i = 0; i < 6; i++) await page.getByRole('button', { name: 'Zoom out' }).click();

@@ -7,7 +7,7 @@ import { openBrowser, visit } from './browser.js';
 import { play } from './chapters.js';
 import { startThreeNodes } from './three-nodes.js';
 
-/** What a page has set ends by then. */
+/** Time within which the lab settings of a closed page expire. */
 const GONE_MS = 40_000;
 
 let browser: Browser;
@@ -23,11 +23,13 @@ describe('the chapters that use the lab', () => {
   });
   afterAll(() => cluster.stop());
 
-  it('begin with a whole network, whatever was done to it, and say so', async () => {
+  it('repair the network before they begin, and report what they repaired', async () => {
     await cluster.post(1, '/lab/partition', { groups: [['node-1'], ['node-2', 'node-3']] });
     await cluster.post(1, '/lab/nodes/node-3/kill');
     const { page } = await visit(browser, { url: cluster.url(1) }, { path: '?learn=1' });
-    await page.getByText('The network was cut; it is whole again. node-3 did not run, and was started.').waitFor();
+    await page
+      .getByText('The network was cut; it is connected again. Started node-3, which had not been running.')
+      .waitFor();
     expect(await play(page, 1)).toMatch(/You guessed right: every node\./);
     await page.getByRole('link', { name: 'Close' }).click();
     await page.getByRole('heading', { name: 'Lab' }).waitFor();
@@ -35,11 +37,11 @@ describe('the chapters that use the lab', () => {
     await page.context().close();
   });
 
-  it('can be left in the middle, and say what to do when a node has died', async () => {
+  it('report a node that dies in mid-chapter, and can be restarted', async () => {
     const { page } = await visit(browser, { url: cluster.url(1) }, { path: '?learn=7' });
     await page.getByRole('button', { name: 'Cut the cable' }).click();
     await cluster.post(1, '/lab/nodes/node-3/kill');
-    await page.getByText('node-3 does not run.').waitFor();
+    await page.getByText('node-3 is not running.').waitFor();
     await page.getByRole('button', { name: 'Begin this chapter again' }).click();
     await page.getByRole('button', { name: 'Cut the cable' }).waitFor();
     expect((await cluster.lab(1)).groups).toBeNull();
@@ -56,7 +58,7 @@ describe('the chapters that use the lab', () => {
       const now = performance.now.bind(performance);
       performance.now = () => now() + 300_000;
     });
-    // The chapter looks at its step several times while two blocks are mined and drawn.
+    // The chapter polls its current step several times while two blocks are mined and drawn.
     const height = async (): Promise<number> => (await cluster.get<{ height: number }>(1, '/status')).height;
     const before = await height();
     await waitFor('two more blocks', async () => (await height()) >= before + 2, 90_000);
@@ -64,24 +66,24 @@ describe('the chapters that use the lab', () => {
     await cluster.post(1, '/lab/partition', { groups: [['node-1'], ['node-2', 'node-3']] });
     await page.getByText('somebody has changed the network').waitFor({ timeout: 20_000 });
     await page.getByRole('link', { name: 'Close' }).click();
-    await waitFor('the network is whole', async () => (await cluster.lab(1)).groups === null);
+    await waitFor('the partition is healed', async () => (await cluster.lab(1)).groups === null);
     await page.context().close();
   });
 
-  it('hold while their tab is open, and leave nothing behind when it is closed', async () => {
+  it('keep their lab settings while the tab is open, and undo them when it is closed', async () => {
     const { page } = await visit(browser, { url: cluster.url(1) }, { path: '?learn=7' });
     await page.getByRole('button', { name: 'Cut the cable' }).click();
     await waitFor('the network is cut', async () => (await cluster.lab(1)).groups !== null);
     await cluster.post(2, '/lab/mining', { hashRate: 77 });
-    // Longer than that holds without news of the page.
+    // Wait for longer than the partition would last if the page stopped renewing it.
     const isOld = async (): Promise<boolean> => ((await cluster.lab(3)).groupsEndInSeconds ?? 0) < MAX.seconds - 35;
-    await waitFor('the cut is old', isOld, GONE_MS);
+    await waitFor('the partition is 35 seconds old', isOld, GONE_MS);
     for (const n of [1, 2, 3]) expect((await cluster.lab(n)).groups).toHaveLength(2);
     await page.context().close();
     const { id } = (await (await cluster.post(3, '/blocks', { data: 'after the lesson' })).json()) as { id: string };
     for (const n of [1, 2, 3]) {
       await waitFor(
-        `node-${n} has it in a block, and mines as before`,
+        `node-${n} has the entry in a block, and mines as before`,
         async () => {
           const { mining } = await cluster.lab(n);
           const isAsBefore = mining.mode === 'entries' && mining.hashRate === (n === 2 ? 77 : 0);
@@ -94,12 +96,12 @@ describe('the chapters that use the lab', () => {
   });
 });
 
-it('chapters that need the lab say so where there is none, and the others play', async () => {
+it('without a lab, chapters that need one explain that, and the other chapters still play', async () => {
   const network = await startThreeNodes();
   const { page } = await visit(browser, network.nodes[0], { path: '?learn=5' });
   await page.getByText('This chapter needs a network of its own.').waitFor();
   await page.getByRole('link', { name: 'Chapter 2: Work' }).click();
-  expect(await play(page)).toMatch(/To check that took one try/);
+  expect(await play(page)).toMatch(/Checking it took one try/);
   await page.context().close();
   await network.stop();
 });

@@ -33,23 +33,26 @@ describe('the chapters of the guided mode', () => {
     [8, 'Betrug', /„Münze 7: Eve zahlt an \w+( \w+)?“ steht zuerst da, in Block \d+: Das gilt/],
     [9, 'Der Beweis', /„Ich werde die Blumen gießen“ steht in Block \d+, signiert mit dem Schlüssel ssh-ed25519/],
     [10, 'Das Tempo', /brauchte ein Block etwa [\d.]+ Versuche, jetzt braucht er [\d.]+/],
-  ])('%d, %s, plays in German on real nodes to its end, and tells what has happened', async (number, title, told) => {
-    const { page, faults } = await visit(
-      browser,
-      { url: cluster.url(1) },
-      { bypassCSP: true, locale: 'de-AT', path: `?learn=${number}`, viewport: { width: 1024, height: 768 } },
-    );
-    await page.getByRole('heading', { name: `${number} ${title}` }).waitFor();
-    const text = await play(page);
-    expect(text).toMatch(told);
-    expect(text).not.toMatch(/undefined|NaN|Infinity|\[object|[{}]|\b(the|and)\b/);
-    expect(text).toMatch(/geraten/);
-    await page.evaluate(() => scrollTo(0, 0));
-    const next = (await page.locator('.learn .onward button').first().boundingBox())!;
-    expect(next.y + next.height).toBeLessThanOrEqual(768);
-    expect(await seriousFaults(page)).toEqual([]);
-    // The nodes start again for a new chain.
-    expect(faults.filter((fault) => number !== 10 || !/503|ERR_CONNECTION/.test(fault))).toEqual([]);
-    await page.context().close();
-  });
+  ])(
+    'chapter %d (%s) plays to its end in German on real nodes, and summarises what happened',
+    async (number, title, told) => {
+      const { page, faults } = await visit(
+        browser,
+        { url: cluster.url(1) },
+        { bypassCSP: true, locale: 'de-AT', path: `?learn=${number}`, viewport: { width: 1024, height: 768 } },
+      );
+      await page.getByRole('heading', { name: `${number} ${title}` }).waitFor();
+      const text = await play(page);
+      expect(text).toMatch(told);
+      expect(text).not.toMatch(/undefined|NaN|Infinity|\[object|[{}]|\b(the|and)\b/);
+      expect(text).toMatch(/geraten/);
+      await page.evaluate(() => scrollTo(0, 0));
+      const next = (await page.locator('.learn .onward button').first().boundingBox())!;
+      expect(next.y + next.height).toBeLessThanOrEqual(768);
+      expect(await seriousFaults(page)).toEqual([]);
+      // Chapter 10 restarts the nodes with a new chain, so some requests fail.
+      expect(faults.filter((fault) => number !== 10 || !/503|ERR_CONNECTION/.test(fault))).toEqual([]);
+      await page.context().close();
+    },
+  );
 });

@@ -8,7 +8,7 @@ import { openBrowser, visit } from './browser.js';
 const TABS = 20;
 const PATH = '/chain-a';
 
-/** As nginx with `location /chain-a/ { proxy_pass http://127.0.0.1:8091/; }`. */
+/** Starts a reverse proxy that behaves like nginx with `location /chain-a/ { proxy_pass http://127.0.0.1:8091/; }`. */
 async function proxyUnderPath(port: number): Promise<{ url: string; missed: string[]; server: Server }> {
   const missed: string[] = [];
   const server = createServer((request, answer) => {
@@ -30,7 +30,7 @@ async function proxyUnderPath(port: number): Promise<{ url: string; missed: stri
   return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}${PATH}`, missed, server };
 }
 
-describe('the page in a browser as people have it', () => {
+describe('the page under everyday conditions', () => {
   const directory = temporaryDirectory();
   let browser: Browser;
   let node: NodeProcess;
@@ -45,7 +45,7 @@ describe('the page in a browser as people have it', () => {
     directory.remove();
   });
 
-  it(`opens in ${TABS} tabs, of which each can post and hears of it`, async () => {
+  it(`opens in ${TABS} tabs, posts from them, and updates all of them`, async () => {
     const { page: first } = await visit(browser, node);
     const context = first.context();
     const pages = [first];
@@ -60,7 +60,7 @@ describe('the page in a browser as people have it', () => {
     await context.close();
   });
 
-  it('works under a path of a proxy, and its API pages do', async () => {
+  it("works under a proxy's path prefix, including the API pages", async () => {
     const { url, missed, server } = await proxyUnderPath(node.httpPort);
     const { page } = await visit(browser, { url });
     await page.getByText(/^node-1 is on block \d+,/).waitFor();
@@ -77,7 +77,7 @@ describe('the page in a browser as people have it', () => {
     server.close();
   });
 
-  it('says what to do when a part of it is gone from the node', async () => {
+  it('asks for a reload when the node no longer serves one of its assets', async () => {
     const { page } = await visit(browser, node);
     await page.getByRole('button', { name: 'Post to node-1' }).waitFor();
     await page.route('**/assets/**', (route) => route.fulfill({ status: 404 }));
@@ -89,7 +89,7 @@ describe('the page in a browser as people have it', () => {
     await page.context().close();
   });
 
-  it('says what to do when the node has a newer page, and when a translator has replaced its texts', async () => {
+  it('asks for a reload when the node has a newer page, and when a translation tool has replaced its texts', async () => {
     const { page } = await visit(browser, node);
     await page.getByText(/^node-1 is on block/).waitFor();
     await page.route(`${node.url}/`, (route) =>
@@ -99,7 +99,7 @@ describe('the page in a browser as people have it', () => {
       }),
     );
     await node.kill('SIGKILL');
-    await page.getByRole('heading', { name: 'node-1 does not answer.' }).waitFor();
+    await page.getByRole('heading', { name: 'node-1 is not responding.' }).waitFor();
     await node.spawn().ready();
     await page.getByText('The node was upgraded and has a newer page.').waitFor();
     await page.unroute(`${node.url}/`);
@@ -107,7 +107,7 @@ describe('the page in a browser as people have it', () => {
     await page.getByText(/^node-1 is on block/).waitFor();
     expect(await page.getByRole('button', { name: 'Reload' }).count()).toBe(0);
 
-    // What Google Translate does to each text.
+    // Replace each text node in the way that Google Translate does.
     await page.evaluate(() => {
       const texts = document.createTreeWalker(document.getElementById('page')!, NodeFilter.SHOW_TEXT);
       const all: Text[] = [];
@@ -122,7 +122,7 @@ describe('the page in a browser as people have it', () => {
     await page.context().close();
   });
 
-  it('finds what people paste into its search', async () => {
+  it('finds ids, links and texts in the forms in which users paste them', async () => {
     const text = 'It\u2019s M\u00fcller';
     const id = await node.submit(text);
     const { hash, index } = await vi.waitFor(
@@ -152,14 +152,14 @@ describe('the page in a browser as people have it', () => {
       await page.getByRole('searchbox').press('Enter');
       await page.locator(`.hits a[href="${href}"]`).waitFor();
     }
-    // A chat takes the full stop after an address for a part of it.
+    // Chat programs include the full stop after a URL in the link.
     await page.goto(`${node.url}/#/entry/${id}.`);
     await page.getByRole('heading', { name: /^Entry/ }).waitFor();
     await page.getByText(text).first().waitFor();
     await page.context().close();
   });
 
-  it('refuses a text that is pasted and too long, and posts no part of it', async () => {
+  it('refuses a pasted text that is too long instead of truncating it', async () => {
     const { page } = await visit(browser, node);
     await page.getByText(/^node-1 is on block/).waitFor();
     await page.locator('#entry').selectText();
@@ -169,9 +169,9 @@ describe('the page in a browser as people have it', () => {
     await page.context().close();
   });
 
-  it('works in a browser without shared workers, and takes a file that is dropped beside its zone', async () => {
+  it('works without shared workers, and accepts a file dropped outside the drop zone', async () => {
     const { page } = await visit(browser, node, {
-      // As in some browsers on phones.
+      // Some mobile browsers have no SharedWorker.
       prepare: async (opened) => {
         await opened.addInitScript(() => void Reflect.deleteProperty(globalThis, 'SharedWorker'));
       },

@@ -5,7 +5,7 @@ import { BROWSERS } from '../../src/common/browsers.js';
 
 const require = createRequire(import.meta.url);
 
-/** A part of MDN's table of what came with which version; its parts have tables of their own. */
+/** A node in MDN's browser compatibility data. Every property other than `__compat` is a subfeature. */
 interface Feature {
   readonly __compat?: { readonly support: Readonly<Record<string, Support | readonly Support[]>> };
   readonly [part: string]: unknown;
@@ -19,7 +19,10 @@ interface Support {
   readonly alternative_name?: string;
 }
 
-/** @returns what at least one of these browsers lacks, such as "Array.at", "SharedWorker" and "Response.json_static". */
+/**
+ * Returns the features that at least one of these browsers lacks, such as "Array.at", "SharedWorker" and
+ * "Response.json_static".
+ */
 function missingIn(browsers: readonly string[]): string[] {
   const versions = browsers.map((target) => /^([a-z]+)([\d.]+)$/.exec(target)!.slice(1) as [string, string]);
   const isPast = (since: string | false | null = null, version: string): boolean =>
@@ -43,7 +46,7 @@ function missingIn(browsers: readonly string[]): string[] {
   return missing;
 }
 
-/** Runs in the browser, before the scripts of a page or a worker. */
+/** Deletes the named features. Runs in the browser, before the scripts of a page or a worker. */
 function takeAway(names: readonly string[]): void {
   type Owner = Record<string, unknown> & { readonly prototype?: Record<string, unknown> };
   const all = { TypedArray: Object.getPrototypeOf(Uint8Array) as unknown };
@@ -60,19 +63,22 @@ function takeAway(names: readonly string[]): void {
   }
 }
 
-/** The scripts of this page, by their names. */
+/** Returns the source of each built script of a page, keyed by file name. */
 export function scriptsOf(page: keyof typeof BROWSERS): ReadonlyMap<string, string> {
   const folder = page === 'page' ? 'dist/page/assets/' : 'dist/phones/';
   const names = readdirSync(folder).filter((name) => name.endsWith('.js'));
   return new Map(names.map((name) => [name, readFileSync(folder + name, 'utf8')]));
 }
 
-/** Takes away from Chromium what one of the oldest browsers for this page lacks, as far as its scripts name it. */
+/**
+ * Simulates the oldest supported browsers by removing from Chromium the features that any of them lacks. Only features
+ * whose names occur in the page's scripts are removed.
+ */
 export async function makeOld(context: BrowserContext, page: keyof typeof BROWSERS): Promise<void> {
   const words = new Set([...scriptsOf(page).values()].flatMap((script) => script.match(/[\w$]+/g)));
   const missing = missingIn(BROWSERS[page]).filter((name) => words.has(/(\w+?)(_static)?$/.exec(name)![1]!));
   await context.addInitScript(takeAway, missing);
-  // The script above does not run in workers.
+  // Init scripts do not run in workers, so prepend the same code to each worker script.
   await context.route(/worker-[\w-]+\.js|mine\.js/, async (route) => {
     const response = await route.fetch();
     const script = `(${String(takeAway)})(${JSON.stringify(missing)});\n${await response.text()}`;

@@ -8,16 +8,19 @@ import { openBrowser, visit } from './browser.js';
 import { makeOld, scriptsOf } from './old-browser.js';
 import { startThreeNodes, type ThreeNodes } from './three-nodes.js';
 
-it.each(['page', 'phones'] as const)('the scripts of the %s have no syntax that its oldest browsers lack', (page) => {
-  const scripts = scriptsOf(page);
-  expect(scripts.size).toBeGreaterThan(1);
-  for (const [name, script] of scripts) {
-    const forTarget = (target: string | string[]): string => transformSync(name, script, { target }).code;
-    expect(forTarget(BROWSERS[page]), name).toBe(forTarget('esnext'));
-  }
-});
+it.each(['page', 'phones'] as const)(
+  'the scripts of "%s" use no syntax that the oldest supported browsers lack',
+  (page) => {
+    const scripts = scriptsOf(page);
+    expect(scripts.size).toBeGreaterThan(1);
+    for (const [name, script] of scripts) {
+      const forTarget = (target: string | string[]): string => transformSync(name, script, { target }).code;
+      expect(forTarget(BROWSERS[page]), name).toBe(forTarget('esnext'));
+    }
+  },
+);
 
-describe('in browsers without the functions that the oldest ones lack', () => {
+describe('in a browser with only the features of the oldest supported browsers', () => {
   let network: ThreeNodes;
   let browser: Browser;
   let phones: string;
@@ -63,7 +66,7 @@ describe('in browsers without the functions that the oldest ones lack', () => {
     await page.getByText(/All 3 nodes agree on block \d+\./).waitFor();
     await page.goto(`${one.url}/#/entry/${id}`);
     await page.getByRole('button', { name: 'Check it here' }).click();
-    await page.getByText('✓ The proof holds.').waitFor();
+    await page.getByText('✓ The proof is valid.').waitFor();
     await page.goto(`${one.url}/#/past/${await heightOf(id)}/${id}`);
     await page.getByText('Every block is valid.').waitFor();
     await page.fill('#past-text', 'Ben owes me 5 euros');
@@ -82,14 +85,14 @@ describe('in browsers without the functions that the oldest ones lack', () => {
       'This page has not started. It needs JavaScript and a browser of 2024',
     ],
     ['the page for phones', 'phones', 'delete globalThis.Worker', 'This page has not started.'],
-    // As Firefox before 114 does it.
+    // Ignore the worker's options, as Firefox before 114 does.
     [
       'a phone that cannot mine',
       'phones',
       'const Old = Worker; globalThis.Worker = function (url) { return new Old(url); }',
       'This browser cannot mine',
     ],
-  ])('%s says what to do in a browser that is older still', async (_, where, script, text) => {
+  ])('%s shows advice in an unsupported browser', async (_, where, script, text) => {
     const url = where === '' ? network.nodes[0].url : new URL(phones).origin;
     const { page } = await visit(
       browser,
@@ -101,7 +104,7 @@ describe('in browsers without the functions that the oldest ones lack', () => {
   });
 });
 
-it('docs/page.md names the oldest browsers', () => {
+it('docs/page.md names the oldest supported browsers', () => {
   const manual = readFileSync('docs/page.md', 'utf8');
   for (const browsers of Object.values(BROWSERS)) {
     const [chrome, firefox, safari] = browsers.map((browser) => browser.replace(/^[a-z]+/, ''));

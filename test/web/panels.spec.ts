@@ -7,7 +7,7 @@ import { waitFor } from '../support/wait.js';
 import { openBrowser, visit } from './browser.js';
 import { startThreeNodes, type ThreeNodes } from './three-nodes.js';
 
-const answer = (page: Page): Promise<string> => page.getByLabel('The answer in JSON').innerText();
+const answer = (page: Page): Promise<string> => page.getByLabel('The JSON response').innerText();
 
 describe('the panels', () => {
   let browser: Browser;
@@ -21,7 +21,7 @@ describe('the panels', () => {
     await network.stop();
   });
 
-  it('show the request behind them, and its answer, wherever they stand', async () => {
+  it('show their request and its response in every view', async () => {
     const [one] = network.nodes;
     const id = await one.submit('an entry');
     await one.post('/mine', {});
@@ -42,11 +42,11 @@ describe('the panels', () => {
         const line = await panel.locator('.curl code').innerText();
         const [url] = /http:[^\s']+/.exec(line)!;
         await panel.getByRole('button', { name: 'JSON', exact: true }).click();
-        // Some figures change all the time.
+        // Remove the fields that change constantly.
         const steady = (text: string): string => text.replace(/"(uptimeSeconds|latencyMs|lastSeen)": .*/g, '');
-        await waitFor(`${line} is answered`, async () => {
+        await waitFor(`the panel shows the response to ${line}`, async () => {
           const body = JSON.stringify(await (await fetch(url)).json(), null, 2);
-          expect(steady(await panel.getByLabel('The answer in JSON').innerText())).toBe(steady(body));
+          expect(steady(await panel.getByLabel('The JSON response').innerText())).toBe(steady(body));
           return true;
         });
         await panel.getByRole('button', { name: 'JSON', exact: true }).click();
@@ -56,21 +56,21 @@ describe('the panels', () => {
     await page.context().close();
   });
 
-  it('show an answer that stays as new as the panel', async () => {
+  it('keep the JSON response as current as the panel', async () => {
     const [one] = network.nodes;
     const { page } = await visit(browser, one, { details: true });
     const panel = page.locator('.panel', { hasText: 'Next block' });
     await panel.getByRole('button', { name: 'JSON' }).click();
     const waiting = async (): Promise<number> => (JSON.parse(await answer(page)) as MempoolPage).transactions;
-    await waitFor('it is empty', async () => (await waiting()) === 0);
+    await waitFor('the mempool is empty', async () => (await waiting()) === 0);
     await one.submit('later');
-    await waitFor('it has the entry', async () => (await waiting()) === 1);
+    await waitFor('the mempool has the entry', async () => (await waiting()) === 1);
     await one.post('/mine', {});
-    await waitFor('it is empty again', async () => (await waiting()) === 0);
+    await waitFor('the mempool is empty again', async () => (await waiting()) === 0);
     await page.context().close();
   });
 
-  it('show no rate of a node that is down, and say which rates are past', async () => {
+  it('show no hash rate for a node that is down, and mark past rates', async () => {
     const { nodes } = network;
     const { page } = await visit(browser, nodes[0], { details: true });
     const row = page.locator('.panel', { hasText: 'leading zero hex digits' }).getByRole('row', { name: /node-2/ });
@@ -82,7 +82,7 @@ describe('the panels', () => {
     await page.context().close();
   });
 
-  it('say how many tries a block takes, also once the difficulty has changed', async () => {
+  it('show how many tries a block takes, even after the difficulty has changed', async () => {
     const directory = temporaryDirectory();
     const node = await NodeProcess.create('alone', directory.path, {
       BLOCKCHAIN_DIFFICULTY: '1',
@@ -103,7 +103,7 @@ describe('the panels', () => {
     directory.remove();
   });
 
-  it('show an entry of blanks so that it can be clicked', async () => {
+  it('show an entry of only spaces as a clickable link', async () => {
     const [one] = network.nodes;
     const id = await one.submit('   ');
     const { page } = await visit(browser, one);

@@ -26,7 +26,7 @@ describe('editing the past', () => {
     await network.stop();
   });
 
-  it('turns every later block red, costs all their work, and still convinces nobody', async () => {
+  it('invalidates every later block, requires mining them again, and still convinces no node', async () => {
     const [one] = network.nodes;
     const before = await one.chain();
     const { page, faults } = await visit(browser, one, { path: '#/block/2' });
@@ -34,7 +34,8 @@ describe('editing the past', () => {
     await page.getByText('Every block is valid.').waitFor();
     expect(await verdicts(page)).toEqual(Array(4).fill('valid'));
 
-    // One text in 256 meets the target by chance once its root is written; this one is tried until it does not.
+    // One text in 256 meets the target by chance once its Merkle root is written. Try texts until one misses the
+    // target.
     for (let i = 0; ; i++) {
       await page.fill('#past-text', `something else ${i}`);
       expect(await verdicts(page)).toEqual(['bad-txnmrklroot', ...Array<string>(3).fill('bad-prevblk')]);
@@ -49,7 +50,7 @@ describe('editing the past', () => {
     await page.getByRole('button', { name: 'Mine all 3 later blocks again' }).click();
     await page.getByText('Still, node-1, node-2 and node-3 would stay on their chain.').waitFor();
     expect(await verdicts(page)).toEqual(Array(4).fill('valid'));
-    await page.getByText('on a tie the chain that a node saw first stays').waitFor();
+    await page.getByText('in a tie a node keeps the chain that it saw first').waitFor();
 
     await one.submit('meanwhile');
     await one.post('/mine', {});
@@ -84,7 +85,7 @@ describe('editing the past', () => {
     await page.context().close();
   });
 
-  it('cannot rewrite a signed entry, which shows its author in the mempool, its block and by itself', async () => {
+  it('cannot rewrite a signed entry, whose author appears in the mempool, block and entry views', async () => {
     const [one] = network.nodes;
     const author = fingerprintOf(testKey('alice').publicKey);
     const { blocks, length: height } = await one.chain();
@@ -100,14 +101,15 @@ describe('editing the past', () => {
     await page.getByText(`signed by ${author.slice(0, 18)}…`).waitFor();
     await page.getByRole('link', { name: 'Edit the past' }).click();
     await page.getByText('Every block is valid.').waitFor();
-    // One text in 256 meets the target by chance once its root is written; this one is tried until it does not.
+    // One text in 256 meets the target by chance once its Merkle root is written. Try texts until one misses the
+    // target.
     for (let i = 0; ; i++) {
       await page.fill('#past-text', `I owe you ${i}00`);
       await page.getByRole('button', { name: 'Write the new Merkle root' }).click();
       if ((await verdicts(page))[0] === 'high-hash') break;
     }
     await page.getByRole('button', { name: `Mine block ${height} again` }).click();
-    await page.getByText('no node will ever take it: the text is signed').waitFor();
+    await page.getByText('no node will ever accept it. The text is signed').waitFor();
     expect(await verdicts(page)).toEqual(['bad-sig']);
     expect(faults).toEqual([]);
     await page.context().close();

@@ -17,13 +17,13 @@ beforeAll(async () => {
 });
 afterAll(() => browser.close());
 
-/** Saves a picture if the variable SHOTS names a folder. */
+/** Saves a screenshot if the environment variable SHOTS names a folder. */
 async function shoot(page: Page, name: string): Promise<void> {
   const folder = process.env['SHOTS'];
   if (folder !== undefined) await page.screenshot({ path: join(folder, `${name}.png`), animations: 'disabled' });
 }
 
-/** The faults of the matching elements: cut off, outside the window, or wider than their row. */
+/** Lists the matching elements that are cut off, outside the window, or wider than their row. */
 const misfits = (page: Page, selector: string): Promise<string[]> =>
   page.locator(selector).evaluateAll((elements) => {
     if (elements.length === 0) return ['nothing found'];
@@ -64,7 +64,7 @@ describe('the board of a class at 1024x768', () => {
     await network.stop();
   });
 
-  it.each(CODES)('keeps names apart from scores, and the address whole, in %s', async (code) => {
+  it.each(CODES)('keeps names apart from scores, and the address on one line, in %s', async (code) => {
     const { page } = await visit(browser, network.nodes[0], { path: `?present&lang=${code}`, viewport });
     expect(await linesOfAddress(page)).toBe(1);
     await page.locator('.board .primary').click();

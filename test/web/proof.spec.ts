@@ -19,10 +19,10 @@ import { startThreeNodes, type ThreeNodes } from './three-nodes.js';
 const NETWORK = 'proof-page';
 const TEXT = 'measured <b>4.2</b> bar';
 const HEIGHT = 3;
-/** Long enough for headers to be folded. */
+/** Chain length, long enough for the page to fold some headers. */
 const LENGTH = 16;
 
-/** The name of the check that refuses this proof, by the same code in Node. */
+/** Returns the name of the check that rejects this proof when the same verifier runs in Node.js. */
 function checkOf(proof: JsonProof): string {
   try {
     verifyJsonProof(JSON.stringify(proof));
@@ -32,7 +32,7 @@ function checkOf(proof: JsonProof): string {
   }
 }
 
-/** Turns the digit as a click does: 0 after f. */
+/** Increments the hex digit at index `at` as a click does, wrapping from f to 0. */
 function turn(hex: string, at: number): string {
   return hex.slice(0, at) + ((Number.parseInt(hex[at]!, 16) + 1) % 16).toString(16) + hex.slice(at + 1);
 }
@@ -60,7 +60,7 @@ describe('the proof of an entry in the page', () => {
     visit(browser, network.nodes[0], { path: place, ...options });
   const checked = async (page: Page): Promise<void> => {
     await page.getByRole('button', { name: 'Check it here' }).click();
-    await page.getByText('✓ The proof holds.').waitFor();
+    await page.getByText('✓ The proof is valid.').waitFor();
   };
 
   beforeAll(async () => {
@@ -85,7 +85,7 @@ describe('the proof of an entry in the page', () => {
     files.remove();
   });
 
-  it('is downloaded in three forms, byte for byte what REST gives, under names with the network', async () => {
+  it('downloads in three formats, identical to the REST responses, with the network in the file names', async () => {
     const [one] = network.nodes;
     const { page, faults } = await open(`#/entry/${id}`);
     for (const [name, format, ending] of [
@@ -102,7 +102,7 @@ describe('the proof of an entry in the page', () => {
     await page.context().close();
   });
 
-  it('leads on to Bitcoin once the node has an anchor, and says what only `ots verify` can check', async () => {
+  it('offers a Bitcoin proof once the node has an anchor, and says what only `ots verify` can check', async () => {
     const [one] = network.nodes;
     const { page, faults } = await open(`#/entry/${id}`);
     await page.getByRole('link', { name: 'merkleblock', exact: true }).waitFor();
@@ -120,28 +120,28 @@ describe('the proof of an entry in the page', () => {
     await page.context().close();
   });
 
-  it('is checked in the browser, which says what holds and what does not', async () => {
+  it('is checked in the browser, which states what it proves and what it does not', async () => {
     const { page, faults, requests } = await open(`#/block/${HEIGHT}`);
     await page.getByText(TEXT).waitFor();
     await page.locator('.entries li', { hasText: TEXT }).getByRole('link', { name: 'Proof…' }).click();
     await checked(page);
     const words = await page.locator('.verdict-card').innerText();
-    expect(words).toContain(`The text "${TEXT}" stands in block ${HEIGHT} of network ${NETWORK}`);
+    expect(words).toContain(`The text "${TEXT}" is in block ${HEIGHT} of network ${NETWORK}`);
     expect(words).toContain(`with ${LENGTH - 1 - HEIGHT} blocks of work on it.`);
     expect(words).toContain('that no other chain has more work');
-    await page.getByText(`node-1 was asked too: block ${LENGTH - 1} is on its chain.`).waitFor();
+    await page.getByText(`node-1 confirms that block ${LENGTH - 1} is on its chain.`).waitFor();
     expect(await page.locator('.proof img, .proof b b').count()).toBe(0);
     expect(new Set(requests.map((url) => new URL(url).origin))).toEqual(new Set([network.nodes[0].url]));
     expect(faults).toEqual([]);
     await page.context().close();
   });
 
-  it('names the check that finds a changed byte of the text, a sibling, a header; and Undo mends it', async () => {
+  it('names the check that detects a changed byte in the text, a sibling or a header, and Undo restores it', async () => {
     const { page, faults } = await open(`#/entry/${id}`);
     await checked(page);
     const cases = [
       { name: 'The bytes of the entry', at: proof.transaction.length - 1, part: 'transaction', breaks: 1 },
-      // It is the hash of nothing below it, and leads to another root.
+      // A changed id is not the hash of the entry, and also leads to a different root.
       { name: 'The id', at: 9, part: 'id', breaks: 2 },
       { name: 'Sibling 1', at: 20, part: 0, breaks: 1 },
       { name: 'Sibling 3', at: 63, part: 2, breaks: 1 },
@@ -160,13 +160,13 @@ describe('the proof of an entry in the page', () => {
       await page.getByText(`(check ${check})`).waitFor();
       expect(await page.locator('.same-mark.bad').count(), name).toBe(breaks);
       await page.getByRole('button', { name: 'Undo', exact: true }).click();
-      await page.getByText('✓ The proof holds.').waitFor();
+      await page.getByText('✓ The proof is valid.').waitFor();
     }
     expect(faults).toEqual([]);
     await page.context().close();
   });
 
-  it('shows a forger each lie that is still missing, up to the work', async () => {
+  it('leads a forger through each check that still fails, up to the proof of work', async () => {
     const { page, faults } = await open(`#/entry/${id}`);
     await checked(page);
     await field(page, 'The bytes of the entry')
@@ -176,21 +176,21 @@ describe('the proof of an entry in the page', () => {
     await page.getByRole('button', { name: 'Write the new id into the proof' }).click();
     await page.getByText('(check merkle)').waitFor();
     await page.getByRole('button', { name: 'Write the new Merkle root into the header' }).click();
-    await page.getByText('What is still missing is the work').waitFor();
+    await page.getByText('but the work is still missing').waitFor();
     expect(await verdict(page)).toMatch(/\(check (work|link)\)$/);
     await page.getByRole('button', { name: 'Undo all' }).click();
-    await page.getByText('✓ The proof holds.').waitFor();
+    await page.getByText('✓ The proof is valid.').waitFor();
     await page.getByRole('button', { name: 'Change a byte at random' }).click();
     await page.getByText(/^You changed byte \d+ of /).waitFor();
     expect(faults).toEqual([]);
     await page.context().close();
   });
 
-  it('is taken apart by the keyboard alone, and read aloud', async () => {
+  it('can be edited with the keyboard alone, and announces changes to screen readers', async () => {
     const { page, faults } = await open(`#/entry/${id}`);
     await page.getByRole('button', { name: 'Check it here' }).focus();
     await page.keyboard.press('Enter');
-    await page.getByText('✓ The proof holds.').waitFor();
+    await page.getByText('✓ The proof is valid.').waitFor();
     expect(await focused(page)).toBe('Check it here');
     const digit = field(page, 'Sibling 1').locator('[data-at="0"]');
     await digit.focus();
@@ -209,14 +209,14 @@ describe('the proof of an entry in the page', () => {
       new RegExp(`^byte 0, first digit: ${proof.merkle[0]![0]}, changed$`),
     );
     expect(await page.getByRole('img', { name: /is not the Merkle root in the header of block/ }).count()).toBe(1);
-    // Buttons that go away or have nothing to do leave the focus where the keyboard can go on.
+    // When a button disappears or is disabled, the focus must move to a place from which the keyboard can continue.
     await page.getByRole('button', { name: 'Write the new Merkle root into the header' }).focus();
     await page.keyboard.press('Enter');
-    await page.getByText('What is still missing is the work').waitFor();
+    await page.getByText('but the work is still missing').waitFor();
     expect(await focused(page)).toBe('Undo');
     await page.keyboard.press('Tab');
     await page.keyboard.press('Enter');
-    await page.getByText('✓ The proof holds.').waitFor();
+    await page.getByText('✓ The proof is valid.').waitFor();
     expect(await focused(page)).toBe('Undo all');
     await page.getByRole('button', { name: 'show some' }).focus();
     await page.keyboard.press('Enter');
@@ -226,7 +226,7 @@ describe('the proof of an entry in the page', () => {
     await page.context().close();
   });
 
-  it('is checked from a file of any form, whole, changed or nothing at all', async () => {
+  it('is checked from a file in any format, whether the file is valid, tampered with or not a proof', async () => {
     const [one] = network.nodes;
     const fetched = async (format: string): Promise<Buffer> =>
       Buffer.from(await (await fetch(`${one.url}/transactions/${id}/proof?format=${format}`)).arrayBuffer());
@@ -237,15 +237,15 @@ describe('the proof of an entry in the page', () => {
     const brokenOts = Buffer.from(ots);
     brokenOts[70]! ^= 1;
     for (const [name, content, outcome] of [
-      ['a.json', JSON.stringify(proof), '✓ The proof holds.'],
+      ['a.json', JSON.stringify(proof), '✓ The proof is valid.'],
       ['b.json', JSON.stringify({ ...proof, pos: 0 }), '(check merkle)'],
       ['c.json', JSON.stringify(proof).slice(0, -9), '(check format)'],
-      ['d.ots', ots, '✓ The proof holds.'],
+      ['d.ots', ots, '✓ The proof is valid.'],
       ['e.ots', brokenOts, '(check merkle)'],
-      ['f.merkleblock', block, '✓ The proof holds.'],
+      ['f.merkleblock', block, '✓ The proof is valid.'],
       ['g.merkleblock', turn(block, block.length - 60), '(check merkle)'],
-      ['h.txt', 'no proof', 'the file holds no proof'],
-      ['i.json', JSON.stringify(elsewhere.json(1, 1)), '✓ The proof holds, but for another network.'],
+      ['h.txt', 'no proof', 'the file contains no proof'],
+      ['i.json', JSON.stringify(elsewhere.json(1, 1)), '✓ The proof is valid, but for another network.'],
       [
         'j.json',
         JSON.stringify(elsewhere.signedJson(1, [testKey('alice')])),
@@ -258,7 +258,7 @@ describe('the proof of an entry in the page', () => {
       await page.getByText(name).waitFor();
       await page.getByText(outcome).waitFor();
     }
-    // Dropped, not chosen.
+    // Drop a file instead of choosing it.
     const dropped = await page.evaluateHandle((text) => {
       const transfer = new DataTransfer();
       transfer.items.add(new File([text], 'dropped.json'));
@@ -266,12 +266,12 @@ describe('the proof of an entry in the page', () => {
     }, JSON.stringify(proof));
     await page.dispatchEvent('.drop-zone', 'drop', { dataTransfer: dropped });
     await page.getByText('dropped.json').waitFor();
-    await page.getByText('✓ The proof holds.').waitFor();
+    await page.getByText('✓ The proof is valid.').waitFor();
     expect(faults).toEqual([]);
     await page.context().close();
   });
 
-  it.each(['light', 'dark'] as const)('has no serious fault that axe-core finds, in the %s', async (colorScheme) => {
+  it.each(['light', 'dark'] as const)('has no serious axe-core violations in %s mode', async (colorScheme) => {
     const { page } = await open(`#/entry/${id}`, { colorScheme, bypassCSP: true, reducedMotion: 'reduce' });
     await checked(page);
     expect(await seriousFaults(page)).toEqual([]);
@@ -281,7 +281,7 @@ describe('the proof of an entry in the page', () => {
     await page.context().close();
   });
 
-  it.each([390, 320])('fits a phone of %i pixels', async (width) => {
+  it.each([390, 320])('fits a phone that is %i pixels wide', async (width) => {
     const { page, faults } = await open(`#/entry/${id}`, { viewport: { width, height: 800 } });
     await checked(page);
     const scrolled = (): Promise<number> => page.evaluate(() => document.documentElement.scrollWidth);
@@ -293,7 +293,7 @@ describe('the proof of an entry in the page', () => {
     await page.context().close();
   });
 
-  it('is not loaded before it is wanted', async () => {
+  it('loads its code only on demand', async () => {
     const { page, requests } = await open('');
     await page.getByText('All 3 nodes agree').waitFor();
     const scripts = (): string[] => requests.filter((url) => /\/assets\/.*[.](js|css)$/.test(url));
@@ -305,8 +305,8 @@ describe('the proof of an entry in the page', () => {
     await page.context().close();
   });
 
-  // These change the chain: they come last.
-  it('says of a pending entry what is missing, and stands there once a block has it, with the author of a signed one', async () => {
+  // The remaining tests change the chain, so they must run last.
+  it('explains what a pending entry lacks, appears once the entry is mined, and names the signer', async () => {
     const [one] = network.nodes;
     const genesis = (await one.chain()).blocks[0]!.hash;
     const { id: signed } = await one.post<{ id: string }>('/blocks', {
@@ -322,22 +322,22 @@ describe('the proof of an entry in the page', () => {
     expect(await page.locator('.verdict-card').innerText()).toContain(
       `The owner of the key ${key} signed it for this network.`,
     );
-    // A digit of the signature, and one of the text.
+    // Change one digit of the signature, then one digit of the text.
     for (const at of [100, 201]) {
       await field(page, 'The bytes of the entry').locator(`[data-at="${at}"]`).click();
       await page.getByText('(check signature)').waitFor();
       await page.getByRole('button', { name: 'Write the new id into the proof' }).click();
       await page.getByRole('button', { name: 'Write the new Merkle root into the header' }).click();
-      await page.getByText('Only the owner of the key can make another one').waitFor();
+      await page.getByText('Only the owner of the key can make a new signature').waitFor();
       expect(await verdict(page)).toContain('(check signature)');
       await page.getByRole('button', { name: 'Undo all' }).click();
-      await page.getByText('✓ The proof holds.').waitFor();
+      await page.getByText('✓ The proof is valid.').waitFor();
     }
     expect(faults).toEqual([]);
     await page.context().close();
   });
 
-  it('says of a block that a reorganisation undid that it proves nothing, and where the entry is', async () => {
+  it('reports that a reorganisation undid the block, and links to where the entry is now', async () => {
     const [one, two, three] = network.nodes;
     await converged(network.nodes, ({ tip }) => tip !== '');
     for (const other of ['node-1', 'node-2']) await three.post(`/peers/${other}/disconnect`, {});
@@ -357,11 +357,11 @@ describe('the proof of an entry in the page', () => {
     expect(await page.getByRole('button', { name: 'Check it here' }).count()).toBe(0);
     await page.getByRole('link', { name: 'Where the entry is now' }).click();
     await page.getByText(undone).first().waitFor();
-    // A proof from before is good in itself; this node knows better.
+    // The earlier proof is valid by itself, but its block is no longer on this node's chain.
     const path = join(files.path, 'lost.json');
     await writeFile(path, JSON.stringify(lostProof));
     await page.locator('#proof-file').setInputFiles(path);
-    await page.getByText('✓ The proof holds, but its chain is not the one of node-3.').waitFor();
+    await page.getByText('✓ The proof is valid, but node-3 is on a different chain.').waitFor();
     expect(faults).toEqual([]);
     await page.context().close();
   });

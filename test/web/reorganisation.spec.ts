@@ -7,10 +7,10 @@ import { waitFor } from '../support/wait.js';
 import { blockNames, openBrowser, visit } from './browser.js';
 import { startThreeNodes, type ThreeNodes } from './three-nodes.js';
 
-/** Nodes that were cut off dial again at their own pace. */
+/** Timeout for a partition to heal. Disconnected nodes redial on their own schedule. */
 const HEAL_MS = 90_000;
 
-/** Counts what moves on the page, frame by frame, until the reorganisation is told. */
+/** Returns the highest number of animations running in any frame until the page reports the reorganisation. */
 const mostAnimations = (page: Page): Promise<number> =>
   page.evaluate(async () => {
     let most = 0;
@@ -33,7 +33,7 @@ describe('a reorganisation', () => {
     await network.stop();
   });
 
-  it('is told above the tree and announced, and can be replayed later as it was, back and forth', async () => {
+  it('is reported above the tree, announced to screen readers, and can be replayed forwards and backwards', async () => {
     const { nodes } = network;
     const [one, two] = nodes;
     await one.post('/mine', {});
@@ -64,7 +64,7 @@ describe('a reorganisation', () => {
       'node-1 changed branch after block 1: 1 block disconnected, 3 connected. 1 entry went back to the mempool.';
     const news = page.locator('.news');
     await news.getByText(words).waitFor();
-    await waitFor('it is announced', () => announced.includes(words));
+    await waitFor('the reorganisation is announced', () => announced.includes(words));
     await waitFor('all nodes are on block 4', async () =>
       (await blockNames(page)).some((name) => /^Block 4, .*node-1, node-2 and node-3 are here$/.test(name)),
     );
@@ -72,7 +72,7 @@ describe('a reorganisation', () => {
     const now = Object.fromEntries(blocks.map(({ hash, status }) => [hash, status]));
     await expectTree(page, now);
 
-    // Enough for all but the newest blocks to be folded.
+    // Mine enough blocks that all but the newest are folded.
     await one.post('/mine', { blocks: 12 });
     await page.getByText('All 3 nodes agree on block 16.').waitFor();
     await page.getByRole('link', { name: 'Present' }).click();
@@ -91,7 +91,7 @@ describe('a reorganisation', () => {
     const steps = [
       ['node-1 is on block 2. A branch with more work has arrived.', before],
       [
-        'Block 2 is disconnected: the branches part at block 1. 1 entry went back to the mempool.',
+        'Block 2 is disconnected: the branches split at block 1. 1 entry went back to the mempool.',
         { ...before, [old]: 'side' },
       ],
       ['Block 2 of the other branch is connected.', { ...before, [old]: 'side', [second]: 'active' }],
@@ -114,10 +114,11 @@ describe('a reorganisation', () => {
       await check(step);
     }
     await bar.getByRole('button', { name: 'Back to now' }).click();
-    await waitFor('the newest block is there', async () =>
+    await waitFor('the newest block is drawn', async () =>
       (await blockNames(page)).some((name) => name.startsWith('Block 16, ')),
     );
-    // It is still whole when the page is loaded again, and the nodes sum up the blocks of that time.
+    // The replay must still be complete after a reload, when the nodes report its blocks only as part of a summarised
+    // run.
     await one.post('/mine', { blocks: 40 });
     await page.reload();
     await page.getByText('All 3 nodes agree on block 56.').waitFor();
@@ -130,7 +131,7 @@ describe('a reorganisation', () => {
     await page.context().close();
   });
 
-  it('happens on the screen: the fork, the nodes on it, and then what became of it', async () => {
+  it('keeps the fork, the nodes and the outcome visible at every screen size', async () => {
     const { nodes } = network;
     const [one, two] = nodes;
     const { tip } = await one.get<Forks>('/forks');
@@ -144,7 +145,7 @@ describe('a reorganisation', () => {
     await two.post('/mine', { blocks: 6 });
     for (const [name, page] of pages) {
       await page.getByText(`2 and 6 blocks since block ${tip.height}.`).waitFor();
-      await waitFor('the fork is seen', async () => {
+      await waitFor('the fork is visible', async () => {
         expect(await hidden(page, `[data-key="${tip.hash}"]`, '.chip'), name).toEqual([]);
         return true;
       });
@@ -160,7 +161,7 @@ describe('a reorganisation', () => {
     expect(lost).toHaveLength(2);
     for (const [name, page] of pages) {
       await page.getByText(`All 3 nodes agree on block ${tip.height + 6}.`).waitFor({ timeout: HEAL_MS });
-      await waitFor('the reorganisation is seen', async () => {
+      await waitFor('the reorganisation is visible', async () => {
         const seen = [`[data-key="${tip.hash}"]`, ...lost, '.chip', '.news button'];
         expect(await hidden(page, ...seen), name).toEqual([]);
         return true;
@@ -171,7 +172,7 @@ describe('a reorganisation', () => {
 });
 
 describe('the replays of a chain', () => {
-  it('are gone while the node has another chain, and come back with their own', async () => {
+  it('disappear while the node has another chain, and return with the original chain', async () => {
     const browser = await openBrowser();
     const directory = temporaryDirectory();
     const settings: Record<string, string> = { BLOCKCHAIN_DIFFICULTY: '1', BLOCKCHAIN_AUTO_MINE: 'false' };
@@ -201,7 +202,7 @@ describe('the replays of a chain', () => {
     await replay.click();
     await page.getByText('Block 1 is disconnected').or(page.getByText('node-1 is on block 1.')).first().waitFor();
     expect((await blockNames(page)).filter((name) => name.startsWith('Block '))).toHaveLength(5);
-    // The browser reports each request to a node that is down.
+    // The browser logs an error for every request to a node that is down.
     expect(faults.filter((fault) => !fault.includes('ERR_'))).toEqual([]);
     await browser.close();
     await Promise.all([one, two].map((node) => node.kill('SIGKILL')));
@@ -216,7 +217,7 @@ const SCREENS = [
   [1280, 720, '?present'],
 ] as const;
 
-/** What of these things is not wholly on the screen, without scrolling. */
+/** Returns the selectors that match nothing, or match an element that is not fully visible without scrolling. */
 function hidden(page: Page, ...selectors: readonly string[]): Promise<string[]> {
   return page.evaluate((all) => {
     const tree = document.querySelector('.tree')!.getBoundingClientRect();
@@ -231,7 +232,10 @@ function hidden(page: Page, ...selectors: readonly string[]): Promise<string[]> 
   }, selectors);
 }
 
-/** The tree has these blocks, by hash, and draws each as what it is: the border of what is not active is dashed. */
+/**
+ * Expects the tree to contain exactly these blocks, given as hash and status. A block that is not active has a dashed
+ * border.
+ */
 async function expectTree(page: Page, expected: Readonly<Record<string, string>>): Promise<void> {
   await waitFor('the tree is drawn', async () => {
     const drawn = await page.locator('.box.block rect').evaluateAll((rects) =>

@@ -1,4 +1,4 @@
-// npm run screenshots: takes the pictures in docs/images of three nodes that fork and heal.
+// Entry point of `npm run screenshots`. Compiles and runs screenshots.ts, which writes the pictures in docs/images.
 import { compile } from '../support/compile.mjs';
 
 const output = compile('test/web', '.screenshots');

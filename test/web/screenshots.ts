@@ -7,7 +7,7 @@ import { takeClass } from './class-pictures.js';
 
 const SLOW_MS = 120_000;
 const IMAGES = 'docs/images';
-/** Of the page: what it says in large letters, and the tree below. */
+/** The region of the page that contains the headline and the tree below it. */
 const TREE = { x: 0, y: 54, width: 1130, height: 350 };
 
 mkdirSync(IMAGES, { recursive: true });
@@ -41,7 +41,7 @@ async function take(): Promise<void> {
   await save(page, 'fork', TREE);
 
   await cluster.post(1, '/lab/heal');
-  // The entry of the branch that lost is mined again.
+  // The entry from the losing branch is mined again, in block 7.
   await page.getByText('All 3 nodes agree on block 7').waitFor({ timeout: SLOW_MS });
   await page.getByText('Reorganisation:').waitFor();
   await settle(page);
@@ -54,14 +54,14 @@ async function take(): Promise<void> {
   await page.context().close();
 }
 
-/** A proof with one changed byte. */
+/** Takes a screenshot of a proof with one changed byte. */
 async function saveProof(page: Page): Promise<void> {
   const texts = ['measured 4.2 bar', 'measured 4.3 bar', 'measured 4.1 bar'];
   const { ids } = (await (await cluster.post(1, '/blocks', { data: texts })).json()) as { ids: string[] };
   await page.getByText('All 3 nodes agree on block 8').waitFor({ timeout: SLOW_MS });
   await page.goto(`${cluster.url(1)}/#/entry/${ids[1]}`);
   await page.getByRole('button', { name: 'Check it here' }).click();
-  await page.getByText('✓ The proof holds.').waitFor();
+  await page.getByText('✓ The proof is valid.').waitFor();
   await page.getByRole('group', { name: 'Sibling 1' }).locator('[data-at="13"]').click();
   await page.getByText('(check merkle)').waitFor();
   await settle(page);
@@ -69,7 +69,7 @@ async function saveProof(page: Page): Promise<void> {
   await save(page, 'page-proof');
 }
 
-/** Waits until nothing on the page moves any more, and no step waits to be drawn. */
+/** Waits until all finite animations have ended and the text of the page has stopped changing. */
 async function settle(page: Page): Promise<void> {
   let before = '';
   for (;;) {

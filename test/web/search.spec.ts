@@ -34,7 +34,7 @@ it.each([
   ['PAY', 'Older blocks were not searched'],
   ['nowhere', 'Older blocks were not searched'],
   ['parcel', 'The search stopped at 50 hits'],
-])('the search for "%s" says what it left out', async (query, notice) => {
+])('the search for "%s" reports what it left out', async (query, notice) => {
   const { page, faults } = await visit(browser, node, { path: `#/search/${query}` });
   await page.getByText(notice).waitFor();
   expect(faults).toEqual([]);

@@ -1,27 +1,34 @@
-// A new test has nodes of its own, once per file (`beforeAll`), since other files run at the same time: three by
-// startThreeNodes, one by NodeProcess.create, and by ClusterProcess.startTemporary those that the lab can stop, start and give a new chain.
+// Test files run concurrently, so each file starts its own nodes, once, in `beforeAll`. Use startThreeNodes for three
+// nodes and NodeProcess.create for one. Use ClusterProcess.startTemporary if the lab must stop or start nodes, or give
+// them a new chain.
 import { join } from 'node:path';
 import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
 
-/** Machines that run other tests at the same time are slow. */
+/** Startup timeout. It is generous because other tests may be loading the machine. */
 const START_MS = 90_000;
 
 export interface ThreeNodesOptions {
-  /** Further settings of all nodes, as NodeProcess.create takes them. */
+  /** Additional settings for all nodes, in the format of NodeProcess.create. */
   readonly all?: Readonly<Record<string, string>>;
-  /** And of the first one. */
+  /** Additional settings for the first node only. */
   readonly first?: Readonly<Record<string, string>>;
-  /** Numbers of the nodes whose lab is on, so that their pages follow all three. The pages of the others show their own node only. */
+  /**
+   * Numbers of the nodes that have the lab enabled. Their pages follow all three nodes, while the other pages follow
+   * only their own node.
+   */
   readonly labs?: readonly number[];
 }
 
-/** Three nodes that know each other, and whose pages may ask each other. */
+/** Three connected nodes, each of which accepts requests from the pages of the others. */
 export interface ThreeNodes {
   readonly nodes: readonly [NodeProcess, NodeProcess, NodeProcess];
   stop(): Promise<void>;
 }
 
-/** None of them mines without being asked, so that a slow machine makes no forks. No process is the parent of all three. */
+/**
+ * Starts three nodes as independent processes, without a cluster supervisor. By default they mine only on request, so
+ * that a slow machine causes no forks.
+ */
 export async function startThreeNodes({
   all = {},
   first = {},
@@ -38,7 +45,7 @@ export async function startThreeNodes({
   const create = (n: number): Promise<NodeProcess> =>
     NodeProcess.create(`node-${n}`, join(directory.path, String(n)), settings[n - 1]);
   const [one, two, three] = [await create(1), await create(2), await create(3)];
-  // Before they have been made they have no addresses.
+  // LAB_NODES is set afterwards, because the URLs are known only once the nodes have been created.
   for (const n of labs) settings[n - 1]!['LAB_NODES'] = [one, two, three].map(({ url }) => url).join(',');
   one.spawn([two, three]);
   two.spawn([one, three]);

@@ -63,7 +63,7 @@ describe('the timeline of a key', () => {
     await page.context().close();
   });
 
-  it('is absent for a text that is no key', async () => {
+  it('is absent for a text that is not a key', async () => {
     const { page } = await visit(browser, node, { path: '#/search/order%2F9' });
     await page.locator('.timeline li').waitFor();
     const response = page.waitForResponse(/\/history\?key=a%20note/);

@@ -11,7 +11,7 @@ import { waitFor } from '../support/wait.js';
 import { seriousFaults } from './axe.js';
 import { openBrowser, visit } from './browser.js';
 
-const TEXT = '<b>paid</b> ✓ The proof holds.';
+const TEXT = '<b>paid</b> ✓ The proof is valid.';
 let browser: Browser;
 let cluster: ClusterProcess;
 let node: { readonly url: string };
@@ -31,7 +31,7 @@ const choose = (page: Page, text: string): Promise<void> =>
     .locator('#proof-file')
     .setInputFiles({ name: 'a.tlog-proof', mimeType: 'text/plain', buffer: Buffer.from(text) });
 
-it('the page offers the .tlog-proof first, and checks it against the list of its node', async () => {
+it("the page offers the .tlog-proof first, and checks it against its node's member list", async () => {
   const client = new MinichainClient(node.url);
   const { fingerprint } = await waitFor('version 1 is in force', async () =>
     (await client.members()).versions?.find(({ number }) => number === 1),
@@ -61,7 +61,7 @@ it('the page offers the .tlog-proof first, and checks it against the list of its
   await page.context().close();
 });
 
-it('a weak proof is amber, and a node without an export says what to do', async () => {
+it('the page shows a weak proof in amber, and gives advice if the node has no export', async () => {
   const { page } = await visit(browser, node, { path: '#/proof/file' });
   const proof = proofSignedAt({ acme: 1_000 });
   const body = writeExport(historyOf([['acme'], ['acme', 'bolt', 'corp']]));
@@ -82,7 +82,7 @@ it('a weak proof is amber, and a node without an export says what to do', async 
   await page.context().close();
 });
 
-it('a file of a history is referred to verify.html', async () => {
+it('the page refers to verify.html for a file that belongs to a history', async () => {
   const { statement, history } = signedHistory([]);
   for (const text of [statement, history]) {
     const { page } = await visit(browser, node, { path: '#/proof/file' });
