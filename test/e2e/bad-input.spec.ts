@@ -2,7 +2,7 @@ import { expect, inject, it, onTestFinished } from 'vitest';
 import { HardenedContainer, containerById, runToEnd } from '../support/docker-container.js';
 import { outputOf } from '../support/docker-engine.js';
 import { waitFor } from '../support/wait.js';
-import { BY_HAND, describeWithEngine, imageUnderTest, newCluster } from './cluster.js';
+import { MANUAL_MINING, describeWithEngine, imageUnderTest, newCluster } from './cluster.js';
 
 /** Creates a container that is expected to fail at startup. */
 function badContainer(environment: Record<string, string>): HardenedContainer {
@@ -14,13 +14,16 @@ function badContainer(environment: Record<string, string>): HardenedContainer {
  * Expects the container to exit, be unhealthy, and print no stack trace. It must print one error line for each element
  * of `expectedLines`, and that line must contain all of the element's strings.
  */
-async function expectRefusal(container: HardenedContainer, ...says: readonly (readonly string[])[]): Promise<void> {
+async function expectRefusal(
+  container: HardenedContainer,
+  ...expectedLines: readonly (readonly string[])[]
+): Promise<void> {
   const { exitCode, stdout, stderr, health } = await runToEnd(container);
   const lines = stderr.trim().split('\n');
-  expect(lines, stdout).toHaveLength(says.length);
+  expect(lines, stdout).toHaveLength(expectedLines.length);
   for (const [index, line] of lines.entries()) {
     expect(line).toMatch(/^minichain: /);
-    for (const part of says[index]!) expect(line).toContain(part);
+    for (const part of expectedLines[index]!) expect(line).toContain(part);
   }
   expect(stdout + stderr).not.toMatch(/^\s+at /m);
   expect([1, 2]).toContain(exitCode);
@@ -32,8 +35,8 @@ describeWithEngine('a misconfigured container exits with an error that says what
     ['an invalid value', { MINICHAIN_NODE_HTTP_PORT: 'http' }, ['MINICHAIN_NODE_HTTP_PORT', '0 to 65535', '"http"']],
     ['an unknown variable', { MINICHAIN_NODE_HTPP_PORT: '8091' }, ['MINICHAIN_NODE_HTPP_PORT', 'HTTP_PORT']],
     ['a difficulty out of range', { MINICHAIN_BLOCKCHAIN_DIFFICULTY: '99' }, ['MINICHAIN_BLOCKCHAIN_DIFFICULTY', '16']],
-  ])('reports %s', async (_name, environment, says) => {
-    await expectRefusal(badContainer(environment), says);
+  ])('reports %s', async (_name, environment, expected) => {
+    await expectRefusal(badContainer(environment), expected);
   });
 
   it('reports missing certificate files', async () => {
@@ -66,7 +69,7 @@ describeWithEngine('a misconfigured container exits with an error that says what
   });
 
   it('reports a data directory that a running node uses', async () => {
-    const cluster = await newCluster({ settings: BY_HAND });
+    const cluster = await newCluster({ settings: MANUAL_MINING });
     const node = await cluster.add('node-1');
     const second = badContainer({}).withBindMounts([{ source: node.volume, target: '/data' }]);
     await expectRefusal(second, ['/data']);

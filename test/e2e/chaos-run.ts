@@ -6,7 +6,7 @@ import { SeededRandom } from '../support/seeded-random.js';
 
 const NODES = 4;
 /** Minimum length of a perturbation, counted in acknowledged entries. */
-const LEAST_ENTRIES = 5;
+const MIN_ENTRIES = 5;
 const ENTRIES_RANGE = 60;
 
 export interface ChaosOptions {
@@ -16,8 +16,8 @@ export interface ChaosOptions {
   /** Determines the perturbations, their victims and their lengths. Timing still depends on the machine. */
   readonly seed: number;
   /** No new perturbation starts after this time. At least one always runs. */
-  readonly forMs: number;
-  readonly say?: (line: string) => void;
+  readonly durationMs: number;
+  readonly log?: (line: string) => void;
 }
 
 export interface ChaosReport {
@@ -32,22 +32,22 @@ export interface ChaosReport {
  * Applies random perturbations to a cluster under load, and checks the invariants after each one.
  * @throws Error that names the seed if an invariant is violated or a step times out.
  */
-export async function runChaos({ image, run, seed, forMs, say = () => {} }: ChaosOptions): Promise<ChaosReport> {
+export async function runChaos({ image, run, seed, durationMs, log = () => {} }: ChaosOptions): Promise<ChaosReport> {
   const random = new SeededRandom(seed);
   const beginMs = performance.now();
   const perturbations: Record<string, number> = {};
-  const tell = (line: string): void =>
-    say(`${((performance.now() - beginMs) / 1000).toFixed(1).padStart(6)} s  ${line}`);
+  const logTimed = (line: string): void =>
+    log(`${((performance.now() - beginMs) / 1000).toFixed(1).padStart(6)} s  ${line}`);
   const cluster = await DockerCluster.create(run, { image });
   let height = 0;
   try {
     await cluster.startAll(NODES);
-    tell(`${NODES} nodes are connected`);
+    logTimed(`${NODES} nodes are connected`);
     do {
       const { name, play } = random.pick(PERTURBATIONS);
       const victims = chooseVictims(cluster.nodes, random);
-      const entries = LEAST_ENTRIES + random.below(ENTRIES_RANGE);
-      tell(`${victims.map((node) => node.nodeId).join(' and ')}: ${name}, for ${entries} entries`);
+      const entries = MIN_ENTRIES + random.below(ENTRIES_RANGE);
+      logTimed(`${victims.map((node) => node.nodeId).join(' and ')}: ${name}, for ${entries} entries`);
       const stream = new PostStream(cluster);
       try {
         await play(cluster, victims, stream, entries);
@@ -57,11 +57,11 @@ export async function runChaos({ image, run, seed, forMs, say = () => {} }: Chao
       }
       height = await checkClusterInvariants(cluster);
       perturbations[name] = (perturbations[name] ?? 0) + 1;
-      tell(`all invariants hold: height ${height}, ${cluster.acknowledged.size} entries`);
-    } while (performance.now() - beginMs < forMs);
+      logTimed(`all invariants hold: height ${height}, ${cluster.acknowledged.size} entries`);
+    } while (performance.now() - beginMs < durationMs);
     return { seed, perturbations, acknowledged: cluster.acknowledged.size, height };
   } catch (error) {
-    throw new Error(`chaos with seed ${seed} failed: ${(error as Error).message}\n${await tails(cluster)}`, {
+    throw new Error(`chaos with seed ${seed} failed: ${(error as Error).message}\n${await logTails(cluster)}`, {
       cause: error,
     });
   } finally {
@@ -76,7 +76,7 @@ function chooseVictims(nodes: readonly DockerNode[], random: SeededRandom): Dock
   return [first, random.pick(nodes.filter((node) => node !== first))];
 }
 
-async function tails(cluster: DockerCluster): Promise<string> {
+async function logTails(cluster: DockerCluster): Promise<string> {
   const parts = cluster.nodes.map(async (node) => {
     const tail = await node.tail(10).catch((error: unknown) => String(error));
     return `--- ${node.nodeId}\n${tail}`;

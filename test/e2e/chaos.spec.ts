@@ -7,8 +7,8 @@ const SEED = 4;
 describeWithEngine('chaos', () => {
   it(`keeps the invariants through 30 seconds of random perturbations (seed ${SEED})`, async () => {
     const lines: string[] = [];
-    const say = (line: string): unknown => lines.push(line);
-    const report = await runChaos({ image: imageUnderTest(), run: inject('run'), seed: SEED, forMs: 30_000, say });
+    const log = (line: string): unknown => lines.push(line);
+    const report = await runChaos({ image: imageUnderTest(), run: inject('run'), seed: SEED, durationMs: 30_000, log });
     console.log(lines.join('\n'));
     expect(report.acknowledged).toBeGreaterThan(20);
     expect(Object.keys(report.perturbations).length).toBeGreaterThan(0);

@@ -34,7 +34,7 @@ export async function main(args: string[]): Promise<number> {
   console.log(`seed ${seed}, ${minutes} minutes, image ${image}`);
   try {
     if (process.env['MINICHAIN_IMAGE'] === undefined) buildImage(IMAGE);
-    const report = await runChaos({ image, run, seed, forMs: minutes * 60_000, say: (line) => console.log(line) });
+    const report = await runChaos({ image, run, seed, durationMs: minutes * 60_000, log: (line) => console.log(line) });
     console.log(JSON.stringify(report, undefined, 2));
     return 0;
   } catch (error) {

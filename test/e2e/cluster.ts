@@ -21,4 +21,4 @@ export async function newCluster(options: Partial<DockerClusterOptions> = {}): P
 }
 
 /** Settings for a network that mines only on POST /mine. */
-export const BY_HAND = { BLOCKCHAIN_AUTO_MINE: 'false', BLOCKCHAIN_DIFFICULTY: '2' };
+export const MANUAL_MINING = { BLOCKCHAIN_AUTO_MINE: 'false', BLOCKCHAIN_DIFFICULTY: '2' };

@@ -10,7 +10,7 @@ const NODE_URLS = [8091, 8092, 8093].map((port) => `http://127.0.0.1:${port}`);
 const [FIRST, SECOND, THIRD] = NODE_URLS as [string, string, string];
 const PROMETHEUS_URL = 'http://127.0.0.1:9090';
 const SERVICES = ['node1', 'node2', 'node3', 'prometheus', 'node'];
-const LIMIT_MS = 90_000;
+const TIMEOUT_MS = 90_000;
 
 /**
  * Tests the Compose file as shipped, on its own ports. Only Grafana is left out, because its image is available only
@@ -22,7 +22,7 @@ describeWithEngine('docker-compose.yml', () => {
     await waitFor(
       'each node is connected to all others',
       async () => (await connected()).every((count) => count === 4),
-      LIMIT_MS,
+      TIMEOUT_MS,
     );
     for (const url of NODE_URLS) await checkPage(url);
     const streams = await Promise.all(NODE_URLS.map((url) => EventClient.open(url)));
@@ -32,18 +32,18 @@ describeWithEngine('docker-compose.yml', () => {
     for (const stream of streams) {
       const isConfirmed = (): boolean =>
         stream.of('entry').some(({ state, ids }) => state === 'confirmed' && ids.includes(id));
-      await waitFor('the event stream reports the entry as confirmed', isConfirmed, LIMIT_MS);
+      await waitFor('the event stream reports the entry as confirmed', isConfirmed, TIMEOUT_MS);
     }
     const query = encodeURIComponent('count(up{job="minichain"} == 1)');
     await waitFor(
       'all five nodes are scraped',
       async () => {
-        const answer = await get<{ data: { result: { value: [number, string] }[] } }>(
+        const response = await get<{ data: { result: { value: [number, string] }[] } }>(
           `${PROMETHEUS_URL}/api/v1/query?query=${query}`,
         );
-        return answer.data.result[0]?.value[1] === '5';
+        return response.data.result[0]?.value[1] === '5';
       },
-      LIMIT_MS,
+      TIMEOUT_MS,
     );
   });
 
@@ -55,18 +55,18 @@ describeWithEngine('docker-compose.yml', () => {
     await waitFor(
       'the three nodes are connected',
       async () => (await connected()).every((count) => count === 2),
-      LIMIT_MS,
+      TIMEOUT_MS,
     );
     await expect(post('without a token')).rejects.toThrow('401');
     await expect(post('with a wrong one', 'Bearer battery-staple')).rejects.toThrow('401');
     await confirmed(await post('with the token', 'Bearer correct-horse'));
 
     // The node of the template service has no certificate.
-    const stranger = await containerOf('node');
+    const uncertified = await containerOf('node');
     const { container } = await getContainerRuntimeClient();
     const inside = async (path: string): Promise<unknown> => {
       const script = `fetch('http://127.0.0.1:8091${path}').then(async (r) => console.log(await r.text()))`;
-      return JSON.parse((await container.exec(stranger, ['node', '-e', script])).output);
+      return JSON.parse((await container.exec(uncertified, ['node', '-e', script])).output);
     };
     await waitFor('node1 logs the rejection', async () => {
       const { stdout, stderr } = await outputOf(await containerOf('node1'));
@@ -93,7 +93,7 @@ async function up(
     .withClientOptions({
       commandOptions: ['--scale', `node=${options.scale}`],
     })
-    .withStartupTimeout(LIMIT_MS)
+    .withStartupTimeout(TIMEOUT_MS)
     .up(SERVICES);
   onTestFinished(async () => {
     await environment.down({ removeVolumes: true });
@@ -142,8 +142,8 @@ async function checkPage(url: string): Promise<void> {
 
 /** Returns the number of connected peers of each of the three nodes. */
 async function connected(): Promise<number[]> {
-  const answers = await Promise.all(NODE_URLS.map((url) => get<{ connected: number }>(`${url}/peers`)));
-  return answers.map((answer) => answer.connected);
+  const responses = await Promise.all(NODE_URLS.map((url) => get<{ connected: number }>(`${url}/peers`)));
+  return responses.map((response) => response.connected);
 }
 
 async function post(data: string, authorization?: string): Promise<string> {
@@ -158,7 +158,7 @@ async function confirmed(id: string): Promise<void> {
     await waitFor(
       `the entry is in the chain of ${url}`,
       async () => (await get<{ status: string }>(`${url}/transactions/${id}`)).status === 'confirmed',
-      LIMIT_MS,
+      TIMEOUT_MS,
     );
   }
 }

@@ -3,7 +3,7 @@ import { beforeAll, expect, inject, it } from 'vitest';
 import { getContainerRuntimeClient } from 'testcontainers';
 import { HardenedContainer, runToEnd } from '../support/docker-container.js';
 import { waitFor } from '../support/wait.js';
-import { BY_HAND, describeWithEngine, imageUnderTest, newCluster } from './cluster.js';
+import { MANUAL_MINING, describeWithEngine, imageUnderTest, newCluster } from './cluster.js';
 
 interface Lock {
   readonly packages: Readonly<Record<string, { version: string }>>;
@@ -75,7 +75,7 @@ describeWithEngine('the image', () => {
   });
 
   it('is reported healthy by Docker, and unhealthy while the node does not respond', async () => {
-    const cluster = await newCluster({ settings: BY_HAND });
+    const cluster = await newCluster({ settings: MANUAL_MINING });
     const node = await cluster.add('node-1', { isHealthChecked: true });
     const health = async (): Promise<string | undefined> => (await node.container.inspect()).State.Health?.Status;
     await waitFor('the container is healthy', async () => (await health()) === 'healthy', 30_000);

@@ -2,13 +2,13 @@ import { expect, inject, it, onTestFinished } from 'vitest';
 import { buildImage, removeImage } from '../support/docker-engine.js';
 import { checkClusterInvariants } from '../support/docker-invariants.js';
 import { PostStream } from '../support/docker-perturbations.js';
-import { BY_HAND, describeWithEngine, imageUnderTest, newCluster } from './cluster.js';
+import { MANUAL_MINING, describeWithEngine, imageUnderTest, newCluster } from './cluster.js';
 
 const NEXT_VERSION = '0.1.1-e2e';
 
 describeWithEngine('the data in a volume', () => {
   it('outlives the containers, including the chain, pending entries and peers', async () => {
-    const cluster = await newCluster({ settings: BY_HAND });
+    const cluster = await newCluster({ settings: MANUAL_MINING });
     const nodes = await cluster.startAll();
     const [one, two] = nodes;
     for (let i = 1; i <= 3; i++) {

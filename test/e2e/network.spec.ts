@@ -2,12 +2,12 @@ import { afterAll, beforeAll, expect, inject, it } from 'vitest';
 import { DockerCluster } from '../support/docker-cluster.js';
 import { checkClusterInvariants } from '../support/docker-invariants.js';
 import { waitFor } from '../support/wait.js';
-import { BY_HAND, describeWithEngine, imageUnderTest, newCluster } from './cluster.js';
+import { MANUAL_MINING, describeWithEngine, imageUnderTest, newCluster } from './cluster.js';
 
 describeWithEngine('three nodes in containers', () => {
   let cluster: DockerCluster;
   beforeAll(async () => {
-    cluster = await DockerCluster.create(inject('run'), { image: imageUnderTest(), settings: BY_HAND });
+    cluster = await DockerCluster.create(inject('run'), { image: imageUnderTest(), settings: MANUAL_MINING });
   });
   afterAll(() => cluster.end());
 
@@ -46,7 +46,7 @@ describeWithEngine('three nodes in containers', () => {
 
 describeWithEngine('nodes in containers', () => {
   it('all connect when they know only one name with many addresses, as with a headless service', async () => {
-    const cluster = await newCluster({ settings: BY_HAND });
+    const cluster = await newCluster({ settings: MANUAL_MINING });
     const ids = ['node-1', 'node-2', 'node-3', 'node-4'];
     await Promise.all(ids.map((id) => cluster.add(id, { bootstrap: 'seed' })));
     await cluster.post(cluster.node('node-4'), 'through the headless service');

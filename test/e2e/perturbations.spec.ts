@@ -70,7 +70,7 @@ describeWithEngine('a cluster under load', () => {
     expect(await one!.stop()).toBe(0);
     // Docker assigns either the lowest free address or the next one. In both cases node-1 cannot get its old address
     // back.
-    const stranger = await cluster.add('stranger', { bootstrap: [], settings: { NETWORK_NAME: 'another' } });
+    const unrelated = await cluster.add('stranger', { bootstrap: [], settings: { NETWORK_NAME: 'another' } });
     await one!.start();
     const after = await one!.addressOn(cluster.p2pNetwork);
     expect(after).not.toBe(before);
@@ -82,7 +82,7 @@ describeWithEngine('a cluster under load', () => {
         60_000,
       );
     }
-    await cluster.drop(stranger);
+    await cluster.drop(unrelated);
     await stream.stop();
     await checkClusterInvariants(cluster);
   });

@@ -12,9 +12,9 @@ import { MEMBERS, createMembersCluster, startMembers } from './monitored-members
 
 const INSTANCES = ['node1:8091', 'node2:8091', 'node3:8091'];
 /** Series appear with the second scrape, and some lag slightly behind the events that they measure. */
-const LIMIT_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 /** Prefixes of the metrics that only a network with members has. */
-const OF_MEMBERS = [
+const MEMBER_METRICS = [
   'minichain_checkpoint_',
   'minichain_final_height',
   'minichain_finality_obstacle',
@@ -23,12 +23,12 @@ const OF_MEMBERS = [
   'minichain_post_to_final_seconds',
 ];
 /** Prefixes of the metrics that plain nodes lack. Queries for these metrics return no data. */
-const OF_PARTS_THAT_ARE_OFF = [
+const DISABLED_METRICS = [
   'minichain_lab_links',
   'minichain_rpc_calls_total',
   'minichain_desk_',
   'minichain_token_',
-  ...OF_MEMBERS,
+  ...MEMBER_METRICS,
 ];
 const MEMBERS_DASHBOARD = 'deploy/grafana/dashboards/members.json';
 
@@ -39,7 +39,7 @@ describeWithEngine("Prometheus, with the project's configuration", () => {
   beforeAll(async () => {
     cluster = await DockerCluster.create(inject('run'), { image: imageUnderTest() });
     [prometheus] = await Promise.all([DockerPrometheus.start(cluster), cluster.startAll()]);
-    await waitFor('all nodes are scraped', async () => String(await prometheus.up()) === String(INSTANCES), LIMIT_MS);
+    await waitFor('all nodes are scraped', async () => String(await prometheus.up()) === String(INSTANCES), TIMEOUT_MS);
   });
   afterAll(async () => {
     await cluster.end();
@@ -66,11 +66,11 @@ describeWithEngine("Prometheus, with the project's configuration", () => {
       ...alertQueries().map(({ alert, measured }) => ({ what: `${alert}: ${measured}`, expr: measured })),
     ];
     expect(queries.length).toBeGreaterThan(20);
-    const isOff = ({ expr }: { expr: string }): boolean => OF_PARTS_THAT_ARE_OFF.some((name) => expr.includes(name));
+    const isOff = ({ expr }: { expr: string }): boolean => DISABLED_METRICS.some((name) => expr.includes(name));
     const expectedEmpty = queries.filter(isOff).map(({ what }) => what);
-    for (const name of OF_PARTS_THAT_ARE_OFF) expect(expectedEmpty.join()).toContain(name);
+    for (const name of DISABLED_METRICS) expect(expectedEmpty.join()).toContain(name);
     let empty: string[] = [];
-    const isAllThere = waitFor(
+    const allHaveData = waitFor(
       'every query has data',
       async () => {
         const results = await Promise.all(
@@ -79,14 +79,14 @@ describeWithEngine("Prometheus, with the project's configuration", () => {
         empty = queries.filter((_, index) => results[index]!.length === 0).map(({ what }) => what);
         return String(empty) === String(expectedEmpty);
       },
-      LIMIT_MS,
+      TIMEOUT_MS,
     );
-    await isAllThere.catch(() => expect(empty).toEqual(expectedEmpty));
+    await allHaveData.catch(() => expect(empty).toEqual(expectedEmpty));
     const isQuiet = async (): Promise<boolean> => {
       expect((await prometheus.alerts()).map(({ labels }) => labels['alertname'])).toEqual([]);
       return true;
     };
-    await waitFor('no alert is left', isQuiet, LIMIT_MS);
+    await waitFor('no alert is left', isQuiet, TIMEOUT_MS);
   });
 
   it('alerts while a node is down, and resolves the alert when the node is back', async () => {
@@ -100,37 +100,37 @@ describeWithEngine("Prometheus, with the project's configuration", () => {
     await waitFor(
       'the alert is resolved',
       async () => (await firing('MinichainNodeDown', 'instance')).length === 0,
-      LIMIT_MS,
+      TIMEOUT_MS,
     );
   });
 
   it('alerts on a node without peers and on differing tips, until the partition heals', async () => {
-    const lonely = cluster.node('node-3');
+    const isolated = cluster.node('node-3');
     const stream = new PostStream(cluster);
-    await cluster.cut(lonely);
+    await cluster.cut(isolated);
     await waitFor(
       'MinichainNoPeers fires',
       async () => String(await firing('MinichainNoPeers', 'node')) === 'node-3',
-      LIMIT_MS,
+      TIMEOUT_MS,
     );
     await waitFor(
       'MinichainTipsDisagree fires',
       async () => (await firing('MinichainTipsDisagree', 'job')).length === 1,
-      LIMIT_MS,
+      TIMEOUT_MS,
     );
     await stream.stop();
-    await cluster.heal(lonely);
+    await cluster.heal(isolated);
     await checkClusterInvariants(cluster);
     const names = new Set(['MinichainNoPeers', 'MinichainTipsDisagree']);
-    const areOver = async (): Promise<boolean> =>
+    const areResolved = async (): Promise<boolean> =>
       !(await prometheus.alerts()).some(({ labels }) => names.has(labels['alertname']!));
-    await waitFor('both alerts are resolved', areOver, LIMIT_MS);
+    await waitFor('both alerts are resolved', areResolved, TIMEOUT_MS);
   });
 });
 
 describeWithEngine('Prometheus, with three members', () => {
   const queries = dashboardQueries(['node-1', 'node-2', 'node-3']);
-  const POLL = { timeout: LIMIT_MS, interval: 250 };
+  const POLL = { timeout: TIMEOUT_MS, interval: 250 };
   const POSTS = 5;
   let cluster: DockerCluster;
   let prometheus: DockerPrometheus;
@@ -138,7 +138,7 @@ describeWithEngine('Prometheus, with three members', () => {
   beforeAll(async () => {
     cluster = await createMembersCluster(inject('run'), imageUnderTest());
     [prometheus] = await Promise.all([DockerPrometheus.start(cluster), startMembers(cluster, imageUnderTest())]);
-    await waitFor('all nodes are scraped', async () => String(await prometheus.up()) === String(INSTANCES), LIMIT_MS);
+    await waitFor('all nodes are scraped', async () => String(await prometheus.up()) === String(INSTANCES), TIMEOUT_MS);
     for (let count = 0; count < POSTS; count++) {
       await cluster.node('node-1').post('/blocks?wait=final', { data: `entry ${count}` });
     }
@@ -160,7 +160,7 @@ describeWithEngine('Prometheus, with three members', () => {
 
   it('returns a number for every query about members', async () => {
     const exprs = [...queries.map(({ expr }) => expr), ...alertQueries().map(({ measured }) => measured)].filter(
-      (expr) => OF_MEMBERS.some((name) => expr.includes(name)),
+      (expr) => MEMBER_METRICS.some((name) => expr.includes(name)),
     );
     exprs.push(...queries.filter(({ source }) => source === MEMBERS_DASHBOARD).map(({ expr }) => expr));
     expect(exprs.length).toBeGreaterThan(20);
@@ -207,7 +207,7 @@ describeWithEngine('promtool', () => {
       .withEntrypoint(['promtool'])
       .withCommand(command)
       .withBindMounts([{ source: resolve('deploy/prometheus'), target: '/p', mode: 'ro' }]);
-    const { exitCode, stdout, stderr } = await runToEnd(promtool, 8 * LIMIT_MS);
+    const { exitCode, stdout, stderr } = await runToEnd(promtool, 8 * TIMEOUT_MS);
     expect(exitCode, stdout + stderr).toBe(0);
   });
 });

@@ -14,7 +14,7 @@ function send(host, path, body) {
     const headers = { 'content-type': 'application/json' };
     const options = { host, port: 8091, path, method, headers, agent: false, signal: AbortSignal.timeout(60_000) };
     request(options, (response) => {
-      text(response).then((answer) => resolve({ status: response.statusCode, body: answer }), fail);
+      text(response).then((content) => resolve({ status: response.statusCode, body: content }), fail);
     })
       .on('error', fail)
       .end(JSON.stringify(body));
@@ -28,9 +28,9 @@ const commands = {
   async load() {
     const [accepted, refused] = [[], []];
     for (let count = 0; !existsSync('/tmp/stop'); count++) {
-      const answer = await send('minichain', '/blocks', { data: `load ${count}` });
-      if (answer.status === 202) accepted.push(JSON.parse(answer.body).id);
-      else refused.push(answer);
+      const response = await send('minichain', '/blocks', { data: `load ${count}` });
+      if (response.status === 202) accepted.push(JSON.parse(response.body).id);
+      else refused.push(response);
       await pause(POST_INTERVAL_MS);
     }
     return { accepted, refused };
@@ -40,8 +40,8 @@ const commands = {
   async notFinal(host, ...ids) {
     const failures = [];
     for (const id of ids) {
-      const answer = await send(host, `/transactions/${id}?wait=final`);
-      if (answer.status !== 200 || JSON.parse(answer.body).final !== true) failures.push(answer);
+      const response = await send(host, `/transactions/${id}?wait=final`);
+      if (response.status !== 200 || JSON.parse(response.body).final !== true) failures.push(response);
       if (failures.length === 3) break;
     }
     return failures;

@@ -17,8 +17,8 @@ async function client<T>(...args: string[]): Promise<T> {
 }
 
 async function expectFinalPost(host: string, data: string): Promise<void> {
-  const answer = await client<{ body: string }>('post', host, data);
-  expect(JSON.parse(answer.body)).toMatchObject({ final: true });
+  const response = await client<{ body: string }>('post', host, data);
+  expect(JSON.parse(response.body)).toMatchObject({ final: true });
 }
 
 /** Waits until a pod has this version of the list in force, and returns the names of the members. */

@@ -42,14 +42,14 @@ describe('accessibility of the page', () => {
     });
     await page.getByText('All 3 nodes agree').waitFor();
     expect(await seriousFaults(page)).toEqual([]);
-    for (const [place, ready] of [
+    for (const [route, ready] of [
       ['#/block/1', 'That is the proof of work.'],
       [`#/past/1/${(await one.chain()).blocks[1]!.transactions[1]!.id}`, 'Every block is valid.'],
       ['#/search/common', 'Searched the texts in the mempool'],
     ] as const) {
-      await page.goto(`${three.url}/${place}`);
+      await page.goto(`${three.url}/${route}`);
       await page.getByText(ready).waitFor();
-      expect(await seriousFaults(page), place).toEqual([]);
+      expect(await seriousFaults(page), route).toEqual([]);
     }
     await page.context().close();
   });

@@ -11,8 +11,8 @@ import { startThreeNodes, type ThreeNodes } from './three-nodes.js';
  * Host name that maps to 127.0.0.2. Browsers treat a loopback address as a secure context, but a real phone does not
  * treat the teacher's address as one.
  */
-const NAME = 'phone';
-const MAPPED = `--host-resolver-rules=MAP ${NAME} 127.0.0.2`;
+const HOST_NAME = 'phone';
+const RESOLVER_FLAG = `--host-resolver-rules=MAP ${HOST_NAME} 127.0.0.2`;
 const WAIT_MS = 60_000;
 
 /** Opens the page as a phone would after scanning the QR code. */
@@ -42,8 +42,10 @@ describe('a class with phones', () => {
   beforeAll(async () => {
     const first = { CLASS_PORT: '0', CLASS_HOST: '127.0.0.2', CLASS_SPACING_SECONDS: '1', CLASS_MAX_GUESTS: '3' };
     network = await startThreeNodes({ first, labs: [1] });
-    browsers = await Promise.all([[], [], ['--js-flags=--jitless']].map((flags) => openBrowser([MAPPED, ...flags])));
-    link = (await classroom()).url.replace('127.0.0.2', NAME);
+    browsers = await Promise.all(
+      [[], [], ['--js-flags=--jitless']].map((flags) => openBrowser([RESOLVER_FLAG, ...flags])),
+    );
+    link = (await classroom()).url.replace('127.0.0.2', HOST_NAME);
     phones = await Promise.all(browsers.map((browser) => scan(browser, link)));
   });
   afterAll(async () => {
@@ -113,11 +115,11 @@ describe('a class with phones', () => {
       (key) => (JSON.parse(localStorage.getItem(key)!) as { id: string }).id,
       `minichain guest ${new URL(link).searchParams.get('r')}`,
     );
-    const line = new AbortController();
-    await fetch(`${new URL((await classroom()).url).origin}/work/${id}`, { signal: line.signal });
+    const secondConnection = new AbortController();
+    await fetch(`${new URL((await classroom()).url).origin}/work/${id}`, { signal: secondConnection.signal });
     await phone.getByRole('button', { name: 'Continue here' }).click();
     await phone.getByText('The connection is lost').waitFor();
-    line.abort();
+    secondConnection.abort();
     await context.setOffline(false);
     await phone.getByText('Looking for block').waitFor();
     await phone.reload();

@@ -8,9 +8,9 @@ import { waitFor } from '../support/wait.js';
 import { blockNames, openBrowser, visit } from './browser.js';
 import { startThreeNodes, type ThreeNodes } from './three-nodes.js';
 
-const FIRST_BYTES = 65_000;
-const MOST_BYTES = 160_000;
-const LONGEST_FIRST_VIEW_MS = 1_000;
+const MAX_FIRST_VIEW_BYTES = 65_000;
+const MAX_TOTAL_BYTES = 160_000;
+const MAX_FIRST_VIEW_MS = 1_000;
 
 const sidesOf = (shapes: readonly Element[]): { left: number; right: number }[] =>
   shapes.map((shape) => {
@@ -121,14 +121,14 @@ describe('the first visit', () => {
     const { page } = await visit(browser, network.nodes[0]);
     const times: number[] = [];
     // Other programs can delay the browser, so use the best of up to ten loads. A slow page would be slow every time.
-    while (times.length < 10 && !times.some((ms) => ms < LONGEST_FIRST_VIEW_MS)) {
+    while (times.length < 10 && !times.some((ms) => ms < MAX_FIRST_VIEW_MS)) {
       await page.reload({ waitUntil: 'commit' });
       const shown = await page.waitForFunction(
         () => document.querySelector('h1')?.textContent.startsWith('All 3 nodes agree') === true && performance.now(),
       );
       times.push(Number(await shown.jsonValue()));
     }
-    expect(Math.min(...times)).toBeLessThan(LONGEST_FIRST_VIEW_MS);
+    expect(Math.min(...times)).toBeLessThan(MAX_FIRST_VIEW_MS);
     await page.context().close();
   });
 
@@ -139,7 +139,7 @@ describe('the first visit', () => {
       .filter((name) => name.endsWith('.gz'))
       // A reader loads only one language, so count only French.
       .filter((name) => !/\/(first|later)-(?!fr-)/.test(name));
-    const weigh = (names: readonly string[]): number =>
+    const totalSize = (names: readonly string[]): number =>
       names.reduce((sum, name) => sum + statSync(`${page}/${name}`).size, 0);
     // index.html references every file of the first view except the worker and the texts, which the script requests.
     const html = readFileSync(`${page}/index.html`, 'utf8');
@@ -147,8 +147,8 @@ describe('the first visit', () => {
       /index[.]html|hub-worker|first-fr/.test(name) || html.includes(name.slice(0, -3));
     const first = files.filter(isFirst);
     expect(first.length).toBeGreaterThanOrEqual(5);
-    expect(weigh(first)).toBeLessThanOrEqual(FIRST_BYTES);
-    expect(weigh(files)).toBeLessThanOrEqual(MOST_BYTES);
+    expect(totalSize(first)).toBeLessThanOrEqual(MAX_FIRST_VIEW_BYTES);
+    expect(totalSize(files)).toBeLessThanOrEqual(MAX_TOTAL_BYTES);
   });
 
   it('fits a projector and a phone without horizontal scrolling', async () => {

@@ -24,7 +24,7 @@ const mempoolOf = async (node: NodeProcess): Promise<number> =>
   (await node.get<Status>('/status')).mempool.transactions;
 
 /** Returns the curl commands that the lab shows for the hovered button. */
-const linesOf = (page: Page): Promise<string> => page.locator('.lab .curl code').innerText();
+const curlCommands = (page: Page): Promise<string> => page.locator('.lab .curl code').innerText();
 
 const runInShell = (lines: string): Promise<unknown> => promisify(execFile)('sh', ['-c', lines]);
 
@@ -142,7 +142,7 @@ describe('the lab bar of a cluster', () => {
 
     await button(page, 'Kill node-3').hover();
     const line = `curl -s -X POST ${cluster.url(1)}/lab/nodes/node-3/kill`;
-    expect(await linesOf(page)).toBe(line);
+    expect(await curlCommands(page)).toBe(line);
     await button(page, 'Kill node-3').click();
     await button(page, 'Start node-3').click();
     await button(page, 'Kill node-3').waitFor();
@@ -154,7 +154,7 @@ describe('the lab bar of a cluster', () => {
     const steady = button(page, 'Mine steadily');
     expect(await steady.getAttribute('aria-pressed')).toBe('false');
     await steady.hover();
-    await runInShell(await linesOf(page));
+    await runInShell(await curlCommands(page));
     await page.locator('[aria-pressed=true]', { hasText: 'Mine steadily' }).waitFor();
     // At this hash rate a search lasts long enough for the test to see it.
     for (const n of ALL) await cluster.post(n, '/lab/mining', { hashRate: 1 });
@@ -189,7 +189,7 @@ describe('the lab bar of a cluster', () => {
   it('shows the curl command of every button without shifting the layout', async () => {
     const { page } = visited;
     const buttons = page.locator('.lab-top button, .lab-nodes button');
-    const places = (): Promise<number[][]> =>
+    const boxes = (): Promise<number[][]> =>
       page.locator('button, .tree, .panel').evaluateAll((all) =>
         all.map((element) => {
           const { x, y, width, height } = element.getBoundingClientRect();
@@ -199,14 +199,14 @@ describe('the lab bar of a cluster', () => {
     // Each node's row appears with its first response and makes the panel taller, so wait for all rows.
     for (const n of ALL) await page.getByRole('region', { name: 'Mining' }).getByText(`node-${n}`).waitFor();
     await button(page, 'Kill node-3').hover();
-    const before = await places();
+    const before = await boxes();
     const seen = new Set<string>();
     for (const one of await buttons.all()) {
       await one.hover();
-      const lines = await linesOf(page);
+      const lines = await curlCommands(page);
       expect(lines).toMatch(/^(curl -s -X (POST|DELETE) http:\S+( -H .* -d '.*')?\n?)+$/);
       seen.add(lines);
-      expect(await places()).toEqual(before);
+      expect(await boxes()).toEqual(before);
     }
     expect(seen.size).toBe(await buttons.count());
   });

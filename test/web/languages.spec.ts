@@ -21,7 +21,7 @@ afterAll(async () => {
 });
 
 /** Lists layout problems: buttons whose text wraps or is cut off, and a page that is wider than its window. */
-const misfits = (page: Page): Promise<string[]> =>
+const layoutProblems = (page: Page): Promise<string[]> =>
   page.evaluate(() => {
     const found = [...document.querySelectorAll('button')].filter((button) => {
       const range = document.createRange();
@@ -48,7 +48,7 @@ it('three phones in one class each mine in their own language, and load no other
     await press('phone.join');
     await press('phone.mine');
     await page.getByText(texts['phone.found']!).waitFor();
-    expect(await misfits(page)).toEqual([]);
+    expect(await layoutProblems(page)).toEqual([]);
     expect(requests.filter((url) => url.includes('first-'))).toEqual([`${origin}/first-${code}.js`]);
     await page.context().close();
   });
@@ -80,7 +80,7 @@ it.each(CODES)("the lab and the teacher's panel fit a screen and a phone in %s",
   await page.getByText(readLanguage(code)['class.approve']!).waitFor();
   for (const width of [1280, 1024, 390]) {
     await page.setViewportSize({ width, height: 800 });
-    await expect.poll(() => misfits(page), { timeout: 120_000 }).toEqual([]);
+    await expect.poll(() => layoutProblems(page), { timeout: 120_000 }).toEqual([]);
   }
   expect(faults).toEqual([]);
   await page.context().close();

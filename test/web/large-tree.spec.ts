@@ -6,8 +6,8 @@ import { startThreeNodes, type ThreeNodes } from './three-nodes.js';
 
 const BLOCKS = 10_000;
 const FORKS = 300;
-const MOST_ELEMENTS = 400;
-const LONGEST_TASK_MS = 50;
+const MAX_ELEMENTS = 400;
+const MAX_TASK_MS = 50;
 /** Maximum number of attempts. Other programs can delay the browser, but a slow page would be slow every time. */
 const ROUNDS = 5;
 
@@ -91,20 +91,20 @@ describe('a tree of 10,000 blocks with 300 forks', () => {
     });
     await page.locator(`[data-key="${hashOf(0, BLOCKS - 1)}"]`).waitFor();
     const elements = (): Promise<number> => page.locator('.tree svg *').count();
-    expect(await elements()).toBeLessThanOrEqual(MOST_ELEMENTS);
+    expect(await elements()).toBeLessThanOrEqual(MAX_ELEMENTS);
     expect((await blockNames(page)).some((name) => name.endsWith('folded'))).toBe(true);
     let tasks: number[] = [];
     for (let round = 0; round < ROUNDS; round++) {
       tasks = await dragAcross(page, 5);
-      expect(await elements()).toBeLessThanOrEqual(MOST_ELEMENTS);
-      if (tasks.every((ms) => ms <= LONGEST_TASK_MS)) break;
+      expect(await elements()).toBeLessThanOrEqual(MAX_ELEMENTS);
+      if (tasks.every((ms) => ms <= MAX_TASK_MS)) break;
     }
-    expect(tasks.filter((ms) => ms > LONGEST_TASK_MS)).toEqual([]);
+    expect(tasks.filter((ms) => ms > MAX_TASK_MS)).toEqual([]);
     // After a drag, the tree no longer follows the tip.
     await page.getByRole('button', { name: 'Follow the tip' }).click();
     await page.locator(`[data-key="${hashOf(0, BLOCKS - 1)}"]`).waitFor();
     for (let i = 0; i < 6; i++) await page.getByRole('button', { name: 'Zoom out' }).click();
-    expect(await elements()).toBeLessThanOrEqual(MOST_ELEMENTS);
+    expect(await elements()).toBeLessThanOrEqual(MAX_ELEMENTS);
     expect(faults).toEqual([]);
     await page.context().close();
   });

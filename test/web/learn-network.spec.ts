@@ -8,7 +8,7 @@ import { play } from './chapters.js';
 import { startThreeNodes } from './three-nodes.js';
 
 /** Time within which the lab settings of a closed page expire. */
-const GONE_MS = 40_000;
+const EXPIRY_MS = 40_000;
 
 let browser: Browser;
 beforeAll(async () => {
@@ -77,7 +77,7 @@ describe('the chapters that use the lab', () => {
     await cluster.post(2, '/lab/mining', { hashRate: 77 });
     // Wait for longer than the partition would last if the page stopped renewing it.
     const isOld = async (): Promise<boolean> => ((await cluster.lab(3)).groupsEndInSeconds ?? 0) < MAX.seconds - 35;
-    await waitFor('the partition is 35 seconds old', isOld, GONE_MS);
+    await waitFor('the partition is 35 seconds old', isOld, EXPIRY_MS);
     for (const n of [1, 2, 3]) expect((await cluster.lab(n)).groups).toHaveLength(2);
     await page.context().close();
     const { id } = (await (await cluster.post(3, '/blocks', { data: 'after the lesson' })).json()) as { id: string };
@@ -90,7 +90,7 @@ describe('the chapters that use the lab', () => {
           const entry = await cluster.get<{ confirmations: number }>(n, `/transactions/${id}`).catch(() => undefined);
           return isAsBefore && (entry?.confirmations ?? 0) > 0;
         },
-        GONE_MS,
+        EXPIRY_MS,
       );
     }
   });

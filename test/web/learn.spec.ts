@@ -35,7 +35,7 @@ describe('the chapters of the guided mode', () => {
     [10, 'Das Tempo', /brauchte ein Block etwa [\d.]+ Versuche, jetzt braucht er [\d.]+/],
   ])(
     'chapter %d (%s) plays to its end in German on real nodes, and summarises what happened',
-    async (number, title, told) => {
+    async (number, title, summary) => {
       const { page, faults } = await visit(
         browser,
         { url: cluster.url(1) },
@@ -43,7 +43,7 @@ describe('the chapters of the guided mode', () => {
       );
       await page.getByRole('heading', { name: `${number} ${title}` }).waitFor();
       const text = await play(page);
-      expect(text).toMatch(told);
+      expect(text).toMatch(summary);
       expect(text).not.toMatch(/undefined|NaN|Infinity|\[object|[{}]|\b(the|and)\b/);
       expect(text).toMatch(/geraten/);
       await page.evaluate(() => scrollTo(0, 0));

@@ -1,4 +1,4 @@
-import { createServer, request as ask, type Server } from 'node:http';
+import { createServer, request as httpRequest, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
@@ -11,20 +11,23 @@ const PATH = '/chain-a';
 /** Starts a reverse proxy that behaves like nginx with `location /chain-a/ { proxy_pass http://127.0.0.1:8091/; }`. */
 async function proxyUnderPath(port: number): Promise<{ url: string; missed: string[]; server: Server }> {
   const missed: string[] = [];
-  const server = createServer((request, answer) => {
+  const server = createServer((request, response) => {
     if (!request.url!.startsWith(`${PATH}/`)) {
       missed.push(request.url!);
-      answer.writeHead(404).end();
+      response.writeHead(404).end();
       return;
     }
     const { method, headers } = request;
-    const onward = ask({ host: '127.0.0.1', port, path: request.url!.slice(PATH.length), method, headers }, (reply) => {
-      answer.writeHead(reply.statusCode!, reply.headers);
-      reply.pipe(answer);
-    });
-    onward.on('error', () => answer.destroy());
-    answer.on('close', () => onward.destroy());
-    request.pipe(onward);
+    const upstream = httpRequest(
+      { host: '127.0.0.1', port, path: request.url!.slice(PATH.length), method, headers },
+      (reply) => {
+        response.writeHead(reply.statusCode!, reply.headers);
+        reply.pipe(response);
+      },
+    );
+    upstream.on('error', () => response.destroy());
+    response.on('close', () => upstream.destroy());
+    request.pipe(upstream);
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}${PATH}`, missed, server };
@@ -81,8 +84,8 @@ describe('the page under everyday conditions', () => {
     const { page } = await visit(browser, node);
     await page.getByRole('button', { name: 'Post to node-1' }).waitFor();
     await page.route('**/assets/**', (route) => route.fulfill({ status: 404 }));
-    for (const place of ['#/proof/file', '#/block/0']) {
-      await page.goto(`${node.url}/${place}`);
+    for (const route of ['#/proof/file', '#/block/0']) {
+      await page.goto(`${node.url}/${route}`);
       await page.getByText('This part of the page could not be loaded. Reload the page.').waitFor();
     }
     await page.getByText('The node was upgraded and has a newer page.').waitFor();

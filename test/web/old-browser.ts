@@ -32,22 +32,22 @@ function missingIn(browsers: readonly string[]): string[] {
     !isPast(one.version_removed, version) &&
     [one.flags, one.prefix, one.alternative_name].every((condition) => condition === undefined);
   const missing: string[] = [];
-  const look = (feature: Feature, path: readonly string[]): void => {
+  const collect = (feature: Feature, path: readonly string[]): void => {
     const { __compat: table, ...parts } = feature;
     const isMissing = versions.some(
       ([name, version]) => table !== undefined && ![table.support[name] ?? []].flat().some((one) => has(one, version)),
     );
     if (isMissing) missing.push(path.join('.'));
-    else for (const [name, part] of Object.entries(parts)) look(part as Feature, [...path, name]);
+    else for (const [name, part] of Object.entries(parts)) collect(part as Feature, [...path, name]);
   };
   const data = require('@mdn/browser-compat-data') as Record<string, Feature>;
-  look(data['api']!, []);
-  look(data['javascript']!['builtins'] as Feature, []);
+  collect(data['api']!, []);
+  collect(data['javascript']!['builtins'] as Feature, []);
   return missing;
 }
 
 /** Deletes the named features. Runs in the browser, before the scripts of a page or a worker. */
-function takeAway(names: readonly string[]): void {
+function removeFeatures(names: readonly string[]): void {
   type Owner = Record<string, unknown> & { readonly prototype?: Record<string, unknown> };
   const all = { TypedArray: Object.getPrototypeOf(Uint8Array) as unknown };
   for (const name of names) {
@@ -77,11 +77,11 @@ export function scriptsOf(page: keyof typeof BROWSERS): ReadonlyMap<string, stri
 export async function makeOld(context: BrowserContext, page: keyof typeof BROWSERS): Promise<void> {
   const words = new Set([...scriptsOf(page).values()].flatMap((script) => script.match(/[\w$]+/g)));
   const missing = missingIn(BROWSERS[page]).filter((name) => words.has(/(\w+?)(_static)?$/.exec(name)![1]!));
-  await context.addInitScript(takeAway, missing);
+  await context.addInitScript(removeFeatures, missing);
   // Init scripts do not run in workers, so prepend the same code to each worker script.
   await context.route(/worker-[\w-]+\.js|mine\.js/, async (route) => {
     const response = await route.fetch();
-    const script = `(${String(takeAway)})(${JSON.stringify(missing)});\n${await response.text()}`;
+    const script = `(${String(removeFeatures)})(${JSON.stringify(missing)});\n${await response.text()}`;
     await route.fulfill({ response, body: script });
   });
 }

@@ -7,7 +7,7 @@ import { waitFor } from '../support/wait.js';
 import { openBrowser, visit } from './browser.js';
 import { startThreeNodes, type ThreeNodes } from './three-nodes.js';
 
-const answer = (page: Page): Promise<string> => page.getByLabel('The JSON response').innerText();
+const shownResponse = (page: Page): Promise<string> => page.getByLabel('The JSON response').innerText();
 
 describe('the panels', () => {
   let browser: Browser;
@@ -26,17 +26,17 @@ describe('the panels', () => {
     const id = await one.submit('an entry');
     await one.post('/mine', {});
     const { page, faults } = await visit(browser, one, { details: true });
-    for (const [place, titles] of [
+    for (const [route, titles] of [
       ['#/', ['Mempool', 'Network', 'Mining', 'Reorganisations', 'Pace']],
       ['#/block/1', ['Block 1', 'Header: 80 bytes']],
       [`#/entry/${id}`, ['Entry', 'Proof']],
       [`#/past/1/${id}`, ['Edit the past']],
       ['#/search/entry', ['Search: entry']],
     ] as const) {
-      await page.goto(`${one.url}/${place}`);
+      await page.goto(`${one.url}/${route}`);
       for (const title of titles) await page.getByRole('heading', { name: title, exact: true }).waitFor();
       const panels = page.locator('.panel');
-      expect(await panels.count(), place).toBe(titles.length);
+      expect(await panels.count(), route).toBe(titles.length);
       for (const panel of await panels.all()) {
         await panel.getByRole('button', { name: 'curl', exact: true }).click();
         const line = await panel.locator('.curl code').innerText();
@@ -61,7 +61,7 @@ describe('the panels', () => {
     const { page } = await visit(browser, one, { details: true });
     const panel = page.locator('.panel', { hasText: 'Next block' });
     await panel.getByRole('button', { name: 'JSON' }).click();
-    const waiting = async (): Promise<number> => (JSON.parse(await answer(page)) as MempoolPage).transactions;
+    const waiting = async (): Promise<number> => (JSON.parse(await shownResponse(page)) as MempoolPage).transactions;
     await waitFor('the mempool is empty', async () => (await waiting()) === 0);
     await one.submit('later');
     await waitFor('the mempool has the entry', async () => (await waiting()) === 1);

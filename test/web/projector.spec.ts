@@ -18,13 +18,13 @@ beforeAll(async () => {
 afterAll(() => browser.close());
 
 /** Saves a screenshot if the environment variable SHOTS names a folder. */
-async function shoot(page: Page, name: string): Promise<void> {
+async function saveScreenshot(page: Page, name: string): Promise<void> {
   const folder = process.env['SHOTS'];
   if (folder !== undefined) await page.screenshot({ path: join(folder, `${name}.png`), animations: 'disabled' });
 }
 
 /** Lists the matching elements that are cut off, outside the window, or wider than their row. */
-const misfits = (page: Page, selector: string): Promise<string[]> =>
+const layoutProblems = (page: Page, selector: string): Promise<string[]> =>
   page.locator(selector).evaluateAll((elements) => {
     if (elements.length === 0) return ['nothing found'];
     return elements.flatMap((element) => {
@@ -69,9 +69,9 @@ describe('the board of a class at 1024x768', () => {
     expect(await linesOfAddress(page)).toBe(1);
     await page.locator('.board .primary').click();
     await page.locator('.finders').getByText('Maximiliane').first().waitFor();
-    await shoot(page, `projector-${code}`);
+    await saveScreenshot(page, `projector-${code}`);
     expect(await linesOfAddress(page)).toBe(1);
-    expect(await misfits(page, '.finders .node-name, .score li, .board .link, .board button')).toEqual([]);
+    expect(await layoutProblems(page, '.finders .node-name, .score li, .board .link, .board button')).toEqual([]);
     await page.context().close();
   });
 });
@@ -87,8 +87,8 @@ describe('the chapters at 1024x768', () => {
     const { page } = await visit(browser, { url: cluster.url(1) }, { path: `?present&learn=1&lang=${code}`, viewport });
     const check = async (name: string): Promise<void> => {
       await page.evaluate(() => scrollTo(0, 0));
-      await shoot(page, `${name}-${code}`);
-      expect(await misfits(page, '.journey .what, .learn .onward .primary')).toEqual([]);
+      await saveScreenshot(page, `${name}-${code}`);
+      expect(await layoutProblems(page, '.journey .what, .learn .onward .primary')).toEqual([]);
     };
     await play(page);
     await check('chapter-1');

@@ -26,14 +26,14 @@ const LENGTH = 16;
 function checkOf(proof: JsonProof): string {
   try {
     verifyJsonProof(JSON.stringify(proof));
-    return 'holds';
+    return 'valid';
   } catch (error) {
     return (error as ProofError).check;
   }
 }
 
 /** Increments the hex digit at index `at` as a click does, wrapping from f to 0. */
-function turn(hex: string, at: number): string {
+function incrementDigit(hex: string, at: number): string {
   return hex.slice(0, at) + ((Number.parseInt(hex[at]!, 16) + 1) % 16).toString(16) + hex.slice(at + 1);
 }
 
@@ -56,8 +56,8 @@ describe('the proof of an entry in the page', () => {
   let id: string;
   let proof: JsonProof;
   const files = temporaryDirectory();
-  const open = (place: string, options: Parameters<typeof visit>[2] = {}): ReturnType<typeof visit> =>
-    visit(browser, network.nodes[0], { path: place, ...options });
+  const open = (route: string, options: Parameters<typeof visit>[2] = {}): ReturnType<typeof visit> =>
+    visit(browser, network.nodes[0], { path: route, ...options });
   const checked = async (page: Page): Promise<void> => {
     await page.getByRole('button', { name: 'Check it here' }).click();
     await page.getByText('✓ The proof is valid.').waitFor();
@@ -95,8 +95,8 @@ describe('the proof of an entry in the page', () => {
     ] as const) {
       const download = await downloaded(page, name);
       expect(download.suggestedFilename()).toBe(`${id}.${NETWORK}.${ending}`);
-      const answer = await fetch(`${one.url}/transactions/${id}/proof?format=${format}`);
-      expect(readFileSync(await download.path()).equals(Buffer.from(await answer.arrayBuffer())), format).toBe(true);
+      const response = await fetch(`${one.url}/transactions/${id}/proof?format=${format}`);
+      expect(readFileSync(await download.path()).equals(Buffer.from(await response.arrayBuffer())), format).toBe(true);
     }
     expect(faults).toEqual([]);
     await page.context().close();
@@ -151,10 +151,10 @@ describe('the proof of an entry in the page', () => {
     for (const { name, at, part, breaks } of cases) {
       const changed: JsonProof =
         part === 'header'
-          ? { ...proof, headers: proof.headers.with(HEIGHT - 1, turn(proof.headers[HEIGHT - 1]!, at)) }
+          ? { ...proof, headers: proof.headers.with(HEIGHT - 1, incrementDigit(proof.headers[HEIGHT - 1]!, at)) }
           : typeof part === 'number'
-            ? { ...proof, merkle: proof.merkle.with(part, turn(proof.merkle[part]!, at)) }
-            : { ...proof, [part]: turn(proof[part], at) };
+            ? { ...proof, merkle: proof.merkle.with(part, incrementDigit(proof.merkle[part]!, at)) }
+            : { ...proof, [part]: incrementDigit(proof[part], at) };
       const check = checkOf(changed);
       await field(page, name).locator(`[data-at="${at}"]`).click();
       await page.getByText(`(check ${check})`).waitFor();
@@ -243,7 +243,7 @@ describe('the proof of an entry in the page', () => {
       ['d.ots', ots, '✓ The proof is valid.'],
       ['e.ots', brokenOts, '(check merkle)'],
       ['f.merkleblock', block, '✓ The proof is valid.'],
-      ['g.merkleblock', turn(block, block.length - 60), '(check merkle)'],
+      ['g.merkleblock', incrementDigit(block, block.length - 60), '(check merkle)'],
       ['h.txt', 'no proof', 'the file contains no proof'],
       ['i.json', JSON.stringify(elsewhere.json(1, 1)), '✓ The proof is valid, but for another network.'],
       [

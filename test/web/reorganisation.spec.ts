@@ -11,14 +11,14 @@ import { startThreeNodes, type ThreeNodes } from './three-nodes.js';
 const HEAL_MS = 90_000;
 
 /** Returns the highest number of animations running in any frame until the page reports the reorganisation. */
-const mostAnimations = (page: Page): Promise<number> =>
+const maxAnimations = (page: Page): Promise<number> =>
   page.evaluate(async () => {
-    let most = 0;
+    let max = 0;
     while (!document.querySelector('.news')!.textContent.includes('Reorganisation')) {
       await new Promise(requestAnimationFrame);
-      most = Math.max(most, document.getAnimations().length);
+      max = Math.max(max, document.getAnimations().length);
     }
-    return most;
+    return max;
   });
 
 describe('a reorganisation', () => {
@@ -47,11 +47,11 @@ describe('a reorganisation', () => {
     await two.post('/mine', { blocks: 3 });
     await page.getByText('Split: node-1 against node-2 and node-3; 1 and 3 blocks since block 1.').waitFor();
     const announced: string[] = [];
-    await page.exposeFunction('heard', (text: string) => announced.push(text));
+    await page.exposeFunction('onAnnouncement', (text: string) => announced.push(text));
     await page.evaluate(() => {
       const element = document.querySelector('[role=status]')!;
-      const { heard } = window as unknown as { heard(this: void, text: string): void };
-      new MutationObserver(() => heard(element.textContent)).observe(element, {
+      const { onAnnouncement } = window as unknown as { onAnnouncement(this: void, text: string): void };
+      new MutationObserver(() => onAnnouncement(element.textContent)).observe(element, {
         childList: true,
         characterData: true,
         subtree: true,
@@ -152,7 +152,7 @@ describe('a reorganisation', () => {
     }
     const still = await visit(browser, one, { reducedMotion: 'reduce' });
     await still.page.getByText('2 and 6 blocks').waitFor();
-    const moving = Promise.all([still.page, pages[0]![1]].map(mostAnimations));
+    const moving = Promise.all([still.page, pages[0]![1]].map(maxAnimations));
     for (const other of ['node-2', 'node-3']) await one.post(`/peers/${other}/connect`, {});
     expect(await moving).toEqual([0, expect.toSatisfy((count: number) => count > 0)]);
     await still.page.context().close();
@@ -223,11 +223,11 @@ function hidden(page: Page, ...selectors: readonly string[]): Promise<string[]> 
     const tree = document.querySelector('.tree')!.getBoundingClientRect();
     return all.filter((selector) => {
       const boxes = [...document.querySelectorAll(selector)].map((element) => element.getBoundingClientRect());
-      const areSeen = boxes.every(
+      const areVisible = boxes.every(
         ({ left, right, top, bottom }) =>
           left >= 0 && right <= innerWidth && top >= 0 && bottom <= Math.min(innerHeight, tree.bottom),
       );
-      return boxes.length === 0 || !areSeen;
+      return boxes.length === 0 || !areVisible;
     });
   }, selectors);
 }

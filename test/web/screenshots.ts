@@ -15,7 +15,7 @@ const directory = temporaryDirectory();
 const browser = await openBrowser();
 const cluster = await ClusterProcess.start(directory.path);
 try {
-  await take();
+  await takeScreenshots();
   await takeClass(browser, directory.path, save);
 } finally {
   await browser.close();
@@ -23,7 +23,7 @@ try {
   directory.remove();
 }
 
-async function take(): Promise<void> {
+async function takeScreenshots(): Promise<void> {
   const { page } = await visit(browser, { url: cluster.url(1) });
   await page.getByRole('heading', { name: 'Lab' }).waitFor();
   for (const [index, data] of ['hello', 'second entry', 'third entry'].entries()) {
@@ -36,7 +36,7 @@ async function take(): Promise<void> {
   await page.getByText('1 block each since block 3').waitFor({ timeout: SLOW_MS });
   await cluster.mine(2, 2);
   await page.getByText('1 and 3 blocks since block 3').waitFor({ timeout: SLOW_MS });
-  await settle(page);
+  await waitUntilStill(page);
   await save(page, 'page-fork');
   await save(page, 'fork', TREE);
 
@@ -44,11 +44,11 @@ async function take(): Promise<void> {
   // The entry from the losing branch is mined again, in block 7.
   await page.getByText('All 3 nodes agree on block 7').waitFor({ timeout: SLOW_MS });
   await page.getByText('Reorganisation:').waitFor();
-  await settle(page);
+  await waitUntilStill(page);
   await save(page, 'healed', TREE);
   await page.goto(`${cluster.url(1)}/#/block/1`);
   await page.getByText('That is the proof of work.').waitFor();
-  await settle(page);
+  await waitUntilStill(page);
   await save(page, 'page-block');
   await saveProof(page);
   await page.context().close();
@@ -64,13 +64,13 @@ async function saveProof(page: Page): Promise<void> {
   await page.getByText('✓ The proof is valid.').waitFor();
   await page.getByRole('group', { name: 'Sibling 1' }).locator('[data-at="13"]').click();
   await page.getByText('(check merkle)').waitFor();
-  await settle(page);
+  await waitUntilStill(page);
   await page.locator('.outcome').evaluate((outcome) => outcome.scrollIntoView());
   await save(page, 'page-proof');
 }
 
 /** Waits until all finite animations have ended and the text of the page has stopped changing. */
-async function settle(page: Page): Promise<void> {
+async function waitUntilStill(page: Page): Promise<void> {
   let before = '';
   for (;;) {
     await page.waitForTimeout(1_500);
