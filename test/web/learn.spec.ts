@@ -51,7 +51,9 @@ describe('the chapters of the guided mode', () => {
       expect(next.y + next.height).toBeLessThanOrEqual(768);
       expect(await seriousFaults(page)).toEqual([]);
       // Chapter 10 restarts the nodes with a new chain, so some requests fail.
-      expect(faults.filter((fault) => number !== 10 || !/503|ERR_CONNECTION/.test(fault))).toEqual([]);
+      expect(
+        faults.filter((fault) => number !== 10 || !/503|ERR_CONNECTION|ERR_SOCKET_NOT_CONNECTED/.test(fault)),
+      ).toEqual([]);
       await page.context().close();
     },
   );
