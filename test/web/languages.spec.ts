@@ -20,8 +20,8 @@ afterAll(async () => {
   await network.stop();
 });
 
-/** Buttons whose text wraps or is cut off, and a page that is wider than its window. */
-const misfits = (page: Page): Promise<string[]> =>
+/** Lists layout problems: buttons whose text wraps or is cut off, and a page that is wider than its window. */
+const layoutProblems = (page: Page): Promise<string[]> =>
   page.evaluate(() => {
     const found = [...document.querySelectorAll('button')].filter((button) => {
       const range = document.createRange();
@@ -33,7 +33,7 @@ const misfits = (page: Page): Promise<string[]> =>
     return [...found.map(({ innerText }) => innerText), ...(isWide ? [`wider than ${innerWidth}`] : [])];
   });
 
-it('three phones of one class each mine in their own language, and load no other', async () => {
+it('three phones in one class each mine in their own language, and load no other language', async () => {
   const { origin, search } = new URL((await network.nodes[0].get<ClassView>('/class')).url);
   const phones = ['es-MX', 'fr-CA', 'pt-PT'].map(async (locale) => {
     const code = locale.slice(0, 2);
@@ -48,7 +48,7 @@ it('three phones of one class each mine in their own language, and load no other
     await press('phone.join');
     await press('phone.mine');
     await page.getByText(texts['phone.found']!).waitFor();
-    expect(await misfits(page)).toEqual([]);
+    expect(await layoutProblems(page)).toEqual([]);
     expect(requests.filter((url) => url.includes('first-'))).toEqual([`${origin}/first-${code}.js`]);
     await page.context().close();
   });
@@ -62,7 +62,7 @@ it.each(CODES)('a phone loads less than 40 kB in %s, compressed', (code) => {
   expect(files.reduce((sum, name) => sum + statSync(`dist/phones/${name}`).size, 0)).toBeLessThan(40_000);
 });
 
-it('the address decides before the switch, that before the browser, and English is the last', async () => {
+it('takes the language from the URL, then the switch, then the browser, and falls back to English', async () => {
   const [node] = network.nodes;
   const { page, faults } = await visit(browser, node, { locale: 'ja', path: '?sheet&lang=xx' });
   await page.getByLabel('Language').selectOption('Deutsch');
@@ -80,7 +80,7 @@ it.each(CODES)("the lab and the teacher's panel fit a screen and a phone in %s",
   await page.getByText(readLanguage(code)['class.approve']!).waitFor();
   for (const width of [1280, 1024, 390]) {
     await page.setViewportSize({ width, height: 800 });
-    await expect.poll(() => misfits(page), { timeout: 120_000 }).toEqual([]);
+    await expect.poll(() => layoutProblems(page), { timeout: 120_000 }).toEqual([]);
   }
   expect(faults).toEqual([]);
   await page.context().close();
