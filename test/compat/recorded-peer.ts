@@ -3,12 +3,14 @@ import { HEADER_BYTES } from '../../src/consensus/header.js';
 import type { Channel, ChannelEvents } from '../../src/node/peers/link/channel.js';
 import { decodeMessage, encodeMessage, type Body, type BodyOf } from '../../src/node/peers/link/messages.js';
 
-/** A joiner that knew only the genesis, and the host that it fetched the chain from. */
+/**
+ * The two sides of a recording: a joiner that had only the genesis block, and the host that it fetched the chain from.
+ */
 export type Role = 'host' | 'joiner';
 
-/** What two nodes of a release said to each other, message by message. */
+/** The messages that two nodes of a released version exchanged. */
 export interface Recording {
-  /** From height 1 on, as hex digits. */
+  /** The host's blocks from height 1 on, in hex. */
   readonly blocks: readonly string[];
   readonly conversation: readonly { readonly from: Role; readonly bytes: string }[];
 }
@@ -16,12 +18,12 @@ export interface Recording {
 type Message = ReturnType<typeof decodeMessage>;
 
 /**
- * Plays one side of a recording to a node of today. What it says are the bytes of then; only the numbers of its answers are
- * those of today's requests, and it puts recorded blocks together as they are asked for.
+ * Replays one side of a recording to a current node. The peer sends the recorded bytes, with two exceptions: responses
+ * carry the ids of the current requests, and `blocks` responses are assembled from the recorded blocks.
  */
 export class RecordedPeer implements Channel {
   readonly remoteHost = 'recorded';
-  /** All that the node has said. */
+  /** Every message that the node has sent to this peer. */
   readonly heard: Message[] = [];
   closedBecause: string | undefined;
   readonly #said: readonly { readonly from: Role; readonly bytes: Buffer; readonly message: Message }[];
@@ -37,7 +39,7 @@ export class RecordedPeer implements Channel {
     });
   }
 
-  /** Requests that it made, in order, and what it was answered then. */
+  /** The requests that this side sent in the recording, in order, each with its recorded response. */
   get requests(): { readonly bytes: Buffer; readonly id: number; readonly answer: Body }[] {
     return this.#said.flatMap(({ from, bytes, message: { id } }) => {
       if (from !== this.role || id === 0) return [];
@@ -83,7 +85,7 @@ export class RecordedPeer implements Channel {
     const answer = this.#said.find(
       ({ from, message }) => from === this.role && message.inReplyTo === asked?.message.id && message.inReplyTo !== 0,
     );
-    if (answer === undefined) throw new Error(`the recording has no answer to ${request.$case}`);
+    if (answer === undefined) throw new Error(`the recording has no response to ${request.$case}`);
     return answer.message.body!;
   }
 

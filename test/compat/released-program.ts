@@ -3,8 +3,8 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /**
- * Builds the program of a release, whose folder beside this file names its commit, from the history of this repository.
- * @returns its launcher, in a new folder below `directory`.
+ * Builds a released version from this repository's history. The release's folder next to this file names the commit.
+ * @returns the path of the launcher, in a new folder below `directory`.
  */
 export function buildReleased(release: string, directory: string): string {
   const commit = readFileSync(join(import.meta.dirname, release, 'commit'), 'utf8').trim();
@@ -26,7 +26,7 @@ export function buildCommit(release: string, commit: string, directory: string):
   mkdirSync(root, { recursive: true });
   const source = execFileSync('git', ['archive', commit], { maxBuffer: 2 ** 30 });
   execFileSync('tar', ['x', '-C', root], { input: source });
-  // Of npm's variables those that it sets for its scripts are about this project.
+  // Drop the variables that npm sets for its scripts, because they describe this checkout.
   const env = Object.fromEntries(
     Object.entries(process.env).filter(([name]) => !/^npm_(package|lifecycle)_/.test(name)),
   );

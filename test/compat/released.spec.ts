@@ -14,15 +14,15 @@ import { createSimNode } from '../support/sim-node.js';
 import { VirtualClock } from '../support/virtual-clock.js';
 import { RecordedPeer, type Recording, type Role } from './recorded-peer.js';
 
-/** Each folder beside this file holds what the program of that release wrote. */
+/** Each folder next to this file contains data written by that release. */
 const RELEASES = readdirSync(import.meta.dirname, { withFileTypes: true }).flatMap((entry) =>
   entry.isDirectory() ? [entry.name] : [],
 );
 const SETTINGS = { NETWORK_NAME: 'compat', BLOCKCHAIN_DIFFICULTY: '1', BLOCKCHAIN_AUTO_MINE: 'false' };
-/** When the recorded nodes met. */
+/** The time of the recorded conversation. */
 const RECORDED_MS = Date.UTC(2026, 5, 1);
 
-/** The same bytes at each call, so that a node has the key and the nonces that it had when it was recorded. */
+/** A deterministic source of random bytes, so that a node has the same key and nonces as in the recording. */
 function steadyRandom(name: string): Random {
   const block = (length: number): Buffer => createHash('sha256').update(`${name} ${length}`).digest();
   return {
@@ -35,12 +35,12 @@ function steadyRandom(name: string): Random {
   };
 }
 
-describe.each(RELEASES)('what minichain %s wrote', (release) => {
+describe.each(RELEASES)('data written by minichain %s', (release) => {
   const folder = join(import.meta.dirname, release);
   const read = (name: string): unknown => JSON.parse(readFileSync(join(folder, name), 'utf8'));
   const unpack = (name: string, to: string): void => writeFileSync(to, gunzipSync(readFileSync(join(folder, name))));
 
-  /** A directory in which a node finds its data. */
+  /** Creates a directory that is removed when the test ends. */
   const newDirectory = (): string => {
     const directory = temporaryDirectory();
     onTestFinished(() => directory.remove());
@@ -53,7 +53,7 @@ describe.each(RELEASES)('what minichain %s wrote', (release) => {
     return node.spawn().ready();
   };
 
-  /** The whole chain and the waiting entries are those of then; blocks are mined on top of them. */
+  /** Checks that the node has the recorded chain and pending entries, and can mine a block on top of them. */
   const checkChain = async (node: NodeProcess): Promise<void> => {
     const then = read('chain.json') as { length: number; blocks: object[] };
     const now = await node.get<{ length: number; blocks: object[] }>('/chain?from=0');
@@ -65,7 +65,7 @@ describe.each(RELEASES)('what minichain %s wrote', (release) => {
     expect((await node.chain()).length).toBe(then.length + 1);
   };
 
-  it('opens: the data directory, with the key of its node', async () => {
+  it('opens the data directory and keeps the node key', async () => {
     const dataDir = join(newDirectory(), 'node-1');
     mkdirSync(dataDir);
     unpack('node.db.gz', join(dataDir, 'node.db'));
@@ -74,7 +74,7 @@ describe.each(RELEASES)('what minichain %s wrote', (release) => {
     expect(readFileSync(join(dataDir, 'node.key'), 'utf8')).toBe(readFileSync(join(folder, 'node.key'), 'utf8'));
   });
 
-  it('opens: a backup, restored into an empty directory', async () => {
+  it('restores a backup into an empty directory', async () => {
     const directory = newDirectory();
     const [backup, dataDir] = [join(directory, 'node-1.backup'), join(directory, 'restored')];
     unpack('node-1.backup.gz', backup);
@@ -91,11 +91,11 @@ describe.each(RELEASES)('what minichain %s wrote', (release) => {
     ['entry.merkleblock', ['--headers', join(folder, 'headers.json')]],
     ['entry.ots', ['--headers', join(folder, 'headers.json')]],
     ['contract.txt.compat.ots', ['--headers', join(folder, 'headers.json')]],
-  ])('holds: the proof %s', async (name, options) => {
+  ])('verifies the proof %s', async (name, options) => {
     expect(await run(['verify', join(folder, name), ...options])).toMatchObject({ code: 0, err: '' });
   });
 
-  describe('over the wire', () => {
+  describe('the recorded peer conversation', () => {
     const recording = read('conversation.json') as Recording & { readonly tip: string };
     const clock = new VirtualClock(RECORDED_MS);
     let node: Node | undefined;
@@ -103,7 +103,7 @@ describe.each(RELEASES)('what minichain %s wrote', (release) => {
       await node?.close();
     });
 
-    /** A node of today in the place of the one that was recorded, and the other side as it was. */
+    /** Starts a current node in the given role, and returns it with a peer that replays the other side. */
     const meet = async (role: Role): Promise<{ node: Node; peer: RecordedPeer }> => {
       const peer = new RecordedPeer(role === 'host' ? 'joiner' : 'host', recording);
       const bootstrap = role === 'joiner' ? ['host'] : [];
@@ -122,13 +122,13 @@ describe.each(RELEASES)('what minichain %s wrote', (release) => {
       return { node, peer };
     };
 
-    it('gives its chain to a node of today', async () => {
+    it('lets a current node sync from the released one', async () => {
       const { node: joiner, peer } = await meet('joiner');
-      await clock.until('the chain is here', () => joiner.chain.tip.hash === recording.tip);
+      await clock.until('the joiner has the chain', () => joiner.chain.tip.hash === recording.tip);
       expect(peer.closedBecause).toBeUndefined();
     });
 
-    it('gets headers and blocks from a node of today as from its own', async () => {
+    it('gets the same headers and blocks from a current node as from the released one', async () => {
       const { node: host, peer } = await meet('host');
       for (const hex of recording.blocks) host.chain.accept(host.chain.verify(decodeBlock(Buffer.from(hex, 'hex'))));
       host.peers.acceptInbound(peer);

@@ -33,7 +33,7 @@ const prometheus = read('deploy/prometheus/prometheus.yml') as {
 };
 
 describe.each(alerts.map((rule) => [rule.alert, rule] as const))('%s', (alert, { expr, labels, annotations }) => {
-  it('says how bad it is, what is the matter, and where to read on', () => {
+  it('has a severity, a summary, a description and a runbook link', () => {
     expect(alert).toMatch(/^Minichain[A-Z][A-Za-z]+$/);
     expect(['critical', 'warning']).toContain(labels['severity']);
     expect(annotations['summary']).toMatch(/\S{3}/);
@@ -41,7 +41,7 @@ describe.each(alerts.map((rule) => [rule.alert, rule] as const))('%s', (alert, {
     expect(annotations['runbook']).toBe(`${RUNBOOK}#${alert.toLowerCase()}`);
   });
 
-  it('has its place in the runbook', () => {
+  it('has one section in the runbook', () => {
     expect(
       readFileSync(RUNBOOK, 'utf8')
         .split('\n')
@@ -49,7 +49,7 @@ describe.each(alerts.map((rule) => [rule.alert, rule] as const))('%s', (alert, {
     ).toHaveLength(1);
   });
 
-  it('has a case in which it fires, and one in which it does not', () => {
+  it('has a test case in which it fires and one in which it does not', () => {
     const cases = ruleTests.tests
       .flatMap((test) => test.alert_rule_test)
       .filter(({ alertname }) => alertname === alert);
@@ -57,7 +57,7 @@ describe.each(alerts.map((rule) => [rule.alert, rule] as const))('%s', (alert, {
     expect(cases.some((each) => each.exp_alerts.length === 0)).toBe(true);
   });
 
-  it('looks at the job that is scraped', () => {
+  it('selects only jobs that are scraped', () => {
     const jobs = new PromQuery(expr).selectors.flatMap(({ matchers }) =>
       matchers.filter(({ label }) => label === 'job').map(({ value }) => value),
     );
@@ -65,7 +65,7 @@ describe.each(alerts.map((rule) => [rule.alert, rule] as const))('%s', (alert, {
   });
 });
 
-it('no two alerts share a name, and every test is of one of them', () => {
+it('alert names are unique, and every rule test refers to an existing alert', () => {
   const names = new Set(alerts.map(({ alert }) => alert));
   expect(names.size).toBe(alerts.length);
   for (const { alert_rule_test } of ruleTests.tests) {
@@ -73,13 +73,13 @@ it('no two alerts share a name, and every test is of one of them', () => {
   }
 });
 
-it('the rules that are tested are those that Prometheus loads', () => {
+it('the rule tests use the file that Prometheus loads', () => {
   expect(ruleTests.rule_files).toEqual(['alerts.yml']);
   expect(prometheus.rule_files).toEqual(['alerts.yml']);
   expect(existsSync('deploy/prometheus/alerts.yml')).toBe(true);
 });
 
-it('the nodes of docker-compose.yml are scraped', () => {
+it('Prometheus scrapes the nodes of docker-compose.yml', () => {
   const { services } = read('docker-compose.yml') as { services: Record<string, unknown> };
   const [job] = prometheus.scrape_configs;
   const nodes = Object.keys(services).filter((name) => /^node\d+$/.test(name));

@@ -6,11 +6,11 @@ const text = readFileSync(CLAIMS, 'utf8');
 
 interface Claim {
   readonly name: string;
-  /** Each file with parts of the titles of its tests. */
+  /** The spec files that support the claim, each with fragments of test titles. */
   readonly tests: readonly { readonly file: string; readonly titles: readonly string[] }[];
 }
 
-/** The claims below the heading that names the page. */
+/** Returns the claims under the heading that names the page. */
 function claimsOf(page: string): Claim[] {
   const section = text.split(/^## /m).find((part) => part.startsWith(`${page}\n`)) ?? '';
   return section
@@ -28,7 +28,7 @@ function claimsOf(page: string): Claim[] {
     });
 }
 
-/** The first cell of every table row on a page. */
+/** Returns the first cell of every table row on a page. */
 function rowsOf(page: string): string[] {
   const tables = readFileSync(`docs/${page}`, 'utf8').matchAll(/^\| (.*?) +\|.*\n\| -.*((?:\n\|.*)*)/gm);
   return [...tables].flatMap(([, , rows]) => [...rows!.matchAll(/^\| (.*?) +\|/gm)].map(([, cell]) => cell!));
@@ -40,13 +40,13 @@ describe.each([
 ])('%s', (page, least) => {
   const claims = claimsOf(page);
 
-  it('has tests behind each row', () => {
+  it('lists tests for each table row', () => {
     expect(claims.length).toBeGreaterThan(least);
     expect(claims.map(({ name }) => name)).toEqual(rowsOf(page));
     expect(claims.filter(({ tests }) => tests.length === 0)).toEqual([]);
   });
 
-  it('names only tests that there are', () => {
+  it('names only tests that exist', () => {
     const tests = claims.flatMap((claim) => claim.tests);
     expect(tests.filter(({ file }) => !existsSync(file))).toEqual([]);
     const missing = tests.flatMap(({ file, titles }) => {
@@ -57,7 +57,7 @@ describe.each([
   });
 });
 
-it("Bitcoin Core's functional tests are compared with tests that there are", () => {
+it("the comparison with Bitcoin Core's functional tests names only tests that exist", () => {
   const section = text.split("## Bitcoin Core's functional tests\n")[1]!;
   const pathOf = (file: string): string => (existsSync(file) ? file : `src/${file}`);
   const files = section.match(/[\w/.-]+[.]spec[.]ts/g)!.map(pathOf);

@@ -37,7 +37,7 @@ import { jsonProofSchema } from '../../src/node/proofs/proof-schemas.js';
 import { witnessesSchema } from '../../src/node/proofs/witness/witness-schemas.js';
 import { startRestApp, type Answer, type RestApp } from '../support/rest-app.js';
 
-/** What each route of the client answers. That this is what its types say, the compiler checks below. */
+/** The response schema of each client route. A type assertion below checks these against the client's types. */
 const ANSWERS = {
   'GET /status': statusSchema,
   'GET /health/live': healthSchema,
@@ -105,7 +105,7 @@ const QUERIES = {
   'GET /mempool': ['offset', 'limit', 'author'],
 } as const;
 
-/** The fields of each body. */
+/** The fields of each request body. */
 const BODIES = {
   'POST /blocks': ['data', 'timestamp', 'salt', 'signature'],
   'POST /history/proofs': ['key', 'authors', 'since', 'until'],
@@ -121,7 +121,7 @@ const BODIES = {
   'POST /class/end': ['chain'],
 } as const;
 
-/** Parameters that methods of their own give. */
+/** Query parameters that only dedicated client methods set. */
 const OF_METHODS: Record<string, readonly string[]> = {
   'GET /blocks/:id': ['format'],
   'GET /transactions/:id': ['format'],
@@ -129,13 +129,13 @@ const OF_METHODS: Record<string, readonly string[]> = {
   'GET /events': ['lastEventId'],
 };
 
-/** Routes that `ask` does not have, with the reason. */
+/** Routes that `ask` does not support, each with the reason. */
 const LEFT_OUT = {
-  'GET /events': 'the method events reads it',
+  'GET /events': 'read by the events method',
   'GET /metrics': 'text for Prometheus',
   'GET /log/checkpoint': 'text for monitors',
-  'GET /members/export': 'text; the method memberExport reads it',
-  'GET /class/qr.svg': 'a picture for the page',
+  'GET /members/export': 'text, read by the memberExport method',
+  'GET /class/qr.svg': 'an image for the page',
 };
 
 type Named<T> = { [R in keyof T]: T[R] extends readonly (infer Name)[] ? Name : never };
@@ -172,7 +172,7 @@ beforeAll(async () => {
 
 afterAll(() => rest.close());
 
-/** With what its references name in their places. Nest writes a constant as the one value that there is. */
+/** Returns the schema with all references inlined. `const` becomes a one-value `enum`, which is how Nest writes it. */
 function whole(schema: unknown, components: Record<string, unknown>): unknown {
   if (Array.isArray(schema)) return schema.map((item) => whole(item, components));
   if (typeof schema !== 'object' || schema === null) return schema;
@@ -189,12 +189,12 @@ function schemaOf(content: Record<string, { readonly schema: object }>): unknown
   return whole(content['application/json']!.schema, document.components.schemas);
 }
 
-describe('the routes of the client', () => {
-  it('are those of the OpenAPI document, except for those with a reason', () => {
+describe("the client's routes", () => {
+  it('match the OpenAPI document, apart from the listed exceptions', () => {
     expect([...Object.keys(ANSWERS), ...Object.keys(LEFT_OUT)].sort()).toEqual([...operations.keys()].sort());
   });
 
-  it('take the query parameters of the document', () => {
+  it('take the documented query parameters', () => {
     expectTypeOf<Named<typeof QUERIES>>().toEqualTypeOf<{ readonly [R in WithQuery]: keyof QueryOf<R> }>();
     for (const [route, { parameters }] of operations) {
       const named = parameters.filter((parameter) => parameter.in === 'query').map(({ name }) => name);
@@ -203,7 +203,7 @@ describe('the routes of the client', () => {
     }
   });
 
-  it('take the fields of the bodies of the document', () => {
+  it('take the documented body fields', () => {
     type FieldsOf<T> = T extends unknown ? keyof T : never;
     expectTypeOf<Named<typeof BODIES>>().toEqualTypeOf<{
       readonly [R in WithBody]: FieldsOf<NonNullable<BodyOf<R>>>;
@@ -215,7 +215,7 @@ describe('the routes of the client', () => {
     }
   });
 
-  it('answer what the document says, field by field', () => {
+  it('return the documented responses, field by field', () => {
     type Answers = { readonly [R in Route]: Frozen<AnswerOf<R>> };
     expectTypeOf<{
       readonly [R in Route]: Frozen<z.infer<(typeof ANSWERS)[R]>>;
@@ -223,14 +223,14 @@ describe('the routes of the client', () => {
     for (const [route, answer] of Object.entries<z.ZodType>(ANSWERS)) {
       const { responses } = operations.get(route)!;
       const [success = ''] = Object.keys(responses);
-      // These routes give their 202 a schema of its own.
+      // These routes have a separate schema for status 202.
       const first = route.includes(' /history/proofs') ? historyProofSchema : answer;
       const { schema, components } = toOpenApiSchema(first, 'output');
       expect([route, schemaOf(responses[success]!.content)]).toEqual([route, whole(schema, components)]);
     }
   });
 
-  it('and events are those of the document', () => {
+  it('deliver the documented events', () => {
     const { schema, components } = toOpenApiSchema(feedEventSchema, 'output');
     const { content } = operations.get('GET /events')!.responses['200']!;
     expect(whole(Object.values(content)[0]!.schema, document.components.schemas)).toEqual(whole(schema, components));
@@ -245,7 +245,7 @@ function giveUp(): never {
   throw new Error('once is enough');
 }
 
-/** Each method with every argument that changes its request. */
+/** A call of each method, with every argument that affects the request. */
 const CALLS: { readonly [M in Method]: (client: MinichainClient) => unknown } = {
   status: (client) => client.status(),
   network: (client) => client.network(),
@@ -291,18 +291,18 @@ const CALLS: { readonly [M in Method]: (client: MinichainClient) => unknown } = 
   merkleBlock: (client) => client.merkleBlock(ID, { block: ID }),
 };
 
-/** Routes that no method asks for, with the reason. */
+/** Routes that no method requests, each with the reason. */
 const WITHOUT_METHOD: Record<string, string> = {
   'GET /metrics': 'text for Prometheus',
-  'GET /health/live': 'for orchestrators; by ask',
-  'GET /health/ready': 'for orchestrators; by ask',
+  'GET /health/live': 'for orchestrators; available through ask',
+  'GET /health/ready': 'for orchestrators; available through ask',
   'GET /log/checkpoint': 'text for monitors',
-  'GET /history/proofs/:id': 'proveHistory asks for it only after a 202',
-  'POST /sync': 'does what GET does',
+  'GET /history/proofs/:id': 'proveHistory requests it only after a 202',
+  'POST /sync': 'same as GET /sync',
 };
 
-describe('the methods of the client', () => {
-  /** The requests of a call, as "GET /blocks/:id?format". */
+describe("the client's methods", () => {
+  /** Returns the requests that a call sends, in the form "GET /blocks/:id?format". */
   async function requestsOf(call: (client: MinichainClient) => unknown): Promise<string[]> {
     const seen: string[] = [];
     const client = new MinichainClient('http://node', {
@@ -315,12 +315,12 @@ describe('the methods of the client', () => {
         return new Response('{}');
       },
     });
-    // Nobody answers what they expect; what they ask for is enough.
+    // The call may fail on the empty response. Only its requests matter here.
     await Promise.resolve(call(client)).catch(() => undefined);
     return seen;
   }
 
-  it('ask for every route that has no reason not to be asked for, and for no other', async () => {
+  it('request exactly the documented routes and parameters, apart from the listed exceptions', async () => {
     const asked = new Map<string, Set<string>>();
     for (const call of Object.values(CALLS)) {
       const requests = await requestsOf(call);
@@ -332,7 +332,7 @@ describe('the methods of the client', () => {
         asked.set(route, names);
       }
     }
-    // `ask` does for the lab and a class, which most nodes do not have.
+    // Lab and class routes need no methods: most nodes do not serve them, and `ask` reaches them.
     const wanted = [...operations.keys()].filter(
       (route) => !/ \/(lab|class)\b/.test(route) && !(route in WITHOUT_METHOD),
     );

@@ -10,7 +10,7 @@ import { temporaryDirectory } from '../support/node-process.js';
 import { needOf } from '../support/programs.js';
 import { makeKey } from '../support/ssh.js';
 
-/** Blocks with such a line are not run here. */
+/** A code block is skipped if one of its lines matches one of these patterns. Each pattern comes with the reason. */
 const NOT_RUN: readonly (readonly [RegExp, string])[] = [
   [/^npm |^ *npm run/, 'installs, builds or runs whole suites: .ci/run does it on a clean checkout'],
   [/\bdocker\b/, 'needs a Docker engine: test/e2e'],
@@ -18,20 +18,20 @@ const NOT_RUN: readonly (readonly [RegExp, string])[] = [
   [/^(useradd|ufw|systemctl) /, 'changes the machine'],
   [/member recover|^# On every node/, 'needs stopped members: test/integration/member-recover.spec.ts runs these'],
   [/10\.0\.0\.|acme|bolt|dora|^chown /, 'members-guide.spec.ts runs these'],
-  [/--tls|minichain start|--config config/, 'a node or cluster of its own: test/integration and src/cli run these'],
+  [/--tls|minichain start|--config config/, 'starts its own node or cluster: test/integration and src/cli run these'],
   [/\.cookie/, 'needs a node with JSON-RPC: opentimestamps.spec.ts and rpc-server.spec.ts run these'],
   [/cluster --members|--wait final/, 'needs members: readme.spec.ts runs these'],
   [/--members (members|auditor)/, 'needs members: test/integration/tlog.spec.ts runs these'],
   [/wait=proof/, 'needs members: src/node/waiting/waiting.spec.ts runs this'],
   [/--prove /, 'needs members: the tests of examples/shipments run these'],
-  [/minichain play/, 'nodes of its own: play.spec.ts runs these'],
+  [/minichain play/, 'starts its own nodes: play.spec.ts runs these'],
   [/completion (bash|zsh|fish)/, 'for an interactive shell: src/cli/completion runs these'],
   [/^npx node examples|\.git\/hooks|<id>/, 'examples.spec.ts runs these'],
   [/submit --lines|private\.log/, 'test/integration/log-recipes.spec.ts runs these'],
-  [/^curl -N/, 'does not end'],
+  [/^curl -N/, 'never exits'],
 ];
 
-/** What the commands of a page print among other things. */
+/** Texts that must appear in the output of a page's commands. */
 const SHOWN: Readonly<Record<string, readonly string[]>> = {
   'README.md': ['node-3'],
   'docs/lab.md': ['No link is cut or slow'],
@@ -41,7 +41,7 @@ const SHOWN: Readonly<Record<string, readonly string[]>> = {
 
 const need = needOf('bash', 'curl', 'jq', 'ssh-keygen', 'openssl');
 const pages = globSync(['*.md', 'docs/*.md', 'examples/*.md']).sort();
-/** The commands of each page that can run beside each other. */
+/** One script per page, made of the code blocks that can run against the shared cluster. */
 const scripts = pages
   .map((page) => {
     const blocks = fencesOf(page).filter(({ language }) => language === 'sh');
@@ -70,12 +70,12 @@ describe.skipIf(need.isMissing)(`the commands in the manual${need.note}`, () => 
     directory.remove();
   });
 
-  it('are run on most pages', () => {
+  it('cover most pages', () => {
     expect(scripts.length).toBeGreaterThanOrEqual(6);
     expect(scripts.map(([page]) => page)).toContain('README.md');
   });
 
-  it.each(scripts)('of %s end well', async (page, script) => {
+  it.each(scripts)('succeed in %s', async (page, script) => {
     const work = join(directory.path, page.replaceAll('/', '-'));
     mkdirSync(work);
     for (const file of ['contract.pdf', 'note.txt', 'other.txt'])
@@ -87,20 +87,20 @@ describe.skipIf(need.isMissing)(`the commands in the manual${need.note}`, () => 
     for (const text of SHOWN[page] ?? []) expect(result.text).toContain(text);
   });
 
-  it('of docs/client.md in TypeScript run one after the other', async () => {
+  it('succeed in the TypeScript examples of docs/client.md, run in order', async () => {
     const programs = fencesOf('docs/client.md').filter(({ language }) => language === 'ts');
-    // A cut network would hold up the others.
+    // Omit the lab request, because a partition would block the other examples.
     const text = onCluster(programs.map((fence) => fence.text).join('')).replace(/^.*POST \/lab.*\n/m, '');
     const inPlace = text.replace("'outbox'", JSON.stringify(join(directory.path, 'outbox')));
     const end = 'console.log(proven!.data, confirmations > 0, outbox.waiting);\nawait outbox.close();';
-    // From the project's root, so that it finds the package of this name.
+    // Run in the project's root, so that the import of minichain/client resolves.
     const command = `${shellQuote(process.execPath)} --input-type=module-typescript - <<'END'\n${inPlace}${end}\nEND`;
     const result = await run(command, resolve('.'));
     expect(result, result.text).toMatchObject({ code: 0 });
     expect(result.text).toMatch(/^measured 4\.2 bar true 1$/m);
   });
 
-  /** With the addresses of these nodes instead of those of `npm start`. */
+  /** Replaces the addresses of `npm start` with those of the test cluster. */
   function onCluster(text: string): string {
     return text.replaceAll(/(http:\/\/)?localhost:809([123])/g, (_, _scheme, n) => cluster.url(Number(n)));
   }
@@ -112,7 +112,7 @@ describe.skipIf(need.isMissing)(`the commands in the manual${need.note}`, () => 
       MINICHAIN_URL: cluster.url(1),
       MINICHAIN_HTTP_WRITE_TOKEN: 'not-needed',
     };
-    // Of the first command that fails, the code is that of the script.
+    // The script exits with the code of the first command that fails.
     const script = `set -euo pipefail\ncurl() { command curl --fail-with-body "$@"; }\n${commands}`;
     return new Promise((done) => {
       execFile('bash', ['-c', script], { cwd, env }, (error: ExecFileException | null, out, err) => {

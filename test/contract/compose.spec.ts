@@ -24,16 +24,16 @@ const base = servicesOf('docker-compose.yml');
 const overlay = servicesOf('deploy/compose.tls.yml');
 const all = [...Object.entries(base), ...Object.entries(overlay)];
 const NODES = ['node1', 'node2', 'node3'] as const;
-/** The only one that writes to its own root file system. */
+/** The only service that writes to its root file system. */
 const WRITES = 'grafana';
 
-/** With nothing set in the shell. */
+/** Expands variables to their defaults, as if none were set in the shell. */
 function withDefaults(text: string): string {
   return text.replaceAll(/\$\{\w+:-([^}]*)\}/g, '$1');
 }
 
 describe('docker-compose.yml and deploy/compose.tls.yml', () => {
-  it('build each tag once: BuildKit fails when two builds that run at a time make the same one', () => {
+  it('build each tag once, because BuildKit fails when concurrent builds produce the same tag', () => {
     const built = all.filter(([, { build }]) => build !== undefined).map(([, { image }]) => withDefaults(image!));
     expect(built.length).toBeGreaterThan(1);
     expect(built).toEqual([...new Set(built)]);
@@ -42,7 +42,7 @@ describe('docker-compose.yml and deploy/compose.tls.yml', () => {
     expect(ours.filter((tag) => !built.includes(tag))).toEqual([]);
   });
 
-  it('give no container a right that it does not need', () => {
+  it('give no container a privilege that it does not need', () => {
     const whole = all.filter(([, { image }]) => image !== undefined);
     expect(whole.length).toBe(Object.keys(base).length + 1);
     for (const [name, service] of whole) {
@@ -51,12 +51,12 @@ describe('docker-compose.yml and deploy/compose.tls.yml', () => {
         { cap_drop: ['ALL'], security_opt: ['no-new-privileges:true'], ...(name !== WRITES && { read_only: true }) },
       ]);
     }
-    // Root, for as long as it hands certificates to the nodes' user, but without any network.
+    // The certificates service runs as root to hand the files over to the nodes' user, but has no network.
     expect(all.filter(([, { cap_add }]) => cap_add !== undefined).map(([name]) => name)).toEqual(['certificates']);
     expect(overlay['certificates']!.network_mode).toBe('none');
   });
 
-  it('bound what each may take', () => {
+  it('limit the CPU and memory of every service', () => {
     for (const [name, { deploy }] of Object.entries(base)) {
       const limits = { cpus: expect.any(String), memory: expect.any(String) };
       expect([name, deploy?.resources.limits]).toEqual([name, limits]);
@@ -70,7 +70,7 @@ describe('docker-compose.yml and deploy/compose.tls.yml', () => {
     expect(new Set(ports.map((port) => port.split(':')[1])).size).toBe(ports.length);
   });
 
-  it("show each node its own key, and none the authority's", () => {
+  it("give each node only its own key, and no node the authority's key", () => {
     const mounts = NODES.map((name) => overlay[name]!.volumes);
     expect(mounts).toEqual([['tls1:/tls:ro'], ['tls2:/tls:ro'], ['tls3:/tls:ro']]);
     const holders = all.filter(([, { volumes = [] }]) => volumes.some((volume) => volume.startsWith('authority:')));

@@ -4,9 +4,11 @@ import { describe, expect, it } from 'vitest';
 import { loadDashboards, type Panel } from '../support/dashboard-queries.js';
 
 const PROVISIONING = 'deploy/grafana/provisioning';
-/** Of Grafana 10.4 and 11. */
+/** The dashboard schema version of Grafana 10.4 and 11. */
 const MIN_SCHEMA = 39;
-/** Of Grafana's units those that we need. It takes any other word as well, and only writes it behind the number. */
+/**
+ * The Grafana units that the dashboards use. Grafana accepts any other word too, but only prints it after the number.
+ */
 const UNITS = new Set(['none', 'short', 'string', 'hex', 'percentunit', 's', 'bytes', 'Bps', 'reqps', 'Hs']);
 
 const dashboards = loadDashboards();
@@ -25,7 +27,7 @@ const { services } = parse(readFileSync('docker-compose.yml', 'utf8')) as {
 };
 
 describe('provisioning', () => {
-  it('asks the Prometheus of docker-compose.yml', () => {
+  it('uses the Prometheus of docker-compose.yml as its data source', () => {
     const hosts = datasources.map(({ url }) => new URL(url));
     expect(hosts.map(({ hostname, port }) => [hostname, port])).toEqual([['prometheus', '9090']]);
     expect(services).toHaveProperty('prometheus');
@@ -50,35 +52,32 @@ describe.each([...dashboards])('%s', (_, dashboard) => {
   const { panels, templating, annotations, links } = dashboard;
   const contents = panels.filter(({ type }) => type !== 'row');
 
-  it('is of a version that Grafana takes', () => {
+  it('has a schema version that Grafana accepts', () => {
     expect(dashboard).toMatchObject({ schemaVersion: expect.any(Number), time: { from: 'now-15m', to: 'now' } });
     expect((dashboard as unknown as { schemaVersion: number }).schemaVersion).toBeGreaterThanOrEqual(MIN_SCHEMA);
   });
 
-  it('has a variable for the node, and leads to the other dashboards with it', () => {
+  it('has a node variable, and passes it on in links to the other dashboards', () => {
     expect(templating.list).toMatchObject([{ name: 'node', multi: true, includeAll: true, refresh: 2 }]);
     const others = [...dashboards.values()].filter(({ uid }) => uid !== dashboard.uid);
     expect(links).toMatchObject(others.map(({ uid }) => ({ url: `/d/${uid}`, includeVars: true, keepTime: true })));
   });
 
-  it('has panels with ids and titles of their own', () => {
+  it('has panels with unique ids and titles', () => {
     expect(new Set(panels.map(({ id }) => id)).size).toBe(panels.length);
     expect(new Set(panels.map(({ title }) => title)).size).toBe(panels.length);
     for (const { title } of panels) expect(title).toMatch(/\S/);
   });
 
-  it.each(contents.map((panel) => [panel.title, panel] as const))(
-    '%s: says what it shows, in which unit',
-    (_, panel) => {
-      expect(panel.description).toMatch(/^[A-Z\d].{10,}[.]$/s);
-      expect(panel.fieldConfig?.defaults.unit).toMatch(/\S/);
-      expect(panel.targets).not.toEqual([]);
-      const refIds = (panel.targets ?? []).map(({ refId }) => refId);
-      expect(new Set(refIds).size).toBe(refIds.length);
-    },
-  );
+  it.each(contents.map((panel) => [panel.title, panel] as const))('%s has a description and a unit', (_, panel) => {
+    expect(panel.description).toMatch(/^[A-Z\d].{10,}[.]$/s);
+    expect(panel.fieldConfig?.defaults.unit).toMatch(/\S/);
+    expect(panel.targets).not.toEqual([]);
+    const refIds = (panel.targets ?? []).map(({ refId }) => refId);
+    expect(new Set(refIds).size).toBe(refIds.length);
+  });
 
-  it('counts in units that Grafana knows', () => {
+  it('uses only units that Grafana knows', () => {
     const units = contents.flatMap(({ title, fieldConfig }) =>
       [
         fieldConfig?.defaults.unit,
@@ -90,14 +89,14 @@ describe.each([...dashboards])('%s', (_, dashboard) => {
     expect(units.filter(({ unit }) => !UNITS.has(unit as string))).toEqual([]);
   });
 
-  it('shows the labels of what is always 1, also when there is one node alone', () => {
+  it('shows the labels of info metrics, even with a single node', () => {
     const modes = contents
       .filter(({ type, targets }) => type === 'stat' && targets?.some(({ expr }) => expr.includes('_info{')))
       .map(({ title, options }) => [title, options?.textMode]);
     expect(modes.filter(([, mode]) => mode !== 'name')).toEqual([]);
   });
 
-  it('does not colour a field without a value as if all were well', () => {
+  it('does not colour a missing value as healthy', () => {
     const coloured = contents.filter(({ fieldConfig }) =>
       fieldConfig?.defaults.custom?.cellOptions?.type.startsWith('color'),
     );
@@ -107,22 +106,22 @@ describe.each([...dashboards])('%s', (_, dashboard) => {
     }
   });
 
-  it('does not show one event many times', () => {
-    // A step as long as the range, which is four scrapes at the least.
+  it('does not count an event more than once', () => {
+    // The step must equal the range, which is at least four scrape intervals.
     const isCounted = ({ targets = [] }: Panel): boolean => targets.some(({ expr }) => expr.includes('increase('));
     const steps = contents.filter(isCounted).map(({ title, interval }) => [title, interval]);
     expect(steps.filter(([, interval]) => interval !== '20s')).toEqual([]);
   });
 
-  it('measures what happens a few times a minute for a minute at least', () => {
-    // One block within 20 s would be drawn as 3 a minute, and of one or two durations there are no percentiles.
+  it('measures infrequent events over at least a minute', () => {
+    // One block within 20 s would be drawn as 3 per minute, and one or two durations are too few for percentiles.
     const isOfFew = ({ targets = [] }: Panel): boolean => targets.some(({ expr }) => /[*] 60$|_quantile/.test(expr));
     const series = contents.filter((panel) => panel.type === 'timeseries' && isOfFew(panel));
     expect(series).not.toEqual([]);
     expect(series.filter(({ interval }) => interval !== '1m').map(({ title }) => title)).toEqual([]);
   });
 
-  it('asks only data sources that are provisioned', () => {
+  it('queries only provisioned data sources', () => {
     const uids = [
       ...contents.flatMap(({ datasource, targets = [] }) => [
         datasource,
@@ -134,14 +133,14 @@ describe.each([...dashboards])('%s', (_, dashboard) => {
     expect(new Set(uids)).toEqual(new Set(datasources.map(({ uid }) => uid)));
   });
 
-  it('has its panels side by side, not on top of each other, 24 columns wide', () => {
+  it('fits its panels into 24 columns without overlap', () => {
     for (const { title, gridPos } of panels) expect(gridPos.x + gridPos.w, title).toBeLessThanOrEqual(24);
     expect(overlaps(panels)).toEqual([]);
   });
 
-  it('asks with a range that fits the scrape interval', () => {
+  it('uses no fixed ranges, so that queries adapt to the scrape interval', () => {
     const exprs = contents.flatMap(({ targets = [] }) => targets.map(({ expr }) => expr));
-    // A subquery has its own.
+    // The pattern does not match subqueries, which need a range of their own.
     const fixed = exprs.filter((expr) => /\[\w+\]/.test(expr));
     expect(fixed).toEqual([]);
   });

@@ -16,12 +16,12 @@ const NO_SETTINGS = ['network.genesis', 'node.db', 'node.key', 'node.toml', 'nod
 
 const SOURCES = new Set(globSync(['src/**/*.ts', 'test/**/*.ts']).map((path) => basename(path)));
 
-/** What the pattern finds, each once: its group if it has one. */
+/** Returns the distinct matches, sorted. If the pattern has a group, returns the group instead of the whole match. */
 function found(text: string, pattern: RegExp): string[] {
   return [...new Set([...text.matchAll(pattern)].map(([whole, group]) => group ?? whole))].sort();
 }
 
-/** The anchors that GitHub gives the headings of a page. */
+/** Returns the link fragments that GitHub generates for the headings of a page. */
 function anchorsOf(page: string): string[] {
   const headings = [...textOf(page).matchAll(/^#+ (.*)$/gm)].map(([, title]) => title!);
   return headings.map((title) =>
@@ -33,7 +33,7 @@ function anchorsOf(page: string): string[] {
 }
 
 describe('the manual', () => {
-  it('names only variables that there are', () => {
+  it('names only variables that exist', () => {
     const known = new Set<string>([...SETTINGS.map(({ variable }) => variable), ...OTHER_VARIABLES]);
     const named = found(ALL, /MINICHAIN_[A-Z0-9_]*[A-Z0-9]/g);
     expect(named.length).toBeGreaterThan(5);
@@ -46,7 +46,7 @@ describe('the manual', () => {
     expect(found(`${ALL}\n${examples}`.replaceAll('\\\n', ' '), newer)).toEqual([]);
   });
 
-  it('names only settings that there are', () => {
+  it('names only settings that exist', () => {
     const named = found(
       ALL,
       /`((?:node|network|blockchain|mempool|http|lab|rpc|members|anchor|witness)\.[a-z_]+)(?: = [^`]+)?`/g,
@@ -56,7 +56,7 @@ describe('the manual', () => {
     expect(named.filter((name) => !known.has(name))).toEqual([]);
   });
 
-  it('names only commands that there are', async () => {
+  it('names only commands that exist', async () => {
     const commands = found(ALL, /\bminichain (?!minichain\b)([a-z]+)\b(?= |`|\n|$)/gm);
     expect(commands).toEqual(expect.arrayContaining(['backup', 'certs', 'reindex', 'restore', 'start', 'status']));
     for (const command of commands) {
@@ -77,7 +77,7 @@ describe('the manual', () => {
   });
 });
 
-it('shows each picture in docs/images', () => {
+it('the manual uses every image in docs/images', () => {
   expect(globSync('docs/images/*').filter((path) => !ALL.includes(`images/${basename(path)}`))).toEqual([]);
 });
 
@@ -92,7 +92,7 @@ describe.each(PAGES)('%s', (page) => {
     }
   });
 
-  it('names only files that there are', () => {
+  it('names only files that exist', () => {
     const paths = found(textOf(page), /(?<![\w./-])(?:deploy|config|test|scripts|examples)\/[\w./-]*\w/g);
     expect(paths.filter((path) => !existsSync(path))).toEqual([]);
     const sources = found(textOf(page), /`([a-z][a-z.-]*\.ts)`/g);

@@ -6,7 +6,7 @@ import { afterEach, expect, it } from 'vitest';
 let server: Server | undefined;
 afterEach(() => void server?.close());
 
-/** Ports that `fetch` refuses; the first that is free here. */
+/** Starts a server on a port that `fetch` refuses to connect to. Uses the first such port that is free. */
 async function listenAtReservedPort(status: number): Promise<number> {
   for (const port of [10_080, 6697, 6566, 6665, 4190]) {
     const own = createServer((request, response) => response.writeHead(status).end(`${request.url} says ${status}`));
@@ -32,14 +32,22 @@ function check(env: Record<string, string>): Promise<{ code: number; out: string
 it.each([
   [200, 0],
   [503, 1],
-])('HEALTHCHECK: readiness %i is exit code %i, at any port and whatever proxy is set', async (status, code) => {
-  const port = await listenAtReservedPort(status);
-  const proxy = 'http://127.0.0.1:1';
-  const env = { MINICHAIN_NODE_HTTP_PORT: String(port), NODE_USE_ENV_PROXY: '1', http_proxy: proxy, HTTP_PROXY: proxy };
-  expect(await check(env)).toEqual({ code, out: `/health/ready says ${status}` });
-});
+])(
+  'HEALTHCHECK maps readiness status %i to exit code %i, on any port and despite proxy settings',
+  async (status, code) => {
+    const port = await listenAtReservedPort(status);
+    const proxy = 'http://127.0.0.1:1';
+    const env = {
+      MINICHAIN_NODE_HTTP_PORT: String(port),
+      NODE_USE_ENV_PROXY: '1',
+      http_proxy: proxy,
+      HTTP_PROXY: proxy,
+    };
+    expect(await check(env)).toEqual({ code, out: `/health/ready says ${status}` });
+  },
+);
 
-it('HEALTHCHECK: says why where nothing answers', async () => {
+it('HEALTHCHECK reports the error if nothing is listening', async () => {
   const { code, out } = await check({ MINICHAIN_NODE_HTTP_PORT: '1' });
   expect([code, out]).toEqual([1, expect.stringContaining('ECONNREFUSED')]);
 });

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import { needOf } from '../support/programs.js';
 
-it('a test finds only the tools that it has asked for, on every machine', () => {
+it('a test finds only the tools that it has declared, on every machine', () => {
   const tryJq = (): number | null => spawnSync('jq', ['--version']).status;
   expect(tryJq()).toBe(127);
   needOf('git');

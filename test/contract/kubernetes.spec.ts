@@ -39,7 +39,7 @@ interface Specs {
 
 const rendered = new Map<string, readonly Resource[]>();
 
-/** One of our kustomizations as kubectl renders it, with what the tests ask of it. */
+/** One of the kustomizations as rendered by kubectl, with accessors for the tests. */
 class Variant {
   constructor(private readonly path: string) {}
 
@@ -66,7 +66,7 @@ class Variant {
 
   only<K extends keyof Specs>(kind: K): Specs[K] {
     const found = this.specs(kind);
-    if (found.length !== 1) throw new Error(`${found.length} of ${kind}, 1 expected`);
+    if (found.length !== 1) throw new Error(`expected 1 ${kind}, found ${found.length}`);
     return found[0]!;
   }
 
@@ -88,7 +88,7 @@ class Variant {
     return this.container.ports.find((port) => port.name === name)?.containerPort;
   }
 
-  /** The MINICHAIN_* variables that the container of a pod has, those of the image among them. */
+  /** Returns the MINICHAIN_* variables of a pod's container, including those set by the image. */
   environment(podName: string): Record<string, string> {
     const { env, envFrom } = this.container;
     const fromMaps = envFrom.map(({ configMapRef }) => {
@@ -117,7 +117,10 @@ function imageEnvironment(): Record<string, string> {
   return Object.fromEntries(pairs) as Record<string, string>;
 }
 
-/** The configuration with which the node of a pod starts: files of the secret `minichain-tls` are in `secretDir`. */
+/**
+ * Returns the configuration that a pod's node starts with. Files of the secret `minichain-tls` are read from
+ * `secretDir`.
+ */
 function configOf(variant: Variant, podName: string, secretDir: string): NodeConfig {
   const env = variant.environment(podName);
   const { volumes } = variant.set.template.spec;
@@ -161,7 +164,7 @@ describe.skipIf(kubectl.isMissing).each(VARIANTS)(`deploy/kubernetes/%s${kubectl
     }
   });
 
-  it('gives every pod a configuration with which a node starts', async () => {
+  it('gives every pod a valid node configuration', async () => {
     const secretDir = await secretFor(variant);
     for (const podName of variant.podNames) {
       const config = configOf(variant, podName, secretDir);
@@ -177,7 +180,7 @@ describe.skipIf(kubectl.isMissing).each(VARIANTS)(`deploy/kubernetes/%s${kubectl
     }
   });
 
-  it('lets each node find the others by the headless service, ready or not', () => {
+  it('lets nodes find each other through the headless service, even before they are ready', () => {
     const { network } = configOf(new Variant('base'), 'minichain-0', '');
     const bootstrap = network.bootstrapNodes.map((address) => parseAddress(address)!);
     expect(bootstrap).toEqual([{ host: variant.set.serviceName, port: variant.portNamed('p2p') }]);
@@ -185,14 +188,14 @@ describe.skipIf(kubectl.isMissing).each(VARIANTS)(`deploy/kubernetes/%s${kubectl
     expect([clusterIP, publishNotReadyAddresses, variant.set.podManagementPolicy]).toEqual(['None', true, 'Parallel']);
   });
 
-  it('has services whose ports are those of the container', () => {
+  it("has services whose ports match the container's", () => {
     const ports = variant.specs('Service').flatMap((service) => service.ports);
     expect(ports.length).toBeGreaterThanOrEqual(3);
     for (const { port, targetPort } of ports) expect(variant.portNamed(targetPort)).toBe(port);
     expect(variant.service('minichain').clusterIP).toBeUndefined();
   });
 
-  it('gives each node a volume of its own, and lets it write nowhere else', () => {
+  it('gives each node its own volume, and makes only that and /tmp writable', () => {
     const config = configOf(new Variant('base'), 'minichain-0', '');
     const mountAt = (mountPath: string): string | undefined =>
       variant.container.volumeMounts.find((mount) => mount.mountPath === mountPath)?.name;
@@ -204,7 +207,7 @@ describe.skipIf(kubectl.isMissing).each(VARIANTS)(`deploy/kubernetes/%s${kubectl
     expect(variant.set.template.spec.volumes.find(({ name }) => name === mountAt('/tmp'))).toHaveProperty('emptyDir');
   });
 
-  it('runs nodes without any right that they do not need', () => {
+  it('runs nodes without unnecessary privileges', () => {
     expect(variant.set.template.spec).toMatchObject({
       automountServiceAccountToken: false,
       securityContext: {
@@ -219,7 +222,7 @@ describe.skipIf(kubectl.isMissing).each(VARIANTS)(`deploy/kubernetes/%s${kubectl
     });
   });
 
-  it('has probes that ask existing routes', async () => {
+  it('has probes that request existing routes', async () => {
     const { startupProbe, livenessProbe, readinessProbe } = variant.container;
     for (const probe of [startupProbe, livenessProbe, readinessProbe]) {
       expect([probe!.httpGet.port, (await rest.get(probe!.httpGet.path)).status]).toEqual(['http', 200]);
@@ -231,11 +234,11 @@ describe.skipIf(kubectl.isMissing).each(VARIANTS)(`deploy/kubernetes/%s${kubectl
   it('delays SIGTERM, and leaves the node time to stop afterwards', () => {
     const [program, seconds] = variant.container.lifecycle!.preStop.exec.command;
     expect(program).toBe('sleep');
-    // run-node.ts forces the end after 8 s.
+    // run-node.ts forces the process to exit after 8 s.
     expect(variant.set.template.spec.terminationGracePeriodSeconds).toBeGreaterThan(Number(seconds) + 8);
   });
 
-  it('lets through what nodes need, and nothing else', () => {
+  it('allows only the traffic that nodes need', () => {
     const policies = variant.specs('NetworkPolicy');
     const [node, client, prometheus]: OtherEnd[] = [
       { labels: variant.podLabels },
@@ -261,7 +264,7 @@ describe.skipIf(kubectl.isMissing).each(VARIANTS)(`deploy/kubernetes/%s${kubectl
     });
   });
 
-  it('runs the image that the Dockerfile makes for compose', () => {
+  it('runs the same image as docker-compose.yml', () => {
     expect(readFileSync('docker-compose.yml', 'utf8')).toContain(`\${MINICHAIN_IMAGE:-${variant.container.image}}`);
   });
 });
@@ -269,7 +272,7 @@ describe.skipIf(kubectl.isMissing).each(VARIANTS)(`deploy/kubernetes/%s${kubectl
 describe.skipIf(kubectl.isMissing)(`the monitoring component${kubectl.note}`, () => {
   const variant = new Variant('overlays/full');
 
-  it('scrapes each node once, under the job that alerts and dashboards know', async () => {
+  it('scrapes each node once, under the job name that alerts and dashboards use', async () => {
     const { jobLabel, selector, endpoints } = variant.only('ServiceMonitor');
     const scraped = variant.resources.filter(
       ({ kind, metadata }) => kind === 'Service' && selects(selector, metadata.labels),
@@ -310,7 +313,7 @@ describe.skipIf(kubectl.isMissing)(`the members overlay${kubectl.note}`, () => {
     expect(variant.resources.map(({ metadata }) => metadata.name)).not.toContain('minichain-members');
   });
 
-  it('makes the key with the image and the rights of the node', () => {
+  it("creates the key with the node's image and privileges", () => {
     const { image, securityContext } = variant.container;
     expect(variant.set.template.spec.initContainers).toMatchObject([{ image, securityContext }]);
   });
@@ -338,7 +341,7 @@ describe.skipIf(kubectl.isMissing).each([
   });
 });
 
-it('the alerts for the Prometheus operator are those of deploy/prometheus; otherwise run make-prometheus-rule.sh', () => {
+it("the Prometheus operator's alerts match deploy/prometheus; if not, run make-prometheus-rule.sh", () => {
   const read = (path: string): unknown => parse(readFileSync(path, 'utf8'));
   const alerts = read('deploy/prometheus/alerts.yml');
   expect(alerts).toHaveProperty('groups.0.rules.0.alert');

@@ -17,36 +17,36 @@ const FOUNDERS = ['acme', 'bolt', 'corp'] as const;
 const COMPANIES = [...FOUNDERS, 'dora'] as const;
 const REMAINING = ['acme', 'bolt', 'dora'] as const;
 type Company = (typeof COMPANIES)[number];
-/** Members ask each other once a minute; the machine may be busy. */
+/** Members poll each other once a minute, and the machine may be busy. */
 const PATIENCE_MS = 120_000;
 
 const fences = fencesOf(PAGE);
 const configuration = fences.find(({ language }) => language === 'toml')!.text;
 
-/** The commands of the page that stand in one block with this text. */
+/** Returns the lines of the guide's shell block that contains this text. */
 function block(text: string): string[] {
   const found = fences.find((fence) => fence.language === 'sh' && fence.text.includes(text));
   return found!.text.trimEnd().split('\n');
 }
 
-/** The line of the page's commands that has this text, as it stands there. */
+/** Returns the guide's command line that contains this text, verbatim. */
 const line = (text: string): string => block(text).find((one) => one.includes(text))!;
 
-describe(`${PAGE}, played with folders and addresses of this machine`, () => {
+describe(`${PAGE}, run with local folders and addresses`, () => {
   const directory = temporaryDirectory();
   const nodes = new Map<Company, ChildProcess>();
   const urls = new Map<Company, string>();
   let peerPort: number;
   let output = '';
 
-  /** What a company has on its machine. */
+  /** Returns a path in the folder that represents a company's machine. */
   const machine = (company: Company, ...path: string[]): string => join(directory.path, company, ...path);
 
-  /** The paths of the page on a company's machine. */
+  /** Rewrites the guide's paths to point into a company's folder. */
   const onMachine = (company: Company, text: string): string =>
     text.replaceAll('/etc/minichain', machine(company, 'etc')).replaceAll('/var/lib/minichain', machine(company));
 
-  /** Runs commands of the page on a company's machine, as they stand there. */
+  /** Runs commands from the guide on a company's machine. */
   const run = (company: Company, commands: string): string => {
     const minichain = `minichain() { ${MINICHAIN} "$@"; }`;
     return execFileSync('sh', ['-ec', `${minichain}\n${onMachine(company, commands).replaceAll('/root', '.')}`], {
@@ -56,7 +56,7 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
       stdio: 'pipe',
     });
   };
-  /** The same, where the page has Acme's commands as the example. */
+  /** Like run, but replaces Acme, the guide's example, with the given company. */
   const runAs = (company: Company, commands: string): string => run(company, commands.replaceAll('acme', company));
 
   const start = (company: Company, config = 'etc/node.toml'): void => {
@@ -70,7 +70,7 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
     child.kill('SIGTERM');
     if (child.exitCode === null) await once(child, 'exit');
   };
-  /** Runs a block of the page; there is no systemd here. */
+  /** Runs a block from the guide. Emulates its systemctl commands, because the test has no systemd. */
   const play = async (company: Company, commands: readonly string[]): Promise<void> => {
     for (const command of commands) {
       if (!command.startsWith('systemctl')) run(company, command);
@@ -107,7 +107,7 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
       async () => (await ask<Members>(company, '/members')).pending?.length === changes,
       PATIENCE_MS,
     );
-  /** Nobody is taken for a liar. */
+  /** Checks that none of these nodes has evidence of equivocation against a member. */
   const areHonest = async (companies: readonly Company[]): Promise<void> => {
     for (const company of companies) {
       const { members } = await ask<Members>(company, '/members');
@@ -133,10 +133,10 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
       .replace('0.0.0.0', `127.0.0.${index + 1}`)
       .replace(/(?<=bootstrap_nodes = ).*/, JSON.stringify(others));
     writeFileSync(machine(company, 'etc/node.toml'), onMachine(company, text));
-    // There is no user minichain here.
+    // Skip the chown, because the user minichain does not exist here.
     run(company, line('chmod 600').replace(/^chown .* && /, ''));
     const said = run(company, `${line('minichain check-config')} 2>&1`);
-    if (said.includes('holds a secret')) throw new Error(said);
+    if (said.includes('contains a secret')) throw new Error(said);
   };
   const send = (from: Company, file: string, to: readonly Company[], name = file): void => {
     for (const company of to) if (company !== from) copyFileSync(machine(from, file), machine(company, name));
@@ -166,7 +166,7 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
     directory.remove();
   });
 
-  it('no company has a private key of another', () => {
+  it("no company has another company's private key", () => {
     for (const company of FOUNDERS) {
       const keys = readdirSync(machine(company), { recursive: true, encoding: 'utf8' }).filter((name) =>
         name.endsWith('key'),
@@ -177,11 +177,11 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
     }
   });
 
-  it('an entry that one posts with its token is final, and read by the others', async () => {
+  it('an entry that a company posts with its token becomes final and is visible to the others', async () => {
     expect(submit('acme', 'it works')).toContain('final');
     for (const company of FOUNDERS) {
       const search = /`(minichain search [^`]+)`/.exec(readFileSync(PAGE, 'utf8'))![1]!;
-      await waitFor(`${company} has it`, () => run(company, search).includes('it works'));
+      await waitFor(`${company} has the entry`, () => run(company, search).includes('it works'));
       expect(run(company, line('minichain member list'))).toContain('Four members are better than three');
     }
     expect(run('acme', 'minichain status')).toContain('acme, bolt and corp; a final block needs 2');
@@ -209,7 +209,7 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
     submit('acme', 'with the new certificate');
   });
 
-  it('Prometheus finds the metrics without a token, under the job that the alerts know', async () => {
+  it('Prometheus can read the metrics without a token, under the job name that the alerts use', async () => {
     const yaml = parseYaml(fences.find(({ language }) => language === 'yaml')!.text) as {
       readonly scrape_configs: readonly [{ job_name: string; static_configs: readonly [{ targets: string[] }] }];
     };
@@ -218,7 +218,7 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
     expect(await (await fetch(`${urls.get('acme')}/metrics`)).text()).toContain('minichain_chain_height');
   });
 
-  it('nobody follows a company that forges the log with more work', async () => {
+  it('no member follows a company that forges a log with more work', async () => {
     const { hash } = await ask<{ hash: string }>('acme', '/blocks/1');
     const forgedHeight = (await ask<Status>('acme', '/status')).height + 10;
     await stop('corp');
@@ -254,9 +254,9 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
     submit('corp', 'and honest again');
   });
 
-  it('a company that is cut off and killed starts on an empty disk, with its key alone', async () => {
+  it('a company that is cut off and killed recovers from an empty disk with only its key', async () => {
     const bolt = nodes.get('bolt')!;
-    // Its connections stay open and silent, as behind a broken line.
+    // A stopped process keeps its connections open but silent, as after a link failure.
     bolt.kill('SIGSTOP');
     try {
       submit('acme', 'while bolt is cut off');
@@ -283,7 +283,7 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
     await areHonest(FOUNDERS);
   });
 
-  it('each upgrades when it likes, while the others go on', async () => {
+  it('companies upgrade one at a time while the others keep finalising entries', async () => {
     for (const [index, company] of FOUNDERS.entries()) {
       run(company, line('minichain backup'));
       await stop(company);

@@ -3,7 +3,7 @@ import { alertQueries, annotationQueries, dashboardQueries } from '../support/da
 import { exportedSeries, type ExportedSeries } from '../support/exported-series.js';
 import { PromQuery, type LabelMatcher, type Selector } from '../support/promql.js';
 
-/** What Prometheus knows by itself. */
+/** The series that Prometheus generates itself, with their labels. */
 const BUILT_IN = new Map([
   ['up', []],
   ['ALERTS', ['alertname', 'alertstate', 'severity']],
@@ -30,12 +30,12 @@ beforeAll(async () => {
 });
 
 describe('queries of dashboards and alerts', () => {
-  it('are there', () => {
+  it('are found', () => {
     expect(dashboardQueries().length).toBeGreaterThan(60);
     expect(alertQueries().length).toBeGreaterThan(10);
   });
 
-  it('are PromQL', () => {
+  it('are valid PromQL', () => {
     for (const { where, expr } of queries) expect(() => new PromQuery(expr), where).not.toThrow();
   });
 
@@ -46,7 +46,7 @@ describe('queries of dashboards and alerts', () => {
     expect(unknown).toEqual([]);
   });
 
-  it('select by labels and values that these have', () => {
+  it('select only by labels and values that the series have', () => {
     const wrong = selectorsOf(queries).flatMap(({ where, metric, matchers }) =>
       matchers
         .filter((matcher) => !isFound(metric, matcher))
@@ -55,7 +55,7 @@ describe('queries of dashboards and alerts', () => {
     expect(wrong).toEqual([]);
   });
 
-  it('group and join by labels that these have', () => {
+  it('group and join only by labels that the series have', () => {
     const wrong = queries.flatMap(({ where, expr }) =>
       new PromQuery(expr).groupings.flatMap(({ labels, selectors }) =>
         labels
@@ -75,7 +75,7 @@ it('every metric that a node exports is on a dashboard or in an alert', () => {
   expect(unused).toEqual([]);
 });
 
-it('every series says whose it is', () => {
+it('every series has a node label', () => {
   const anonymous = [...exported.series].filter(([, labels]) => labels.get('node')?.size !== 1).map(([name]) => name);
   expect(anonymous).toEqual([]);
 });
@@ -84,7 +84,7 @@ it.each([
   ['a + * b', 'not PromQL at character 4'],
   ['rate(a[1m]', 'not PromQL'],
   ['{job="x"}', "without a metric's name"],
-])('%s is found out', (expr, message) => {
+])('PromQuery rejects %s', (expr, message) => {
   expect(() => new PromQuery(expr).selectors).toThrow(message);
 });
 
@@ -95,7 +95,7 @@ it.each([
   ['a == 0 and on (job) max by (job) (b) > 0', 'a and on (job) max by (job) (b)'],
   ['(a > 3) unless b == 1', '(a)'],
   ['a > b', 'a > b'],
-])('%s without its thresholds', (expr, measured) => {
+])('PromQuery strips the thresholds from %s', (expr, measured) => {
   expect(new PromQuery(expr).measured).toBe(measured);
 });
 
@@ -110,14 +110,14 @@ function labelsOf(metric: string): string[] {
 }
 
 function isFound(metric: string, { label, op, value }: LabelMatcher): boolean {
-  // Their values are up to the scrape, or come and go with the alerts.
+  // Check only the name: these values depend on the scrape configuration or on which alerts are active.
   if (TARGET_LABELS.includes(label) || BUILT_IN.has(metric)) return labelsOf(metric).includes(label);
   const values = [...(exported.series.get(metric)?.get(label) ?? [])];
   if (op === '=' || op === '!=') return values.includes(value);
   return op === '=~' && values.some((each) => new RegExp(`^(?:${value})$`).test(each));
 }
 
-/** Of the process's metrics, those of open files are there on Linux alone. */
+/** Reports whether this platform lacks the metric. The file descriptor metrics exist only on Linux. */
 function isOfAnotherSystem(metric: string): boolean {
   return process.platform !== 'linux' && metric.endsWith('_fds');
 }

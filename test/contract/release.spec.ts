@@ -19,7 +19,7 @@ const release = (...args: string[]): string => {
 };
 
 describe('a release', () => {
-  it.each(globSync('.github/workflows/*.yml'))('%s runs only scripts that are here', (path) => {
+  it.each(globSync('.github/workflows/*.yml'))('%s runs only scripts that exist', (path) => {
     const { jobs } = parse(readFileSync(path, 'utf8')) as Workflow;
     const commands = Object.values(jobs).flatMap(({ steps }) => steps.flatMap(({ run }) => run ?? []));
     expect(commands.length).toBeGreaterThan(0);
@@ -45,14 +45,14 @@ describe('a release', () => {
     expect(stdout).toContain(`build --tag ghcr.io/acme/minichain:${version} `);
   });
 
-  it('has one version: the tag and the changelog have to agree with package.json', () => {
+  it('requires the tag and the changelog to match the version in package.json', () => {
     expect(release('check', `v${version}`)).toBe('');
     expect(release('check', 'v9.9.9')).toBe(`release.sh: the tag is v9.9.9, package.json has version ${version}\n`);
     expect(release('notes')).toContain('\n- ');
     expect(readFileSync('Dockerfile', 'utf8')).not.toContain(version);
   });
 
-  it('is never installed by its name, which belongs to another package on npmjs.com', () => {
+  it('is never installed by name, because that name belongs to another package on npmjs.com', () => {
     const pages = globSync(['*.md', 'docs/*.md', 'examples/*.md']);
     const lines = pages.flatMap((page) => readFileSync(page, 'utf8').split('\n'));
     expect(lines.filter((line) => /(npm|pnpm|yarn) (install|i|add)\b.* minichain(@\S+)?(\s|`|$)/.test(line))).toEqual(
@@ -60,13 +60,13 @@ describe('a release', () => {
     );
   });
 
-  it('is not made by `npm pack`, which builds nothing and says what to run instead', () => {
+  it('cannot be created with `npm pack`, which fails and names the right command', () => {
     const { status, stderr } = spawnSync('npm', ['pack'], { encoding: 'utf8' });
     expect(status).not.toBe(0);
     expect(stderr).toContain('run scripts/release.sh package instead');
   });
 
-  it('says which steps there are when it is asked for another one', () => {
-    expect(release('publish')).toBe('release.sh: publish is no step: check, package, windows, notes or image\n');
+  it('lists the valid steps when given an unknown one', () => {
+    expect(release('publish')).toBe('release.sh: publish is not a step: check, package, windows, notes or image\n');
   });
 });

@@ -17,14 +17,14 @@ it('scripts are executable', () => {
   expect(scripts.filter((file) => (statSync(file).mode & 0o111) !== 0o111)).toEqual([]);
 });
 
-// A carriage return in the first line is part of the interpreter's name; in settings.env it is part of a value.
-it('scripts, and what containers read, end their lines with LF, whatever the machine that checked them out', () => {
+// A carriage return would become part of the interpreter's name in a shebang line, or of a value in settings.env.
+it('scripts and files read by containers have LF line endings on every platform', () => {
   const read = [...files, 'Dockerfile', 'docker-compose.yml', '.env', '.npmrc'];
   expect(read.filter((file) => readFileSync(file, 'utf8').includes('\r'))).toEqual([]);
   expect(readFileSync('.gitattributes', 'utf8')).toContain('* text=auto eol=lf\n');
 });
 
-/** What bash 3.2, which macOS has, and the tools of BSD do not know. */
+/** Features that bash 3.2 (the version on macOS) and the BSD tools lack. */
 const NOT_PORTABLE: readonly (readonly [string, RegExp])[] = [
   ['associative arrays, namerefs, readarray', /\b(declare|local|typeset) +-\w*[Ang]|\b(readarray|mapfile|coproc)\b/],
   ['case conversion and transformation', /\$\{\w+(\[[^\]]*\])?(\^|,|@[A-Za-z])/],
@@ -38,16 +38,23 @@ const NOT_PORTABLE: readonly (readonly [string, RegExp])[] = [
   ['timeout, tac, nproc, setsid, seq', /^\s*(timeout|tac|nproc|setsid|seq)\b|[|(] *(timeout|tac|nproc|setsid|seq)\b/],
   ['mktemp without a template', /mktemp(?! .*X)/],
   ['paste without a file, xargs -r, head -n -N', /\bpaste +-\S+(?! +\S)|xargs +-\w*r|head +-n *-/],
-  ['wc as a text: BSD writes spaces before the number', /== *["']?\$\([^)]*\bwc\b|\$\([^$]*\bwc -\w+\) *==/],
+  [
+    'comparing the output of wc as text: BSD pads the number with spaces',
+    /== *["']?\$\([^)]*\bwc\b|\$\([^$]*\bwc -\w+\) *==/,
+  ],
 ];
 
-it.each(scripts.filter((file) => file.endsWith('.sh')))('%s keeps to bash 3.2 and the tools of BSD', (file) => {
-  const code = readFileSync(file, 'utf8').replace(/^\s*#(?!!).*$/gm, '');
-  expect(NOT_PORTABLE.filter(([, pattern]) => new RegExp(pattern, 'm').test(code)).map(([what]) => what)).toEqual([]);
-});
+it.each(scripts.filter((file) => file.endsWith('.sh')))(
+  '%s uses only features of bash 3.2 and the BSD tools',
+  (file) => {
+    const code = readFileSync(file, 'utf8').replace(/^\s*#(?!!).*$/gm, '');
+    expect(NOT_PORTABLE.filter(([, pattern]) => new RegExp(pattern, 'm').test(code)).map(([what]) => what)).toEqual([]);
+  },
+);
 
-// After `su` or `sudo -u`, HOME may still be that of another user. A folder in place of the file stops root too.
-it('buf reads nothing in the home directory, which may be that of another user', () => {
+// After `su` or `sudo -u`, HOME may still belong to another user. The test puts a folder in place of buf's
+// configuration file, so that reading it fails even for root.
+it('buf reads nothing from the home directory, which may belong to another user', () => {
   const home = temporaryDirectory();
   mkdirSync(join(home, '.config/buf/config.yaml'), { recursive: true });
   const env = { PATH: process.env['PATH'], HOME: home };

@@ -11,7 +11,7 @@ const SPEC = `
   it('runs', () => {});
 `;
 
-it('a run with the reporters of .ci/run ends with what was skipped, and why', () => {
+it('a run with the reporters of .ci/run ends with a summary of skipped tests and their reasons', () => {
   const root = temporaryDirectory();
   const globalSetup = [resolve('test/support/skip-summary.ts')];
   writeFileSync(join(root, 'some.spec.js'), SPEC);

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parseConfig } from '../../src/node/config/load-config.js';
 
-/** [section, key, value] of each line of a unit file. */
+/** Returns [section, key, value] for each setting in a unit file. */
 function parseUnit(text: string): [string, string, string][] {
   const entries: [string, string, string][] = [];
   let section = '';
@@ -11,7 +11,7 @@ function parseUnit(text: string): [string, string, string][] {
     const setting = /^(\w+)=(.+)$/.exec(line);
     if (heading !== undefined) section = heading;
     else if (setting !== null) entries.push([section, setting[1]!, setting[2]!]);
-    else throw new Error(`no line of a unit: ${line}`);
+    else throw new Error(`invalid line in the unit file: ${line}`);
   }
   return entries;
 }
@@ -34,7 +34,7 @@ describe('deploy/systemd/minichain.service', () => {
     expect(valueOf('ExecStart')).toBe('/usr/bin/env minichain start --config /etc/minichain/node.toml');
   });
 
-  it('sets variables that a node knows, and keeps its data where it may write', () => {
+  it('sets only known variables, and keeps the data in a writable directory', () => {
     const { node } = parseConfig({ env: { ...env, MINICHAIN_NODE_NODE_ID: 'node-1' } });
     expect(node.dataDir).toMatch(new RegExp(`^/var/lib/${valueOf('StateDirectory')}/`));
     expect([valueOf('ProtectSystem'), node.logFormat]).toEqual(['strict', 'json']);
@@ -46,7 +46,7 @@ describe('deploy/systemd/minichain.service', () => {
     expect(node.dataDir).toBe(env['MINICHAIN_NODE_DATA_DIR']);
   });
 
-  it('waits as long as Compose does, and does not restart on a mistake in the configuration', () => {
+  it('has the same stop timeout as Compose, and does not restart after a configuration error', () => {
     const grace = /stop_grace_period: (\d+)s/.exec(readFileSync('docker-compose.yml', 'utf8'))![1];
     expect(valueOf('TimeoutStopSec')).toBe(grace);
     expect([valueOf('Restart'), valueOf('RestartPreventExitStatus')]).toEqual(['on-failure', '2']);

@@ -11,7 +11,7 @@ import { TimeServers } from '../support/time-servers.js';
 const library = needOf('python3-opentimestamps');
 const execute = promisify(execFile);
 
-/** Runs Debian's library, whatever other Python there is: its packages are for this one. */
+/** Runs the OpenTimestamps helper with the system's Python, the only one that sees Debian's packages. */
 async function ots(...args: string[]): Promise<string> {
   return (await execute('/usr/bin/python3', ['test/support/anchored-ots.py', ...args])).stdout.trim();
 }
@@ -39,7 +39,7 @@ describe.skipIf(library.isMissing)(`anchored files, checked by python3-opentimes
     directory.remove();
   });
 
-  it('of `minichain stamp --anchor` are completed by `ots upgrade`, and hold for no other bytes', async () => {
+  it('`ots upgrade` completes the proof from `minichain stamp --anchor`, which then verifies against Bitcoin', async () => {
     const stamp = ['stamp', contract, '--anchor', '--url', url];
     const proof = `${contract}.ots`;
     expect(await run(stamp)).toMatchObject({
@@ -64,7 +64,7 @@ describe.skipIf(library.isMissing)(`anchored files, checked by python3-opentimes
         `It is in Bitcoin block ${height.toLocaleString('en-US')}, according to the calendar: check it with \`ots verify\``,
       ),
     });
-    // The node has not heard of it yet.
+    // The node does not know about the Bitcoin confirmation yet.
     expect(await run(stamp)).toMatchObject({ code: 0, out: expect.stringContaining('check it with `ots verify') });
     expect(readFileSync(proof)).toEqual(upgraded);
 
@@ -76,7 +76,7 @@ describe.skipIf(library.isMissing)(`anchored files, checked by python3-opentimes
     expect(await ots('verify', time.rpc, contract, proof)).toBe(`${height} 0`);
   });
 
-  it('of an entry hold too, in a chain of some thousand blocks', async () => {
+  it('the proof of an entry verifies in a chain of over a thousand blocks', async () => {
     const { id } = (await rest.post('/blocks', { data: 'Hello' })).json as { id: string };
     await rest.post('/mine', { blocks: 1_000 });
     await rest.post('/mine', { blocks: 300 });
@@ -90,7 +90,7 @@ describe.skipIf(library.isMissing)(`anchored files, checked by python3-opentimes
     expect(await ots('verify', time.rpc, entry, `${entry}.ots`)).toBe(`${height} 0`);
   });
 
-  it('need a node with calendars: nothing is posted without one', async () => {
+  it('stamping fails and posts nothing if the node has no calendars', async () => {
     const other = await startRestApp();
     try {
       const { code, err } = await run(['stamp', contract, '--anchor', '--url', `http://127.0.0.1:${other.port}`]);

@@ -23,7 +23,7 @@ const SELFISH = `global own, others
     return action
 own = others = 0`;
 
-/** Runs `minichain assignment`, and expects that it leaves no files behind. */
+/** Runs `minichain assignment`, and checks that it leaves no temporary files behind. */
 async function assignment(cwd: string, ...args: string[]): Promise<{ code: unknown; text: string }> {
   const env = { ...process.env, TMPDIR: temporaryDirectory() };
   const result = await new Promise<{ code: unknown; text: string }>((done) => {
@@ -36,7 +36,7 @@ async function assignment(cwd: string, ...args: string[]): Promise<{ code: unkno
   return result;
 }
 
-/** Writes the handout, and puts this code into the gap of its starter. */
+/** Writes the handout, and fills the gap in its starter program with `code`. */
 async function solve(name: string, code: string, folder = join(temporaryDirectory(), 'Meine Lösung')): Promise<string> {
   await run(['assignment', name, '--out', folder]);
   const file = join(folder, name === 'selfish-miner' ? 'selfish.py' : 'mine.py');
@@ -44,16 +44,16 @@ async function solve(name: string, code: string, folder = join(temporaryDirector
   return folder;
 }
 
-it('lists the assignments, hands one out, and never writes over a solution', async () => {
+it('lists the assignments, hands one out, and never overwrites a solution', async () => {
   const home = temporaryDirectory();
   expect((await run(['assignment'])).out).toMatch(/^mine-your-name .*\nselfish-miner /);
   await assignment(home, 'selfish-miner');
   expect(readdirSync(join(home, 'selfish-miner')).sort()).toEqual(['README.md', 'selfish.py']);
-  expect(await assignment(home, 'selfish-miner')).toEqual({ code: 1, text: expect.stringContaining('there already') });
+  expect(await assignment(home, 'selfish-miner')).toEqual({ code: 1, text: expect.stringContaining('already exists') });
 });
 
 describe.skipIf(need.isMissing)(`marking${need.note}`, () => {
-  it('a class with a right miner and two wrong ones gives a table', async () => {
+  it('writes a table for a class with one correct and two incorrect miners', async () => {
     const home = temporaryDirectory();
     await solve('mine-your-name', MINE, join(home, 'class/Müller, Ada'));
     await solve('mine-your-name', MINE.replace('"little"', '"big"'), join(home, 'class/=big'));
@@ -70,16 +70,16 @@ describe.skipIf(need.isMissing)(`marking${need.note}`, () => {
   });
 
   it.each([
-    ['a right selfish miner', SELFISH, 0, /got 4[78]\.\d %.*10 of 10 points, passed/s],
+    ['a correct selfish miner', SELFISH, 0, /got 4[78]\.\d %.*10 of 10 points, passed/s],
     ['the honest starter', '$&', 1, /got (39|40)\.\d %.*2 of 10 points/s],
-    ['one that waits until its lead is gone', SELFISH.replace('<= 1', '<= 0'), 1, /2 of 10 points/],
-  ])('%s', async (_, code, exit, said) => {
+    ['a miner that waits until its lead is gone', SELFISH.replace('<= 1', '<= 0'), 1, /2 of 10 points/],
+  ])('marks %s', async (_, code, exit, said) => {
     const args = ['--mark', 'python3 selfish.py', '--seed', '1', '--seconds', '110'];
     const result = await assignment(await solve('selfish-miner', code), 'selfish-miner', ...args);
     expect(result).toEqual({ code: exit, text: expect.stringMatching(said) });
   });
 
-  it('--live: real nodes end with the chain that the decisions give', async () => {
+  it("--live leaves real nodes with the chain that follows from the program's decisions", async () => {
     const folder = await solve('selfish-miner', SELFISH);
     const { code, text } = await assignment(folder, 'selfish-miner', '--live', '--seed', '7', '--seconds', '10');
     const wins = [...text.matchAll(/(\d+):(\d+) {2}publish/g)].filter(([, own, others]) => own !== others);
@@ -89,23 +89,23 @@ describe.skipIf(need.isMissing)(`marking${need.note}`, () => {
 
   it.each([
     ['does not start', 'no-such-program', 60, /it did not start: .*no-such-program/],
-    ['never answers', 'sleep 600', 1, /it did nothing for 20 seconds/],
+    ['never responds', 'sleep 600', 1, /it did nothing for 20 seconds/],
     ['prints nonsense', 'echo hello; sleep 600', 60, /it printed `hello`, not \{"action"/],
-    ['prints without end', 'cat /dev/zero', 1, /1 second of CPU time/],
+    ['prints endlessly', 'cat /dev/zero', 1, /1 second of CPU time/],
     ['fills the disk', 'for n in 1 2 3; do head -c 70000000 /dev/zero >$n; done; sleep 600', 60, /more than 200 MB/],
-  ])('a program that %s says what happened', async (_, command, seconds, said) => {
+  ])('explains the failure of a program that %s', async (_, command, seconds, said) => {
     const folder = temporaryDirectory();
     const result = await assignment(folder, 'selfish-miner', '--mark', command, '--seconds', String(seconds));
     expect([result, readdirSync(folder)]).toEqual([{ code: 1, text: expect.stringMatching(said) }, []]);
   });
 
-  it('ends children, also one that has left the process group', async () => {
+  it('kills child processes, including one that has left the process group', async () => {
     const file = join(temporaryDirectory(), 'pids');
     const child = `sh -c 'echo $$ >>${file}; exec sleep 600'`;
     const command = `${child} & setsid ${child} & until [ "$(wc -l <${file})" = 2 ]; do sleep 0.1; done`;
     await assignment(temporaryDirectory(), 'selfish-miner', '--mark', command);
     const pids = readFileSync(file, 'utf8').trim().split('\n');
     expect(pids).toHaveLength(2);
-    await waitFor('they have ended', () => pids.every((pid) => !existsSync(`/proc/${pid}/exe`)));
+    await waitFor('the children have exited', () => pids.every((pid) => !existsSync(`/proc/${pid}/exe`)));
   });
 });

@@ -8,13 +8,13 @@ import { useNodeProcesses } from '../support/node-processes.js';
 import { waitFor } from '../support/wait.js';
 
 const PROGRAM = 'examples/typescript/audit-log.mts';
-/** Blocks come by themselves, about one a second of each node: so entries settle, and forks are common. */
+/** Each node mines about one block per second, so entries settle and forks are common. */
 const MINING = {
   BLOCKCHAIN_DIFFICULTY: '3',
   BLOCKCHAIN_MINE_EMPTY_BLOCKS: 'always',
   BLOCKCHAIN_MAX_HASH_RATE: '4000',
 };
-/** Nodes that are killed, one after the other. */
+/** Indexes of the nodes to kill, in order. */
 const KILLS = [0, 1, 2];
 const EVENTS_PER_KILL = 10;
 
@@ -22,7 +22,7 @@ const processes = useNodeProcesses(MINING);
 let program: ChildProcess | undefined;
 afterEach(() => program?.kill('SIGKILL'));
 
-it('the audit log has exactly one receipt of each event, while nodes and the log itself are killed', async () => {
+it('the audit log has exactly one receipt per event, although the nodes and the program itself are killed', async () => {
   const nodes = [await processes.create('node-1'), await processes.create('node-2'), await processes.create('node-3')];
   const start = (node: NodeProcess): Promise<unknown> => node.spawn(nodes.filter((other) => other !== node)).ready();
   await Promise.all(nodes.map(start));
@@ -43,7 +43,7 @@ it('the audit log has exactly one receipt of each event, while nodes and the log
   };
 
   await open();
-  /** What a reader of the chain has, that forgets what a reorganisation has undone. */
+  /** The entries seen by a reader that follows the chain and discards those undone by a reorganisation. */
   let read: FollowedEntry[] = [];
   const stop = new AbortController();
   const reader = (async () => {
@@ -86,6 +86,6 @@ it('the audit log has exactly one receipt of each event, while nodes and the log
   await reader;
   expect(eventsIn(read.map(({ entry }) => entry.data).join('\n')).sort(byNumber)).toEqual(events);
   await Promise.all(nodes.map((node) => node.kill('SIGKILL')));
-  // Now nobody can be asked.
+  // The check must also work when no node is running.
   expect((await check()).sort(byNumber)).toEqual(events);
 });

@@ -12,7 +12,7 @@ import { WITHOUT_OVERRIDE } from '../support/without-override.js';
 const SETTINGS = { BLOCKCHAIN_DIFFICULTY: '2', BLOCKCHAIN_AUTO_MINE: 'true' };
 const POSTERS = 4;
 const BACKUPS = scaled(2, 3);
-/** Acknowledged between two backups, so that each one is of another moment of the load. */
+/** Number of entries acknowledged between two backups, so that each backup captures a different state. */
 const ENTRIES_BETWEEN = scaled(50, 150);
 
 interface Outcome {
@@ -28,7 +28,7 @@ interface Summary {
   readonly bytes: number;
 }
 
-/** The command as it is run in the node's container: the environment alone says where the node is. */
+/** Runs the command as in the node's container, where only the environment configures the node. */
 async function minichain(dataDir: string, ...args: string[]): Promise<Outcome> {
   const env = { PATH: process.env['PATH'], MINICHAIN_NODE_NODE_ID: 'n', MINICHAIN_NODE_DATA_DIR: dataDir };
   const settings = Object.fromEntries(Object.entries(SETTINGS).map(([key, value]) => [`MINICHAIN_${key}`, value]));
@@ -41,7 +41,7 @@ async function minichain(dataDir: string, ...args: string[]): Promise<Outcome> {
   });
 }
 
-/** How often each entry stands in the node's chain or mempool. */
+/** Counts how often each entry appears in the node's chain and mempool. */
 async function places(node: NodeProcess): Promise<Map<string, number>> {
   const found = new Map<string, number>();
   const count = (id: string): unknown => found.set(id, (found.get(id) ?? 0) + 1);
@@ -85,12 +85,12 @@ describe('minichain backup and restore', () => {
 
     const backups: { file: string; before: string[]; summary: Summary }[] = [];
     for (let number = 1; number <= BACKUPS; number++) {
-      await waitFor('more entries are in', () => acknowledged.size >= number * ENTRIES_BETWEEN, 60_000);
+      await waitFor('more entries are acknowledged', () => acknowledged.size >= number * ENTRIES_BETWEEN, 60_000);
       const file = join(directory.path, `${number}.backup`);
       const before = [...acknowledged];
       const { code, out, err } = await minichain(node.dataDir, 'backup', file, '--json');
       expect([code, err]).toEqual([0, '']);
-      expect(acknowledged.size, 'clients went on meanwhile').toBeGreaterThan(before.length);
+      expect(acknowledged.size, 'clients kept posting during the backup').toBeGreaterThan(before.length);
       backups.push({ file, before, summary: JSON.parse(out) as Summary });
     }
     done.abort();
@@ -109,7 +109,7 @@ describe('minichain backup and restore', () => {
       const database = new Sqlite(join(dataDir, 'node.db'), { readonly: true });
       expect(database.pragma('integrity_check', { simple: true })).toBe('ok');
       database.close();
-      // Validates each block anew, from the genesis on.
+      // Reindexing validates every block again, starting at the genesis block.
       expect((await minichain(dataDir, 'reindex')).out).toContain('Nothing was lost.');
 
       const alone = await start(`restored-${index}`, dataDir, { BLOCKCHAIN_AUTO_MINE: 'false' });
@@ -118,7 +118,7 @@ describe('minichain backup and restore', () => {
       expect(before.filter((id) => found.get(id) !== 1)).toEqual([]);
       expect(await alone.get('/status')).toMatchObject({ height: summary.height, tip: summary.tip });
       expect(await alone.kill('SIGTERM')).toBe(0);
-      // Beside the original, under an id of its own, it gets what came after the backup.
+      // Running next to the original under its own node id, the restored node fetches everything newer than the backup.
       await alone.spawn([node]).ready();
       await alone.connectedTo(node);
       await converged([alone, node], undefined, 60_000);
@@ -128,7 +128,7 @@ describe('minichain backup and restore', () => {
     }
   });
 
-  it('is a matter of one line where it cannot be', async () => {
+  it('reports each failure in one line', async () => {
     const directory = temporaryDirectory();
     onTestFinished(() => directory.remove());
     const path = (name: string): string => join(directory.path, name);
@@ -144,10 +144,10 @@ describe('minichain backup and restore', () => {
       /^Backed up \S+original to \S+a\.backup: tip at height 0 \([0-9a-f]{64}\), 0 waiting entries [^\n]+\n$/,
     );
     const refusals: [string[], RegExp][] = [
-      [['backup', path('a.backup')], /a\.backup is there already: give another name, or --force to replace it/],
-      [['backup', path('none/a.backup')], /there is no directory \S+none for a\.backup: make it/],
+      [['backup', path('a.backup')], /a\.backup already exists: give another name, or --force to replace it/],
+      [['backup', path('none/a.backup')], /there is no directory \S+none for a\.backup: create it/],
       [['backup', node.dataDir, '--force'], /is a directory: give the name of a file in it/],
-      [['restore', path('none')], /none is not there/],
+      [['restore', path('none')], /none does not exist/],
       [['restore', path('a.backup')], /data directory \S+ is in use by another node/],
     ];
     for (const [args, expected] of refusals) {
@@ -159,8 +159,8 @@ describe('minichain backup and restore', () => {
     expect(await minichain(node.dataDir, 'backup')).toMatchObject({ code: 2 });
     expect(await minichain(node.dataDir, 'backup', path('a.backup'), '--force')).toMatchObject({ code: 0, err: '' });
     await node.kill('SIGTERM');
-    expect((await minichain(node.dataDir, 'restore', path('a.backup'))).err).toContain('node.db is there already');
-    // A directory that is closed to this user, and one that only the node's user may write to.
+    expect((await minichain(node.dataDir, 'restore', path('a.backup'))).err).toContain('node.db already exists');
+    // First a directory that this user cannot access, then one that this user can only read.
     for (const [mode, refused] of [
       [0o000, 'node.db'],
       [0o555, ''],
@@ -170,13 +170,13 @@ describe('minichain backup and restore', () => {
       chmodSync(node.dataDir, 0o755);
       expect(code).toBe(1);
       expect(err).toBe(
-        `minichain: ${join(node.dataDir, refused)} may not be read or written by uid ${process.getuid?.()}: run this as the user of the node, or see to the rights there\n`,
+        `minichain: ${join(node.dataDir, refused)} may not be read or written by uid ${process.getuid?.()}: run this as the node's user, or fix the permissions\n`,
       );
     }
     const toml = '[node]\nnode_id = "n"\n[network]\nname = "elsewhere"\n';
     writeFileSync(path('other.toml'), toml);
     const other = await minichain(path('other'), 'restore', path('a.backup'), '--config', path('other.toml'));
-    expect(other.err).toMatch(/^minichain: \S+a\.backup is of another network: [^\n]+\n$/);
+    expect(other.err).toMatch(/^minichain: \S+a\.backup belongs to another network: [^\n]+\n$/);
     expect(existsSync(path('other/node.db'))).toBe(false);
   });
 });

@@ -14,7 +14,9 @@ const DIFFICULTY = 2;
 const params = createParams({ network: 'minichain', difficulty: DIFFICULTY });
 const genesis = linkHeader(params.genesis.hash, params.genesis.header, undefined);
 
-/** A header changed after the fact, mined again unless the change is the missing work itself. */
+/**
+ * Changes the block's header and mines it again. If `isMined` is false, picks a nonce that misses the target instead.
+ */
 function forge(block: Block, change: Partial<Block['header']>, isMined = true): Block {
   for (let nonce = 0; ; nonce++) {
     const forged = createBlock({ ...block.header, ...change, nonce }, block.transactions);
@@ -30,7 +32,7 @@ describe('a bad block over a real gRPC session', () => {
     directory = temporaryDirectory();
     const settings = { BLOCKCHAIN_DIFFICULTY: String(DIFFICULTY), BLOCKCHAIN_AUTO_MINE: 'false' };
     node = await NodeProcess.create('victim', `${directory.path}/victim`, settings);
-    // Assigned before: a node that is not ready in time must not outlive its test.
+    // Assign `node` before waiting, so that afterEach kills it even if it never becomes ready.
     await node.spawn().ready();
   });
 
@@ -49,7 +51,7 @@ describe('a bad block over a real gRPC session', () => {
     return { verdict, closed: () => peer.closedBecause() };
   };
 
-  it('is accepted when it is good (so the refusals below are for their reason)', async () => {
+  it('is accepted if left intact (the control case for the tests below)', async () => {
     const good = mineOn(genesis, ['good'], { params });
     expect((await offer(good)).verdict).toMatchObject({ result: 1, code: '' });
     expect(await node.chain()).toMatchObject({ length: 2, tip: good.hash });
@@ -60,7 +62,7 @@ describe('a bad block over a real gRPC session', () => {
     ['bad-txnmrklroot', (good: Block) => forge(good, { merkleRoot: 'ab'.repeat(32) })],
     ['bad-diffbits', (good: Block) => forge(good, { bits: 0x1f00ffff - 1 })],
     ['time-too-old', (good: Block) => forge(good, { time: params.genesis.header.time })],
-  ])('is refused with %s, and its sender banned', async (code, spoil) => {
+  ])('is rejected with %s, and its sender is banned', async (code, spoil) => {
     const good = mineOn(genesis, ['good'], { params });
     const { verdict, closed } = await offer(spoil(good));
     expect(verdict).toMatchObject({ result: 4, code });
@@ -72,7 +74,7 @@ describe('a bad block over a real gRPC session', () => {
     expect((await offer(good, 'honest-peer')).verdict).toMatchObject({ result: 1 });
   });
 
-  it('with an unknown parent is kept as an orphan, and its headers are asked for', async () => {
+  it('is kept as an orphan if its parent is unknown, and the node requests headers', async () => {
     const parent = mineOn(genesis, [], { params });
     const child = mineOn(linkHeader(parent.hash, parent.header, genesis), [], { params });
     let asked = false;
@@ -88,11 +90,11 @@ describe('a bad block over a real gRPC session', () => {
     };
     const verdict = await peer.session.request({ $case: 'newBlock', value }, 'verdict', 5_000);
     expect(verdict).toMatchObject({ result: 3 });
-    await waitFor('headers are asked for', () => asked);
+    await waitFor('the node requests headers', () => asked);
     expect((await node.chain()).length).toBe(1);
   });
 
-  it('on an invalid parent is refused with bad-prevblk', async () => {
+  it('is rejected with bad-prevblk if its parent is invalid', async () => {
     const good = mineOn(genesis, [], { params });
     const bad = forge(mineOn(genesis, [], { params, coinbaseHeight: 7 }), {});
     expect((await offer(bad, 'peer-a')).verdict).toMatchObject({ result: 4, code: 'bad-cb-height' });
@@ -101,7 +103,7 @@ describe('a bad block over a real gRPC session', () => {
     expect((await offer(good, 'peer-c')).verdict).toMatchObject({ result: 1 });
   });
 
-  it('of another network never gets that far: the handshake is refused', async () => {
+  it('cannot arrive from another network, because the handshake fails', async () => {
     const other = createParams({ network: 'elsewhere', difficulty: DIFFICULTY });
     await expect(connectGrpcPeer(node.p2pAddress, other)).rejects.toThrow('other network');
   });

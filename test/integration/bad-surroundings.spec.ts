@@ -8,10 +8,10 @@ import { WITHOUT_OVERRIDE } from '../support/without-override.js';
 
 const ME = process.getuid?.() ?? -1;
 
-/** As the image sets it: all interfaces, one JSON object a line. */
+/** The settings of the container image: listen on all interfaces and log one JSON object per line. */
 const IN_CONTAINER = { NODE_HTTP_HOST: '0.0.0.0', NODE_P2P_HOST: '0.0.0.0', NODE_LOG_FORMAT: 'json' };
 
-describe('a node that cannot start ends with one line', () => {
+describe('a node that cannot start exits with a one-line message', () => {
   let directory: ReturnType<typeof temporaryDirectory>;
   let held: Server | undefined;
 
@@ -25,7 +25,7 @@ describe('a node that cannot start ends with one line', () => {
     directory.remove();
   });
 
-  /** Exit code and all that is written, to stdout and stderr together. */
+  /** Starts a node, and returns its exit code and its combined stdout and stderr. */
   const outcome = async (
     settings: Record<string, string>,
     dataDir = join(directory.path, 'data'),
@@ -33,20 +33,20 @@ describe('a node that cannot start ends with one line', () => {
     const all = { ...IN_CONTAINER, ...settings };
     const node = (await NodeProcess.create('node-1', dataDir, all, WITHOUT_OVERRIDE)).spawn();
     try {
-      return { exit: await waitFor('it ends', () => node.exit ?? undefined), output: node.output };
+      return { exit: await waitFor('the node exits', () => node.exit ?? undefined), output: node.output };
     } finally {
       if (node.exit === null) await node.kill('SIGKILL');
     }
   };
   const path = (name: string): string => join(directory.path, name);
-  /** A directory that others may read and nobody write to. */
+  /** Creates a read-only directory. */
   const sealed = (name: string): string => {
     mkdirSync(path(name));
     chmodSync(path(name), 0o555);
     return path(name);
   };
 
-  it.each(['json', 'pretty'])('on a data directory that it may not write to (log_format %s)', async (logFormat) => {
+  it.each(['json', 'pretty'])('if the data directory is not writable (log_format %s)', async (logFormat) => {
     const dataDir = sealed('data');
     expect(await outcome({ NODE_LOG_FORMAT: logFormat }, dataDir)).toEqual({
       exit: 1,
@@ -54,18 +54,18 @@ describe('a node that cannot start ends with one line', () => {
     });
   });
 
-  it('on a data directory that it may not make', async () => {
+  it('if the data directory cannot be created', async () => {
     const parent = sealed('volumes');
     const { exit, output } = await outcome({}, join(parent, 'a', 'b'));
     expect(exit).toBe(1);
     expect(output).toMatch(
       new RegExp(
-        `^minichain: data directory ${parent}/a/b cannot be made, ${parent} is not writable for uid ${ME}: .*\n$`,
+        `^minichain: data directory ${parent}/a/b cannot be created, ${parent} is not writable for uid ${ME}: .*\n$`,
       ),
     );
   });
 
-  it.each(['node.lock', 'node.db'])('on a %s that belongs to another user', async (name) => {
+  it.each(['node.lock', 'node.db'])('if %s belongs to another user', async (name) => {
     mkdirSync(path('data'));
     writeFileSync(path(`data/${name}`), '');
     chmodSync(path(`data/${name}`), 0o444);
@@ -79,8 +79,8 @@ describe('a node that cannot start ends with one line', () => {
 
   it.each([
     ['a file', '', /is not a directory: set node\.data_dir \(MINICHAIN_NODE_DATA_DIR\)/],
-    ['below a file', '/a/b', /cannot be made, .* is not a directory: set node\.data_dir/],
-  ])('on a data directory that is %s', async (_what, below, expected) => {
+    ['below a file', '/a/b', /cannot be created, .* is not a directory: set node\.data_dir/],
+  ])('if the data directory is %s', async (_what, below, expected) => {
     writeFileSync(path('file'), '');
     const { exit, output } = await outcome({}, path('file') + below);
     expect(exit).toBe(1);
@@ -88,16 +88,16 @@ describe('a node that cannot start ends with one line', () => {
     expect(output).toMatch(/^minichain: data directory [^\n]*\n$/);
   });
 
-  it('on a data directory where the system makes none', async () => {
+  it('if the file system does not allow creating the data directory', async () => {
     const { exit, output } = await outcome({}, '/proc/minichain/data');
     expect(exit).toBe(1);
-    expect(output).toMatch(/^minichain: data directory \/proc\/minichain\/data cannot be made, [^\n]*\n$/);
+    expect(output).toMatch(/^minichain: data directory \/proc\/minichain\/data cannot be created, [^\n]*\n$/);
   });
 
   it.each([
     ['HTTP_PORT', 'REST'],
     ['P2P_PORT', 'gRPC'],
-  ])('on a taken %s', async (key, use) => {
+  ])('if %s is taken', async (key, use) => {
     held = createServer();
     const port = await new Promise<number>((resolve, reject) => {
       held!.once('error', reject).listen(0, '0.0.0.0', () => resolve((held!.address() as { port: number }).port));
@@ -109,7 +109,7 @@ describe('a node that cannot start ends with one line', () => {
     );
   });
 
-  it('on an address that is not of this machine', async () => {
+  it('if the listen address does not belong to this machine', async () => {
     const { exit, output } = await outcome({ NODE_P2P_HOST: '192.0.2.1' });
     expect(exit).toBe(1);
     expect(output).toMatch(
@@ -117,14 +117,14 @@ describe('a node that cannot start ends with one line', () => {
     );
   });
 
-  it('on a wrong value in the environment', async () => {
+  it('if an environment variable has an invalid value', async () => {
     expect(await outcome({ BLOCKCHAIN_DIFFICULTY: 'high' })).toEqual({
       exit: 2,
       output: 'minichain: MINICHAIN_BLOCKCHAIN_DIFFICULTY: must be a whole number from 0 to 16, got "high"\n',
     });
   });
 
-  it('on files of mTLS that are not there, or that it may not read', async () => {
+  it('if the mTLS files are missing or unreadable', async () => {
     writeFileSync(path('node.key'), 'secret');
     chmodSync(path('node.key'), 0o000);
     const { exit, output } = await outcome({

@@ -8,7 +8,7 @@ import { need, needOf } from '../support/programs.js';
 import { waitFor } from '../support/wait.js';
 
 const LIMIT_MS = 12_000;
-/** It takes thousands of blocks to fill the log's buffer, and miners wait for all other work of the machine. */
+/** Filling the log's buffer takes thousands of blocks, and miners yield to all other work on the machine. */
 const FILL_MS = 600_000;
 const terminal = needOf('script');
 const fullDevice = need(existsSync('/dev/full'), 'there is no /dev/full');
@@ -42,11 +42,11 @@ async function run(
   });
   cleanUp.push(() => void child.kill('SIGKILL'));
   const url = `http://127.0.0.1:${port}`;
-  await waitFor('it is ready', async () => (await fetch(`${url}/health/ready`)).ok);
+  await waitFor('the node is ready', async () => (await fetch(`${url}/health/ready`)).ok);
   return { url, child };
 }
 
-/** A node whose log goes to `stdout`. */
+/** Starts a node that logs to the file descriptor `stdout`. */
 async function start(stdout: number, logFormat = 'json'): Promise<Logged> {
   const directory = temporaryDirectory();
   cleanUp.push(() => directory.remove());
@@ -71,13 +71,13 @@ async function dropped({ url }: Logged): Promise<number> {
   return Number(/^minichain_log_lines_dropped_total\{[^}]*\} (\d+)$/m.exec(text)?.[1]);
 }
 
-/** @returns its exit code, or the signal that ended it. */
+/** Sends SIGTERM. @returns the exit code, or the signal that killed the process. */
 async function stop({ child }: Logged): Promise<number | NodeJS.Signals> {
   child.kill('SIGTERM');
-  return waitFor('it ends', () => child.exitCode ?? child.signalCode ?? undefined, LIMIT_MS);
+  return waitFor('the process exits', () => child.exitCode ?? child.signalCode ?? undefined, LIMIT_MS);
 }
 
-/** A pipe that nobody reads until told to. */
+/** A named pipe that is read only when the test calls read(). */
 class Pipe {
   readonly #reader: number;
   readonly writer: number;
@@ -90,7 +90,7 @@ class Pipe {
     cleanUp.push(() => closeSync(this.writer));
   }
 
-  /** What is in the pipe now. */
+  /** Returns the data that is currently in the pipe, without blocking. */
   read(): string {
     const buffer = Buffer.alloc(1 << 20);
     try {
@@ -113,7 +113,7 @@ function pipe(): Pipe {
 
 describe('a node whose log cannot be written', () => {
   it.skipIf(fullDevice.isMissing).each(['json', 'pretty'])(
-    'because the disk is full works on, counts, and ends (log_format %s)',
+    'keeps working, counts dropped lines and stops cleanly if the disk is full (log_format %s)',
     async (logFormat) => {
       const fd = openSync('/dev/full', 'w');
       cleanUp.push(() => closeSync(fd));
@@ -124,17 +124,17 @@ describe('a node whose log cannot be written', () => {
     },
   );
 
-  it('because its reader has gone works on, counts, and ends', async () => {
+  it('keeps working, counts dropped lines and stops cleanly if the reader has closed the pipe', async () => {
     const reader = pipe();
     const node = await start(reader.writer);
-    await waitFor('it logs', () => reader.read() !== '');
+    await waitFor('the node logs something', () => reader.read() !== '');
     reader.closeReader();
     await mine(node, 10);
     await waitFor('lines are dropped', async () => (await dropped(node)) > 10);
     expect(await stop(node)).toBe(0);
   });
 
-  it('because nobody reads works on, says so once somebody does, and ends', async () => {
+  it('keeps working while the pipe is not read, and reports the dropped lines once reading resumes', async () => {
     const reader = pipe();
     const node = await start(reader.writer);
     await waitFor(
@@ -146,7 +146,7 @@ describe('a node whose log cannot be written', () => {
       FILL_MS,
     );
     let log = '';
-    await waitFor('it says how many', () => {
+    await waitFor('the log reports the number of dropped lines', () => {
       log += reader.read();
       return /"msg":"\d+ log lines were dropped/.test(log);
     });
@@ -155,7 +155,7 @@ describe('a node whose log cannot be written', () => {
     expect(await stop(node)).toBe(0);
   });
 
-  it('ends although nobody reads', async () => {
+  it('stops cleanly while the pipe is not read', async () => {
     const reader = pipe();
     const node = await start(reader.writer, 'pretty');
     await mine(node, 1_000);
@@ -164,7 +164,7 @@ describe('a node whose log cannot be written', () => {
   });
 });
 
-it('a cluster whose output nobody reads works on, and ends', async () => {
+it('a cluster keeps working and stops cleanly while its output is not read', async () => {
   const directory = temporaryDirectory();
   cleanUp.push(() => directory.remove());
   const reader = pipe();
@@ -179,10 +179,10 @@ it('a cluster whose output nobody reads works on, and ends', async () => {
 });
 
 describe('a node that crashes', () => {
-  /** Loaded into the node's process: a mistake in its code, on demand. */
+  /** Preloaded into the node's process. Simulates a bug by throwing on SIGUSR2. */
   const CRASHER = `process.on('SIGUSR2', () => { throw new Error('a mistake ' + 'x'.repeat(200_000)); });`;
 
-  /** The directory of a node to come, the command that starts it there, and its environment. */
+  /** Prepares a node that can be crashed. Returns its directory, start command and environment. */
   async function crashing(): Promise<{ path: string; command: string[]; env: NodeJS.ProcessEnv }> {
     const directory = temporaryDirectory();
     cleanUp.push(() => directory.remove());
@@ -200,9 +200,9 @@ describe('a node that crashes', () => {
   }
 
   const isUp = ({ MINICHAIN_NODE_HTTP_PORT: port }: NodeJS.ProcessEnv): Promise<true> =>
-    waitFor('it is up', async () => (await fetch(`http://127.0.0.1:${port}/health/live`)).ok);
+    waitFor('the node is up', async () => (await fetch(`http://127.0.0.1:${port}/health/live`)).ok);
 
-  it.each(['pipe', 'unread pipe'])('ends with code 1, whether or not anybody reads its report (%s)', async (kind) => {
+  it.each(['pipe', 'unread pipe'])('exits with code 1, whether or not its crash report is read (%s)', async (kind) => {
     const { command, env } = await crashing();
     const stderr = kind === 'pipe' ? kind : pipe().writer;
     const child = spawn(command[0]!, command.slice(1), { env, stdio: ['ignore', 'ignore', stderr] });
@@ -211,22 +211,22 @@ describe('a node that crashes', () => {
     child.stderr?.on('data', (chunk) => (report += String(chunk)));
     await isUp(env);
     child.kill('SIGUSR2');
-    expect(await waitFor('it ends', () => child.exitCode ?? child.signalCode ?? undefined, LIMIT_MS)).toBe(1);
+    expect(await waitFor('the node exits', () => child.exitCode ?? child.signalCode ?? undefined, LIMIT_MS)).toBe(1);
     if (kind === 'pipe') expect(report).toMatch(/^minichain: crashed: Error: a mistake x{200000}\n +at /);
   });
 
-  it.skipIf(terminal.isMissing)(`ends with code 1 also where its terminal is paused${terminal.note}`, async () => {
+  it.skipIf(terminal.isMissing)(`exits with code 1 even if its terminal is blocked${terminal.note}`, async () => {
     const { path, command, env } = await crashing();
     const files = { pid: join(path, 'pid'), code: join(path, 'code') };
     const run = `'${command.join("' '")}' >/dev/null & echo $! >'${files.pid}'; wait $!; echo $? >'${files.code}'`;
-    // The terminal of `script` takes no more once nobody reads what that passes on.
+    // The terminal that `script` creates blocks once nobody reads the output of `script`.
     const script = spawn('script', ['-qc', run, '/dev/null'], { env, stdio: ['ignore', pipe().writer, 'ignore'] });
     cleanUp.push(() => void script.kill('SIGKILL'));
     await isUp(env);
     const pid = Number(readFileSync(files.pid, 'utf8'));
     cleanUp.push(() => void (existsSync(files.code) || process.kill(pid, 'SIGKILL')));
     process.kill(pid, 'SIGUSR2');
-    await waitFor('it ends', () => existsSync(files.code) && readFileSync(files.code, 'utf8') !== '', LIMIT_MS);
+    await waitFor('the node exits', () => existsSync(files.code) && readFileSync(files.code, 'utf8') !== '', LIMIT_MS);
     expect(readFileSync(files.code, 'utf8')).toBe('1\n');
   });
 });
@@ -235,7 +235,7 @@ describe('a command whose output cannot be written', () => {
   const shell = (command: string): { status: number | null; stderr: string } =>
     spawnSync('bash', ['--norc', '-c', command], { encoding: 'utf8', timeout: 60_000 });
 
-  it.skipIf(fullDevice.isMissing)(`because the disk is full says so in one line${fullDevice.note}`, () => {
+  it.skipIf(fullDevice.isMissing)(`reports a full disk in one line${fullDevice.note}`, () => {
     const { status, stderr } = shell(`${MINICHAIN} start --help >/dev/full`);
     expect([status, stderr]).toEqual([
       1,
@@ -243,7 +243,7 @@ describe('a command whose output cannot be written', () => {
     ]);
   });
 
-  it('because its reader has gone ends without a word', () => {
+  it('exits silently if the reader has closed the pipe', () => {
     const { status, stderr } = shell(`${MINICHAIN} start --help | true; exit $((PIPESTATUS[0]))`);
     expect(stderr).toBe('');
     expect([0, 141]).toContain(status);

@@ -21,7 +21,7 @@ beforeAll(async () => {
 
 afterAll(() => directory.remove());
 
-it('a phone mines on a cluster: the nodes leave it to the phone, and all have its block', async () => {
+it('the nodes leave mining to a phone, and all accept its block', async () => {
   const { url } = await cluster.get<ClassView>(1, '/class');
   expect(cluster.output).toContain(url);
   const phone = await Phone.join(url, 'Ada', 100_000);
@@ -47,7 +47,7 @@ it('a phone mines on a cluster: the nodes leave it to the phone, and all have it
   phone.disconnect();
 });
 
-it('when the first node is killed the others mine again, and it comes back with the same link', async () => {
+it('the other nodes resume mining when the first is killed, and it returns with the same class link', async () => {
   const { url } = await cluster.get<ClassView>(1, '/class');
   await cluster.post(2, '/lab/nodes/node-1/kill');
   await waitFor('node-2 mines as configured', async () => (await cluster.lab(2)).mining.mode === 'entries');
@@ -55,17 +55,17 @@ it('when the first node is killed the others mine again, and it comes back with 
   const phone = await waitFor('the room is open again', () => Phone.join(url, 'Cleo'));
   expect(phone.number).toBe(2);
   await phone.waitForWork();
-  await waitFor('node-3 leaves it to the phone', async () => {
+  await waitFor('node-3 leaves mining to the phone', async () => {
     await phone.try(100_000);
     return (await cluster.lab(3)).mining.mode === 'off';
   });
   phone.disconnect();
 });
 
-it('the page ends the lesson: phones hear of it, the cluster stops, and its chain is gone', async () => {
+it('ending the lesson notifies the phones, stops the cluster and deletes its chain', async () => {
   const phone = await Phone.join((await cluster.get<ClassView>(1, '/class')).url, 'Ben');
   expect((await cluster.post(1, '/class/end', { chain: 'delete' })).status).toBe(200);
-  await waitFor('the phone hears of it', () => phone.latest('end'));
+  await waitFor('the phone receives the end event', () => phone.latest('end'));
   expect(await cluster.ended()).toBe(0);
   expect(existsSync(data)).toBe(false);
   expect(cluster.output).toContain('the chain of the class is deleted');

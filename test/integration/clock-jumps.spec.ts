@@ -5,7 +5,7 @@ import { NodeProcess, converged, temporaryDirectory } from '../support/node-proc
 import { needOf } from '../support/programs.js';
 import { waitFor } from '../support/wait.js';
 
-/** Debian's package libfaketime, by machine. */
+/** Path of Debian's libfaketime, which depends on the architecture. */
 const LIBRARY = ['x86_64', 'aarch64']
   .map((machine) => `/usr/lib/${machine}-linux-gnu/faketime/libfaketimeMT.so.1`)
   .find((file) => existsSync(file));
@@ -34,7 +34,7 @@ describe.skipIf(faketime.isMissing)(`a process whose wall clock jumps${faketime.
     ];
     const settings = { NETWORK_HEARTBEAT_SECONDS: '1' };
     steady = await NodeProcess.create('node-1', join(directory.path, 'node-1'), settings);
-    // It mines nothing: a block of a day ahead would keep the two apart, as it should.
+    // This node must not mine: its peer would rightly reject a block dated a day ahead, and the two would stay apart.
     const idle = { ...settings, BLOCKCHAIN_AUTO_MINE: 'false' };
     jumpy = await NodeProcess.create('node-2', join(directory.path, 'node-2'), idle, prefix);
     await Promise.all([steady.spawn().ready(), jumpy.spawn([steady]).ready()]);
@@ -49,18 +49,24 @@ describe.skipIf(faketime.isMissing)(`a process whose wall clock jumps${faketime.
     writeFileSync(join(directory.path, 'clock'), `${aheadSeconds < 0 ? '' : '+'}${aheadSeconds}\n`);
   const wallMs = async (): Promise<number> => Date.parse((await fetch(`${jumpy.url}/status`)).headers.get('date')!);
 
-  it.each([86_400, -86_400])('by %i s dials a lost peer again at once, and syncs', async (seconds) => {
+  it.each([86_400, -86_400])('by %i s redials a lost peer immediately, and syncs', async (seconds) => {
     await steady.kill('SIGKILL');
-    await waitFor('the loss is seen', async () => (await jumpy.get<Status>('/status')).peers.connected === 0);
+    await waitFor(
+      'the node notices the lost peer',
+      async () => (await jumpy.get<Status>('/status')).peers.connected === 0,
+    );
     setClock(seconds);
-    await waitFor('its clock has jumped', async () => Math.abs((await wallMs()) - Date.now() - seconds * 1000) < 5_000);
+    await waitFor(
+      "the node's clock has jumped",
+      async () => Math.abs((await wallMs()) - Date.now() - seconds * 1000) < 5_000,
+    );
     await steady.spawn().ready();
     await jumpy.connectedTo(steady);
     await steady.submit(`after a jump by ${seconds} s`);
     const { uptimeSeconds } = await jumpy.get<Status>('/status');
     expect(uptimeSeconds).toBeGreaterThanOrEqual(1);
     expect(uptimeSeconds).toBeLessThan(120);
-    await waitFor('its latency is true', async () => {
+    await waitFor('the node reports a plausible latency', async () => {
       const { peers } = await jumpy.get<{ peers: { id: string; latencyMs: number | null }[] }>('/peers');
       const latencyMs = peers.find(({ id }) => id === 'node-1')?.latencyMs ?? -1;
       return latencyMs >= 0 && latencyMs < 5_000;

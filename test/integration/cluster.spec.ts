@@ -3,8 +3,8 @@ import { converged, entriesOf, type NodeProcess } from '../support/node-process.
 import { useSharedProcesses } from '../support/node-processes.js';
 import { waitFor } from '../support/wait.js';
 
-/** Real processes, real gRPC and HTTP on loopback, real files. Each test goes on with the chain that the one before left. */
-describe('three nodes that mine by themselves', () => {
+/** Uses real processes, real files, and gRPC and HTTP on loopback. Each test continues the previous test's chain. */
+describe('three nodes that mine automatically', () => {
   const { create } = useSharedProcesses({ BLOCKCHAIN_AUTO_MINE: 'true', BLOCKCHAIN_DIFFICULTY: '4' });
   let nodes: readonly [NodeProcess, NodeProcess, NodeProcess];
   beforeAll(async () => {
@@ -14,7 +14,7 @@ describe('three nodes that mine by themselves', () => {
     await Promise.all([two.spawn([one]).ready(), three.spawn([one]).ready()]);
   });
 
-  it('find each other from one bootstrap node, and carry an entry to all', async () => {
+  it('find each other through one bootstrap node, and relay an entry to all', async () => {
     const [one, two, three] = nodes;
     await Promise.all([one.connectedTo(two, three), two.connectedTo(one, three), three.connectedTo(one, two)]);
     await two.says('Connected to peer node-3');
@@ -27,14 +27,14 @@ describe('three nodes that mine by themselves', () => {
     expect(confirmed).toMatchObject({ data: 'Test from Node 1', block: { index: 1 } });
   });
 
-  it('compete, and end with one chain that holds each entry once', async () => {
+  it('converge on one chain that contains each competing entry once', async () => {
     await Promise.all(nodes.map((node, index) => node.submit(`Tx${index + 1}`)));
     const ofRace = (data: readonly string[]): string[] => data.filter((text) => text.startsWith('Tx')).toSorted();
     const chain = await converged(nodes, (one) => ofRace(entriesOf(one)).length >= 3);
     expect(ofRace(entriesOf(chain))).toEqual(['Tx1', 'Tx2', 'Tx3']);
   });
 
-  it('come back together after one of them was killed', async () => {
+  it('converge again after one of them was killed', async () => {
     const [one, two] = nodes;
     await two.kill('SIGKILL');
     await one.submit('while node 2 was away');
@@ -52,7 +52,7 @@ describe('nodes that mine on demand', () => {
     await one.spawn().ready();
   });
 
-  it('bring a late joiner up to the chain and the pending entries, which wait for POST /mine', async () => {
+  it('give a late joiner the chain and the pending entries, which wait for POST /mine', async () => {
     await one.submit('Block 1');
     await one.post('/mine', { blocks: 300 });
     const id = await one.submit('still pending');
@@ -72,18 +72,18 @@ describe('nodes that mine on demand', () => {
 
   it('refuse a taken port and a data directory in use, each in one clear line', async () => {
     const samePort = (await create('node-3', { NODE_HTTP_PORT: String(one.httpPort) })).spawn();
-    expect(await waitFor('the node ends', () => samePort.exit ?? undefined)).toBe(1);
+    expect(await waitFor('the node exits', () => samePort.exit ?? undefined)).toBe(1);
     const portLine = samePort.output.split('\n').filter((line) => line.includes(String(one.httpPort)));
     expect(portLine.join()).toMatch(/port is taken/);
     expect(samePort.output).not.toMatch(/^\s+at /m);
 
     const sameDirectory = (await create('node-4', { NODE_DATA_DIR: one.dataDir })).spawn();
-    expect(await waitFor('the node ends', () => sameDirectory.exit ?? undefined)).toBe(1);
+    expect(await waitFor('the node exits', () => sameDirectory.exit ?? undefined)).toBe(1);
     expect(sameDirectory.output).toContain(one.dataDir);
     expect(sameDirectory.output).not.toMatch(/^\s+at /m);
   });
 
-  it('have the same chain after a clean stop, which ends with code 0', async () => {
+  it('exit with code 0 on a clean stop, and have the same chain after a restart', async () => {
     await two.kill('SIGTERM');
     const before = await one.chain();
     expect(await one.kill('SIGTERM')).toBe(0);

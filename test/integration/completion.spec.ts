@@ -30,7 +30,7 @@ afterAll(() => directory.remove());
 
 const FILES = ['contract one.pdf', 'contracts'];
 
-/** What is offered after these words, in each shell. */
+/** Command lines and the completions that every shell must offer for them. */
 const CASES: readonly [string, readonly string[]][] = [
   ['minichain st', ['start', 'status', 'stamp']],
   ['minichain peers ', ['connect', 'disconnect', 'help']],
@@ -46,12 +46,12 @@ const CASES: readonly [string, readonly string[]][] = [
   ['minichain chain --limit ', []],
 ];
 
-/** With files in the working directory. */
+/** Runs a shell in the directory that contains FILES. */
 function inShell(command: string, ...args: readonly string[]): string {
   return execFileSync(command, args, { encoding: 'utf8', cwd: join(directory.path, 'files') });
 }
 
-/** What bash 3.2 does not have. */
+/** Disables the builtins that bash 3.2, the version on macOS, lacks. */
 const LIKE_MACOS = 'enable -n compopt mapfile readarray;';
 
 const fish = needOf('fish');
@@ -62,9 +62,9 @@ const TERMINALS = [
   ['fish', 'fish --no-config', 'source SCRIPT', needOf('tmux', 'fish')],
 ] as const;
 
-describe('completion of bash', () => {
-  it.each(CASES)('%s', (line, offered) => {
-    // As readline does, which parts words at blanks.
+describe('bash completion', () => {
+  it.each(CASES)('completes `%s`', (line, offered) => {
+    // Split the line into words at spaces, as readline does.
     const script =
       `source ${shellQuote(scriptOf('bash'))}; line=$1; COMP_WORDS=($line); [[ $line == *' ' ]] && COMP_WORDS+=('')\n` +
       'COMP_CWORD=$((${#COMP_WORDS[@]} - 1)); _minichain; printf "%s\\n" "${COMPREPLY[@]}"';
@@ -72,17 +72,17 @@ describe('completion of bash', () => {
     expect(answers.sort()).toEqual([...offered].sort());
   });
 
-  it('the value after --option=', () => {
+  it('completes the value after --option=', () => {
     const script = `source ${shellQuote(scriptOf('bash'))}; COMP_WORDS=(minichain proof --format = o); COMP_CWORD=4; _minichain; echo "\${COMPREPLY[@]}"`;
     expect(inShell('bash', '--norc', '-c', script)).toBe('ots\n');
-    // As bash 3.2 parts them.
+    // Bash 3.2 does not split words at the equals sign.
     const whole = script.replace('--format = o', '--format=o').replace('COMP_CWORD=4', 'COMP_CWORD=2');
     expect(inShell('bash', '--norc', '-c', LIKE_MACOS + whole)).toBe('ots\n');
   });
 });
 
-describe.skipIf(fish.isMissing)(`completion of fish${fish.note}`, () => {
-  it.each(CASES)('%s', (line, offered) => {
+describe.skipIf(fish.isMissing)(`fish completion${fish.note}`, () => {
+  it.each(CASES)('completes `%s`', (line, offered) => {
     const script = `source ${shellQuote(scriptOf('fish'))}; complete -C '${line}'`;
     const answers = inShell('fish', '--no-config', '-c', script).split('\n').filter(Boolean);
     const words = answers.map((answer) => answer.split('\t')[0]!.replace(/\/$/, ''));
@@ -90,23 +90,26 @@ describe.skipIf(fish.isMissing)(`completion of fish${fish.note}`, () => {
   });
 });
 
-describe.each(TERMINALS)('%s in a terminal, by `%s` and `%s`', (shell, command, load, { isMissing, note }) => {
-  it.skipIf(isMissing)(`completes commands, options, values and files with Tab${note}`, async () => {
-    const screen = new Tmux(command, { columns: 120, env: { HOME: directory.path } });
-    screens.push(screen);
-    const prepare = `cd ${shellQuote(join(directory.path, 'files'))}; ${load.replace('SCRIPT', shellQuote(scriptOf(shell)))}; clear; echo ready`;
-    screen.keys(prepare, 'Enter');
-    await screen.shows(/^ready/m);
-    screen.keys('minichain statu', 'Tab');
-    await screen.shows('minichain status');
-    screen.keys('--watc', 'Tab');
-    await screen.shows('minichain status --watch');
-    screen.keys('C-u', 'minichain proof --format merk', 'Tab');
-    await screen.shows('minichain proof --format merkleblock');
-    screen.keys('C-u', 'minichain stamp contract\\ o', 'Tab');
-    await screen.shows('contract\\ one.pdf');
-    // The first fills in what all have in common; bash lists them after two more.
-    screen.keys('C-u', 'minichain st', 'Tab', 'Tab', 'Tab');
-    await screen.shows('stamp', 'start');
-  });
-});
+describe.each(TERMINALS)(
+  '%s in a terminal, started with `%s` and set up with `%s`',
+  (shell, command, load, { isMissing, note }) => {
+    it.skipIf(isMissing)(`completes commands, options, values and files with Tab${note}`, async () => {
+      const screen = new Tmux(command, { columns: 120, env: { HOME: directory.path } });
+      screens.push(screen);
+      const prepare = `cd ${shellQuote(join(directory.path, 'files'))}; ${load.replace('SCRIPT', shellQuote(scriptOf(shell)))}; clear; echo ready`;
+      screen.keys(prepare, 'Enter');
+      await screen.shows(/^ready/m);
+      screen.keys('minichain statu', 'Tab');
+      await screen.shows('minichain status');
+      screen.keys('--watc', 'Tab');
+      await screen.shows('minichain status --watch');
+      screen.keys('C-u', 'minichain proof --format merk', 'Tab');
+      await screen.shows('minichain proof --format merkleblock');
+      screen.keys('C-u', 'minichain stamp contract\\ o', 'Tab');
+      await screen.shows('contract\\ one.pdf');
+      // The first Tab completes the common prefix. Bash lists the candidates after two more.
+      screen.keys('C-u', 'minichain st', 'Tab', 'Tab', 'Tab');
+      await screen.shows('stamp', 'start');
+    });
+  },
+);

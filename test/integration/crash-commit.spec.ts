@@ -23,7 +23,10 @@ import { unfinishedPages } from '../support/write-ahead-log.js';
 
 const params = createParams({ network: 'minichain', difficulty: 0 });
 
-/** Takes in blocks in a process that kills itself inside a commit. @returns the signal that ended it. */
+/**
+ * Accepts blocks in a child process that kills itself inside a commit.
+ * @returns the signal that killed the process.
+ */
 async function dieWhileTaking(dataDir: string, blocks: readonly Block[], trigger: string): Promise<unknown> {
   const file = join(dataDir, 'blocks.json');
   writeFileSync(file, JSON.stringify(blocks.map(({ bytes }) => bytes.toString('hex'))));
@@ -42,9 +45,9 @@ describe('a process killed inside the commit of a reorganisation', () => {
   it.each([
     ['when the block is written', 'INSERT ON main.blocks'],
     ['when the tip has moved', 'INSERT ON main.chain_tip'],
-    ['when half of the moved blocks are noted', 'INSERT ON main.unsettled_blocks WHEN new.block_id = 20'],
-    ['when all is written and nothing committed', 'at the end'],
-  ])('%s comes back with the old branch whole', async (_when, trigger) => {
+    ['when half of the moved blocks are recorded', 'INSERT ON main.unsettled_blocks WHEN new.block_id = 20'],
+    ['when everything is written but not committed', 'at the end'],
+  ])('%s restarts with the old branch intact', async (_when, trigger) => {
     const dataDir = temporaryDirectory();
     const node = openChain({ dataDir, params });
     const shared = entry('in both');
@@ -75,7 +78,7 @@ describe('a process killed inside the commit of a reorganisation', () => {
       expect(mempool.ids()).toEqual([]);
       expect(accept(chain, last)).toMatchObject({ kind: 'reorganised', depth: 40 });
       expect(chain.tip.hash).toBe(nodeOf(last, theirs.nodes[39]!).hash);
-      await clock.until('the mempool is settled', () => !mempool.isReconciling, 10_000);
+      await clock.until('the mempool is reconciled', () => !mempool.isReconciling, 10_000);
       expect(mempool.size).toBe(39);
       expect(mempool.has(shared.id)).toBe(false);
     } finally {
@@ -84,7 +87,7 @@ describe('a process killed inside the commit of a reorganisation', () => {
   });
 });
 
-describe('a process killed while it writes the index of entries in steps', () => {
+describe('a process killed while it writes the entry index in steps', () => {
   const entries = Array.from({ length: 9 }, (_, block) =>
     Array.from({ length: 2_000 }, (__, index) => entry(`${block} ${index}`)),
   );
@@ -96,7 +99,7 @@ describe('a process killed while it writes the index of entries in steps', () =>
     // Rows are written in the order of the last 48 bits of the ids.
     ['half way', `INSERT ON main.entries WHEN new.prefix >= ${2 ** 47}`, ids.length / 2],
     ['at the end of the last step', `INSERT ON main.meta WHEN new.key = 'entries_indexed_to'`, ids.length],
-  ])('%s knows every entry afterwards, and takes none twice', async (_when, trigger, about) => {
+  ])('%s still finds every entry, and accepts none twice', async (_when, trigger, about) => {
     const dataDir = temporaryDirectory();
     openChain({ dataDir, params }).close();
     expect(await dieWhileTaking(dataDir, blocks, trigger)).toBe('SIGKILL');

@@ -16,7 +16,7 @@ describe('a data directory', () => {
   const endsWith1 = async (node: NodeProcess): Promise<string> => {
     const said = node.output.length;
     node.spawn();
-    expect(await waitFor(`${node.nodeId} ends`, () => node.exit ?? undefined)).toBe(1);
+    expect(await waitFor(`${node.nodeId} exits`, () => node.exit ?? undefined)).toBe(1);
     return node.output.slice(said);
   };
   const reindex = (node: NodeProcess): Promise<{ code: number; out: string; err: string }> => {
@@ -31,7 +31,7 @@ describe('a data directory', () => {
     });
   };
 
-  it('that is damaged is told in one line, rebuilt by `minichain reindex`, and completed by the peers', async () => {
+  it('that is corrupt is reported in one line, rebuilt by `minichain reindex`, and completed from peers', async () => {
     const [one, two] = [await create('node-1'), await create('node-2')];
     await Promise.all([one.spawn([two]).ready(), two.spawn([one]).ready()]);
     await one.connectedTo(two);
@@ -44,7 +44,7 @@ describe('a data directory', () => {
 
     const file = join(one.dataDir, 'node.db');
     const handle = openSync(file, 'r+');
-    // So many pages that some hold the tree itself: damage in an entry alone is mended while the node runs.
+    // Overwrite enough pages to hit the tree itself. A running node would repair corruption that affects only an entry.
     const garbage = Buffer.alloc(4096 * 12, 0xab);
     writeSync(handle, garbage, 0, garbage.length, 4096 * Math.floor(statSync(file).size / 4096 / 2));
     closeSync(handle);
@@ -70,14 +70,14 @@ describe('a data directory', () => {
     );
   });
 
-  it('is held against a second process, also by one that started right after a kill -9 of the first', async () => {
+  it('is locked against a second process, and can be taken over right after a kill -9 of the first', async () => {
     const one = await (await create('node-1')).spawn().ready();
     const two = await create('node-2', { NODE_DATA_DIR: one.dataDir });
     expect(await endsWith1(two)).toMatch(/^minichain: data directory \S+ is in use by another node[^\n]*\n$/);
     await one.kill('SIGKILL');
     await two.spawn().ready();
     one.spawn();
-    expect(await waitFor('the first is refused', () => one.exit ?? undefined)).toBe(1);
+    expect(await waitFor('the first node is refused', () => one.exit ?? undefined)).toBe(1);
     expect(one.output).toContain('is in use by another node');
     expect(one.output).not.toMatch(STACK_TRACE);
     expect((await two.chain()).length).toBe(1);

@@ -9,13 +9,16 @@ import { temporaryDirectory } from '../support/temp-dir.js';
 import { need } from '../support/programs.js';
 import { waitFor } from '../support/wait.js';
 
-/** Only root may have a mount namespace of its own, and not in every container. */
+/** Creating a mount namespace requires root, and some containers forbid it even then. */
 const mounts = need(
   spawnSync('unshare', ['-m', 'sh', '-c', 'mount -t tmpfs -o size=64k tmpfs /mnt']).status === 0,
   'a full disk needs root and `unshare -m`',
 );
 
-/** A small file system that only processes started with `prefix` see, and we through `path`. */
+/**
+ * Mounts a small file system in its own namespace. Processes started with `prefix` see it at `mountPoint`, and the test
+ * reaches it through `path`.
+ */
 async function smallDisk(mountPoint: string, size: string): Promise<{ path: string; prefix: string[] }> {
   mkdirSync(mountPoint, { recursive: true });
   const script = `mount -t tmpfs -o size=${size} tmpfs ${mountPoint} && echo mounted && exec sleep 300`;
@@ -25,8 +28,8 @@ async function smallDisk(mountPoint: string, size: string): Promise<{ path: stri
   return { path: `/proc/${keeper.pid}/root${mountPoint}`, prefix: ['nsenter', `--mount=/proc/${keeper.pid}/ns/mnt`] };
 }
 
-describe.skipIf(mounts.isMissing)(`a disk that is full${mounts.note}`, () => {
-  it('is told, stores nothing by halves, and all goes on by itself when there is room', async () => {
+describe.skipIf(mounts.isMissing)(`a node on a full disk${mounts.note}`, () => {
+  it('reports the problem, stores nothing partially, and recovers automatically once space is free', async () => {
     const dataDir = join(temporaryDirectory(), 'disk');
     const disk = await smallDisk(dataDir, '16m');
     const settings = { BLOCKCHAIN_DIFFICULTY: '2', BLOCKCHAIN_AUTO_MINE: 'false' };
@@ -59,7 +62,7 @@ describe.skipIf(mounts.isMissing)(`a disk that is full${mounts.note}`, () => {
     expect(await ready.text()).toContain('database or disk is full');
     expect((await fetch(`${node.url}/health/live`)).status).toBe(200);
 
-    // Mining fails as well, and what waits goes on waiting.
+    // Mining fails as well, and pending entries stay pending.
     const before = await node.chain();
     const mined = await fetch(`${node.url}/mine`, { method: 'POST' });
     expect(mined.status).toBeGreaterThanOrEqual(500);
@@ -72,7 +75,8 @@ describe.skipIf(mounts.isMissing)(`a disk that is full${mounts.note}`, () => {
     expect((await fetch(`${node.url}/health/ready`)).status).toBe(200);
     expect(await idsOf(node)).toEqual(acknowledged);
 
-    // Full again, and killed: it must be whole on disk, say so when it cannot start, and come back.
+    // Fill the disk again and kill the node. The database must stay intact, a failed start must explain why, and the
+    // node must recover once space is free.
     fill(disk.path, filler);
     await waitFor('a post is refused again', async () => (await post()).status !== 202);
     await node.kill('SIGKILL');
@@ -86,7 +90,7 @@ describe.skipIf(mounts.isMissing)(`a disk that is full${mounts.note}`, () => {
     writeFileSync(last, Buffer.alloc(bavail * bsize));
     node.spawn();
     const said = node.output.length;
-    await waitFor('a start without any room ends or comes up', async () => {
+    await waitFor('the node exits or starts on the completely full disk', async () => {
       return node.exit !== null || (await fetch(`${node.url}/health/live`)).ok;
     });
     if (node.exit === null) await node.kill('SIGKILL');
@@ -99,13 +103,13 @@ describe.skipIf(mounts.isMissing)(`a disk that is full${mounts.note}`, () => {
   });
 });
 
-/** Leaves room for a few entries only. */
+/** Fills the disk, leaving space for only a few entries. */
 function fill(path: string, filler: string): void {
   const { bavail, bsize } = statfsSync(path);
   writeFileSync(filler, Buffer.alloc(bavail * bsize - 128 * 1024));
 }
 
-/** Ids of all entries, mined and waiting, in order. */
+/** Returns the ids of all mined and pending entries, in order. */
 async function idsOf(node: NodeProcess): Promise<string[]> {
   const { blocks } = await node.chain();
   const mined = blocks.flatMap(({ transactions }) => transactions.filter(({ kind }) => kind !== 'coinbase'));

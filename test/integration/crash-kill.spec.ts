@@ -3,11 +3,11 @@ import { runCrashes } from '../crash/crash-run.js';
 import { scaled } from '../support/scale.js';
 import { drawSeed } from '../support/seeded-random.js';
 
-/** The short form has one kill under load, one in a reorganisation and one in a start. */
+/** The short form has one kill under load, one during a reorganisation and one during start-up. */
 const KILLS = scaled(3, 60);
 
-describe('a node that is killed again and again', () => {
-  it('keeps every acknowledged entry once, its chain work and a whole database', async () => {
+describe('a node that is killed repeatedly', () => {
+  it('keeps every acknowledged entry exactly once, its chain work and an intact database', async () => {
     const seed = drawSeed();
     const { kills, terminations, acknowledged } = await runCrashes({ seed, kills: KILLS });
     expect(kills.load + kills.reorganisation + kills.start).toBeGreaterThanOrEqual(KILLS);

@@ -23,8 +23,8 @@ const unready = (node: NodeProcess, reason: string): Promise<string> =>
     return text.includes(reason) ? text : undefined;
   });
 
-describe('a data directory', () => {
-  it('that is moved away and back: posts are refused meanwhile, and nothing acknowledged is lost', async () => {
+describe("a node's data directory", () => {
+  it('can be moved away and back: the node rejects posts meanwhile, and loses nothing that it acknowledged', async () => {
     const node = await (await processes.create('node-1')).spawn().ready();
     await node.submit('before');
     renameSync(node.dataDir, `${node.dataDir}-away`);
@@ -39,14 +39,14 @@ describe('a data directory', () => {
     expect(node.output.match(/was moved, deleted or replaced/g)).toHaveLength(1);
     await node.kill('SIGKILL');
     await node.spawn().ready();
-    const chain = await waitFor('all is mined', async () => {
+    const chain = await waitFor('both entries are mined', async () => {
       const found = entriesOf(await node.chain());
       return found.length >= 2 ? found : undefined;
     });
     expect(chain).toEqual(['before', 'after']);
   });
 
-  it('that is deleted: the node says so once, refuses posts, and ends on SIGTERM', async () => {
+  it('is deleted: the node logs this once, rejects posts, and exits on SIGTERM', async () => {
     const node = await (await processes.create('node-1')).spawn().ready();
     rmSync(node.dataDir, { recursive: true });
     await unready(node, 'data_dir');
@@ -55,7 +55,7 @@ describe('a data directory', () => {
     expect(await node.kill()).toBe(0);
   });
 
-  it("that another node's takes the place of: the end of the first node leaves the other's entries alone", async () => {
+  it("is replaced by another node's: stopping the first node does not harm the other's entries", async () => {
     const [node, other] = [await processes.create('node-1'), await processes.create('node-2')];
     await Promise.all([node.spawn().ready(), other.spawn().ready()]);
     await node.submit('of node-1');
@@ -64,7 +64,7 @@ describe('a data directory', () => {
       const chains = await Promise.all([node.chain(), other.chain()]);
       return chains.every(({ length }) => length === 2);
     });
-    // Killed, it leaves a log (-wal) whose content is not in the database yet.
+    // The killed node leaves a write-ahead log whose content is not yet in the database file.
     await other.kill('SIGKILL');
     renameSync(node.dataDir, `${node.dataDir}-away`);
     renameSync(other.dataDir, node.dataDir);
@@ -81,7 +81,7 @@ describe('a data directory', () => {
 });
 
 describe("another program's lock on the database", () => {
-  it('stops no other request, is waited for by posts, and is no fault of the disk', async () => {
+  it('delays only posts, and is not reported as a disk fault', async () => {
     const node = await (await processes.create('node-1')).spawn().ready();
     await node.submit('before');
     const other = new Sqlite(join(node.dataDir, 'node.db'));
@@ -93,7 +93,7 @@ describe("another program's lock on the database", () => {
       expect((await fetch(`${node.url}/health/live`)).status).toBe(200);
       slowestMs = Math.max(slowestMs, performance.now() - startedMs);
     }
-    console.log(`slowest answer under the lock: ${Math.round(slowestMs)} ms`);
+    console.log(`slowest response under the lock: ${Math.round(slowestMs)} ms`);
     const refused = await refusing;
     expect([refused.status, refused.headers.get('retry-after')]).toEqual([503, '1']);
     expect((await refused.json()) as Problem).toMatchObject({ code: 'database-locked' });
@@ -101,15 +101,17 @@ describe("another program's lock on the database", () => {
     other.exec('ROLLBACK');
     expect((await waiting).status).toBe(202);
     other.close();
-    await waitFor('all is mined', async () => entriesOf(await node.chain()).includes('waits for the lock'));
-    expect(node.output).not.toMatch(/disk|damage|SQLITE_/);
+    await waitFor('the delayed entry is mined', async () =>
+      entriesOf(await node.chain()).includes('waits for the lock'),
+    );
+    expect(node.output).not.toMatch(/disk|damage|corrupt|SQLITE_/);
     expect(slowestMs).toBeLessThan(1_000);
   });
 
   it('does not lose a block that the node found meanwhile', async () => {
     const node = await (await processes.create('node-1')).spawn().ready();
     await node.submit('before');
-    await waitFor('it is mined', async () => (await node.chain()).length === 2);
+    await waitFor('the entry is mined', async () => (await node.chain()).length === 2);
     const other = new Sqlite(join(node.dataDir, 'node.db'));
     other.exec('BEGIN IMMEDIATE');
     const found = async (): Promise<string> => {
@@ -126,7 +128,7 @@ describe("another program's lock on the database", () => {
     other.close();
     await waitFor('the block is stored', async () => (await node.chain()).length === 3);
     expect(await found()).toBe(after);
-    expect(node.output).not.toMatch(/disk|damage|SQLITE_/);
+    expect(node.output).not.toMatch(/disk|damage|corrupt|SQLITE_/);
   });
 
   it('does not make the node forget a peer that it met meanwhile', async () => {
@@ -143,7 +145,7 @@ describe("another program's lock on the database", () => {
     other.close();
   });
 
-  it('does not keep blocks of peers out once it is over', async () => {
+  it('does not keep out blocks from peers after it is released', async () => {
     const [a, b] = [await processes.create('node-1'), await processes.create('node-2')];
     await Promise.all([a.spawn().ready(), b.spawn([a]).ready()]);
     await b.connectedTo(a);
@@ -157,13 +159,13 @@ describe("another program's lock on the database", () => {
     expect((await fetch(`${b.url}/blocks/${tip}`)).status).toBe(404);
     other.exec('ROLLBACK');
     other.close();
-    // Not as its tip: b may have mined the entry itself meanwhile.
+    // The block need not be b's tip, because b may have mined the entry itself meanwhile.
     await waitFor('b has the block', async () => (await fetch(`${b.url}/blocks/${tip}`)).ok, 60_000);
-    expect(b.output).not.toMatch(/disk|damage|SQLITE_|misbehaved/);
+    expect(b.output).not.toMatch(/disk|damage|corrupt|SQLITE_|misbehaved/);
   });
 });
 
-describe('a start ends with one line that says what to do', () => {
+describe('a node fails to start with one line that says what to do', () => {
   const start = (env: Record<string, string>, cwd = processes.path): { status: number | null; output: string } => {
     const script = LAUNCHER;
     const { status, stdout, stderr } = spawnSync(
@@ -181,7 +183,7 @@ describe('a start ends with one line that says what to do', () => {
     return { status, output: stdout + stderr };
   };
 
-  it('where the working directory was deleted', () => {
+  it('if the working directory was deleted', () => {
     const gone = join(processes.path, 'gone');
     mkdirSync(gone);
     expect(start({ GONE: 'yes' }, gone)).toEqual({
@@ -190,7 +192,7 @@ describe('a start ends with one line that says what to do', () => {
     });
   });
 
-  it('where the data directory is a link that leads nowhere', () => {
+  it('if the data directory is a dangling symbolic link', () => {
     const link = join(processes.path, 'link');
     symlinkSync('/not/there', link);
     const { status, output } = start({ MINICHAIN_NODE_DATA_DIR: link });
@@ -200,19 +202,19 @@ describe('a start ends with one line that says what to do', () => {
     );
   });
 
-  it.each([' data', 'data '])('where the data directory is written with a space around it: "%s"', (name) => {
+  it.each([' data', 'data '])('if the path of the data directory has a leading or trailing space: "%s"', (name) => {
     const { status, output } = start({ MINICHAIN_NODE_DATA_DIR: name });
     expect(status).toBe(2);
     expect(output).toMatch(/^minichain: MINICHAIN_NODE_DATA_DIR: must be a path, without spaces around it[^\n]+\n$/);
   });
 
-  it('where the path of the data directory is too long', () => {
+  it('if the path of the data directory is too long', () => {
     const { status, output } = start({ MINICHAIN_NODE_DATA_DIR: join(processes.path, 'x'.repeat(300)) });
     expect(status).toBe(1);
-    expect(output).toMatch(/^minichain: data directory .* cannot be made, the path is too long: set [^\n]+\n$/);
+    expect(output).toMatch(/^minichain: data directory .* cannot be created, the path is too long: set [^\n]+\n$/);
   });
 
-  it('where another program holds a lock on the database', () => {
+  it('if another program holds a lock on the database', () => {
     const dataDir = join(processes.path, 'data');
     mkdirSync(dataDir);
     const other = new Sqlite(join(dataDir, 'node.db'));
@@ -223,7 +225,7 @@ describe('a start ends with one line that says what to do', () => {
     expect(output).toMatch(/^minichain: another program holds a lock on database \S+node\.db: end it[^\n]+\n$/);
   });
 
-  it('where an earlier minichain wrote the database', () => {
+  it('if an earlier minichain wrote the database', () => {
     const dataDir = join(processes.path, 'data');
     mkdirSync(dataDir);
     const earlier = new Sqlite(join(dataDir, 'node.db'));

@@ -10,8 +10,8 @@ import { openDatabase } from '../../src/node/storage/database.js';
 import { LAUNCHER } from '../support/launcher.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
 
-/** Commands work on the data of a node that was started in another directory, by a service for example. */
-describe('which data directory a command works on', () => {
+/** Commands often work on the data of a node that was started in another directory, for example by a service. */
+describe('choice of the data directory for a command', () => {
   let root: string;
 
   beforeEach(() => {
@@ -30,7 +30,7 @@ describe('which data directory a command works on', () => {
         done({ code: error === null ? 0 : Number(error.code), out, err }),
       );
     });
-  /** A backup of a chain of the genesis alone. */
+  /** Creates a backup of a chain that has only the genesis block, and returns its path. */
   const backUp = async (): Promise<string> => {
     const { logger } = createLogger({ logLevel: 'silent', logFormat: 'json' });
     const database = openDatabase(join(root, 'checkout/data/node1'), logger);
@@ -42,7 +42,7 @@ describe('which data directory a command works on', () => {
     return join(root, 'a.backup');
   };
 
-  it('a relative data_dir counts from where the command runs, if the configuration is there too', async () => {
+  it('resolves a relative data_dir against the working directory if that also contains the configuration', async () => {
     const file = await backUp();
     mkdirSync(join(root, 'second/config'), { recursive: true });
     writeFileSync(join(root, 'second/config/node1.toml'), '[node]\ndata_dir = "data/node1"\nnode_id = "node-1"\n');
@@ -50,7 +50,7 @@ describe('which data directory a command works on', () => {
     expect([code, JSON.parse(out)]).toMatchObject([0, { dataDir: join(root, 'second/data/node1'), height: 0 }]);
   });
 
-  it('with the configuration of elsewhere, restore makes no new directory here', async () => {
+  it('does not restore into a new relative directory if the configuration is elsewhere', async () => {
     const file = await backUp();
     const config = join(root, 'etc/node.toml');
     const { code, out, err } = await run('home', 'restore', file, '--config', config);
@@ -60,12 +60,12 @@ describe('which data directory a command works on', () => {
     const named = await run('home', 'restore', file, '--config', config, '--data-dir', '../srv/node1');
     expect([named.code, named.err]).toEqual([0, '']);
     expect(named.out).toContain(`Restored ${join(root, 'srv/node1')} from`);
-    // The data is here, so the node was started here.
+    // The data exists below this working directory, so the node must have been started here.
     const known = await run('checkout', 'backup', '../b.backup', '--config', config);
     expect([known.code, known.err]).toEqual([0, '']);
   });
 
-  it('commands on the data do not need the files of TLS, which may be relative to where the node is started too', async () => {
+  it("does not need the TLS files, whose paths may also be relative to the node's working directory", async () => {
     const file = await backUp();
     const config = join(root, 'etc/tls.toml');
     const tls = '[network.tls]\nca = "ca.crt"\ncert = "node.crt"\nkey = "node.key"\n';
@@ -76,7 +76,7 @@ describe('which data directory a command works on', () => {
   });
 
   it.each([['restore', 'a.backup'], ['backup', 'b.backup'], ['reindex']])(
-    '%s does not take a node that keeps its data in memory for a directory of that name',
+    '%s does not treat ":memory:" as a directory name',
     async (...args) => {
       const { code, err } = await run('home', ...args, '--config', join(root, 'etc/memory.toml'));
       expect(code).toBe(2);

@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
 
-/** More than a node takes to stop on a busy machine, less than Docker's patience of ten seconds. */
+/** Longer than a node takes to stop on a busy machine, but shorter than Docker's stop timeout of ten seconds. */
 const LIMIT_MS = 8_000;
 
 /**
- * What a lookup is to the process that no DNS answers: work of a thread of libuv's pool that nothing can break off. Here
- * it opens a pipe that nobody writes to.
+ * Returns a Node.js option that simulates an unanswered DNS lookup. Such a lookup blocks a thread of libuv's pool and
+ * cannot be cancelled. The simulation blocks a thread by opening a pipe that has no writer.
  */
 function stuckThread(pipe: string): string {
   execFileSync('mkfifo', [pipe]);
@@ -17,18 +17,15 @@ function stuckThread(pipe: string): string {
   return `--import=data:text/javascript,${encodeURIComponent(script)}`;
 }
 
-it.each(['SIGTERM', 'SIGINT'] as const)(
-  'a node whose lookup of a name hangs ends on %s all the same',
-  async (signal) => {
-    const directory = temporaryDirectory();
-    onTestFinished(() => directory.remove());
-    const nodeOptions = `NODE_OPTIONS=${stuckThread(join(directory.path, 'pipe'))}`;
-    const node = await NodeProcess.create('node-1', join(directory.path, 'data'), {}, ['env', nodeOptions]);
-    onTestFinished(async () => {
-      if (node.exit === null) await node.kill('SIGKILL');
-    });
-    await node.spawn().ready();
-    expect(await node.kill(signal, LIMIT_MS)).toBe(0);
-    expect(node.output).toMatch(/Stopped\s*$/);
-  },
-);
+it.each(['SIGTERM', 'SIGINT'] as const)('a node exits on %s even if a DNS lookup hangs', async (signal) => {
+  const directory = temporaryDirectory();
+  onTestFinished(() => directory.remove());
+  const nodeOptions = `NODE_OPTIONS=${stuckThread(join(directory.path, 'pipe'))}`;
+  const node = await NodeProcess.create('node-1', join(directory.path, 'data'), {}, ['env', nodeOptions]);
+  onTestFinished(async () => {
+    if (node.exit === null) await node.kill('SIGKILL');
+  });
+  await node.spawn().ready();
+  expect(await node.kill(signal, LIMIT_MS)).toBe(0);
+  expect(node.output).toMatch(/Stopped\s*$/);
+});

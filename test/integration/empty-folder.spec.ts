@@ -8,14 +8,17 @@ import { freePort, temporaryDirectory } from '../support/node-process.js';
 import { need } from '../support/programs.js';
 import { waitFor } from '../support/wait.js';
 
-/** Runs a command on a loopback of its own: the ports of a cluster without files are fixed, and may be in use here. */
+/**
+ * Command prefix for a private network namespace. A cluster without configuration files uses fixed ports, which may be
+ * taken on this machine.
+ */
 const ALONE = ['unshare', '-rn', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'] as const;
 const canBeAlone = need(
   spawnSync(ALONE[0], [...ALONE.slice(1), 'true']).status === 0,
-  'a network of its own needs Linux, `unshare -rn` and `ip`',
+  'a private network needs Linux, `unshare -rn` and `ip`',
 );
 
-/** A folder on a machine: each loopback address stands for one. */
+/** A simulated machine, consisting of a folder and a loopback address. */
 class Machine {
   output = '';
   readonly #env: Record<string, string>;
@@ -46,7 +49,7 @@ class Machine {
     return `${this.#env['MINICHAIN_NODE_P2P_HOST']}:${this.ports[1]}`;
   }
 
-  /** Types a command line, as people do. */
+  /** Starts a command line in a shell, as a user would. */
   start(commandLine: string, env: Readonly<Record<string, string>> = {}): void {
     this.#child = this.#spawn(commandLine, env);
     for (const stream of [this.#child.stdout!, this.#child.stderr!]) {
@@ -63,7 +66,7 @@ class Machine {
   }
 
   async ended(): Promise<number | null> {
-    return waitFor('it ends', () => this.#child!.exitCode ?? undefined);
+    return waitFor('the command exits', () => this.#child!.exitCode ?? undefined);
   }
 
   async stop(): Promise<void> {
@@ -78,7 +81,7 @@ class Machine {
   }
 }
 
-describe('start --open here, start --join there', () => {
+describe('start --open on one machine and start --join on another', () => {
   let directory: ReturnType<typeof temporaryDirectory>;
   let here: Machine;
   let there: Machine;
@@ -93,29 +96,33 @@ describe('start --open here, start --join there', () => {
     directory.remove();
   });
 
-  /** The command that a node prints for others. */
+  /** Waits for the join command that a node prints, and returns it. */
   const invitationOf = (machine: Machine): Promise<string> =>
-    waitFor('it says how to join', () => /^ {2}(minichain start --join .*)$/m.exec(machine.output)?.[1]);
+    waitFor('the node prints the join command', () => /^ {2}(minichain start --join .*)$/m.exec(machine.output)?.[1]);
 
   it.each([
-    ['with the usual settings', {}],
-    ['with a network of its own', { MINICHAIN_NETWORK_NAME: 'our-log', MINICHAIN_BLOCKCHAIN_DIFFICULTY: '3' }],
-  ])('post here, read there: %s', async (_, settings) => {
+    ['with the default settings', {}],
+    ['with a custom network', { MINICHAIN_NETWORK_NAME: 'our-log', MINICHAIN_BLOCKCHAIN_DIFFICULTY: '3' }],
+  ])('carries an entry from one machine to the other %s', async (_, settings) => {
     here.start('minichain start --open', settings);
     there.start(await invitationOf(here));
-    await waitFor('they are connected', () => here.output.includes('Connected to peer'));
+    await waitFor('the nodes are connected', () => here.output.includes('Connected to peer'));
     expect(await here.run('minichain submit "from here" --wait')).toContain('is in block 1');
-    await waitFor('it is there', async () => (await there.run('minichain chain --limit 1')).includes('from here'));
+    await waitFor('the other machine has the entry', async () =>
+      (await there.run('minichain chain --limit 1')).includes('from here'),
+    );
   });
 
-  it('says soon that nobody is there, and connects once somebody is', async () => {
+  it('reports promptly that the other node is unreachable, and connects once it is up', async () => {
     there.start(`minichain start --join ${here.address}`);
-    await waitFor('it says so', () => there.output.includes(`No peers yet, still trying. ${here.address}: no node`));
+    await waitFor('the node reports that it has no peers', () =>
+      there.output.includes(`No peers yet, still trying. ${here.address}: no node`),
+    );
     here.start('minichain start --open');
-    await waitFor('they are connected', () => there.output.includes('Connected to peer'));
+    await waitFor('the nodes are connected', () => there.output.includes('Connected to peer'));
   });
 
-  it('says that a file of `minichain init` needs --config', async () => {
+  it('points out that the file from `minichain init` needs --config', async () => {
     await here.run('minichain init');
     here.start('minichain start --open');
     expect(await invitationOf(here)).not.toContain('/log-');
@@ -127,15 +134,17 @@ describe('start --open here, start --join there', () => {
     expect(here.output).not.toContain('is not read');
   });
 
-  it('refuses a folder with the chain of another network, in one line', async () => {
+  it("refuses, in one line, a folder that contains another network's chain", async () => {
     there.start('minichain start');
-    await waitFor('it is up', () => there.output.includes('is up'));
+    await waitFor('the node is up', () => there.output.includes('is up'));
     await there.stop();
     there.output = '';
     here.start('minichain start --open', { MINICHAIN_NETWORK_NAME: 'our-log' });
     there.start(await invitationOf(here));
     expect(await there.ended()).toBe(1);
-    expect(there.output).toMatch(/^minichain: .* has the chain of another network than --join leads to: .*\n$/);
+    expect(there.output).toMatch(
+      /^minichain: .* contains the chain of a different network from the one in --join: .*\n$/,
+    );
   });
 });
 
@@ -148,7 +157,7 @@ describe('in an empty folder', () => {
     [folder, log] = [temporaryDirectory(), temporaryDirectory()];
   });
   afterEach(() => {
-    // With the cluster that it started, whose nodes then end by themselves.
+    // Kill the whole process group, including the cluster. Its nodes then exit by themselves.
     if (running?.exitCode === null) process.kill(-running.pid!, 'SIGKILL');
     folder.remove();
     log.remove();

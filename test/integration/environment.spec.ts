@@ -5,8 +5,8 @@ import { LAUNCHER } from '../support/launcher.js';
 import { NodeProcess, freePort, temporaryDirectory } from '../support/node-process.js';
 import { linux } from '../support/programs.js';
 
-/** Variables that containers and shells set for other programs, and that libraries of ours look at. */
-describe('whatever the environment says', () => {
+/** Containers and shells set variables for other programs, and some of our libraries read them too. */
+describe('regardless of environment variables', () => {
   let directory: ReturnType<typeof temporaryDirectory>;
   let proxy: Server;
   let proxyUrl: string;
@@ -37,7 +37,7 @@ describe('whatever the environment says', () => {
     return node;
   }
 
-  it('nodes talk to each other directly, whatever proxies are named', async () => {
+  it('nodes connect to each other directly and ignore proxies', async () => {
     const others = ['HTTP_PROXY', 'HTTPS_PROXY', 'https_proxy', 'all_proxy', 'ALL_PROXY'];
     const names = ['http_proxy', 'grpc_proxy', ...others];
     const env = { NODE_USE_ENV_PROXY: '1', ...Object.fromEntries(names.map((name) => [name, proxyUrl])) };
@@ -47,7 +47,7 @@ describe('whatever the environment says', () => {
     expect(proxied).toBe(0);
   });
 
-  it('settings of gRPC and Nest change nothing, and nothing but the log is written', async () => {
+  it('gRPC and Nest settings have no effect, and the node prints only its log', async () => {
     const env = {
       GRPC_TRACE: 'all',
       GRPC_VERBOSITY: 'DEBUG',
@@ -62,7 +62,7 @@ describe('whatever the environment says', () => {
     };
     const [one, two] = [await create('node-1', env), await create('node-2', env)];
     await one.spawn().ready();
-    // A name, which the other resolver would ask a DNS server about.
+    // Use a host name, for which the alternative resolver would query a DNS server.
     await two.spawn([{ p2pAddress: `localhost:${one.p2pPort}` }]).ready();
     await two.connectedTo(one);
     await two.kill('SIGTERM');
@@ -70,7 +70,7 @@ describe('whatever the environment says', () => {
     expect(strange).toEqual([]);
   });
 
-  it('the command line reaches this machine directly', async () => {
+  it('the CLI connects to a local node directly', async () => {
     const node = await (await create('node-1', {})).spawn().ready();
     const env = { ...process.env, NODE_USE_ENV_PROXY: '1', http_proxy: proxyUrl, HTTP_PROXY: proxyUrl };
     const out = await new Promise<string>((done, fail) => {
@@ -83,17 +83,20 @@ describe('whatever the environment says', () => {
     expect(proxied).toBe(0);
   });
 
-  it.skipIf(linux.isMissing)(`bytes that are not UTF-8 are never posted as others${linux.note}`, async () => {
-    const submit = (text: string, env: Record<string, string> = {}): Promise<string> =>
-      new Promise((done) => {
-        const script = `exec "$1" "$2" submit "$(printf '${text}')" --url http://127.0.0.1:1`;
-        const args = ['-c', script, 'sh', process.execPath, LAUNCHER];
-        const own = { PATH: process.env['PATH'], ...env };
-        execFile('/bin/sh', args, { env: own }, (_error, _stdout, stderr) => done(stderr));
-      });
-    expect(await submit('caf\\351')).toMatch(/^minichain: the argument "caf\uFFFD" is not UTF-8: .*\n$/);
-    // U+FFFD itself is a character like any other, but npx would have put it there.
-    expect(await submit('\\357\\277\\275')).toContain('no node reachable');
-    expect(await submit('\\357\\277\\275', { npm_execpath: '/npx' })).toContain('is not UTF-8');
-  });
+  it.skipIf(linux.isMissing)(
+    `the CLI rejects an argument that is not UTF-8 instead of altering it${linux.note}`,
+    async () => {
+      const submit = (text: string, env: Record<string, string> = {}): Promise<string> =>
+        new Promise((done) => {
+          const script = `exec "$1" "$2" submit "$(printf '${text}')" --url http://127.0.0.1:1`;
+          const args = ['-c', script, 'sh', process.execPath, LAUNCHER];
+          const own = { PATH: process.env['PATH'], ...env };
+          execFile('/bin/sh', args, { env: own }, (_error, _stdout, stderr) => done(stderr));
+        });
+      expect(await submit('caf\\351')).toMatch(/^minichain: the argument "caf\uFFFD" is not UTF-8: .*\n$/);
+      // U+FFFD itself is a valid character, except under npx, which substitutes it for invalid bytes.
+      expect(await submit('\\357\\277\\275')).toContain('no node reachable');
+      expect(await submit('\\357\\277\\275', { npm_execpath: '/npx' })).toContain('is not UTF-8');
+    },
+  );
 });

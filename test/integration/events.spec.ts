@@ -28,7 +28,7 @@ async function start(nodeId: string, ...bootstrap: NodeProcess[]): Promise<NodeP
   return (await nodes.create(nodeId)).spawn(bootstrap).ready();
 }
 
-/** A stream of which only a digest is kept. */
+/** An event stream whose content is kept only as a hash. */
 interface Digest {
   readonly hash: ReturnType<typeof createHash>;
   bytes: number;
@@ -50,13 +50,13 @@ function digest(node: NodeProcess, lastId: string): Promise<Digest> {
   });
 }
 
-it('holds 100 streams through many blocks, and all get the same', async () => {
+it('serves 100 streams through many blocks, all with the same content', async () => {
   const blocks = scaled(250, 1_000);
   const node = await start('node-1');
   const client = await listen(node);
   const streams = await Promise.all(Array.from({ length: 99 }, () => digest(node, client.lastId)));
   await node.post('/mine', { blocks });
-  await waitFor('the last block is told', () => client.of('tip').at(-1)?.tip.height === blocks, 60_000);
+  await waitFor('the last block is reported', () => client.of('tip').at(-1)?.tip.height === blocks, 60_000);
   expect(client.of('block').map(({ block }) => block.height)).toEqual(Array.from({ length: blocks }, (_, i) => i + 1));
   expect(client.numbers).toEqual(client.numbers.map((_, i) => i + 1));
   const metrics = await (await fetch(`${node.url}/metrics`)).text();
@@ -68,14 +68,14 @@ it('holds 100 streams through many blocks, and all get the same', async () => {
   expect(new Set(streams.map(({ hash, bytes }) => `${bytes} ${hash.digest('hex')}`)).size).toBe(1);
 });
 
-it('ends with code 0 while streams are open, one of them not read, and sends a reset in the next run', async () => {
+it('exits with code 0 despite open and unread streams, and sends a reset after the restart', async () => {
   const node = await start('node-1');
   const client = await listen(node);
   const deaf = connect(node.httpPort, '127.0.0.1').pause();
   deaf.on('error', () => {});
   deaf.write('GET /events HTTP/1.1\r\nHost: x\r\n\r\n');
   await node.post('/mine', { blocks: 5 });
-  await waitFor('blocks are told', () => client.of('tip').length === 5);
+  await waitFor('the blocks are reported', () => client.of('tip').length === 5);
   expect(await node.kill()).toBe(0);
   deaf.destroy();
   await waitFor('the stream has ended', () => client.isClosed);
@@ -86,19 +86,19 @@ it('ends with code 0 while streams are open, one of them not read, and sends a r
   expect(next.lastId.split('-')[0]).not.toBe(client.lastId.split('-')[0]);
 });
 
-it('tells of peers and their tips, and of a sync without an event for each block', async () => {
+it('reports peers and their tips, and reports a sync without an event for each block', async () => {
   const first = await start('node-1');
   const second = await start('node-2', first);
   await second.connectedTo(first);
   const [one, other] = [await listen(first), await listen(second)];
   await second.post('/peers/node-1/disconnect', {});
-  await waitFor('node-1 tells of the end of the session', () =>
+  await waitFor('node-1 reports the end of the session', () =>
     one.of('peer').some(({ state }) => state === 'disconnected'),
   );
   await first.post('/mine', { blocks: 400 });
   await second.post('/peers/node-1/connect', {});
-  await waitFor('node-2 tells of the last block', () => other.of('tip').at(-1)?.tip.height === 400);
-  // The first ones come before it shows that they come fast.
+  await waitFor('node-2 reports the last block', () => other.of('tip').at(-1)?.tip.height === 400);
+  // The first blocks get their own events, before the node detects that blocks are arriving quickly.
   expect(other.of('block').length).toBeLessThan(200);
   expect(other.of('tip').some(({ afterSync }) => afterSync)).toBe(true);
   expect(other.of('tip').reduce((sum, { connected }) => sum + connected, 0)).toBe(400);
@@ -108,12 +108,12 @@ it('tells of peers and their tips, and of a sync without an event for each block
   const connected = other.of('peer').find(({ state }) => state === 'connected');
   expect(connected).toMatchObject({ id: 'node-1', tip: { height: 400, hash: tip, chainWork } });
   await second.post('/mine', { blocks: 1 });
-  await waitFor('node-1 tells of the tip of node-2', () =>
+  await waitFor('node-1 reports the tip of node-2', () =>
     one.of('peer').some(({ id, tip: theirs }) => id === 'node-2' && theirs?.height === 401),
   );
 });
 
-it('tells of a fork and its reorganisation, as GET /forks shows them', async () => {
+it('reports a fork and its reorganisation consistently with GET /forks', async () => {
   const first = await start('node-1');
   const second = await start('node-2', first);
   await second.connectedTo(first);
@@ -126,7 +126,7 @@ it('tells of a fork and its reorganisation, as GET /forks shows them', async () 
   await second.post('/mine', { blocks: 2 });
   await first.post('/peers/node-2/connect', {});
   await converged([first, second], ({ length }) => length === 6);
-  const reorg = await waitFor('the reorganisation is told', () =>
+  const reorg = await waitFor('the reorganisation is reported', () =>
     client.of('tip').find((event) => event.reorg !== null),
   );
   expect(reorg).toMatchObject({ connected: 2, reorg: { depth: 1, fork: { height: 3 }, returned: 1 } });
@@ -139,6 +139,6 @@ it('tells of a fork and its reorganisation, as GET /forks shows them', async () 
   expect(tree.tip.hash).toBe(reorg.tip.hash);
   const told = client.of('block').map(({ block }) => block.hash);
   expect(told.sort()).toEqual(tree.blocks.map(({ hash }) => hash).sort());
-  // node-2 has not been told of the shorter branch.
+  // node-2 never received the shorter branch.
   expect((await second.get<Forks>('/forks?from=4')).blocks.every(({ status }) => status === 'active')).toBe(true);
 });

@@ -39,7 +39,10 @@ interface Entry {
   readonly status: string;
 }
 
-/** Runs the program `argv[1]` with `--check` on each of these files, in one interpreter: most of its time is its start. */
+/**
+ * Runs the program `argv[1]` with `--check` on each given file. All runs share one interpreter, because start-up takes
+ * most of the time.
+ */
 const CHECK_ALL = `
 import contextlib, io, json, runpy, sys
 script, *files = sys.argv[1:]
@@ -59,9 +62,9 @@ print(json.dumps(ended))
 const DIFFICULTY = { BLOCKCHAIN_DIFFICULTY: '2' };
 const processes = useNodeProcesses(DIFFICULTY);
 const shared = useSharedProcesses(DIFFICULTY);
-/** Mines what is posted, and asks for a token. */
+/** A node that mines automatically and requires a write token. */
 let guarded: NodeProcess;
-/** Mines on demand. */
+/** A node that mines only on request. */
 let patient: NodeProcess;
 beforeAll(async () => {
   guarded = (await shared.create('guarded', { HTTP_WRITE_TOKEN: 'secret' })).spawn();
@@ -88,9 +91,9 @@ const PROGRAMS = [
 describe.each(PROGRAMS)('the example in %s', (_, command, { isMissing, note }) => {
   it.skipIf(isMissing)(`posts an entry, waits for it, and proves it${note}`, async () => {
     const one = guarded;
-    // No proxy leads to this machine, and a pasted address ends with a slash.
+    // The example must bypass the proxy for a local node, and accept the trailing slash of a pasted URL.
     const env = { MINICHAIN_URL: `${one.url}/`, MINICHAIN_TOKEN: 'secret', ...DEAD_PROXY };
-    // 37 bytes: with the usual salt that would make an entry of 64, which none may have.
+    // With the default salt, a text of 37 bytes would produce a 64-byte entry, which is forbidden.
     for (const text of ['a "quoted" text\nof two lines, ✓', 'x'.repeat(37), 'y'.repeat(5_000)]) {
       const { code, out, err } = await run([...command, text], env);
       expect([code, err]).toEqual([0, '']);
@@ -101,13 +104,13 @@ describe.each(PROGRAMS)('the example in %s', (_, command, { isMissing, note }) =
     }
   });
 
-  it.skipIf(isMissing)(`says when the node refuses its entry${note}`, async () => {
+  it.skipIf(isMissing)(`reports that the node rejected its entry${note}`, async () => {
     const refused = await run([...command, 'no token'], { MINICHAIN_URL: guarded.url });
     expect(refused).toMatchObject({ code: 1, err: expect.stringContaining('unauthorized') });
   });
 });
 
-it('each example makes one entry when the node comes late', async () => {
+it('each example posts exactly one entry if the node starts late', async () => {
   const late = await processes.create('node-1');
   const present = PROGRAMS.filter(([, , { isMissing }]) => !isMissing);
   const running = present.map(([name, command]) => run([...command, `early ${name}`], { MINICHAIN_URL: late.url }));
@@ -118,8 +121,8 @@ it('each example makes one entry when the node comes late', async () => {
   expect(entriesOf(await late.chain()).toSorted()).toEqual(present.map(([name]) => `early ${name}`).toSorted());
 });
 
-describe.skipIf(python.isMissing)(`the check of proofs in Python${python.note}`, () => {
-  it('takes a whole proof, and no other with a byte changed', async () => {
+describe.skipIf(python.isMissing)(`the Python proof checker${python.note}`, () => {
+  it('accepts an intact proof and rejects every modified one', async () => {
     const one = patient;
     const ids = await Promise.all(['a', 'b', 'c'].map((text) => one.submit(text)));
     await one.post('/mine', { blocks: 2 });
@@ -167,7 +170,7 @@ describe.skipIf(python.isMissing)(`the check of proofs in Python${python.note}`,
     const inner = { transaction: right.toString('hex'), id: hash256(right), merkle: [hash256(left)], pos: 1 };
     const [nodeOfTree] = await check([JSON.stringify({ ...proof, ...inner })]);
     expect(nodeOfTree).toMatchObject({ err: 'not proven: 64 bytes are two hashes of the Merkle tree, and no entry' });
-    // As people run it.
+    // Run the program directly, as a user would.
     writeFileSync(`${processes.path}/proof.json`, text);
     const other = await run([...PYTHON, '--check', `${processes.path}/proof.json`], {
       MINICHAIN_GENESIS: 'ab'.repeat(32),
@@ -176,7 +179,7 @@ describe.skipIf(python.isMissing)(`the check of proofs in Python${python.note}`,
   });
 });
 
-it('the example that follows a chain shows each entry once, whatever is restarted', async () => {
+it('the example that follows a chain shows each entry once, across restarts of the node and the program', async () => {
   const one = await (await processes.create('node-1')).spawn().ready();
   const position = `${processes.path}/position`;
   const options = { env: { PATH: process.env['PATH'], MINICHAIN_URL: one.url } };
@@ -192,7 +195,8 @@ it('the example that follows a chain shows each entry once, whatever is restarte
       },
     };
   };
-  const shows = (text: string): Promise<unknown> => waitFor(`it shows ${text}`, () => shown.includes(`"${text}"\n`));
+  const shows = (text: string): Promise<unknown> =>
+    waitFor(`the program shows ${text}`, () => shown.includes(`"${text}"\n`));
   const first = follow();
   await one.submit('one');
   await shows('one');
@@ -200,7 +204,7 @@ it('the example that follows a chain shows each entry once, whatever is restarte
   await one.spawn().ready();
   await one.submit('two');
   await shows('two');
-  await waitFor('it has stored its position', () => readFileSync(position, 'utf8').startsWith('0-2.'));
+  await waitFor('the program has stored its position', () => readFileSync(position, 'utf8').startsWith('0-2.'));
   await first.stop('SIGKILL');
   await one.submit('three');
   const second = follow();
@@ -214,14 +218,14 @@ const hook = needOf('git', 'curl');
 describe.skipIf(hook.isMissing)(`the git hook${hook.note}`, () => {
   interface Repository {
     readonly path: string;
-    /** Runs git, in another working tree if `at` says so, and answers what it prints. */
+    /** Runs git and returns its output. `at` selects another working tree. */
     readonly git: (args: readonly string[], at?: string) => string;
-    /** Answers its hash. */
+    /** Creates a commit and returns its hash. */
     readonly commit: (message: string) => Promise<string>;
     readonly log: () => string;
   }
 
-  /** A repository with the hook in it, whose commits go to this address. */
+  /** Creates a repository with the hook installed, which posts commits to `url`. */
   function repository(url: string): Repository {
     const path = `${processes.path}/my repository`;
     mkdirSync(path);
@@ -265,7 +269,7 @@ describe.skipIf(hook.isMissing)(`the git hook${hook.note}`, () => {
     }
   });
 
-  it('stamps what a merge, a patch, a rebase and another working tree make, wherever the hooks are', async () => {
+  it('stamps commits from a merge, a patch, a rebase and another working tree, and with a custom hooks path', async () => {
     const one = patient;
     const { path, git, commit, log } = repository(`${one.url}/`);
     const write = (name: string, at = path): void => {
@@ -300,7 +304,7 @@ describe.skipIf(hook.isMissing)(`the git hook${hook.note}`, () => {
 
   const signer = needOf('ssh-keygen');
 
-  it.skipIf(signer.isMissing)(`stamps signed commits where git shows signatures${signer.note}`, async () => {
+  it.skipIf(signer.isMissing)(`stamps signed commits when log.showSignature is set${signer.note}`, async () => {
     const one = patient;
     const { path, git, commit, log } = repository(one.url);
     spawnSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', `${path}/key`]);
@@ -311,29 +315,29 @@ describe.skipIf(hook.isMissing)(`the git hook${hook.note}`, () => {
     git(['config', 'log.showSignature', 'true']);
     const hash = await commit('signed');
     expect(git(['show', '-s', '--format=%ct'])).toContain('Good "git" signature');
-    await waitFor('it is posted', () => log().includes(`${hash} {"id"`));
+    await waitFor('the commit is posted', () => log().includes(`${hash} {"id"`));
   });
 
-  it('does not hold up a commit while the node is silent', async () => {
+  it('does not delay a commit while the node is unresponsive', async () => {
     let silent: ServerResponse | undefined;
     const server = createServer((_request, response) => (silent = response));
     servers.push(server);
     await new Promise<void>((listening) => server.listen(0, '127.0.0.1', listening));
     const { commit, log } = repository(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
-    // The server does not answer before this has ended.
+    // The server responds only after the commit has finished.
     const hash = await commit('lonely');
-    const response = await waitFor('the hook asks', () => silent);
+    const response = await waitFor('the hook sends its request', () => silent);
     expect(log()).toBe('');
     response.end('{"detail":"at last"}');
-    await waitFor('the answer is in the log', () => log() === `${hash} {"detail":"at last"}\n`);
+    await waitFor('the response is in the log', () => log() === `${hash} {"detail":"at last"}\n`);
   });
 
-  it('posts what a node that comes late is sent, once', async () => {
+  it('posts a commit exactly once if the node starts late', async () => {
     const late = await processes.create('node-1', { BLOCKCHAIN_AUTO_MINE: 'false' });
     const { commit, log } = repository(late.url);
     const hash = await commit('early');
     await late.spawn().ready();
-    await waitFor('it is posted', () => log().includes('"id"'), 60_000);
+    await waitFor('the commit is posted', () => log().includes('"id"'), 60_000);
     expect(log()).toContain(hash);
     const { entries } = await late.get<{ entries: Entry[] }>('/mempool');
     expect(entries.map(({ data }) => data)).toEqual([`git commit ${hash}`]);

@@ -3,7 +3,7 @@ import { freePort } from '../support/node-process.js';
 
 afterEach(() => vi.restoreAllMocks());
 
-it('calls at the same time get different ports, however often they draw the same number', async () => {
+it('concurrent calls get different ports, even if they draw the same random numbers', async () => {
   const random = vi.spyOn(Math, 'random');
   for (let draw = 0; draw < 10; draw++) random.mockReturnValueOnce(0.5);
   const [one, other] = await Promise.all([freePort(), freePort()]);

@@ -37,7 +37,7 @@ function reflect(
   });
 }
 
-/** Copies only what the package and the image contain. @returns its launcher. */
+/** Copies only the files that the package and the image contain. @returns the launcher of the copy. */
 function copyPackage(directory: string): string {
   const { files } = JSON.parse(readFileSync('package.json', 'utf8')) as { files: string[] };
   for (const file of ['package.json', ...files].filter((path) => existsSync(path))) {

@@ -16,7 +16,7 @@ afterEach(() => {
   for (const client of clients.splice(0)) client.close();
 });
 
-/** A client with a connection of its own. */
+/** Creates a client with its own connection. */
 function connect({ p2pAddress }: NodeProcess): HealthClient {
   const options = { 'grpc.use_local_subchannel_pool': 1, 'grpc.enable_http_proxy': 0 };
   const client = new HealthClient(p2pAddress, credentials.createInsecure(), options) as unknown as HealthClient;
@@ -24,7 +24,7 @@ function connect({ p2pAddress }: NodeProcess): HealthClient {
   return client;
 }
 
-/** A stream that nobody ends, and what it has told. */
+/** Opens a Watch stream that is never closed, and collects the statuses that it delivers. */
 function watch(client: HealthClient): { statuses: string[] } {
   const statuses: string[] = [];
   client
@@ -34,20 +34,20 @@ function watch(client: HealthClient): { statuses: string[] } {
   return { statuses };
 }
 
-describe('clients that watch the health of a node and never leave', () => {
+describe('health watchers that never disconnect', () => {
   const processes = useNodeProcesses({ NETWORK_MAX_PEERS: '10' });
 
-  it('keep no other node out, however many their connections', async () => {
+  it('do not lock out other nodes, however many connections they open', async () => {
     const [node, other] = [await processes.create('node-1'), await processes.create('node-2')];
     await node.spawn().ready();
     for (let n = 0; n < 150; n++) {
       const { statuses } = watch(connect(node));
-      await waitFor(`watcher ${n} is told`, () => statuses[0] === 'SERVING');
+      await waitFor(`watcher ${n} receives a status`, () => statuses[0] === 'SERVING');
     }
     await other.spawn([node]).ready();
     await other.connectedTo(node);
     const { statuses } = watch(connect(node));
-    await waitFor('a newcomer is told', () => statuses[0] === 'SERVING');
+    await waitFor('a new watcher receives a status', () => statuses[0] === 'SERVING');
     const metrics = await (await fetch(`${node.url}/metrics`)).text();
     const value = (name: string): number =>
       Number(new RegExp(`^minichain_${name}\\{server="peers",node="node-1"\\} (\\d+)$`, 'm').exec(metrics)?.[1]);
@@ -59,12 +59,12 @@ describe('clients that watch the health of a node and never leave', () => {
   it('have at most 8 streams on one connection', async () => {
     const node = await (await processes.create('node-1')).spawn().ready();
     const client = connect(node);
-    // The first waits for the settings of the server; the others then know its limit.
+    // Wait for the first stream, so that the client has the server's stream limit before it opens more.
     const first = watch(client);
-    await waitFor('the first is told', () => first.statuses.length > 0);
+    await waitFor('the first stream receives a status', () => first.statuses.length > 0);
     const more = Array.from({ length: 50 }, () => watch(client));
     const told = (): number => more.filter(({ statuses }) => statuses.length > 0).length;
-    await waitFor('seven more are told', () => told() === 7);
+    await waitFor('seven more streams receive a status', () => told() === 7);
     const another = watch(connect(node));
     await waitFor('another connection is served', () => another.statuses[0] === 'SERVING');
     expect(told()).toBe(7);

@@ -11,7 +11,7 @@ const ALL = [1, 2, 3];
 
 let directory: ReturnType<typeof temporaryDirectory>;
 let cluster: ClusterProcess;
-/** The tip of the first chain, and the name and tip of the one that the lab made. */
+/** The tip of the first chain, and the name and tip of the chain that the lab created. */
 let first: string;
 let made: { name: string; tip: string };
 
@@ -25,14 +25,14 @@ beforeAll(async () => {
 afterAll(async () => {
   const code = await cluster.stop();
   directory.remove();
-  if (code !== 0) throw new Error(`the cluster did not end well:\n${cluster.output}`);
+  if (code !== 0) throw new Error(`the cluster did not stop cleanly:\n${cluster.output}`);
 });
 
 async function current(n: number): Promise<string> {
   return (await cluster.lab(n)).chains!.find(({ isCurrent }) => isCurrent)!.name;
 }
 
-it('all nodes go to a new chain; faults end, and one that was down stays a member', async () => {
+it('a new chain clears all faults, and a node that was down joins it when restarted', async () => {
   await cluster.post(1, '/lab/partition', { groups: [['node-1']] });
   await cluster.post(1, '/lab/nodes/node-3/stop');
   const line = 'lab new-chain --difficulty 1 --retarget-interval 10 --target-spacing 5';
@@ -49,12 +49,12 @@ it('all nodes go to a new chain; faults end, and one that was down stays a membe
   made = { name, tip };
 });
 
-it('and back: the first chain is as it was', async () => {
+it('switching back finds the first chain unchanged', async () => {
   expect(await cluster.command(2, 'lab', 'chain', 'minichain')).toMatchObject({ code: 0 });
   await cluster.agree(first, ...ALL);
 });
 
-it('an unknown chain is refused with those that there are, and so is a change during another one', async () => {
+it('rejects an unknown chain with a list of the known ones, and rejects a switch during another switch', async () => {
   const unknown = await cluster.post(1, `/lab/chains/${encodeURIComponent('../data1')}`);
   const detail = expect.stringContaining(`minichain, ${made.name}`);
   expect(await unknown.json()).toMatchObject({ status: 404, code: 'unknown-chain', detail });
@@ -65,7 +65,7 @@ it('an unknown chain is refused with those that there are, and so is a change du
   await cluster.agree(made.tip, ...ALL);
 });
 
-it('if a node cannot start there, all go back, and say why', async () => {
+it('if a node cannot start on a chain, all nodes switch back and the log explains why', async () => {
   await waitFor('the change is over', async () => {
     const lab = await cluster.lab(1);
     return lab.chains!.every(({ isStarting }) => !isStarting);
@@ -82,7 +82,7 @@ it('if a node cannot start there, all go back, and say why', async () => {
   rmSync(place, { recursive: true });
 });
 
-it('Ctrl-C in the middle ends the cluster; the next start opens the first chain, and knows the others', async () => {
+it('Ctrl-C during a switch stops the cluster, and the next start opens the first chain and lists the others', async () => {
   await cluster.post(1, '/lab/new-chain');
   await waitFor('the nodes stop', () => cluster.output.includes('All nodes stop, and start again on the chain lab-'));
   expect(await cluster.stop()).toBe(0);

@@ -20,7 +20,7 @@ beforeEach(async () => {
 });
 
 afterAll(async () => {
-  if ((await cluster.stop()) !== 0) throw new Error(`the cluster did not end well:\n${cluster.output}`);
+  if ((await cluster.stop()) !== 0) throw new Error(`the cluster did not stop cleanly:\n${cluster.output}`);
   directory.remove();
 });
 
@@ -29,7 +29,7 @@ async function code(response: Response): Promise<[number, string]> {
 }
 
 describe('the lab of a real cluster', () => {
-  it('has its page announced, and lists the nodes', async () => {
+  it('prints the URL of the page, and lists the nodes', async () => {
     await waitFor('the page is announced', () => cluster.output.includes(`Open ${cluster.url(1)} in a browser`));
     const { cluster: processes, nodes } = await cluster.lab(2);
     const urls = [1, 2, 3].map((n) => cluster.url(n));
@@ -37,7 +37,7 @@ describe('the lab of a real cluster', () => {
     expect(processes!.nodes).toEqual(urls.map((url, i) => ({ nodeId: `node-${i + 1}`, url, state: 'running' })));
   });
 
-  it('one call to any node cuts the network; both sides mine; after heal all agree on the most work', async () => {
+  it('partitions the network with one call to any node, and converges on the most work after healing', async () => {
     const answer = await cluster.post(2, '/lab/partition', { groups: [['node-1'], ['node-2', 'node-3']] });
     expect(answer.status).toBe(200);
     for (const n of [1, 2, 3]) {
@@ -51,10 +51,10 @@ describe('the lab of a real cluster', () => {
     await cluster.agree(lonely, 1);
     await cluster.post(1, '/lab/heal');
     await cluster.agree(winner, 1, 2, 3);
-    await waitFor('node-1 logs it', () => /node-1 \|.*Reorganisation after block/.test(cluster.output));
+    await waitFor('node-1 logs the reorganisation', () => /node-1 \|.*Reorganisation after block/.test(cluster.output));
   });
 
-  it('a fork and a reorganisation take two commands', async () => {
+  it('produces a fork and a reorganisation with two commands', async () => {
     const cut = await cluster.command(1, 'lab', 'partition', 'node-1', '/', 'node-2,node-3');
     expect(cut).toMatchObject({
       code: 0,
@@ -66,7 +66,7 @@ describe('the lab of a real cluster', () => {
     await cluster.agree(winner, 1, 2, 3);
   });
 
-  it('a node that is killed stays down until it is started; any other one can start it', async () => {
+  it('keeps a killed node down until any other node starts it', async () => {
     const answer = await cluster.post(1, '/lab/nodes/node-1/kill');
     expect(await answer.json()).toMatchObject({ nodeId: 'node-1', cluster: { nodes: [{ state: 'ended' }, {}, {}] } });
     await waitFor(
@@ -81,11 +81,11 @@ describe('the lab of a real cluster', () => {
     await cluster.agree(tip, 1, 2, 3);
   });
 
-  it('a node that starts while the network is cut takes part; the rest can be cut while it is down', async () => {
+  it('partitions the network while a node is down, and applies the partition when that node starts', async () => {
     await cluster.post(2, '/lab/nodes/node-3/kill');
     await cluster.post(2, '/lab/partition', { groups: [['node-3']] });
     await cluster.post(2, '/lab/nodes/node-3/start');
-    await waitFor('node-3 takes part', async () => (await cluster.lab(3)).groups !== null);
+    await waitFor('node-3 knows the partition', async () => (await cluster.lab(3)).groups !== null);
     const tip = await cluster.mine(3, 2);
     await cluster.agree(tip, 3);
     expect((await cluster.get<Peers>(3, '/peers')).connected).toBe(0);
@@ -93,7 +93,7 @@ describe('the lab of a real cluster', () => {
     await cluster.agree(tip, 1, 2, 3);
   });
 
-  it('the last node that runs cannot be killed, stopped or paused', async () => {
+  it('refuses to kill, stop or pause the last running node', async () => {
     await cluster.post(1, '/lab/nodes/node-2/kill');
     await cluster.post(1, '/lab/nodes/node-3/stop');
     for (const verb of ['kill', 'stop', 'pause']) {
@@ -105,18 +105,18 @@ describe('the lab of a real cluster', () => {
     for (const n of [1, 2, 3]) await cluster.connected(n, 2);
   });
 
-  it('a paused node does not answer, and goes on by itself', async () => {
+  it('pauses a node, and resumes it automatically', async () => {
     await cluster.post(1, '/lab/nodes/node-2/pause', { seconds: 5 });
     expect((await cluster.lab(1)).cluster!.nodes[1]!.state).toBe('paused');
     expect(await code(await cluster.post(1, '/lab/nodes/node-2/start'))).toEqual([409, 'running-already']);
-    await waitFor('node-2 goes on', async () => (await cluster.lab(1)).cluster!.nodes[1]!.state === 'running');
+    await waitFor('node-2 resumes', async () => (await cluster.lab(1)).cluster!.nodes[1]!.state === 'running');
     const tip = await cluster.mine(2, 1);
     await cluster.agree(tip, 1, 2, 3);
   });
 
-  it('a slow link is slow, both ways, and carries all', async () => {
+  it('delays a slow link in both directions without losing messages', async () => {
     await cluster.post(1, '/lab/links/node-2', { delayMs: 300, jitterMs: 100 });
-    await waitFor('the heartbeat notices', async () => {
+    await waitFor('the heartbeat measures the delay', async () => {
       const { peers } = await cluster.get<Peers>(1, '/peers');
       return (peers.find(({ id }) => id === 'node-2')?.latencyMs ?? 0) >= 300;
     });
@@ -126,7 +126,7 @@ describe('the lab of a real cluster', () => {
     expect((await cluster.lab(1)).links).toEqual([]);
   });
 
-  it('a partition and a cut link end by themselves', async () => {
+  it('ends a partition and a cut link after their duration', async () => {
     await cluster.post(3, '/lab/partition', { groups: [['node-3']], seconds: 5 });
     await cluster.post(1, '/lab/links/node-2', { cut: true, seconds: 5 });
     await cluster.connected(1, 0);
@@ -134,7 +134,7 @@ describe('the lab of a real cluster', () => {
     expect(await cluster.lab(1)).toMatchObject({ groups: null, links: [] });
   });
 
-  it('mining of each node can be switched off, and on for all; reset brings back what is configured', async () => {
+  it('sets the mining mode of one node or all nodes, and restores the configured mode on reset', async () => {
     const off = await cluster.command(1, 'lab', 'mining', 'off');
     expect(off).toMatchObject({ code: 0 });
     for (const n of [1, 2, 3]) expect(await cluster.lab(n)).toMatchObject({ mining: { mode: 'off' } });
@@ -148,14 +148,14 @@ describe('the lab of a real cluster', () => {
     for (const n of [1, 2, 3]) expect(await cluster.lab(n)).toMatchObject({ mining: { mode: 'entries', hashRate: 0 } });
   });
 
-  it('all mine steadily by their shares; nodes that end and start have the others divide anew', async () => {
+  it('divides the hash rate by shares, and redistributes it when a node stops or starts', async () => {
     const shares = (): Promise<(number | null)[]> =>
       Promise.all([1, 2, 3].map(async (n) => (await cluster.lab(n)).mining.share));
     const { text } = await cluster.command(1, 'lab', 'shares', 'node-3=30', '--seconds', '1');
     expect(text).toContain('node-1 mines: always, at most 90 hashes/s, 35 % of the hash rate');
     expect(await shares()).toEqual([35, 35, 30]);
     const { height } = await cluster.get<Status>(1, '/status');
-    await waitFor('blocks come', async () => (await cluster.get<Status>(1, '/status')).height > height + 1);
+    await waitFor('blocks are mined', async () => (await cluster.get<Status>(1, '/status')).height > height + 1);
     await cluster.post(1, '/lab/nodes/node-2/kill');
     await waitFor('node-1 has the share of node-2', async () => (await cluster.lab(1)).mining.share === 70);
     await cluster.post(1, '/lab/nodes/node-2/start');
@@ -165,7 +165,7 @@ describe('the lab of a real cluster', () => {
     expect(await shares()).toEqual([null, null, null]);
   });
 
-  it('says what is done in the events of every node', async () => {
+  it('reports its actions in the events of every node', async () => {
     const stream = await fetch(`${cluster.url(3)}/events`);
     const reader = stream.body!.pipeThrough(new TextDecoderStream()).getReader();
     await cluster.post(1, '/lab/partition', { groups: [['node-1']] });
@@ -179,12 +179,12 @@ describe('the lab of a real cluster', () => {
   });
 });
 
-it('nodes that no cluster runs are each asked by the command, and each says that it does only its own part', async () => {
+it('without a cluster, the command contacts every node, and each reports that it cuts only its own links', async () => {
   const settings: Record<string, string> = { LAB_ENABLED: 'true' };
   const create = (n: number) => NodeProcess.create(`node-${n}`, `${directory.path}/alone${n}`, settings);
   const [one, two, three] = [await create(1), await create(2), await create(3)];
   settings['LAB_NODES'] = [one, two, three].map(({ url }) => url).join(',');
-  // Node 2 dials nobody, so it knows the others only as long as they are connected.
+  // node-2 dials nobody, so it knows the other nodes only while they are connected.
   const nodes = [one.spawn([two, three]), two.spawn(), three.spawn([one, two])];
   try {
     for (const node of nodes) await node.ready(60_000);

@@ -6,8 +6,8 @@ import { freePort, temporaryDirectory } from '../support/node-process.js';
 import { linux } from '../support/programs.js';
 import { waitFor } from '../support/wait.js';
 
-/** How people and their tools start and stop nodes. Linux alone shows the processes of others in /proc. */
-describe.skipIf(linux.isMissing)(`a node that is started by${linux.note}`, () => {
+/** Covers the ways in which users and their tools start and stop nodes. Needs Linux, to find processes in /proc. */
+describe.skipIf(linux.isMissing)(`a node's lifecycle${linux.note}`, () => {
   let directory: ReturnType<typeof temporaryDirectory>;
   let parent: ChildProcess;
   let url: string;
@@ -47,24 +47,24 @@ describe.skipIf(linux.isMissing)(`a node that is started by${linux.note}`, () =>
     await ended;
   }
 
-  it.each(['SIGTERM', 'SIGKILL'] as const)('npx ends when npx ends by %s', async (signal) => {
+  it.each(['SIGTERM', 'SIGKILL'] as const)('a node started by npx exits when npx is killed by %s', async (signal) => {
     const pid = await start('npx', ['minichain', 'start']);
     await kill(signal);
-    await waitFor('the node has ended', () => !existsSync(`/proc/${pid}`), 20_000);
+    await waitFor('the node has exited', () => !existsSync(`/proc/${pid}`), 20_000);
   });
 
-  it('a shell outlives the shell, also with variables that npm has left there', async () => {
+  it('a node started by a shell outlives it, even with inherited npm variables', async () => {
     Object.assign(env, { npm_lifecycle_event: 'code', npm_execpath: '/usr/lib/npm-cli.js' });
     const pid = await start('/bin/sh', ['-c', `${MINICHAIN} start & wait`]);
     await kill('SIGKILL');
-    await waitFor('it has another parent', () => parentOf(pid) !== parent.pid);
-    // Longer than it takes to notice.
+    await waitFor('the node has a new parent process', () => parentOf(pid) !== parent.pid);
+    // Wait longer than the node would take to notice that its parent is gone.
     const endMs = performance.now() + 1_500;
     await waitFor('time has passed', () => performance.now() > endMs);
     expect((await fetch(`${url}/health/ready`)).ok).toBe(true);
   });
 
-  it('nohup survives the end of its terminal', async () => {
+  it('a node started by nohup survives a hangup', async () => {
     const pid = await start('nohup', [process.execPath, LAUNCHER, 'start']);
     process.kill(pid, 'SIGHUP');
     expect((await fetch(`${url}/blocks`, { method: 'POST', body: '{"data":"still here"}' })).status).toBe(202);
@@ -72,7 +72,7 @@ describe.skipIf(linux.isMissing)(`a node that is started by${linux.note}`, () =>
     expect(parent.exitCode).toBe(0);
   });
 
-  it('a user whose home directory cannot be written works', async () => {
+  it("a node works if the user's home directory is not writable", async () => {
     env['HOME'] = '/dev/null/nowhere';
     await start(process.execPath, [LAUNCHER, 'start']);
     await kill('SIGTERM');
@@ -80,7 +80,7 @@ describe.skipIf(linux.isMissing)(`a node that is started by${linux.note}`, () =>
   });
 });
 
-/** The process that has a file below this path open. */
+/** Returns the id of the process that has a file below this path open. */
 function pidOfOwner(path: string): number | undefined {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))

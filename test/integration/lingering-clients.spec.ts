@@ -7,7 +7,10 @@ import { useNodeProcesses, useSharedProcesses, type NodeProcesses } from '../sup
 import { scaled } from '../support/scale.js';
 import { waitFor } from '../support/wait.js';
 
-/** A node that gives up closing says so after 8 s and ends with code 1. It never may; the rest is for a busy machine. */
+/**
+ * A node gives up its shutdown after 8 s and exits with code 1, which fails the test. The extra time allows for a busy
+ * machine.
+ */
 const STOP_LIMIT_MS = 12_000;
 
 const sockets: { destroy(): void }[] = [];
@@ -16,7 +19,7 @@ afterEach(() => {
   for (const socket of sockets.splice(0)) socket.destroy();
 });
 
-/** A client that connects, writes `text`, and reads nothing unless told to. */
+/** Connects a client that writes `text` and reads nothing unless `reads` is set. */
 async function client(port: number, text = '', { reads = false } = {}): Promise<Socket> {
   const socket = connect({ port, host: '127.0.0.1', allowHalfOpen: true }).on('error', () => {});
   sockets.push(socket);
@@ -40,11 +43,11 @@ const POST_RPC = (length: number): string =>
 
 const GET = (path: string): string => `GET ${path} HTTP/1.1\r\nHost: x\r\n\r\n`;
 
-/** What clients do to a node before it is asked to stop. */
+/** Clients that leave something unfinished before the node is stopped. */
 const CLIENTS: Readonly<Record<string, (node: Lingering) => Promise<unknown>>> = {
-  'a connection that says nothing': ({ httpPort }) => client(httpPort),
-  'half a head': ({ httpPort }) => client(httpPort, 'GET /status HTTP/1.1\r\nHos'),
-  'half a body': ({ httpPort }) =>
+  'a silent connection': ({ httpPort }) => client(httpPort),
+  'half a request header': ({ httpPort }) => client(httpPort, 'GET /status HTTP/1.1\r\nHos'),
+  'half a request body': ({ httpPort }) =>
     client(httpPort, 'POST /blocks HTTP/1.1\r\nHost: x\r\nContent-Length: 100\r\n\r\n{"data"'),
   'a connection that is kept alive': async ({ httpPort }) => {
     const socket = await client(httpPort, GET('/status'));
@@ -58,22 +61,22 @@ const CLIENTS: Readonly<Record<string, (node: Lingering) => Promise<unknown>>> =
     await node.post('/mine', { blocks: 1 });
     for (let n = 0; n < 5; n++) await client(node.httpPort, GET('/chain?limit=1000').repeat(10));
   },
-  'a caller for whom it mines': ({ httpPort }) =>
+  'a caller that is waiting for mined blocks': ({ httpPort }) =>
     client(httpPort, 'POST /mine HTTP/1.1\r\nHost: x\r\nContent-Length: 15\r\n\r\n{"blocks":1000}'),
-  'a gRPC connection that says nothing': ({ p2pPort }) => client(p2pPort),
+  'a silent gRPC connection': ({ p2pPort }) => client(p2pPort),
   'an HTTP/2 connection without a stream': async ({ p2pAddress }) => {
     const session = connectHttp2(`http://${p2pAddress}`).on('error', () => {});
     sockets.push(session);
     await new Promise((resolve) => session.once('remoteSettings', resolve));
   },
-  'a gRPC peer that says nothing and does not read': async ({ p2pAddress }) => {
+  'a gRPC peer that neither sends nor reads': async ({ p2pAddress }) => {
     const session = connectHttp2(`http://${p2pAddress}`).on('error', () => {});
     sockets.push(session);
     const head = { ':method': 'POST', ':path': '/minichain.v1.PeerService/Connect', te: 'trailers' };
     session.request({ ...head, 'content-type': 'application/grpc' }).on('error', () => {});
     await new Promise((resolve) => session.once('remoteSettings', resolve));
   },
-  'a JSON-RPC connection that says nothing': ({ rpcPort }) => client(rpcPort),
+  'a silent JSON-RPC connection': ({ rpcPort }) => client(rpcPort),
   'half a JSON-RPC call': ({ rpcPort }) => client(rpcPort, `${POST_RPC(100)}{"method"`),
   'a JSON-RPC connection that is kept alive': async ({ rpcPort }) => {
     const socket = await client(rpcPort, `${POST_RPC(CALL.length)}${CALL}`);
@@ -83,7 +86,7 @@ const CLIENTS: Readonly<Record<string, (node: Lingering) => Promise<unknown>>> =
     const batch = `[${Array<string>(2_500).fill('{"method":"getblockheader","params":["x"]}').join(',')}]`;
     for (let n = 0; n < 5; n++) await client(node.rpcPort, `${POST_RPC(batch.length)}${batch}`.repeat(10));
   },
-  'somebody who guesses the password of JSON-RPC': ({ rpcPort }) =>
+  'a client that guesses the JSON-RPC password': ({ rpcPort }) =>
     client(rpcPort, `${POST_RPC(CALL.length).replace(BASIC, 'Authorization: Basic eA==')}${CALL}`.repeat(50)),
 };
 
@@ -99,7 +102,7 @@ async function expectCleanStop(node: NodeProcess): Promise<void> {
   expect(node.output).toMatch(/ Stopped$/m);
 }
 
-/** Waits until one server of the node has so many connections. */
+/** Waits until one of the node's servers has `count` open connections. */
 async function openConnections(node: NodeProcess, server: 'rest' | 'peers', count: number): Promise<void> {
   await waitFor(`${server} has ${count} connections`, async () => {
     const metrics = await (await fetch(`${node.url}/metrics`)).text();
@@ -110,24 +113,24 @@ async function openConnections(node: NodeProcess, server: 'rest' | 'peers', coun
 describe('a node that is asked to stop', () => {
   const processes = useNodeProcesses({ BLOCKCHAIN_DIFFICULTY: '4', BLOCKCHAIN_AUTO_MINE: 'false' });
 
-  it('ends with code 0 in time, whatever clients of all kinds leave unfinished', async () => {
+  it('exits with code 0 in time, whatever its clients leave unfinished', async () => {
     const node = await start(processes);
     for (const open of Object.values(CLIENTS)) await open(node);
     await expectCleanStop(node);
   });
 
-  // Together they show whether anything is wrong, one by one what it is.
-  it.each(scaled([], Object.keys(CLIENTS)))('ends with code 0 in time beside %s alone', async (name) => {
+  // The test above shows whether any client blocks the shutdown. These tests show which one.
+  it.each(scaled([], Object.keys(CLIENTS)))('exits with code 0 in time despite %s', async (name) => {
     const node = await start(processes);
     await CLIENTS[name]!(node);
     await expectCleanStop(node);
   });
 
-  it('ends with code 0 in time, although a TLS handshake never ends', async () => {
+  it('exits with code 0 in time despite an unfinished TLS handshake', async () => {
     const authority = await TestAuthority.create();
     const tls = await authority.settings(`${processes.path}/certs`, 'node-1');
     const node = await (await processes.create('node-1', tls)).spawn().ready();
-    // The head of a TLS record that holds a ClientHello of 508 bytes, and the first few of them.
+    // The header of a TLS record with a 508-byte ClientHello, followed by only its first few bytes.
     const half = Buffer.from('1603010200010001fc0303', 'hex');
     for (let n = 0; n < 5; n++) {
       const socket = await client(node.p2pPort);
@@ -137,7 +140,7 @@ describe('a node that is asked to stop', () => {
     await expectCleanStop(node);
   });
 
-  it('lets a request under way end, and answers new ones 503', async () => {
+  it('completes a request in progress, and responds to new ones with 503', async () => {
     const node = await (await processes.create('node-1')).spawn().ready();
     const body = '{"data":"late"}';
     const head = `POST /blocks HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: ${body.length}\r\n\r\n`;
@@ -145,7 +148,7 @@ describe('a node that is asked to stop', () => {
     await new Promise((resolve) => slow.once('readable', resolve));
     slow.write(body.slice(0, 5));
     const stopped = node.kill('SIGTERM', STOP_LIMIT_MS);
-    await waitFor('it is stopping', () => node.output.includes('Stopping on SIGTERM'));
+    await waitFor('the node is stopping', () => node.output.includes('Stopping on SIGTERM'));
     const answer = await fetch(`${node.url}/status`);
     expect([answer.status, answer.headers.get('connection')]).toEqual([503, 'close']);
     expect(await answer.json()).toMatchObject({ code: 'shutting-down' });
@@ -160,7 +163,7 @@ describe('a node that is asked to stop', () => {
 describe('1,000 silent connections', () => {
   const processes = useNodeProcesses();
 
-  it('to REST and to the port for peers keep nobody out', async () => {
+  it('to the REST and peer ports do not lock out other clients', async () => {
     const [node, other] = [await processes.create('node-1'), await processes.create('node-2')];
     await node.spawn().ready();
     for (const port of [node.httpPort, node.p2pPort]) for (let n = 0; n < 1_000; n++) await client(port);
@@ -176,7 +179,7 @@ describe('1,000 silent connections', () => {
     }
   });
 
-  it('without a stream end by themselves on the port for peers', async () => {
+  it('without a stream are closed automatically on the peer port', async () => {
     const node = await (await processes.create('node-1')).spawn().ready();
     const silent = await client(node.p2pPort, '', { reads: true });
     const session = connectHttp2(`http://${node.p2pAddress}`).on('error', () => {});
@@ -185,7 +188,7 @@ describe('1,000 silent connections', () => {
   });
 });
 
-describe('callers of POST /mine who leave', () => {
+describe('callers of POST /mine', () => {
   const { create } = useSharedProcesses({ BLOCKCHAIN_DIFFICULTY: '4', BLOCKCHAIN_AUTO_MINE: 'false' });
   let node: NodeProcess;
   beforeAll(async () => {
@@ -193,27 +196,27 @@ describe('callers of POST /mine who leave', () => {
   });
   const statusOf = (): Promise<{ length: number; mining: { active: boolean } }> => node.get('/status');
   const lengthOf = async (): Promise<number> => (await statusOf()).length;
-  /** Waits until it mines for those who ask now. */
+  /** Waits until the node mines another block. */
   const mines = async (): Promise<void> => {
     const before = await lengthOf();
-    await waitFor('it mines', async () => (await lengthOf()) > before);
+    await waitFor('the chain grows', async () => (await lengthOf()) > before);
   };
 
-  it.each([3, 50])('leave nothing behind (%i callers)', async (count) => {
+  it.each([3, 50])('leave no work behind when they disconnect (%i callers)', async (count) => {
     const body = '{"blocks":1000}';
     const request = `POST /mine HTTP/1.1\r\nHost: x\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
     const before = await lengthOf();
     const callers = await Promise.all(Array.from({ length: count }, () => client(node.httpPort, request)));
     await mines();
     for (const caller of callers) caller.destroy();
-    await waitFor('it has stopped', async () => !(await statusOf()).mining.active);
+    await waitFor('mining has stopped', async () => !(await statusOf()).mining.active);
     const height = await lengthOf();
     expect(height - before).toBeLessThan(1_000);
     const { blocks } = await node.post<{ blocks: { index: number }[] }>('/mine', { blocks: 1 });
     expect(blocks.map(({ index }) => index)).toEqual([height]);
   });
 
-  it('take turns: a caller of many blocks does not keep the others waiting', async () => {
+  it('take turns, so that a request for many blocks does not starve the others', async () => {
     const body = '{"blocks":1000}';
     const request = `POST /mine HTTP/1.1\r\nHost: x\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
     let answer = '';
@@ -225,7 +228,7 @@ describe('callers of POST /mine who leave', () => {
     expect(answer).toBe('');
   });
 
-  it('are told when too many wait', async () => {
+  it('get 503 when too many are waiting', async () => {
     const body = '{"blocks":1000}';
     const request = `POST /mine HTTP/1.1\r\nHost: x\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
     const answers: string[] = [];
@@ -233,7 +236,7 @@ describe('callers of POST /mine who leave', () => {
       const caller = await client(node.httpPort, request, { reads: true });
       caller.on('data', (chunk) => answers.push(String(chunk)));
     }
-    await waitFor('one is refused', () => answers.join('').includes('}'));
+    await waitFor('one caller is rejected', () => answers.join('').includes('}'));
     const [head, json] = answers.join('').split('\r\n\r\n');
     expect(head).toMatch(/^HTTP\/1\.1 503 /);
     expect(head).toMatch(/^content-type: application\/problem\+json/im);

@@ -20,7 +20,7 @@ describe('minichain peers', () => {
   const linkOf = async (node: NodeProcess, other: NodeProcess): Promise<PeersBody['peers'][number] | undefined> =>
     (await node.get<PeersBody>('/peers')).peers.find(({ id }) => id === other.nodeId);
 
-  it('disconnect keeps two nodes apart, whoever dials, and connect brings them together at once', async () => {
+  it('disconnect keeps two nodes apart whichever one dials, and connect rejoins them immediately', async () => {
     const [one, two] = [await create('node-1'), await create('node-2')];
     await one.spawn([two]).ready();
     await two.spawn([one]).ready();
@@ -28,7 +28,7 @@ describe('minichain peers', () => {
     expect(await minichain(one, 'disconnect', 'node-2')).toBe('Disconnected from node-2; links with it are refused\n');
     expect(await linkOf(one, two)).toMatchObject({ connected: false, refused: true });
     expect(await minichain(one)).toMatch(/^node-2 .* refused /m);
-    await waitFor('the other side is told why', () =>
+    await waitFor('node-2 logs the reason', () =>
       two.output.includes('refused us: this node refuses links with node-2'),
     );
     await two.submit('does not arrive yet');
@@ -36,7 +36,7 @@ describe('minichain peers', () => {
     expect(await linkOf(two, one)).toMatchObject({ connected: false, refused: false });
     expect(await minichain(one, 'connect', 'node-2')).toBe('Links with node-2 are allowed; dialling it\n');
     await one.connectedTo(two);
-    await waitFor('the block is there', async () => (await one.get<{ height: number }>('/status')).height === 1);
+    await waitFor('node-1 has the block', async () => (await one.get<{ height: number }>('/status')).height === 1);
     expect(await minichain(one, 'connect', 'node-2')).toBe('Connected to node-2 already\n');
     await expect(minichain(one, 'disconnect', 'node-3')).rejects.toMatchObject({
       code: 1,

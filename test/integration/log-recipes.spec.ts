@@ -92,7 +92,7 @@ describe.skipIf(rsyslog.isMissing)(`rsyslog${rsyslog.note}`, () => {
       recipe('omprog').replace('/usr/local/bin', nodes.path).replace('/var/log', nodes.path),
     ];
     writeFileSync(at('rsyslog.conf'), configuration.join('\n'));
-    // Without this and processInternalMessages, rsyslogd sends its own messages to /dev/log.
+    // Without this variable and processInternalMessages, rsyslogd sends its own messages to /dev/log.
     const env = { RSYSLOG_DFLT_LOG_INTERNAL: '1' };
     const daemon = startChild('/usr/sbin/rsyslogd', ['-n', '-f', at('rsyslog.conf'), '-i', at('rsyslog.pid')], { env });
     const line: unknown = expect.stringMatching(/^\d{4}-\S+ \S+ app:same$/);

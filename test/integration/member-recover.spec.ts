@@ -96,7 +96,10 @@ describe('the recovery runbooks', () => {
     return fencesOf('docs/recovery.md').find((fence) => fence.text.includes(words))!.text;
   }
 
-  /** Runs each command where its comment says, and passes the plan on. @returns what each company read. */
+  /**
+   * Runs each command for the companies that its comment names, and passes the plan from one company to the next.
+   * @returns the output that each company saw.
+   */
   async function runRunbook(words: string, height = 0): Promise<Record<string, string>> {
     const shown: Record<string, string> = {};
     let plan: string | undefined;

@@ -30,17 +30,17 @@ describe('nodes with mTLS', () => {
     [network, others] = await Promise.all([TestAuthority.create(), TestAuthority.create()]);
   });
 
-  /** @param tls NETWORK_TLS_* settings; {} = none. */
+  /** @param tls the NETWORK_TLS_* settings, or {} for a node without TLS. */
   const createNode = (nodeId: string, tls: Record<string, string>): Promise<NodeProcess> =>
     processes.create(nodeId, tls);
   const certified = async (nodeId: string): Promise<NodeProcess> =>
     createNode(nodeId, await network.settings(`${processes.path}/certs-${nodeId}`, nodeId));
 
-  /** Lines of its log that say why a peer was not taken. */
+  /** Returns the node's log lines that explain why a peer was rejected. */
   const refusals = (node: NodeProcess): string[] =>
     node.output.split('\n').filter((line) => /Peer at .* not accepted/.test(line));
 
-  it('connect, gossip and mine together; nothing secret is logged, even at level debug', async () => {
+  it('connect, gossip and mine together, and log no secrets even at debug level', async () => {
     const token = 'correct-horse-battery-staple';
     const nodes: NodeProcess[] = [];
     const keys: string[] = [];
@@ -84,7 +84,8 @@ describe('nodes with mTLS', () => {
       async (certs: string) => {
         const { NETWORK_TLS_CA: _, ...own } = await others.settings(`${certs}/own`, 'rogue');
         const { NETWORK_TLS_CA } = await network.settings(`${certs}/network`, 'rogue');
-        // The configuration would refuse this mixture, so the rogue trusts both; what it shows is the other one's.
+        // The configuration rejects a certificate from an untrusted authority. The rogue node therefore trusts both
+        // authorities, and presents the foreign certificate.
         return { ...own, NETWORK_TLS_CA: both(certs, NETWORK_TLS_CA!) };
       },
     ],
@@ -93,7 +94,7 @@ describe('nodes with mTLS', () => {
       'its certificate has expired',
       (certs: string) => network.settings(certs, 'rogue', validFor(-3, -1)),
     ],
-  ])('turn away one with %s, and say why in one line', async (_name, reason, tlsOf) => {
+  ])('reject a peer with %s, and log the reason in one line', async (_name, reason, tlsOf) => {
     const honest = await certified('honest');
     const rogue = await createNode('rogue', await tlsOf(`${processes.path}/certs-rogue`));
     await honest.spawn().ready();
@@ -101,7 +102,7 @@ describe('nodes with mTLS', () => {
     await waitFor('the refusal is logged', () => refusals(honest).length > 0);
     expect(refusals(honest)[0]).toContain(reason);
     await waitFor('the rogue has tried again', () => rogue.output.split('Session not opened').length > 2);
-    // Not once per attempt.
+    // The refusal is logged once, not once per attempt.
     expect(refusals(honest)).toHaveLength(1);
     expect((await honest.get<{ connected: number }>('/peers')).connected).toBe(0);
     expect((await rogue.get<{ connected: number }>('/peers')).connected).toBe(0);
@@ -113,7 +114,7 @@ describe('nodes with mTLS', () => {
     return path;
   }
 
-  it('turn away a TLS client without a certificate before it can send a byte', async () => {
+  it('reject a TLS client without a certificate before it can send any data', async () => {
     const honest = await (await certified('honest')).spawn().ready();
     const errors: string[] = [];
     const socket = connectTls({
@@ -130,15 +131,15 @@ describe('nodes with mTLS', () => {
     expect(refusals(honest)[0]).toContain('it shows no certificate');
   });
 
-  it('tell a node without TLS why it is alone, in its log and where people look', async () => {
+  it('let a node without TLS explain in its log, /peers and /status why it has no peers', async () => {
     const honest = await (await certified('honest')).spawn().ready();
     const plain = await createNode('plain', {});
     await plain.spawn([honest]).ready();
     const expected = 'it speaks TLS, and this node does not: make a certificate for it with `minichain certs`';
-    await waitFor('its log says so', () => refusals(plain).length > 0);
+    await waitFor('the refusal is logged', () => refusals(plain).length > 0);
     expect(refusals(plain)[0]).toContain(`Peer at ${honest.p2pAddress} not accepted: ${expected}`);
-    await waitFor('it has tried again', () => plain.output.split('Session not opened').length > 3);
-    // The repeats are at level debug.
+    await waitFor('the node has tried again', () => plain.output.split('Session not opened').length > 3);
+    // Repeated refusals are logged at debug level.
     expect(refusals(plain).filter((line) => line.includes('WARN'))).toHaveLength(1);
     const { peers } = await plain.get<{ peers: { problem: string }[] }>('/peers');
     expect(peers[0]!.problem).toContain(expected);
@@ -146,19 +147,25 @@ describe('nodes with mTLS', () => {
     expect(status.peers.problem).toContain(`${honest.p2pAddress}: ${expected}`);
   });
 
-  it('are reached by whatever name, and known by their node id', async () => {
+  it('can be dialled by any host name, and are identified by their node id', async () => {
     const honest = await (await certified('honest')).spawn().ready();
     const tls = await network.section('node-7');
     for (const host of ['127.0.0.1', 'localhost']) {
       const peer = await connectGrpcPeer(`${host}:${honest.p2pPort}`, params, {}, 'node-7', tls);
       expect(peer.session.provenNodeId).toBe('honest');
-      await waitFor('it is there', async () => (await honest.get<{ connected: number }>('/peers')).connected === 1);
+      await waitFor(
+        'the peer is connected',
+        async () => (await honest.get<{ connected: number }>('/peers')).connected === 1,
+      );
       peer.session.close('done');
-      await waitFor('it is gone', async () => (await honest.get<{ connected: number }>('/peers')).connected === 0);
+      await waitFor(
+        'the peer is disconnected',
+        async () => (await honest.get<{ connected: number }>('/peers')).connected === 0,
+      );
     }
   });
 
-  it('turn away a peer whose Hello names another node than its certificate', async () => {
+  it('reject a peer whose Hello and certificate name different nodes', async () => {
     const honest = await (await certified('honest')).spawn().ready();
     const tls = await network.section('node-7');
     await expect(connectGrpcPeer(honest.p2pAddress, params, {}, 'node-8', tls)).rejects.toThrow(
@@ -171,7 +178,7 @@ describe('nodes with mTLS', () => {
     peer.session.close('done');
   });
 
-  it("dial nobody who shows another node's certificate, one of another authority, or none", async () => {
+  it("reject a dialled peer with another node's certificate, a foreign certificate, or none", async () => {
     const impostor = await listenAs('node-8', await network.section('node-7'));
     const stranger = await listenAs('node-9', await others.section('node-9'));
     const plain = await listenAs('node-10', undefined);
@@ -197,12 +204,12 @@ describe('nodes with mTLS', () => {
 
 interface FakeNode {
   readonly p2pAddress: string;
-  /** How many it was sent. */
+  /** Returns the number of messages received. */
   messages(): number;
   close(): void;
 }
 
-/** A gRPC server that answers whatever comes first with the Hello of `nodeId`. */
+/** Starts a gRPC server that responds to any message with the Hello of `nodeId`. */
 async function listenAs(nodeId: string, tls: TlsSection | undefined): Promise<FakeNode> {
   const server = new Server(GRPC_OPTIONS);
   const genesis = linkHeader(params.genesis.hash, params.genesis.header, undefined);

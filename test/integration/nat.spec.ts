@@ -13,15 +13,15 @@ interface PeersBody {
 
 const WAITING = { BLOCKCHAIN_AUTO_MINE: 'false', BLOCKCHAIN_DIFFICULTY: '0' };
 /**
- * As behind NAT: it listens where nobody looks for it, and what it says of itself leads nowhere (port 1 of loopback
- * takes no connection).
+ * Simulates a node behind NAT. The node listens on an address that no peer knows, and advertises one that refuses
+ * connections (port 1 on loopback).
  */
 const UNREACHABLE = { ...WAITING, NODE_P2P_HOST: '127.0.0.2', NODE_ADVERTISED_ADDRESS: '127.0.0.1:1' };
 
 describe('a node process that cannot be dialled', () => {
   const { create } = useNodeProcesses();
 
-  it('takes full part over the sessions that it dialled, also after it was away and mined alone', async () => {
+  it('participates fully over its outbound sessions, even after mining alone while disconnected', async () => {
     const [one, two] = [await create('node-1', WAITING), await create('node-2', WAITING)];
     const hidden = await create('node-hidden', UNREACHABLE);
     await one.spawn().ready();
@@ -39,7 +39,7 @@ describe('a node process that cannot be dialled', () => {
     await hidden.post('/mine', { blocks: 1 });
     await converged([one, two, hidden], ({ length }) => length === 3);
 
-    // Away: it finds nobody, as its only address to dial is dead.
+    // Isolate the hidden node by stopping the peers that it could dial.
     await hidden.kill('SIGTERM');
     await Promise.all([one.kill('SIGTERM'), two.kill('SIGTERM')]);
     await hidden.spawn([one]).ready();
@@ -47,7 +47,7 @@ describe('a node process that cannot be dialled', () => {
     await hidden.post('/mine', { blocks: 100 });
     await Promise.all([one.spawn().ready(), two.spawn([one]).ready()]);
     await waitFor(
-      'all have what it mined',
+      "all nodes have the hidden node's blocks",
       async () => {
         const nodes = await Promise.all([one, two, hidden].map((node) => node.get<{ length: number }>('/status')));
         return nodes.every(({ length }) => length === 103);

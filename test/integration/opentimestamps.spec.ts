@@ -10,7 +10,7 @@ import { needOf } from '../support/programs.js';
 import { waitFor } from '../support/wait.js';
 
 const SCRIPT = resolve('test/support/verify-ots.py');
-/** Debian's, whatever other Python there is: its packages are for this one. */
+/** The system's Python, the only one that sees Debian's packages. */
 const PYTHON = '/usr/bin/python3';
 
 const library = needOf('python3-opentimestamps');
@@ -24,7 +24,7 @@ describe.skipIf(library.isMissing)(
 
     interface Rig {
       readonly node: NodeProcess;
-      /** Checks "file, proof" pairs; the answers in the same order. */
+      /** Verifies [file, proof] pairs, and returns the results in the same order. */
       readonly verify: (pairs: readonly (readonly [string, string])[]) => Promise<string[]>;
     }
 
@@ -50,7 +50,7 @@ describe.skipIf(library.isMissing)(
       return file;
     }
 
-    /** The file and its proof, with each byte of the one or the other changed. */
+    /** Yields a [file, proof] pair for each byte of either file, with one bit of that byte flipped. */
     function* changed(file: string, proof: string): Generator<[string, string]> {
       for (const [which, path] of [file, proof].entries()) {
         const whole = readFileSync(path);
@@ -64,7 +64,7 @@ describe.skipIf(library.isMissing)(
       }
     }
 
-    it('hold for every entry of blocks of one, two and more entries, and for no other bytes', async () => {
+    it('are valid for every entry in blocks of one, two and more entries, and invalid if a byte changes', async () => {
       const { node, verify } = await start();
       const pairs: [string, string][] = [];
       const times: number[] = [];
@@ -84,7 +84,7 @@ describe.skipIf(library.isMissing)(
       expect(held).toEqual([]);
     });
 
-    it('hold for a file that `minichain stamp` has stamped, and for no other', async () => {
+    it('are valid for a file stamped by `minichain stamp`, and invalid if a byte changes', async () => {
       const { node, verify } = await start();
       await node.submit('beside it');
       const file = `${processes.path}/contract.pdf`;

@@ -12,10 +12,10 @@ import { waitFor } from '../support/wait.js';
 
 const tmux = needOf('tmux');
 const BUILT_IN = globSync('src/playground/play/scenarios/*.toml').map((path) => basename(path, '.toml'));
-/** Each starts nodes of its own. */
+/** The scenarios to run. Each starts its own nodes. */
 const PLAYED = scaled(['late-joiner', 'forger'], BUILT_IN);
 
-/** `minichain play`, whose nodes keep their data below a directory of its own. */
+/** A `minichain play` process with its own temporary directory, in which its nodes keep their data. */
 class Play {
   readonly directory = temporaryDirectory();
   out = '';
@@ -23,14 +23,14 @@ class Play {
   readonly #child: ChildProcess;
 
   constructor(...args: readonly string[]) {
-    // Settings of the user's own nodes, which are not for these.
+    // The port stands for the user's own node settings, which the scenario's nodes must ignore.
     const env = { PATH: process.env['PATH'], TMPDIR: this.directory, MINICHAIN_NODE_HTTP_PORT: '1' };
     this.#child = spawn(process.execPath, [LAUNCHER, 'play', ...args], { env, stdio: ['ignore', 'pipe', 'pipe'] });
     this.#child.stdout!.on('data', (chunk: Buffer) => (this.out += String(chunk)));
     this.#child.stderr!.on('data', (chunk: Buffer) => (this.err += String(chunk)));
   }
 
-  /** Its exit code, once it has ended and its output is read. */
+  /** Resolves to the exit code once the process has exited and its output has been read. */
   readonly ended = new Promise<number | null>((done) => {
     queueMicrotask(() => this.#child.once('close', done));
   });
@@ -39,12 +39,12 @@ class Play {
     this.#child.kill(signal);
   }
 
-  /** As `| head -1` does. */
+  /** Closes the output pipe, as `| head -1` does. */
   stopReading(): void {
     this.#child.stdout!.destroy();
   }
 
-  /** Process ids of its nodes. */
+  /** Process ids of the scenario's nodes. */
   get nodes(): number[] {
     return readdirSync('/proc')
       .filter((name) => /^\d+$/.test(name) && Number(name) !== this.#child.pid)
@@ -52,10 +52,10 @@ class Play {
       .map(Number);
   }
 
-  /** What it has left behind, once its nodes have ended. */
+  /** Waits for the nodes to exit, and returns the files left in the temporary directory. */
   async leftovers(): Promise<string[]> {
-    await waitFor('its nodes have ended', () => this.nodes.length === 0);
-    // Node.js keeps a cache there, too.
+    await waitFor('the nodes have exited', () => this.nodes.length === 0);
+    // Ignore the cache that Node.js keeps in the same directory.
     return readdirSync(this.directory).filter((name) => name.startsWith('minichain'));
   }
 }
@@ -75,7 +75,7 @@ function fileWith(steps: string): string {
 }
 
 describe('minichain play', () => {
-  it.each(PLAYED)('%s: all that it expects holds', async (name) => {
+  it.each(PLAYED)('meets all expectations of the scenario %s', async (name) => {
     const play = new Play(name, '--json');
     const code = await play.ended;
     expect([code, play.err], play.out).toEqual([0, '']);
@@ -87,7 +87,7 @@ describe('minichain play', () => {
     expect(await play.leftovers()).toEqual([]);
   });
 
-  it('an expectation that fails: names the line, what was expected and what there is', async () => {
+  it('reports the line, the expected state and the actual state when an expectation fails', async () => {
     const path = fileWith(
       '{ post = "a", on = "node-1" },\n{ wait_until = "block", number = 9, within = 0.5 },\n{ heal = true }',
     );
@@ -98,9 +98,9 @@ describe('minichain play', () => {
     expect(await play.leftovers()).toEqual([]);
   });
 
-  it('Ctrl-C: ends the nodes, and leaves nothing behind', async () => {
+  it('stops the nodes and cleans up on Ctrl-C', async () => {
     const play = new Play(fileWith('{ say = "Now" },\n{ wait_until = "split" }'));
-    await waitFor('it has begun', () => play.out.includes('Now'));
+    await waitFor('the scenario has started', () => play.out.includes('Now'));
     expect(play.nodes).toHaveLength(1);
     play.signal('SIGINT');
     expect(await play.ended).toBe(1);
@@ -108,16 +108,16 @@ describe('minichain play', () => {
     expect(await play.leftovers()).toEqual([]);
   });
 
-  it('a node that dies: says so, and ends', async () => {
+  it('reports a node that dies, and exits', async () => {
     const play = new Play(fileWith('{ say = "Now" },\n{ wait_until = "split" }'));
-    await waitFor('it has begun', () => play.out.includes('Now'));
+    await waitFor('the scenario has started', () => play.out.includes('Now'));
     process.kill(play.nodes[0]!, 'SIGKILL');
     expect(await play.ended).toBe(1);
     expect(play.err).toMatch(/x\.toml:5: node-1 has ended by itself \(killed by SIGKILL\)\n$/);
     expect(await play.leftovers()).toEqual([]);
   });
 
-  it.skipIf(tmux.isMissing)(`--step: goes on after a text when Enter is pressed${tmux.note}`, async () => {
+  it.skipIf(tmux.isMissing)(`waits for Enter after a text with --step${tmux.note}`, async () => {
     const path = fileWith('{ say = "Who finds the block?" },\n{ mine = 1 },\n{ expect = "block", number = 1 }');
     const screen = new Tmux(`${MINICHAIN} play ${shellQuote(path)} --step; read -r end`);
     onTestFinished(() => screen.close());
@@ -126,9 +126,9 @@ describe('minichain play', () => {
     await screen.shows('node-1 mined 1 block', '1 expectation held in ');
   });
 
-  it('a reader that goes away: ends the nodes, and leaves nothing behind', async () => {
+  it('stops the nodes and cleans up when its output is closed', async () => {
     const play = new Play(fileWith('{ say = "Now" },\n{ mine = 1 },\n{ mine = 1 },\n{ wait_until = "split" }'));
-    await waitFor('it has begun', () => play.out.includes('A test'));
+    await waitFor('the scenario has started', () => play.out.includes('A test'));
     play.stopReading();
     expect(await play.ended).toBe(141);
     expect(await play.leftovers()).toEqual([]);

@@ -10,7 +10,7 @@ interface Ended {
   readonly err: string;
 }
 
-/** Not by npm, which would first generate sources anew that other tests are reading. */
+/** Runs the script directly. npm would first regenerate source files that other tests are reading. */
 function run(name: string, ...args: string[]): Ended {
   const folder = name.replace('test:', '');
   const { status, stdout, stderr } = spawnSync(process.execPath, [`test/${folder}/run.mjs`, ...args], {
@@ -20,7 +20,10 @@ function run(name: string, ...args: string[]): Ended {
   return { code: status, out: stdout, err: stderr };
 }
 
-/** These are compiled before they read their options, so only one process does it (below). */
+/**
+ * Calls a runner in this process. These runners are compiled before they read their options, so only one test below
+ * starts one as a process.
+ */
 async function call(main: (args: string[]) => Promise<number>, ...args: string[]): Promise<Ended> {
   const written = { out: '', err: '' };
   vi.spyOn(console, 'log').mockImplementation((line) => void (written.out += `${line}\n`));
@@ -37,14 +40,14 @@ describe.each([
   ['sim', call.bind(undefined, sim)],
   ['test:chaos', call.bind(undefined, chaos)],
 ])('npm run %s', (name, start) => {
-  it('--help: what it can do, and nothing else', async () => {
+  it('prints only the usage for --help', async () => {
     const { code, out, err } = await start('--help');
     expect([code, err]).toEqual([0, '']);
     expect(out.startsWith(`npm run ${name} [-- `)).toBe(true);
     expect(out).not.toMatch(/compiled|^ *at /m);
   });
 
-  it('an unknown option: one line, exit code 2', async () => {
+  it('reports an unknown option in one line and exits with code 2', async () => {
     const { code, out, err } = await start('--no-such-thing');
     expect([code, out]).toEqual([2, '']);
     expect(err).toBe(`Unknown option '--no-such-thing'; see \`npm run ${name} -- --help\`\n`);
@@ -56,13 +59,13 @@ describe('npm run', () => {
     ['test:crash', '--kills', 'x', '--kills and --seed must be whole numbers'],
     ['fuzz', '--inputs', 'x', '--inputs and --seed must be whole numbers'],
     ['bench', '--', '--x', 'no benchmark --x'],
-  ])('%s %s %s: one line, exit code 2', (name, option, value, message) => {
+  ])('%s %s %s prints one line and exits with code 2', (name, option, value, message) => {
     const { code, out, err } = run(name, option, value);
     expect([code, out, err.split('\n').length]).toEqual([2, '', 2]);
     expect(err).toContain(message);
   });
 
-  it('sim --verbs: what is done, with the virtual time of each', () => {
+  it('sim --verbs lists each action with its virtual time', () => {
     const { code, out } = run('sim', '--verbs', '--scenario', 'late-joiners', '--nodes', '3', '--seed', '1');
     expect(code).toBe(0);
     const [, ...verbs] = out.split('\n').filter((line) => / s {2}/.test(line) || line.startsWith('seed'));

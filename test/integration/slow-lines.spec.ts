@@ -4,16 +4,19 @@ import { useNodeProcesses } from '../support/node-processes.js';
 import { SlowLink, type SlowLinkConditions } from '../support/slow-link.js';
 import { waitFor } from '../support/wait.js';
 
-/** What HTTP/2 lets a sender have on its way at first. */
+/** The initial flow-control window of HTTP/2. */
 const FIRST_WINDOW_BYTES = 65_535;
 const ENTRY_BYTES = 16_000;
 
-describe('A late joiner', () => {
+describe('a late joiner', () => {
   const { create } = useNodeProcesses({ BLOCKCHAIN_AUTO_MINE: 'false', BLOCKCHAIN_DIFFICULTY: '0' });
   let line: SlowLink | undefined;
   afterEach(() => line?.close());
 
-  /** Two nodes that reach each other over the line only. The source has blocks of so many entries when they meet. */
+  /**
+   * Connects two nodes over the slow link only, and waits until the joiner has synced. `blocks` gives the number of
+   * entries in each block that the source mines beforehand.
+   */
   const join = async (conditions: SlowLinkConditions, blocks: readonly number[], dialler = 'joiner') => {
     line = new SlowLink(conditions);
     const [sourcePlace, joinerPlace] = [await line.reserveAddress(), await line.reserveAddress()];
@@ -33,7 +36,7 @@ describe('A late joiner', () => {
     return joiner;
   };
   const statusOf = (node: NodeProcess): Promise<{ height: number }> => node.get('/status');
-  /** A metric of a node, all labels that match together. */
+  /** Returns the sum of the node's metric series that match the pattern. */
   const metric = async (node: NodeProcess, pattern: RegExp): Promise<number> => {
     const text = await (await fetch(`${node.url}/metrics`)).text();
     const lines = text.split('\n').filter((row) => !row.startsWith('#') && pattern.test(row));
@@ -41,15 +44,15 @@ describe('A late joiner', () => {
   };
 
   it.each(['joiner', 'source'])(
-    'far away gets more than 64 KiB in a round trip, where the %s dials',
+    'receives more than 64 KiB per round trip on a high-latency link if the %s dials',
     async (dialler) => {
       await join({ roundTripMs: 100 }, [30], dialler);
       expect(line!.maxInFlight).toBeGreaterThan(4 * FIRST_WINDOW_BYTES);
     },
   );
 
-  it('behind a line of 2 Mbit/s fetches each block once, and blames nobody', async () => {
-    // Longer than a peer may be silent.
+  it('fetches each block once and penalises no peer on a 2 Mbit/s link', async () => {
+    // The transfer takes longer than a peer is allowed to be silent.
     const joiner = await join({ roundTripMs: 50, bytesPerSecond: 250_000 }, [40]);
     expect(await metric(joiner, /type="blocks",direction="received"/)).toBeLessThan(1.5 * 40 * ENTRY_BYTES);
     expect(await metric(joiner, /_misbehaviour_total/)).toBe(0);

@@ -42,7 +42,7 @@ describe.skipIf(openssh.isMissing)(`signed entries and OpenSSH${openssh.note}`, 
   });
   afterAll(() => rest.close());
 
-  /** A directory with a key and a file to sign. */
+  /** Creates a directory with a key and a file to sign. */
   function desk(): { directory: string; key: string; note: string } {
     const directory = temporaryDirectory();
     const note = join(directory, 'note.txt');
@@ -50,7 +50,7 @@ describe.skipIf(openssh.isMissing)(`signed entries and OpenSSH${openssh.note}`, 
     return { directory, key: makeKey(directory), note };
   }
 
-  /** The key file with another public key in the place of its own, beside the same secret. */
+  /** Returns the key file with a changed public key that no longer matches its private key. */
   function otherPublicKey(file: string): string {
     const blob = Buffer.from(file.replaceAll(/-----.*-----/g, ''), 'base64');
     blob[blob.lastIndexOf('ssh-ed25519') + 'ssh-ed25519'.length + 4]! ^= 1;
@@ -60,7 +60,7 @@ describe.skipIf(openssh.isMissing)(`signed entries and OpenSSH${openssh.note}`, 
   const viewOf = async (id: string): Promise<Record<string, string>> => (await rest.get(`/transactions/${id}`)).json;
   const idOf = (out: string): string => /^([0-9a-f]{64}) is pending/.exec(out)?.[1] ?? `no id in: ${out}`;
 
-  it('the node takes what ssh-keygen signed, and gives it back byte for byte', async () => {
+  it('the node accepts a signature from ssh-keygen, and returns it byte for byte', async () => {
     const { key, note } = desk();
     expect(ssh('ssh-keygen', ['-Y', 'sign', '-n', namespace, '-f', key, note])).toMatchObject({ code: 0 });
     const signature = readFileSync(`${note}.sig`, 'utf8');
@@ -72,7 +72,7 @@ describe.skipIf(openssh.isMissing)(`signed entries and OpenSSH${openssh.note}`, 
     expect(await viewOf(json.id)).toMatchObject({ author: fingerprint, publicKey: line });
   });
 
-  it('ssh-keygen -Y verify takes what `minichain export` writes, waiting or mined, and nothing that was changed', async () => {
+  it('ssh-keygen -Y verify accepts a pending or mined entry from `minichain export`, and rejects any change', async () => {
     const { directory, key, note } = desk();
     const posted = await run(['submit', '--file', note, '--key', key, '--url', url], { env });
     expect(posted.err).toBe('');
@@ -110,7 +110,7 @@ describe.skipIf(openssh.isMissing)(`signed entries and OpenSSH${openssh.note}`, 
     expect(spawnSync('sh', ['-c', unnamed.out], { encoding: 'utf8' }).stdout).toMatch(/^Good .* signature for SHA256:/);
   });
 
-  it('`minichain sign` writes what ssh-keygen would, without a node', async () => {
+  it('`minichain sign` writes the same signature as ssh-keygen, without a node', async () => {
     const { key, note } = desk();
     ssh('ssh-keygen', ['-Y', 'sign', '-n', namespace, '-f', key, note]);
     const theirs = readFileSync(`${note}.sig`, 'utf8');
@@ -124,7 +124,7 @@ describe.skipIf(openssh.isMissing)(`signed entries and OpenSSH${openssh.note}`, 
     expect(await viewOf(idOf(posted.out))).toMatchObject({ kind: 'signed', data: DATA });
   });
 
-  it('a key with a passphrase signs once ssh-keygen has asked for it', async () => {
+  it('a key with a passphrase signs after ssh-keygen has prompted for it', async () => {
     const { directory } = desk();
     const key = makeKey(directory, 'ed25519', 'open sesame');
     const asks = (answer: string): Record<string, string> => {
@@ -141,17 +141,17 @@ describe.skipIf(openssh.isMissing)(`signed entries and OpenSSH${openssh.note}`, 
       err: expect.stringMatching(/^minichain: ssh-keygen could not sign with .*[a-z]\n$/),
     });
     const bare = await run(['submit', 'locked', '--key', key, '--url', url], { env: { PATH: directory } });
-    expect(bare).toMatchObject({ code: 1, err: expect.stringMatching(/ssh-keygen, which is not installed here/) });
+    expect(bare).toMatchObject({ code: 1, err: expect.stringMatching(/ssh-keygen, which is not installed/) });
   });
 
   it.skipIf(tmux.isMissing)(
-    `a passphrase is asked for in the terminal, also where DISPLAY is set${tmux.note}`,
+    `the passphrase prompt appears in the terminal, even if DISPLAY is set${tmux.note}`,
     async () => {
       const { directory } = desk();
       const key = makeKey(directory, 'ed25519', 'open sesame');
       const screen = new Tmux('bash --norc', { columns: 200, env: { DISPLAY: ':0', WAYLAND_DISPLAY: 'wayland-0' } });
       onTestFinished(() => screen.close());
-      // The data comes by a pipe, so only /dev/tty leads to the terminal.
+      // The data arrives through a pipe, so the terminal is reachable only through /dev/tty.
       const sign = `${MINICHAIN} sign - ${shellCommand('--key', key, '--genesis', genesis, '--out', `${directory}/sig`)}`;
       screen.keys(`echo locked | ${sign}; echo code $?`, 'Enter');
       await screen.shows(/Enter passphrase/);
@@ -165,11 +165,11 @@ describe.skipIf(openssh.isMissing)(`signed entries and OpenSSH${openssh.note}`, 
   );
 
   it.skipIf(setsid.isMissing)(
-    `a passphrase that nobody can be asked for is an error that says so${setsid.note}`,
+    `signing fails with a clear error if there is no terminal for the passphrase prompt${setsid.note}`,
     () => {
       const key = makeKey(desk().directory, 'ed25519', 'open sesame');
       for (const more of [{}, { DISPLAY: ':0' }]) {
-        // A session of its own has no terminal. The first line of the data is the passphrase, and must not be taken for it.
+        // A new session has no terminal. The first line of the data equals the passphrase, but must not be used as one.
         const { status, stdout, stderr } = spawnSync(
           'setsid',
           ['-w', process.execPath, LAUNCHER, 'sign', '-', '--key', key, '--genesis', genesis],
@@ -183,22 +183,30 @@ describe.skipIf(openssh.isMissing)(`signed entries and OpenSSH${openssh.note}`, 
     },
   );
 
-  it.skipIf(process.getuid?.() !== 0)('a key of another owner signs, whoever may read it, as with ssh', async () => {
-    const { directory, key } = desk();
-    // As Kubernetes and Docker mount secrets.
-    mkdirSync(join(directory, '..data'));
-    renameSync(key, join(directory, '..data', 'key'));
-    symlinkSync('..data/key', key);
-    for (const mode of [0o440, 0o444]) {
-      chmodSync(key, mode);
-      chownSync(key, 12_345, 0);
-      expect(await run(['sign', 'x', '--key', key, '--genesis', genesis], { env })).toMatchObject({ code: 0, err: '' });
-      chownSync(key, 0, 0);
-      expect((await run(['sign', 'x', '--key', key, '--genesis', genesis], { env })).err).toMatch(/others can read it/);
-    }
-  });
+  it.skipIf(process.getuid?.() !== 0)(
+    'a key owned by another user is accepted whatever its permissions, as in ssh',
+    async () => {
+      const { directory, key } = desk();
+      // Imitate the way Kubernetes and Docker mount secrets.
+      mkdirSync(join(directory, '..data'));
+      renameSync(key, join(directory, '..data', 'key'));
+      symlinkSync('..data/key', key);
+      for (const mode of [0o440, 0o444]) {
+        chmodSync(key, mode);
+        chownSync(key, 12_345, 0);
+        expect(await run(['sign', 'x', '--key', key, '--genesis', genesis], { env })).toMatchObject({
+          code: 0,
+          err: '',
+        });
+        chownSync(key, 0, 0);
+        expect((await run(['sign', 'x', '--key', key, '--genesis', genesis], { env })).err).toMatch(
+          /others can read it/,
+        );
+      }
+    },
+  );
 
-  it('a key in the agent signs by its .pub file', async () => {
+  it('a key in the agent is selected by its .pub file', async () => {
     const { directory, key } = desk();
     const socket = join(directory, 'agent');
     const agent = spawn('ssh-agent', ['-D', '-a', socket], { stdio: 'ignore' });
@@ -214,7 +222,7 @@ describe.skipIf(openssh.isMissing)(`signed entries and OpenSSH${openssh.note}`, 
     expect(alone).toMatchObject({ code: 1, err: expect.stringMatching(/ssh-keygen could not sign/) });
   });
 
-  it('a key that others can read is refused, as ssh does', async () => {
+  it('a key that others can read is rejected, as in ssh', async () => {
     const { directory, key } = desk();
     const locked = makeKey(directory, 'ed25519', 'secret');
     for (const path of [key, locked]) {
@@ -229,7 +237,7 @@ describe.skipIf(openssh.isMissing)(`signed entries and OpenSSH${openssh.note}`, 
     expect((await run(['sign', 'x', '--key', key, '--genesis', genesis], { env })).code).toBe(0);
   });
 
-  it('other keys are refused by name', async () => {
+  it('unsupported and invalid key files are rejected with the reason', async () => {
     const { directory, key } = desk();
     const [rsa, ecdsa] = [makeKey(directory, 'rsa'), makeKey(directory, 'ecdsa')];
     const write = (name: string, content: string): string => {
@@ -244,12 +252,12 @@ describe.skipIf(openssh.isMissing)(`signed entries and OpenSSH${openssh.note}`, 
       [ecdsa, /a key of type ecdsa-sha2-nistp256/],
       [write('token.pub', token), /a key of type sk-ssh-ed25519@openssh.com/],
       [write('pem', '-----BEGIN RSA PRIVATE KEY-----\nAAAA\n-----END RSA PRIVATE KEY-----\n'), /a key of type RSA/],
-      [write('note', 'hello'), /not a key file of OpenSSH/],
-      [write('empty', ''), /not a key file of OpenSSH/],
-      [write('two', otherPublicKey(whole)), /damaged/],
-      [write('cut', whole.replace(/\n[^\n]+\n[^\n]+\n(?=-----END)/, '\n')), /damaged/],
+      [write('note', 'hello'), /not an OpenSSH key file/],
+      [write('empty', ''), /not an OpenSSH key file/],
+      [write('two', otherPublicKey(whole)), /corrupt/],
+      [write('cut', whole.replace(/\n[^\n]+\n[^\n]+\n(?=-----END)/, '\n')), /corrupt/],
       ['/dev/zero', /is not a file/],
-      ['/dev/null', /not a key file of OpenSSH/],
+      ['/dev/null', /not an OpenSSH key file/],
       [directory, /is not a file/],
       [join(directory, 'none'), /cannot read the key .*none: ENOENT/],
     ] as const) {
@@ -260,7 +268,7 @@ describe.skipIf(openssh.isMissing)(`signed entries and OpenSSH${openssh.note}`, 
     }
   });
 
-  it('a signature that does not fit is refused before it is sent, by what is wrong with it', async () => {
+  it('an invalid signature is rejected with the reason before it is sent', async () => {
     const { directory } = desk();
     const post = async (signature: string): Promise<string> => {
       const path = join(directory, 'given.sig');
@@ -269,10 +277,12 @@ describe.skipIf(openssh.isMissing)(`signed entries and OpenSSH${openssh.note}`, 
       expect(code).toBe(1);
       return err;
     };
-    expect(await post(armourOf('x', 'ab'.repeat(32)))).toMatch(/namespace "minichain\/abab.* that of this network is/);
-    expect(await post(encodeArmour(signedEntry('x', genesis), 'file'))).toMatch(/for namespace "file"; that of this/);
+    expect(await post(armourOf('x', 'ab'.repeat(32)))).toMatch(/namespace "minichain\/abab.* but this network uses/);
+    expect(await post(encodeArmour(signedEntry('x', genesis), 'file'))).toMatch(
+      /for namespace "file", but this network/,
+    );
     expect(await post(armourOf('y', genesis))).toMatch(/not that of this key for this data .*\(bad-sig\)\n$/);
-    expect(await post(`${armourOf('x', genesis)}more`)).toMatch(/nothing may stand around it/);
+    expect(await post(`${armourOf('x', genesis)}more`)).toMatch(/with no other text around it/);
     const endless = await run(['submit', 'x', '--signature', '/dev/zero', '--url', url], { env });
     expect(endless).toMatchObject({ code: 2, err: expect.stringMatching(/^minichain: .* is not a file/) });
     const size = rest.node.mempool.size;
@@ -281,7 +291,7 @@ describe.skipIf(openssh.isMissing)(`signed entries and OpenSSH${openssh.note}`, 
     expect(rest.node.mempool.size).toBe(size);
   });
 
-  it('an entry without a signature, an unknown one and a wrong name cannot be exported', async () => {
+  it('export fails for an unsigned entry, an unknown entry and an invalid name', async () => {
     const { directory } = desk();
     const { id } = (await rest.post('/blocks', { data: 'plain' })).json;
     const exporting = (...args: string[]) => run(['export', ...args, '--out', directory, '--url', url], { env });

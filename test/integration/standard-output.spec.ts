@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { temporaryDirectory } from '../support/temp-dir.js';
 
 const LAUNCHER = join(import.meta.dirname, '../../scripts/minichain.mjs');
-/** More than a pipe buffers. */
+/** More bytes than a pipe can buffer. */
 const SIZE = 900_000;
 
 /** Runs a script in which `show` prints SIZE bytes with a minichain command. */
@@ -21,7 +21,8 @@ function shell(script: string): { status: number | null; stdout: string; stderr:
 }
 
 it('a slow reader gets the whole output', () => {
-  // The pause is the input under test: it starts with the first byte, and outlasts the time that a finished command lingers.
+  // The pause is the input under test. It starts at the first byte, and lasts longer than a finished command waits
+  // before it exits.
   const { status, stdout } = shell('show | { read -r -n 1; sleep 2; wc -c; }');
   expect([status, Number(stdout)]).toEqual([0, SIZE - 1]);
 });
@@ -30,7 +31,7 @@ it('a reader that leaves early ends the command with code 141', () => {
   expect(shell('show | head -c 1').status).toBe(141);
 });
 
-it('a file that takes only part of the output fails the command', () => {
+it('the command fails if a file accepts only part of the output', () => {
   expect(shell('ulimit -f 8; show >result')).toMatchObject({
     status: 1,
     stderr: expect.stringContaining('cannot write to standard output: EFBIG'),

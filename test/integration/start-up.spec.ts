@@ -4,7 +4,10 @@ import { expect, it } from 'vitest';
 import { NodeProcess } from '../support/node-process.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
 
-/** Prints each flag that is set for V8, and whether the built-in modules for REST and gRPC were loaded before. */
+/**
+ * A preload script that prints each V8 flag as it is set, and whether the built-in modules for REST and gRPC were
+ * already loaded.
+ */
 const WATCH = `
 const v8 = require('node:v8');
 const { setFlagsFromString } = v8;
@@ -16,7 +19,7 @@ v8.setFlagsFromString = (flag) => {
 require('node:module').syncBuiltinESMExports();
 `;
 
-it('a node limits its heap after it has loaded its modules, which V8 would otherwise compile anew', async () => {
+it('a node limits its heap only after loading its modules, which V8 would otherwise compile again', async () => {
   const directory = temporaryDirectory();
   const watch = join(directory, 'watch.cjs');
   writeFileSync(watch, WATCH);

@@ -38,7 +38,7 @@ it('loses and repeats nothing when the node is killed', async () => {
   expect(entriesOf(await node.chain())).toEqual(lines);
 });
 
-it('says after a signal what was not posted', async () => {
+it('reports after a signal which lines were not posted', async () => {
   const node = await startNode();
   const [idle, partial, stuck] = [startPipe(node), startPipe(node), startPipe(node)];
   idle.process.stdin.write('a\n');

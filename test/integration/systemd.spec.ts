@@ -30,7 +30,7 @@ describe.skipIf(isMissing)(`the service of deploy/systemd, run by systemd${note}
     (await ok('systemctl', 'show', '--value', '-p', name, 'minichain')).trim();
   const start = async (): Promise<void> => {
     await machine.run('systemctl', 'start', 'minichain');
-    const isUp = waitFor('the node answers', async () => (await machine.minichain('status')).code === 0, 60_000);
+    const isUp = waitFor('the node responds', async () => (await machine.minichain('status')).code === 0, 60_000);
     await isUp.catch(async () =>
       expect((await machine.run('journalctl', '-u', 'minichain', '-o', 'cat')).out).toBe(''),
     );
@@ -38,23 +38,23 @@ describe.skipIf(isMissing)(`the service of deploy/systemd, run by systemd${note}
   const search = async (text: string): Promise<string> => (await machine.minichain('search', text)).out;
 
   it.each([
-    ['as it is', ''],
-    ['where even the list of network interfaces is refused', 'AF_INET AF_INET6 AF_UNIX'],
-  ])('%s: listens for others, mines, and ends cleanly', async (_, families) => {
-    // The empty line takes back what the unit allows.
+    ['with the unchanged unit', ''],
+    ['when even listing the network interfaces is forbidden', 'AF_INET AF_INET6 AF_UNIX'],
+  ])('listens on all interfaces, mines and stops cleanly %s', async (_, families) => {
+    // The empty assignment resets the unit's list of allowed families.
     const allowed = ['', families].map((list) => `RestrictAddressFamilies=${list}\n`).join('');
     if (families !== '') machine.write('/etc/systemd/system/minichain.service.d/sockets.conf', `[Service]\n${allowed}`);
     await ok('systemctl', 'daemon-reload');
     expect(await ok('systemd-analyze', 'verify', 'minichain.service')).toBe('');
     await start();
     await ok('minichain', 'submit', 'an entry');
-    await waitFor('it is in a block', async () => /^entry +\d/m.test(await search('an entry')), 60_000);
+    await waitFor('the entry is in a block', async () => /^entry +\d/m.test(await search('an entry')), 60_000);
     expect(await property('NRestarts')).toBe('0');
     await ok('systemctl', 'stop', 'minichain');
     expect([await property('Result'), await property('ExecMainStatus')]).toEqual(['success', '0']);
   });
 
-  it("root's backup, restore and reindex find its data from any directory, and leave it to the node's user", async () => {
+  it("lets root back up, restore and reindex from any directory, and the node's user still owns the data", async () => {
     await start();
     await ok('minichain', 'submit', 'an entry');
     const backup = await ok('minichain', 'backup', 'node.backup', '--config', CONFIG);

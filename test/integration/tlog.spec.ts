@@ -18,7 +18,7 @@ const LIST = at('members/members.txt');
 const tools = needOf('go', 'python3-cryptography');
 let cluster: ClusterProcess;
 let client: MinichainClient;
-/** Origin, quorum and keys, as the examples take them. */
+/** The origin, the quorum and the keys, as command-line arguments for the examples. */
 let policy: string[];
 
 beforeAll(async () => {
@@ -47,17 +47,17 @@ async function stamp(name: string): Promise<string> {
   return at(name);
 }
 
-/** Until all nodes serve one checkpoint that has these new entries. */
+/** Posts `count` entries, and waits until all nodes serve the same checkpoint, which covers them. */
 async function post(count: number): Promise<void> {
   const { ids } = await client.submitAll(Array.from({ length: count }, (_, n) => `entry ${n}`));
   await client.tlogProof(ids.at(-1)!, { timeoutMs: 60_000 });
-  await waitFor('all have signed the same', async () => {
+  await waitFor('all nodes serve the same checkpoint', async () => {
     const notes = await Promise.all([1, 2, 3].map(async (n) => (await log('checkpoint', n)).text()));
     return new Set(notes.map((note) => note.split('\n\n')[0])).size === 1;
   });
 }
 
-it('stamp writes a proof beside the file, verify finds it, and a changed file neither passes nor replaces it', async () => {
+it('stamp writes a proof next to the file, verify finds it, and a changed file neither verifies nor overwrites the proof', async () => {
   const file = await stamp('contract.pdf');
   for (const given of [file, `${file}.tlog-proof`]) {
     const { out } = await command('verify', given, '--members', LIST);
@@ -68,7 +68,9 @@ it('stamp writes a proof beside the file, verify finds it, and a changed file ne
   const refused = await command('verify', file, '--members', LIST, '--json');
   expect([refused.code, JSON.parse(refused.out)]).toMatchObject([1, { holds: false, check: 'data' }]);
   rmSync(`${file}.${(await client.network()).network}.ots`);
-  expect((await command('stamp', file)).err).toContain('.tlog-proof is no proof of this file as it is now');
+  expect((await command('stamp', file)).err).toContain(
+    '.tlog-proof is not a proof of the current version of this file',
+  );
   await command('stamp', file, '--force');
   expect((await command('verify', file, '--members', LIST)).code).toBe(0);
 });
@@ -93,10 +95,10 @@ it('stamp keeps a valid proof, and sets aside one that no longer verifies', asyn
   }
 });
 
-it('an outbox and minichain proof keep it with the JSON', async () => {
+it('an outbox and minichain proof save the tlog proof along with the JSON proof', async () => {
   const outbox = await openOutbox(client, at('outbox'));
   const id = await outbox.add('pump 3 started');
-  await waitFor('it has its receipt', () => outbox.waiting === 0);
+  await waitFor('the entry has its receipt', () => outbox.waiting === 0);
   await outbox.close();
   writeFileSync(at('entry.tlog-proof'), 'an earlier proof');
   await command('proof', id, '--out', at('entry.proof.json'));
@@ -106,7 +108,7 @@ it('an outbox and minichain proof keep it with the JSON', async () => {
   for (const proof of [...files, printed]) expect(verifyTlogProof(proof, readFileSync(LIST, 'utf8')).id).toBe(id);
 });
 
-it('the tiles of entries hold every byte of the chain', async () => {
+it('the entry tiles contain every byte of the chain', async () => {
   await post(300);
   const size = Number((await (await log('checkpoint')).text()).split('\n')[1]);
   const tiles = await Promise.all(['000', `001.p/${size - 256}`].map((name) => log(`tile/entries/${name}`)));
@@ -125,7 +127,7 @@ it('the tiles of entries hold every byte of the chain', async () => {
 });
 
 it.each(['0/099', '1/000', '0/000.p/0', '0/000.p/256', '0/x000/000', '0/0', 'entries/x001/000', '64/000', ''])(
-  'the tile "%s" is 404, which no cache may keep',
+  'the tile "%s" returns 404 without a caching header',
   async (path) => {
     const { status, headers } = await log(`tile/${path}`);
     expect([status, headers.get('cache-control')]).toEqual([404, null]);
@@ -139,7 +141,7 @@ describe.skipIf(tools.isMissing)(`programs in other languages${tools.note}`, () 
     return at('program');
   }
 
-  it("Go's checksum database takes our paths, and we take its own", () => {
+  it("Go's checksum database and minichain accept each other's inclusion paths", () => {
     const leaf = (index: number): Buffer => Buffer.from(`leaf ${index}`);
     const tiles = tilesInMemory();
     const sizes = [1, 2, 3, 7, 255, 256, 257, 511, 512, 768, 1_000, 65_535, 65_536, 65_537, 70_000];
@@ -171,7 +173,7 @@ describe.skipIf(tools.isMissing)(`programs in other languages${tools.note}`, () 
     expect(() => output(monitor, [`${cluster.url(1)}/log`, at('kept-1'), ...policy.with(1, '4')])).toThrow('too few');
   });
 
-  it('Python checks what stamp wrote', async () => {
+  it('the Python example verifies a proof written by stamp', async () => {
     const file = await stamp('offer.pdf');
     const check = (): string => output('/usr/bin/python3', ['examples/tlog/verify.py', file, ...policy]);
     expect(check()).toContain('offer.pdf existed by');

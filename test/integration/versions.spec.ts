@@ -11,7 +11,7 @@ const SETTINGS = {
   NETWORK_HEARTBEAT_SECONDS: '1',
 };
 
-/** A kind of peer: how its .proto differs, and what it puts into messages that today's nodes know. */
+/** A kind of peer: how its .proto differs from the current one, and the values that it sends in known messages. */
 interface Kind {
   readonly changes: ProtoChanges;
   readonly hello: object;
@@ -34,7 +34,7 @@ describe('node processes with a peer written from the .proto', () => {
     for (const peer of peers.splice(0)) peer.close();
   });
 
-  /** An honest peer that has nothing but the genesis block. */
+  /** Connects an honest peer that has only the genesis block. */
   const meet = async (node: NodeProcess, nodeId: string, kind: Kind): Promise<ProtoPeer> => {
     const peer = await ProtoPeer.dial(node.p2pAddress, `${processes.path}/${nodeId}-${node.nodeId}`, kind.changes);
     peers.push(peer);
@@ -61,7 +61,7 @@ describe('node processes with a peer written from the .proto', () => {
     const values = text.split('\n').filter((line) => line.startsWith(name));
     return values.reduce((sum, line) => sum + Number(line.split(' ').at(-1)), 0);
   };
-  /** Nobody was blamed, and nobody left. */
+  /** Checks that the peer is still connected, and that the node has penalised and banned nobody. */
   const expectPeace = async (node: NodeProcess, id: string): Promise<void> => {
     const { peers: listed } = await node.get<{ peers: { id: string; connected: boolean; score: number }[] }>('/peers');
     expect(listed.map((peer) => [peer.id, peer.connected, peer.score])).toEqual([[id, true, 0]]);
@@ -69,7 +69,7 @@ describe('node processes with a peer written from the .proto', () => {
     expect(await metric(node, 'minichain_peer_misbehaviour_total')).toBe(0);
   };
   const count = ({ received }: ProtoPeer, body: string): number => received.filter((one) => one.body === body).length;
-  /** Hands every block that comes from one node on to the other. */
+  /** Forwards every block that the peer `from` receives to the node behind the peer `to`. */
   const relay = (from: ProtoPeer, to: ProtoPeer, result: string): void => {
     from.answers = {
       ...from.answers,
@@ -83,13 +83,13 @@ describe('node processes with a peer written from the .proto', () => {
   it.each([
     ['older', OLDER],
     ['newer', NEWER],
-  ])('keep a peer of another, %s protocol, and accept the blocks that it relays', async (_, kind) => {
+  ])('stay connected to a peer whose protocol is %s, and accept the blocks that it relays', async (_, kind) => {
     const [one, two] = [await processes.create('node-1'), await processes.create('node-2')];
     await Promise.all([one.spawn().ready(), two.spawn().ready()]);
     const [left, right] = [await meet(one, 'stranger', kind), await meet(two, 'stranger', kind)];
     relay(left, right, kind.result);
     await one.submit('carried by a stranger');
-    // Makes a block that goes without its entries to those who understand that.
+    // A large entry, so that peers that support compact blocks would receive the block without its entries.
     await one.submit('x'.repeat(16_000));
     await one.post('/mine', { blocks: 3 });
     await waitFor('the other node has the blocks', async () => {
@@ -98,11 +98,11 @@ describe('node processes with a peer written from the .proto', () => {
     });
     await waitFor('some heartbeats', () => [left, right].every((peer) => count(peer, 'ping') >= 4));
     for (const node of [one, two]) await expectPeace(node, 'stranger');
-    // The peer understands every message that it got: proto-loader shows an unknown body as none.
+    // The peer must understand every message that it received. proto-loader decodes an unknown body as undefined.
     expect([left, right].flatMap(({ received }) => received).filter(({ body }) => body === undefined)).toEqual([]);
   });
 
-  it('ignore what only a newer one knows, and answer its requests with Unsupported', async () => {
+  it('ignore unknown messages from a newer peer, and respond to its unknown requests with Unsupported', async () => {
     const node = await processes.create('node-1');
     await node.spawn().ready();
     const peer = await meet(node, 'newer', NEWER);
@@ -115,7 +115,7 @@ describe('node processes with a peer written from the .proto', () => {
     for (let index = 0; index < 50; index++) await peer.next('unsupported', (one) => one.in_reply_to === 100 + index);
     expect(count(peer, 'unsupported')).toBe(50);
     expect(await metric(node, 'minichain_peer_unknown_messages_total')).toBe(150);
-    // Neither an Unsupported nor an unknown body in answer to a request of the node costs the peer anything.
+    // A peer is not penalised for responding with Unsupported or with an unknown body.
     peer.answers = { ...peer.answers, new_block: () => ({ unsupported: {} }), get_peers: () => ({ tomorrow }) };
     await node.post('/mine', { blocks: 2 });
     await peer.next('new_block');
@@ -124,7 +124,7 @@ describe('node processes with a peer written from the .proto', () => {
     await expectPeace(node, 'newer');
   });
 
-  it('treat a flood of unknown messages as any other flood', async () => {
+  it('treat a flood of unknown messages like any other flood', async () => {
     const node = await processes.create('node-1');
     await node.spawn().ready();
     const peer = await meet(node, 'flooder', NEWER);

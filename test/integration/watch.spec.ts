@@ -18,7 +18,7 @@ beforeAll(async () => {
 
 afterEach(async ({ task }) => {
   for (const screen of screens.splice(0)) screen.close();
-  // A failed test must not leave its cut to the next.
+  // A failed test must not leave the network partitioned for the next test.
   if (task.result?.state === 'fail') await cluster.post(2, '/lab/heal');
 });
 
@@ -27,7 +27,7 @@ afterAll(async () => {
   directory.remove();
 });
 
-/** A shell in a terminal, in which `minichain` is the one of this build. */
+/** Opens a terminal with a shell in which `minichain` runs this build. */
 async function shell(options: TmuxOptions = {}): Promise<Tmux> {
   const screen = new Tmux('bash --norc', {
     ...options,
@@ -39,7 +39,7 @@ async function shell(options: TmuxOptions = {}): Promise<Tmux> {
   return screen;
 }
 
-/** As shell(), with `minichain watch` running in it. */
+/** Like shell(), with `minichain watch` already running. */
 async function watching(options?: TmuxOptions): Promise<Tmux> {
   const screen = await shell(options);
   screen.keys('minichain watch; echo code $?', 'Enter');
@@ -47,7 +47,7 @@ async function watching(options?: TmuxOptions): Promise<Tmux> {
   return screen;
 }
 
-/** Waits until what the shell had on its screen is there again, and the terminal is as it was. */
+/** Checks that the shell's screen contents and the terminal's modes have been restored. */
 async function isAsBefore(screen: Tmux): Promise<void> {
   expect(screen.modes).toEqual({ isAlternate: false, hasCursor: true });
   expect(screen.text).toMatch(/^before$/m);
@@ -56,7 +56,7 @@ async function isAsBefore(screen: Tmux): Promise<void> {
 }
 
 describe.skipIf(tmux.isMissing)(`minichain watch in a terminal${tmux.note}`, () => {
-  it('shows nodes that agree, a fork block by block, and how it ends', async () => {
+  it('shows agreeing nodes, a fork block by block, and its resolution', async () => {
     const screen = await watching();
     expect(screen.modes).toEqual({ isAlternate: true, hasCursor: false });
     await cluster.agree(await cluster.mine(1, 2), 1, 2, 3);
@@ -89,7 +89,7 @@ describe.skipIf(tmux.isMissing)(`minichain watch in a terminal${tmux.note}`, () 
     await isAsBefore(screen);
   });
 
-  it('takes every size of the terminal, also while it runs', async () => {
+  it('adapts to any terminal size while it runs', async () => {
     const screen = await watching({ columns: 100, rows: 30 });
     for (const [columns, rows] of [
       [80, 24],
@@ -98,7 +98,7 @@ describe.skipIf(tmux.isMissing)(`minichain watch in a terminal${tmux.note}`, () 
       [80, 24],
     ] as const) {
       screen.resize(columns, rows);
-      await waitFor(`the picture fits into ${columns} columns`, () => {
+      await waitFor(`the display fits into ${columns} columns`, () => {
         const { lines } = screen;
         return (
           lines[0]!.startsWith('minichain watch:') && lines.length <= rows && (lines[1] ?? '').startsWith('All 3 nodes')
@@ -108,14 +108,14 @@ describe.skipIf(tmux.isMissing)(`minichain watch in a terminal${tmux.note}`, () 
     await screen.shows('q quits', 'ON THE CHAIN OF', 'C  node-3');
   });
 
-  it('leaves the terminal as it was on Ctrl-C', async () => {
+  it('restores the terminal on Ctrl-C', async () => {
     const screen = await watching();
     screen.keys('C-c');
     await screen.shows('code 0');
     await isAsBefore(screen);
   });
 
-  it('leaves the terminal as it was on SIGTERM, and comes back after Ctrl-Z', async () => {
+  it('restores the terminal on SIGTERM, and resumes after Ctrl-Z', async () => {
     const screen = await watching();
     screen.keys('C-z');
     await screen.shows('Stopped');
@@ -130,7 +130,7 @@ describe.skipIf(tmux.isMissing)(`minichain watch in a terminal${tmux.note}`, () 
     await isAsBefore(screen);
   });
 
-  it('goes on while nodes are down, also the one that it asked first, and says when they are back', async () => {
+  it('keeps running while a node is down, even the first one it contacted, and reports when the node is back', async () => {
     const screen = await watching();
     await cluster.post(2, '/lab/nodes/node-1/kill');
     await screen.shows('node-1 is down.', /node-1 .* down: connection refused/, 'node-1  does not answer:');
@@ -139,9 +139,9 @@ describe.skipIf(tmux.isMissing)(`minichain watch in a terminal${tmux.note}`, () 
     await cluster.connected(1, 2);
   });
 
-  it('says the same with and without colours', async () => {
+  it('shows the same text with and without colours', async () => {
     const [plain, coloured] = [await watching({ env: { NO_COLOR: '1' } }), await watching()];
-    // oxlint-disable-next-line no-control-regex -- Colours begin with it.
+    // oxlint-disable-next-line no-control-regex -- Colour codes begin with ESC.
     const COLOUR = /\u001b\[\d*;?3\dm/;
     await coloured.shows('All 3 nodes agree');
     expect(coloured.coloured).toMatch(COLOUR);
@@ -156,7 +156,7 @@ describe.skipIf(tmux.isMissing)(`minichain watch in a terminal${tmux.note}`, () 
   });
 });
 
-/** `minichain` with its output in a pipe. */
+/** Starts `minichain` with its output piped to the test. */
 function piped(...args: readonly string[]) {
   const child = spawn(process.execPath, [LAUNCHER, ...args], {
     env: { PATH: process.env['PATH'], MINICHAIN_URL: cluster.url(1) },
@@ -171,26 +171,26 @@ function piped(...args: readonly string[]) {
 }
 
 describe('minichain watch without a terminal', () => {
-  it('prints a line for each event of each node, and ends with code 0 on SIGTERM', async () => {
+  it('prints a line for each event of each node, and exits with code 0 on SIGTERM', async () => {
     const { child, written, ended } = piped('watch');
-    await waitFor('all nodes are heard', () => written.out.split(' answers').length === 4);
+    await waitFor('all nodes have responded', () => written.out.split(' answers').length === 4);
     await cluster.agree(await cluster.mine(2, 1), 1, 2, 3);
     for (const n of [1, 2, 3]) {
-      await waitFor(`node-${n} tells of its tip`, () =>
+      await waitFor(`node-${n} reports its tip`, () =>
         new RegExp(`Z  node-${n}      new tip \\d+ [0-9a-f]{64}$`, 'm').test(written.out),
       );
     }
     child.kill('SIGTERM');
     expect([await ended, written.err]).toEqual([0, '']);
-    // oxlint-disable-next-line no-control-regex -- None may be there.
+    // oxlint-disable-next-line no-control-regex -- The output must not contain ESC.
     expect(written.out).not.toMatch(/\u001b/);
   });
 
-  it('--json prints one object a line, with node, id and event', async () => {
+  it('prints one object per line with --json, including node, id and event', async () => {
     const { child, written, ended } = piped('watch', '--json', '--node', cluster.url(2));
-    await waitFor('the node is heard', () => written.out.includes('"up"'));
+    await waitFor('the node has responded', () => written.out.includes('"up"'));
     await cluster.mine(2, 1);
-    await waitFor('the tip is told', () => written.out.includes('"tip"'));
+    await waitFor('the tip is reported', () => written.out.includes('"tip"'));
     child.kill('SIGINT');
     expect(await ended).toBe(0);
     const objects = written.out
@@ -203,15 +203,15 @@ describe('minichain watch without a terminal', () => {
     expect(new Set(objects.map(({ node }) => node))).toEqual(new Set(['node-2']));
   });
 
-  it('ends with code 141 when nobody reads it any more', async () => {
+  it('exits with code 141 when its output is closed', async () => {
     const { child, written, ended } = piped('watch');
-    await waitFor('a node is heard', () => written.out.includes(' answers'));
+    await waitFor('a node has responded', () => written.out.includes(' answers'));
     child.stdout.destroy();
     await cluster.mine(1, 1);
     expect(await ended).toBe(141);
   });
 
-  it('ends with code 3 where no node answers, and goes on where one does', async () => {
+  it('exits with code 3 if no node responds, and keeps running if one does', async () => {
     const nowhere = `http://127.0.0.1:${await freePort()}`;
     expect(await runCommand(nowhere, 'watch')).toMatchObject({
       code: 3,
@@ -219,7 +219,7 @@ describe('minichain watch without a terminal', () => {
     });
     const { child, written, ended } = piped('watch', '--node', nowhere, '--node', cluster.url(1));
     await waitFor(
-      'both are told of',
+      'both nodes are reported',
       () => / answers/.test(written.out) && /does not answer: connection refused/.test(written.out),
     );
     child.kill('SIGINT');
@@ -227,8 +227,8 @@ describe('minichain watch without a terminal', () => {
   });
 });
 
-describe('commands that go on until they are stopped', () => {
-  it('chain --follow prints each block once, also those of a reorganisation and of a restart', async () => {
+describe('commands that run until they are stopped', () => {
+  it('chain --follow prints each block once, including across a reorganisation and a node restart', async () => {
     const { child, written, ended } = piped('chain', '--follow', '--limit', '1');
     await waitFor('the tip is printed', () => written.out.includes('\n'));
     await cluster.post(1, '/lab/partition', { groups: [['node-1'], ['node-2', 'node-3']] });
@@ -239,10 +239,10 @@ describe('commands that go on until they are stopped', () => {
     await waitFor('the other branch is printed', () => written.out.includes(won));
     expect(written.out).toMatch(new RegExp(`${lost}.*\nreorganisation: block \\d+ has left the chain\n.*\n.*${won}`));
     await cluster.post(2, '/lab/nodes/node-1/kill');
-    await waitFor('it says so', () => written.err.includes('still waiting'));
+    await waitFor('the command reports that it is waiting', () => written.err.includes('still waiting'));
     const missed = await cluster.mine(2, 1);
     await cluster.post(2, '/lab/nodes/node-1/start');
-    await waitFor('what was missed is printed', () => written.out.includes(missed), 60_000);
+    await waitFor('the missed block is printed', () => written.out.includes(missed), 60_000);
     child.kill('SIGINT');
     expect(await ended).toBe(0);
     const hashes = written.out.match(/[0-9a-f]{64}/g)!;
@@ -250,7 +250,7 @@ describe('commands that go on until they are stopped', () => {
     await cluster.connected(1, 2);
   });
 
-  it('mempool --follow prints entries as they come and as a block takes them', async () => {
+  it('mempool --follow prints entries when they arrive and when they are mined', async () => {
     const { child, written, ended } = piped('mempool', '--follow');
     await waitFor('the list is printed', () => written.out.includes('0 entries pending'));
     const { text } = await runCommand(cluster.url(1), 'submit', 'evil \u001b[2J text');
@@ -263,16 +263,16 @@ describe('commands that go on until they are stopped', () => {
   });
 
   it.skipIf(tmux.isMissing)(
-    'status --watch stays in place on a terminal, and prints anew elsewhere when something has changed',
+    'status --watch updates in place on a terminal, and prints again on each change in a pipe',
     async () => {
       const screen = await shell();
       screen.keys('minichain status --watch; echo code $?', 'Enter');
       await screen.shows('q quits', /^sync +in sync/m);
       const { child, written, ended } = piped('status', '--watch', '--json');
-      await waitFor('it is printed once', () => written.out.includes('\n'));
+      await waitFor('the status is printed', () => written.out.includes('\n'));
       const tip = await cluster.mine(1, 1);
       await screen.shows(`tip         ${tip}`);
-      await waitFor('it is printed again', () =>
+      await waitFor('the status is printed again', () =>
         written.out
           .trim()
           .split('\n')

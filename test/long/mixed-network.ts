@@ -9,10 +9,10 @@ import type { NodeProcesses } from '../support/node-processes.js';
 import { testKey } from '../support/signing.js';
 import { waitFor } from '../support/wait.js';
 
-/** Only ends a run that is stuck. */
+/** A generous timeout, meant only to end a run that is stuck. */
 export const TIMEOUT_MS = 120_000;
 
-/** The line of a node's key in members.txt. The node `bolt-2` has the second key of the member `bolt`. */
+/** Returns the members.txt line for a node's key. The node `bolt-2` has the second key of the member `bolt`. */
 export function lineOf(node: string, options?: string): string {
   const fields = [node.split('-')[0], options, publicKeyLine(testKey(node).publicKey)];
   return `${fields.filter((field) => field !== undefined).join(' ')}\n`;
@@ -92,7 +92,9 @@ export class MixedNetwork {
     return exports[0]!;
   }
 
-  /** No running node has raised an alarm, blamed a peer or logged an error, in this or an earlier run. */
+  /**
+   * Checks that no running node has raised an alarm, penalised a peer or logged an error, in this or an earlier run.
+   */
   async expectNoTrouble(): Promise<void> {
     for (const node of this.running) {
       const { alarms } = await this.statusOf(node.nodeId);

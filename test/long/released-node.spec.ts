@@ -6,15 +6,15 @@ import { useSharedProcesses } from '../support/node-processes.js';
 import { needOf } from '../support/programs.js';
 import { waitFor } from '../support/wait.js';
 
-/** Each folder there is a release. */
+/** Each folder in test/compat is named after a release. */
 const RELEASES = readdirSync('test/compat', { withFileTypes: true }).filter((entry) => entry.isDirectory());
-/** A block with it goes without its entries to those who have them. */
+/** An entry large enough that its block is sent in compact form to peers that already have the entries. */
 const BIG = 'x'.repeat(16_000);
 
 const git = needOf('git');
 
 describe.skipIf(git.isMissing).each(RELEASES.map(({ name }) => name))(
-  `a node of minichain %s and one of today${git.note}`,
+  `a minichain %s node and a current node${git.note}`,
   (release) => {
     const processes = useSharedProcesses({
       BLOCKCHAIN_DIFFICULTY: '2',
@@ -33,7 +33,7 @@ describe.skipIf(git.isMissing).each(RELEASES.map(({ name }) => name))(
     const waiting = async (node: NodeProcess): Promise<number> =>
       (await node.get<{ transactions: number }>('/mempool')).transactions;
 
-    it('shake hands, and the one of today gets the chain', async () => {
+    it('complete the handshake, and the current node syncs the chain', async () => {
       await released.submit('of the released node');
       await released.post('/mine', { blocks: 300 });
       await today.spawn([released]).ready();
@@ -41,7 +41,7 @@ describe.skipIf(git.isMissing).each(RELEASES.map(({ name }) => name))(
       expect(entriesOf(await agree(301))).toEqual(['of the released node']);
     });
 
-    it('sync the other way, after the released one was away', async () => {
+    it('sync in the other direction after the released node was down', async () => {
       await released.kill('SIGTERM');
       await today.submit('of today');
       await today.post('/mine', { blocks: 300 });
@@ -49,7 +49,7 @@ describe.skipIf(git.isMissing).each(RELEASES.map(({ name }) => name))(
       expect(entriesOf(await agree(601))).toContain('of today');
     });
 
-    it('pass on entries and mined blocks, both ways', async () => {
+    it('relay entries and mined blocks in both directions', async () => {
       let length = 601;
       for (const [from, to] of [
         [released, today],
@@ -76,7 +76,7 @@ describe.skipIf(git.isMissing).each(RELEASES.map(({ name }) => name))(
         await today.post('/peers/released/connect', {});
         await agree((length += 3));
         await waitFor(
-          'the entry waits again at both',
+          'the entry is pending again on both nodes',
           async () => (await waiting(winner)) + (await waiting(loser)) === 2,
         );
         await winner.post('/mine', { blocks: 1 });
@@ -84,7 +84,7 @@ describe.skipIf(git.isMissing).each(RELEASES.map(({ name }) => name))(
       }
     });
 
-    it('blame each other for nothing', async () => {
+    it('never penalise each other', async () => {
       for (const node of [released, today]) {
         const { peers } = await node.get<{ peers: { connected: boolean; score: number }[] }>('/peers');
         expect(peers).toMatchObject([{ connected: true, score: 0 }]);

@@ -13,7 +13,7 @@ export interface Proof {
 /** Posts entries to the running nodes in turn, and collects their proofs as soon as a node serves them. */
 export class SteadyWriter {
   readonly proofs: Proof[] = [];
-  /** Ids of acknowledged entries without a proof, the oldest first. */
+  /** Ids of acknowledged entries that have no proof yet, oldest first. */
   readonly #unproven: string[] = [];
   #posts = 0;
   #step: Promise<void> | undefined;

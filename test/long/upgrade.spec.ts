@@ -37,7 +37,7 @@ describe.skipIf(tools.isMissing)(`a network of minichain 0.2${tools.note}`, () =
     return () => temporary.remove();
   });
 
-  /** Gives the enclosing suite a running released network with a writer. */
+  /** Starts a network of the released version and a writer for the enclosing suite. */
   function useReleasedNetwork(list: string, followers: readonly string[]): void {
     const processes = useSharedProcesses(SETTINGS);
     beforeAll(async () => {
@@ -58,7 +58,10 @@ describe.skipIf(tools.isMissing)(`a network of minichain 0.2${tools.note}`, () =
     afterAll(() => writer.stop());
   }
 
-  /** While the node is down, the quorum needs every other member. That shows that each of them votes and signs. */
+  /**
+   * Restarts a node with another version of the program. While the node is down, the quorum needs every other member,
+   * so a new proof shows that each of them votes and signs.
+   */
   async function switchProgram(name: string, launcher: string): Promise<void> {
     await network.stop(name);
     await writer.proveNewEntry();
@@ -156,7 +159,7 @@ describe.skipIf(tools.isMissing)(`a network of minichain 0.2${tools.note}`, () =
       await writer.proveNewEntry(MEMBERS.map((name) => network.node(name)));
     });
 
-    it('gives a released follower blocks, and finality again after its upgrade', async () => {
+    it('sends blocks to a released follower, which sees finality again after its upgrade', async () => {
       const { id } = await writer.proveNewEntry(MEMBERS.map((name) => network.node(name)));
       const readEntry = (): Promise<{ block: unknown; final: boolean }> =>
         network.node('watcher').get(`/transactions/${id}`);

@@ -10,7 +10,7 @@ import { startRestApp, type RestApp } from '../support/rest-app.js';
 const run = promisify(execFile);
 const ROOT = resolve('.');
 
-/** Posts, waits, reads events and verifies. */
+/** A program that posts an entry, waits for it, verifies its proof and reads events. */
 const PROGRAM = `
 import { MinichainClient, prepareEntry, verifyProof } from 'minichain/client';
 const client = new MinichainClient(process.argv[2]);
@@ -53,7 +53,7 @@ describe('the package minichain/client', () => {
     expect((await run(process.execPath, [path, url])).stdout).toBe('from outside ✓\n');
   });
 
-  it('lets a program end that has an open outbox, once all entries have their receipts', async () => {
+  it('lets a program with an open outbox exit once all entries have their receipts', async () => {
     const program = `
       import { MinichainClient, openOutbox } from 'minichain/client';
       const client = new MinichainClient(process.argv[2]);
@@ -66,7 +66,7 @@ describe('the package minichain/client', () => {
     expect((await run(process.execPath, args, { timeout: 60_000 })).stdout).toMatch(/^[0-9a-f]{64}\n$/);
   });
 
-  it('is one file for browsers, which needs nothing of Node.js', async () => {
+  it('has a single-file browser bundle that does not depend on Node.js', async () => {
     const bundle = `${ROOT}/dist/client/browser.js`;
     expect(readFileSync(bundle, 'utf8')).not.toMatch(/["'`]node:|\brequire\(|^import |\bimport\(/m);
     cpSync(bundle, `${directory.path}/browser.mjs`);

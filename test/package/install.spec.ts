@@ -9,10 +9,10 @@ import { temporaryDirectory } from '../support/temp-dir.js';
 import { waitFor } from '../support/wait.js';
 
 const ROOT = resolve('.');
-/** What somebody installs who needs the whole of it: the native package for any machine is 40 of these. */
+/** Size limit of a complete installation. About 40 MiB of it is the native package, which supports every platform. */
 const MAX_INSTALLED_MIB = 60;
 
-/** Posts on one node, reads on another, and checks the proof by itself. */
+/** A program that posts on one node, reads on another, and verifies the proof locally. */
 const PROGRAM = `
 import { MinichainClient, prepareEntry, verifyProof } from 'minichain/client';
 const [here, there] = process.argv.slice(2).map((url) => new MinichainClient(url));
@@ -37,14 +37,14 @@ export const code = (error: unknown): string | undefined => (error instanceof Mi
 void client.chain({ form: 1 });
 `;
 
-/** Of a package without "type": "module". */
+/** Source file for a package without "type": "module". */
 const COMMON = `
 import { prepareEntry, type Proven } from 'minichain/client';
 export const hexOf = ({ entry }: Proven): string | undefined => entry?.bytes.toString('hex');
 console.log(prepareEntry('a').id.length);
 `;
 
-/** Runs a command as somebody does in a folder of their own: nothing of this checkout is known there. */
+/** Runs a command as a user would in their own folder, without this checkout's environment variables. */
 function run(cwd: string, command: string, ...args: string[]): string {
   const env = Object.fromEntries(
     Object.entries(process.env).filter(
@@ -54,7 +54,7 @@ function run(cwd: string, command: string, ...args: string[]): string {
   const path = `${join(process.execPath, '..')}:${process.env['PATH']}`;
   return execFileSync(command, args, {
     cwd,
-    // `npm ci` has just asked the registry about the same packages.
+    // `npm ci` has just fetched the same packages from the registry.
     env: { ...env, PATH: path, npm_config_prefer_offline: 'true' },
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'pipe'],
@@ -86,14 +86,14 @@ describe('minichain, installed in an empty folder', () => {
   });
 
   const installed = (...args: string[]): string => {
-    // As people name folders; in an address # and % would mean something else.
+    // A name that a user might choose. The characters # and % have a special meaning in URLs.
     const folder = join(temporaryDirectory(), 'Meine Projekte', '100%25 Müller #1?');
     mkdirSync(folder, { recursive: true });
     run(folder, 'npm', 'install', '--no-audit', '--no-fund', ...args);
     return folder;
   };
 
-  /** Runs three nodes from the folder. @returns their addresses. */
+  /** Starts three nodes from the folder. @returns their URLs. */
   const startThree = async (folder: string): Promise<string[]> => {
     const ports = await Promise.all(Array.from({ length: 6 }, freePort));
     const urls: string[] = [];
@@ -129,18 +129,18 @@ describe('minichain, installed in an empty folder', () => {
     run(folder, ...example, 'examples/audit-log.mts', 'check');
     expect((await fetch(`${urls[1]}/`)).status).toBe(200);
     expect((await fetch(`${urls[1]}/docs/swagger-ui-bundle.js`)).status).toBe(200);
-    // It reads a file of the package, and starts nodes by the path of their program.
+    // `play` reads a file from the package, and starts nodes by the path of the launcher.
     expect(run(folder, 'node_modules/.bin/minichain', 'play', 'start')).toContain('connected');
   };
 
   it.each([[], ['--ignore-scripts']])(
-    'from the package runs nodes and the client, with npm install %s',
+    'runs nodes and the client when installed from the package with npm install %s',
     async (...flags) => {
       const folder = installed(...flags, tarball);
       await exchanges(folder);
       const mebibytes = Number(run(folder, 'du', '-sm', 'node_modules').split('\t')[0]);
       expect(mebibytes).toBeLessThan(MAX_INSTALLED_MIB);
-      // The Node.js of the project that installs it stays, and nothing reports to its maker.
+      // The package must not replace the project's Node.js, and must not install telemetry.
       expect(readdirSync(join(folder, 'node_modules/.bin'))).toEqual(['minichain']);
       expect(readdirSync(join(folder, 'node_modules'))).not.toContain('@scarf');
     },
@@ -148,9 +148,9 @@ describe('minichain, installed in an empty folder', () => {
 
   it('has types that strict projects of all kinds compile against', () => {
     const folder = installed(tarball);
-    // The types of Node.js are not needed, and add to what there is.
+    // The Node.js types are optional, and extend the package's types when present.
     run(folder, 'npm', 'install', '--no-audit', '--no-fund', `@types/node@${versionOf('@types/node')}`);
-    // The declarations of the package are checked, and not those that TypeScript brings itself.
+    // Check the package's declarations, but not those that ship with TypeScript.
     const checks = { strict: true, skipLibCheck: false, skipDefaultLibCheck: true };
     const strict = { ...checks, declaration: true, target: 'es2024', outDir: 'out' };
     const browser = { ...strict, types: [], lib: ['es2024', 'dom', 'dom.iterable'] };
@@ -171,14 +171,14 @@ describe('minichain, installed in an empty folder', () => {
     expect(run(folder, 'node', 'out/common.js')).toBe('64\n');
   });
 
-  it('has a command for the whole machine', () => {
+  it('can be installed globally', () => {
     const prefix = temporaryDirectory();
     run(prefix, 'npm', 'install', '-g', '--prefix', prefix, tarball);
     const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { version: string };
     expect(run(prefix, join(prefix, 'bin/minichain'), '--version')).toBe(`${version}\n`);
   });
 
-  it('from a git URL runs nodes and the client', async () => {
+  it('runs nodes and the client when installed from a git URL', async () => {
     const clone = join(temporaryDirectory(), 'minichain');
     run(ROOT, 'git', 'clone', '--quiet', '--depth=1', pathToFileURL(ROOT).href, clone);
     await exchanges(installed(`git+file://${clone}`));

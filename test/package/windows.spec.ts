@@ -7,12 +7,15 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { need, needOf } from '../support/programs.js';
 import { waitFor } from '../support/wait.js';
 
-/** Runs `minichain` of a folder's node_modules on Windows or Wine: RUNNER FOLDER [ARGUMENT...]; `RUNNER --end` ends all. */
+/**
+ * A program that runs the `minichain` in a folder's node_modules on Windows or Wine. Usage: `RUNNER FOLDER
+ * [ARGUMENT...]`. `RUNNER --end` stops all running processes.
+ */
 const RUNNER = process.env['WINDOWS_RUNNER'];
 const runner = need(RUNNER !== undefined, 'WINDOWS_RUNNER names no program that runs minichain on Windows');
 const tools = needOf('curl', 'nsenter', 'python3');
 const START_MS = 240_000;
-/** The error level 9009 of cmd, as an exit code of Linux. */
+/** The error level 9009 of cmd (program not found), truncated to a Linux exit code. */
 const NOT_STARTED = 9009 % 256;
 
 interface Result {
@@ -20,7 +23,7 @@ interface Result {
   readonly text: string;
 }
 
-/** In place of the command: opens a file as a double click does. */
+/** A script that replaces the minichain launcher and opens a file as a double click does. */
 const DOUBLE_CLICK = `
 import { spawnSync } from 'node:child_process';
 process.exitCode = spawnSync('"' + process.argv[2] + '"', { shell: true, stdio: 'inherit' }).status;
@@ -30,15 +33,15 @@ describe.skipIf(runner.isMissing || tools.isMissing)(`on Windows${runner.note}${
   const home = mkdtempSync(join(tmpdir(), 'minichain-windows-'));
   const opened = join(home, 'opened');
   const env = { ...process.env, PATH: `${home}/bin:${process.env['PATH']}` };
-  /** Has a network of its own, with the usual ports. */
+  /** A process that keeps a private network namespace alive, in which the default ports are free. */
   let keeper: ChildProcess;
 
   beforeAll(async () => {
-    // The first call may install what it needs, by `npm pack`, which the .npmrc of this project would refuse.
+    // The runner's first call may install its dependencies with `npm pack`, which this project's .npmrc would refuse.
     execFileSync(RUNNER!, ['--end'], { env: { ...process.env, npm_config_pack_destination: '.' } });
     for (const step of ['package', 'windows']) execFileSync('scripts/release.sh', [step], { stdio: 'pipe' });
     mkdirSync(join(home, 'bin'));
-    // Wine leaves addresses to it.
+    // Wine opens URLs with xdg-open.
     writeFileSync(join(home, 'bin/xdg-open'), `#!/bin/sh\necho "$1" >>'${opened}'\n`, { mode: 0o755 });
     keeper = spawn('unshare', ['-rn', 'sh', '-c', 'ip link set lo up && echo up && exec sleep 3600']);
     await once(keeper.stdout!, 'data');
@@ -56,7 +59,10 @@ describe.skipIf(runner.isMissing || tools.isMissing)(`on Windows${runner.note}${
         done({ code: error === null ? 0 : Number(error.code), text: out + err });
       });
     });
-  /** Very seldom Wine fails to start a program that is there. Nothing has run then, so it gets a second try. */
+  /**
+   * Runs a command in the namespace. In rare cases Wine fails to start a program that exists. Nothing has run then, so
+   * the command is retried once.
+   */
   const inside = async (command: string, ...args: string[]): Promise<Result> => {
     const result = await runInside(command, args);
     return result.code === NOT_STARTED ? runInside(command, args) : result;
@@ -82,7 +88,7 @@ describe.skipIf(runner.isMissing || tools.isMissing)(`on Windows${runner.note}${
       const lines = [
         '[node]',
         `node_id = "node-${n}"\r\nhttp_port = ${8090 + n}\r\np2p_port = ${9090 + n}`,
-        // Wine's drive for all files.
+        // Wine maps the drive Z: to the root of the file system.
         `data_dir = 'Z:${join(home, 'Daten', `node${n}`).replaceAll('/', '\\')}'`,
         `[network]\r\nbootstrap_nodes = ["127.0.0.1:9091", "127.0.0.1:9092"]\r\n`,
       ];
@@ -101,7 +107,7 @@ describe.skipIf(runner.isMissing || tools.isMissing)(`on Windows${runner.note}${
     expect(await minichain('lab', 'pause', 'node-3')).toEqual({ code: 1, text: refused });
 
     writeFileSync(join(two!, 'Mein Vertrag.txt'), 'eins\r\n');
-    // A slow node may have mined the entry too: two more blocks end that tie.
+    // A slow node may have mined the entry too. Two more blocks break that tie.
     expect(await minichain('stamp', 'Mein Vertrag.txt', '--wait', '3', '--mine')).toMatchObject({ code: 0 });
     await waitFor('node 3 has the blocks of node 1', async () => (await headersOf(8093)) === (await headersOf(8091)));
     const proof = ['Mein Vertrag.txt.minichain.ots', '--headers', 'http://127.0.0.1:8093'];
@@ -113,7 +119,7 @@ describe.skipIf(runner.isMissing || tools.isMissing)(`on Windows${runner.note}${
     await cluster;
   });
 
-  it('opens "Learn" with a double click, after which a class says what keeps it from starting', async () => {
+  it('opens "Learn" with a double click, and "Class" then explains why it cannot start', async () => {
     const folder = join(home, 'Meine Klasse #1');
     const [zip] = execFileSync('sh', ['-c', 'ls release/*.zip'], { encoding: 'utf8' }).trim().split('\n');
     execFileSync('python3', ['-m', 'zipfile', '-e', zip!, folder]);
@@ -128,7 +134,7 @@ describe.skipIf(runner.isMissing || tools.isMissing)(`on Windows${runner.note}${
     const url = await waitFor('the browser has the page', () => readFileSync(opened, 'utf8').trim() || undefined);
     expect(url).toBe('http://127.0.0.1:8091/?learn');
     expect((await inside('curl', '-s', url)).text).toContain('<!doctype html>');
-    // Otherwise the firewall would ask for an administrator.
+    // The nodes must listen on loopback only, or the firewall would prompt for an administrator.
     const listening = (await inside('cat', '/proc/net/tcp', '/proc/net/tcp6')).text.match(/\S+(?= \S+ 0A )/g);
     expect(listening).toHaveLength(6);
     for (const address of listening!) expect(address).toMatch(/^0100007F:/);
