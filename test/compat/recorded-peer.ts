@@ -24,16 +24,16 @@ type Message = ReturnType<typeof decodeMessage>;
 export class RecordedPeer implements Channel {
   readonly remoteHost = 'recorded';
   /** Every message that the node has sent to this peer. */
-  readonly heard: Message[] = [];
+  readonly received: Message[] = [];
   closedBecause: string | undefined;
-  readonly #said: readonly { readonly from: Role; readonly bytes: Buffer; readonly message: Message }[];
+  readonly #recorded: readonly { readonly from: Role; readonly bytes: Buffer; readonly message: Message }[];
   #events: ChannelEvents | undefined;
 
   constructor(
     private readonly role: Role,
     private readonly recording: Recording,
   ) {
-    this.#said = recording.conversation.map(({ from, bytes }) => {
+    this.#recorded = recording.conversation.map(({ from, bytes }) => {
       const raw = Buffer.from(bytes, 'hex');
       return { from, bytes: raw, message: decodeMessage(raw) };
     });
@@ -41,31 +41,31 @@ export class RecordedPeer implements Channel {
 
   /** The requests that this side sent in the recording, in order, each with its recorded response. */
   get requests(): { readonly bytes: Buffer; readonly id: number; readonly answer: Body }[] {
-    return this.#said.flatMap(({ from, bytes, message: { id } }) => {
+    return this.#recorded.flatMap(({ from, bytes, message: { id } }) => {
       if (from !== this.role || id === 0) return [];
-      const answer = this.#said.find((other) => other.from !== this.role && other.message.inReplyTo === id);
+      const answer = this.#recorded.find((other) => other.from !== this.role && other.message.inReplyTo === id);
       return answer === undefined ? [] : [{ bytes, id, answer: answer.message.body! }];
     });
   }
 
   open(events: ChannelEvents): void {
     this.#events = events;
-    if (this.role === 'joiner') this.say(this.#own('hello'));
+    if (this.role === 'joiner') this.deliver(this.#recordedBytes('hello'));
   }
 
-  say(bytes: Uint8Array): void {
+  deliver(bytes: Uint8Array): void {
     queueMicrotask(() => this.#events!.message(bytes));
   }
 
   send(bytes: Uint8Array): boolean {
     const message = decodeMessage(bytes);
-    this.heard.push(message);
+    this.received.push(message);
     const { id, body } = message;
     if (body?.$case === 'hello') {
-      if (this.role === 'host') this.say(this.#own('hello'));
-      this.say(this.#own('proof'));
+      if (this.role === 'host') this.deliver(this.#recordedBytes('hello'));
+      this.deliver(this.#recordedBytes('proof'));
     } else if (body?.$case === 'goodbye') this.closedBecause = body.value.reason;
-    else if (id !== 0) this.say(encodeMessage({ id: 0, inReplyTo: id, body: this.#answerTo(body!) }));
+    else if (id !== 0) this.deliver(encodeMessage({ id: 0, inReplyTo: id, body: this.#responseTo(body!) }));
     return true;
   }
 
@@ -75,14 +75,16 @@ export class RecordedPeer implements Channel {
 
   close(): void {}
 
-  #own(kind: Body['$case']): Buffer {
-    return this.#said.find(({ from, message }) => from === this.role && message.body?.$case === kind)!.bytes;
+  #recordedBytes(kind: Body['$case']): Buffer {
+    return this.#recorded.find(({ from, message }) => from === this.role && message.body?.$case === kind)!.bytes;
   }
 
-  #answerTo(request: Body): Body {
+  #responseTo(request: Body): Body {
     if (request.$case === 'getBlocks') return { $case: 'blocks', value: this.#blocks(request.value) };
-    const asked = this.#said.find(({ from, message }) => from !== this.role && message.body?.$case === request.$case);
-    const answer = this.#said.find(
+    const asked = this.#recorded.find(
+      ({ from, message }) => from !== this.role && message.body?.$case === request.$case,
+    );
+    const answer = this.#recorded.find(
       ({ from, message }) => from === this.role && message.inReplyTo === asked?.message.id && message.inReplyTo !== 0,
     );
     if (answer === undefined) throw new Error(`the recording has no response to ${request.$case}`);

@@ -23,7 +23,7 @@ const SETTINGS = { NETWORK_NAME: 'compat', BLOCKCHAIN_DIFFICULTY: '1', BLOCKCHAI
 const RECORDED_MS = Date.UTC(2026, 5, 1);
 
 /** A deterministic source of random bytes, so that a node has the same key and nonces as in the recording. */
-function steadyRandom(name: string): Random {
+function deterministicRandom(name: string): Random {
   const block = (length: number): Buffer => createHash('sha256').update(`${name} ${length}`).digest();
   return {
     next: () => 0.5,
@@ -55,14 +55,14 @@ describe.each(RELEASES)('data written by minichain %s', (release) => {
 
   /** Checks that the node has the recorded chain and pending entries, and can mine a block on top of them. */
   const checkChain = async (node: NodeProcess): Promise<void> => {
-    const then = read('chain.json') as { length: number; blocks: object[] };
+    const recorded = read('chain.json') as { length: number; blocks: object[] };
     const now = await node.get<{ length: number; blocks: object[] }>('/chain?from=0');
-    expect(now.length).toBe(then.length);
-    expect(now.blocks).toMatchObject(then.blocks);
+    expect(now.length).toBe(recorded.length);
+    expect(now.blocks).toMatchObject(recorded.blocks);
     const { entries } = read('mempool.json') as { entries: object[] };
     expect((await node.get<{ entries: object[] }>('/mempool')).entries).toMatchObject(entries);
     await node.post('/mine', { blocks: 1 });
-    expect((await node.chain()).length).toBe(then.length + 1);
+    expect((await node.chain()).length).toBe(recorded.length + 1);
   };
 
   it('opens the data directory and keeps the node key', async () => {
@@ -104,7 +104,7 @@ describe.each(RELEASES)('data written by minichain %s', (release) => {
     });
 
     /** Starts a current node in the given role, and returns it with a peer that replays the other side. */
-    const meet = async (role: Role): Promise<{ node: Node; peer: RecordedPeer }> => {
+    const startWithPeer = async (role: Role): Promise<{ node: Node; peer: RecordedPeer }> => {
       const peer = new RecordedPeer(role === 'host' ? 'joiner' : 'host', recording);
       const bootstrap = role === 'joiner' ? ['host'] : [];
       node = await createSimNode(
@@ -113,7 +113,7 @@ describe.each(RELEASES)('data written by minichain %s', (release) => {
         {
           dataDir: ':memory:',
           clock,
-          random: steadyRandom(role),
+          random: deterministicRandom(role),
           dialer: { dial: () => peer },
           logger: pino({ level: 'silent' }),
         },
@@ -123,21 +123,21 @@ describe.each(RELEASES)('data written by minichain %s', (release) => {
     };
 
     it('lets a current node sync from the released one', async () => {
-      const { node: joiner, peer } = await meet('joiner');
+      const { node: joiner, peer } = await startWithPeer('joiner');
       await clock.until('the joiner has the chain', () => joiner.chain.tip.hash === recording.tip);
       expect(peer.closedBecause).toBeUndefined();
     });
 
     it('gets the same headers and blocks from a current node as from the released one', async () => {
-      const { node: host, peer } = await meet('host');
+      const { node: host, peer } = await startWithPeer('host');
       for (const hex of recording.blocks) host.chain.accept(host.chain.verify(decodeBlock(Buffer.from(hex, 'hex'))));
       host.peers.acceptInbound(peer);
       await clock.until('the session is open', () => host.peers.summary().connected === 1);
       const answered: Body['$case'][] = [];
       for (const { bytes, id, answer } of peer.requests) {
-        peer.say(bytes);
-        await clock.until(`request ${id} is answered`, () => peer.heard.some(({ inReplyTo }) => inReplyTo === id));
-        const { body } = peer.heard.find(({ inReplyTo }) => inReplyTo === id)!;
+        peer.deliver(bytes);
+        await clock.until(`request ${id} is answered`, () => peer.received.some(({ inReplyTo }) => inReplyTo === id));
+        const { body } = peer.received.find(({ inReplyTo }) => inReplyTo === id)!;
         expect(body!.$case).toBe(answer.$case);
         if (answer.$case === 'headers' || answer.$case === 'blocks') expect(body).toMatchObject(answer);
         answered.push(answer.$case);

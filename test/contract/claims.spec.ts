@@ -37,11 +37,11 @@ function rowsOf(page: string): string[] {
 describe.each([
   ['security.md', 40],
   ['guarantees.md', 10],
-])('%s', (page, least) => {
+])('%s', (page, minClaims) => {
   const claims = claimsOf(page);
 
   it('lists tests for each table row', () => {
-    expect(claims.length).toBeGreaterThan(least);
+    expect(claims.length).toBeGreaterThan(minClaims);
     expect(claims.map(({ name }) => name)).toEqual(rowsOf(page));
     expect(claims.filter(({ tests }) => tests.length === 0)).toEqual([]);
   });

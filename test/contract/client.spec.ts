@@ -38,7 +38,7 @@ import { witnessesSchema } from '../../src/node/proofs/witness/witness-schemas.j
 import { startRestApp, type Answer, type RestApp } from '../support/rest-app.js';
 
 /** The response schema of each client route. A type assertion below checks these against the client's types. */
-const ANSWERS = {
+const RESPONSES = {
   'GET /status': statusSchema,
   'GET /health/live': healthSchema,
   'GET /health/ready': healthSchema,
@@ -122,7 +122,7 @@ const BODIES = {
 } as const;
 
 /** Query parameters that only dedicated client methods set. */
-const OF_METHODS: Record<string, readonly string[]> = {
+const METHOD_PARAMETERS: Record<string, readonly string[]> = {
   'GET /blocks/:id': ['format'],
   'GET /transactions/:id': ['format'],
   'GET /transactions/:id/proof': ['format', 'stamped', 'anchor'],
@@ -173,32 +173,35 @@ beforeAll(async () => {
 afterAll(() => rest.close());
 
 /** Returns the schema with all references inlined. `const` becomes a one-value `enum`, which is how Nest writes it. */
-function whole(schema: unknown, components: Record<string, unknown>): unknown {
-  if (Array.isArray(schema)) return schema.map((item) => whole(item, components));
+function inlineRefs(schema: unknown, components: Record<string, unknown>): unknown {
+  if (Array.isArray(schema)) return schema.map((item) => inlineRefs(item, components));
   if (typeof schema !== 'object' || schema === null) return schema;
-  if ('$ref' in schema) return whole(components[String(schema.$ref).replace(/^.*\//, '')], components);
+  if ('$ref' in schema) return inlineRefs(components[String(schema.$ref).replace(/^.*\//, '')], components);
   const { id: _, ...fields } = schema as Record<string, unknown>;
   return Object.fromEntries(
     Object.entries(fields).map(([key, value]) =>
-      key === 'const' ? ['enum', [value]] : [key, whole(value, components)],
+      key === 'const' ? ['enum', [value]] : [key, inlineRefs(value, components)],
     ),
   );
 }
 
 function schemaOf(content: Record<string, { readonly schema: object }>): unknown {
-  return whole(content['application/json']!.schema, document.components.schemas);
+  return inlineRefs(content['application/json']!.schema, document.components.schemas);
 }
 
 describe("the client's routes", () => {
   it('match the OpenAPI document, apart from the listed exceptions', () => {
-    expect([...Object.keys(ANSWERS), ...Object.keys(LEFT_OUT)].sort()).toEqual([...operations.keys()].sort());
+    expect([...Object.keys(RESPONSES), ...Object.keys(LEFT_OUT)].sort()).toEqual([...operations.keys()].sort());
   });
 
   it('take the documented query parameters', () => {
     expectTypeOf<Named<typeof QUERIES>>().toEqualTypeOf<{ readonly [R in WithQuery]: keyof QueryOf<R> }>();
     for (const [route, { parameters }] of operations) {
       const named = parameters.filter((parameter) => parameter.in === 'query').map(({ name }) => name);
-      const own = [...((QUERIES as Record<string, readonly string[]>)[route] ?? []), ...(OF_METHODS[route] ?? [])];
+      const own = [
+        ...((QUERIES as Record<string, readonly string[]>)[route] ?? []),
+        ...(METHOD_PARAMETERS[route] ?? []),
+      ];
       expect([route, named.sort()]).toEqual([route, own.sort()]);
     }
   });
@@ -218,22 +221,24 @@ describe("the client's routes", () => {
   it('return the documented responses, field by field', () => {
     type Answers = { readonly [R in Route]: Frozen<AnswerOf<R>> };
     expectTypeOf<{
-      readonly [R in Route]: Frozen<z.infer<(typeof ANSWERS)[R]>>;
+      readonly [R in Route]: Frozen<z.infer<(typeof RESPONSES)[R]>>;
     }>().toEqualTypeOf<Answers>();
-    for (const [route, answer] of Object.entries<z.ZodType>(ANSWERS)) {
+    for (const [route, answer] of Object.entries<z.ZodType>(RESPONSES)) {
       const { responses } = operations.get(route)!;
       const [success = ''] = Object.keys(responses);
       // These routes have a separate schema for status 202.
       const first = route.includes(' /history/proofs') ? historyProofSchema : answer;
       const { schema, components } = toOpenApiSchema(first, 'output');
-      expect([route, schemaOf(responses[success]!.content)]).toEqual([route, whole(schema, components)]);
+      expect([route, schemaOf(responses[success]!.content)]).toEqual([route, inlineRefs(schema, components)]);
     }
   });
 
   it('deliver the documented events', () => {
     const { schema, components } = toOpenApiSchema(feedEventSchema, 'output');
     const { content } = operations.get('GET /events')!.responses['200']!;
-    expect(whole(Object.values(content)[0]!.schema, document.components.schemas)).toEqual(whole(schema, components));
+    expect(inlineRefs(Object.values(content)[0]!.schema, document.components.schemas)).toEqual(
+      inlineRefs(schema, components),
+    );
   });
 });
 
@@ -321,23 +326,23 @@ describe("the client's methods", () => {
   }
 
   it('request exactly the documented routes and parameters, apart from the listed exceptions', async () => {
-    const asked = new Map<string, Set<string>>();
+    const requested = new Map<string, Set<string>>();
     for (const call of Object.values(CALLS)) {
       const requests = await requestsOf(call);
       expect(requests).not.toEqual([]);
       for (const request of requests) {
         const [route, parameters] = request.split('?') as [string, string];
-        const names = asked.get(route) ?? new Set();
+        const names = requested.get(route) ?? new Set();
         for (const name of parameters.split('&').filter(Boolean)) names.add(name);
-        asked.set(route, names);
+        requested.set(route, names);
       }
     }
     // Lab and class routes need no methods: most nodes do not serve them, and `ask` reaches them.
     const wanted = [...operations.keys()].filter(
       (route) => !/ \/(lab|class)\b/.test(route) && !(route in WITHOUT_METHOD),
     );
-    expect([...asked.keys()].sort()).toEqual(wanted.sort());
-    for (const [route, names] of asked) {
+    expect([...requested.keys()].sort()).toEqual(wanted.sort());
+    for (const [route, names] of requested) {
       const known = operations.get(route)!.parameters.filter((parameter) => parameter.in === 'query');
       expect([route, [...names].sort()]).toEqual([route, known.map(({ name }) => name).sort()]);
     }

@@ -25,7 +25,7 @@ const overlay = servicesOf('deploy/compose.tls.yml');
 const all = [...Object.entries(base), ...Object.entries(overlay)];
 const NODES = ['node1', 'node2', 'node3'] as const;
 /** The only service that writes to its root file system. */
-const WRITES = 'grafana';
+const WRITABLE_SERVICE = 'grafana';
 
 /** Expands variables to their defaults, as if none were set in the shell. */
 function withDefaults(text: string): string {
@@ -43,12 +43,16 @@ describe('docker-compose.yml and deploy/compose.tls.yml', () => {
   });
 
   it('give no container a privilege that it does not need', () => {
-    const whole = all.filter(([, { image }]) => image !== undefined);
-    expect(whole.length).toBe(Object.keys(base).length + 1);
-    for (const [name, service] of whole) {
+    const withImage = all.filter(([, { image }]) => image !== undefined);
+    expect(withImage.length).toBe(Object.keys(base).length + 1);
+    for (const [name, service] of withImage) {
       expect([name, service]).toMatchObject([
         name,
-        { cap_drop: ['ALL'], security_opt: ['no-new-privileges:true'], ...(name !== WRITES && { read_only: true }) },
+        {
+          cap_drop: ['ALL'],
+          security_opt: ['no-new-privileges:true'],
+          ...(name !== WRITABLE_SERVICE && { read_only: true }),
+        },
       ]);
     }
     // The certificates service runs as root to hand the files over to the nodes' user, but has no network.

@@ -101,8 +101,8 @@ describe.each([...dashboards])('%s', (_, dashboard) => {
       fieldConfig?.defaults.custom?.cellOptions?.type.startsWith('color'),
     );
     for (const { title, fieldConfig } of coloured) {
-      const ofNothing = { match: 'null', result: expect.objectContaining({ color: 'transparent' }) };
-      expect(fieldConfig?.defaults.mappings, title).toContainEqual({ type: 'special', options: ofNothing });
+      const nullMapping = { match: 'null', result: expect.objectContaining({ color: 'transparent' }) };
+      expect(fieldConfig?.defaults.mappings, title).toContainEqual({ type: 'special', options: nullMapping });
     }
   });
 
@@ -115,8 +115,9 @@ describe.each([...dashboards])('%s', (_, dashboard) => {
 
   it('measures infrequent events over at least a minute', () => {
     // One block within 20 s would be drawn as 3 per minute, and one or two durations are too few for percentiles.
-    const isOfFew = ({ targets = [] }: Panel): boolean => targets.some(({ expr }) => /[*] 60$|_quantile/.test(expr));
-    const series = contents.filter((panel) => panel.type === 'timeseries' && isOfFew(panel));
+    const isInfrequent = ({ targets = [] }: Panel): boolean =>
+      targets.some(({ expr }) => /[*] 60$|_quantile/.test(expr));
+    const series = contents.filter((panel) => panel.type === 'timeseries' && isInfrequent(panel));
     expect(series).not.toEqual([]);
     expect(series.filter(({ interval }) => interval !== '1m').map(({ title }) => title)).toEqual([]);
   });

@@ -22,7 +22,7 @@ function found(text: string, pattern: RegExp): string[] {
 }
 
 /** Returns the link fragments that GitHub generates for the headings of a page. */
-function anchorsOf(page: string): string[] {
+function fragmentsOf(page: string): string[] {
   const headings = [...textOf(page).matchAll(/^#+ (.*)$/gm)].map(([, title]) => title!);
   return headings.map((title) =>
     title
@@ -88,7 +88,7 @@ describe.each(PAGES)('%s', (page) => {
       const [path, anchor] = link.split('#') as [string, string?];
       const target = path === '' ? page : join(dirname(page), path);
       expect([link, existsSync(target)]).toEqual([link, true]);
-      if (anchor !== undefined) expect([link, anchorsOf(target)]).toEqual([link, expect.arrayContaining([anchor])]);
+      if (anchor !== undefined) expect([link, fragmentsOf(target)]).toEqual([link, expect.arrayContaining([anchor])]);
     }
   });
 

@@ -18,7 +18,7 @@ const COMPANIES = [...FOUNDERS, 'dora'] as const;
 const REMAINING = ['acme', 'bolt', 'dora'] as const;
 type Company = (typeof COMPANIES)[number];
 /** Members poll each other once a minute, and the machine may be busy. */
-const PATIENCE_MS = 120_000;
+const TIMEOUT_MS = 120_000;
 
 const fences = fencesOf(PAGE);
 const configuration = fences.find(({ language }) => language === 'toml')!.text;
@@ -71,7 +71,7 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
     if (child.exitCode === null) await once(child, 'exit');
   };
   /** Runs a block from the guide. Emulates its systemctl commands, because the test has no systemd. */
-  const play = async (company: Company, commands: readonly string[]): Promise<void> => {
+  const runBlock = async (company: Company, commands: readonly string[]): Promise<void> => {
     for (const command of commands) {
       if (!command.startsWith('systemctl')) run(company, command);
       else await stop(company);
@@ -79,38 +79,38 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
     }
   };
 
-  const ask = async <T>(company: Company, path: string): Promise<T> =>
+  const get = async <T>(company: Company, path: string): Promise<T> =>
     (await (await fetch(`${urls.get(company)}${path}`)).json()) as T;
-  const sees = (company: Company, peers: number): Promise<unknown> =>
+  const waitForPeers = (company: Company, peers: number): Promise<unknown> =>
     waitFor(
       `${company} has ${peers} peers`,
       async () => {
         if (nodes.get(company)!.exitCode !== null) throw new Error(output);
-        return (await ask<Status>(company, '/status')).peers.connected === peers;
+        return (await get<Status>(company, '/status')).peers.connected === peers;
       },
-      PATIENCE_MS,
+      TIMEOUT_MS,
     );
   /** Waits until this version of the list is in force on all these nodes, with one fingerprint. */
-  const haveVersion = async (version: number, companies: readonly Company[]): Promise<void> => {
+  const waitForVersion = async (version: number, companies: readonly Company[]): Promise<void> => {
     const lists = (): Promise<Status['memberList'][]> =>
-      Promise.all(companies.map(async (company) => (await ask<Status>(company, '/status')).memberList));
+      Promise.all(companies.map(async (company) => (await get<Status>(company, '/status')).memberList));
     await waitFor(
       `${companies.join(', ')} have version ${version}`,
       async () => (await lists()).every((list) => list?.version === version),
-      PATIENCE_MS,
+      TIMEOUT_MS,
     );
     expect(new Set((await lists()).map((list) => list?.fingerprint)).size).toBe(1);
   };
-  const seesPending = (company: Company, changes: number): Promise<unknown> =>
+  const waitForPending = (company: Company, changes: number): Promise<unknown> =>
     waitFor(
       `${company} sees ${changes} pending changes`,
-      async () => (await ask<Members>(company, '/members')).pending?.length === changes,
-      PATIENCE_MS,
+      async () => (await get<Members>(company, '/members')).pending?.length === changes,
+      TIMEOUT_MS,
     );
   /** Checks that none of these nodes has evidence of equivocation against a member. */
-  const areHonest = async (companies: readonly Company[]): Promise<void> => {
+  const expectNoEvidence = async (companies: readonly Company[]): Promise<void> => {
     for (const company of companies) {
-      const { members } = await ask<Members>(company, '/members');
+      const { members } = await get<Members>(company, '/members');
       expect([company, members.flatMap(({ evidence }) => evidence ?? [])]).toEqual([company, []]);
     }
   };
@@ -135,8 +135,8 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
     writeFileSync(machine(company, 'etc/node.toml'), onMachine(company, text));
     // Skip the chown, because the user minichain does not exist here.
     run(company, line('chmod 600').replace(/^chown .* && /, ''));
-    const said = run(company, `${line('minichain check-config')} 2>&1`);
-    if (said.includes('contains a secret')) throw new Error(said);
+    const report = run(company, `${line('minichain check-config')} 2>&1`);
+    if (report.includes('contains a secret')) throw new Error(report);
   };
   const send = (from: Company, file: string, to: readonly Company[], name = file): void => {
     for (const company of to) if (company !== from) copyFileSync(machine(from, file), machine(company, name));
@@ -157,8 +157,8 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
       await configure(company);
       start(company);
     }
-    for (const company of FOUNDERS) await sees(company, 2);
-    await haveVersion(1, FOUNDERS);
+    for (const company of FOUNDERS) await waitForPeers(company, 2);
+    await waitForVersion(1, FOUNDERS);
   });
 
   afterAll(async () => {
@@ -203,9 +203,9 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
   it('a company renews its certificate, and the others accept it', async () => {
     const certificate = (): string => readFileSync(machine('acme', 'etc/acme.crt'), 'utf8');
     const old = certificate();
-    await play('acme', block('rm certs/acme.crt'));
+    await runBlock('acme', block('rm certs/acme.crt'));
     expect(certificate()).not.toBe(old);
-    await sees('acme', 2);
+    await waitForPeers('acme', 2);
     submit('acme', 'with the new certificate');
   });
 
@@ -219,8 +219,8 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
   });
 
   it('no member follows a company that forges a log with more work', async () => {
-    const { hash } = await ask<{ hash: string }>('acme', '/blocks/1');
-    const forgedHeight = (await ask<Status>('acme', '/status')).height + 10;
+    const { hash } = await get<{ hash: string }>('acme', '/blocks/1');
+    const forgedHeight = (await get<Status>('acme', '/status')).height + 10;
     await stop('corp');
     const settings = readFileSync(machine('corp', 'etc/node.toml'), 'utf8');
     const forged = settings.replace(/\[members\][^[]*/, '').replace('/data"', '/forged"');
@@ -230,7 +230,7 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
     writeFileSync(machine('corp', 'alone.toml'), alone);
     writeFileSync(machine('corp', 'forged.toml'), forged);
     start('corp', 'alone.toml');
-    await sees('corp', 0).catch(() => sees('corp', 0));
+    await waitForPeers('corp', 0).catch(() => waitForPeers('corp', 0));
     const { code, text } = await runCommand(
       urls.get('corp')!,
       'mine',
@@ -241,16 +241,16 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
     expect(code, text).toBe(0);
     await stop('corp');
     start('corp', 'forged.toml');
-    await sees('corp', 2);
+    await waitForPeers('corp', 2);
     submit('acme', 'after the forger came');
     for (const company of ['acme', 'bolt'] as const) {
-      expect((await ask<{ hash: string }>(company, '/blocks/1')).hash).toBe(hash);
-      expect((await ask<Status>(company, '/status')).height).toBeLessThan(forgedHeight);
+      expect((await get<{ hash: string }>(company, '/blocks/1')).hash).toBe(hash);
+      expect((await get<Status>(company, '/status')).height).toBeLessThan(forgedHeight);
     }
-    expect((await ask<Status>('corp', '/status')).height).toBeGreaterThanOrEqual(forgedHeight);
+    expect((await get<Status>('corp', '/status')).height).toBeGreaterThanOrEqual(forgedHeight);
     await stop('corp');
     start('corp');
-    await sees('corp', 2);
+    await waitForPeers('corp', 2);
     submit('corp', 'and honest again');
   });
 
@@ -264,23 +264,23 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
       bolt.kill('SIGKILL');
       await once(bolt, 'exit');
     }
-    const { final } = await ask<Members>('acme', '/members');
+    const { final } = await get<Members>('acme', '/members');
     for (const lost of ['data', 'member/votes.json']) rmSync(machine('bolt', lost), { recursive: true });
     start('bolt');
     await waitFor(
       'bolt has the final block and votes',
       async () => {
-        const view = await ask<Members>('bolt', '/members');
+        const view = await get<Members>('bolt', '/members');
         return view.final?.hash === final!.hash && view.problem === null;
       },
-      PATIENCE_MS,
+      TIMEOUT_MS,
     );
     expect(run('bolt', 'minichain search "it works"')).toContain('it works');
     await stop('corp');
     submit('bolt', 'with the vote of bolt');
     start('corp');
-    await sees('corp', 2);
-    await areHonest(FOUNDERS);
+    await waitForPeers('corp', 2);
+    await expectNoEvidence(FOUNDERS);
   });
 
   it('companies upgrade one at a time while the others keep finalising entries', async () => {
@@ -289,7 +289,7 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
       await stop(company);
       submit(FOUNDERS[(index + 1) % 3]!, `while ${index} is away`);
       start(company);
-      await sees(company, 2);
+      await waitForPeers(company, 2);
       run(company, line('minichain status --wait'));
       expect(run(company, `minichain search "while ${index} is away"`)).toContain('while');
     }
@@ -300,52 +300,52 @@ describe(`${PAGE}, run with local folders and addresses`, () => {
     run('dora', line('minichain member key dora'));
     send('dora', 'dora-ca.crt', FOUNDERS);
     send('dora', 'dora.txt', FOUNDERS);
-    for (const company of FOUNDERS) await play(company, block('cat dora-ca.crt'));
+    for (const company of FOUNDERS) await runBlock(company, block('cat dora-ca.crt'));
     send('acme', 'etc/ca.crt', ['dora']);
     send('acme', 'etc/members.txt', ['dora']);
     await configure('dora');
     start('dora');
-    await sees('dora', 3);
-    await haveVersion(1, COMPANIES);
+    await waitForPeers('dora', 3);
+    await waitForVersion(1, COMPANIES);
     const add = line('member add "$(cat dora.txt)"');
     run('acme', add);
-    await seesPending('bolt', 1);
+    await waitForPending('bolt', 1);
     expect(run('bolt', 'minichain member list')).toMatch(/^Pending: .*dora/m);
     for (const company of ['dora', 'corp'] as const) run(company, add);
-    await haveVersion(2, COMPANIES);
+    await waitForVersion(2, COMPANIES);
     // The change did not need Bolt, whose file is now out of date.
     expect(run('bolt', 'minichain status')).toContain('stale');
     run('bolt', line('member export --out /etc/minichain/members.txt'));
     await waitFor(
       'the file of bolt is current',
-      async () => (await ask<Members>('bolt', '/members')).file?.state === 'same',
+      async () => (await get<Members>('bolt', '/members')).file?.state === 'same',
     );
     await stop('bolt');
     submit('dora', 'three of four are enough');
     start('bolt');
-    await sees('bolt', 3);
-    await areHonest(COMPANIES);
+    await waitForPeers('bolt', 3);
+    await expectNoEvidence(COMPANIES);
   });
 
   it('a company that lost its key votes with a new one', async () => {
-    await play('bolt', block('> new-bolt.txt'));
+    await runBlock('bolt', block('> new-bolt.txt'));
     send('bolt', 'new-bolt.txt', COMPANIES);
     for (const company of COMPANIES) run(company, line('cat new-bolt.txt'));
-    await haveVersion(3, COMPANIES);
-    await areHonest(COMPANIES);
+    await waitForVersion(3, COMPANIES);
+    await expectNoEvidence(COMPANIES);
     await stop('corp');
     submit('bolt', 'with the vote of the new key');
-    await areHonest(REMAINING);
+    await expectNoEvidence(REMAINING);
   });
 
   it('a removal can be withdrawn while it is pending, and takes effect without the leaving member', async () => {
     const remove = line('minichain member remove corp');
     run('acme', remove);
-    await seesPending('dora', 1);
+    await waitForPending('dora', 1);
     run('acme', line('cat dora.txt').replace('dora.txt', 'corp.txt'));
-    await seesPending('dora', 0);
+    await waitForPending('dora', 0);
     for (const company of REMAINING) run(company, remove);
-    await haveVersion(4, REMAINING);
+    await waitForVersion(4, REMAINING);
     expect(run('dora', 'minichain status')).toContain('acme, bolt and dora; a final block needs 2');
     submit('dora', 'without corp');
   });

@@ -41,7 +41,7 @@ describe('queries of dashboards and alerts', () => {
 
   it('name series that a running node exports', () => {
     const unknown = selectorsOf(queries).filter(
-      ({ metric }) => !exported.series.has(metric) && !BUILT_IN.has(metric) && !isOfAnotherSystem(metric),
+      ({ metric }) => !exported.series.has(metric) && !BUILT_IN.has(metric) && !isMissingOnPlatform(metric),
     );
     expect(unknown).toEqual([]);
   });
@@ -118,6 +118,6 @@ function isFound(metric: string, { label, op, value }: LabelMatcher): boolean {
 }
 
 /** Reports whether this platform lacks the metric. The file descriptor metrics exist only on Linux. */
-function isOfAnotherSystem(metric: string): boolean {
+function isMissingOnPlatform(metric: string): boolean {
   return process.platform !== 'linux' && metric.endsWith('_fds');
 }

@@ -73,10 +73,10 @@ describe.skipIf(need.isMissing)(`marking${need.note}`, () => {
     ['a correct selfish miner', SELFISH, 0, /got 4[78]\.\d %.*10 of 10 points, passed/s],
     ['the honest starter', '$&', 1, /got (39|40)\.\d %.*2 of 10 points/s],
     ['a miner that waits until its lead is gone', SELFISH.replace('<= 1', '<= 0'), 1, /2 of 10 points/],
-  ])('marks %s', async (_, code, exit, said) => {
+  ])('marks %s', async (_, code, exit, expected) => {
     const args = ['--mark', 'python3 selfish.py', '--seed', '1', '--seconds', '110'];
     const result = await assignment(await solve('selfish-miner', code), 'selfish-miner', ...args);
-    expect(result).toEqual({ code: exit, text: expect.stringMatching(said) });
+    expect(result).toEqual({ code: exit, text: expect.stringMatching(expected) });
   });
 
   it("--live leaves real nodes with the chain that follows from the program's decisions", async () => {
@@ -93,10 +93,10 @@ describe.skipIf(need.isMissing)(`marking${need.note}`, () => {
     ['prints nonsense', 'echo hello; sleep 600', 60, /it printed `hello`, not \{"action"/],
     ['prints endlessly', 'cat /dev/zero', 1, /1 second of CPU time/],
     ['fills the disk', 'for n in 1 2 3; do head -c 70000000 /dev/zero >$n; done; sleep 600', 60, /more than 200 MB/],
-  ])('explains the failure of a program that %s', async (_, command, seconds, said) => {
+  ])('explains the failure of a program that %s', async (_, command, seconds, expected) => {
     const folder = temporaryDirectory();
     const result = await assignment(folder, 'selfish-miner', '--mark', command, '--seconds', String(seconds));
-    expect([result, readdirSync(folder)]).toEqual([{ code: 1, text: expect.stringMatching(said) }, []]);
+    expect([result, readdirSync(folder)]).toEqual([{ code: 1, text: expect.stringMatching(expected) }, []]);
   });
 
   it('kills child processes, including one that has left the process group', async () => {

@@ -34,12 +34,12 @@ it('the audit log has exactly one receipt per event, although the nodes and the 
     AUDIT_DIR: folder,
     PORT: String(port),
   };
-  let said = '';
+  let output = '';
   const open = async (): Promise<void> => {
-    said = '';
+    output = '';
     program = execFile(process.execPath, [PROGRAM], { env });
-    for (const stream of [program.stdout!, program.stderr!]) stream.on('data', (text: string) => (said += text));
-    await waitFor('the audit log is open', () => said.includes('is open'));
+    for (const stream of [program.stdout!, program.stderr!]) stream.on('data', (text: string) => (output += text));
+    await waitFor('the audit log is open', () => output.includes('is open'));
   };
 
   await open();
@@ -66,12 +66,12 @@ it('the audit log has exactly one receipt per event, although the nodes and the 
       await open();
     }
     await killed;
-    await waitFor('events settle without the node', () => said.includes('is in block'));
+    await waitFor('events settle without the node', () => output.includes('is in block'));
     await start(nodes[victim]!);
   }
   const receipts = (): string[] => readdirSync(`${folder}/receipts`).filter((name) => name.endsWith('.json'));
   await waitFor('each event has a receipt', () => receipts().length >= events.length).catch((error: unknown) => {
-    throw new Error(said, { cause: error });
+    throw new Error(output, { cause: error });
   });
 
   const eventsIn = (text: string): string[] => Array.from(text.matchAll(/event \d+/g), ([event]) => event);

@@ -42,7 +42,7 @@ async function minichain(dataDir: string, ...args: string[]): Promise<Outcome> {
 }
 
 /** Counts how often each entry appears in the node's chain and mempool. */
-async function places(node: NodeProcess): Promise<Map<string, number>> {
+async function countEntries(node: NodeProcess): Promise<Map<string, number>> {
   const found = new Map<string, number>();
   const count = (id: string): unknown => found.set(id, (found.get(id) ?? 0) + 1);
   const { height } = await node.get<{ height: number }>('/status');
@@ -114,7 +114,7 @@ describe('minichain backup and restore', () => {
 
       const alone = await start(`restored-${index}`, dataDir, { BLOCKCHAIN_AUTO_MINE: 'false' });
       await alone.spawn().ready();
-      const found = await places(alone);
+      const found = await countEntries(alone);
       expect(before.filter((id) => found.get(id) !== 1)).toEqual([]);
       expect(await alone.get('/status')).toMatchObject({ height: summary.height, tip: summary.tip });
       expect(await alone.kill('SIGTERM')).toBe(0);
@@ -122,7 +122,7 @@ describe('minichain backup and restore', () => {
       await alone.spawn([node]).ready();
       await alone.connectedTo(node);
       await converged([alone, node], undefined, 60_000);
-      const all = await places(alone);
+      const all = await countEntries(alone);
       expect([...acknowledged].filter((id) => all.get(id) !== 1)).toEqual([]);
       await alone.kill('SIGKILL');
     }

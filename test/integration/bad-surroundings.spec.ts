@@ -6,7 +6,7 @@ import { NodeProcess, temporaryDirectory } from '../support/node-process.js';
 import { waitFor } from '../support/wait.js';
 import { WITHOUT_OVERRIDE } from '../support/without-override.js';
 
-const ME = process.getuid?.() ?? -1;
+const UID = process.getuid?.() ?? -1;
 
 /** The settings of the container image: listen on all interfaces and log one JSON object per line. */
 const IN_CONTAINER = { NODE_HTTP_HOST: '0.0.0.0', NODE_P2P_HOST: '0.0.0.0', NODE_LOG_FORMAT: 'json' };
@@ -40,27 +40,27 @@ describe('a node that cannot start exits with a one-line message', () => {
   };
   const path = (name: string): string => join(directory.path, name);
   /** Creates a read-only directory. */
-  const sealed = (name: string): string => {
+  const readOnlyDirectory = (name: string): string => {
     mkdirSync(path(name));
     chmodSync(path(name), 0o555);
     return path(name);
   };
 
   it.each(['json', 'pretty'])('if the data directory is not writable (log_format %s)', async (logFormat) => {
-    const dataDir = sealed('data');
+    const dataDir = readOnlyDirectory('data');
     expect(await outcome({ NODE_LOG_FORMAT: logFormat }, dataDir)).toEqual({
       exit: 1,
-      output: `minichain: data directory ${dataDir} is not writable for uid ${ME}: chown it to that user, or set node.data_dir (MINICHAIN_NODE_DATA_DIR) to another directory\n`,
+      output: `minichain: data directory ${dataDir} is not writable for uid ${UID}: chown it to that user, or set node.data_dir (MINICHAIN_NODE_DATA_DIR) to another directory\n`,
     });
   });
 
   it('if the data directory cannot be created', async () => {
-    const parent = sealed('volumes');
+    const parent = readOnlyDirectory('volumes');
     const { exit, output } = await outcome({}, join(parent, 'a', 'b'));
     expect(exit).toBe(1);
     expect(output).toMatch(
       new RegExp(
-        `^minichain: data directory ${parent}/a/b cannot be created, ${parent} is not writable for uid ${ME}: .*\n$`,
+        `^minichain: data directory ${parent}/a/b cannot be created, ${parent} is not writable for uid ${UID}: .*\n$`,
       ),
     );
   });
@@ -69,11 +69,11 @@ describe('a node that cannot start exits with a one-line message', () => {
     mkdirSync(path('data'));
     writeFileSync(path(`data/${name}`), '');
     chmodSync(path(`data/${name}`), 0o444);
-    if (ME === 0) chownSync(path(`data/${name}`), 12_345, 12_345);
+    if (UID === 0) chownSync(path(`data/${name}`), 12_345, 12_345);
     const { exit, output } = await outcome({});
     expect(exit).toBe(1);
     expect(output).toMatch(
-      new RegExp(`^minichain: database file ${path(`data/${name}`)} is not writable for uid ${ME}: chown.*\n$`),
+      new RegExp(`^minichain: database file ${path(`data/${name}`)} is not writable for uid ${UID}: chown.*\n$`),
     );
   });
 
@@ -136,7 +136,7 @@ describe('a node that cannot start exits with a one-line message', () => {
     expect(output.trimEnd().split('\n')).toEqual([
       `minichain: MINICHAIN_NETWORK_TLS_CA: "${path('ca.crt')}" does not exist`,
       `minichain: MINICHAIN_NETWORK_TLS_CERT: "${path('node.crt')}" does not exist`,
-      `minichain: MINICHAIN_NETWORK_TLS_KEY: "${path('node.key')}" is not readable for uid ${ME}: chown it to that user, or chmod it`,
+      `minichain: MINICHAIN_NETWORK_TLS_KEY: "${path('node.key')}" is not readable for uid ${UID}: chown it to that user, or chmod it`,
     ]);
   });
 });

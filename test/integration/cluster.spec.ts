@@ -29,9 +29,9 @@ describe('three nodes that mine automatically', () => {
 
   it('converge on one chain that contains each competing entry once', async () => {
     await Promise.all(nodes.map((node, index) => node.submit(`Tx${index + 1}`)));
-    const ofRace = (data: readonly string[]): string[] => data.filter((text) => text.startsWith('Tx')).toSorted();
-    const chain = await converged(nodes, (one) => ofRace(entriesOf(one)).length >= 3);
-    expect(ofRace(entriesOf(chain))).toEqual(['Tx1', 'Tx2', 'Tx3']);
+    const raceEntries = (data: readonly string[]): string[] => data.filter((text) => text.startsWith('Tx')).toSorted();
+    const chain = await converged(nodes, (one) => raceEntries(entriesOf(one)).length >= 3);
+    expect(raceEntries(entriesOf(chain))).toEqual(['Tx1', 'Tx2', 'Tx3']);
   });
 
   it('converge again after one of them was killed', async () => {

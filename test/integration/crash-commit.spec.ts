@@ -27,7 +27,7 @@ const params = createParams({ network: 'minichain', difficulty: 0 });
  * Accepts blocks in a child process that kills itself inside a commit.
  * @returns the signal that killed the process.
  */
-async function dieWhileTaking(dataDir: string, blocks: readonly Block[], trigger: string): Promise<unknown> {
+async function dieWhileAccepting(dataDir: string, blocks: readonly Block[], trigger: string): Promise<unknown> {
   const file = join(dataDir, 'blocks.json');
   writeFileSync(file, JSON.stringify(blocks.map(({ bytes }) => bytes.toString('hex'))));
   const child = spawn(
@@ -66,7 +66,7 @@ describe('a process killed inside the commit of a reorganisation', () => {
     const before = { tip: node.chain.tip.hash, work: node.chain.tip.chainWork, data: chainData(node.chain) };
     node.close();
 
-    expect(await dieWhileTaking(dataDir, [last], trigger)).toBe('SIGKILL');
+    expect(await dieWhileAccepting(dataDir, [last], trigger)).toBe('SIGKILL');
     if (trigger === 'at the end') expect(unfinishedPages(join(dataDir, 'node.db-wal'))).toBeGreaterThan(0);
 
     const clock = new VirtualClock();
@@ -102,7 +102,7 @@ describe('a process killed while it writes the entry index in steps', () => {
   ])('%s still finds every entry, and accepts none twice', async (_when, trigger, about) => {
     const dataDir = temporaryDirectory();
     openChain({ dataDir, params }).close();
-    expect(await dieWhileTaking(dataDir, blocks, trigger)).toBe('SIGKILL');
+    expect(await dieWhileAccepting(dataDir, blocks, trigger)).toBe('SIGKILL');
 
     const clock = new VirtualClock();
     const after = openChain({ dataDir, params, clock });

@@ -13,11 +13,11 @@ const STACK_TRACE = /^\s+at /m;
 describe('a data directory', () => {
   const processes = useNodeProcesses(SETTINGS);
   const { create } = processes;
-  const endsWith1 = async (node: NodeProcess): Promise<string> => {
-    const said = node.output.length;
+  const failToStart = async (node: NodeProcess): Promise<string> => {
+    const outputOffset = node.output.length;
     node.spawn();
     expect(await waitFor(`${node.nodeId} exits`, () => node.exit ?? undefined)).toBe(1);
-    return node.output.slice(said);
+    return node.output.slice(outputOffset);
   };
   const reindex = (node: NodeProcess): Promise<{ code: number; out: string; err: string }> => {
     const file = join(processes.path, 'reindex.toml');
@@ -48,7 +48,7 @@ describe('a data directory', () => {
     const garbage = Buffer.alloc(4096 * 12, 0xab);
     writeSync(handle, garbage, 0, garbage.length, 4096 * Math.floor(statSync(file).size / 4096 / 2));
     closeSync(handle);
-    const output = await endsWith1(one);
+    const output = await failToStart(one);
     expect(output).toContain(`database ${file} is damaged`);
     expect(output).toContain('minichain reindex');
     expect(output).not.toMatch(STACK_TRACE);
@@ -73,7 +73,7 @@ describe('a data directory', () => {
   it('is locked against a second process, and can be taken over right after a kill -9 of the first', async () => {
     const one = await (await create('node-1')).spawn().ready();
     const two = await create('node-2', { NODE_DATA_DIR: one.dataDir });
-    expect(await endsWith1(two)).toMatch(/^minichain: data directory \S+ is in use by another node[^\n]*\n$/);
+    expect(await failToStart(two)).toMatch(/^minichain: data directory \S+ is in use by another node[^\n]*\n$/);
     await one.kill('SIGKILL');
     await two.spawn().ready();
     one.spawn();

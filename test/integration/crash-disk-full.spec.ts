@@ -89,12 +89,12 @@ describe.skipIf(mounts.isMissing)(`a node on a full disk${mounts.note}`, () => {
     const last = join(disk.path, 'last');
     writeFileSync(last, Buffer.alloc(bavail * bsize));
     node.spawn();
-    const said = node.output.length;
+    const outputOffset = node.output.length;
     await waitFor('the node exits or starts on the completely full disk', async () => {
       return node.exit !== null || (await fetch(`${node.url}/health/live`)).ok;
     });
     if (node.exit === null) await node.kill('SIGKILL');
-    else expect(node.output.slice(said)).toMatch(/^minichain: database \S+node\.db cannot be used: [^\n]+\n$/);
+    else expect(node.output.slice(outputOffset)).toMatch(/^minichain: database \S+node\.db cannot be used: [^\n]+\n$/);
     rmSync(last);
     rmSync(filler);
     await node.spawn().ready();

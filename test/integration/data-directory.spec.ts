@@ -198,7 +198,7 @@ describe('a node fails to start with one line that says what to do', () => {
     const { status, output } = start({ MINICHAIN_NODE_DATA_DIR: link });
     expect(status).toBe(1);
     expect(output).toMatch(
-      /^minichain: data directory \S+ is a symbolic link to \/not\/there, .*: make that [^\n]+\n$/,
+      /^minichain: data directory \S+ is a symbolic link to \/not\/there, .*: create that [^\n]+\n$/,
     );
   });
 

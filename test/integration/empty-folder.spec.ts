@@ -12,9 +12,9 @@ import { waitFor } from '../support/wait.js';
  * Command prefix for a private network namespace. A cluster without configuration files uses fixed ports, which may be
  * taken on this machine.
  */
-const ALONE = ['unshare', '-rn', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'] as const;
-const canBeAlone = need(
-  spawnSync(ALONE[0], [...ALONE.slice(1), 'true']).status === 0,
+const ISOLATED = ['unshare', '-rn', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'] as const;
+const isolation = need(
+  spawnSync(ISOLATED[0], [...ISOLATED.slice(1), 'true']).status === 0,
   'a private network needs Linux, `unshare -rn` and `ip`',
 );
 
@@ -163,10 +163,8 @@ describe('in an empty folder', () => {
     log.remove();
   });
 
-  it.skipIf(canBeAlone.isMissing)(
-    `\`minichain cluster\` runs three nodes with the page${canBeAlone.note}`,
-    async () => {
-      const script = `
+  it.skipIf(isolation.isMissing)(`\`minichain cluster\` runs three nodes with the page${isolation.note}`, async () => {
+    const script = `
       node=$1 launcher=$2 log=$3
       minichain() { "$node" "$launcher" "$@"; }
       "$node" "$launcher" cluster >"$log" 2>&1 & cluster=$!
@@ -177,17 +175,16 @@ describe('in an empty folder', () => {
       "$node" -e 'fetch("http://127.0.0.1:8091/").then((page) => page.text()).then(console.log)'
       minichain cluster stop node-3
       kill -INT $cluster; wait $cluster; echo "ended with $?"`;
-      const args = [...ALONE.slice(1), 'sh', '-c', script, 'sh', process.execPath, LAUNCHER, `${log.path}/log`];
-      running = spawn(ALONE[0], args, { cwd: folder.path, env: { PATH: process.env['PATH'] }, detached: true });
-      let text = '';
-      for (const stream of [running.stdout!, running.stderr!]) stream.on('data', (chunk) => (text += String(chunk)));
-      await waitFor('the script ends', () => running!.exitCode !== null);
-      expect(text).toMatch(/^node-3 +running +http:..127\.0\.0\.1:8093$/m);
-      expect(text).toMatch(/^ +1 .* Hello, chain/m);
-      expect(text).toContain('<!doctype html>');
-      expect(text).toContain('ended with 0');
-      expect(readdirSync(folder.path)).toEqual(['data']);
-      expect(readdirSync(`${folder.path}/data`).toSorted()).toEqual(['node1', 'node2', 'node3']);
-    },
-  );
+    const args = [...ISOLATED.slice(1), 'sh', '-c', script, 'sh', process.execPath, LAUNCHER, `${log.path}/log`];
+    running = spawn(ISOLATED[0], args, { cwd: folder.path, env: { PATH: process.env['PATH'] }, detached: true });
+    let text = '';
+    for (const stream of [running.stdout!, running.stderr!]) stream.on('data', (chunk) => (text += String(chunk)));
+    await waitFor('the script ends', () => running!.exitCode !== null);
+    expect(text).toMatch(/^node-3 +running +http:..127\.0\.0\.1:8093$/m);
+    expect(text).toMatch(/^ +1 .* Hello, chain/m);
+    expect(text).toContain('<!doctype html>');
+    expect(text).toContain('ended with 0');
+    expect(readdirSync(folder.path)).toEqual(['data']);
+    expect(readdirSync(`${folder.path}/data`).toSorted()).toEqual(['node1', 'node2', 'node3']);
+  });
 });

@@ -71,13 +71,13 @@ it('serves 100 streams through many blocks, all with the same content', async ()
 it('exits with code 0 despite open and unread streams, and sends a reset after the restart', async () => {
   const node = await start('node-1');
   const client = await listen(node);
-  const deaf = connect(node.httpPort, '127.0.0.1').pause();
-  deaf.on('error', () => {});
-  deaf.write('GET /events HTTP/1.1\r\nHost: x\r\n\r\n');
+  const unread = connect(node.httpPort, '127.0.0.1').pause();
+  unread.on('error', () => {});
+  unread.write('GET /events HTTP/1.1\r\nHost: x\r\n\r\n');
   await node.post('/mine', { blocks: 5 });
   await waitFor('the blocks are reported', () => client.of('tip').length === 5);
   expect(await node.kill()).toBe(0);
-  deaf.destroy();
+  unread.destroy();
   await waitFor('the stream has ended', () => client.isClosed);
   expect(client.response.complete).toBe(true);
   await node.spawn().ready();
@@ -137,8 +137,8 @@ it('reports a fork and its reorganisation consistently with GET /forks', async (
   const shown = tree.blocks.map(({ height, status, miner }) => `${height} ${status} ${miner}`);
   expect(shown.sort()).toEqual(['4 active node-2', '4 side node-1', '5 active node-2']);
   expect(tree.tip.hash).toBe(reorg.tip.hash);
-  const told = client.of('block').map(({ block }) => block.hash);
-  expect(told.sort()).toEqual(tree.blocks.map(({ hash }) => hash).sort());
+  const reported = client.of('block').map(({ block }) => block.hash);
+  expect(reported.sort()).toEqual(tree.blocks.map(({ hash }) => hash).sort());
   // node-2 never received the shorter branch.
   expect((await second.get<Forks>('/forks?from=4')).blocks.every(({ status }) => status === 'active')).toBe(true);
 });

@@ -65,11 +65,11 @@ const shared = useSharedProcesses(DIFFICULTY);
 /** A node that mines automatically and requires a write token. */
 let guarded: NodeProcess;
 /** A node that mines only on request. */
-let patient: NodeProcess;
+let onDemand: NodeProcess;
 beforeAll(async () => {
   guarded = (await shared.create('guarded', { HTTP_WRITE_TOKEN: 'secret' })).spawn();
-  patient = (await shared.create('patient', { BLOCKCHAIN_AUTO_MINE: 'false' })).spawn();
-  await Promise.all([guarded.ready(), patient.ready()]);
+  onDemand = (await shared.create('patient', { BLOCKCHAIN_AUTO_MINE: 'false' })).spawn();
+  await Promise.all([guarded.ready(), onDemand.ready()]);
 });
 let servers: Server[] = [];
 
@@ -123,7 +123,7 @@ it('each example posts exactly one entry if the node starts late', async () => {
 
 describe.skipIf(python.isMissing)(`the Python proof checker${python.note}`, () => {
   it('accepts an intact proof and rejects every modified one', async () => {
-    const one = patient;
+    const one = onDemand;
     const ids = await Promise.all(['a', 'b', 'c'].map((text) => one.submit(text)));
     await one.post('/mine', { blocks: 2 });
     const text = await (await fetch(`${one.url}/transactions/${ids[1]}/proof`)).text();
@@ -259,7 +259,7 @@ describe.skipIf(hook.isMissing)(`the git hook${hook.note}`, () => {
   }
 
   it('stamps every commit', async () => {
-    const one = patient;
+    const one = onDemand;
     const { commit, log } = repository(one.url);
     const commits = [await commit('first'), await commit('second "quoted"')];
     await waitFor('both are posted', () => log().split('\n').length === 3);
@@ -270,7 +270,7 @@ describe.skipIf(hook.isMissing)(`the git hook${hook.note}`, () => {
   });
 
   it('stamps commits from a merge, a patch, a rebase and another working tree, and with a custom hooks path', async () => {
-    const one = patient;
+    const one = onDemand;
     const { path, git, commit, log } = repository(`${one.url}/`);
     const write = (name: string, at = path): void => {
       writeFileSync(`${at}/${name}`, name);
@@ -305,7 +305,7 @@ describe.skipIf(hook.isMissing)(`the git hook${hook.note}`, () => {
   const signer = needOf('ssh-keygen');
 
   it.skipIf(signer.isMissing)(`stamps signed commits when log.showSignature is set${signer.note}`, async () => {
-    const one = patient;
+    const one = onDemand;
     const { path, git, commit, log } = repository(one.url);
     spawnSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', `${path}/key`]);
     writeFileSync(`${path}/signers`, `a@b ${readFileSync(`${path}/key.pub`, 'utf8')}`);

@@ -63,10 +63,10 @@ describe('health watchers that never disconnect', () => {
     const first = watch(client);
     await waitFor('the first stream receives a status', () => first.statuses.length > 0);
     const more = Array.from({ length: 50 }, () => watch(client));
-    const told = (): number => more.filter(({ statuses }) => statuses.length > 0).length;
-    await waitFor('seven more streams receive a status', () => told() === 7);
+    const served = (): number => more.filter(({ statuses }) => statuses.length > 0).length;
+    await waitFor('seven more streams receive a status', () => served() === 7);
     const another = watch(connect(node));
     await waitFor('another connection is served', () => another.statuses[0] === 'SERVING');
-    expect(told()).toBe(7);
+    expect(served()).toBe(7);
   });
 });

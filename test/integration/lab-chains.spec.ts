@@ -70,16 +70,16 @@ it('if a node cannot start on a chain, all nodes switch back and the log explain
     const lab = await cluster.lab(1);
     return lab.chains!.every(({ isStarting }) => !isStarting);
   });
-  const place = join(directory.path, 'chains', 'broken');
-  mkdirSync(place);
-  writeFileSync(join(place, 'chain.toml'), '[network]\nname = "broken"\n');
-  writeFileSync(join(place, 'node-2'), 'in the way of its data');
+  const chainDirectory = join(directory.path, 'chains', 'broken');
+  mkdirSync(chainDirectory);
+  writeFileSync(join(chainDirectory, 'chain.toml'), '[network]\nname = "broken"\n');
+  writeFileSync(join(chainDirectory, 'node-2'), 'in the way of its data');
   const { code, text } = await cluster.command(1, 'lab', 'chain', 'broken');
   expect([code, text]).toEqual([1, expect.stringContaining(`so the nodes are back on ${made.name}`)]);
   await cluster.agree(made.tip, ...ALL);
   const reason = /back on the chain lab-.*node-2 has ended \(exit code 1\): .*node-2/;
   await waitFor('the log says why', () => reason.test(cluster.output));
-  rmSync(place, { recursive: true });
+  rmSync(chainDirectory, { recursive: true });
 });
 
 it('Ctrl-C during a switch stops the cluster, and the next start opens the first chain and lists the others', async () => {

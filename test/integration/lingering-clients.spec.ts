@@ -197,7 +197,7 @@ describe('callers of POST /mine', () => {
   const statusOf = (): Promise<{ length: number; mining: { active: boolean } }> => node.get('/status');
   const lengthOf = async (): Promise<number> => (await statusOf()).length;
   /** Waits until the node mines another block. */
-  const mines = async (): Promise<void> => {
+  const waitForNextBlock = async (): Promise<void> => {
     const before = await lengthOf();
     await waitFor('the chain grows', async () => (await lengthOf()) > before);
   };
@@ -207,7 +207,7 @@ describe('callers of POST /mine', () => {
     const request = `POST /mine HTTP/1.1\r\nHost: x\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
     const before = await lengthOf();
     const callers = await Promise.all(Array.from({ length: count }, () => client(node.httpPort, request)));
-    await mines();
+    await waitForNextBlock();
     for (const caller of callers) caller.destroy();
     await waitFor('mining has stopped', async () => !(await statusOf()).mining.active);
     const height = await lengthOf();
@@ -221,7 +221,7 @@ describe('callers of POST /mine', () => {
     const request = `POST /mine HTTP/1.1\r\nHost: x\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
     let answer = '';
     (await client(node.httpPort, request)).on('data', (chunk) => (answer += String(chunk)));
-    await mines();
+    await waitForNextBlock();
     const { blocks } = await node.post<{ blocks: { index: number }[] }>('/mine', { blocks: 3 });
     const [first, second, third] = blocks.map(({ index }) => index);
     expect([second! - first!, third! - second!]).toEqual([2, 2]);

@@ -53,7 +53,7 @@ describe('the recovery runbooks', () => {
     await Promise.all(nodesOf(names).map((node) => node.kill()));
   }
 
-  async function found(...names: readonly string[]): Promise<void> {
+  async function createNetwork(...names: readonly string[]): Promise<void> {
     for (const name of names) await add(name, names);
     await start(...names);
     for (const node of nodesOf(names)) await waitFor('version 1', () => text(node, '/members/export'));
@@ -131,7 +131,7 @@ describe('the recovery runbooks', () => {
   }
 
   it('resume after a lost quorum', { timeout: TIMEOUT_MS }, async () => {
-    await found('acme', 'bolt', 'corp', 'dora');
+    await createNetwork('acme', 'bolt', 'corp', 'dora');
     await prove('before', 'acme', 'bolt');
     await stop('corp', 'dora');
     const waiting = await company('acme').node.submit('without a quorum');
@@ -142,7 +142,7 @@ describe('the recovery runbooks', () => {
   });
 
   it('resume after contradicting final blocks', { timeout: TIMEOUT_MS }, async () => {
-    await found('acme', 'bolt', 'corp');
+    await createNetwork('acme', 'bolt', 'corp');
     await prove('before', 'acme', 'bolt', 'corp');
     await stop('bolt', 'corp');
     await add('twin', ['acme', 'bolt', 'corp']);
@@ -169,7 +169,7 @@ describe('the recovery runbooks', () => {
     const setClocks = (script: string): void => {
       for (const name of ['acme', 'bolt']) writeFileSync(join(company(name).home, 'clock.cjs'), script);
     };
-    await found('acme', 'bolt', 'corp');
+    await createNetwork('acme', 'bolt', 'corp');
     await prove('before', 'acme', 'bolt', 'corp');
     const height = await finalHeight('acme');
     await stop('acme', 'bolt');

@@ -180,21 +180,21 @@ describe('nodes with mTLS', () => {
 
   it("reject a dialled peer with another node's certificate, a foreign certificate, or none", async () => {
     const impostor = await listenAs('node-8', await network.section('node-7'));
-    const stranger = await listenAs('node-9', await others.section('node-9'));
+    const foreign = await listenAs('node-9', await others.section('node-9'));
     const plain = await listenAs('node-10', undefined);
-    const servers = [impostor, stranger, plain];
+    const servers = [impostor, foreign, plain];
     const honest = await certified('honest');
     try {
       await honest.spawn(servers).ready();
       await waitFor('all refusals are logged', () => refusals(honest).length >= servers.length);
-      const told = refusals(honest);
-      const lineOf = (address: string): string | undefined => told.find((line) => line.includes(address));
+      const logged = refusals(honest);
+      const lineOf = (address: string): string | undefined => logged.find((line) => line.includes(address));
       expect(lineOf(impostor.p2pAddress)).toContain(
         'says it is node node-8, but its certificate is that of node node-7',
       );
-      expect(lineOf(stranger.p2pAddress)).toContain("its certificate is not from this network's authority");
+      expect(lineOf(foreign.p2pAddress)).toContain("its certificate is not from this network's authority");
       expect(lineOf(plain.p2pAddress)).toContain('it does not speak TLS');
-      expect(stranger.messages() + plain.messages()).toBe(0);
+      expect(foreign.messages() + plain.messages()).toBe(0);
       expect((await honest.get<{ connected: number }>('/peers')).connected).toBe(0);
     } finally {
       for (const server of servers) server.close();

@@ -80,8 +80,10 @@ describe.skipIf(library.isMissing)(
       }
       expect(await verify(pairs)).toEqual(times.map(String));
       const others = [...changed(...pairs[0]!), ...changed(...pairs[1]!)];
-      const held = (await verify(others)).flatMap((answer, at) => (answer.startsWith('refused:') ? [] : [others[at]]));
-      expect(held).toEqual([]);
+      const accepted = (await verify(others)).flatMap((answer, at) =>
+        answer.startsWith('refused:') ? [] : [others[at]],
+      );
+      expect(accepted).toEqual([]);
     });
 
     it('are valid for a file stamped by `minichain stamp`, and invalid if a byte changes', async () => {
@@ -101,8 +103,10 @@ describe.skipIf(library.isMissing)(
       const { time } = await node.get<{ time: number }>('/blocks/1');
       expect(await verify([[file, proof]])).toEqual([String(time)]);
       const others = [...changed(file, proof)];
-      const held = (await verify(others)).flatMap((answer, at) => (answer.startsWith('refused:') ? [] : [others[at]]));
-      expect(held).toEqual([]);
+      const accepted = (await verify(others)).flatMap((answer, at) =>
+        answer.startsWith('refused:') ? [] : [others[at]],
+      );
+      expect(accepted).toEqual([]);
     });
   },
 );

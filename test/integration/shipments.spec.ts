@@ -25,12 +25,12 @@ function checkScript(folder: string, members: string): { code: number | null; te
 describe.skipIf(ssh.isMissing)(`the shipments example${ssh.note}`, () => {
   let directory: ReturnType<typeof sharedDirectory>;
   let cluster: ClusterProcess;
-  let given: Handover;
+  let handover: Handover;
 
   beforeAll(async () => {
     directory = sharedDirectory();
     cluster = await ClusterProcess.startTemporary(['--members']);
-    given = await runShipments(cluster, join(directory.path, 'audit'));
+    handover = await runShipments(cluster, join(directory.path, 'audit'));
   }, 180_000);
   afterAll(async () => {
     await cluster.stop();
@@ -38,17 +38,20 @@ describe.skipIf(ssh.isMissing)(`the shipments example${ssh.note}`, () => {
   });
 
   it('hands over a history that minichain verify and the script accept', () => {
-    expect(given.output).toMatch(/This holds only if[^]*exactly 4 entries under the key "shipment\/4711"/);
-    expect(checkScript(given.folder, given.members)).toEqual({ code: 0, text: expect.stringContaining('Entries: 4.') });
+    expect(handover.output).toMatch(/This holds only if[^]*exactly 4 entries under the key "shipment\/4711"/);
+    expect(checkScript(handover.folder, handover.members)).toEqual({
+      code: 0,
+      text: expect.stringContaining('Entries: 4.'),
+    });
   });
 
   it.each([
     ...Object.entries(TAMPERINGS).map(([name, tamper]) => [`a line ${name}`, 'history.jsonl', tamper] as const),
     ['another key in the statement', 'statement.json', (text: string) => text.replace('/4711', '/4712')] as const,
   ])('fails both checks with %s', async (_, file, tamper) => {
-    const copy = tamperedCopy(given.folder, file, tamper);
-    expect(checkScript(copy, given.members)).toEqual({ code: 1, text: expect.stringContaining('not proven') });
-    expect(await run(['verify', copy, '--members', given.members])).toMatchObject({ code: 1, out: '' });
+    const copy = tamperedCopy(handover.folder, file, tamper);
+    expect(checkScript(copy, handover.members)).toEqual({ code: 1, text: expect.stringContaining('not proven') });
+    expect(await run(['verify', copy, '--members', handover.members])).toMatchObject({ code: 1, out: '' });
   });
 
   it('proves absence through the client', async () => {

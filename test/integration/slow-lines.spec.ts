@@ -10,18 +10,18 @@ const ENTRY_BYTES = 16_000;
 
 describe('a late joiner', () => {
   const { create } = useNodeProcesses({ BLOCKCHAIN_AUTO_MINE: 'false', BLOCKCHAIN_DIFFICULTY: '0' });
-  let line: SlowLink | undefined;
-  afterEach(() => line?.close());
+  let link: SlowLink | undefined;
+  afterEach(() => link?.close());
 
   /**
    * Connects two nodes over the slow link only, and waits until the joiner has synced. `blocks` gives the number of
    * entries in each block that the source mines beforehand.
    */
   const join = async (conditions: SlowLinkConditions, blocks: readonly number[], dialler = 'joiner') => {
-    line = new SlowLink(conditions);
-    const [sourcePlace, joinerPlace] = [await line.reserveAddress(), await line.reserveAddress()];
-    const source = await create('source', sourcePlace.settings);
-    const joiner = await create('joiner', joinerPlace.settings);
+    link = new SlowLink(conditions);
+    const [sourceAddress, joinerAddress] = [await link.reserveAddress(), await link.reserveAddress()];
+    const source = await create('source', sourceAddress.settings);
+    const joiner = await create('joiner', joinerAddress.settings);
     await source.spawn().ready();
     for (const [block, entries] of blocks.entries()) {
       const data = Array.from({ length: entries }, (_, n) => `${block} ${n} `.padEnd(ENTRY_BYTES, 'x'));
@@ -30,8 +30,8 @@ describe('a late joiner', () => {
     }
     if (dialler === 'source') {
       await Promise.all([source.kill(), joiner.spawn().ready()]);
-      source.spawn([joinerPlace]);
-    } else joiner.spawn([sourcePlace]);
+      source.spawn([joinerAddress]);
+    } else joiner.spawn([sourceAddress]);
     await waitFor('the joiner has all blocks', async () => (await statusOf(joiner)).height === blocks.length);
     return joiner;
   };
@@ -47,7 +47,7 @@ describe('a late joiner', () => {
     'receives more than 64 KiB per round trip on a high-latency link if the %s dials',
     async (dialler) => {
       await join({ roundTripMs: 100 }, [30], dialler);
-      expect(line!.maxInFlight).toBeGreaterThan(4 * FIRST_WINDOW_BYTES);
+      expect(link!.maxInFlight).toBeGreaterThan(4 * FIRST_WINDOW_BYTES);
     },
   );
 

@@ -43,7 +43,7 @@ describe.skipIf(openssh.isMissing)(`signed entries and OpenSSH${openssh.note}`, 
   afterAll(() => rest.close());
 
   /** Creates a directory with a key and a file to sign. */
-  function desk(): { directory: string; key: string; note: string } {
+  function createWorkspace(): { directory: string; key: string; note: string } {
     const directory = temporaryDirectory();
     const note = join(directory, 'note.txt');
     writeFileSync(note, DATA);
@@ -61,7 +61,7 @@ describe.skipIf(openssh.isMissing)(`signed entries and OpenSSH${openssh.note}`, 
   const idOf = (out: string): string => /^([0-9a-f]{64}) is pending/.exec(out)?.[1] ?? `no id in: ${out}`;
 
   it('the node accepts a signature from ssh-keygen, and returns it byte for byte', async () => {
-    const { key, note } = desk();
+    const { key, note } = createWorkspace();
     expect(ssh('ssh-keygen', ['-Y', 'sign', '-n', namespace, '-f', key, note])).toMatchObject({ code: 0 });
     const signature = readFileSync(`${note}.sig`, 'utf8');
     const { status, json } = await rest.post('/blocks', { data: DATA, signature });
@@ -73,7 +73,7 @@ describe.skipIf(openssh.isMissing)(`signed entries and OpenSSH${openssh.note}`, 
   });
 
   it('ssh-keygen -Y verify accepts a pending or mined entry from `minichain export`, and rejects any change', async () => {
-    const { directory, key, note } = desk();
+    const { directory, key, note } = createWorkspace();
     const posted = await run(['submit', '--file', note, '--key', key, '--url', url], { env });
     expect(posted.err).toBe('');
     const id = idOf(posted.out);
@@ -111,7 +111,7 @@ describe.skipIf(openssh.isMissing)(`signed entries and OpenSSH${openssh.note}`, 
   });
 
   it('`minichain sign` writes the same signature as ssh-keygen, without a node', async () => {
-    const { key, note } = desk();
+    const { key, note } = createWorkspace();
     ssh('ssh-keygen', ['-Y', 'sign', '-n', namespace, '-f', key, note]);
     const theirs = readFileSync(`${note}.sig`, 'utf8');
     const offline = ['--key', key, '--genesis', genesis.toUpperCase()];
@@ -125,7 +125,7 @@ describe.skipIf(openssh.isMissing)(`signed entries and OpenSSH${openssh.note}`, 
   });
 
   it('a key with a passphrase signs after ssh-keygen has prompted for it', async () => {
-    const { directory } = desk();
+    const { directory } = createWorkspace();
     const key = makeKey(directory, 'ed25519', 'open sesame');
     const asks = (answer: string): Record<string, string> => {
       const program = join(directory, `ask-${answer.length}`);
@@ -147,7 +147,7 @@ describe.skipIf(openssh.isMissing)(`signed entries and OpenSSH${openssh.note}`, 
   it.skipIf(tmux.isMissing)(
     `the passphrase prompt appears in the terminal, even if DISPLAY is set${tmux.note}`,
     async () => {
-      const { directory } = desk();
+      const { directory } = createWorkspace();
       const key = makeKey(directory, 'ed25519', 'open sesame');
       const screen = new Tmux('bash --norc', { columns: 200, env: { DISPLAY: ':0', WAYLAND_DISPLAY: 'wayland-0' } });
       onTestFinished(() => screen.close());
@@ -167,7 +167,7 @@ describe.skipIf(openssh.isMissing)(`signed entries and OpenSSH${openssh.note}`, 
   it.skipIf(setsid.isMissing)(
     `signing fails with a clear error if there is no terminal for the passphrase prompt${setsid.note}`,
     () => {
-      const key = makeKey(desk().directory, 'ed25519', 'open sesame');
+      const key = makeKey(createWorkspace().directory, 'ed25519', 'open sesame');
       for (const more of [{}, { DISPLAY: ':0' }]) {
         // A new session has no terminal. The first line of the data equals the passphrase, but must not be used as one.
         const { status, stdout, stderr } = spawnSync(
@@ -186,7 +186,7 @@ describe.skipIf(openssh.isMissing)(`signed entries and OpenSSH${openssh.note}`, 
   it.skipIf(process.getuid?.() !== 0)(
     'a key owned by another user is accepted whatever its permissions, as in ssh',
     async () => {
-      const { directory, key } = desk();
+      const { directory, key } = createWorkspace();
       // Imitate the way Kubernetes and Docker mount secrets.
       mkdirSync(join(directory, '..data'));
       renameSync(key, join(directory, '..data', 'key'));
@@ -207,7 +207,7 @@ describe.skipIf(openssh.isMissing)(`signed entries and OpenSSH${openssh.note}`, 
   );
 
   it('a key in the agent is selected by its .pub file', async () => {
-    const { directory, key } = desk();
+    const { directory, key } = createWorkspace();
     const socket = join(directory, 'agent');
     const agent = spawn('ssh-agent', ['-D', '-a', socket], { stdio: 'ignore' });
     onTestFinished(() => void agent.kill());
@@ -223,7 +223,7 @@ describe.skipIf(openssh.isMissing)(`signed entries and OpenSSH${openssh.note}`, 
   });
 
   it('a key that others can read is rejected, as in ssh', async () => {
-    const { directory, key } = desk();
+    const { directory, key } = createWorkspace();
     const locked = makeKey(directory, 'ed25519', 'secret');
     for (const path of [key, locked]) {
       chmodSync(path, 0o644);
@@ -238,7 +238,7 @@ describe.skipIf(openssh.isMissing)(`signed entries and OpenSSH${openssh.note}`, 
   });
 
   it('unsupported and invalid key files are rejected with the reason', async () => {
-    const { directory, key } = desk();
+    const { directory, key } = createWorkspace();
     const [rsa, ecdsa] = [makeKey(directory, 'rsa'), makeKey(directory, 'ecdsa')];
     const write = (name: string, content: string): string => {
       writeFileSync(join(directory, name), content, { mode: 0o600 });
@@ -269,7 +269,7 @@ describe.skipIf(openssh.isMissing)(`signed entries and OpenSSH${openssh.note}`, 
   });
 
   it('an invalid signature is rejected with the reason before it is sent', async () => {
-    const { directory } = desk();
+    const { directory } = createWorkspace();
     const post = async (signature: string): Promise<string> => {
       const path = join(directory, 'given.sig');
       writeFileSync(path, signature);
@@ -292,7 +292,7 @@ describe.skipIf(openssh.isMissing)(`signed entries and OpenSSH${openssh.note}`, 
   });
 
   it('export fails for an unsigned entry, an unknown entry and an invalid name', async () => {
-    const { directory } = desk();
+    const { directory } = createWorkspace();
     const { id } = (await rest.post('/blocks', { data: 'plain' })).json;
     const exporting = (...args: string[]) => run(['export', ...args, '--out', directory, '--url', url], { env });
     expect(await exporting(id)).toMatchObject({ code: 1, err: expect.stringMatching(/not signed/) });

@@ -35,7 +35,7 @@ describe('node processes with a peer written from the .proto', () => {
   });
 
   /** Connects an honest peer that has only the genesis block. */
-  const meet = async (node: NodeProcess, nodeId: string, kind: Kind): Promise<ProtoPeer> => {
+  const connectPeer = async (node: NodeProcess, nodeId: string, kind: Kind): Promise<ProtoPeer> => {
     const peer = await ProtoPeer.dial(node.p2pAddress, `${processes.path}/${nodeId}-${node.nodeId}`, kind.changes);
     peers.push(peer);
     const { hash } = await node.get<{ hash: string }>('/blocks/0');
@@ -62,7 +62,7 @@ describe('node processes with a peer written from the .proto', () => {
     return values.reduce((sum, line) => sum + Number(line.split(' ').at(-1)), 0);
   };
   /** Checks that the peer is still connected, and that the node has penalised and banned nobody. */
-  const expectPeace = async (node: NodeProcess, id: string): Promise<void> => {
+  const expectNoPenalty = async (node: NodeProcess, id: string): Promise<void> => {
     const { peers: listed } = await node.get<{ peers: { id: string; connected: boolean; score: number }[] }>('/peers');
     expect(listed.map((peer) => [peer.id, peer.connected, peer.score])).toEqual([[id, true, 0]]);
     expect(await node.get('/peers/bans')).toEqual({ bans: [] });
@@ -86,7 +86,7 @@ describe('node processes with a peer written from the .proto', () => {
   ])('stay connected to a peer whose protocol is %s, and accept the blocks that it relays', async (_, kind) => {
     const [one, two] = [await processes.create('node-1'), await processes.create('node-2')];
     await Promise.all([one.spawn().ready(), two.spawn().ready()]);
-    const [left, right] = [await meet(one, 'stranger', kind), await meet(two, 'stranger', kind)];
+    const [left, right] = [await connectPeer(one, 'stranger', kind), await connectPeer(two, 'stranger', kind)];
     relay(left, right, kind.result);
     await one.submit('carried by a stranger');
     // A large entry, so that peers that support compact blocks would receive the block without its entries.
@@ -97,7 +97,7 @@ describe('node processes with a peer written from the .proto', () => {
       return a!.height === 3 && a!.tip === b!.tip;
     });
     await waitFor('some heartbeats', () => [left, right].every((peer) => count(peer, 'ping') >= 4));
-    for (const node of [one, two]) await expectPeace(node, 'stranger');
+    for (const node of [one, two]) await expectNoPenalty(node, 'stranger');
     // The peer must understand every message that it received. proto-loader decodes an unknown body as undefined.
     expect([left, right].flatMap(({ received }) => received).filter(({ body }) => body === undefined)).toEqual([]);
   });
@@ -105,7 +105,7 @@ describe('node processes with a peer written from the .proto', () => {
   it('ignore unknown messages from a newer peer, and respond to its unknown requests with Unsupported', async () => {
     const node = await processes.create('node-1');
     await node.spawn().ready();
-    const peer = await meet(node, 'newer', NEWER);
+    const peer = await connectPeer(node, 'newer', NEWER);
     const tomorrow = { text: 'x'.repeat(1_000), number: 5 };
     for (let index = 0; index < 50; index++) {
       peer.send({ tomorrow });
@@ -121,13 +121,13 @@ describe('node processes with a peer written from the .proto', () => {
     await peer.next('new_block');
     peer.send({ id: 900, get_chain_length: {} });
     await peer.next('chain_length');
-    await expectPeace(node, 'newer');
+    await expectNoPenalty(node, 'newer');
   });
 
   it('treat a flood of unknown messages like any other flood', async () => {
     const node = await processes.create('node-1');
     await node.spawn().ready();
-    const peer = await meet(node, 'flooder', NEWER);
+    const peer = await connectPeer(node, 'flooder', NEWER);
     for (let index = 0; index < 5_000; index++) peer.send({ tomorrow: { number: index } });
     await waitFor('the flooder is dropped', () => peer.isClosed);
     expect(peer.received.find(({ body }) => body === 'goodbye')).toMatchObject({

@@ -48,7 +48,7 @@ async function watching(options?: TmuxOptions): Promise<Tmux> {
 }
 
 /** Checks that the shell's screen contents and the terminal's modes have been restored. */
-async function isAsBefore(screen: Tmux): Promise<void> {
+async function expectTerminalRestored(screen: Tmux): Promise<void> {
   expect(screen.modes).toEqual({ isAlternate: false, hasCursor: true });
   expect(screen.text).toMatch(/^before$/m);
   screen.keys('clear; stty -a | grep -oE -- "-?(icanon|echo|isig)\\b" | xargs', 'Enter');
@@ -86,7 +86,7 @@ describe.skipIf(tmux.isMissing)(`minichain watch in a terminal${tmux.note}`, () 
     );
     screen.keys('q');
     await screen.shows('code 0');
-    await isAsBefore(screen);
+    await expectTerminalRestored(screen);
   });
 
   it('adapts to any terminal size while it runs', async () => {
@@ -112,7 +112,7 @@ describe.skipIf(tmux.isMissing)(`minichain watch in a terminal${tmux.note}`, () 
     const screen = await watching();
     screen.keys('C-c');
     await screen.shows('code 0');
-    await isAsBefore(screen);
+    await expectTerminalRestored(screen);
   });
 
   it('restores the terminal on SIGTERM, and resumes after Ctrl-Z', async () => {
@@ -127,13 +127,13 @@ describe.skipIf(tmux.isMissing)(`minichain watch in a terminal${tmux.note}`, () 
     await screen.shows('Stopped');
     screen.keys('kill -TERM %1; fg; echo ended $?', 'Enter');
     await screen.shows('ended 0');
-    await isAsBefore(screen);
+    await expectTerminalRestored(screen);
   });
 
   it('keeps running while a node is down, even the first one it contacted, and reports when the node is back', async () => {
     const screen = await watching();
     await cluster.post(2, '/lab/nodes/node-1/kill');
-    await screen.shows('node-1 is down.', /node-1 .* down: connection refused/, 'node-1  does not answer:');
+    await screen.shows('node-1 is down.', /node-1 .* down: connection refused/, 'node-1  not responding:');
     await cluster.post(2, '/lab/nodes/node-1/start');
     await screen.shows('All 3 nodes agree', 'node-1  is back');
     await cluster.connected(1, 2);
@@ -173,7 +173,7 @@ function piped(...args: readonly string[]) {
 describe('minichain watch without a terminal', () => {
   it('prints a line for each event of each node, and exits with code 0 on SIGTERM', async () => {
     const { child, written, ended } = piped('watch');
-    await waitFor('all nodes have responded', () => written.out.split(' answers').length === 4);
+    await waitFor('all nodes have responded', () => written.out.split(' responding\n').length === 4);
     await cluster.agree(await cluster.mine(2, 1), 1, 2, 3);
     for (const n of [1, 2, 3]) {
       await waitFor(`node-${n} reports its tip`, () =>
@@ -198,14 +198,14 @@ describe('minichain watch without a terminal', () => {
       .split('\n')
       .map((line) => JSON.parse(line) as Record<string, unknown>);
     expect(objects[0]).toMatchObject({ node: 'node-2', url: cluster.url(2), type: 'link', state: 'up' });
-    const told = objects.find(({ type }) => type === 'tip');
-    expect(told).toMatchObject({ node: 'node-2', id: expect.stringMatching(/^\w+-\d+$/), connected: 1 });
+    const tipEvent = objects.find(({ type }) => type === 'tip');
+    expect(tipEvent).toMatchObject({ node: 'node-2', id: expect.stringMatching(/^\w+-\d+$/), connected: 1 });
     expect(new Set(objects.map(({ node }) => node))).toEqual(new Set(['node-2']));
   });
 
   it('exits with code 141 when its output is closed', async () => {
     const { child, written, ended } = piped('watch');
-    await waitFor('a node has responded', () => written.out.includes(' answers'));
+    await waitFor('a node has responded', () => written.out.includes(' responding\n'));
     child.stdout.destroy();
     await cluster.mine(1, 1);
     expect(await ended).toBe(141);
@@ -220,7 +220,7 @@ describe('minichain watch without a terminal', () => {
     const { child, written, ended } = piped('watch', '--node', nowhere, '--node', cluster.url(1));
     await waitFor(
       'both nodes are reported',
-      () => / answers/.test(written.out) && /does not answer: connection refused/.test(written.out),
+      () => / responding$/m.test(written.out) && /not responding: connection refused/.test(written.out),
     );
     child.kill('SIGINT');
     expect(await ended).toBe(0);

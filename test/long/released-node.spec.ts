@@ -22,58 +22,58 @@ describe.skipIf(git.isMissing).each(RELEASES.map(({ name }) => name))(
       NETWORK_HEARTBEAT_SECONDS: '1',
     });
     let released: NodeProcess;
-    let today: NodeProcess;
+    let current: NodeProcess;
     beforeAll(async () => {
       released = await processes.create('released', {}, [], buildReleased(release, processes.path));
-      today = await processes.create('today');
-      await released.spawn([today]).ready();
+      current = await processes.create('today');
+      await released.spawn([current]).ready();
     });
 
-    const agree = (length: number) => converged([released, today], (chain) => chain.length === length);
+    const agree = (length: number) => converged([released, current], (chain) => chain.length === length);
     const waiting = async (node: NodeProcess): Promise<number> =>
       (await node.get<{ transactions: number }>('/mempool')).transactions;
 
     it('complete the handshake, and the current node syncs the chain', async () => {
       await released.submit('of the released node');
       await released.post('/mine', { blocks: 300 });
-      await today.spawn([released]).ready();
-      await Promise.all([today.connectedTo(released), released.connectedTo(today)]);
+      await current.spawn([released]).ready();
+      await Promise.all([current.connectedTo(released), released.connectedTo(current)]);
       expect(entriesOf(await agree(301))).toEqual(['of the released node']);
     });
 
     it('sync in the other direction after the released node was down', async () => {
       await released.kill('SIGTERM');
-      await today.submit('of today');
-      await today.post('/mine', { blocks: 300 });
-      await released.spawn([today]).ready();
+      await current.submit('of today');
+      await current.post('/mine', { blocks: 300 });
+      await released.spawn([current]).ready();
       expect(entriesOf(await agree(601))).toContain('of today');
     });
 
     it('relay entries and mined blocks in both directions', async () => {
       let length = 601;
       for (const [from, to] of [
-        [released, today],
-        [today, released],
+        [released, current],
+        [current, released],
       ] as const) {
         for (const text of ['small', `${BIG} 1`, `${BIG} 2`]) await from.submit(`${from.nodeId} ${text}`);
         await waitFor(`${to.nodeId} has the entries`, async () => (await waiting(to)) === 3);
         await to.post('/mine', { blocks: 1 });
         await agree(++length);
-        expect([await waiting(released), await waiting(today)]).toEqual([0, 0]);
+        expect([await waiting(released), await waiting(current)]).toEqual([0, 0]);
       }
     });
 
     it('agree on the chain with the most work after each has mined alone', async () => {
       let length = 603;
       for (const [winner, loser] of [
-        [released, today],
-        [today, released],
+        [released, current],
+        [current, released],
       ] as const) {
-        await today.post('/peers/released/disconnect', {});
+        await current.post('/peers/released/disconnect', {});
         await loser.submit(`mined alone by ${loser.nodeId}`);
         await loser.post('/mine', { blocks: 1 });
         await winner.post('/mine', { blocks: 3 });
-        await today.post('/peers/released/connect', {});
+        await current.post('/peers/released/connect', {});
         await agree((length += 3));
         await waitFor(
           'the entry is pending again on both nodes',
@@ -85,7 +85,7 @@ describe.skipIf(git.isMissing).each(RELEASES.map(({ name }) => name))(
     });
 
     it('never penalise each other', async () => {
-      for (const node of [released, today]) {
+      for (const node of [released, current]) {
         const { peers } = await node.get<{ peers: { connected: boolean; score: number }[] }>('/peers');
         expect(peers).toMatchObject([{ connected: true, score: 0 }]);
         expect(await node.get('/peers/bans')).toEqual({ bans: [] });

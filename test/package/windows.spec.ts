@@ -124,10 +124,10 @@ describe.skipIf(runner.isMissing || tools.isMissing)(`on Windows${runner.note}${
     const [zip] = execFileSync('sh', ['-c', 'ls release/*.zip'], { encoding: 'utf8' }).trim().split('\n');
     execFileSync('python3', ['-m', 'zipfile', '-e', zip!, folder]);
     const doubleClick = (file: string): Promise<Result> => {
-      const hand = join(home, file);
-      mkdirSync(join(hand, 'node_modules/minichain/scripts'), { recursive: true });
-      writeFileSync(join(hand, 'node_modules/minichain/scripts/minichain.mjs'), DOUBLE_CLICK);
-      return inside(RUNNER!, hand, `Z:${join(folder, file).replaceAll('/', '\\')}`);
+      const launcherFolder = join(home, file);
+      mkdirSync(join(launcherFolder, 'node_modules/minichain/scripts'), { recursive: true });
+      writeFileSync(join(launcherFolder, 'node_modules/minichain/scripts/minichain.mjs'), DOUBLE_CLICK);
+      return inside(RUNNER!, launcherFolder, `Z:${join(folder, file).replaceAll('/', '\\')}`);
     };
     const learn = doubleClick('Learn.cmd');
     await areConnected();
