@@ -222,7 +222,9 @@ describe('a node fails to start with one line that says what to do', () => {
     const { status, output } = start({ MINICHAIN_NODE_DATA_DIR: dataDir });
     other.close();
     expect(status).toBe(1);
-    expect(output).toMatch(/^minichain: another program holds a lock on database \S+node\.db: end it[^\n]+\n$/);
+    expect(output).toMatch(
+      /^minichain: another program holds a lock on database \S+node\.db: stop that program[^\n]+\n$/,
+    );
   });
 
   it('if an earlier minichain wrote the database', () => {
