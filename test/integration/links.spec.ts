@@ -37,10 +37,10 @@ describe('minichain peers', () => {
     expect(await minichain(one, 'connect', 'node-2')).toBe('Links with node-2 are allowed; dialling it\n');
     await one.connectedTo(two);
     await waitFor('node-1 has the block', async () => (await one.get<{ height: number }>('/status')).height === 1);
-    expect(await minichain(one, 'connect', 'node-2')).toBe('Connected to node-2 already\n');
+    expect(await minichain(one, 'connect', 'node-2')).toBe('Already connected to node-2\n');
     await expect(minichain(one, 'disconnect', 'node-3')).rejects.toMatchObject({
       code: 1,
-      stderr: expect.stringContaining('this node knows no node "node-3"'),
+      stderr: expect.stringContaining('node "node-3" is unknown'),
     });
   });
 });
