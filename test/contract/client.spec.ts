@@ -37,8 +37,8 @@ import { jsonProofSchema } from '../../src/node/proofs/proof-schemas.js';
 import { witnessesSchema } from '../../src/node/proofs/witness/witness-schemas.js';
 import { startRestApp, type Answer, type RestApp } from '../support/rest-app.js';
 
-/** What each route of the client answers. That this is what its types say, the compiler checks below. */
-const ANSWERS = {
+/** The response schema of each client route. A type assertion below checks these against the client's types. */
+const RESPONSES = {
   'GET /status': statusSchema,
   'GET /health/live': healthSchema,
   'GET /health/ready': healthSchema,
@@ -105,7 +105,7 @@ const QUERIES = {
   'GET /mempool': ['offset', 'limit', 'author'],
 } as const;
 
-/** The fields of each body. */
+/** The fields of each request body. */
 const BODIES = {
   'POST /blocks': ['data', 'timestamp', 'salt', 'signature'],
   'POST /history/proofs': ['key', 'authors', 'since', 'until'],
@@ -121,21 +121,21 @@ const BODIES = {
   'POST /class/end': ['chain'],
 } as const;
 
-/** Parameters that methods of their own give. */
-const OF_METHODS: Record<string, readonly string[]> = {
+/** Query parameters that only dedicated client methods set. */
+const METHOD_PARAMETERS: Record<string, readonly string[]> = {
   'GET /blocks/:id': ['format'],
   'GET /transactions/:id': ['format'],
   'GET /transactions/:id/proof': ['format', 'stamped', 'anchor'],
   'GET /events': ['lastEventId'],
 };
 
-/** Routes that `ask` does not have, with the reason. */
+/** Routes that `ask` does not support, each with the reason. */
 const LEFT_OUT = {
-  'GET /events': 'the method events reads it',
+  'GET /events': 'read by the events method',
   'GET /metrics': 'text for Prometheus',
   'GET /log/checkpoint': 'text for monitors',
-  'GET /members/export': 'text; the method memberExport reads it',
-  'GET /class/qr.svg': 'a picture for the page',
+  'GET /members/export': 'text, read by the memberExport method',
+  'GET /class/qr.svg': 'an image for the page',
 };
 
 type Named<T> = { [R in keyof T]: T[R] extends readonly (infer Name)[] ? Name : never };
@@ -172,38 +172,41 @@ beforeAll(async () => {
 
 afterAll(() => rest.close());
 
-/** With what its references name in their places. Nest writes a constant as the one value that there is. */
-function whole(schema: unknown, components: Record<string, unknown>): unknown {
-  if (Array.isArray(schema)) return schema.map((item) => whole(item, components));
+/** Returns the schema with all references inlined. `const` becomes a one-value `enum`, which is how Nest writes it. */
+function inlineRefs(schema: unknown, components: Record<string, unknown>): unknown {
+  if (Array.isArray(schema)) return schema.map((item) => inlineRefs(item, components));
   if (typeof schema !== 'object' || schema === null) return schema;
-  if ('$ref' in schema) return whole(components[String(schema.$ref).replace(/^.*\//, '')], components);
+  if ('$ref' in schema) return inlineRefs(components[String(schema.$ref).replace(/^.*\//, '')], components);
   const { id: _, ...fields } = schema as Record<string, unknown>;
   return Object.fromEntries(
     Object.entries(fields).map(([key, value]) =>
-      key === 'const' ? ['enum', [value]] : [key, whole(value, components)],
+      key === 'const' ? ['enum', [value]] : [key, inlineRefs(value, components)],
     ),
   );
 }
 
 function schemaOf(content: Record<string, { readonly schema: object }>): unknown {
-  return whole(content['application/json']!.schema, document.components.schemas);
+  return inlineRefs(content['application/json']!.schema, document.components.schemas);
 }
 
-describe('the routes of the client', () => {
-  it('are those of the OpenAPI document, except for those with a reason', () => {
-    expect([...Object.keys(ANSWERS), ...Object.keys(LEFT_OUT)].sort()).toEqual([...operations.keys()].sort());
+describe("the client's routes", () => {
+  it('match the OpenAPI document, apart from the listed exceptions', () => {
+    expect([...Object.keys(RESPONSES), ...Object.keys(LEFT_OUT)].sort()).toEqual([...operations.keys()].sort());
   });
 
-  it('take the query parameters of the document', () => {
+  it('take the documented query parameters', () => {
     expectTypeOf<Named<typeof QUERIES>>().toEqualTypeOf<{ readonly [R in WithQuery]: keyof QueryOf<R> }>();
     for (const [route, { parameters }] of operations) {
       const named = parameters.filter((parameter) => parameter.in === 'query').map(({ name }) => name);
-      const own = [...((QUERIES as Record<string, readonly string[]>)[route] ?? []), ...(OF_METHODS[route] ?? [])];
+      const own = [
+        ...((QUERIES as Record<string, readonly string[]>)[route] ?? []),
+        ...(METHOD_PARAMETERS[route] ?? []),
+      ];
       expect([route, named.sort()]).toEqual([route, own.sort()]);
     }
   });
 
-  it('take the fields of the bodies of the document', () => {
+  it('take the documented body fields', () => {
     type FieldsOf<T> = T extends unknown ? keyof T : never;
     expectTypeOf<Named<typeof BODIES>>().toEqualTypeOf<{
       readonly [R in WithBody]: FieldsOf<NonNullable<BodyOf<R>>>;
@@ -215,25 +218,27 @@ describe('the routes of the client', () => {
     }
   });
 
-  it('answer what the document says, field by field', () => {
+  it('return the documented responses, field by field', () => {
     type Answers = { readonly [R in Route]: Frozen<AnswerOf<R>> };
     expectTypeOf<{
-      readonly [R in Route]: Frozen<z.infer<(typeof ANSWERS)[R]>>;
+      readonly [R in Route]: Frozen<z.infer<(typeof RESPONSES)[R]>>;
     }>().toEqualTypeOf<Answers>();
-    for (const [route, answer] of Object.entries<z.ZodType>(ANSWERS)) {
+    for (const [route, answer] of Object.entries<z.ZodType>(RESPONSES)) {
       const { responses } = operations.get(route)!;
       const [success = ''] = Object.keys(responses);
-      // These routes give their 202 a schema of its own.
+      // These routes have a separate schema for status 202.
       const first = route.includes(' /history/proofs') ? historyProofSchema : answer;
       const { schema, components } = toOpenApiSchema(first, 'output');
-      expect([route, schemaOf(responses[success]!.content)]).toEqual([route, whole(schema, components)]);
+      expect([route, schemaOf(responses[success]!.content)]).toEqual([route, inlineRefs(schema, components)]);
     }
   });
 
-  it('and events are those of the document', () => {
+  it('deliver the documented events', () => {
     const { schema, components } = toOpenApiSchema(feedEventSchema, 'output');
     const { content } = operations.get('GET /events')!.responses['200']!;
-    expect(whole(Object.values(content)[0]!.schema, document.components.schemas)).toEqual(whole(schema, components));
+    expect(inlineRefs(Object.values(content)[0]!.schema, document.components.schemas)).toEqual(
+      inlineRefs(schema, components),
+    );
   });
 });
 
@@ -245,7 +250,7 @@ function giveUp(): never {
   throw new Error('once is enough');
 }
 
-/** Each method with every argument that changes its request. */
+/** A call of each method, with every argument that affects the request. */
 const CALLS: { readonly [M in Method]: (client: MinichainClient) => unknown } = {
   status: (client) => client.status(),
   network: (client) => client.network(),
@@ -291,18 +296,18 @@ const CALLS: { readonly [M in Method]: (client: MinichainClient) => unknown } = 
   merkleBlock: (client) => client.merkleBlock(ID, { block: ID }),
 };
 
-/** Routes that no method asks for, with the reason. */
+/** Routes that no method requests, each with the reason. */
 const WITHOUT_METHOD: Record<string, string> = {
   'GET /metrics': 'text for Prometheus',
-  'GET /health/live': 'for orchestrators; by ask',
-  'GET /health/ready': 'for orchestrators; by ask',
+  'GET /health/live': 'for orchestrators; available through ask',
+  'GET /health/ready': 'for orchestrators; available through ask',
   'GET /log/checkpoint': 'text for monitors',
-  'GET /history/proofs/:id': 'proveHistory asks for it only after a 202',
-  'POST /sync': 'does what GET does',
+  'GET /history/proofs/:id': 'proveHistory requests it only after a 202',
+  'POST /sync': 'same as GET /sync',
 };
 
-describe('the methods of the client', () => {
-  /** The requests of a call, as "GET /blocks/:id?format". */
+describe("the client's methods", () => {
+  /** Returns the requests that a call sends, in the form "GET /blocks/:id?format". */
   async function requestsOf(call: (client: MinichainClient) => unknown): Promise<string[]> {
     const seen: string[] = [];
     const client = new MinichainClient('http://node', {
@@ -315,29 +320,29 @@ describe('the methods of the client', () => {
         return new Response('{}');
       },
     });
-    // Nobody answers what they expect; what they ask for is enough.
+    // The call may fail on the empty response. Only its requests matter here.
     await Promise.resolve(call(client)).catch(() => undefined);
     return seen;
   }
 
-  it('ask for every route that has no reason not to be asked for, and for no other', async () => {
-    const asked = new Map<string, Set<string>>();
+  it('request exactly the documented routes and parameters, apart from the listed exceptions', async () => {
+    const requested = new Map<string, Set<string>>();
     for (const call of Object.values(CALLS)) {
       const requests = await requestsOf(call);
       expect(requests).not.toEqual([]);
       for (const request of requests) {
         const [route, parameters] = request.split('?') as [string, string];
-        const names = asked.get(route) ?? new Set();
+        const names = requested.get(route) ?? new Set();
         for (const name of parameters.split('&').filter(Boolean)) names.add(name);
-        asked.set(route, names);
+        requested.set(route, names);
       }
     }
-    // `ask` does for the lab and a class, which most nodes do not have.
+    // Lab and class routes need no methods: most nodes do not serve them, and `ask` reaches them.
     const wanted = [...operations.keys()].filter(
       (route) => !/ \/(lab|class)\b/.test(route) && !(route in WITHOUT_METHOD),
     );
-    expect([...asked.keys()].sort()).toEqual(wanted.sort());
-    for (const [route, names] of asked) {
+    expect([...requested.keys()].sort()).toEqual(wanted.sort());
+    for (const [route, names] of requested) {
       const known = operations.get(route)!.parameters.filter((parameter) => parameter.in === 'query');
       expect([route, [...names].sort()]).toEqual([route, known.map(({ name }) => name).sort()]);
     }

@@ -17,36 +17,36 @@ const FOUNDERS = ['acme', 'bolt', 'corp'] as const;
 const COMPANIES = [...FOUNDERS, 'dora'] as const;
 const REMAINING = ['acme', 'bolt', 'dora'] as const;
 type Company = (typeof COMPANIES)[number];
-/** Members ask each other once a minute; the machine may be busy. */
-const PATIENCE_MS = 120_000;
+/** Members poll each other once a minute, and the machine may be busy. */
+const TIMEOUT_MS = 120_000;
 
 const fences = fencesOf(PAGE);
 const configuration = fences.find(({ language }) => language === 'toml')!.text;
 
-/** The commands of the page that stand in one block with this text. */
+/** Returns the lines of the guide's shell block that contains this text. */
 function block(text: string): string[] {
   const found = fences.find((fence) => fence.language === 'sh' && fence.text.includes(text));
   return found!.text.trimEnd().split('\n');
 }
 
-/** The line of the page's commands that has this text, as it stands there. */
+/** Returns the guide's command line that contains this text, verbatim. */
 const line = (text: string): string => block(text).find((one) => one.includes(text))!;
 
-describe(`${PAGE}, played with folders and addresses of this machine`, () => {
+describe(`${PAGE}, run with local folders and addresses`, () => {
   const directory = temporaryDirectory();
   const nodes = new Map<Company, ChildProcess>();
   const urls = new Map<Company, string>();
   let peerPort: number;
   let output = '';
 
-  /** What a company has on its machine. */
+  /** Returns a path in the folder that represents a company's machine. */
   const machine = (company: Company, ...path: string[]): string => join(directory.path, company, ...path);
 
-  /** The paths of the page on a company's machine. */
+  /** Rewrites the guide's paths to point into a company's folder. */
   const onMachine = (company: Company, text: string): string =>
     text.replaceAll('/etc/minichain', machine(company, 'etc')).replaceAll('/var/lib/minichain', machine(company));
 
-  /** Runs commands of the page on a company's machine, as they stand there. */
+  /** Runs commands from the guide on a company's machine. */
   const run = (company: Company, commands: string): string => {
     const minichain = `minichain() { ${MINICHAIN} "$@"; }`;
     return execFileSync('sh', ['-ec', `${minichain}\n${onMachine(company, commands).replaceAll('/root', '.')}`], {
@@ -56,7 +56,7 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
       stdio: 'pipe',
     });
   };
-  /** The same, where the page has Acme's commands as the example. */
+  /** Like run, but replaces Acme, the guide's example, with the given company. */
   const runAs = (company: Company, commands: string): string => run(company, commands.replaceAll('acme', company));
 
   const start = (company: Company, config = 'etc/node.toml'): void => {
@@ -70,8 +70,8 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
     child.kill('SIGTERM');
     if (child.exitCode === null) await once(child, 'exit');
   };
-  /** Runs a block of the page; there is no systemd here. */
-  const play = async (company: Company, commands: readonly string[]): Promise<void> => {
+  /** Runs a block from the guide. Emulates its systemctl commands, because the test has no systemd. */
+  const runBlock = async (company: Company, commands: readonly string[]): Promise<void> => {
     for (const command of commands) {
       if (!command.startsWith('systemctl')) run(company, command);
       else await stop(company);
@@ -79,38 +79,38 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
     }
   };
 
-  const ask = async <T>(company: Company, path: string): Promise<T> =>
+  const get = async <T>(company: Company, path: string): Promise<T> =>
     (await (await fetch(`${urls.get(company)}${path}`)).json()) as T;
-  const sees = (company: Company, peers: number): Promise<unknown> =>
+  const waitForPeers = (company: Company, peers: number): Promise<unknown> =>
     waitFor(
       `${company} has ${peers} peers`,
       async () => {
         if (nodes.get(company)!.exitCode !== null) throw new Error(output);
-        return (await ask<Status>(company, '/status')).peers.connected === peers;
+        return (await get<Status>(company, '/status')).peers.connected === peers;
       },
-      PATIENCE_MS,
+      TIMEOUT_MS,
     );
   /** Waits until this version of the list is in force on all these nodes, with one fingerprint. */
-  const haveVersion = async (version: number, companies: readonly Company[]): Promise<void> => {
+  const waitForVersion = async (version: number, companies: readonly Company[]): Promise<void> => {
     const lists = (): Promise<Status['memberList'][]> =>
-      Promise.all(companies.map(async (company) => (await ask<Status>(company, '/status')).memberList));
+      Promise.all(companies.map(async (company) => (await get<Status>(company, '/status')).memberList));
     await waitFor(
       `${companies.join(', ')} have version ${version}`,
       async () => (await lists()).every((list) => list?.version === version),
-      PATIENCE_MS,
+      TIMEOUT_MS,
     );
     expect(new Set((await lists()).map((list) => list?.fingerprint)).size).toBe(1);
   };
-  const seesPending = (company: Company, changes: number): Promise<unknown> =>
+  const waitForPending = (company: Company, changes: number): Promise<unknown> =>
     waitFor(
       `${company} sees ${changes} pending changes`,
-      async () => (await ask<Members>(company, '/members')).pending?.length === changes,
-      PATIENCE_MS,
+      async () => (await get<Members>(company, '/members')).pending?.length === changes,
+      TIMEOUT_MS,
     );
-  /** Nobody is taken for a liar. */
-  const areHonest = async (companies: readonly Company[]): Promise<void> => {
+  /** Checks that none of these nodes has evidence of equivocation against a member. */
+  const expectNoEvidence = async (companies: readonly Company[]): Promise<void> => {
     for (const company of companies) {
-      const { members } = await ask<Members>(company, '/members');
+      const { members } = await get<Members>(company, '/members');
       expect([company, members.flatMap(({ evidence }) => evidence ?? [])]).toEqual([company, []]);
     }
   };
@@ -133,10 +133,10 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
       .replace('0.0.0.0', `127.0.0.${index + 1}`)
       .replace(/(?<=bootstrap_nodes = ).*/, JSON.stringify(others));
     writeFileSync(machine(company, 'etc/node.toml'), onMachine(company, text));
-    // There is no user minichain here.
+    // Skip the chown, because the user minichain does not exist here.
     run(company, line('chmod 600').replace(/^chown .* && /, ''));
-    const said = run(company, `${line('minichain check-config')} 2>&1`);
-    if (said.includes('holds a secret')) throw new Error(said);
+    const report = run(company, `${line('minichain check-config')} 2>&1`);
+    if (report.includes('contains a secret')) throw new Error(report);
   };
   const send = (from: Company, file: string, to: readonly Company[], name = file): void => {
     for (const company of to) if (company !== from) copyFileSync(machine(from, file), machine(company, name));
@@ -157,8 +157,8 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
       await configure(company);
       start(company);
     }
-    for (const company of FOUNDERS) await sees(company, 2);
-    await haveVersion(1, FOUNDERS);
+    for (const company of FOUNDERS) await waitForPeers(company, 2);
+    await waitForVersion(1, FOUNDERS);
   });
 
   afterAll(async () => {
@@ -166,7 +166,7 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
     directory.remove();
   });
 
-  it('no company has a private key of another', () => {
+  it("no company has another company's private key", () => {
     for (const company of FOUNDERS) {
       const keys = readdirSync(machine(company), { recursive: true, encoding: 'utf8' }).filter((name) =>
         name.endsWith('key'),
@@ -177,11 +177,11 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
     }
   });
 
-  it('an entry that one posts with its token is final, and read by the others', async () => {
+  it('an entry that a company posts with its token becomes final and is visible to the others', async () => {
     expect(submit('acme', 'it works')).toContain('final');
     for (const company of FOUNDERS) {
       const search = /`(minichain search [^`]+)`/.exec(readFileSync(PAGE, 'utf8'))![1]!;
-      await waitFor(`${company} has it`, () => run(company, search).includes('it works'));
+      await waitFor(`${company} has the entry`, () => run(company, search).includes('it works'));
       expect(run(company, line('minichain member list'))).toContain('Four members are better than three');
     }
     expect(run('acme', 'minichain status')).toContain('acme, bolt and corp; a final block needs 2');
@@ -203,13 +203,13 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
   it('a company renews its certificate, and the others accept it', async () => {
     const certificate = (): string => readFileSync(machine('acme', 'etc/acme.crt'), 'utf8');
     const old = certificate();
-    await play('acme', block('rm certs/acme.crt'));
+    await runBlock('acme', block('rm certs/acme.crt'));
     expect(certificate()).not.toBe(old);
-    await sees('acme', 2);
+    await waitForPeers('acme', 2);
     submit('acme', 'with the new certificate');
   });
 
-  it('Prometheus finds the metrics without a token, under the job that the alerts know', async () => {
+  it('Prometheus can read the metrics without a token, under the job name that the alerts use', async () => {
     const yaml = parseYaml(fences.find(({ language }) => language === 'yaml')!.text) as {
       readonly scrape_configs: readonly [{ job_name: string; static_configs: readonly [{ targets: string[] }] }];
     };
@@ -218,9 +218,9 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
     expect(await (await fetch(`${urls.get('acme')}/metrics`)).text()).toContain('minichain_chain_height');
   });
 
-  it('nobody follows a company that forges the log with more work', async () => {
-    const { hash } = await ask<{ hash: string }>('acme', '/blocks/1');
-    const forgedHeight = (await ask<Status>('acme', '/status')).height + 10;
+  it('no member follows a company that forges a log with more work', async () => {
+    const { hash } = await get<{ hash: string }>('acme', '/blocks/1');
+    const forgedHeight = (await get<Status>('acme', '/status')).height + 10;
     await stop('corp');
     const settings = readFileSync(machine('corp', 'etc/node.toml'), 'utf8');
     const forged = settings.replace(/\[members\][^[]*/, '').replace('/data"', '/forged"');
@@ -230,7 +230,7 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
     writeFileSync(machine('corp', 'alone.toml'), alone);
     writeFileSync(machine('corp', 'forged.toml'), forged);
     start('corp', 'alone.toml');
-    await sees('corp', 0).catch(() => sees('corp', 0));
+    await waitForPeers('corp', 0).catch(() => waitForPeers('corp', 0));
     const { code, text } = await runCommand(
       urls.get('corp')!,
       'mine',
@@ -241,22 +241,22 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
     expect(code, text).toBe(0);
     await stop('corp');
     start('corp', 'forged.toml');
-    await sees('corp', 2);
+    await waitForPeers('corp', 2);
     submit('acme', 'after the forger came');
     for (const company of ['acme', 'bolt'] as const) {
-      expect((await ask<{ hash: string }>(company, '/blocks/1')).hash).toBe(hash);
-      expect((await ask<Status>(company, '/status')).height).toBeLessThan(forgedHeight);
+      expect((await get<{ hash: string }>(company, '/blocks/1')).hash).toBe(hash);
+      expect((await get<Status>(company, '/status')).height).toBeLessThan(forgedHeight);
     }
-    expect((await ask<Status>('corp', '/status')).height).toBeGreaterThanOrEqual(forgedHeight);
+    expect((await get<Status>('corp', '/status')).height).toBeGreaterThanOrEqual(forgedHeight);
     await stop('corp');
     start('corp');
-    await sees('corp', 2);
+    await waitForPeers('corp', 2);
     submit('corp', 'and honest again');
   });
 
-  it('a company that is cut off and killed starts on an empty disk, with its key alone', async () => {
+  it('a company that is cut off and killed recovers from an empty disk with only its key', async () => {
     const bolt = nodes.get('bolt')!;
-    // Its connections stay open and silent, as behind a broken line.
+    // A stopped process keeps its connections open but silent, as after a link failure.
     bolt.kill('SIGSTOP');
     try {
       submit('acme', 'while bolt is cut off');
@@ -264,32 +264,32 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
       bolt.kill('SIGKILL');
       await once(bolt, 'exit');
     }
-    const { final } = await ask<Members>('acme', '/members');
+    const { final } = await get<Members>('acme', '/members');
     for (const lost of ['data', 'member/votes.json']) rmSync(machine('bolt', lost), { recursive: true });
     start('bolt');
     await waitFor(
       'bolt has the final block and votes',
       async () => {
-        const view = await ask<Members>('bolt', '/members');
+        const view = await get<Members>('bolt', '/members');
         return view.final?.hash === final!.hash && view.problem === null;
       },
-      PATIENCE_MS,
+      TIMEOUT_MS,
     );
     expect(run('bolt', 'minichain search "it works"')).toContain('it works');
     await stop('corp');
     submit('bolt', 'with the vote of bolt');
     start('corp');
-    await sees('corp', 2);
-    await areHonest(FOUNDERS);
+    await waitForPeers('corp', 2);
+    await expectNoEvidence(FOUNDERS);
   });
 
-  it('each upgrades when it likes, while the others go on', async () => {
+  it('companies upgrade one at a time while the others keep finalising entries', async () => {
     for (const [index, company] of FOUNDERS.entries()) {
       run(company, line('minichain backup'));
       await stop(company);
       submit(FOUNDERS[(index + 1) % 3]!, `while ${index} is away`);
       start(company);
-      await sees(company, 2);
+      await waitForPeers(company, 2);
       run(company, line('minichain status --wait'));
       expect(run(company, `minichain search "while ${index} is away"`)).toContain('while');
     }
@@ -300,52 +300,52 @@ describe(`${PAGE}, played with folders and addresses of this machine`, () => {
     run('dora', line('minichain member key dora'));
     send('dora', 'dora-ca.crt', FOUNDERS);
     send('dora', 'dora.txt', FOUNDERS);
-    for (const company of FOUNDERS) await play(company, block('cat dora-ca.crt'));
+    for (const company of FOUNDERS) await runBlock(company, block('cat dora-ca.crt'));
     send('acme', 'etc/ca.crt', ['dora']);
     send('acme', 'etc/members.txt', ['dora']);
     await configure('dora');
     start('dora');
-    await sees('dora', 3);
-    await haveVersion(1, COMPANIES);
+    await waitForPeers('dora', 3);
+    await waitForVersion(1, COMPANIES);
     const add = line('member add "$(cat dora.txt)"');
     run('acme', add);
-    await seesPending('bolt', 1);
+    await waitForPending('bolt', 1);
     expect(run('bolt', 'minichain member list')).toMatch(/^Pending: .*dora/m);
     for (const company of ['dora', 'corp'] as const) run(company, add);
-    await haveVersion(2, COMPANIES);
+    await waitForVersion(2, COMPANIES);
     // The change did not need Bolt, whose file is now out of date.
     expect(run('bolt', 'minichain status')).toContain('stale');
     run('bolt', line('member export --out /etc/minichain/members.txt'));
     await waitFor(
       'the file of bolt is current',
-      async () => (await ask<Members>('bolt', '/members')).file?.state === 'same',
+      async () => (await get<Members>('bolt', '/members')).file?.state === 'same',
     );
     await stop('bolt');
     submit('dora', 'three of four are enough');
     start('bolt');
-    await sees('bolt', 3);
-    await areHonest(COMPANIES);
+    await waitForPeers('bolt', 3);
+    await expectNoEvidence(COMPANIES);
   });
 
   it('a company that lost its key votes with a new one', async () => {
-    await play('bolt', block('> new-bolt.txt'));
+    await runBlock('bolt', block('> new-bolt.txt'));
     send('bolt', 'new-bolt.txt', COMPANIES);
     for (const company of COMPANIES) run(company, line('cat new-bolt.txt'));
-    await haveVersion(3, COMPANIES);
-    await areHonest(COMPANIES);
+    await waitForVersion(3, COMPANIES);
+    await expectNoEvidence(COMPANIES);
     await stop('corp');
     submit('bolt', 'with the vote of the new key');
-    await areHonest(REMAINING);
+    await expectNoEvidence(REMAINING);
   });
 
   it('a removal can be withdrawn while it is pending, and takes effect without the leaving member', async () => {
     const remove = line('minichain member remove corp');
     run('acme', remove);
-    await seesPending('dora', 1);
+    await waitForPending('dora', 1);
     run('acme', line('cat dora.txt').replace('dora.txt', 'corp.txt'));
-    await seesPending('dora', 0);
+    await waitForPending('dora', 0);
     for (const company of REMAINING) run(company, remove);
-    await haveVersion(4, REMAINING);
+    await waitForVersion(4, REMAINING);
     expect(run('dora', 'minichain status')).toContain('acme, bolt and dora; a final block needs 2');
     submit('dora', 'without corp');
   });
