@@ -10,16 +10,16 @@ import { probeWhile } from './support/probe.js';
 import { scaled } from '../support/scale.js';
 import { getRequest, newHosts, useSockets, type AttackSocket } from './support/sockets.js';
 
-/** What many systems give a process. */
+/** Command prefix that applies the file descriptor limit common on many systems. */
 const FEW_FILES = ['sh', '-c', 'ulimit -n 1024; exec "$0" "$@"'];
-/** A connection without a stream ends after 10 s. */
+/** How long to wait for idle connections to close. The node closes a connection without a stream after 10 s. */
 const IDLE_LIMIT_MS = 60_000;
 const CLIENT_HELLO = Buffer.from('16030100ff010000fb0303', 'hex').toString('latin1');
 
 const openMany = (count: number, open: (n: number) => Promise<AttackSocket>): Promise<AttackSocket[]> =>
   Promise.all(Array.from({ length: count }, (_, n) => open(n)));
 
-describe('connections that only hold places', () => {
+describe('connections that only occupy slots', () => {
   const pair = useHonestPair({ prefix: FEW_FILES });
   const sockets = useSockets();
   const sessions: ClientHttp2Session[] = [];
@@ -27,7 +27,7 @@ describe('connections that only hold places', () => {
     for (const session of sessions.splice(0)) session.destroy();
   });
 
-  /** HTTP/2 connections without a stream, from one host. */
+  /** Opens `count` HTTP/2 connections from one host without starting a stream. */
   const openSessions = (port: number, count: number, from: string): Promise<unknown> =>
     Promise.all(
       Array.from({ length: count }, async () => {
@@ -38,7 +38,7 @@ describe('connections that only hold places', () => {
       }),
     );
 
-  it('from one host, be it this machine, leave a node with few descriptors alive, and end by themselves', async () => {
+  it('from one host, even localhost, do not exhaust a low descriptor limit, and time out', async () => {
     const honest = pair();
     const { victim } = honest;
     const hold = async (from: string): Promise<void> => {
@@ -56,7 +56,7 @@ describe('connections that only hold places', () => {
     expect(victim.output).not.toMatch(/EMFILE|ENFILE/);
   });
 
-  it('from many hosts leave room for this machine, and for one more host', async () => {
+  it('from many hosts leave capacity for localhost and for one more host', async () => {
     const honest = pair();
     const { victim } = honest;
     const host = newHosts(200);
@@ -64,11 +64,11 @@ describe('connections that only hold places', () => {
       await openMany(1_000, (n) => sockets.open({ port: victim.httpPort, from: host(n), text: getRequest('/status') }));
       await honest.keepsWorking();
     };
-    (await probeWhile(victim, attack)).expectHealthy('full from many hosts, asked from 127.0.0.1');
-    (await probeWhile(victim, attack, '127.9.9.9')).expectHealthy('full from many hosts, asked from another one');
+    (await probeWhile(victim, attack)).expectHealthy('slots filled by many hosts, probed from 127.0.0.1');
+    (await probeWhile(victim, attack, '127.9.9.9')).expectHealthy('slots filled by many hosts, probed from another host');
   });
 
-  it('from one host that renews them keep nobody else out', async () => {
+  it('from one host that keeps reopening them do not lock out other hosts', async () => {
     const honest = pair();
     const { victim } = honest;
     const from = newHosts(1)(0);
@@ -82,7 +82,7 @@ describe('connections that only hold places', () => {
         while (!over.signal.aborted) {
           const client = await sockets.open({ port: victim.httpPort, from, text, reads: true });
           current[n] = client;
-          // The node closes it to make room for another one of the same host.
+          // The node evicts this connection in favour of a newer one from the same host.
           if (!over.signal.aborted) await client.closed();
           client.socket.destroy();
         }
@@ -93,8 +93,8 @@ describe('connections that only hold places', () => {
       for (const { socket } of current) socket.destroy();
       await Promise.all(renewing);
     };
-    (await probeWhile(victim, attack)).expectHealthy('1,000 renewed connections, asked from 127.0.0.1');
-    (await probeWhile(victim, attack, '127.9.9.9')).expectHealthy('1,000 renewed connections, asked from another host');
+    (await probeWhile(victim, attack)).expectHealthy('1,000 reopened connections, probed from 127.0.0.1');
+    (await probeWhile(victim, attack, '127.9.9.9')).expectHealthy('1,000 reopened connections, probed from another host');
     expect((await evicted()) - before).toBeGreaterThan(50);
   });
 });
@@ -103,7 +103,7 @@ describe('half-open TLS handshakes', () => {
   const start = useHonestPairs();
   const sockets = useSockets();
 
-  it('end by themselves, and keep no peer out', async () => {
+  it('time out, and do not lock out peers', async () => {
     const authority = await TestAuthority.create();
     const directory = temporaryDirectory();
     try {

@@ -10,23 +10,23 @@ import { newHosts } from './support/sockets.js';
 
 const SESSIONS = scaled(4, 20);
 const MIB = 1024 * 1024;
-/** A block that is nearly as big as one may be, in bytes and in entries. */
+/** Entries for a block that is close to the limits on both size and entry count. */
 const ENTRIES = Array.from({ length: 9_900 }, (_, n) => `${n} `.padEnd(75, 'x'));
 const TOO_NEW_SECONDS = 3 * 3_600;
-/** What a node takes in that is of no use: at first, and in each second. Twice as much is slack for a busy machine. */
+/** The node's budget for useless inbound bytes. The test allows `slack` times as much, in case the machine is busy. */
 const USELESS = { burst: 48 * MIB, perSecond: 24 * MIB, slack: 2 };
 const ROUNDS = scaled(2, 5);
 const ENOUGH_MS = 60_000;
 
 const now = (): number => Math.floor(Date.now() / 1000);
 
-describe('hosts that send what is expensive to check, again and again', () => {
+describe('hosts that repeatedly send data that is expensive to validate', () => {
   const pair = useHonestPair();
   const peers = useRawPeers();
 
   /**
-   * Sends the frames of each session in turn, as fast as the node reads; comes again whenever it is thrown out. Ends after
-   * some blocks and entries of the honest nodes, but not before `isEnough`.
+   * Sends each session's frames in a loop, as fast as the node reads them, and reconnects after every disconnect.
+   * Returns once the honest nodes have exchanged some blocks and entries and `isEnough` reports true.
    */
   const flood = async (
     honest: HonestPair,
@@ -56,9 +56,9 @@ describe('hosts that send what is expensive to check, again and again', () => {
       const sending = Array.from({ length: SESSIONS }, (_, n) => send(n));
       for (let round = 0; round < ROUNDS; round++) await honest.worksOn();
       await honest.keepsWorking();
-      await waitFor('the flood has done what the test is for', isEnough, ENOUGH_MS);
+      await waitFor('the flood has had the expected effect', isEnough, ENOUGH_MS);
       over.abort();
-      // What still waits to be written ends with its session.
+      // Writes that are still pending are dropped when their sessions close.
       const seconds = (performance.now() - startMs) / 1000;
       const bytes = (await readBytes()) - before;
       const rate = `${Math.round(bytes / MIB)} MiB in ${seconds.toFixed(1)} s`;
@@ -73,7 +73,7 @@ describe('hosts that send what is expensive to check, again and again', () => {
 
   const announcing = (raw: Buffer): Buffer => frameOf({ id: 1, new_block: { block: { raw }, tip: GENESIS_TIP } });
 
-  it('a block that is known', async () => {
+  it('cannot stall the node with a known block', async () => {
     const honest = pair();
     const { bytes, hash } = mineOn(genesis, ENTRIES, { params, time: now() });
     const first = peers.dial(honest.victim.p2pPort, '127.0.0.1');
@@ -85,28 +85,28 @@ describe('hosts that send what is expensive to check, again and again', () => {
     );
     const isBlamed = async (): Promise<boolean> =>
       (await readMetric(honest.victim, 'minichain_peer_misbehaviour_total', 'too-many-messages')) > 0;
-    (await flood(honest, () => [announcing(bytes)], isBlamed)).expectHealthy('a block that is known');
+    (await flood(honest, () => [announcing(bytes)], isBlamed)).expectHealthy('a known block');
   });
 
-  it('a block that is too new', async () => {
+  it('cannot stall the node with a block from the future', async () => {
     const { bytes } = mineOn(genesis, ENTRIES, { params, time: now() + TOO_NEW_SECONDS });
     const answers = await flood(pair(), () => [announcing(bytes)]);
-    answers.expectHealthy('a block that is too new');
+    answers.expectHealthy('a block from the future');
   });
 
-  it('orphans', async () => {
+  it('cannot stall the node with orphans', async () => {
     const parent = nodeOf(mineOn(genesis, [], { params, time: now() }), genesis);
     const orphans = Array.from({ length: 5 }, () => announcing(mineOn(parent, ENTRIES, { params, time: now() }).bytes));
     const answers = await flood(pair(), (n) => [...orphans.slice(n % 5), ...orphans.slice(0, n % 5)]);
     answers.expectHealthy('orphans');
   });
 
-  it('entries that are known', async () => {
+  it('cannot stall the node with known entries', async () => {
     const honest = pair();
     const { transactions } = mineOn(genesis, ENTRIES.slice(0, 2_000), { params });
     const frame = frameOf({
       new_transactions: { transactions: transactions.slice(1).map(({ bytes: raw }) => ({ raw })) },
     });
-    (await flood(honest, () => [frame])).expectHealthy('entries that are known');
+    (await flood(honest, () => [frame])).expectHealthy('known entries');
   });
 });

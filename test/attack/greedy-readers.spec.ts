@@ -9,16 +9,19 @@ import { newHosts } from './support/sockets.js';
 
 const MIB = 1024 * 1024;
 const SESSIONS = 8;
-/** Requests of each session that are under way at a time. */
+/** Number of requests that each session keeps in flight. */
 const DEPTH = 32;
 const BLOCKS = 12;
 const ROUNDS = scaled(2, 40);
-/** What a node serves: at first, and in each second. Twice as much is slack for a busy machine. */
+/** The node's budget for bytes served. The test allows `slack` times as much, in case the machine is busy. */
 const SERVED = { burst: 40 * MIB, perSecond: 20 * MIB, slack: 2 };
-/** Of sessions that read nothing: some 6 MiB each, several times as much that is not collected yet, and the node itself. */
+/**
+ * Memory limit with sessions that never read: about 6 MiB per session, several times that in uncollected garbage, and
+ * the node itself.
+ */
 const MAX_MEMORY_MIB = 700;
 
-/** Blocks of about 1 MiB. */
+/** Mines blocks of about 1 MiB each. */
 async function fill(node: NodeProcess): Promise<void> {
   for (let block = 0; block < BLOCKS; block++) {
     await node.post('/blocks', { data: Array.from({ length: 62 }, (_, n) => `${block} ${n} `.padEnd(16_000, 'x')) });
@@ -26,11 +29,11 @@ async function fill(node: NodeProcess): Promise<void> {
   }
 }
 
-describe('peers that ask for all they can get', () => {
+describe('peers that request as much as they can', () => {
   const pair = useHonestPair();
   const peers = useRawPeers();
 
-  /** @param dial makes one session of the attacker; the n-th comes from a host of its own. */
+  /** Repeats `requestOf(n)` on the n-th session while the honest nodes work. Each session comes from its own host. */
   const attack = async (honest: HonestPair, asking: (n: number) => RawMessage, reads = true) => {
     const { victim } = honest;
     const over = new AbortController();
@@ -67,15 +70,15 @@ describe('peers that ask for all they can get', () => {
     return answers;
   };
 
-  it.each([true, false])('blocks, and read them: %s', async (reads) => {
+  it.each([true, false])('are throttled when they request blocks (responses read: %s)', async (reads) => {
     const honest = pair();
     if (reads) await fill(honest.victim);
     const answers = await attack(honest, () => ({ get_blocks: { start_index: 1, limit: 2 } }), reads);
-    answers.expectHealthy(`readers of blocks who read them: ${reads}`);
+    answers.expectHealthy(`block requests, responses read: ${reads}`);
     expect(peakMemoryMiB(honest.victim)).toBeLessThan(MAX_MEMORY_MIB);
   });
 
-  it('headers', async () => {
+  it('are throttled when they request headers', async () => {
     const honest = pair();
     for (let round = 0; round < scaled(1, 4); round++) await honest.victim.post('/mine', { blocks: 500 });
     const { blocks } = await honest.victim.get<{ blocks: readonly { hash: string }[] }>('/chain?limit=1&from=0');
@@ -83,7 +86,7 @@ describe('peers that ask for all they can get', () => {
     (await attack(honest, () => ({ get_headers: { locator } }))).expectHealthy('readers of headers');
   });
 
-  it('pending entries', async () => {
+  it('are throttled when they request pending entries', async () => {
     const honest = pair();
     const ids: Buffer[] = [];
     for (let n = 0; n < 100; n++) ids.push(internal(await honest.victim.submit(`${n} `.padEnd(16_000, 'x'))));

@@ -9,14 +9,14 @@ import { hostAddress } from './support/sockets.js';
 
 const BLOCKS = scaled(2, 12);
 const ENTRIES = 9_000;
-/** Requests of the impatient client. */
+/** Number of requests that the client sends and abandons. */
 const REQUESTS = scaled(150, 4_000);
 const EVERY_MS = 10;
 const PATIENCE_MS = 400;
-/** What the attack may add. Each proof that is under way holds a block of 1 MiB. */
+/** Memory that the attack may add. Each proof in progress keeps a 1 MiB block in memory. */
 const MOST_MIB = 250;
 
-/** Mines full blocks. @returns the id of one entry of each. */
+/** Mines full blocks and returns the id of one entry from each. */
 async function mineFullBlocks(node: NodeProcess): Promise<string[]> {
   const ids: string[] = [];
   for (let block = 0; block < BLOCKS; block++) {
@@ -31,10 +31,10 @@ async function mineFullBlocks(node: NodeProcess): Promise<string[]> {
   return ids;
 }
 
-describe('callers who leave before they have their answers', () => {
+describe('clients that disconnect before the response', () => {
   const pair = useHonestPair();
 
-  it('leave no work behind, and room for other readers', async () => {
+  it('leave no work behind, and do not starve other readers', async () => {
     const honest = pair();
     const { victim } = honest;
     const ids = await mineFullBlocks(victim);
@@ -50,11 +50,11 @@ describe('callers who leave before they have their answers', () => {
         setTimeout(() => asked.destroy(), PATIENCE_MS);
         await sleep(EVERY_MS);
       }
-      // Another reader has its proof.
+      // Another client still gets its proof.
       expect((await fetch(victim.url + paths[0]!)).status).toBe(200);
       await honest.worksOn();
     };
-    (await probeWhile(victim, attack)).expectHealthy('beside callers who leave');
+    (await probeWhile(victim, attack)).expectHealthy('clients that disconnect early');
     console.log(`peak memory ${beforeMiB.toFixed()} MiB before, ${peakMemoryMiB(victim).toFixed()} after`);
     expect(peakMemoryMiB(victim)).toBeLessThan(beforeMiB + MOST_MIB);
   });

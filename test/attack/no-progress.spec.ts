@@ -20,7 +20,7 @@ function internal(hash: string): Buffer {
   return Buffer.from(hash, 'hex').reverse();
 }
 
-/** What a peer says of its tip. */
+/** The tip that a peer advertises. */
 interface Claim {
   readonly length: number;
   readonly chain_work: Buffer;
@@ -58,14 +58,14 @@ describe('an honest pair of processes', () => {
     return peer;
   };
 
-  it('lets a newcomer sync beside a peer that sends blocks drop by drop', async () => {
+  it('lets a new node sync although another peer sends blocks very slowly', async () => {
     const [source, newcomer] = await Promise.all([processes.create('source'), processes.create('newcomer')]);
     await source.spawn().ready();
     for (let mined = 0; mined < BLOCKS; mined += 500) await source.post('/mine', { blocks: 500 });
     const { tip } = await source.get<{ tip: string }>('/chain?limit=1');
     const relay = await meet(source, 'relay', GENESIS_CLAIM);
     let requests = 0;
-    /** What the source answers. */
+    /** Forwards a request to the source node and returns its response. */
     const ask = async (body: ProtoMessage, answer: string): Promise<ProtoMessage> => {
       const id = ++requests;
       relay.send({ id, ...body });
@@ -96,10 +96,10 @@ describe('an honest pair of processes', () => {
       async () => (await newcomer.get<{ tip: string }>('/chain?limit=1')).tip === tip,
       60_000,
     );
-    console.log(`beside a drip, ${BLOCKS} blocks took ${Math.round(performance.now() - startMs)} ms`);
+    console.log(`with a slow peer, ${BLOCKS} blocks took ${Math.round(performance.now() - startMs)} ms`);
   });
 
-  it('mines, gossips and stays ready beside a peer that shows a better branch without blocks', async () => {
+  it('mines, gossips and stays ready while a peer advertises a better branch but withholds its blocks', async () => {
     const [a, b] = await Promise.all([processes.create('a'), processes.create('b')]);
     await a.spawn().ready();
     await b.spawn([a]).ready();
@@ -134,6 +134,6 @@ describe('an honest pair of processes', () => {
       took.push(Math.round(performance.now() - startMs));
       for (const node of [a, b]) expect((await fetch(`${node.url}/health/ready`)).status).toBe(200);
     }
-    console.log(`beside a branch without blocks, entries took ${took.join(', ')} ms`);
+    console.log(`with a withheld branch, entries took ${took.join(', ')} ms`);
   });
 });

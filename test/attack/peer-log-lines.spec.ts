@@ -7,17 +7,17 @@ import { frameOf, useRawPeers, type RawPeer } from './support/raw-peer.js';
 import { IS_LONG, scaled } from '../support/scale.js';
 import { newHosts } from './support/sockets.js';
 
-/** In a minute, of a kind and a host. Sessions that begin and end have more. */
+/** Log lines allowed per minute, kind and host. Lines about sessions starting and ending have the higher limit. */
 const LINES = 10;
 const SESSION_LINES = 60;
-/** With the end of the minute that a period of the log takes. */
+/** Long enough for the log limiter's one-minute period to end. */
 const SUMMARY_LIMIT_MS = 100_000;
 const TRIES = scaled(12, 1_000);
 const MESSAGES = scaled(2_000, 100_000);
-/** A reason that was given before is logged at level debug only. */
+/** Each message gives a new reason, because a repeated reason is logged only at debug level. */
 const goodbye = (n: number): Buffer => frameOf({ goodbye: { reason: `nobody knows why ${n}` } });
 
-describe('log lines that strangers cause on the port for peers', () => {
+describe('log lines that unknown peers cause on the peer port', () => {
   const pair = useHonestPair();
   const peers = useRawPeers();
   let logged = 0;
@@ -25,7 +25,7 @@ describe('log lines that strangers cause on the port for peers', () => {
     logged = pair().victim.output.length;
   });
 
-  /** Each of two new hosts does it again and again, one session after the other. */
+  /** Runs `act` on many consecutive sessions from each of two new hosts. */
   const repeat = async ({ victim }: HonestPair, act: (peer: RawPeer, n: number) => unknown): Promise<void> => {
     const host = newHosts(2);
     for (const from of [host(0), host(1)]) {
@@ -43,14 +43,17 @@ describe('log lines that strangers cause on the port for peers', () => {
       .split('\n')
       .filter((line) => pattern.test(line));
 
-  /** The end of the minute comes too late for the short form; src/node/common/log-limiter.spec.ts has it on a virtual clock. */
+  /**
+   * Waits for the summary of suppressed lines. The short run cannot wait a minute; src/node/common/log-limiter.spec.ts
+   * covers the summary on a virtual clock.
+   */
   const expectSummary = async (honest: HonestPair, kind: string): Promise<void> => {
     if (!IS_LONG) return;
-    const summary = new RegExp(`Left out [0-9,]+ more lines? about ${kind} from 127\\.`);
-    await waitFor(`what was left out about ${kind}`, () => linesWith(honest, summary).length >= 2, SUMMARY_LIMIT_MS);
+    const summary = new RegExp(`Suppressed [0-9,]+ more lines? about ${kind} from 127\\.`);
+    await waitFor(`the summary of suppressed lines about ${kind}`, () => linesWith(honest, summary).length >= 2, SUMMARY_LIMIT_MS);
   };
 
-  it('by Goodbye before Hello: one for a session, and ten for a host', async () => {
+  it('are limited to one per session and ten per host for a Goodbye before Hello', async () => {
     const honest = pair();
     const peer = peers.dial(honest.victim.p2pPort, newHosts(1)(0));
     for (let n = 0; n < MESSAGES && !peer.isClosed; n++) if (!peer.write(goodbye(n))) await peer.drained();
@@ -63,10 +66,10 @@ describe('log lines that strangers cause on the port for peers', () => {
   });
 
   it.each([
-    ['other networks', LINES, () => ({ genesis_hash: randomBytes(32) })],
-    ['other versions', LINES, (n: number) => ({ protocol_version: 99 + n })],
-    ['a node id that is none', 1, () => ({ node_id: 'a b'.repeat(30_000) })],
-  ])('by Hellos of %s: %d for a host', async (_, perHost, change) => {
+    ['another network', LINES, () => ({ genesis_hash: randomBytes(32) })],
+    ['another protocol version', LINES, (n: number) => ({ protocol_version: 99 + n })],
+    ['an invalid node id', 1, () => ({ node_id: 'a b'.repeat(30_000) })],
+  ])('are limited for a Hello with %s, to %d per host', async (_, perHost, change) => {
     const honest = pair();
     const public_key = randomBytes(32);
     const hello = { protocol_version: 1, user_agent: 'x', instance_nonce: '1', nonce: randomBytes(32), public_key };
@@ -77,7 +80,7 @@ describe('log lines that strangers cause on the port for peers', () => {
     await honest.worksOn();
   });
 
-  it('by messages that cannot be read, wrong proofs, and what is not welcome before Hello', async () => {
+  it('are limited for malformed messages and for requests before Hello', async () => {
     const honest = pair();
     const junk = Buffer.concat([Buffer.of(0, 0, 0, 0, 8), Buffer.alloc(8, 0xff)]);
     await repeat(honest, (peer, n) => (n % 2 === 0 ? void peer.write(junk) : peer.send({ get_peers: {} })));
@@ -86,7 +89,7 @@ describe('log lines that strangers cause on the port for peers', () => {
     await honest.worksOn();
   });
 
-  it('by sessions that begin, break a rule and end', async () => {
+  it('are limited for sessions that connect, violate a rule and disconnect', async () => {
     const honest = pair();
     const tries = scaled(SESSION_LINES + 5, 5 * SESSION_LINES);
     const from = newHosts(1)(0);

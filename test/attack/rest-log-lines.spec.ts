@@ -6,14 +6,14 @@ import { useHonestPair } from './support/honest-pair.js';
 import { IS_LONG, scaled } from '../support/scale.js';
 import { getRequest, newHosts, useSockets } from './support/sockets.js';
 
-/** With the end of the minute that a period of the log takes. */
+/** Long enough for the log limiter's one-minute period to end. */
 const SUMMARY_LIMIT_MS = 100_000;
 
-describe('log lines that strangers cause through REST', () => {
+describe('log lines that unknown clients cause through REST', () => {
   const pair = useHonestPair();
   const sockets = useSockets();
 
-  it('are none for readers who hang up, and for what is no request', async () => {
+  it('are not written for clients that disconnect or send invalid requests', async () => {
     const honest = pair();
     const { victim } = honest;
     for (let block = 0; block < 2; block++) {
@@ -32,13 +32,13 @@ describe('log lines that strangers cause through REST', () => {
     await honest.worksOn();
   });
 
-  it('are limited for each host, with a count of those left out', async () => {
+  it('are limited per host, with a count of the suppressed lines', async () => {
     const { victim } = pair();
     const host = newHosts(2);
     const hosts = [host(0), host(1)];
     const id = await victim.submit('an entry');
     await victim.post('/mine', { blocks: 1 });
-    // A fault that each lookup of an entry meets.
+    // Makes every entry lookup fail.
     const database = new Sqlite(join(victim.dataDir, 'node.db'));
     database.exec('ALTER TABLE entries RENAME TO entries_gone');
     database.close();
@@ -53,10 +53,11 @@ describe('log lines that strangers cause through REST', () => {
     }
     const lines = (): string[] => victim.output.split('\n');
     expect(lines().filter((line) => /request failed/.test(line))).toHaveLength(20);
-    // The end of the minute comes too late for the short form; src/node/common/log-limiter.spec.ts has it on a virtual clock.
+    // The short run cannot wait a minute for the summary; src/node/common/log-limiter.spec.ts covers it on a virtual
+    // clock.
     if (!IS_LONG) return;
     for (const from of hosts) {
-      const summary = `Left out ${(requests - 10).toLocaleString('en')} more lines about failed requests from ${from}`;
+      const summary = `Suppressed ${(requests - 10).toLocaleString('en')} more lines about failed requests from ${from}`;
       await waitFor(summary, () => lines().some((line) => line.includes(summary)), SUMMARY_LIMIT_MS);
     }
   });

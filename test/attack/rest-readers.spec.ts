@@ -8,17 +8,20 @@ import { getRequest, newHosts, useSockets } from './support/sockets.js';
 
 const ENTRY_BYTES = 16_000;
 const ENTRIES_PER_BLOCK = 64;
-/** More than fit into the cache of blocks, and than systems buffer for a connection: an answer of 3 MiB would end although nobody reads it. */
+/**
+ * Enough blocks to exceed both the block cache and the system's socket buffers. A 3 MiB response would complete even if
+ * the client never read it.
+ */
 const LARGE_BLOCKS = scaled(12, 30);
 const CLIENTS = 50;
 const LIMIT_MS = 60_000;
 /**
- * What the attack may add: the answers that are being sent, and several times as much that was given up and not yet collected.
- * 800 unread answers with a block and its text each would take more.
+ * Memory that the attack may add: the responses being sent, plus several times as much in abandoned responses that are
+ * not yet collected. Buffering a block and its JSON for each of 800 unread responses would exceed this limit.
  */
 const MOST_MIB = 768;
 
-/** Mines one block of ordinary entries. @returns their ids. */
+/** Mines one block of small entries and returns their ids. */
 async function mineOrdinaryEntries(node: NodeProcess, entries: number): Promise<string[]> {
   const ids: string[] = [];
   while (ids.length < entries) {
@@ -29,7 +32,7 @@ async function mineOrdinaryEntries(node: NodeProcess, entries: number): Promise<
   return ids;
 }
 
-/** Full blocks with entries of 16,000 bytes. @returns the ids of the entries. */
+/** Mines full blocks of 16,000-byte entries and returns the ids of the entries. */
 async function mineLargeBlocks(node: NodeProcess, blocks: number): Promise<string[]> {
   const ids: string[] = [];
   for (let block = 0; block < blocks; block++) {
@@ -42,7 +45,7 @@ async function mineLargeBlocks(node: NodeProcess, blocks: number): Promise<strin
   return ids;
 }
 
-describe('readers', () => {
+describe('REST clients', () => {
   const pair = useHonestPair();
   const sockets = useSockets();
   let entries: string[];
@@ -51,28 +54,28 @@ describe('readers', () => {
   });
   const durationMs = scaled(500, 20_000);
 
-  /** Each reads whole answers, one after another. */
+  /** Returns an attack in which each client reads complete responses, one after another. */
   const readers = (node: NodeProcess, pathOf: () => string) => async (): Promise<void> => {
     const endMs = performance.now() + durationMs;
     const answered = new Map<number | string, number>();
     const read = async (): Promise<void> => {
       do {
         const answer = await fetch(node.url + pathOf());
-        // Whoever is too slow to take a long answer gives way to others.
+        // The node may abort a long response to a slow client in order to serve others.
         const end = await answer.arrayBuffer().then(
           () => answer.status,
-          () => 'a part',
+          () => 'a partial response',
         );
         answered.set(end, (answered.get(end) ?? 0) + 1);
       } while (performance.now() < endMs);
     };
     await Promise.all(Array.from({ length: CLIENTS }, read));
     console.log(
-      `${CLIENTS} readers had ${[...answered].map(([status, count]) => `${count} times ${status}`).join(', ')}`,
+      `${CLIENTS} readers got ${[...answered].map(([status, count]) => `${count} times ${status}`).join(', ')}`,
     );
   };
 
-  it('who do not read their long answers cost little memory, give way to others, and are ended', async () => {
+  it('that never read their long responses use little memory, yield to others, and are disconnected', async () => {
     const honest = pair();
     const { victim } = honest;
     const host = newHosts(100);
@@ -86,17 +89,18 @@ describe('readers', () => {
         ),
       );
       const begun = (): boolean => clients.every((each) => each.peek().status !== undefined);
-      await waitFor('each has the beginning of an answer', begun, LIMIT_MS);
+      await waitFor('every client has the start of a response', begun, LIMIT_MS);
       refused = clients.filter(({ status }) => status === 503).length;
       for (const { received } of clients) expect(received).toMatch(/^HTTP\/1\.1 (200|503 .*Retry-After: 5)/is);
       await honest.worksOn();
-      await waitFor('one more reader has its answer', async () => (await fetch(`${victim.url}/blocks/2`)).ok, LIMIT_MS);
-      // Whoever reads nothing is given up after 20 s; src/node/http/long-answers.spec.ts has that on a virtual clock.
+      await waitFor('another client gets its response', async () => (await fetch(`${victim.url}/blocks/2`)).ok, LIMIT_MS);
+      // The node drops a client that reads nothing for 20 s. The short run skips this;
+      // src/node/http/long-answers.spec.ts covers it on a virtual clock.
       if (!IS_LONG) return;
       const left = () => readMetric(victim, 'minichain_long_answers');
-      await waitFor('no answer is being sent any more', async () => (await left()) === 0, LIMIT_MS);
+      await waitFor('no response is in progress', async () => (await left()) === 0, LIMIT_MS);
     };
-    (await probeWhile(victim, attack)).expectHealthy('beside answers that nobody reads');
+    (await probeWhile(victim, attack)).expectHealthy('responses that are never read');
     console.log(
       `${refused} were refused; peak memory ${beforeMiB.toFixed()} MiB before, ${peakMemoryMiB(victim).toFixed()} after`,
     );
@@ -105,7 +109,7 @@ describe('readers', () => {
     expect(peakMemoryMiB(victim)).toBeLessThan(beforeMiB + MOST_MIB);
   });
 
-  it('who poll entries of one block leave room for the rest', async () => {
+  it('that poll entries of one block do not starve other clients', async () => {
     const honest = pair();
     const { victim } = honest;
     const one = await mineOrdinaryEntries(victim, 9_000);
@@ -114,7 +118,7 @@ describe('readers', () => {
     await honest.worksOn();
   });
 
-  it('who poll entries of many large blocks, or read them all, leave room for the rest', async () => {
+  it('that poll or download many large blocks do not starve other clients', async () => {
     const honest = pair();
     const { victim } = honest;
     const ofMany = readers(victim, () => `/transactions/${entries[Math.floor(Math.random() * entries.length)]}`);
@@ -128,7 +132,7 @@ describe('readers', () => {
     await honest.worksOn();
   });
 
-  it('of long pages leave room for the rest', async () => {
+  it('that read long pages do not starve other clients', async () => {
     const honest = pair();
     const { victim } = honest;
     await victim.post('/mine', { blocks: 1_000 });
@@ -143,7 +147,7 @@ describe('readers', () => {
     await honest.worksOn();
   });
 
-  it('who send all their requests at once leave room for the rest', async () => {
+  it('that pipeline all their requests do not starve other clients', async () => {
     const honest = pair();
     const { victim } = honest;
     const requests = [getRequest('/headers'), getRequest('/chain?limit=1000', 'HEAD'), getRequest('/health/live')];
@@ -162,6 +166,6 @@ describe('readers', () => {
       end.abort();
       await Promise.all(floods);
     };
-    (await probeWhile(victim, attack)).expectHealthy('1,000 requests at once on each connection');
+    (await probeWhile(victim, attack)).expectHealthy('1,000 pipelined requests per connection');
   });
 });

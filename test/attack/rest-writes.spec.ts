@@ -9,14 +9,14 @@ interface Write {
   readonly body?: string;
 }
 
-describe('a web page or a stranger that writes', () => {
+describe('a hostile web page or client', () => {
   const pair = useHonestPair();
   const sockets = useSockets();
 
   const request = ({ method = 'POST', path = '/blocks', host, body = '' }: Write): string =>
     `${method} ${path} HTTP/1.1\r\nHost: ${host}\r\nConnection: close\r\nContent-Length: ${Buffer.byteLength(body)}\r\n\r\n${body}`;
 
-  it('cannot do it under a name of his own (DNS rebinding), by any route', async () => {
+  it('cannot write to any route under its own host name (DNS rebinding)', async () => {
     const honest = pair();
     const { httpPort: port } = honest.victim;
     const send = async (write: Write): Promise<string> => {
@@ -44,7 +44,7 @@ describe('a web page or a stranger that writes', () => {
     await honest.worksOn();
   });
 
-  it('cannot hide keys, or leave the files of /docs', async () => {
+  it('cannot smuggle in prototype keys or escape from /docs', async () => {
     const honest = pair();
     const { httpPort: port } = honest.victim;
     for (const key of ['__proto__', 'constructor', 'toString']) {

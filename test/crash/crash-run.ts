@@ -15,15 +15,15 @@ import { Rival } from './rival.js';
 
 const DIFFICULTY = 2;
 const POSTERS = 4;
-/** Blocks of a chain of which a half and more is replaced at once. */
+/** Minimum chain height for deep reorganisations, which replace between half this many blocks and this many. */
 const DEEP = 300;
 const STACK_TRACE = /^\s+at /m;
 
 export interface CrashReport {
   readonly seed: number;
-  /** SIGKILLs, by what went on. */
+  /** Number of SIGKILLs, by what the node was doing at the time. */
   readonly kills: { readonly load: number; readonly reorganisation: number; readonly start: number };
-  /** SIGTERMs in the first seconds of a start, and while a branch is fetched. */
+  /** Number of SIGTERMs, sent during start-up or while the node was fetching a branch. */
   readonly terminations: number;
   /** Kills that left a half-written commit in the write-ahead log. */
   readonly unfinishedCommits: number;
@@ -40,9 +40,9 @@ export interface CrashOptions {
 }
 
 /**
- * Kills a real node again and again while entries are posted, blocks mined and branches overtake each other, and checks
- * after each kill that the database is whole and after each start that nothing acknowledged is gone.
- * @throws Error with the seed when a promise is broken.
+ * Repeatedly kills a real node while entries are posted, blocks are mined and branches overtake each other. Checks the
+ * database's integrity after each kill, and after each start that no acknowledged entry is lost.
+ * @throws an Error that includes the seed if a guarantee is violated.
  */
 export async function runCrashes({ seed, kills, say = () => undefined }: CrashOptions): Promise<CrashReport> {
   const directory = temporaryDirectory();
@@ -88,7 +88,7 @@ class CrashRun {
     return new CrashRun(seed, await NodeProcess.create('crashing', dataDir, settings), copyDir);
   }
 
-  /** @returns how many SIGKILLs it came to. */
+  /** Runs one round and returns the number of SIGKILLs that it sent. */
   async round(index: number): Promise<number> {
     const isStart = index % 5 === 2;
     const before = this.#kills.load + this.#kills.reorganisation + this.#kills.start;
@@ -145,15 +145,19 @@ class CrashRun {
     await this.#checkEntries();
   }
 
-  /** Each acknowledged entry once, in the chain or waiting, and no less work than was seen before. */
+  /**
+   * Checks that each acknowledged entry appears exactly once, in the chain or the mempool, and that chain work has not
+   * decreased.
+   */
   async #checkEntries(): Promise<void> {
     const { height, chainWork } = await this.node.get<{ height: number; chainWork: string }>('/status');
     const work = BigInt(`0x${chainWork}`);
     if (work < this.#work) throw new Error(`chain work fell from ${this.#work} to ${work}`);
     this.#work = work;
     this.#height = height;
-    // After a reorganisation, entries come back to the mempool in steps, and a page may be read before and after one.
-    await waitFor('each entry is in its place', async () => {
+    // Retries, because after a reorganisation entries return to the mempool in steps, and a step can run between two
+    // page reads.
+    await waitFor('each entry appears exactly once', async () => {
       await this.#checkPlaces(height);
       return true;
     });
@@ -173,8 +177,8 @@ class CrashRun {
     }
     const lost = [...this.#acknowledged].filter((id) => !places.has(id));
     const doubled = [...places].filter(([, times]) => times > 1).map(([id]) => id);
-    if (lost.length > 0) throw new Error(`${lost.length} acknowledged entries are gone, one is ${lost[0]}`);
-    if (doubled.length > 0) throw new Error(`${doubled.length} entries stand twice, one is ${doubled[0]}`);
+    if (lost.length > 0) throw new Error(`${lost.length} acknowledged entries are lost, for example ${lost[0]}`);
+    if (doubled.length > 0) throw new Error(`${doubled.length} entries appear twice, for example ${doubled[0]}`);
   }
 
   async #killUnderLoad(): Promise<void> {
@@ -190,8 +194,8 @@ class CrashRun {
   }
 
   /**
-   * One branch that replaces a great part of the chain. With entries posted meanwhile the kill comes at any moment of its
-   * arrival; without, as soon as a write to the disk is seen.
+   * Kills the node while it receives a branch that replaces much of the chain. Under load, the kill comes at a random
+   * moment. Without load, it comes as soon as disk writes are observed.
    */
   async #killReorganisation(isLoaded: boolean): Promise<void> {
     if (this.#height < DEEP) await this.node.post('/mine', { blocks: DEEP });
@@ -206,7 +210,7 @@ class CrashRun {
     await this.#kill('reorganisation', stop);
   }
 
-  /** Resolves in the midst of a write to the disk: when the log was seen to change so many times. */
+  /** Resolves in the middle of a disk write, once the write-ahead log has changed `times` times, or after a second. */
   async #writes(times: number): Promise<void> {
     const file = join(this.node.dataDir, `${DATABASE_FILE}-wal`);
     const look = (): string => {
@@ -215,7 +219,7 @@ class CrashRun {
     };
     const endMs = performance.now() + 1_000;
     for (let last = look(); times > 0 && performance.now() < endMs;) {
-      // Tightly for a while, for a write is over soon, then the rival must have its turn.
+      // Polls in a tight loop because writes are brief, then yields so that the rival can serve blocks.
       for (const sliceMs = performance.now() + 3; times > 0 && performance.now() < sliceMs;) {
         const now = look();
         if (now !== last) times--;
@@ -225,7 +229,7 @@ class CrashRun {
     }
   }
 
-  /** Once by SIGKILL, once by SIGTERM, at any moment of the first two seconds. */
+  /** Stops a starting node twice, with SIGKILL and then SIGTERM, each at a random moment in the first two seconds. */
   async #killStart(): Promise<void> {
     this.node.spawn();
     await pause(this.#random.below(2_000));
@@ -233,7 +237,7 @@ class CrashRun {
     const said = this.node.output.length;
     this.node.spawn();
     await pause(this.#random.below(2_000));
-    // Before the program has said what to do on it, the signal itself ends the process.
+    // Until the program has installed its handler, the signal itself ends the process.
     await this.#terminate('start-up', said, [0, 143, 'SIGTERM']);
   }
 
@@ -266,13 +270,17 @@ class CrashRun {
     this.#checkDisk();
   }
 
-  /** Posters, a miner and one who notes the chain work that he was told; they end with the node, and with what is returned. */
+  /**
+   * Starts clients that post entries, mine, and record the highest chain work reported. They stop when the node dies or
+   * the returned function is called.
+   */
   async #load({ isMining }: { isMining: boolean }): Promise<() => Promise<void>> {
     const { node } = this;
     const ended = new AbortController();
     const first = this.#acknowledged.size;
     const repeat = async (what: () => Promise<void>): Promise<void> => {
-      // The request under way when the node dies fails, whatever came of it; nothing is claimed of it.
+      // A request in flight when the node dies fails whether or not it took effect, so the run assumes nothing about
+      // it.
       while (!ended.signal.aborted) await what().catch(() => ended.abort());
     };
     const tasks = Array.from({ length: POSTERS }, (_, poster) =>
@@ -305,7 +313,7 @@ class CrashRun {
     };
   }
 
-  /** Looks at a copy, so that all repair after a kill is the node's own. */
+  /** Checks a copy of the database, so that only the node itself recovers the original after a kill. */
   #checkDisk(): void {
     const file = join(this.node.dataDir, DATABASE_FILE);
     if (!existsSync(file)) return;
@@ -319,14 +327,17 @@ class CrashRun {
       if (found !== 'ok') throw new Error(`integrity_check after a kill: ${String(found)}`);
       if (database.pragma('user_version', { simple: true }) === 0) return;
       const twice = minedAndWaiting(database);
-      if (twice !== 0) throw new Error(`${twice} entries are both mined and waiting on disk`);
+      if (twice !== 0) throw new Error(`${twice} entries are both mined and pending on disk`);
     } finally {
       database.close();
     }
   }
 }
 
-/** Entries that wait although the active chain holds them, in blocks that are not noted as still to be looked at. */
+/**
+ * Counts the stored mempool entries that are also in the active chain. Ignores blocks that still await reconciliation
+ * (table `unsettled_blocks`).
+ */
 function minedAndWaiting(database: Sqlite.Database): number {
   const params = createParams({ network: 'minichain', difficulty: DIFFICULTY });
   const { store, state } = loadChain(database, params, 0);

@@ -1,10 +1,10 @@
-// Run by crash-commit.spec.ts with the built node: takes in blocks and kills its own process inside a commit, at the SQL
-// statement that the trigger given names, or at the end of all statements.
+// Run by crash-commit.spec.ts against the built node. Accepts blocks and kills its own process inside a commit, either
+// at the SQL statement that `trigger` names or after the last statement.
 import { readFileSync } from 'node:fs';
 import { enableCompileCache } from 'node:module';
 import { pathToFileURL } from 'node:url';
 
-// dist has some 2,000 modules.
+// Speeds up loading the roughly 2,000 modules of the built node.
 enableCompileCache();
 const [root, dataDir, blocksFile, trigger] = process.argv.slice(2);
 const load = (path) => import(pathToFileURL(`${root}/dist/${path}`).href);
@@ -26,12 +26,12 @@ const node = await createNode(parseConfig({ env }));
 const blocks = JSON.parse(readFileSync(blocksFile, 'utf8')).map((raw) => decodeBlock(Buffer.from(raw, 'hex')));
 const die = () => process.kill(process.pid, 'SIGKILL');
 const database = node.app.get(DATABASE);
-// Pages of the unfinished commit go to the log before its end, as those of a big one do.
+// A small cache makes the unfinished commit spill pages to the write-ahead log, as a large commit would.
 database.pragma('cache_size = 10');
 database.function('die', { directOnly: false }, () => void die());
 database.pragma('trusted_schema = ON');
 if (trigger === 'at the end') node.chain.events.on('committing', die);
 else database.exec(`CREATE TEMP TRIGGER dying AFTER ${trigger} BEGIN SELECT die(); END`);
 node.chain.acceptBatch(blocks.map((block) => node.chain.verify(block)));
-// The index of entries is written in later turns.
+// Stays alive, because the entry index is written in later event-loop iterations.
 setTimeout(() => process.exit(0), 20_000);

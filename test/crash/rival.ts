@@ -14,7 +14,7 @@ import type { SeededRandom } from '../support/seeded-random.js';
 const ANSWER_MS = 5_000;
 const BLOCKS_PER_REQUEST = 200;
 
-/** A miner with a chain of its own that makes a node reorganise: over real gRPC, by announcing and serving longer branches. */
+/** A miner with its own chain. It makes a node reorganise by announcing and serving longer branches over real gRPC. */
 export class Rival {
   readonly #own: ReturnType<typeof openChain>;
   #peer: GrpcPeer | undefined;
@@ -27,7 +27,7 @@ export class Rival {
     this.#own = openChain({ params, clock: systemClock });
   }
 
-  /** How many requests for blocks it has answered. */
+  /** Number of block requests served so far. */
   get served(): number {
     return this.#served;
   }
@@ -53,7 +53,7 @@ export class Rival {
     );
   }
 
-  /** Fetches what the node has and the rival has not. */
+  /** Fetches the node's blocks that the rival lacks. */
   async follow(): Promise<void> {
     const { chain } = this.#own;
     const { session } = this.#peer!;
@@ -76,8 +76,8 @@ export class Rival {
   }
 
   /**
-   * Mines a branch that leaves the active chain `depth` blocks below its tip and has `lead` blocks more, with some of the
-   * entries of the blocks that it replaces and some of its own, and announces its end.
+   * Mines and announces a branch that forks `depth` blocks below the tip and is `lead` blocks longer than the active
+   * chain. The branch contains some entries from the replaced blocks and some new ones.
    */
   overtake(depth: number, lead: number): void {
     const { chain } = this.#own;

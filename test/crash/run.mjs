@@ -1,10 +1,11 @@
-// npm run test:crash [-- --kills N --seed N]: kills a real node N times and checks its promises after each.
+// npm run test:crash [-- --kills N --seed N]: kills a real node N times and checks its durability guarantees after each
+// kill.
 import { build, compile } from '../support/compile.mjs';
 import { readOptions, stop } from '../support/options.mjs';
 
 const USAGE = `npm run test:crash [-- options]
-  --kills N   how often; default 100
-  --seed N    the same course again; by default another one each time`;
+  --kills N   number of kills; default 100
+  --seed N    repeat the run with this seed; default: a new seed`;
 
 const { values } = readOptions(USAGE, { options: { kills: { type: 'string' }, seed: { type: 'string' } } });
 const kills = Number(values.kills ?? 100);
@@ -21,7 +22,7 @@ const begin = performance.now();
 try {
   const report = await runCrashes({ seed, kills, say: (line) => console.log(line) });
   console.log(JSON.stringify(report, undefined, 2));
-  console.log(`all promises kept, ${Math.round((performance.now() - begin) / 1000)} s`);
+  console.log(`all guarantees held, ${Math.round((performance.now() - begin) / 1000)} s`);
   process.exit(0);
 } catch (error) {
   console.error(error);

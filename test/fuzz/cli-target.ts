@@ -28,8 +28,8 @@ const unreachable: typeof fetch = () => Promise.reject(new TypeError('fetch fail
 const joined = (line: readonly string[]): Buffer => Buffer.from(line.join('\0'));
 
 /**
- * Command lines, arguments parted by NUL. No node is reachable, and the environment is one that no node starts with, so
- * nothing is done but reading what was written.
+ * Fuzzes command lines, with arguments separated by NUL. No node is reachable and the environment prevents one from
+ * starting, so the CLI only parses its arguments.
  */
 export function cliTarget(): FuzzTarget {
   const actualFetch = globalThis.fetch;
@@ -51,7 +51,7 @@ export function cliTarget(): FuzzTarget {
       };
       const code = await runCli(input.toString('utf8').split('\0'), terminal);
       check([0, 1, 2, 3].includes(code), `exit code ${code}`);
-      check(code === 0 || /^(minichain|Usage): /.test(written), `no word of why: ${written}`);
+      check(code === 0 || /^(minichain|Usage): /.test(written), `failed without an explanation: ${written}`);
       check(!/\n\s+at /.test(written), `a stack trace: ${written}`);
       return code === 0 || code === 3 ? 'accepted' : 'rejected';
     },

@@ -55,10 +55,10 @@ export function tomlTarget(): FuzzTarget {
   };
 }
 
-/** Of C0, DEL and C1. */
+/** Matches the C0 and C1 control characters and DEL. */
 const CONTROL_CHARACTERS = /\p{Cc}/u;
 
-/** Lines of NAME=value. */
+/** Fuzzes environment variables, given as lines of NAME=value. */
 export function environmentTarget(): FuzzTarget {
   const lines = fc.array(fc.tuple(fc.constantFrom(...SETTINGS), fc.oneof(values, fc.string({ unit: 'binary' }))));
   return {
@@ -78,7 +78,7 @@ export function environmentTarget(): FuzzTarget {
 function configOutcome(input: Parameters<typeof parseConfig>[0]): Outcome {
   try {
     const config = parseConfig(input);
-    check(Object.isFrozen(config) && config.node.nodeId.length > 0, 'a configuration that is not whole');
+    check(Object.isFrozen(config) && config.node.nodeId.length > 0, 'an incomplete configuration was accepted');
     return 'accepted';
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;

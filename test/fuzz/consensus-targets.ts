@@ -34,13 +34,13 @@ export function headerTarget(): FuzzTarget {
     run: (input) =>
       outcomeOf(() => {
         const header = decodeHeader(input);
-        check(encodeHeader(header).equals(input), 'a header that does not encode to what it was decoded from');
+        check(encodeHeader(header).equals(input), 'a header does not round-trip');
         checkProofOfWork(header, hashHeader(header), easyParams);
       }),
   };
 }
 
-/** A header's bits, then a hash to hold against them. */
+/** Fuzzes compact targets. The input is a header's bits followed by a hash to compare with them. */
 export function bitsTarget(): FuzzTarget {
   const encode = (bits: number, hash: string): Buffer => {
     const head = Buffer.alloc(4);
@@ -57,12 +57,12 @@ export function bitsTarget(): FuzzTarget {
       const hash = padded.subarray(4, 36).toString('hex');
       const { target } = decodeBits(bits);
       check(target >= 0n && target < 1n << 256n, 'a target outside of 256 bits');
-      check(formatBits(bits).length === 8 && Number.isFinite(difficultyOf(bits)), 'bits that cannot be shown');
+      check(formatBits(bits).length === 8 && Number.isFinite(difficultyOf(bits)), 'bits that cannot be formatted');
       const valid = targetOf(bits);
       check(workOf(bits) > 0n === (valid !== undefined), 'work without a target, or a target without work');
       isHashBelowTarget(hash, bits);
       if (valid === undefined) return 'rejected';
-      check(targetOf(encodeBits(valid)) === valid, 'a target that does not survive its compact form');
+      check(targetOf(encodeBits(valid)) === valid, 'a target does not round-trip through its compact form');
       return 'accepted';
     },
   };
@@ -76,7 +76,7 @@ export function transactionTarget(): FuzzTarget {
     run: (input) =>
       outcomeOf(() => {
         const transaction = decodeTransaction(input);
-        check(transaction.bytes.equals(input), 'a transaction whose bytes are not those it was decoded from');
+        check(transaction.bytes.equals(input), 'a decoded transaction has different bytes than its input');
         checkTransaction(transaction);
         checkSignature(transaction, genesis);
       }),
@@ -91,7 +91,7 @@ export function blockTarget(): FuzzTarget {
     run: (input) =>
       outcomeOf(() => {
         const block = decodeBlock(input);
-        check(block.bytes.equals(input), 'a block whose bytes are not those it was decoded from');
+        check(block.bytes.equals(input), 'a decoded block has different bytes than its input');
         verifyBlock(block, easyParams);
       }),
   };
@@ -106,7 +106,7 @@ export function armourTarget(): FuzzTarget {
       const decoded = decodeArmour(input.toString('utf8'));
       if (decoded.kind !== 'decoded') return 'rejected';
       const again = decodeArmour(encodeArmour(decoded, decoded.namespace));
-      check(JSON.stringify(again) === JSON.stringify(decoded), 'a signature that does not survive its own armour');
+      check(JSON.stringify(again) === JSON.stringify(decoded), 'a signature does not round-trip through its armour');
       return 'accepted';
     },
   };

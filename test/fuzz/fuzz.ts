@@ -2,17 +2,17 @@ import type * as fc from 'fast-check';
 import { SeededRandom } from '../support/seeded-random.js';
 import { mutate } from './mutate.js';
 
-/** Of one input: taken, or refused in the way that is documented. */
+/** The result of one input: accepted, or rejected in the documented way. */
 export type Outcome = 'accepted' | 'rejected';
 
-/** Something that reads bytes of strangers. */
+/** Code that parses untrusted bytes. */
 export interface FuzzTarget {
   /** Valid inputs, which mutations start from. */
   readonly seeds: readonly Buffer[];
   readonly tokens?: readonly Buffer[];
-  /** Inputs that have the right form and any content. */
+  /** Generates well-formed inputs with arbitrary content. */
   readonly structured: fc.Arbitrary<Buffer>;
-  /** Throws where the input did what no input may do. */
+  /** Runs one input, and throws if it caused forbidden behaviour. */
   run(input: Buffer): Outcome | Promise<Outcome>;
   close?(): void | Promise<void>;
 }
@@ -28,7 +28,7 @@ export interface FuzzResult {
   readonly slowest: Buffer;
 }
 
-/** Names the input that did it, cut down as far as it still does it. */
+/** Reports a failing input, minimised as far as it still fails. */
 export class FuzzFailure extends Error {
   override readonly name = 'FuzzFailure';
 
@@ -45,15 +45,15 @@ export class FuzzFailure extends Error {
 }
 
 /**
- * Any input may take so long on a busy machine, garbage collection and all; what is quadratic takes far longer at the
- * sizes of hard-inputs.spec.ts.
+ * Time limit per input, with allowance for a busy machine and garbage collection. Quadratic code takes far longer at
+ * the sizes in hard-inputs.spec.ts.
  */
 const INPUT_LIMIT_MS = 10_000;
 const MAX_ATTEMPTS = 400;
 
 /**
- * Runs `inputs` mutations of a target's seeds, the same for the same `seed`.
- * @throws FuzzFailure at the first that goes wrong, also by a rejected promise that nobody awaits.
+ * Runs `inputs` mutations of a target's seeds. The same `seed` produces the same mutations.
+ * @throws FuzzFailure for the first input that fails or causes an unhandled rejection.
  */
 export async function fuzz(make: TargetMaker, inputs: number, seed: number): Promise<FuzzResult> {
   const target = await make();
@@ -84,7 +84,7 @@ export async function fuzz(make: TargetMaker, inputs: number, seed: number): Pro
   return { inputs, ...counts, seconds: (performance.now() - startMs) / 1000, slowestMs, slowest };
 }
 
-/** @throws whatever the target throws, and Error where the input took too long. */
+/** @throws whatever the target throws, or an Error if the input took too long. */
 export async function runOne(target: FuzzTarget, input: Buffer): Promise<Outcome> {
   const beganMs = performance.now();
   const outcome = target.run(input);
@@ -94,7 +94,7 @@ export async function runOne(target: FuzzTarget, input: Buffer): Promise<Outcome
   return settled;
 }
 
-/** Cuts pieces out, large ones first, as long as what is left still fails in a fresh target. */
+/** Removes pieces of the input, largest first, as long as the remainder still fails on a fresh target. */
 async function minimise(make: TargetMaker, input: Buffer): Promise<Buffer> {
   let best = input;
   let attempts = 0;
@@ -129,7 +129,7 @@ function watchStrays(): { check(): void; stop(): void } {
   process.on('unhandledRejection', note);
   return {
     check: () => {
-      if (strays.length > 0) throw new Error('a rejection that nobody handles', { cause: strays[0] });
+      if (strays.length > 0) throw new Error('unhandled rejection', { cause: strays[0] });
     },
     stop: () => void process.off('unhandledRejection', note),
   };

@@ -13,17 +13,17 @@ import { cliTarget } from './cli-target.js';
 import { finishNow } from '../../src/consensus/steps.js';
 
 /**
- * Inputs of the largest size that is let in, each made to be as much work as it can. None is timed: what grows with the
- * square of its size would take hours here, what recursed as deep as it is nested would end the process.
+ * These tests use inputs of the maximum allowed size, built to cause as much work as possible. They need no timing
+ * assertions: quadratic code would take hours, and unbounded recursion would crash the process.
  */
 const SIZE = LIMITS.messageBytes;
 
-/** `pattern`, hex digits, over and over. */
+/** Returns `bytes` bytes that repeat the hex `pattern`. */
 function filled(bytes: number, pattern: string): Buffer {
   return Buffer.alloc(bytes, Buffer.from(pattern, 'hex'));
 }
 
-/** A message whose body number `field` has `content`. */
+/** Encodes a message whose body is field number `field` with the given content. */
 function bodyOf(field: number, content: Buffer): Buffer {
   return Buffer.concat([varint(field * 8 + 2), varint(content.length), content]);
 }
@@ -35,7 +35,7 @@ function varint(value: number): Buffer {
   return Buffer.from([...bytes, rest]);
 }
 
-describe('a message of the largest size', () => {
+describe('a message of the maximum size', () => {
   it.each([
     ['addresses', 7],
     ['locator hashes', 10],
@@ -44,36 +44,36 @@ describe('a message of the largest size', () => {
     ['blocks', 13],
     ['transactions', 15],
     ['ids', 19],
-  ])('that is full of empty %s is refused before an object is made of each', (_, field) => {
+  ])('that is full of empty %s is rejected before they are allocated', (_, field) => {
     const bytes = bodyOf(field, filled(SIZE - 16, '0a00'));
     expect(() => decodeMessage(bytes)).toThrow(expect.objectContaining({ code: 'oversized-message' }));
   });
 
   it.each([
     ['bodies, each replacing the one before', filled(SIZE, '2200')],
-    ['ids of the message', filled(SIZE, '0801')],
-    ['unknown numbers', bodyOf(4, filled(SIZE - 16, '7801'))],
-  ])('that is full of %s is refused', (_, bytes) => {
+    ['repeated message ids', filled(SIZE, '0801')],
+    ['unknown fields', bodyOf(4, filled(SIZE - 16, '7801'))],
+  ])('that is full of %s is rejected', (_, bytes) => {
     expect(() => decodeMessage(bytes)).toThrow(expect.objectContaining({ code: 'oversized-message' }));
   });
 
   it.each([
-    ['groups within groups', filled(SIZE, 'fb07')],
-    ['groups within groups of a body', bodyOf(4, filled(SIZE - 16, 'fb07'))],
-    ['the bytes of a varint that never ends', filled(SIZE, 'ff')],
+    ['nested groups', filled(SIZE, 'fb07')],
+    ['nested groups inside a body', bodyOf(4, filled(SIZE - 16, 'fb07'))],
+    ['the bytes of an unterminated varint', filled(SIZE, 'ff')],
     ['zeros', filled(SIZE, '00')],
   ])('that is full of %s is malformed', (_, bytes) => {
     expect(() => decodeMessage(bytes)).toThrow(expect.objectContaining({ code: 'malformed-message' }));
   });
 
-  it('is taken when it is honest: every id that a full mempool has', () => {
+  it('is accepted if it is legitimate, such as all ids of a full mempool', () => {
     const ids = Array<Buffer>(LIMITS.mempoolIds).fill(Buffer.alloc(32, 7));
     const body: Body = { $case: 'mempool', value: { ids } };
     expect(decodeMessage(encodeMessage({ id: 1, inReplyTo: 0, body })).body).toEqual(body);
   });
 });
 
-it('a block of tiny transactions is refused for its size before they are read', () => {
+it('rejects an oversized block of tiny transactions before decoding them', () => {
   const transaction = rawDataBytes(0n, Buffer.alloc(0), Buffer.alloc(0));
   const count = Math.floor(SIZE / transaction.length) - 8;
   const transactions = Buffer.alloc(count * transaction.length, transaction);
@@ -84,26 +84,26 @@ it('a block of tiny transactions is refused for its size before they are read', 
   expect(() => finishNow(readWireBlock(cut))).toThrow(expect.objectContaining({ code: 'bad-blk-count' }));
 });
 
-it.each([':', '.', 'a.', '[', '[:', '1', '-'])('an address of %j without end is not one', (text) => {
+it.each([':', '.', 'a.', '[', '[:', '1', '-'])('rejects a huge address that repeats %j', (text) => {
   for (const address of [text.repeat(SIZE / 4), `${text.repeat(SIZE / 4)}:9000`]) {
     expect(isDialableFrom(address, '10.0.0.1')).toBe(false);
   }
 });
 
 it.each([
-  ['arrays within arrays', '['.repeat(1_000_000), 'a = '],
-  ['tables within tables', '{a='.repeat(300_000), 'a = '],
+  ['nested arrays', '['.repeat(1_000_000), 'a = '],
+  ['nested tables', '{a='.repeat(300_000), 'a = '],
   ['a key of many parts', 'a.'.repeat(300_000), ''],
   ['a section of many parts', 'a.'.repeat(300_000), '['],
-  ['a string that does not end', '"'.repeat(1_000_001), 'a = '],
+  ['an unterminated string', '"'.repeat(1_000_001), 'a = '],
   ['unknown keys', Array.from({ length: 10_000 }, (_, n) => `http_port${n} = 1`).join('\n'), '[node]\n'],
   ['unknown sections', Array.from({ length: 10_000 }, (_, n) => `[node${n}]`).join('\n'), ''],
   ['digits', '9'.repeat(1_000_000), 'a = '],
-])('a configuration file of %s is refused', (_, filling, before) => {
+])('rejects a configuration file that consists of %s', (_, filling, before) => {
   expect(() => parseConfig({ toml: `${before}${filling}` })).toThrow(ConfigError);
 });
 
-it('arguments without end are refused', async () => {
+it('rejects huge command-line arguments', async () => {
   const cli = cliTarget();
   for (const line of [
     `--${'x'.repeat(1_000_000)}`,

@@ -13,7 +13,7 @@ const SEEDS = [
 const TOKENS = ['\r\n', '\r\n\r\n', ':', 'Host: ', 'Content-Length: ', 'Transfer-Encoding: chunked', 'HTTP/1.1', '\0'];
 const STATUS = /^HTTP\/1\.1 (\d{3}) /;
 
-/** What comes in on a socket, before there is a request to speak of. */
+/** Fuzzes the HTTP parser with raw bytes on a socket. */
 export async function httpTarget(): Promise<FuzzTarget> {
   const rest = await startRestApp();
   return {
@@ -25,7 +25,7 @@ export async function httpTarget(): Promise<FuzzTarget> {
     run: async (input) => {
       const answer = await rest.rawThenEnd(input);
       const [, status] = STATUS.exec(answer) ?? [];
-      check(status === undefined || Number(status) < 500, `answered ${answer}`);
+      check(status === undefined || Number(status) < 500, `unexpected response: ${answer}`);
       const fault = rest.logged.find(({ level }) => Number(level) >= 50);
       check(fault === undefined, `logged as an error: ${JSON.stringify(fault)}`);
       return status?.startsWith('2') === true ? 'accepted' : 'rejected';

@@ -1,6 +1,6 @@
 import type { SeededRandom } from '../support/seeded-random.js';
 
-/** What lengths, counts and numbers are replaced by: the edges of varints, CompactSize and fixed-width fields. */
+/** Boundary values of varints, CompactSize and fixed-width fields, which replace lengths, counts and numbers. */
 const EDGES: readonly Buffer[] = [
   '00',
   '01',
@@ -24,12 +24,12 @@ const EDGES: readonly Buffer[] = [
 
 const MAX_CHANGES = 4;
 const MAX_COPIES = 40;
-/** Inputs grow no further than this; what large ones do is the matter of hard-inputs.spec.ts. */
+/** Maximum size of a mutated input. hard-inputs.spec.ts covers larger inputs. */
 const MAX_BYTES = 64 * 1024;
 
 interface Material {
   readonly seeds: readonly Buffer[];
-  /** Words of the format: opening brackets, tags, keys. */
+  /** Keywords of the format, such as opening brackets, tags and keys. */
   readonly tokens: readonly Buffer[];
 }
 
@@ -82,7 +82,9 @@ const CHANGES: readonly Change[] = [
   },
 ];
 
-/** A seed with a few things done to it: bits flipped, pieces cut, doubled, spliced in, lengths falsified. */
+/**
+ * Returns a seed with a few random changes: flipped bits, removed, duplicated or spliced ranges, and falsified lengths.
+ */
 export function mutate(material: Material, random: SeededRandom): Buffer {
   let bytes = random.pick(material.seeds);
   for (let changes = 1 + random.below(MAX_CHANGES); changes > 0; changes--) {
@@ -103,7 +105,7 @@ function insert(bytes: Buffer, at: number, ...pieces: readonly Uint8Array[]): Bu
   return Buffer.concat([bytes.subarray(0, at), ...pieces, bytes.subarray(at)]);
 }
 
-/** Mostly short: most fields are. */
+/** Picks a random range, usually a short one because most fields are short. */
 function range(bytes: Buffer, random: SeededRandom): [start: number, end: number] {
   const start = random.below(bytes.length + 1);
   const longest = random.below(4) === 0 ? bytes.length : 40;

@@ -5,7 +5,7 @@ import type { Outcome } from './fuzz.js';
 
 const REFUSALS = [RuleError, WireError, ProofError];
 
-/** Runs a decoder: a broken rule or a proof that does not hold is a refusal, anything else that is thrown comes out. */
+/** Runs a decoder. A rule violation, wire error or invalid proof counts as a rejection; any other error is rethrown. */
 export function outcomeOf(decode: () => void): Outcome {
   try {
     decode();

@@ -24,7 +24,9 @@ import type { FuzzTarget } from './fuzz.js';
 import { check, outcomeOf } from './outcome.js';
 
 const LENGTH = 12;
-/** With entries of each kind; the last of the seven has itself as its neighbour. */
+/**
+ * Height of the block that has entries of every kind. It has seven transactions, so the last is its own Merkle sibling.
+ */
 const HEIGHT = 5;
 const FILE = Buffer.from('a file');
 
@@ -41,22 +43,22 @@ const chain = ProofChain.mine(LENGTH, (height) => (height === HEIGHT ? entries :
 const trusted = trustHeaders([chain.source()]);
 const known = new Set(chain.blocks.flatMap((_, height) => chain.idsAt(height)));
 const places = entries.map((_, index) => index + 1);
-/** Of the stamped file in its block. */
+/** Position of the stamped file's entry in its block. */
 const STAMPED = 4;
 
 function text(value: object): Buffer {
   return Buffer.from(JSON.stringify(value), 'latin1');
 }
 
-/** Whatever is said to be proven stands in the chain. */
+/** Checks that an entry reported as proven is really in the chain. */
 function checkProven(proven: Proven): void {
   const { entry, id, confirmations } = proven;
   if (entry !== undefined) check(entry.id === id && known.has(id), `an entry that is in no block: ${id}`);
   check(confirmations >= 1 && proven.work > 0n, 'a proof of no work');
-  check(describeProof(proven).proven.length > 1, 'a proof without words');
+  check(describeProof(proven).proven.length > 1, 'a proof without a description');
 }
 
-/** Proofs as JSON, with headers that are trusted, and without. */
+/** Fuzzes JSON proofs, with and without trusted headers. */
 export function jsonProofTarget(): FuzzTarget {
   const seeds = [0, 3].flatMap((anchor) => places.map((pos) => text(chain.json(HEIGHT, pos, anchor))));
   seeds.push(text(chain.signedJson(HEIGHT, [testKey('alice'), testKey('bob')])));
@@ -76,13 +78,13 @@ export function jsonProofTarget(): FuzzTarget {
     run: (input) => {
       const alone = outcomeOf(() => void describeProof(verifyJsonProof(input.toString('latin1'))));
       const held = outcomeOf(() => checkProven(verifyJsonProof(input.toString('latin1'), headers)));
-      check(held === 'rejected' || alone === 'accepted', 'a proof that holds only by the headers of others');
+      check(held === 'rejected' || alone === 'accepted', 'a proof that is valid only with trusted headers');
       return held;
     },
   };
 }
 
-/** OpenTimestamps files, with the file that they are about, and without. */
+/** Fuzzes OpenTimestamps files, with and without the stamped file. */
 export function otsTarget(): FuzzTarget {
   const hashed = [{ op: 'sha1' }, { op: 'reverse' }, { op: 'hexlify' }, { op: 'keccak256' }] as const;
   const other = encodeOts(sha256(FILE), [...hashed, { op: 'ripemd160' }, { op: 'sha256' }], HEIGHT);
@@ -102,7 +104,7 @@ export function otsTarget(): FuzzTarget {
   };
 }
 
-/** Merkleblocks, as hex digits and as bytes, with an entry at hand, and without. */
+/** Fuzzes merkleblocks in hex and binary form, with and without the entry's data. */
 export function merkleBlockTarget(): FuzzTarget {
   const some = [...places.map((pos) => chain.merkleBlock(HEIGHT, pos)), several()];
   const seeds = [...some, ...some.map((bytes) => Buffer.from(bytes.toString('hex')))];
@@ -126,7 +128,7 @@ function several(): Buffer {
   return encodeMerkleBlock(chain.headers(HEIGHT)[0]!, chain.treeAt(HEIGHT), even);
 }
 
-/** Files with headers, in each of their forms; beside them, headers that are trusted. */
+/** Fuzzes header files in every format, alone and combined with trusted headers. */
 export function headersTarget(): FuzzTarget {
   const hex = chain.headers(0).map((header) => header.toString('hex'));
   const seeds = [
@@ -162,7 +164,7 @@ export function headersTarget(): FuzzTarget {
   };
 }
 
-/** Key files of OpenSSH: what is read as a key signs. */
+/** Fuzzes OpenSSH key files. Any key that is accepted must produce valid signatures. */
 export function keyFileTarget(): FuzzTarget {
   const whole = Buffer.from(keyFileOf(testKey('alice')));
   const others = [
@@ -187,7 +189,7 @@ export function keyFileTarget(): FuzzTarget {
         return 'rejected';
       }
       const { publicKey } = file.key;
-      check(isSignedBy(FILE, publicKey, signWith(file.key.seed, FILE)), 'a key whose signature does not hold');
+      check(isSignedBy(FILE, publicKey, signWith(file.key.seed, FILE)), 'an accepted key produces an invalid signature');
       return 'accepted';
     },
   };

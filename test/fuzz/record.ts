@@ -9,8 +9,9 @@ const BLOCKS = 6;
 let recorded: Promise<Buffer[]> | undefined;
 
 /**
- * What a node with a few blocks and entries sends to one that has none, in order: Hello, answers, announcements,
- * heartbeats. The answers name requests by their number, and a new node numbers its requests the same way each time.
+ * Returns the messages that a node with a few blocks and entries sends to an empty node, in order: Hello, responses,
+ * announcements and heartbeats. They can be replayed because responses refer to requests by number, and every new node
+ * numbers its requests the same way.
  */
 export function recordConversation(): Promise<Buffer[]> {
   recorded ??= record();
@@ -26,12 +27,12 @@ async function record(): Promise<Buffer[]> {
   for (let n = 0; n < BLOCKS; n++) accept(teller.chain, mineOn(teller.chain.tip, [`entry ${n}`]));
   for (let n = 0; n < 3; n++) void teller.mempool.submit(`pending ${n}`);
   const isLevel = (): boolean => listener.chain.tip === listener.chain.node(teller.chain.tip.hash);
-  await waitUntil(net, () => isLevel() && listener.mempool.size === 3, 'the listener knows all');
+  await waitUntil(net, () => isLevel() && listener.mempool.size === 3, 'the listener has all blocks and entries');
   accept(teller.chain, mineOn(teller.chain.tip, ['announced']));
   void teller.mempool.submit('announced too');
   const pending = Array.from({ length: 40 }, (_, n) => `${n}`.padEnd(400, 'x'));
   void teller.mempool.submitAll(pending);
-  await waitUntil(net, () => listener.mempool.size > pending.length, 'the listener has them');
+  await waitUntil(net, () => listener.mempool.size > pending.length, 'the listener has the pending entries');
   accept(teller.chain, mineOn(teller.chain.tip, teller.mempool.list(0, 100)));
   await net.clock.advance(10_000);
   teller.close();

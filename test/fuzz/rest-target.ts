@@ -49,12 +49,12 @@ const TOKENS = [
   '1e9',
   '-1',
 ];
-/** Of a path: what an HTTP client may send. */
+/** Matches characters that an HTTP client cannot send in a path. */
 const UNSENDABLE = /[^\x21-\x7e]/g;
-/** Routes whose every block costs work are not asked for many. */
+/** Matches large block counts, which are skipped because mining each block costs work. */
 const MANY = /[1-9]\d+|\de/;
 
-/** Requests to a real node: method and path in the first line, the body behind it. */
+/** Fuzzes requests to a real node. The input's first line has the method and path, and the rest is the body. */
 export async function restTarget(): Promise<FuzzTarget> {
   const rest = await startRestApp();
   const seeds = [...SEEDS, ...(await signedSeeds(rest))].map((seed) => Buffer.from(seed));
@@ -97,7 +97,7 @@ export async function restTarget(): Promise<FuzzTarget> {
   };
 }
 
-/** Posts of signed entries, and requests for what there is of one in a block. */
+/** Returns seeds that post signed entries and request a mined signed entry in every format. */
 async function signedSeeds(rest: RestApp): Promise<string[]> {
   const { hash } = rest.node.chain.genesis;
   const posts = ['signed', 'Grüße\n'].map((data) => JSON.stringify({ data, signature: armourOf(data, hash) }));
@@ -114,7 +114,7 @@ async function ask(port: number, agent: Agent, method: string, path: string, bod
   const content = await text(response);
   const status = response.statusCode!;
   if (status < 400) return 'accepted';
-  check(status < 500 || status === 503, `${method} ${path} is answered ${status}: ${content}`);
+  check(status < 500 || status === 503, `${method} ${path} returned ${status}: ${content}`);
   const problem = problemSchema.parse(JSON.parse(content));
   check(problem.status === status, `${path}: status ${status}, but the problem says ${problem.status}`);
   return 'rejected';

@@ -8,10 +8,10 @@ import { check } from './outcome.js';
 const AUTH = 'fuzz:secret';
 const TOKENS = ['null', '[', '{', '"params":', '"jsonrpc":"2.0"', '-1', '1e99', '"', '\\ud800', '"__proto__"', ',{}'];
 const STATUSES = new Set([200, 204, 400, 404, 413, 500]);
-/** An error of the node itself is what no request may cause. */
+/** The allowed error codes. No request may cause an internal error. */
 const CODES = new Set<unknown>(Object.values(RPC_CODES).filter((code) => code !== RPC_CODES.internal));
 
-/** Bodies of JSON-RPC to a real node. */
+/** Fuzzes JSON-RPC request bodies against a real node. */
 export async function rpcTarget(): Promise<FuzzTarget> {
   const [user, password] = AUTH.split(':') as [string, string];
   const rest = await startRestApp({
@@ -42,7 +42,7 @@ export async function rpcTarget(): Promise<FuzzTarget> {
     structured: fc.oneof(request, fc.array(request, { maxLength: 5 })).map((body) => Buffer.from(JSON.stringify(body))),
     run: async (input) => {
       const { status, text, json } = await rpc.send(input);
-      check(STATUSES.has(status), `answered ${status}: ${text}`);
+      check(STATUSES.has(status), `unexpected status ${status}: ${text}`);
       const outcomes = [json ?? []].flat().map((answer) => checkAnswer(answer, text));
       const fault = rest.logged.find(({ level }) => Number(level) >= 50);
       check(fault === undefined, `logged as an error: ${JSON.stringify(fault)}`);
@@ -55,6 +55,6 @@ export async function rpcTarget(): Promise<FuzzTarget> {
 function checkAnswer(answer: { error?: { code: unknown; message: unknown } | null }, text: string): Outcome {
   if (answer.error === undefined || answer.error === null) return 'accepted';
   const { code, message } = answer.error;
-  check(CODES.has(code) && typeof message === 'string' && message !== '', `an error that is none: ${text}`);
+  check(CODES.has(code) && typeof message === 'string' && message !== '', `malformed or internal error: ${text}`);
   return 'rejected';
 }

@@ -1,11 +1,12 @@
-// npm run fuzz -- [--inputs 500000] [--seed N] [--only header,block,...]: many more inputs than npm test has time for.
+// npm run fuzz -- [--inputs 500000] [--seed N] [--only header,block,...]: runs many more inputs than npm test has time
+// for.
 import { compile } from '../support/compile.mjs';
 import { readOptions, stop } from '../support/options.mjs';
 
 const USAGE = `npm run fuzz [-- options]
-  --inputs N      how many, shared out among the targets; default 500000
-  --seed N        the same inputs again; by default another one each time
-  --only A,B      these targets alone; a wrong name lists all`;
+  --inputs N      total inputs, divided among the targets; default 500000
+  --seed N        repeat the run with this seed; default: a new seed
+  --only A,B      run only these targets; an unknown name lists them all`;
 
 const { values } = readOptions(USAGE, {
   options: {
@@ -24,7 +25,7 @@ const { fuzz } = await import(`${output}/test/fuzz/fuzz.js`);
 const { TARGETS, shareOut } = await import(`${output}/test/fuzz/targets.js`);
 const names = values.only?.split(',') ?? Object.keys(TARGETS);
 const unknown = names.filter((name) => !(name in TARGETS));
-if (unknown.length > 0) stop(`no target ${unknown.join(', ')} (there are ${Object.keys(TARGETS).join(', ')})`, USAGE);
+if (unknown.length > 0) stop(`unknown target ${unknown.join(', ')} (available: ${Object.keys(TARGETS).join(', ')})`, USAGE);
 
 const shown = (value) => Math.round(value).toLocaleString('en').padStart(10);
 console.log(`seed ${seed}\n${'target'.padEnd(12)}    inputs  rejected  accepted  inputs/s  slowest`);
@@ -37,9 +38,9 @@ for (const [name, share] of shareOut(inputs, names)) {
     console.log(`${name.padEnd(12)}${numbers.join('')}  ${slowest}`);
     total += result.inputs;
   } catch (error) {
-    console.error(`\n${name} fails: ${error.message}\nAgain with: npm run fuzz -- --only ${name} --seed ${seed}`);
+    console.error(`\n${name} failed: ${error.message}\nReproduce with: npm run fuzz -- --only ${name} --seed ${seed}`);
     process.exit(1);
   }
 }
-console.log(`${shown(total).trim()} inputs, none did what it must not`);
+console.log(`${shown(total).trim()} inputs, no failures`);
 process.exit(0);

@@ -13,10 +13,10 @@ import { recordConversation } from './record.js';
 import { messages, wireTokens } from './wire-targets.js';
 
 const MAX_MESSAGES = 40;
-/** A node that has heard it all asks for nothing any more: a new one takes its place. */
+/** The node is replaced regularly, because it stops sending requests once it has all the recorded data. */
 const CONVERSATIONS_PER_NODE = 8;
 
-/** A whole conversation with a node: each message behind its length (u32). */
+/** Fuzzes whole peer sessions. Each message in the input is prefixed with its length (u32). */
 export async function sessionTarget(): Promise<FuzzTarget> {
   const conversation = await recordConversation();
   const [hello, proof] = conversation as [Buffer, Buffer, ...Buffer[]];
@@ -44,7 +44,7 @@ class Subject {
   readonly #host: PeersHost;
   #peers = 0;
 
-  /** @param hello and `proof`: the first messages of a recorded conversation, played anew. */
+  /** `hello` and `proof` are the recorded handshake messages, which `converse` replaces with a fresh handshake. */
   constructor(
     private readonly hello: Buffer,
     private readonly proof: Buffer,
@@ -53,12 +53,12 @@ class Subject {
     this.#host = openHost(this.#net, 'subject', { log });
   }
 
-  /** Accepted: the peer stays welcome. */
+  /** Delivers the messages. The outcome is 'accepted' if the node keeps the session open. */
   async converse(conversation: readonly Buffer[]): Promise<Outcome> {
     const channel = this.#connect();
     for (const message of conversation) {
       if (channel.isClosed) break;
-      // A recorded proof holds for the recorded session alone.
+      // A recorded proof is valid only for the recorded session.
       if (message.equals(this.hello)) channel.greet(identityOf('fuzzer'), this.#host.chain.genesis);
       else if (!message.equals(this.proof)) channel.deliverBytes(message);
       await this.#net.clock.advance(2);
@@ -73,7 +73,7 @@ class Subject {
     this.#host.close();
   }
 
-  /** From a host of its own, as bans are by host. */
+  /** Connects from a new host, because bans apply per host. */
   #connect(): FakeChannel {
     const n = ++this.#peers;
     const channel = new FakeChannel(`10.0.${n >> 8}.${n & 255}`);
@@ -81,7 +81,7 @@ class Subject {
     return channel;
   }
 
-  /** An honest peer is served, and no message was a fault of ours. */
+  /** Checks that the node still serves an honest peer and has logged no error. */
   async #checkAlive(): Promise<void> {
     const { chain } = this.#host;
     const channel = this.#connect();
@@ -91,7 +91,7 @@ class Subject {
     check(channel.sentKinds.includes('pong'), `an honest peer is not served: ${channel.sentKinds.join()}`);
     channel.end('bye');
     await this.#net.clock.advance(2);
-    check(this.#faults.length === 0, `a fault of ours: ${this.#faults[0]}`);
+    check(this.#faults.length === 0, `the node logged an error: ${this.#faults[0]}`);
   }
 }
 

@@ -14,13 +14,13 @@ console.log(`seed ${seed}: TEST_SEED=${seed} npx vitest run test/fuzz`);
 const mutations = shareOut(MUTATIONS);
 const structured = shareOut(STRUCTURED);
 
-/** Only what is documented comes out of any input, each in bounded time, and what answers goes on answering. */
+/** Every input must have a documented outcome within the time limit, and servers must keep responding. */
 describe.each(Object.entries(TARGETS))('%s', (name, { make }) => {
-  it(`stands ${mutations.get(name)} mutations of valid input`, async () => {
+  it(`survives ${mutations.get(name)} mutations of valid input`, async () => {
     await fuzz(make, mutations.get(name)!, seed);
   });
 
-  it(`stands ${structured.get(name)} inputs of the right form with any content`, async () => {
+  it(`survives ${structured.get(name)} well-formed inputs with arbitrary content`, async () => {
     const target = await make();
     try {
       const property = fc.asyncProperty(target.structured, async (input) => void (await runOne(target, input)));

@@ -11,11 +11,11 @@ import { messageTarget } from './wire-targets.js';
 
 interface Listed {
   readonly make: TargetMaker;
-  /** How many inputs it gets, beside the others: the slow ones fewer. */
+  /** The target's relative share of the inputs. Slow targets get fewer. */
   readonly share: number;
 }
 
-/** Everything that reads bytes of strangers. */
+/** All code that parses untrusted bytes. */
 export const TARGETS: Readonly<Record<string, Listed>> = {
   header: { make: headerTarget, share: 20 },
   bits: { make: bitsTarget, share: 20 },
@@ -37,7 +37,7 @@ export const TARGETS: Readonly<Record<string, Listed>> = {
   cli: { make: cliTarget, share: 2 },
 };
 
-/** Inputs of each of these targets, `total` in all by their shares. */
+/** Divides `total` inputs among the named targets in proportion to their shares. */
 export function shareOut(total: number, names: readonly string[] = Object.keys(TARGETS)): Map<string, number> {
   const shares = names.reduce((sum, name) => sum + TARGETS[name]!.share, 0);
   return new Map(names.map((name) => [name, Math.ceil((total * TARGETS[name]!.share) / shares)]));

@@ -53,7 +53,7 @@ const hello = fc.record({
   nonce: hash,
 });
 
-/** Bodies of every kind with any content. */
+/** Generates message bodies of every kind with arbitrary content. */
 export const bodies: fc.Arbitrary<Body> = fc.oneof(
   hello.map((value): Body => ({ $case: 'hello', value })),
   bytes(fc.uint8Array({ maxLength: 70 })).map((signature): Body => ({ $case: 'proof', value: { signature } })),
@@ -100,14 +100,14 @@ export const messages: fc.Arbitrary<Buffer> = fc
   .record({ id: fc.nat(5), inReplyTo: fc.nat(5), body: bodies })
   .map((message) => Buffer.from(encodeMessage(message)));
 
-/** Tags of the body's cases, of unknown fields, and of groups, which can be nested. */
+/** Protobuf tags of the body's cases, of unknown fields, and of groups, which can be nested. */
 export const wireTokens = [...Array(LAST_BODY_FIELD + 2).keys()]
   .flatMap((field) =>
     [0, 2, 3, 4].map((type) => PeerMessage.encode({ id: field * 8 + type, inReplyTo: 0, body: undefined }).finish()),
   )
   .map((encoded) => Buffer.from(encoded.subarray(1)));
 
-/** One message, read to the last field as its handler does. */
+/** Fuzzes single messages, decoding every field as the message's handler would. */
 export async function messageTarget(): Promise<FuzzTarget> {
   return {
     seeds: await recordConversation(),
@@ -118,7 +118,7 @@ export async function messageTarget(): Promise<FuzzTarget> {
         const message = decodeMessage(input);
         if (message.body !== undefined) readBody(message.body);
         const again = decodeMessage(encodeMessage(message));
-        check(again.body?.$case === message.body?.$case, 'a message that becomes another when it is encoded again');
+        check(again.body?.$case === message.body?.$case, 'a message changes its kind when it is encoded again');
       }),
   };
 }

@@ -19,7 +19,7 @@ const entryId = (data: string): string => idOf(entryLeaf(data));
 const header = (height: number): Buffer => Buffer.alloc(80, height);
 const blockLeaf = (height: number): Buffer => Buffer.concat([Buffer.from('coinbase'), header(height)]);
 
-/** The genesis, then one block for each entry. */
+/** Builds a chain of the genesis block and one block per entry. */
 function chainOf(...entries: readonly string[]): { blocks: Block[]; leaves: Buffer[] } {
   const contents = [[], ...entries.map((data) => [data])];
   return {
@@ -42,7 +42,7 @@ function checkpointOf(leaves: readonly Buffer[], signers = ['acme', 'bolt']): st
   return `${text}\n${signatures.join('')}`;
 }
 
-/** A proof of `data` in the log of a chain that has only this entry. */
+/** Returns a proof of `data` in the log of a chain that has only this entry. */
 function proofOf(data: string, signers?: string[]): string {
   const path = [blockLeaf(0), blockLeaf(1)].map((leaf) => prefixRoots([leaf])(1));
   return writeTlogProof(entryLeaf(data), 1, path, checkpointOf(chainOf(data).leaves, signers));
@@ -178,7 +178,7 @@ const CASES: Case[] = [
   ['an unsigned log', 'stalls', 'corp has no checkpoint', changeEndState({ checkpoint: undefined })],
 ];
 
-describe('the checks of a history', () => {
+describe('the history checks', () => {
   it('accept a correct history', () => {
     expect(findViolations(correctHistory())).toEqual({});
   });

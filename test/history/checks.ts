@@ -67,7 +67,7 @@ function* inventedEntries({ posted, endStates }: History): Iterable<string> {
   }
 }
 
-/** The nodes post these themselves. */
+/** Reports whether an entry approves a member list. The nodes post approvals themselves. */
 function isApproval({ data, isSigned }: Entry): boolean {
   return isSigned === true && data.startsWith('minichain members:');
 }

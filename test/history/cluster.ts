@@ -21,7 +21,7 @@ export class Cluster {
     return quorumOf(this.members.length);
   }
 
-  /** Of the member list. */
+  /** The current version of the member list. */
   get version(): number {
     return this.#version;
   }
@@ -34,16 +34,18 @@ export class Cluster {
     await this.awaitNextVersion();
   }
 
-  /** Prepares a machine with a key, and adds its line to the list. It is not running and is not yet in `members`. */
+  /**
+   * Prepares a machine with a key and adds its line to the list. The machine is not running and not yet in `members`.
+   */
   async createMember(name: string): Promise<Member> {
     const member = await Member.create(name, join(this.directory, name), this.network);
-    // First without the line, so that close() also finds a machine whose key could not be made.
+    // Registers the machine first, so that close() finds it even if creating the key fails.
     this.#lines.set(member, '');
     this.#lines.set(member, await member.createKey());
     return member;
   }
 
-  /** Takes the vote away from this machine's key in the list. */
+  /** Marks this machine's key as expired in the list, so that it can no longer vote. */
   retireKey(member: Member): void {
     const now = new Date().toISOString().replaceAll(/[-:T]|\.\d+/g, '');
     this.#lines.set(member, this.#lines.get(member)!.replace(' ', ` valid-before="${now}" `));
@@ -54,7 +56,7 @@ export class Cluster {
     writeFileSync(member.listPath, [...this.#lines.values()].join(''));
   }
 
-  /** Waits until the next version is in force on all members, and is what their files ask for. */
+  /** Waits until the next version is in force on all members and matches their member files. */
   async awaitNextVersion(): Promise<void> {
     const next = ++this.#version;
     for (const member of this.members) {

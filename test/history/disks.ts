@@ -31,7 +31,7 @@ export interface Disks {
   close(): void;
 }
 
-/** Mounts a disk at each directory. Where that is not possible, they are ordinary directories that cannot be filled. */
+/** Mounts a disk at each directory. If mounting is not possible, the directories stay ordinary and cannot be filled. */
 export async function createDisks(directories: readonly string[]): Promise<Disks> {
   for (const directory of directories) mkdirSync(directory, { recursive: true, mode: 0o700 });
   if (NAMESPACE === undefined) return { prefix: [], fill: unsupported, free: unsupported, close: () => {} };

@@ -5,7 +5,10 @@ import type { Fault, Nemesis } from './nemesis.js';
 const DISK_FULL_STATUS = 507;
 /** Matches a reason or a warning of GET /health/ready. */
 const FAILED_WRITE = /ENOSPC|disk is full|votes\.json/;
-/** Members ask each other for missing votes only after seconds. An outage must last longer, to include those responses. */
+/**
+ * Members request missing votes from each other only after some seconds. An outage must last longer, to include those
+ * responses.
+ */
 const MIN_POSTS_UNTIL_VOTES_ARE_REQUESTED = 120;
 
 const killOne: Fault = {
@@ -73,7 +76,10 @@ const fullMemberFolder: Fault = {
   },
 };
 
-/** A member that cannot save its votes is needed for the quorum. Then it is killed, and forgets all unsaved votes. */
+/**
+ * Makes the quorum depend on a member that cannot save its votes. The member is then killed and loses all unsaved
+ * votes.
+ */
 const fullMemberFolderInQuorum: Fault = {
   kind: 'full-member-folder-in-quorum',
   async run(nemesis) {
@@ -139,14 +145,14 @@ async function whileFull(
 }
 
 async function whileVotesCannotBeSaved(nemesis: Nemesis, victim: Member, action: () => Promise<void>): Promise<void> {
-  // The node's report of an earlier full disk must not be taken for the effect of this one.
+  // Waits for any report of an earlier full disk to clear, so that it is not mistaken for the effect of this fault.
   const readHealth = async (): Promise<string> => String((await victim.request('/health/ready'))?.body);
   await nemesis.until(`${victim.name} reports no full disk`, async () => !FAILED_WRITE.test(await readHealth()));
   const hasWriteFailed = async (): Promise<boolean> => FAILED_WRITE.test(await readHealth());
   await whileFull(nemesis, victim, victim.memberFolder, hasWriteFailed, action);
 }
 
-/** Chooses members without whom the rest, including `needed`, is exactly a quorum. */
+/** Chooses members whose absence leaves exactly a quorum, which includes `needed`. */
 function spareMembers(nemesis: Nemesis, needed: Member): Member[] {
   const { cluster } = nemesis;
   return nemesis.shuffled(cluster.except(needed)).slice(0, cluster.members.length - cluster.quorum);
@@ -166,5 +172,5 @@ function namesOf(members: readonly Member[]): string {
 }
 
 export const PORTABLE_FAULTS: readonly Fault[] = [killOne, killAll, pause, partition];
-/** These need `smallDisks` of disks.ts. */
+/** Faults that require `smallDisks` from disks.ts. */
 export const DISK_FAULTS: readonly Fault[] = [fullDataDirectory, fullMemberFolder, fullMemberFolderInQuorum];

@@ -16,7 +16,7 @@ export interface Block extends BlockId {
   readonly entries: readonly Entry[];
 }
 
-/** Something that a node said. */
+/** A value together with the node that reported it. */
 export type From<T> = T & { readonly node: string };
 
 /**
@@ -44,7 +44,7 @@ export interface EndState {
   /** The leaves of the transparency log for all final blocks. */
   readonly leaves: readonly Buffer[];
   readonly checkpoint: string | undefined;
-  /** Its export of the member list. */
+  /** The node's export of the member list. */
   readonly memberList: string | undefined;
 }
 

@@ -55,7 +55,7 @@ async function change(nemesis: Nemesis, { joining, leaving }: { joining?: Member
   if (leaving !== undefined) await shutDown(nemesis, leaving);
 }
 
-/** Ends a machine permanently, once the entries that it acknowledged no longer depend on it. */
+/** Shuts a machine down permanently, once the entries that it acknowledged no longer depend on it. */
 async function shutDown(nemesis: Nemesis, leaving: Member): Promise<void> {
   const { cluster, history, workload } = nemesis;
   cluster.members.splice(cluster.members.indexOf(leaving), 1);

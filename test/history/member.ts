@@ -19,11 +19,11 @@ export interface Reply {
 export class Member {
   private constructor(
     readonly node: NodeProcess,
-    /** The address of its proxy. */
+    /** Address of the proxy in front of the node. */
     readonly p2pAddress: string,
     readonly memberFolder: string,
     readonly disks: Disks,
-    /** Its own copy of members.txt. */
+    /** Path of this machine's copy of members.txt. */
     readonly listPath: string,
   ) {}
 
@@ -49,7 +49,7 @@ export class Member {
     return this.node.nodeId;
   }
 
-  /** Its name in the member list. The machine `acme.5` has a later key of the company `acme`. */
+  /** The name in the member list. For example, the machine `acme.5` has a later key of the company `acme`. */
   get company(): string {
     return this.name.replace(/\.\d+$/, '');
   }
@@ -66,12 +66,12 @@ export class Member {
     return this.cli('member', 'key', this.company, '--folder', this.memberFolder);
   }
 
-  /** Starts the node and waits until it answers. */
+  /** Starts the node and waits until it responds. */
   async start(peers: readonly Member[]): Promise<void> {
     this.node.spawn(peers);
     const hasStartedOrExited = async (): Promise<boolean> =>
       this.node.exit !== null || (await this.get('/health/live')) !== undefined;
-    await waitFor(`${this.name} answers`, hasStartedOrExited, TIMEOUT_MS);
+    await waitFor(`${this.name} responds`, hasStartedOrExited, TIMEOUT_MS);
     this.checkRunning();
   }
 

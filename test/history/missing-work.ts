@@ -1,6 +1,6 @@
 import type { History } from './history.js';
 
-/** What the record still lacks about a node. An empty record would pass most checks. */
+/** Returns the kinds of observation that the record still lacks for a node. An empty record would pass most checks. */
 export function missingWorkOf(name: string, history: History): string[] {
   const ownOf = <T extends { node: string }>(items: readonly T[]): T[] => items.filter(({ node }) => node === name);
   const sources = new Set(ownOf(history.finals).map(({ source }) => source));

@@ -8,13 +8,13 @@ import type { Workload } from './workload.js';
 export interface Fault {
   readonly kind: string;
   /**
-   * Causes the fault, waits until its effect is observed, and undoes the fault, also after an error.
+   * Causes the fault, waits until its effect is observed, and undoes the fault, even after an error.
    * @returns a description of the observed effect.
    */
   run(nemesis: Nemesis): Promise<string>;
 }
 
-/** Runs faults in a seeded order, and gives them the means to choose victims and to wait. */
+/** Runs faults in a seeded order, and provides them with helpers for choosing victims and waiting. */
 export class Nemesis {
   constructor(
     readonly cluster: Cluster,

@@ -7,7 +7,7 @@ import type { History } from './history.js';
 import type { Member } from './member.js';
 
 const POLL_INTERVAL_MS = 100;
-/** Each poll asks about one of this many most recently acknowledged entries. */
+/** Each poll queries one of this many most recently acknowledged entries. */
 const RECENT_ENTRIES = 60;
 
 interface EntryStatus {
@@ -15,10 +15,10 @@ interface EntryStatus {
   readonly block: { readonly index: number; readonly hash: string } | null;
 }
 
-/** Records what every member says about finality: final blocks and entries, checkpoints, proofs and alarms. */
+/** Records what every member reports about finality: final blocks and entries, checkpoints, proofs and alarms. */
 export class Recorder {
   readonly #observers = new Map<Member, Observer>();
-  /** At most one poll per member is open. That gives the claims of a node the order that FinalClaim describes. */
+  /** At most one poll per member is in flight, which gives a node's claims the order that FinalClaim describes. */
   readonly #polls = new Map<Member, Promise<void>>();
   #timer: NodeJS.Timeout | undefined;
 
@@ -132,7 +132,7 @@ class Observer {
     if (entry?.final && entry.block !== null) {
       this.history.finals.push({ node, source: 'entry', id, height: entry.block.index, hash: entry.block.hash });
     }
-    // Also for an entry that is not final: a proof that is served too early must get into the record.
+    // Requests a proof even if the entry is not final, so that a proof served too early is recorded.
     const text = await this.member.getText(`/transactions/${id}/proof?format=tlog`);
     if (text !== undefined) this.history.proofs.push({ node, id, text });
   }

@@ -16,7 +16,7 @@ export interface Plan {
   readonly rounds: number;
 }
 
-/** Puts a running cluster under load and through the faults of the plan, lets it settle, and returns the record. */
+/** Runs the plan's faults against a running cluster under load, waits for it to converge, and returns the record. */
 export async function runHistory(cluster: Cluster, { seed, faults, rounds }: Plan): Promise<History> {
   const history = emptyHistory();
   const random = new SeededRandom(seed);
@@ -32,7 +32,7 @@ export async function runHistory(cluster: Cluster, { seed, faults, rounds }: Pla
   workload.start();
   await nemesis.run(faults, rounds).catch(recordError);
   await workload.stop();
-  await waitFor('all is final and signed', () => isSettled(cluster), TIMEOUT_MS).catch(recordError);
+  await waitFor('every block is final and signed', () => isSettled(cluster), TIMEOUT_MS).catch(recordError);
   await recorder.stop();
 
   for (const member of cluster.members) {
@@ -45,7 +45,7 @@ export async function runHistory(cluster: Cluster, { seed, faults, rounds }: Pla
 
 async function isSettled({ members }: Cluster): Promise<boolean> {
   const tips = new Set<string | undefined>();
-  // Mempools first: once all are empty, no entry is left that could extend a chain that was already read.
+  // Checks the mempools first. Once all are empty, no entry is left that could extend a chain that was already read.
   for (const member of members) {
     const mempool = await member.getJson<{ entries: unknown[] }>('/mempool?limit=1');
     if (mempool?.entries.length !== 0) return false;

@@ -15,9 +15,9 @@ interface Post {
   readonly salt: string;
 }
 
-/** Posts entries to random members and records each 202. It repeats a failed post, usually on another member. */
+/** Posts entries to random members and records each 202. A failed post is retried, usually on another member. */
 export class Workload {
-  /** Posts that were sent so far, including repetitions. */
+  /** Number of posts sent so far, including retries. */
   attempts = 0;
   /** One element for each response other than 202. */
   readonly refusals: { readonly member: Member; readonly status: number }[] = [];
@@ -35,7 +35,7 @@ export class Workload {
     this.#timer = setInterval(() => this.#postNext(), POST_INTERVAL_MS);
   }
 
-  /** Resolves when no post is open. */
+  /** Stops posting, and resolves when no post is in flight. */
   async stop(): Promise<void> {
     clearInterval(this.#timer);
     await Promise.all(this.#open.keys());

@@ -36,7 +36,7 @@ beforeEach(async () => {
   await net.inVersion(1);
   await net.post('bob', 'Hello');
   await net.final();
-  // The third vote may still be on its way.
+  // The third vote may still be in flight.
   await net.pass(1_000);
   const { chain } = net.node('alice');
   mallory = new ScriptedPeer(net.net, 'mallory', serving(chain));
@@ -50,7 +50,7 @@ const versionId = (): string => partsOf(net.node('alice')).voters.version.id;
 const send = (value: Partial<BodyOf<'votes'>>): void =>
   mallory.session.notify({ $case: 'votes', value: { ...EMPTY, version: hashToBytes(versionId()), ...value } });
 const show = (...votes: readonly SignedVote[]): void => send({ votes: votes.map(encodeVote) });
-/** What anybody signs who has the key of this name. */
+/** Returns a vote for the tip, signed with the named key. */
 const signed = (name: string, round: number, key = ownKey(name)): SignedVote => {
   const { tip } = net.node('alice').chain;
   return signVote({ member: name, kind: 'prepare', round, source: 0, hash: tip.hash }, key, versionId());
@@ -62,8 +62,8 @@ it.each<[string, Partial<SignedVote>]>([
   ['another round', { round: 9 }],
   ['another block', { hash: 'ab'.repeat(32) }],
   ['another kind', { kind: 'prepare' }],
-])('a known signature under a vote for %s is a forgery', async (_, change) => {
-  // Any two may have made the block final: a member that recovers late skips that round.
+])('rejects a known signature on a vote for %s as a forgery', async (_, change) => {
+  // Any two members may have made the block final, because a member that recovers late skips that round.
   const known = partsOf(net.node('alice')).voting.view.find(
     ({ member, kind }) => member !== 'alice' && kind === 'commit',
   )!;
@@ -82,7 +82,7 @@ it.each<[string, Partial<SignedVote>]>([
 it.each([
   ['wrong-proof', 64],
   ['malformed-message', 3],
-])('a mining claim that no member has signed is refused as %s', async (code, signatureBytes) => {
+])('rejects a mining claim that no member has signed with %s', async (code, signatureBytes) => {
   const before = members('alice').view().miner;
   const key = Buffer.from(ownKey(before === 'carol' ? 'bob' : 'carol').publicKey);
   for (let attempt = 0; attempt < 10; attempt++) {
@@ -93,7 +93,7 @@ it.each([
   expect(members('alice').view().miner).toBe(before);
 });
 
-it('votes of strangers have no effect, and are nobody’s fault', async () => {
+it('ignores votes from unknown keys without penalising the sender', async () => {
   const before = partsOf(net.node('alice')).voting.view;
   show(...['mallory', 'trudy', 'eve'].map((name) => signed(name, 7)));
   await net.pass(10_000);
@@ -101,7 +101,7 @@ it('votes of strangers have no effect, and are nobody’s fault', async () => {
   expect(mallory.closedBecause).toBeUndefined();
 });
 
-it('a flood of votes, and one of round four billion, keep no block of the others from being final', async () => {
+it('keeps finalising blocks despite a flood of votes and a vote for round four billion', async () => {
   const key = ownKey('carol');
   const flood = Array.from({ length: 6_000 }, (_, index) => signed('carol', index + 10, key));
   for (const vote of flood) show(vote);
@@ -110,12 +110,12 @@ it('a flood of votes, and one of round four billion, keep no block of the others
   show(signed('carol', 0xffff_ffff));
   await net.post('alice', 'more');
   await net.final(['alice', 'bob']);
-  await net.until('all of it is read', () => lastRoundOf('carol') === 0xffff_ffff);
+  await net.until('all votes are processed', () => lastRoundOf('carol') === 0xffff_ffff);
   await net.post('bob', 'still more');
   await net.final(['alice', 'bob']);
 });
 
-it('checkpoints of strangers and of another log have no effect, and a damaged one ends the session', async () => {
+it('ignores checkpoints from unknown keys or another log, and disconnects on a malformed one', async () => {
   await net.pass(1_000);
   const log = signedLogOf(net.node('alice'));
   const before = log.signedNote()!;
@@ -127,5 +127,5 @@ it('checkpoints of strangers and of another log have no effect, and a damaged on
   await net.pass(1_000);
   expect([log.signedNote(), log.signedNote(1), mallory.closedBecause]).toEqual([before, before, undefined]);
   send({ checkpoints: [before.slice(1)] });
-  await net.until('mallory is gone', () => mallory.closedBecause !== undefined);
+  await net.until('mallory is disconnected', () => mallory.closedBecause !== undefined);
 });

@@ -4,10 +4,10 @@ import type { Node } from '../../src/node/node.js';
 import { grow, type Scenario } from './scenario.js';
 
 const ROUNDS = 15;
-/** Two of them in a block make it worth leaving out. */
+/** Two entries of this size make a block large enough to be sent as a compact block. */
 const TEXT = 'x'.repeat(10_000);
 
-/** Blocks whose entries nearly all nodes have, over links that lose some messages. */
+/** Relays blocks whose entries nearly all nodes already have, over lossy links. */
 export const bigBlocks: Scenario = {
   name: 'big-blocks',
   nodes: 10,

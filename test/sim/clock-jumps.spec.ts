@@ -13,14 +13,14 @@ describe.each([-5 * MINUTE_MS, DAY_MS, -DAY_MS])('when the wall clock of a node 
     await net.meshed();
     await net.mine('n1', 3);
     await net.converged();
-    // Long enough that the end of a session counts as a loss.
+    // Sessions must last this long for their end to count as a lost peer.
     await net.pass(MINUTE_MS);
   });
   afterEach(() => net.close());
 
   const isConnected = (name: string): boolean => net.node(name).peers.summary().connected === 2;
 
-  it('keeps its sessions, with true latencies', async () => {
+  it('keeps its sessions and reports correct latencies', async () => {
     net.jumpClock('n3', jumpMs);
     await net.pass(MINUTE_MS);
     expect(isConnected('n3')).toBe(true);
@@ -32,7 +32,7 @@ describe.each([-5 * MINUTE_MS, DAY_MS, -DAY_MS])('when the wall clock of a node 
     expect(Math.min(...latencies)).toBeGreaterThan(0);
   });
 
-  it('dials lost peers again as soon as without the jump', async () => {
+  it('redials lost peers as quickly as without the jump', async () => {
     net.partition(['n1', 'n2'], ['n3']);
     await net.pass(10_000);
     expect(net.node('n3').peers.summary().connected).toBe(0);
@@ -41,7 +41,7 @@ describe.each([-5 * MINUTE_MS, DAY_MS, -DAY_MS])('when the wall clock of a node 
     await net.until('n3 has its peers', () => isConnected('n3'), 20_000);
   });
 
-  it('finds no peer that is gone, and a peer that comes back', async () => {
+  it('detects unreachable peers, and reconnects when they return', async () => {
     net.partitionSilently(['n1', 'n2'], ['n3']);
     await net.pass(1_000);
     net.jumpClock('n3', jumpMs);
@@ -50,7 +50,7 @@ describe.each([-5 * MINUTE_MS, DAY_MS, -DAY_MS])('when the wall clock of a node 
     await net.until('n3 has its peers', () => isConnected('n3'), 20_000);
   });
 
-  it('syncs, now or, if it is behind the blocks, once its clock is right again', async () => {
+  it('syncs immediately, or once the clock is corrected if the blocks appear to be from the future', async () => {
     net.partition(['n1', 'n2'], ['n3']);
     await net.mine('n1', 20);
     net.jumpClock('n3', jumpMs);
@@ -65,7 +65,7 @@ describe.each([-5 * MINUTE_MS, DAY_MS, -DAY_MS])('when the wall clock of a node 
     expect(net.node('n3').peers.bans()).toEqual([]);
   });
 
-  it('mines as soon as before, if the rules allow its times', async () => {
+  it('mines without delay if the rules allow its timestamps', async () => {
     net.jumpClock('n3', jumpMs);
     await net.post('n3', 'after the jump');
     if (jumpMs === -DAY_MS) return;
@@ -75,7 +75,7 @@ describe.each([-5 * MINUTE_MS, DAY_MS, -DAY_MS])('when the wall clock of a node 
   });
 });
 
-describe('when a clock was three hours ahead, and is set right', () => {
+describe('when a clock that was three hours ahead is corrected', () => {
   const AHEAD_MS = 180 * MINUTE_MS;
   let net: SimNetwork;
   beforeEach(async () => {
@@ -91,7 +91,10 @@ describe('when a clock was three hours ahead, and is set right', () => {
   });
   afterEach(() => net.close());
 
-  /** Its old branch has more work, and its times are no longer too new. */
+  /**
+   * Checks that the chain stays at `height`, even once n3's old branch, which has more work, is no longer in the
+   * future.
+   */
   const staysAt = async (height: number): Promise<void> => {
     await net.pass(90 * MINUTE_MS);
     await net.converged();
@@ -99,13 +102,13 @@ describe('when a clock was three hours ahead, and is set right', () => {
     expect(net.node('n3').app.get(HealthService).warnings()).toEqual([]);
   };
 
-  it('its blocks leave the chain, and their entries wait again', async () => {
+  it('removes the node\'s blocks from the chain and returns their entries to the mempool', async () => {
     const health = net.node('n3').app.get(HealthService);
     expect(health.warnings()).toEqual([expect.stringMatching(/^clock: .* ahead of most peers/)]);
     expect(net.node('n3').chain.tip.height).toBe(8);
     expect(net.node('n3').mempool.size).toBe(0);
     net.jumpClock('n3', -AHEAD_MS);
-    await net.until('the blocks leave', () => net.node('n3').chain.tip.height === 3, MINUTE_MS);
+    await net.until('the blocks are removed', () => net.node('n3').chain.tip.height === 3, MINUTE_MS);
     expect(net.node('n3').mempool.size).toBe(1);
     await net.mine('n3', 1);
     await net.converged();
@@ -113,7 +116,7 @@ describe('when a clock was three hours ahead, and is set right', () => {
     await staysAt(4);
   });
 
-  it('takes the chain of the others, also after a restart', async () => {
+  it('adopts the other nodes\' chain, even after a restart', async () => {
     await net.mine('n1', 2);
     await net.stop('n3');
     net.jumpClock('n3', -AHEAD_MS);
@@ -123,11 +126,11 @@ describe('when a clock was three hours ahead, and is set right', () => {
   });
 });
 
-describe('when a machine has slept', () => {
+describe('when a machine wakes from sleep', () => {
   let net: SimNetwork;
   afterEach(() => net.close());
 
-  it('finds dead sessions within seconds, and dials what it had failed to reach', async () => {
+  it('detects dead sessions within seconds, and redials peers that were unreachable', async () => {
     net = new SimNetwork();
     const settings = { NETWORK_HEARTBEAT_SECONDS: '60' };
     await net.add('n1', { settings });
@@ -135,7 +138,7 @@ describe('when a machine has slept', () => {
     await net.meshed();
     await net.pass(MINUTE_MS);
     net.partitionSilently(['n1'], ['n2']);
-    // Linux: monotonic time and timers stand still meanwhile.
+    // On Linux, monotonic time and timers stop during sleep.
     net.jumpClock('n2', 60 * MINUTE_MS);
     await net.until('n2 finds its session dead', () => net.node('n2').peers.summary().connected === 0, 4_000);
     await net.pass(2 * MINUTE_MS);
@@ -146,7 +149,7 @@ describe('when a machine has slept', () => {
 });
 
 describe('when the clocks of all nodes jump together', () => {
-  it('goes on as if nothing had happened', async () => {
+  it('keeps mining and converging', async () => {
     const net = new SimNetwork();
     const names = ['n1', 'n2', 'n3', 'n4'];
     for (const name of names) await net.add(name, { autoMine: true, bootstrap: name === 'n1' ? [] : ['n1'] });
@@ -159,7 +162,7 @@ describe('when the clocks of all nodes jump together', () => {
       net.heal();
       await net.converged(undefined, 60_000);
     }
-    await net.until('all is mined', () => net.nodes.every(({ mempool }) => mempool.size === 0), 60_000);
+    await net.until('all entries are mined', () => net.nodes.every(({ mempool }) => mempool.size === 0), 60_000);
     expect(net.violations).toEqual([]);
     await net.close();
   });

@@ -8,7 +8,7 @@ import { addressOf, createSimNode } from '../support/sim-node.js';
 import { VirtualClock } from '../support/virtual-clock.js';
 
 const HOUR_MS = 3_600_000;
-/** Longer than the longest wait before a peer is asked for headers again. */
+/** Longer than the maximum delay before headers are requested from a peer again. */
 const AWAKE_MS = 70_000;
 const NAMES = ['n1', 'n2', 'n3', 'n4'];
 
@@ -20,7 +20,7 @@ interface Line {
   readonly secondsBehind?: number;
 }
 
-/** A node, the clock it goes by, and what it logged. */
+/** A node with its clock and its log. */
 interface Member {
   readonly node: Node;
   readonly clock: SettableClock;
@@ -48,9 +48,9 @@ describe('a node whose clock is wrong', () => {
       await node.start();
       members.set(name, { node, clock: own, log });
     }
-    await clock.until('all have a session with all', () => nodes().every(isMeshed));
+    await clock.until('all nodes are connected to each other', () => nodes().every(isMeshed));
     await mine('n1', 3);
-    await clock.until('all begin alike', () => tips().size === 1);
+    await clock.until('all nodes have the same tip', () => tips().size === 1);
     await clock.advance(10_000);
   });
   afterEach(async () => {
@@ -66,12 +66,15 @@ describe('a node whose clock is wrong', () => {
     clock.during(`${name} mines ${blocks}`, member(name).node.miner.mine(blocks));
   const warnings = (name: string): Line[] =>
     member(name).log.filter(({ msg }) => msg.startsWith('The clock of this node'));
-  /** All clocks go on by so much, the last of it with all that nodes do meanwhile: the first would take long. */
+  /**
+   * Advances all clocks by `durationMs`. Only the last AWAKE_MS are simulated, because simulating all of it would be
+   * slow.
+   */
   const pass = async (durationMs: number): Promise<void> => {
     for (const { clock: own } of members.values()) own.offsetMs += durationMs - AWAKE_MS;
     await clock.advance(AWAKE_MS);
   };
-  /** Nobody has lost a session, has a score, or has logged an error or misbehaviour. */
+  /** Asserts that no node has lost a session, penalised a peer, or logged an error or misbehaviour. */
   const expectPeace = (): void => {
     for (const { node, log } of members.values()) {
       expect(isMeshed(node)).toBe(true);
@@ -85,20 +88,20 @@ describe('a node whose clock is wrong', () => {
       member('n4').clock.offsetMs = 3 * HOUR_MS;
     });
 
-    it('mines blocks that nobody takes before their time, and everybody when it has come', async () => {
+    it('mines blocks that other nodes accept only once their timestamps are valid', async () => {
       await mine('n4', 2);
       const early = tipOf('n4');
       await pass(HOUR_MS / 2);
       expect(tips(['n1', 'n2', 'n3']).size).toBe(1);
       expect(tipOf('n1')).not.toBe(early);
       expectPeace();
-      // Two hours ahead is what the rules allow: an hour after they were mined they are good.
+      // The rules allow timestamps two hours ahead, so the blocks become valid an hour after they were mined.
       await pass(HOUR_MS / 2 + AWAKE_MS);
       expect([...tips()]).toEqual([early]);
       expectPeace();
     });
 
-    it('follows the others when they have more work, and its blocks are forgotten', async () => {
+    it('follows the other nodes when they have more work, and abandons its own blocks', async () => {
       await mine('n4', 2);
       const early = tipOf('n4');
       await mine('n1', 3);
@@ -109,7 +112,7 @@ describe('a node whose clock is wrong', () => {
       expectPeace();
     });
 
-    it('can be followed by those who are right without their clocks or blocks being spoilt', async () => {
+    it('does not skew the clocks or block times of correct nodes that follow it', async () => {
       await mine('n4', 1);
       await pass(HOUR_MS + AWAKE_MS);
       await mine('n1', 1);
@@ -119,7 +122,7 @@ describe('a node whose clock is wrong', () => {
       expectPeace();
     });
 
-    it('is told by its log, once, and is told when that is over', async () => {
+    it('logs one warning, and logs again when the clock is corrected', async () => {
       for (let round = 0; round < 5; round++) {
         await mine('n4', 1);
         await clock.advance(20_000);
@@ -133,13 +136,13 @@ describe('a node whose clock is wrong', () => {
       await mine('n4', 1);
       await clock.until('all follow n4', () => tips().size === 1);
       const relieved = (): Line[] => member('n4').log.filter(({ msg }) => msg.includes('agrees with those'));
-      await clock.until('n4 is told', () => relieved().length > 0, 1_000);
+      await clock.until('n4 logs that its clock is correct', () => relieved().length > 0, 1_000);
       expect(relieved()).toHaveLength(1);
       expect(warnings('n4')).toHaveLength(1);
       expectPeace();
     });
 
-    it('asks again for the blocks that come when its clock was set back', async () => {
+    it('requests new blocks again after its clock is set back', async () => {
       await mine('n4', 1);
       await clock.advance(60_000);
       member('n4').clock.offsetMs = 0;
@@ -153,7 +156,7 @@ describe('a node whose clock is wrong', () => {
       member('n4').clock.offsetMs = -3 * HOUR_MS;
     });
 
-    it('refuses what all others mine, blames nobody, and says once what may be wrong', async () => {
+    it('rejects the other nodes\' blocks without penalising them, and logs the likely cause once', async () => {
       const before = tipOf('n4');
       for (const name of ['n1', 'n2', 'n3', 'n1', 'n2', 'n3']) {
         await mine(name, 1);
@@ -168,19 +171,19 @@ describe('a node whose clock is wrong', () => {
       expectPeace();
     });
 
-    it('takes part again within a heartbeat or two of its clock being set right', async () => {
+    it('catches up within two heartbeats after its clock is corrected', async () => {
       await mine('n1', 3);
       await clock.advance(3 * 60_000);
       expect(tips().size).toBe(2);
       member('n4').clock.offsetMs = 0;
       await clock.until('n4 has caught up', () => tips().size === 1, 11_000);
       await mine('n2', 1);
-      await clock.until('it takes new blocks', () => tips().size === 1, 1_000);
+      await clock.until('n4 accepts new blocks', () => tips().size === 1, 1_000);
     });
 
-    it('cannot mine on blocks of its future, and says why', async () => {
+    it('cannot mine on blocks that are ahead of its clock, and logs why', async () => {
       const failure = member('n4').node.miner.mine(1);
-      await expect(clock.during('it tries', failure)).rejects.toMatchObject({ code: 'time-too-new' });
+      await expect(clock.during('n4 tries to mine', failure)).rejects.toMatchObject({ code: 'time-too-new' });
       expect(
         member('n4')
           .log.filter(({ level }) => level >= 40)
@@ -188,19 +191,19 @@ describe('a node whose clock is wrong', () => {
       ).toEqual(["Cannot mine, because the chain is ahead of this machine's clock; next attempt in 1 s"]);
     });
 
-    it('mines blocks that all others take, once the newest of theirs is old enough', async () => {
+    it('mines blocks that all other nodes accept, once the tip is old enough', async () => {
       await pass(4 * HOUR_MS);
       await mine('n4', 2);
       await clock.until('all follow', () => tips().size === 1, 10_000);
       expectPeace();
     });
 
-    it('asks for what it cannot take at most every few seconds, and ever less often', async () => {
+    it('backs off when it requests blocks that it cannot accept yet', async () => {
       await mine('n1', 1);
       let runs = 0;
       member('n4').node.peers.events.on('sync', (state) => void (runs += state === 'headers' ? 1 : 0));
       await clock.advance(10 * 60_000);
-      // Of each of three peers after 4, 8, 16 and 32 s, then every 64 s.
+      // Each of the three peers is queried after 4, 8, 16 and 32 s, then every 64 s.
       expect(runs).toBeGreaterThanOrEqual(10);
       expect(runs).toBeLessThanOrEqual(3 * (4 + 10));
     });

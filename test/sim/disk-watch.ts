@@ -10,18 +10,19 @@ import type { SimDisk } from '../support/sim-disk.js';
 import type { SimNetwork } from '../support/sim-network.js';
 
 /**
- * Reads everything that a member sends, responses included, and reports each of its signatures that a power cut could make
- * it forget, or whose block a power cut could take. It changes no message.
+ * Inspects every message that a member sends, including responses, without changing it. Reports a violation if a power
+ * cut could make the member lose one of the signatures that it sent, or the block that it signed.
  */
 export function watchDisk(net: SimNetwork, name: string, disk: SimDisk): Dialect {
   const ownKey = Buffer.from(testKey(name).publicKey);
-  // A later key of the member has the same name, but another disk.
+  // Matches by key, because a later key of the member has the same name but another disk.
   const own = new Cosigners([{ name, key: ownKey.toString('hex') }]);
   const isOwn = (signature: Cosignature, text: string): boolean => own.check(signature, text) !== undefined;
   const checked = new Set<string>();
   const isFirstTime = (signature: string): boolean => !checked.has(signature) && Boolean(checked.add(signature));
   const isSynced = (text: string): boolean => [...disk.syncedRecords].some((record) => record.includes(text));
-  // The record has only the last vote of each kind, which also rules out other votes in earlier rounds of its version.
+  // The record keeps only the last vote of each kind, which also forbids new votes in earlier rounds of the same
+  // version.
   const isSuperseded = ({ commit, round }: BodyOf<'votes'>['votes'][number], versionId: string): boolean => {
     const record = [...disk.syncedRecords].findLast((line) => line.includes(`"genesis":"${versionId}"`));
     const { own = [] } = JSON.parse(record ?? '{}') as Partial<KeptVotes>;

@@ -11,14 +11,20 @@ const VICTIM = 'victim';
 const VICTIM_SLOTS = 8;
 const ATTACKERS = Array.from({ length: 12 }, (_, index) => `attacker${index + 1}`);
 const REDIAL_MS = 500;
-/** Nothing comes through, and Hello too late. What is on its way is a timer, which must run out one day. */
+/**
+ * Link conditions that drop every message and delay Hello past its timeout. The latency is finite because each message
+ * in flight is a timer, which must eventually fire.
+ */
 const UNREACHABLE = { lossRate: 1, latencyMs: [60_000, 60_000] } as const;
-/** A block of the honest chain has to be there by then, whatever the attackers claim. */
+/** Time within which an honest block must arrive, whatever the attackers claim. */
 const FOLLOW_MS = 5_000;
-/** A sync with each silent attacker may come first. */
+/** Time allowed to catch up. The victim may first try to sync with each silent attacker. */
 const CATCH_UP_MS = 60_000;
 
-/** Says that it has more work than anybody, and gives none of it; every other one does not even answer. */
+/**
+ * An attacker that claims more chain work than anyone but serves no blocks. A silent attacker does not respond to sync
+ * requests at all.
+ */
 class Withholder {
   readonly #handlers: HandlerTable;
   readonly #claimed: BlockNode;
@@ -61,7 +67,7 @@ class Withholder {
     return new ScriptedPeer(this.net.net, this.name, this.#handlers);
   }
 
-  /** Dials the victim whenever it has no session with it. */
+  /** Dials the victim whenever there is no session with it. */
   #press(peer?: ScriptedPeer): void {
     if (!this.#isActive) return;
     let present = peer;
@@ -75,8 +81,8 @@ class Withholder {
 }
 
 /**
- * All slots of a victim but one are held by attackers, who withhold blocks, claim work that they do not have and tell
- * of no address but their own. The one honest peer is enough.
+ * Attackers occupy all but one of a victim's peer slots. They withhold blocks, claim work that they do not have, and
+ * advertise only their own addresses. The single honest peer must be enough to keep the victim in sync.
  */
 export const eclipse: Scenario = {
   name: 'eclipse',
@@ -99,16 +105,16 @@ export const eclipse: Scenario = {
         .node(name)
         .peers.list()
         .flatMap((peer) => (peer.connected ? peer.id : []));
-    // The other honest nodes are out of its reach, so that n1 is all it has.
+    // Makes the other honest nodes unreachable, so that n1 is the victim's only honest peer.
     for (const name of names.slice(1)) net.link(VICTIM, name, UNREACHABLE);
-    await net.until('n1 is there', () => peersOf(VICTIM).includes('n1'));
+    await net.until('n1 is connected', () => peersOf(VICTIM).includes('n1'));
     const { genesis } = net.node('n1').chain;
     const attackers = ATTACKERS.map((name, index) => new Withholder(net, genesis, name, index % 2 === 0));
     await net.until(
       'the slots are taken',
       () => peersOf(VICTIM).filter((id) => !isHonest(id)).length >= VICTIM_SLOTS - 2,
     );
-    // Not `converged`: to be idle is what the attackers do not let them.
+    // `converged` does not work here, because the attackers keep the nodes from becoming idle.
     const agree = (who: readonly string[], limitMs: number): Promise<void> =>
       net.until(`one tip at ${who.join(' ')}`, () => new Set(who.map((name) => tipOf(net, name))).size === 1, limitMs);
     await agree(['n1', VICTIM], CATCH_UP_MS);
@@ -118,16 +124,16 @@ export const eclipse: Scenario = {
       await agree(['n1', VICTIM], FOLLOW_MS);
       await net.pass(dice.below(10_000));
     }
-    // A longer gap, for which it has to sync while most of its peers promise more.
+    // Creates a longer gap, so that the victim must sync while most of its peers claim more work.
     net.partition(names, [VICTIM, ...ATTACKERS]);
     await net.mine(dice.pick(names), 300);
     await agree(names, FOLLOW_MS);
     net.partition([...names, VICTIM, ...ATTACKERS]);
-    await net.until('n1 is there again', () => peersOf(VICTIM).includes('n1'), CATCH_UP_MS);
+    await net.until('n1 is connected again', () => peersOf(VICTIM).includes('n1'), CATCH_UP_MS);
     await agree(['n1', VICTIM], CATCH_UP_MS);
     const id = await net.post(VICTIM, 'heard in spite of all');
     await net.until(
-      'n1 has heard of it',
+      'n1 has received the entry',
       () => net.node('n1').mempool.has(id) || net.node('n1').chain.hasTransaction(id),
     );
     for (const attacker of attackers) attacker.end();

@@ -7,14 +7,17 @@ import { SimNetwork } from '../support/sim-network.js';
 import type { SimNodeOptions } from '../support/sim-node.js';
 
 const MEMBERS = ['alice', 'bob', 'carol'];
-/** Far more than what counts as far behind; in the long form also more than a message of headers has. */
+/**
+ * Length of the forged branch, well above the threshold for being far behind. In the long run it also exceeds one
+ * headers message.
+ */
 const FORGED = scaled(400, 2_500);
 
-describe('nobody who knows the members follows a forger with far more blocks', () => {
+describe('when a forger has a much longer branch than the final chain', () => {
   let net: SimNetwork;
   let list: string;
 
-  /** A node of this name that knows the members; it votes if it is one. */
+  /** Adds a node that has the member list. The node votes if `name` is a member. */
   const add = (name: string, bootstrap: readonly string[], options: SimNodeOptions = {}): Promise<unknown> =>
     net.add(name, {
       bootstrap,
@@ -27,7 +30,9 @@ describe('nobody who knows the members follows a forger with far more blocks', (
         ...options.settings,
       },
     });
-  /** Carol mines alone, and the others post. @returns the hash of a block that is final for them. */
+  /**
+   * Isolates carol, who mines a long branch while the others finalise an entry. Returns the hash of their final block.
+   */
   const forge = async (): Promise<string> => {
     net.partition(['alice', 'bob'], ['carol']);
     await net.post('alice', 'paid');
@@ -51,7 +56,7 @@ describe('nobody who knows the members follows a forger with far more blocks', (
   });
   afterEach(() => net.close());
 
-  it('the forger itself comes back', async () => {
+  it('the forger itself returns to the final chain', async () => {
     const paid = await forge();
     net.heal();
     await net.final();
@@ -60,7 +65,7 @@ describe('nobody who knows the members follows a forger with far more blocks', (
     await checkInvariants(net);
   });
 
-  it('a newcomer that has heard of nobody else leaves its chain', async () => {
+  it('a new node that first synced from the forger leaves the forged chain', async () => {
     const paid = await forge();
     net.partition(['alice', 'bob'], ['carol', 'dave']);
     await add('dave', ['carol']);
@@ -72,7 +77,7 @@ describe('nobody who knows the members follows a forger with far more blocks', (
     await checkInvariants(net);
   });
 
-  it('a newcomer that meets all at once takes the final chain', async () => {
+  it('a new node that connects to both sides follows the final chain', async () => {
     const paid = await forge();
     net.partition(['alice', 'bob', 'dave']);
     net.heal();
@@ -83,7 +88,7 @@ describe('nobody who knows the members follows a forger with far more blocks', (
     await checkInvariants(net);
   });
 
-  it('a node that was away, also with a limit for reorganisations', async () => {
+  it('a node that was cut off returns to the final chain, despite max_reorg_depth', async () => {
     await add('dave', MEMBERS, { settings: { BLOCKCHAIN_MAX_REORG_DEPTH: '10' } });
     await net.final();
     const paid = await forge();
@@ -98,7 +103,7 @@ describe('nobody who knows the members follows a forger with far more blocks', (
     await checkInvariants(net);
   });
 
-  it('a node that only watches, from its very start on', async () => {
+  it('a follower keeps its final block after a restart, even if it reaches only the forger', async () => {
     await add('dave', MEMBERS);
     const paid = await forge();
     net.partition(['alice', 'bob', 'dave'], ['carol']);
@@ -107,7 +112,7 @@ describe('nobody who knows the members follows a forger with far more blocks', (
     await net.kill('dave');
     net.partition(['alice', 'bob'], ['carol', 'dave']);
     await net.restart('dave');
-    await net.until('dave meets carol', () => net.node('dave').peers.summary().connected === 1);
+    await net.until('dave connects to carol', () => net.node('dave').peers.summary().connected === 1);
     await net.pass(60_000);
     expect(isKept('dave', paid)).toBe(true);
     net.heal();
@@ -115,7 +120,7 @@ describe('nobody who knows the members follows a forger with far more blocks', (
     await checkInvariants(net);
   });
 
-  it('a member whose chain is gone, and not its votes', async () => {
+  it('a member that lost its database but kept its votes returns to the final chain', async () => {
     const paid = await forge();
     await net.kill('alice');
     net.eraseDisk('alice');
@@ -127,7 +132,7 @@ describe('nobody who knows the members follows a forger with far more blocks', (
     for (const name of MEMBERS) expect(isKept(name, paid)).toBe(true);
   });
 
-  it('an old node does, is named for it, and neither bans nor is banned', async () => {
+  it('a node without the member list follows the forger and is reported, but nobody is banned', async () => {
     await net.add('old', { bootstrap: MEMBERS, isDurable: true });
     const paid = await forge();
     net.partition(['alice', 'bob'], ['carol', 'old']);

@@ -13,7 +13,7 @@ beforeEach(() => {
 });
 afterEach(() => net.close());
 
-it('while guests mine for one node, and the network is cut and healed, nothing is lost', async () => {
+it('loses no entry when the network splits and heals while guests mine for one node', async () => {
   const settings = { CLASS_PORT: '0', CLASS_SPACING_SECONDS: '1', LAB_ENABLED: 'true', BLOCKCHAIN_DIFFICULTY: '1' };
   for (const name of NODES) await net.add(name, { settings, bootstrap: name === 'a' ? [] : ['a'] });
   await net.meshed();
@@ -29,7 +29,7 @@ it('while guests mine for one node, and the network is cut and healed, nothing i
   await mine(20);
   net.partition(['a'], ['b', 'c']);
   await mine(10);
-  // The other side has more work: blocks of guests leave the chain.
+  // The other side gets more work, so the guests' blocks will leave the chain.
   await net.mine('b', 60);
   net.heal();
   await mine(10);

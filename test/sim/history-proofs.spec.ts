@@ -34,7 +34,7 @@ const prove = (node: string, query: object = QUERY, timeoutMs = 20_000): Promise
   call(node, `/history/proofs?timeoutMs=${timeoutMs}`, query);
 const resume = (node: string, id: string): Promise<Response> => call(node, `/history/proofs/${id}`);
 
-/** Posts texts that are signed outside any node. @returns their ids. */
+/** Posts texts that were signed outside any node, and returns their ids. */
 async function postAs(key: string, ...texts: string[]): Promise<string[]> {
   const entries = texts.map((data) => ({ data, signed: signedEntry(data, genesis(), testKey(key)) }));
   await net.clock.during('the entries are stored', net.node('acme').mempool.submitAll(entries));
@@ -46,7 +46,7 @@ async function statementsInLog(): Promise<number> {
   return [...indexOf('acme').entries({})].filter((entry) => entry && readStatement(entry.data)).length;
 }
 
-/** Makes a node's index leave out the first event of the shipment. */
+/** Makes a node's index omit the first event of the shipment. */
 function doctor(node: string): void {
   const index = indexOf(node);
   const entries = index.entries.bind(index);
@@ -92,7 +92,7 @@ it('an empty history proves absence', async () => {
   expect(readStatement(proof.statement)).toMatchObject({ count: 0, query: { since: 1_577_836_800 } });
 });
 
-it('a member with a doctored index is outvoted, and named in the response and by every node', async () => {
+it('a member with a tampered index is outvoted, and named in the response and by every node', async () => {
   doctor('corp');
   const proof = await prove('acme');
   expect(proof).toMatchObject({ status: 200, dissenters: ['corp'], missing: [] });
@@ -102,9 +102,9 @@ it('a member with a doctored index is outvoted, and named in the response and by
   expect(await prove('corp')).toMatchObject({ status: 409, code: 'history-disputed', dissenters: ['corp'] });
 });
 
-it('requests and statements by others have no effect', async () => {
+it('requests and statements by non-members have no effect', async () => {
   const [forged] = await postAs('mallory', request(1));
-  await net.clock.during('it is stored', net.node('acme').mempool.submit(request(2)));
+  await net.clock.during('the request is stored', net.node('acme').mempool.submit(request(2)));
   expect(await statementsInLog()).toBe(0);
   expect(await resume('acme', forged!)).toMatchObject({ status: 409, code: 'not-a-member' });
   await net.stop('corp');
@@ -115,7 +115,7 @@ it('requests and statements by others have no effect', async () => {
   expect(await resume('bolt', proof.id)).toEqual(proof);
 });
 
-it('bad and broad queries are refused before anything is posted', async () => {
+it('invalid and overly broad queries are refused before anything is posted', async () => {
   const large = (number: number): string => JSON.stringify({ key: 'large', number }).padEnd(16_000);
   for (let first = 0; first < 550; first += 50) {
     await postAs('writer', ...Array.from({ length: 50 }, (_, offset) => large(first + offset)));
@@ -150,7 +150,7 @@ it('members answer only a limited number of requests by one member', async () =>
   expect((await prove('bolt')).status).toBe(200);
 });
 
-it('a follower refuses and names the members, but serves their proofs', async () => {
+it('a follower refuses to request a proof and names the members, but serves their proofs', async () => {
   const proof = await prove('acme');
   await add('dora', false);
   await net.inVersion(1);

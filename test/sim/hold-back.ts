@@ -21,7 +21,7 @@ interface Role {
   readonly handlers: HandlerTable;
 }
 
-/** A peer with sessions to all its victims; it dials again whenever it is thrown out. */
+/** A peer that keeps a session with each of its victims, redialling whenever it is disconnected. */
 class Attacker {
   #isActive = true;
 
@@ -57,7 +57,7 @@ class Attacker {
   }
 }
 
-/** Peers that have all blocks, and send one in so many seconds, beside an honest node. */
+/** A new node syncs from one honest peer while attackers that have all blocks serve them slowly and incompletely. */
 export const drip: Scenario = {
   name: 'drip',
   nodes: 3,
@@ -90,16 +90,16 @@ export const drip: Scenario = {
           },
         }),
     );
-    await net.until('the attackers are there', () => newcomer.peers.summary().connected === attackers.length);
+    await net.until('the attackers are connected', () => newcomer.peers.summary().connected === attackers.length);
     await net.pass(2_000);
     const helper = await net.add('helper', { bootstrap: ['n1', 'newcomer'] });
-    await net.until('the newcomer has all', () => newcomer.chain.tip.hash === chain.tip.hash, 30_000);
-    await net.until('so has the helper', () => helper.chain.tip.hash === chain.tip.hash, 30_000);
+    await net.until('the newcomer has all blocks', () => newcomer.chain.tip.hash === chain.tip.hash, 30_000);
+    await net.until('the helper has all blocks', () => helper.chain.tip.hash === chain.tip.hash, 30_000);
     for (const attacker of attackers) attacker.end();
   },
 };
 
-/** Peers that show headers of a branch with more work than any other, and never one of its blocks. */
+/** Attackers serve the headers of a branch with more work than any other, but never its blocks. */
 export const silentHeavyBranch: Scenario = {
   name: 'silent-heavy-branch',
   nodes: 3,
@@ -121,7 +121,7 @@ export const silentHeavyBranch: Scenario = {
     let pauses = 0;
     for (const { peers } of net.nodes) peers.events.on('catchingUp', () => (pauses += 1));
     const attackers = ATTACKERS.map((name, index) => {
-      // One is silent, the others say that they have none of it.
+      // The first attacker ignores block requests, and the others return no blocks.
       const none: Body = { $case: 'blocks', value: { blocks: [] } };
       const handlers: HandlerTable = index === 0 ? { getHeaders } : { getHeaders, getBlocks: () => none };
       return new Attacker(net, { name, victims: names, genesis, tip: nodes.at(-1)!, handlers });
@@ -129,12 +129,12 @@ export const silentHeavyBranch: Scenario = {
     for (let round = 0; round < 20; round++) {
       const [from, to] = [dice.pick(names), dice.pick(names)];
       const id = await net.post(from, `round ${round} of seed ${net.seed}`);
-      await net.until(`it is mined, and at ${to}`, () => net.node(to).chain.hasTransaction(id), 5_000);
+      await net.until(`the entry is in the chain of ${to}`, () => net.node(to).chain.hasTransaction(id), 5_000);
       await net.pass(dice.below(15_000));
     }
     const isBanned = ({ peers }: (typeof net.nodes)[number]): boolean =>
       peers.bans().some(({ subject }) => subject.endsWith(ATTACKERS[0]!));
-    await net.until('the silent one is banned', () => net.nodes.every(isBanned), 15 * MINUTE_MS);
+    await net.until('the silent attacker is banned', () => net.nodes.every(isBanned), 15 * MINUTE_MS);
     if (pauses > 0) throw new Error(`mining paused ${pauses} times`);
     for (const attacker of attackers) attacker.end();
   },

@@ -14,7 +14,7 @@ import {
 } from '../support/sim-invariants.js';
 import { SimNetwork } from '../support/sim-network.js';
 
-/** A check that never fails shows nothing: each must see what it is there for. */
+/** A check that cannot fail proves nothing, so each invariant must be shown to detect its violation. */
 describe('the invariants of a simulation', () => {
   let net: SimNetwork;
   beforeEach(async () => {
@@ -28,11 +28,11 @@ describe('the invariants of a simulation', () => {
     return lines;
   };
 
-  it('hold for two nodes that have done nothing', async () => {
+  it('hold for two idle nodes', async () => {
     await checkInvariants(net);
   });
 
-  it('see two tips, and where the chains part', async () => {
+  it('detect different tips, and the height at which the chains diverge', async () => {
     await net.mine('a', 2);
     await net.mine('b', 1);
     expect(await linesOf(oneTip)).toHaveLength(2);
@@ -42,12 +42,12 @@ describe('the invariants of a simulation', () => {
     await expect(checkInvariants(net)).rejects.toThrow('seed 24');
   });
 
-  it('see an entry that a node lacks', async () => {
+  it('detect an entry that a node lacks', async () => {
     await net.post('a', 'for all');
     expect(await linesOf(eachEntryOnce)).toEqual(['"for all" is in 0 places at b']);
   });
 
-  it('see that chain work went down, as when a node comes back without its disk', async () => {
+  it('detect a drop in chain work, as when a node restarts without its disk', async () => {
     await net.add('durable', { isDurable: true });
     await net.mine('durable', 3);
     await net.kill('durable');
@@ -59,17 +59,17 @@ describe('the invariants of a simulation', () => {
     expect(await linesOf(noViolations)).toEqual([expect.stringContaining('durable had more chain work')]);
   });
 
-  it('see a ban, unless it is of one who may be banned', async () => {
+  it('detect a ban, unless the scenario allows it', async () => {
     const store = new PeerStore(net.node('a').app.get(DATABASE), () => {});
     store.saveBan({ subject: 'host:b', untilMs: net.clock.nowMs() + 1_000, code: 'high-hash' });
     expect(await linesOf(nobodyBanned())).toEqual(['a has banned host:b for high-hash']);
     expect(await linesOf(nobodyBanned('b'))).toEqual([]);
   });
 
-  it('see a sync that goes on, and timers that nobody clears', async () => {
+  it('detect an unfinished sync and leaked timers', async () => {
     await net.mine('a', 1);
     const late = await net.add('late', { bootstrap: ['a'] });
-    await net.until('it syncs', () => late.peers.syncStatus().state !== 'idle');
+    await net.until('the late node is syncing', () => late.peers.syncStatus().state !== 'idle');
     expect(await linesOf(noSyncStuck)).toEqual([expect.stringContaining('late is in sync state')]);
     for (let count = 0; count < 200; count++) net.clock.after(1e9, () => {});
     expect(await linesOf(boundedMemory)).toEqual([expect.stringContaining('timers are set')]);

@@ -71,7 +71,7 @@ it.each([[['acme']], [['acme', 'bolt']], [THREE]])(
   },
 );
 
-it('a change waits for a quorum and for every new key, names who is missing, and can be withdrawn', async () => {
+it('a change waits for a quorum and for every new key, lists the missing approvals, and can be withdrawn', async () => {
   await found(THREE);
   give(lines(...THREE, 'dora'), 'acme', 'bolt');
   await net.pass(10_000);
@@ -89,7 +89,7 @@ it('a change waits for a quorum and for every new key, names who is missing, and
   await net.inVersion(2);
 });
 
-it('a new key approves again after the members have withdrawn a change and asked for it once more', async () => {
+it('a new key approves again after the members withdraw a change and propose it again', async () => {
   await found(THREE);
   await add('dora', lines(...THREE, 'dora'), THREE);
   for (const keys of [[...THREE, 'dora'], THREE]) {
@@ -100,7 +100,7 @@ it('a new key approves again after the members have withdrawn a change and asked
   await net.inVersion(2);
 });
 
-it('one change swaps a member, replaces a key and declares the old one stolen; the old keys then count for nothing', async () => {
+it('one change swaps a member, replaces a key and declares the old one stolen, after which the old keys do not count', async () => {
   await found([...THREE, 'erin']);
   const file = lines('acme', 'bolt-2', 'dora', 'erin') + `# stolen ${ended('bolt')}` + ended('corp');
   for (const node of ['bolt-2', 'dora']) await add(node, file, ['acme']);
@@ -129,7 +129,7 @@ it('members that are gone, or never started, are removed together', async () => 
   expect(members('acme').voters!.names).toEqual(five);
 });
 
-it('a stale file undoes nothing, and a broken one leaves the list as it is', async () => {
+it('a stale file reverts nothing, and a malformed file leaves the list unchanged', async () => {
   await found([...THREE, 'dora']);
   give(lines(...THREE) + ended('dora'), ...THREE);
   await net.inVersion(2);
@@ -151,7 +151,7 @@ it('a stale file undoes nothing, and a broken one leaves the list as it is', asy
   expect(THREE.map(versionOf)).toEqual([2, 2, 2]);
 });
 
-it('a member that was away follows several handovers with its old file, and votes again', async () => {
+it('a member that was offline follows several handovers with its old file, and votes again', async () => {
   const four = [...THREE, 'dora'];
   await found(four);
   await net.stop('dora');
@@ -166,7 +166,7 @@ it('a member that was away follows several handovers with its old file, and vote
   await postUntilFinal('acme', 'dora', 'erin');
 });
 
-it('a follower that reaches only one node takes the list on the endorsements that it relays', async () => {
+it('a follower that reaches only one node accepts the list based on relayed endorsements', async () => {
   await found([...THREE, 'dora']);
   give(lines(...THREE) + ended('dora'), ...THREE);
   await net.inVersion(2);
@@ -238,7 +238,8 @@ it('two nodes with one key and different files do not fill the chain with approv
     },
   });
   await net.inVersion(1);
-  // Votes of two nodes with one key would raise an alarm, and close their gates now and then.
+  // Disables voting, because two nodes voting with one key would raise an alarm and intermittently close their signing
+  // gates.
   for (const node of ['acme', 'twin']) partsOf(net.node(node)).gate.vote = () => [];
   const { height } = net.node('acme').chain.tip;
   give(lines(...THREE, 'dora', 'erin'), 'acme');
@@ -249,7 +250,7 @@ it('two nodes with one key and different files do not fill the chain with approv
 it.each([
   ['outnumber the members', ['acme'], lines('acme'), ['bolt', 'corp', 'dora']],
   ['replace all keys', THREE, THREE.map(ended).join(''), ['acme-2', 'bolt-2', 'corp-2']],
-])('new keys that %s do not found a second history among themselves', async (_, founders, oldLines, added) => {
+])('new keys that %s do not start a second history among themselves', async (_, founders, oldLines, added) => {
   await found(founders);
   const file = oldLines + lines(...added);
   for (const node of added) await add(node, file, [...founders, ...added]);
@@ -258,7 +259,7 @@ it.each([
   const known = members('acme').membership!.history.map(({ id }) => id);
   for (const node of added) expect(known).toContain(members(node).membership!.version.id);
 
-  // With the list in force they take its history, and then the change goes through.
+  // Given the current list, the new nodes adopt its history, and then the change takes effect.
   give(members('acme').export(), ...added);
   await net.inVersion(1, undefined, 120_000);
   give(file, ...founders, ...added);

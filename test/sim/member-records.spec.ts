@@ -50,7 +50,7 @@ async function final(...names: readonly string[]): Promise<void> {
   );
 }
 
-it('a member without its record is silent until both others have shown its votes', async () => {
+it('a member without its vote record does not vote until both other members have returned its votes', async () => {
   await final(...MEMBERS);
   await net.kill('carol');
   await net.kill('bob');
@@ -70,7 +70,7 @@ it('a member without its record is silent until both others have shown its votes
   expect([members('carol').problem, ...alarms()]).toEqual([undefined]);
 });
 
-it('a member that comes back from an old snapshot does not contradict itself, even if it is alone at first', async () => {
+it('a member restored from an old snapshot does not equivocate, even if it is isolated at first', async () => {
   await final(...MEMBERS);
   const { dataDir } = net.node('carol').config.node;
   await net.stop('carol');
@@ -93,7 +93,7 @@ it('a member that comes back from an old snapshot does not contradict itself, ev
   expect(alarms()).toEqual([]);
 });
 
-it('a clock that is set back neither hides a missing member nor calls the others missing', async () => {
+it('setting the clock back neither hides a missing member nor reports the others as missing', async () => {
   await final(...MEMBERS);
   await net.pass(130_000);
   await net.kill('bob');
@@ -105,7 +105,7 @@ it('a clock that is set back neither hides a missing member nor calls the others
   expect(members('alice').summary).toContain('bob cannot be reached');
 });
 
-it('members that have all lost a final block name it, and go on only when all give up their records', async () => {
+it('members that have all lost a final block report it, and resume only when all delete their records', async () => {
   const paths = net.nodes.map(({ config }) => config.node.dataDir);
   for (const name of MEMBERS) await net.stop(name);
   for (const path of paths) cpSync(path, `${path}.old`, { recursive: true });

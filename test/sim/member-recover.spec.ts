@@ -63,7 +63,7 @@ async function stop(...nodes: readonly string[]): Promise<void> {
   for (const node of nodes) await net.stop(node);
 }
 
-/** The first node makes the plan, and all sign in this order. */
+/** Creates a plan on the first node, and has all nodes sign it in the given order. */
 function signed(request: RecoveryRequest, ...nodes: readonly [string, ...string[]]): RecoveryPlan {
   const plan = planRecovery(configOf(nodes[0]), request, Math.floor(net.clock.nowMs() / 1000));
   return nodes.reduce((passed, node) => readPlan(writePlan(signRecovery(configOf(node), passed))), plan);
@@ -95,7 +95,7 @@ it('recovers from version 0, and a follower installs the plan too', async () => 
   expect(net.violations).toEqual([]);
 });
 
-it('a signer with a later version and a higher final block amends the plan, which voids signatures', async () => {
+it('a signer with a later version and a higher final block amends the plan, which voids earlier signatures', async () => {
   await found([...THREE, 'dora']);
   await stop('acme');
   const file = THREE.map((key) => line(key)).join('') + line('dora', 'valid-before="20260101Z" ');
@@ -169,12 +169,12 @@ it('a sole member replaces its lost key', async () => {
   await resume(signed({ add: [listed('acme', 'acme-2')] }, 'acme'), 'acme');
 });
 
-it('a member without a vote record installs, and an interrupted installation is completed by the next', async () => {
+it('a member without a vote record can install a plan, and installing again completes an interrupted installation', async () => {
   await found(THREE);
   await stop(...THREE);
   rmSync(pathOf('keys/bolt/votes.json'));
   const plan = signed({ without: ['corp'] }, 'acme', 'bolt');
-  // The record cannot be written while this is in the way, but the versions can.
+  // This directory blocks writing the vote record, but not the versions file.
   mkdirSync(pathOf('keys/acme/votes.json.new'));
   expect(() => installRecovery(configOf('acme'), plan)).toThrow('EISDIR');
   rmSync(pathOf('keys/acme/votes.json.new'), { recursive: true });
@@ -221,7 +221,7 @@ it('refuses a running node, a missing signature, a changed plan and another netw
   expect(() => signRecovery(bolt, { ...plan, history, signatures: [] })).toThrow('another network');
 });
 
-it('the command signs only with consent, and warns about lists that the node never had', async () => {
+it('the command signs only after confirmation, and warns about lists that the node never had', async () => {
   await found(THREE);
   await stop(...THREE);
   const path = pathOf('our plan.json');

@@ -1,4 +1,4 @@
-// What can go wrong with one member: its disk, its record of votes, or its honesty.
+// Faults of a single member: a failing disk, an outdated vote record, or equivocation.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { readOwnKey, type OwnKey } from '../../src/consensus/private-key.js';
 import { signVote } from '../../src/consensus/vote.js';
@@ -30,7 +30,7 @@ export async function restoreRecord(net: Stage['net'], name: string, path: strin
   if (isOlder && !recovery.hasGap) net.violations.push(`${name} trusts a record that is older than its database`);
 }
 
-/** Cuts the two nodes of the first member from each other, and both sides have something to vote for. */
+/** Partitions the first member from its twin, and gives each side an entry to vote for. */
 export async function splitTwins(
   net: Stage['net'],
   dice: Stage['dice'],
@@ -49,7 +49,7 @@ export async function splitTwins(
   await net.pass(dice.below(10_000));
 }
 
-/** Each node hears another vote of this member: for any block, in any round. */
+/** Gives each node a different vote by `member`, for a random block in a random round. */
 export function showJunk(net: Stage['net'], dice: Stage['dice'], member: string): void {
   const key = readOwnKey(keyFileOf(testKey(member))) as OwnKey;
   for (const node of net.nodes) {

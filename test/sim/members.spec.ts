@@ -13,7 +13,7 @@ let start: number;
 let directory: string;
 
 const members = (name: string): MembersService => net.node(name).app.get(MembersService);
-/** Counted from `start`. */
+/** Returns the final height relative to `start`. */
 const finalHeight = (name: string): number => members(name).finalBlock!.height - start;
 
 async function add(name: string, bootstrap: readonly string[], more: Record<string, string> = {}): Promise<void> {
@@ -37,19 +37,19 @@ beforeEach(async () => {
 
 afterEach(() => net.close());
 
-/** Until all entries are final on these nodes.  */
+/** Waits until all entries are final on these nodes. */
 async function final(...names: readonly string[]): Promise<void> {
   await net.final(names);
   for (const name of names) expect(finalHeight(name)).toBeGreaterThan(0);
 }
 
-it('a posted entry is final on all nodes, without further blocks', async () => {
+it('a posted entry becomes final on all nodes without further blocks', async () => {
   await net.post('alice', 'Hello');
   await final(...MEMBERS);
   expect(net.nodes.map(({ chain }) => chain.tip.height - start)).toEqual([1, 1, 1]);
 });
 
-it('nobody follows a member that rewrites the log with more work, and the forger comes back', async () => {
+it('no node follows a member that rewrites the log with more work, and that member returns to the final chain', async () => {
   const id = await net.post('alice', 'paid');
   await final(...MEMBERS);
   net.partition(['alice', 'bob'], ['carol']);
@@ -65,7 +65,7 @@ it('nobody follows a member that rewrites the log with more work, and the forger
   for (const { chain } of net.nodes) expect(chain.hasTransaction(id)).toBe(true);
 });
 
-it('votes are on disk before they leave the node, and a member that lost them asks two others first', async () => {
+it('votes are on disk before they are sent, and a member that lost them first queries two other members', async () => {
   const path = join(directory, 'alice', 'votes.json');
   const late: unknown[] = [];
   const watch = (): unknown =>
@@ -89,7 +89,7 @@ it('votes are on disk before they leave the node, and a member that lost them as
   expect(finalHeight('bob')).toBe(2);
 });
 
-it('a tie ends without another block', async () => {
+it('a tie is resolved without another block', async () => {
   net.partition(['alice'], ['bob'], ['carol']);
   await net.mine('alice', 1);
   await net.mine('bob', 1);
@@ -99,20 +99,20 @@ it('a tie ends without another block', async () => {
   expect(net.nodes.map(({ chain }) => chain.tip.height - start)).toEqual([1, 1, 1]);
 });
 
-it('a checkpoint that contradicts what is final raises an alarm', async () => {
+it('a pinned block that contradicts a final block raises an alarm', async () => {
   await net.post('alice', 'Hello');
   await final(...MEMBERS);
   const wrong = `1=${'ab'.repeat(32)}`;
   await add('dave', MEMBERS, { BLOCKCHAIN_CHECKPOINTS: wrong });
-  await net.until('dave says so', () => members('dave').alarms.length > 0);
-  expect(members('dave').alarms[0]).toMatch(/^a checkpoint of this node contradicts the members: /);
+  await net.until('dave raises an alarm', () => members('dave').alarms.length > 0);
+  expect(members('dave').alarms[0]).toMatch(/^a pinned block of this node \(blockchain\.checkpoints\) contradicts the members: /);
 });
 
-it('two nodes with one key can split three members, who then name it and raise the alarm', async () => {
+it('two nodes with one key can split three members, who then name the key\'s owner and raise an alarm', async () => {
   await add('twin', MEMBERS, { MEMBERS_FOLDER: memberFolder(directory, 'twin', 'alice') });
   await net.post('bob', 'for all');
   await final(...MEMBERS, 'twin');
-  // A node that sees votes of its own key is silent until the others have answered.
+  // A node that sees unknown votes by its own key stops voting until the other members have responded.
   await net.pass(1_000);
   await net.until('both vote', () => ['alice', 'twin'].every((name) => partsOf(net.node(name)).recovery.isComplete));
   const sides = [
@@ -124,7 +124,7 @@ it('two nodes with one key can split three members, who then name it and raise t
     await net.post(side[1]!, `for ${side.join(' ')}`);
     await final(...side);
   }
-  // One side gets rounds ahead, and all forget what they had in memory.
+  // One side advances several rounds, and then a restart clears every node's memory.
   for (const text of ['one', 'two', 'three']) {
     await net.post('bob', text);
     await net.pass(5_000);
@@ -134,13 +134,13 @@ it('two nodes with one key can split three members, who then name it and raise t
   net.heal();
   const tells = (name: string, text: string): boolean => members(name).alarms.some((alarm) => alarm.includes(text));
   for (const text of ['alice has signed two votes that contradict each other', 'contradicts the final block'])
-    await net.until(`all say that ${text}`, () => ['bob', 'carol'].every((name) => tells(name, text)));
+    await net.until(`all report that ${text}`, () => ['bob', 'carol'].every((name) => tells(name, text)));
   await net.pass(60_000);
   expect(net.contradictions).not.toEqual([]);
   expect(net.violations).toEqual([]);
 });
 
-it('a clock that was hours fast takes no member back to blocks from the future', async () => {
+it('no member returns to blocks from the future after a fast clock is corrected', async () => {
   net.jumpClock('carol', 3 * 3_600_000);
   await net.mine('carol', 1);
   const [future] = [net.node('carol').chain.tip];
@@ -152,7 +152,7 @@ it('a clock that was hours fast takes no member back to blocks from the future',
   for (const { chain } of net.nodes) expect(chain.tip.hash).not.toBe(future.hash);
 });
 
-it('a member that lost its votes stays on its chain until others answer, whatever work a stored branch has', async () => {
+it('a member that lost its votes stays on its chain until others respond, even if a stored branch has more work', async () => {
   await net.post('bob', 'for all');
   await final(...MEMBERS);
   net.partition(['alice'], ['bob', 'carol']);

@@ -51,14 +51,14 @@ afterEach(async () => {
   if (problems.length > 0) throw new Error(problems.join('\n'));
 });
 
-/** The wait must have begun just now. */
+/** Must be called immediately after the ten-minute wait has begun. */
 async function expectMigrationAfterTenMinutes(): Promise<void> {
   await net.pass(9 * MINUTE_MS);
   expect(versions()).toEqual([0, 0, 0]);
   await net.inVersion(1, MEMBERS, 2 * MINUTE_MS);
 }
 
-it('a released network migrates after ten minutes, which a peer of this release does not extend', async () => {
+it('a 0.2 network migrates after ten minutes, and a peer on the current release does not delay it', async () => {
   expect(notesOf('acme')).toContain('moves into the log in 10 min');
   await net.pass(9 * MINUTE_MS);
   const peer = connectPeer(['finality', 'member-versions']);
@@ -81,7 +81,7 @@ it('an old peer of one member delays the migration until it has been gone for te
 it.each([
   ['a restart', (): void => {}],
   [
-    'a run of the release',
+    'running minichain 0.2',
     (): void => {
       const lastLine = readFileSync(recordPathOf('acme'), 'utf8').split('\n').at(-2)!;
       writeReleasedRecord('acme', JSON.parse(lastLine) as object);
@@ -100,7 +100,7 @@ it('`member migrate` skips the wait, and an old peer then gets no more votes', a
   await net.until('the peer gets votes', () => peer.count('votes') > 0);
   for (const name of MEMBERS) members(name).migrate();
   await net.inVersion(1, MEMBERS, MINUTE_MS);
-  // Votes of version 0 may still be on their way.
+  // Votes of version 0 may still be in flight.
   await net.pass(1_000);
   const received = peer.count('votes');
   await net.post('acme', 'an entry in version 1');

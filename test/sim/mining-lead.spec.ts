@@ -7,7 +7,7 @@ import { censor, ignoreClaims, leadOf } from './mining-faults.js';
 
 const MEMBERS = ['alice', 'bob', 'carol'];
 let net: SimNetwork;
-/** The node of each block that was found after the set-up. */
+/** The miner of each block found after the set-up. */
 let found: string[];
 
 afterEach(() => net.close());
@@ -38,7 +38,7 @@ async function start({ latencyMs = 1, idle = [] as string[] } = {}): Promise<voi
 const miners = (): unknown[] => [...new Set(net.nodes.map(({ app }) => app.get(MembersService).view().miner))];
 const aheadMs = (): number => net.node('alice').chain.tip.time * 1000 - net.clock.nowMs();
 
-/** Posts an entry. @returns the time until it is final on that node. */
+/** Posts an entry, and returns the milliseconds until it is final on that node. */
 async function write(name: string): Promise<number> {
   const startMs = net.clock.monotonicMs();
   await net.post(name, `written at ${startMs}`);
@@ -112,7 +112,7 @@ it('a follower mines when no member does, and waits only once', async () => {
   expect(await write('follower')).toBeLessThan(200);
 });
 
-it('a member that leaves entries out loses the role, and cannot keep taking it back', async () => {
+it('a member that censors entries loses the role, and cannot keep reclaiming it', async () => {
   await start();
   censor(net.node('alice'));
   const slow: number[] = [];
@@ -121,7 +121,7 @@ it('a member that leaves entries out loses the role, and cannot keep taking it b
     await net.pass(50);
     const id = await net.post('carol', `unwanted ${round}`);
     let waitedMs = 0;
-    // Its own blocks keep coming, so it is not silent.
+    // Alice keeps mining her own entries, so she does not appear silent.
     for (; !net.node('carol').chain.hasTransaction(id) && waitedMs < 10_000; waitedMs += 300) {
       await net.pass(150);
       await net.post('alice', `own ${round} ${waitedMs}`);
@@ -134,7 +134,7 @@ it('a member that leaves entries out loses the role, and cannot keep taking it b
   expect(slow).toEqual([0, 1]);
 });
 
-it('a member that ignores claims takes part, and does not get the role', async () => {
+it('a member that ignores claims still participates, but does not get the role', async () => {
   await start();
   ignoreClaims(net.node('carol'));
   await writeEverywhere(20, 90);

@@ -1,5 +1,5 @@
-// npm run sim:mutants [-- NUMBER ...]: breaks one rule of voting at a time in a compiled copy, and plays seeded runs until one
-// fails. Exits with 1 if the simulator misses a fault.
+// npm run sim:mutants [-- NUMBER ...]: breaks one voting rule at a time in a compiled copy, and runs seeded simulations
+// until one fails. Exits with 1 if the simulator misses a fault.
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
@@ -20,19 +20,19 @@ const MUTANTS = [
     changes: [["round < (this.#own('prepare')?.round ?? 0) || ", '']],
   },
   {
-    fault: 'prepares beside the certified block',
+    fault: 'prepares a block that does not extend the certified block',
     changes: [ONLY_FINAL, ['|| !this.#follows(this.#certified.hash)', '']],
   },
-  { fault: 'fork choice without the certified block', changes: [ONLY_FINAL] },
+  { fault: 'ignores the certified block in fork choice', changes: [ONLY_FINAL] },
   { fault: 'prepares twice in a round', changes: [['Math.max(last + 1, decided + 1, open)', 'decided + 1']] },
-  { fault: 'prepared is final', changes: [["if (kind === 'commit')", '']] },
+  { fault: 'treats a prepared block as final', changes: [["if (kind === 'commit')", '']] },
   { fault: 'half of the members are a quorum', changes: [[QUORUM, 'members % 2']] },
   { fault: 'more than half of 5 or 7 are a quorum', changes: [[QUORUM, '1']] },
-  { fault: 'a member that is cut off runs ahead', changes: [['isOverdue && reached === last', 'isOverdue']] },
+  { fault: 'an isolated member advances rounds alone', changes: [['isOverdue && reached === last', 'isOverdue']] },
   { fault: 'first seen wins a tie', changes: [['one.hash < other.hash', 'false']] },
-  { fault: 'each votes for its own tip', changes: [['return choice.hash', 'return chain.tip.hash']] },
+  { fault: 'each member votes for its own tip', changes: [['return choice.hash', 'return chain.tip.hash']] },
   {
-    fault: 'sends before it has saved',
+    fault: 'sends votes before saving them',
     file: `${MEMBERS}/signing-gate.js`,
     changes: [['votes.length === 0 || this.save(source.state())', 'true']],
   },
@@ -73,7 +73,7 @@ const MUTANTS = [
     changes: [[' && contradiction === undefined', '']],
   },
   {
-    fault: 'votes at once without its record',
+    fault: 'votes immediately without its record',
     file: `${MEMBERS}/recovery.js`,
     trouble: 'lost votes',
     changes: [['this.#state = state;', "this.#state = { name: 'complete' };"]],
@@ -113,7 +113,7 @@ const MUTANTS = [
     changes: [['lacking !== undefined', 'false']],
   },
   {
-    fault: 'trusts the founders: a newcomer takes a history that they endorse',
+    fault: 'trusts the founders: a newcomer accepts a history that they endorse',
     file: `${MEMBERS}/endorsements.js`,
     variant: 'retired keys',
     changes: [
@@ -125,7 +125,7 @@ const MUTANTS = [
     ],
   },
   {
-    fault: 'no past: a recovery leaves out the lists of abandoned branches',
+    fault: 'no past: a recovery omits the lists of abandoned branches',
     file: `${LIST}/recovery-plan.js`,
     variant: 'split',
     changes: [['...dropped', '']],
@@ -138,7 +138,7 @@ const MUTANTS = [
   },
 ];
 
-// Not that of `npm run sim`: a run at the same time would load the faults.
+// Uses a different directory than `npm run sim`, because a concurrent simulation would otherwise load the faults.
 const output = compile('test/sim', '.mutants');
 const programOf = (scenario, first, last) => `
   import '${import.meta.resolve('./verify-once.mjs')}';
@@ -152,13 +152,13 @@ const programOf = (scenario, first, last) => `
     });
   }`;
 
-/** @returns why the first of these seeds that fails does so; nothing if all pass. */
+/** Runs the seeds in order. Returns the message of the first failure, or an empty string if all pass. */
 function play(scenario, first, last) {
   const args = ['--input-type=module', '-e', programOf(scenario, first, last)];
   return execFileSync(process.execPath, args, { encoding: 'utf8' }).trim();
 }
 
-/** @returns a function that restores the compiled files. */
+/** Applies a mutant to the compiled files, and returns a function that restores them. */
 function mutate({ fault, changes, file = CORE }) {
   const sources = new Map();
   for (const [from, to, where = file] of changes) {
@@ -171,7 +171,7 @@ function mutate({ fault, changes, file = CORE }) {
   return () => sources.forEach((text, path) => writeFileSync(path, text));
 }
 
-// A pattern that no longer applies shows before the first run.
+// Checks every pattern first, so that an outdated one fails before any simulation runs.
 for (const mutant of MUTANTS) mutate(mutant)();
 
 const wanted = process.argv.slice(2).map(Number);

@@ -12,7 +12,7 @@ describe('a node that can dial but not be dialled', () => {
   });
   afterEach(() => net.close());
 
-  it('is known by no address, and has only sessions that it dialled itself', () => {
+  it('has no known address, and only outbound sessions', () => {
     const sessions = net.node('hidden').peers.list();
     expect(sessions.map(({ direction }) => direction)).toEqual(['outbound', 'outbound', 'outbound']);
     for (const name of ['n1', 'n2', 'n3']) {
@@ -24,24 +24,24 @@ describe('a node that can dial but not be dialled', () => {
     }
   });
 
-  it('hears of a new block as soon as everybody else', async () => {
+  it('receives a new block as quickly as other nodes', async () => {
     const startMs = net.clock.monotonicMs();
     await net.mine('n3', 1);
-    await net.until('it has the block', () => net.node('hidden').chain.tip.height === 1, 1_000);
-    // Less than a heartbeat: it was told, it did not ask.
+    await net.until('the hidden node has the block', () => net.node('hidden').chain.tip.height === 1, 1_000);
+    // This is less than a heartbeat, so the block was announced rather than polled for.
     expect(net.clock.monotonicMs() - startMs).toBeLessThan(100);
   });
 
-  it('tells the rest at once what it mines and what is posted to it', async () => {
+  it('relays its blocks and entries immediately', async () => {
     const startMs = net.clock.monotonicMs();
     const id = await net.post('hidden', 'from behind the wall');
-    await net.until('all wait for it', () => net.nodes.every(({ mempool }) => mempool.has(id)), 1_000);
+    await net.until('the entry is in every mempool', () => net.nodes.every(({ mempool }) => mempool.has(id)), 1_000);
     await net.mine('hidden', 1);
     await net.until('all have the block', () => net.nodes.every(({ chain }) => chain.hasTransaction(id)), 1_000);
     expect(net.clock.monotonicMs() - startMs).toBeLessThan(200);
   });
 
-  it('brings home what it mined in a long absence, more than a message of headers', async () => {
+  it('delivers a branch mined during a long absence, even if it exceeds one headers message', async () => {
     await net.mine('n1', 10);
     await net.converged();
     net.partition(['n1', 'n2', 'n3'], ['hidden']);
@@ -57,7 +57,7 @@ describe('a node that can dial but not be dialled', () => {
     await checkInvariants(net);
   });
 
-  it('gives up what it mined alone where the others have more work, and keeps the entries', async () => {
+  it('abandons the blocks that it mined alone if the others have more work, but keeps the entries', async () => {
     net.partition(['n1', 'n2', 'n3'], ['hidden']);
     await net.post('hidden', 'written alone');
     await net.mine('hidden', 5);

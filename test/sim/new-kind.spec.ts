@@ -11,7 +11,7 @@ import { temporaryDirectory } from '../support/temp-dir.js';
 
 const KIND_BYTE = 9;
 
-/** A kind of transaction that exists in this test alone: a note of at most 100 bytes. */
+/** A transaction kind that exists only in this test: a note of at most 100 bytes. */
 const noteKind = {
   byte: KIND_BYTE,
   read(reader: { bytes(length: number): Buffer; varint(): number }) {
@@ -28,7 +28,7 @@ function noteOf(text: string): Entry {
   return { kind: 'note', note: text, id: hash256(bytes), bytes } as unknown as Entry;
 }
 
-/** Where an entry is: "chain", "mempool", both or neither. */
+/** Returns where an entry is: "chain", "mempool", both or neither. */
 function placeOf({ chain, mempool }: Node, { id }: Entry): string {
   return [chain.hasTransaction(id) ? 'chain' : '', mempool.has(id) ? 'mempool' : ''].filter(Boolean).join('+');
 }
@@ -37,7 +37,8 @@ describe('a new kind of transaction', () => {
   let net: SimNetwork;
   const table = TRANSACTION_KINDS as unknown as Record<string, unknown>;
   beforeAll(() => {
-    // The one entry that a new kind needs at run time; in the sources the compiler asks for the rest.
+    // This table entry is all that a new kind needs at run time. In the source, the compiler points out the other
+    // required changes.
     table['note'] = noteKind;
   });
   afterAll(() => {
@@ -49,18 +50,18 @@ describe('a new kind of transaction', () => {
   afterEach(() => net.close());
 
   const give = async (name: string, note: Entry): Promise<string> => {
-    const [taken] = await net.clock.during('the note is taken', net.node(name).mempool.acceptFromPeer([note], 'test'));
+    const [taken] = await net.clock.during('the note is processed', net.node(name).mempool.acceptFromPeer([note], 'test'));
     return taken!.result;
   };
 
-  it('is read, and its own rules hold', async () => {
+  it('is decoded, and its own rules are enforced', async () => {
     await net.add('n1');
     expect(decodeTransaction(noteOf('hello').bytes)).toEqual(noteOf('hello'));
     expect(await give('n1', noteOf('x'.repeat(101)))).toBe('bad-txn-data-length');
     expect(await give('n1', noteOf('x'.repeat(100)))).toBe('accepted');
   });
 
-  it('is gossiped, mined, given back by a reorganisation, kept over a restart, and reindexed', async () => {
+  it('is gossiped, mined, returned by a reorganisation, kept across a restart, and reindexed', async () => {
     const dataDir = temporaryDirectory();
     await net.add('n1', { dataDir });
     await net.add('n2', { bootstrap: ['n1'] });
@@ -73,7 +74,8 @@ describe('a new kind of transaction', () => {
     await net.converged();
     expect(net.nodes.map((node) => placeOf(node, first))).toEqual(['chain', 'chain']);
 
-    // n1 mines the second note alone, n2 a longer branch without it: it comes back to n1, and from there to n2.
+    // Only n1 mines the second note, while n2 mines a longer branch without it. The note returns to n1's mempool and is
+    // relayed to n2.
     net.partition(['n1'], ['n2']);
     expect(await give('n1', second)).toBe('accepted');
     await net.mine('n1', 1);

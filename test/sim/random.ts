@@ -3,12 +3,12 @@ import type { SeededRandom } from '../support/seeded-random.js';
 import { deal, grow, type Scenario, type Stage } from './scenario.js';
 
 const STEPS = 40;
-/** A difference that the clocks of honest machines may have. */
+/** Maximum clock offset of an honest machine. */
 const MAX_OFFSET_MS = 30_000;
 
 type Act = (stage: Stage, alive: readonly string[], step: number) => unknown;
 
-/** What may happen in a step, with how often. */
+/** The possible events of a step, with their weights. */
 const ACTS: readonly (readonly [weight: number, act: Act])[] = [
   [30, ({ net, dice }, alive, step) => net.post(dice.pick(alive), `entry ${step}`)],
   [20, ({ net, dice }, alive) => net.mine(dice.pick(alive), 1 + dice.below(6))],
@@ -24,7 +24,7 @@ const ACTS: readonly (readonly [weight: number, act: Act])[] = [
   [12, ({ net, dice }) => (net.dead.length > 0 ? net.restart(dice.pick(net.dead)) : undefined)],
 ];
 
-/** Anything may happen at any time. */
+/** Runs a random sequence of posts, mining, partitions, link faults and restarts. */
 export const random: Scenario = {
   name: 'random',
   nodes: 10,
@@ -46,7 +46,7 @@ export const random: Scenario = {
   },
 };
 
-/** One of all that may happen, and some time after it. */
+/** Performs one random event, then lets some time pass. */
 export async function happen(stage: Stage, step: number): Promise<void> {
   const { net, dice } = stage;
   let roll = dice.below(ACTS.reduce((sum, [weight]) => sum + weight, 0));

@@ -4,24 +4,24 @@ import { checkInvariants } from '../support/sim-invariants.js';
 import { SimNetwork } from '../support/sim-network.js';
 import type { SimNodeOptions } from '../support/sim-node.js';
 
-/** A story that a network of whole nodes lives through. Same seed and number of nodes, same story. */
+/** A sequence of events for a network of complete nodes. The same seed and node count produce the same run. */
 export interface Scenario {
   readonly name: string;
-  /** Unless told otherwise. */
+  /** Default number of nodes. */
   readonly nodes: number;
-  /** For all nodes, as in SimNodeOptions. */
+  /** Settings for all nodes; see SimNodeOptions. */
   readonly settings?: Readonly<Record<string, string>>;
-  /** Names that may be banned: attackers. */
+  /** Names of the attackers, which nodes are allowed to ban. */
   readonly banned?: readonly string[];
-  /** What happens. How it must end is the same for all: see playScenario. */
+  /** Performs the scenario's events. playScenario then checks the end state, which is the same for all scenarios. */
   run(stage: Stage): Promise<void>;
 }
 
-/** What a scenario works with. */
+/** The environment in which a scenario runs. */
 export interface Stage {
   readonly net: SimNetwork;
   readonly dice: SeededRandom;
-  /** n1, n2, ...: as many as the run is to have, none of them there yet. */
+  /** Node names for the run (n1, n2, ...). The scenario has to start the nodes itself. */
   readonly names: readonly string[];
 }
 
@@ -29,9 +29,9 @@ export interface Play {
   readonly seed: number;
   readonly nodes?: number;
   readonly isRecording?: boolean;
-  /** Called with each verb of the run as it comes, and the virtual time since the start of the run. */
+  /** Called with each action as it happens, and with the virtual time since the start of the run. */
   readonly onVerb?: (verb: string, atMs: number) => void;
-  /** Called with the log of all nodes at the end, also of a run that fails. */
+  /** Called at the end with the log of all nodes, even if the run fails. */
   readonly onLog?: (log: readonly string[]) => void;
 }
 
@@ -46,9 +46,9 @@ export interface PlayResult {
 const CONVERGENCE_MS = 240_000;
 
 /**
- * Plays a scenario: then all cuts heal, links are good again, the dead come back, all nodes must come to one tip and one
- * mempool, and every invariant must hold.
- * @throws Error with the seed, whatever goes wrong.
+ * Runs a scenario, then heals all partitions and links and restarts dead nodes. All nodes must converge on one tip and
+ * one mempool, and every invariant must hold.
+ * @throws an Error that includes the seed, on any failure.
  */
 export async function playScenario(
   scenario: Scenario,
@@ -76,7 +76,10 @@ export async function playScenario(
   }
 }
 
-/** Until all nodes agree, and what they agree on is final; or a liar has split them, and all say so. */
+/**
+ * Waits until all nodes agree and their chain is final. A split by an equivocating member is also accepted, if every
+ * node raises an alarm.
+ */
 async function rest(net: SimNetwork): Promise<void> {
   const members = (): MembersService[] => net.nodes.map(({ app }) => app.get(MembersService));
   try {
@@ -90,7 +93,7 @@ async function rest(net: SimNetwork): Promise<void> {
   }
 }
 
-/** Starts nodes one after the other; each knows one or two that were there before it. */
+/** Starts nodes one after another, each bootstrapping from one or two earlier nodes. */
 export async function grow(
   { net, dice }: Pick<Stage, 'net' | 'dice'>,
   names: readonly string[],
@@ -105,7 +108,7 @@ export async function grow(
   }
 }
 
-/** Deals names out to so many groups, each of at least one. */
+/** Distributes names randomly among `groupCount` non-empty groups. */
 export function deal(dice: SeededRandom, names: readonly string[], groupCount: number): string[][] {
   const groups: string[][] = Array.from({ length: groupCount }, () => []);
   const offset = dice.below(names.length);

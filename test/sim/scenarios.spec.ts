@@ -6,7 +6,10 @@ import { playScenario, type PlayResult, type Scenario } from './scenario.js';
 import { SCENARIOS } from './scenarios.js';
 import { votingWith } from './voting.js';
 
-/** Nodes and seeds of the short form. The long one has as many nodes as each scenario asks for, and new seeds each time. */
+/**
+ * Node counts and seeds for the short run. The long run uses each scenario's default node count and new seeds every
+ * time.
+ */
 const PLAYS: Readonly<Record<string, { readonly nodes: number; readonly seeds: readonly number[] }>> = {
   mining: { nodes: 7, seeds: [1] },
   'few-slots': { nodes: 14, seeds: [23] },
@@ -36,8 +39,8 @@ function scenarioOf(name: string): Scenario {
   return SCENARIOS.find((scenario) => scenario.name === name)!;
 }
 
-describe('a network of whole nodes comes to one chain, and keeps every promise', () => {
-  it('in each scenario that there is', () => {
+describe('the simulation scenarios', () => {
+  it('are all covered by this spec', () => {
     expect(Object.keys(PLAYS).toSorted()).toEqual(SCENARIOS.map(({ name }) => name).toSorted());
   });
 
@@ -45,17 +48,17 @@ describe('a network of whole nodes comes to one chain, and keeps every promise',
     const { nodes, seeds } = scaled(short, { nodes: scenarioOf(name).nodes, seeds: NEW_SEEDS });
     return seeds.map((seed) => ({ name, nodes, seed }));
   });
-  it.each(plays)('$name, $nodes nodes, seed $seed', async ({ name, nodes, seed }) => {
+  it.each(plays)('converge with all invariants intact: $name, $nodes nodes, seed $seed', async ({ name, nodes, seed }) => {
     const { height } = await playScenario(scenarioOf(name), { seed, nodes });
     expect(height).toBeGreaterThan(0);
   });
 });
 
-describe('a run is a matter of its seed alone', () => {
+describe('a simulation run', () => {
   const play = (seed: number): Promise<PlayResult> =>
     playScenario(scenarioOf('random'), { seed, nodes: scaled(4, 10), isRecording: true });
 
-  it('with losses, cuts and deaths: one seed, one log', async () => {
+  it('produces the same log for the same seed, despite message loss, partitions and kills', async () => {
     const [first, second, other] = [await play(20), await play(20), await play(21)];
     expect(first.log.length).toBeGreaterThan(1_000);
     const difference = first.log.findIndex((line, index) => line !== second.log[index]);
@@ -65,11 +68,11 @@ describe('a run is a matter of its seed alone', () => {
   });
 });
 
-it('a member that recovers its votes moves to a final block before it calls it final', async () => {
+it('a member that recovers its votes switches to a final block before reporting it as final', async () => {
   const scenario = votingWith(['none', 'twin', 'twin', 'junk', 'lost votes', 'fast clock']);
   await expect(playScenario(scenario, { seed: 471 })).resolves.toBeDefined();
 });
 
-it('after a recovery, nodes return to the final block although only a barred branch continues it', async () => {
+it('after a recovery, nodes return to the final block even if only a barred branch extends it', async () => {
   await expect(playScenario(membershipWith(['future']), { seed: 5 })).resolves.toBeDefined();
 });

@@ -7,7 +7,7 @@ import { membership } from './membership/scenario.js';
 import { random } from './random.js';
 import { squatting } from './squatter.js';
 
-/** Everybody mines and posts now and then. */
+/** Mines and posts on random nodes for some rounds. */
 async function bustle({ net, dice, names }: Stage, rounds: number): Promise<void> {
   for (let round = 0; round < rounds; round++) {
     await net.mine(dice.pick(names), 1 + dice.below(3));
@@ -26,7 +26,7 @@ const mining: Scenario = {
   },
 };
 
-/** Cut into groups that all post and mine, each `lengthOf` blocks and what it posts. */
+/** Partitions the network into groups, each of which mines a posted entry and `lengthOf` more blocks. */
 function partition(name: string, groupCount: number, lengthOf: (dice: Stage['dice']) => number): Scenario {
   return {
     name,
@@ -49,7 +49,7 @@ function partition(name: string, groupCount: number, lengthOf: (dice: Stage['dic
   };
 }
 
-/** Two tips of one length, with nothing to mine: only an empty block can end that. */
+/** Creates two tips of equal length with no entries left to mine. Only an empty block can break the tie. */
 const equalLength: Scenario = {
   name: 'equal-length',
   nodes: 8,
@@ -72,7 +72,7 @@ const equalLength: Scenario = {
 
 const INTERVAL = 10;
 
-/** Few hard blocks against many easy ones, and at last the same work on both sides. */
+/** Creates two branches of equal work: one with a few hard blocks, one with many easy blocks. */
 const equalWork: Scenario = {
   name: 'equal-work',
   nodes: 6,
@@ -84,7 +84,8 @@ const equalWork: Scenario = {
     const [hasty, slow] = deal(dice, names, 2) as [string[], string[]];
     net.partition(hasty, slow);
     const [quick, patient] = [dice.pick(hasty), dice.pick(slow)];
-    // All in one moment, so that the difficulty rises; the others take their time, and it stays.
+    // One side mines all its blocks in an instant, so its difficulty rises. The other side mines slowly and keeps its
+    // difficulty.
     await net.mine(quick, 2 * INTERVAL + 1 + dice.below(4));
     await net.converged(hasty);
     const goal = net.node(quick).chain.tip;
@@ -100,7 +101,7 @@ const equalWork: Scenario = {
   },
 };
 
-/** Headers of both sides fill more than one message. */
+/** Reorganises between two branches that are each longer than one headers message. */
 const deepReorg: Scenario = {
   name: 'deep-reorg',
   nodes: 3,
@@ -177,7 +178,7 @@ const churn: Scenario = {
   },
 };
 
-/** How links behave while everybody mines and posts. */
+/** Mines and posts under the given link conditions. */
 function weather(name: string, conditions: Parameters<Stage['net']['setConditions']>[0]): Scenario {
   return {
     name,
@@ -186,7 +187,7 @@ function weather(name: string, conditions: Parameters<Stage['net']['setCondition
       const { net, dice, names } = stage;
       net.setConditions(conditions);
       await grow(stage, names);
-      // One link in five is slow besides.
+      // One link in five is also slow.
       for (const a of names) {
         for (const b of names)
           if (a < b && dice.next() < 0.2) net.link(a, b, { ...conditions, latencyMs: [200, 1_500] });
@@ -198,7 +199,7 @@ function weather(name: string, conditions: Parameters<Stage['net']['setCondition
   };
 }
 
-/** A third of the nodes can only dial; one of them is away for long and mines alone. */
+/** A third of the nodes are behind NAT. One of them is cut off for a long time and mines alone. */
 const nat: Scenario = {
   name: 'nat',
   nodes: 12,
@@ -215,7 +216,7 @@ const nat: Scenario = {
   },
 };
 
-/** Each has sessions with a few others only: what one of them knows has to travel. */
+/** Each node has only a few peers, so blocks and entries must travel several hops. */
 const fewSlots: Scenario = {
   name: 'few-slots',
   nodes: 30,

@@ -4,7 +4,7 @@ import { signedEntry, testKey } from '../support/signing.js';
 import { SimNetwork } from '../support/sim-network.js';
 
 const NAMES = ['n1', 'n2', 'n3', 'n4', 'n5'];
-/** At the slowest, five empty blocks take 20 s each. */
+/** Time to settle an entry in the worst case, in which five empty blocks take 20 s each. */
 const SETTLED_MS = 110_000;
 
 describe('a network that mines until entries are settled', () => {
@@ -25,7 +25,7 @@ describe('a network that mines until entries are settled', () => {
   };
   const height = (): number => net.node('n2').chain.tip.height;
 
-  it('gives an entry 6 confirmations, then rests, also after statements of three witnesses', async () => {
+  it('gives an entry 6 confirmations and then stays idle, even after statements by three witnesses', async () => {
     const id = await net.post('n1', 'to be settled');
     await net.pass(SETTLED_MS);
     expect(confirmations('n2', id)).toBeGreaterThanOrEqual(6);
@@ -44,7 +44,7 @@ describe('a network that mines until entries are settled', () => {
     expect(height()).toBe(settled + 3);
   });
 
-  it('settles on the larger side of a cut alone, and everywhere after it', async () => {
+  it('settles entries only on the larger side of a partition, and everywhere once it heals', async () => {
     net.partition(['n1', 'n2'], ['n3', 'n4', 'n5']);
     await net.pass(2_000);
     const few = await net.post('n1', 'posted to the smaller side');
@@ -59,7 +59,7 @@ describe('a network that mines until entries are settled', () => {
     }
   });
 
-  it('goes on when a machine is retired', async () => {
+  it('keeps settling entries when a node is shut down', async () => {
     await net.stop('n1');
     const id = await net.post('n2', 'without n1');
     await net.pass(SETTLED_MS);

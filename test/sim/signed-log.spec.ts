@@ -36,7 +36,7 @@ async function proven(name: string, id: string): Promise<TlogProven> {
   return verifyTlogProof(app.get(LogQueries).proof(chain.findTransaction(id)!), readFileSync(list, 'utf8'));
 }
 
-it('checkpoints keep coming in a minute of posts, with unequal clocks and blocks that come faster than votes', async () => {
+it('checkpoints keep advancing during a minute of posts, with skewed clocks and blocks that arrive faster than votes', async () => {
   net.setConditions({ latencyMs: [50, 55] });
   net.jumpClock('bolt', 7_300);
   const sizes = new Set<number>();
@@ -48,7 +48,7 @@ it('checkpoints keep coming in a minute of posts, with unequal clocks and blocks
   expect(sizes.size).toBe(6);
 });
 
-it('an entry that its poster and miner date back by a week shows the time of the members, also later', async () => {
+it('the proof of an entry backdated by a week shows the members\' time, which later checkpoints do not change', async () => {
   for (const name of ['bolt', 'corp']) net.jumpClock(name, WEEK_MS);
   await net.pass(30_000);
   const now = Math.floor((net.clock.nowMs() + WEEK_MS) / 1000);
@@ -70,7 +70,7 @@ it('a checkpoint is on disk before its signature leaves the node', async () => {
   expect(kept).toEqual([true]);
 });
 
-it('there is no proof while too few members are there; then a newcomer without a vote has it too', async () => {
+it('there is no proof without a quorum, and afterwards even a new follower serves it', async () => {
   await proven('acme', await net.post('acme', 'first'));
   net.partition(['acme'], ['bolt', 'corp']);
   const id = await net.post('acme', 'paid');
@@ -82,7 +82,7 @@ it('there is no proof while too few members are there; then a newcomer without a
   expect((await proven('dora', id)).id).toBe(id);
 });
 
-it('a chain without a log is taken in over several turns, and signed without a new block', async () => {
+it('a chain without a log is imported over several event-loop iterations, and signed without a new block', async () => {
   const id = await net.post('acme', 'old');
   for (let n = 0; n < 40; n++) await net.post('acme', String(n).padEnd(16_000));
   await proven('acme', id);
@@ -101,7 +101,7 @@ it('a chain without a log is taken in over several turns, and signed without a n
   expect(logOf('acme').log.height).toBe(height);
 });
 
-it('a member whose log was changed on disk signs nothing more, and raises the alarm', async () => {
+it('a member whose log was changed on disk stops signing, and raises an alarm', async () => {
   await proven('acme', await net.post('acme', 'first'));
   sql('corp', 'UPDATE log_tiles SET hashes = randomblob(length(hashes))');
   const signed: string[] = [];

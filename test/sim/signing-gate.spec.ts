@@ -13,11 +13,11 @@ const MONTH_MS = 30 * 86_400_000;
 let net: SimNetwork;
 /** The height after the founders' approvals. */
 let start: number;
-/** Of Bolt. */
+/** The disk of the member bolt. */
 let disk: SimDisk;
 
 const members = (name: string): MembersService => net.node(name).app.get(MembersService);
-/** Counted from `start`. */
+/** Returns the final height relative to `start`. */
 const finalHeight = (name: string): number => members(name).finalBlock!.height - start;
 const reasons = (name: string): string[] => partsOf(net.node(name)).obstacles.all.map(({ reason }) => reason);
 const warnings = (name: string): string => net.node(name).app.get(HealthService).warnings().join('\n');
@@ -43,7 +43,7 @@ beforeEach(async () => {
 
 afterEach(() => net.close());
 
-it.each(DISK_FAULTS)('with the fault "%s" a member is silent, says why, and resumes by itself', async (fault) => {
+it.each(DISK_FAULTS)('with the fault "%s", a member stops voting, reports why, and resumes by itself', async (fault) => {
   await net.stop('corp');
   const stop = net.node('bolt').chain.events.on('committed', () => (disk.fault = fault));
   await net.post('acme', 'pay 100 to X');
@@ -73,7 +73,7 @@ it('a member that restarts after a failed sync makes its record durable before i
 it('a final block survives a power cut at a member that only voted for it', async () => {
   await net.stop('corp');
   const id = await net.post('acme', 'pay 100 to X');
-  await net.until('it is final', () => finalHeight('acme') === 2);
+  await net.until('the entry is final', () => finalHeight('acme') === 2);
   const loseUnsynced = disk.cutPower();
   for (const name of ['acme', 'bolt']) await net.kill(name);
   loseUnsynced();
@@ -124,7 +124,7 @@ it('members do not prepare blocks that are too far ahead of their clocks', async
   const cast: string[] = [];
   members('acme').events.on('votes', (votes) => cast.push(...votes.map(({ hash }) => hash)));
   expect(reasons('acme')).toEqual(['future-block']);
-  // With equal work, the smaller hash would decide whether Acme leaves its block.
+  // Mines two blocks, because with equal work the smaller hash would decide whether acme leaves its block.
   await net.mine('corp', 2);
   net.heal();
   await net.until('a block is final', () => finalHeight('acme') > 1);
@@ -132,7 +132,7 @@ it('members do not prepare blocks that are too far ahead of their clocks', async
   expect(cast).not.toContain(future);
 });
 
-it('every node names final blocks from the future as the reason why the chain stops', async () => {
+it('every node reports final blocks from the future as the reason why the chain has stopped', async () => {
   for (const name of ['acme', 'bolt']) net.jumpClock(name, MONTH_MS);
   await net.mine('acme', 7);
   await net.final(['acme', 'bolt']);
@@ -142,7 +142,7 @@ it('every node names final blocks from the future as the reason why the chain st
   expect(members('corp').summary).toContain('a block that the other members follow is from the future');
 });
 
-it('after a contradiction a member casts no votes and serves no proofs, also after a restart', async () => {
+it('after a contradiction a member casts no votes and serves no proofs, even after a restart', async () => {
   net.partition(['acme', 'bolt'], ['corp', 'twin']);
   for (const name of ['acme', 'bolt']) await net.stop(name);
   cpSync(folderOf('acme'), folderOf('twin', 'acme'), { recursive: true });
@@ -153,7 +153,7 @@ it('after a contradiction a member casts no votes and serves no proofs, also aft
   await net.final(['acme', 'bolt']);
   await net.final(['corp', 'twin']);
   net.heal();
-  await net.until('bolt knows', () => reasons('bolt').includes('contradiction'));
+  await net.until('bolt detects the contradiction', () => reasons('bolt').includes('contradiction'));
   net.partition(['acme'], ['bolt'], ['corp', 'twin']);
   await net.kill('bolt');
   const { app } = await net.restart('bolt');

@@ -4,15 +4,15 @@ import { playScenario, type Scenario } from './scenario.js';
 import { SCENARIOS } from './scenarios.js';
 
 const USAGE = `npm run sim [-- options]
-  --seconds N        start new runs for so long (real time); default 60
-  --nodes N          nodes of each run; by default as many as suit the scenario
-  --seed N           play each once, with this seed
-  --runs N           play each N times, with the seeds from --seed on; by default from 1
-  --scenario NAME    ${SCENARIOS.map(({ name }) => name).join(', ')}; by default all in turn
-  --verbs            print what is done, with the virtual time
-  --log FILE         write the log of all nodes, of the last run, also of one that fails`;
+  --seconds N        keep starting runs for N seconds of real time; default 60
+  --nodes N          nodes per run; the default depends on the scenario
+  --seed N           run each scenario once with this seed
+  --runs N           run each scenario N times, from --seed (default 1) upward
+  --scenario NAME    ${SCENARIOS.map(({ name }) => name).join(', ')}; default: all
+  --verbs            print each action with its virtual time
+  --log FILE         write the node logs of the last run, even if it fails`;
 
-/** Plays scenarios; @returns the exit code: 1 when a run failed, 2 when the options are wrong. */
+/** Runs scenarios and returns the exit code: 1 if a run failed, 2 if the options are invalid. */
 export async function main(args: string[]): Promise<number> {
   if (args.includes('--help') || args.includes('-h')) {
     console.log(USAGE);
@@ -53,7 +53,7 @@ export async function main(args: string[]): Promise<number> {
         for (const [what, times] of result.counts) counts.set(what, (counts.get(what) ?? 0) + times);
       } catch (error) {
         console.error(error);
-        console.error(`FAILED. Again: npm run sim -- --scenario ${scenario.name} --nodes ${count} --seed ${runSeed}`);
+        console.error(`FAILED. Reproduce with: npm run sim -- --scenario ${scenario.name} --nodes ${count} --seed ${runSeed}`);
         return 1;
       }
     }
@@ -63,7 +63,7 @@ export async function main(args: string[]): Promise<number> {
   return 0;
 }
 
-/** The virtual time since the start of the run, and the verb: "    62.5 s  kill n2". */
+/** Formats an action with the virtual time since the start of the run, such as "62.500 s  kill n2". */
 export function verbLine(verb: string, atMs: number): string {
   return `${(atMs / 1000).toFixed(3).padStart(12)} s  ${verb}`;
 }
@@ -72,14 +72,14 @@ interface SimulateOptions {
   readonly scenarios: readonly Scenario[];
   readonly nodes: number | undefined;
   readonly seed: number | undefined;
-  /** Seeds that are played, from `seed` on. */
+  /** Number of consecutive seeds to run, starting at `seed`. */
   readonly rounds: number;
   readonly seconds: number;
   readonly logFile: string | undefined;
   readonly showsVerbs: boolean;
 }
 
-/** A string says what is wrong. */
+/** Parses the command line. Returns an error message if the options are invalid. */
 function readOptions(args: string[]): SimulateOptions | string {
   try {
     const { values } = parseArgs({
@@ -101,9 +101,9 @@ function readOptions(args: string[]): SimulateOptions | string {
       return Number(text);
     };
     const scenarios = SCENARIOS.filter(({ name }) => values.scenario === undefined || name === values.scenario);
-    if (scenarios.length === 0) return `no scenario ${values.scenario}`;
+    if (scenarios.length === 0) return `unknown scenario ${values.scenario}`;
     const nodes = number('nodes');
-    if (nodes !== undefined && (nodes < 3 || nodes > 50)) return '--nodes 3 to 50';
+    if (nodes !== undefined && (nodes < 3 || nodes > 50)) return '--nodes must be between 3 and 50';
     const seed = number('seed') ?? (values.runs === undefined ? undefined : 1);
     const [rounds, seconds] = [number('runs') ?? 1, number('seconds') ?? 60];
     return { scenarios, nodes, seed, rounds, seconds, logFile: values.log, showsVerbs: values.verbs ?? false };

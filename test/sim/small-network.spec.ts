@@ -4,7 +4,7 @@ import { chainData } from '../support/chain-builders.js';
 import { SimNetwork } from '../support/sim-network.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
 
-/** What a node holds: strings in its chain, then those that wait in its mempool. */
+/** Returns the data of a node's entries: first those in its chain, then those in its mempool. */
 function entriesOf({ chain, mempool }: Node): string[] {
   return [...chainData(chain), ...mempool.list(0, 1_000_000).map(({ data }) => data)];
 }
@@ -22,7 +22,7 @@ describe('a small network', () => {
     await net.post(name, data);
     posted.push(data);
   };
-  /** All nodes agree on every block, and each string that was acknowledged is exactly once on each. */
+  /** Asserts that all nodes agree on every block, and that each has every acknowledged entry exactly once. */
   const expectAgreement = (): void => {
     const [first, ...others] = net.nodes;
     const hashesOf = ({ chain }: Node): (string | undefined)[] =>
@@ -30,14 +30,14 @@ describe('a small network', () => {
     for (const other of others) expect(hashesOf(other)).toEqual(hashesOf(first!));
     for (const node of net.nodes) expect(entriesOf(node).sort()).toEqual([...posted].sort());
   };
-  /** n1 first; the others know it alone. */
+  /** Starts n1, then the other nodes with n1 as their only bootstrap node. */
   const addNodes = async (count: number, options: { readonly autoMine?: boolean } = {}): Promise<string[]> => {
     const names = Array.from({ length: count }, (_, index) => `n${index + 1}`);
     for (const name of names) await net.add(name, { ...options, bootstrap: name === 'n1' ? [] : ['n1'] });
     return names;
   };
 
-  it('that knows one bootstrap node becomes a full mesh', async () => {
+  it('becomes a full mesh from one bootstrap node', async () => {
     await addNodes(6);
     await net.meshed(5_000);
     for (const { config, peers } of net.nodes) {
@@ -47,7 +47,7 @@ describe('a small network', () => {
     }
   });
 
-  it('carries blocks and entries to all', async () => {
+  it('delivers blocks and entries to all nodes', async () => {
     await addNodes(5);
     await net.meshed();
     for (const name of ['n1', 'n3', 'n5']) await post(name, `from ${name}`);
@@ -60,7 +60,7 @@ describe('a small network', () => {
     expectAgreement();
   });
 
-  it('that mines by itself keeps each entry once, though all race for it', async () => {
+  it('includes each entry once, although all nodes race to mine it', async () => {
     const names = await addNodes(4, { autoMine: true });
     await net.meshed();
     for (let round = 0; round < 10; round++) for (const name of names) await post(name, `${name} ${round}`);
@@ -70,7 +70,7 @@ describe('a small network', () => {
     expectAgreement();
   });
 
-  it('brings up a late joiner over several messages of headers', async () => {
+  it('syncs a late joiner over several headers messages', async () => {
     await addNodes(2);
     await post('n1', 'in the first block');
     await net.mine('n1', 3_000);
@@ -85,7 +85,7 @@ describe('a small network', () => {
   it.each([
     ['of unequal length', 3, 7],
     ['of equal length', 4, 4],
-  ])('cut in two, with forks %s, comes to one chain when it is healed', async (_, left, right) => {
+  ])('converges after a partition with forks %s', async (_, left, right) => {
     const names = await addNodes(5, { autoMine: true });
     await net.meshed();
     await post('n1', 'before');
@@ -107,7 +107,7 @@ describe('a small network', () => {
     expectAgreement();
   });
 
-  it('follows a fork that is longer than a message of headers', async () => {
+  it('follows a fork that is longer than one headers message', async () => {
     await addNodes(2);
     await net.meshed();
     net.partition(['n1'], ['n2']);
@@ -120,7 +120,7 @@ describe('a small network', () => {
     expectAgreement();
   });
 
-  it('takes a node back that was killed, with what it had acknowledged', async () => {
+  it('resyncs a killed node, and keeps the entries that it had acknowledged', async () => {
     const dataDir = temporaryDirectory();
     await addNodes(3);
     await net.add('mortal', { bootstrap: ['n1'], dataDir });
@@ -142,7 +142,7 @@ describe('a small network', () => {
     expectAgreement();
   });
 
-  it('plays the same run again with the same seed, and another one with another', async () => {
+  it('repeats a run exactly with the same seed, but not with a different seed', async () => {
     const play = async (seed: number): Promise<string[]> => {
       const run = new SimNetwork({ seed, isRecording: true });
       for (const name of ['n1', 'n2', 'n3'])
@@ -166,7 +166,7 @@ describe('a small network', () => {
     expect(other.join('')).not.toBe(first.join(''));
   });
 
-  it('stays silent when nothing happens: no sync, no dial, no block', async () => {
+  it('does not sync, dial or mine while idle', async () => {
     await addNodes(4, { autoMine: true });
     await net.meshed();
     await net.mine('n1', 3);

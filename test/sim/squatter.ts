@@ -6,8 +6,8 @@ const SQUATTERS = ['squatter1', 'squatter2', 'squatter3'];
 const DIAL_EVERY_MS = 700;
 
 /**
- * Peers that take whatever can be read of honest nodes: they dial everybody under the node ids, instance nonces and
- * addresses of the others, before and after these meet. All honest nodes must find each other all the same.
+ * Attackers impersonate honest nodes by dialling everyone with the node ids and addresses of others, both before and
+ * after those nodes connect. All honest nodes must still find each other.
  */
 export const squatting: Scenario = {
   name: 'squatting',
@@ -40,7 +40,7 @@ export const squatting: Scenario = {
         const keys = new Set(peers.list().flatMap(({ key, connected }) => (connected ? key : [])));
         return net.nodes.every((other) => other.peers === peers || keys.has(other.peers.key));
       });
-    await net.until('all honest nodes have a session with all', isMeshed);
+    await net.until('all honest nodes are connected to each other', isMeshed);
     for (let round = 0; round < 10; round++) {
       await net.mine(dice.pick(names), 1 + dice.below(3));
       await net.post(dice.pick(names), `entry ${round}`);

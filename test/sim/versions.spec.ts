@@ -6,9 +6,9 @@ import { NewerDialect, OlderDialect } from '../support/dialects.js';
 import { SimNetwork } from '../support/sim-network.js';
 
 const MINUTE_MS = 60_000;
-/** Until all have an entry. */
+/** Time for an entry to reach every node. */
 const GOSSIP_MS = 2_000;
-/** A block with it is not announced whole to those who have its entries. */
+/** An entry large enough that its block is announced in compact form to peers that already have the entries. */
 const BIG = 'x'.repeat(16_000);
 
 describe('nodes that speak an older and a newer protocol', () => {
@@ -23,7 +23,7 @@ describe('nodes that speak an older and a newer protocol', () => {
     return values.reduce((sum, { value }) => sum + value, 0);
   };
 
-  it('share one network with nodes of today for an hour, without blame, and converge', async () => {
+  it('share a network with current nodes for an hour without penalties, and converge', async () => {
     const older = new OlderDialect();
     const newer = new NewerDialect();
     await net.add('today-1');
@@ -57,7 +57,8 @@ describe('nodes that speak an older and a newer protocol', () => {
       const received = await total(node, 'minichain_compact_blocks_total');
       expect(received > 0).toBe(!isOlder);
     }
-    // Nodes of today send an older one nothing that it does not know. The newer ones here send new bodies to everybody.
+    // Current nodes send an older node only messages that it knows. The simulated newer nodes send new message types to
+    // everyone.
     expect([...older.unknownSenders].sort()).toEqual(['new-1', 'new-2']);
     expect(Object.values(newer.sent).every((count) => count > 10)).toBe(true);
     expect(newer.refusals).toBeGreaterThan(newer.sent.requests / 2);

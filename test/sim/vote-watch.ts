@@ -11,16 +11,19 @@ import { DATABASE } from '../../src/node/storage/database-token.js';
 import { partsOf } from '../support/members.js';
 import type { SimNetwork } from '../support/sim-network.js';
 
-/** By the number of members. Written out, so that a fault in the node's own formula shows. */
+/**
+ * Quorum sizes, indexed by the number of members. They are listed explicitly to catch a bug in the node's own formula.
+ */
 const QUORUMS = [0, 1, 2, 2, 3, 4, 4, 5];
 
 /**
- * Holds every vote of honest members against the rules. A broken rule splits a network only with much bad luck; here it
- * shows the first time.
- * @param isPlain nobody lies, loses its record or has a wrong clock. Then the rules that serve progress hold, too.
+ * Checks every vote of an honest member against the voting rules. A violated rule only rarely splits a network, but
+ * this check detects the first violation.
+ * @param isPlain whether no member equivocates, loses its record or has a wrong clock. If so, the liveness rules are
+ * checked too.
  */
 export function watchVotes(net: SimNetwork, isPlain: boolean): void {
-  /** By key, then by the id of the version, because rounds start again with each version. */
+  /** Votes cast, indexed by key and then by version id, because rounds restart with each version. */
   const castByKey = new Map<string | undefined, Map<string, Vote[]>>();
   /** Blocks for which some node has seen a quorum of commits. */
   const committed = new Set<string>();
@@ -36,7 +39,7 @@ export function watchVotes(net: SimNetwork, isPlain: boolean): void {
     });
     if (net.equivocators.has(member ?? name) || name === 'twin') return;
     const blame = (what: string): void => void net.violations.push(`${name} ${what}`);
-    // It recovers the votes that others know. Those that never arrived bind nobody.
+    // A recovering member gets back the votes that others know. Votes that never arrived anywhere are not binding.
     if (members.problem !== undefined || !castByKey.has(key)) castByKey.set(key, new Map());
     const castByVersion = castByKey.get(key)!;
     members.events.on('votes', (votes) => {
@@ -93,14 +96,14 @@ function* faultsOf(node: Node, { member, round, hash }: Vote): Generator<string,
   // New members skip the rounds in which an earlier key may have voted.
   const { forgotten } = recordOf(node);
   const others = near.filter((vote) => vote.kind === 'prepare' && vote.round === round && vote.member !== member);
-  if (round > forgotten + 1 && others.length === 0 && !isQuorum(members, near)) yield `runs ahead to round ${round}`;
+  if (round > forgotten + 1 && others.length === 0 && !isQuorum(members, near)) yield `advances to round ${round} without a quorum`;
   const certified = certifiedOf(node);
   if (certified === undefined) return;
-  if (!chain.contains(chain.node(hash)!, certified)) yield 'prepared a block beside the certified one';
+  if (!chain.contains(chain.node(hash)!, certified)) yield 'prepared a block that does not extend the certified block';
   const offered = others
     .flatMap((vote) => chain.node(vote.hash) ?? [])
     .filter((block) => chain.isActive(block) && block.height > certified.height);
-  if (offered.length > 0 && !others.some((vote) => vote.hash === hash)) yield 'did not join the others';
+  if (offered.length > 0 && !others.some((vote) => vote.hash === hash)) yield 'did not vote for a block that other members prepared';
 }
 
 function recordOf({ config, chain }: Node): KeptVotes {
@@ -113,7 +116,7 @@ function isQuorum({ membership }: MembersService, votes: readonly Vote[]): boole
   return membership!.parts.voting.state.lists.some((list) => list.filter(hasVoted).length >= QUORUMS[list.length]!);
 }
 
-/** One vote of each quorum that the node knows, the highest round first. */
+/** Returns one vote from each quorum that the node knows, highest round first. */
 function agreed(members: MembersService): Vote[] {
   const groups = Map.groupBy(
     members.membership!.parts.voting.view,
@@ -123,7 +126,7 @@ function agreed(members: MembersService): Vote[] {
   return quorums.map(([vote]) => vote!).sort((one, other) => other.round - one.round);
 }
 
-/** Undefined while the node fetches it. */
+/** Returns the certified block, or undefined while the node is still fetching it. */
 function certifiedOf({ app, chain }: Node): BlockNode | undefined {
   const members = app.get(MembersService);
   return members.lacksBlocks ? undefined : chain.node(agreed(members)[0]?.hash ?? members.membership!.version.block);

@@ -14,9 +14,10 @@ const HOUR_MS = 3_600_000;
 type Trouble = 'none' | 'twin' | 'junk' | 'lost votes' | 'old record' | 'bad disk' | 'fast clock' | 'censor';
 
 /**
- * Three to seven members vote while anything happens. In some runs one of them lies: a second node votes with its key, or
- * somebody signs anything with it. In others one loses its record of votes or gets an old copy of it, its disk fails and
- * loses power, or its clock is hours fast for a while, or it keeps claiming the mining and leaves out others' entries.
+ * Three to seven members vote during random faults. In some runs one member equivocates, because a second node votes
+ * with its key or an attacker signs arbitrary votes with it. In other runs one member loses its vote record or gets an
+ * old copy, has a failing disk and power cuts, has a clock that is hours fast for a while, or keeps claiming the mining
+ * role and censors entries.
  */
 export const votingWith = (troubles: readonly Trouble[]): Scenario => ({
   name: 'members',

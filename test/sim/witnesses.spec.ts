@@ -15,13 +15,13 @@ import { keyFileOf, testKey } from '../support/signing.js';
 import { SimNetwork } from '../support/sim-network.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
 
-/** Carol names no other node, so hers takes itself for the majority. */
+/** Carol has no bootstrap nodes, so her node never considers itself cut off from the majority. */
 const MEMBERS = ['alice', 'bob', 'carol'];
 
 let net: SimNetwork;
 let directory: string;
 
-/** Gives the member a key of this name, which its node reads when it starts. */
+/** Writes the named key to the member's key file, which its node reads on start. */
 function setKey(member: string, name: string): string {
   const path = join(directory, member);
   writeFileSync(path, keyFileOf(testKey(name)), { mode: 0o600 });
@@ -45,26 +45,26 @@ async function isAlarmed(node: Node): Promise<boolean> {
   return values[0]!.value === 1;
 }
 
-/** Checks the proof that this node gives, by a list of members with these keys. */
+/** Fetches a proof from this node, and verifies it against a signers list with these keys. */
 async function prove(name: string, id: string, keys: readonly string[] = MEMBERS): Promise<Proven> {
   const queries = net.node(name).app.get(ProofQueries);
   const making = queries.json({ id, caller: new AbortController().signal }, 'signed');
-  const { head, headers } = await net.clock.during('makes a proof', making);
+  const { head, headers } = await net.clock.during('a proof is created', making);
   const lines = keys.map((key) => `${key.split('-')[0]} ${publicKeyLine(testKey(key).publicKey)}`);
   const signers = { lines: readSigners(lines.join('\n')) };
   return verifyJsonProof(JSON.stringify({ ...head, headers: [...headers] }), { signers });
 }
 
-/** What happens once an hour: a simulated hour takes 10 s. */
+/** Triggers the hourly signing directly, because simulating an hour takes 10 s. */
 async function sign(...members: readonly string[]): Promise<void> {
-  // So soon a node knows whether it is cut off.
+  // A node needs this long to determine whether it is cut off.
   await net.pass(2_000);
   for (const member of members) {
     await net.clock.during(`${member} signs`, net.node(member).app.get(WitnessService).sign());
   }
 }
 
-it('an idle network with three witnesses rests, and its proofs have all signatures', async () => {
+it('a network with three witnesses becomes idle, and its proofs have all signatures', async () => {
   const id = await net.post('alice', 'Hello');
   for (let n = 0; n < 6; n++) {
     await net.pass(3_000);
@@ -83,7 +83,7 @@ it('an idle network with three witnesses rests, and its proofs have all signatur
   expect(net.nodes.map(({ mempool }) => mempool.size)).toEqual([0, 0, 0]);
 });
 
-it('a witness that comes back signs nothing of its own branch while it fetches the better one', async () => {
+it('a reconnected witness does not sign its own branch while it fetches the better one', async () => {
   net.partition(['alice'], ['bob', 'carol']);
   const own = await net.post('alice', 'written while cut off');
   await net.mine('alice', 9);
@@ -93,8 +93,8 @@ it('a witness that comes back signs nothing of its own branch while it fetches t
   for (const other of ['bob', 'carol']) net.link('alice', other, { latencyMs: [800, 800] });
   net.heal();
   const alice = net.node('alice');
-  await net.until('alice hears of the better chain', () => alice.peers.list().some(({ connected }) => connected));
-  // So soon a node knows whether it is cut off.
+  await net.until('alice learns of the better chain', () => alice.peers.list().some(({ connected }) => connected));
+  // A node needs this long to determine whether it is cut off.
   await net.pass(1_100);
   expect(alice.chain.hasTransaction(own)).toBe(true);
   await net.clock.during('alice signs', alice.app.get(WitnessService).sign());
@@ -103,7 +103,7 @@ it('a witness that comes back signs nothing of its own branch while it fetches t
   expect(chainData(alice.chain).filter((text) => readStatement(text) !== undefined)).toEqual([]);
 });
 
-it('after a deep reorganisation the witness on the losing side raises an alarm, and goes on with a new key', async () => {
+it('after a deep reorganisation the witness on the losing side raises an alarm, and resumes with a new key', async () => {
   net.partition(['alice', 'bob'], ['carol']);
   await net.post('carol', 'lost');
   await net.mine('carol', 7);
@@ -118,7 +118,7 @@ it('after a deep reorganisation the witness on the losing side raises an alarm, 
   await net.converged();
   expect(await isAlarmed(net.node('carol'))).toBe(true);
   expect(await isAlarmed(net.node('alice'))).toBe(false);
-  // Alice and Bob were cut off from the node that theirs name, and signed nothing.
+  // Alice and Bob were cut off from their bootstrap node, so they signed nothing.
   const { chain, mempool } = net.node('alice');
   const texts = [...chainData(chain), ...mempool.list(0, 10).map(({ data }) => data)];
   expect(texts.filter((text) => readStatement(text) !== undefined)).toHaveLength(1);

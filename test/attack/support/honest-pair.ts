@@ -6,27 +6,29 @@ import { waitFor } from '../../support/wait.js';
 import { scaled } from '../../support/scale.js';
 
 const LIMIT_MS = 60_000;
-/** An attack takes long, and longer on a machine that does other things too. */
+/** Attacks take a long time, especially on a busy machine. */
 const TEST_TIMEOUT_MS = scaled(300_000, 900_000);
 
-/** Two honest nodes that are connected: one is attacked, and both have to go on. */
+/** Two connected honest nodes. One is attacked, and both must keep working. */
 export class HonestPair {
   #entries = 0;
 
   constructor(
-    /** The one under attack. */
     readonly victim: NodeProcess,
     readonly other: NodeProcess,
   ) {}
 
-  /** As worksOn, again and again: long enough in the full form that one slow answer is not one of a hundred. */
+  /**
+   * Repeats `confirmsEntries`. The long run lasts long enough that a single slow response cannot decide the 99th
+   * percentile.
+   */
   async keepsWorking(): Promise<void> {
     const endMs = performance.now() + scaled(0, 20_000);
     do await this.worksOn();
     while (performance.now() < endMs);
   }
 
-  /** An entry that is posted at either node gets into a block that both have. */
+  /** Posts and mines an entry on each node, and waits until the opposite node has confirmed it. */
   async worksOn(): Promise<void> {
     for (const [from, to] of [
       [this.victim, this.other],
@@ -46,18 +48,18 @@ export class HonestPair {
 interface PairOptions {
   /** Settings of the node under attack. */
   readonly own?: Readonly<Record<string, string>>;
-  /** As for NodeProcess.create(), of the node under attack. */
+  /** Command prefix for the node under attack; see NodeProcess.create(). */
   readonly prefix?: readonly string[];
   /** Settings of the other node. */
   readonly others?: Readonly<Record<string, string>>;
 }
 
-/** Entries are mined on POST /mine alone. */
+/** Blocks are mined only on POST /mine. */
 const SETTINGS = { BLOCKCHAIN_DIFFICULTY: '1', BLOCKCHAIN_AUTO_MINE: 'false' };
 
 /**
- * One pair for all tests of a describe block. Each attack comes from hosts of its own (`newHosts`), so that what earlier ones
- * were blamed for does not count.
+ * Starts one pair for all tests of a describe block. Each attack uses fresh hosts (`newHosts`), so that penalties from
+ * earlier attacks do not affect it.
  */
 export function useHonestPair(options: PairOptions = {}): () => HonestPair {
   vi.setConfig({ testTimeout: TEST_TIMEOUT_MS });
@@ -69,7 +71,7 @@ export function useHonestPair(options: PairOptions = {}): () => HonestPair {
   return () => pair;
 }
 
-/** For each test a pair of its own, with settings that are known in the test. */
+/** Returns a function with which each test starts its own pair, for settings that are only known inside the test. */
 export function useHonestPairs(): (options: PairOptions) => Promise<HonestPair> {
   vi.setConfig({ testTimeout: TEST_TIMEOUT_MS });
   const processes = useNodeProcesses(SETTINGS);
@@ -84,13 +86,13 @@ async function startPair({ create }: NodeProcesses, { own, prefix, others }: Pai
   return new HonestPair(victim, other);
 }
 
-/** The most memory that a process has had so far, in MiB (Linux). */
+/** Returns the peak resident memory of a process in MiB (Linux only). */
 export function peakMemoryMiB({ pid }: NodeProcess): number {
   const text = readFileSync(`/proc/${pid}/status`, 'utf8');
   return Number(/^VmHWM:\s+(\d+) kB$/m.exec(text)?.[1]) / 1024;
 }
 
-/** One reading of a metric, all series with these labels added up. */
+/** Returns the sum of all series of a metric that contain `labels`. */
 export async function readMetric(node: NodeProcess, name: string, labels = ''): Promise<number> {
   const text = await (await fetch(`${node.url}/metrics`)).text();
   const lines = text.split('\n').filter((line) => line.startsWith(`${name}{`) && line.includes(labels));

@@ -2,18 +2,18 @@ import { paramsOf } from '../../../src/node/config/consensus-params.js';
 import { parseConfig } from '../../../src/node/config/load-config.js';
 import { genesisNode } from '../../support/chain-builders.js';
 
-/** The network of an honest pair: see useHonestPair. */
+/** Consensus parameters of the nodes that useHonestPair starts. */
 export const params = paramsOf(
   parseConfig({ env: { MINICHAIN_NODE_NODE_ID: 'any', MINICHAIN_BLOCKCHAIN_DIFFICULTY: '1' } }),
 );
 export const genesis = genesisNode(params);
 
-/** A hash as it travels. */
+/** Converts a displayed hash to the byte order used on the wire. */
 export function internal(hash: string): Buffer {
   return Buffer.from(hash, 'hex').reverse();
 }
 
-/** Says of a node that it has the first block alone. */
+/** The tip of a node that has only the genesis block. */
 export const GENESIS_TIP = { length: 1, chain_work: Buffer.of(1), hash: internal(genesis.hash) };
 
 export function helloOf(nodeId: string) {

@@ -5,21 +5,21 @@ import { Worker } from 'node:worker_threads';
 import type { NodeProcess } from '../../support/node-process.js';
 import { IS_LONG } from '../../support/scale.js';
 
-/** What must be answered whatever others do. */
+/** Routes that must respond during any attack. */
 const PATHS = ['/health/live', '/health/ready', '/status'];
-/** The promise: 99 of 100 answers within this time. */
+/** The documented limit for the 99th percentile of response times. */
 const PROMISED_P99_MS = 100;
 const PAUSE_MS = 10;
 const TIMEOUT_MS = 30_000;
 
 interface Sample {
   readonly path: string;
-  /** 0 = no answer. */
+  /** HTTP status, or 0 if there was no response. */
   readonly status: number;
   readonly ms: number;
 }
 
-/** How a node answered during one phase of a test. */
+/** The results of probing a node during one phase of a test. */
 class Answers {
   readonly #samples: readonly Sample[];
 
@@ -27,7 +27,7 @@ class Answers {
     this.#samples = samples.toSorted((one, other) => one.ms - other.ms);
   }
 
-  /** Answers other than 200, and requests without one. */
+  /** Probes that got no response, or a status other than 200. */
   get failed(): readonly Sample[] {
     return this.#samples.filter(({ status }) => status !== 200);
   }
@@ -36,7 +36,7 @@ class Answers {
     return this.#samples.length;
   }
 
-  /** Milliseconds within which this share of all answers came. */
+  /** Returns the latency in milliseconds within which this share of all probes completed. */
   quantile(share: number): number {
     return this.#samples[Math.min(this.count - 1, Math.floor(this.count * share))]?.ms ?? 0;
   }
@@ -48,8 +48,8 @@ class Answers {
   }
 
   /**
-   * Every probe must have had its 200. The time is printed, and judged in the full form only: it says as much about the
-   * machine as about the node.
+   * Asserts that every probe got a 200. Latency is always printed but asserted only in the long run, because it depends
+   * on the machine as much as on the node.
    */
   expectHealthy(phase: string): void {
     const text = `${phase}: ${this.toString()}`;
@@ -61,8 +61,8 @@ class Answers {
 }
 
 /**
- * Asks `node` for its health and status on new connections while `attack` runs.
- * @param from the address of this machine to ask from.
+ * Probes the health and status routes of `node` on new connections while `attack` runs.
+ * @param from the local address to connect from.
  */
 export async function probeWhile(node: NodeProcess, attack: () => Promise<unknown>, from = '127.0.0.1') {
   const workerData = { port: node.httpPort, from, paths: PATHS, pauseMs: PAUSE_MS, timeoutMs: TIMEOUT_MS };
@@ -81,8 +81,9 @@ export async function probeWhile(node: NodeProcess, attack: () => Promise<unknow
 }
 
 /**
- * Attackers have machines of their own. Here they get the CPU time that the nodes and the probe leave: on Linux the priority
- * is that of this thread alone. Only root may raise it again; without that, nodes that are started later share it.
+ * Changes the priority of the attacking thread, ignoring failure. A real attacker has a separate machine, so here the
+ * attack gets only the CPU time that the nodes and the probe leave unused. On Linux the priority applies to this thread
+ * alone. Only root may raise it again; for other users, nodes started later inherit the low priority.
  */
 function yieldTo(change: () => void): void {
   try {

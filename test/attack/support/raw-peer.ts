@@ -8,7 +8,7 @@ import { afterEach } from 'vitest';
 import { newHandshake, type TheirHello } from '../../support/handshake.js';
 import { waitFor } from '../../support/wait.js';
 
-/** A PeerMessage as @grpc/proto-loader shows it: `body` names the field of the oneof that is set. */
+/** A PeerMessage as @grpc/proto-loader represents it: `body` names the field of the oneof that is set. */
 export type RawMessage = { readonly id?: number; readonly in_reply_to?: number; readonly body?: string } & Record<
   string,
   unknown
@@ -26,9 +26,9 @@ const { minichain } = loadPackageDefinition(definition) as unknown as {
   minichain: { v1: { PeerService: { service: { Connect: Method } } } };
 };
 const METHOD = minichain.v1.PeerService.service.Connect;
-/** A byte that says "not compressed", and the length. */
+/** Size of the gRPC frame prefix: a compression flag and the message length. */
 const PREFIX_BYTES = 5;
-/** Bigger messages are counted, not decoded: an attacker has no use for what it draws. */
+/** Larger messages are counted but not decoded, because an attacker has no use for their content. */
 const DECODED_BYTES = 4 * 1024;
 const WINDOW_BYTES = 16 * 1024 * 1024;
 
@@ -37,7 +37,7 @@ export interface RawHello extends Record<string, unknown> {
   readonly node_id: string;
 }
 
-/** One message as gRPC sends it, to be written any number of times. */
+/** Encodes a message as a gRPC frame, which can be written any number of times. */
 export function frameOf(message: RawMessage): Buffer {
   const bytes = METHOD.requestSerialize(message);
   const prefix = Buffer.alloc(PREFIX_BYTES);
@@ -45,15 +45,15 @@ export function frameOf(message: RawMessage): Buffer {
   return Buffer.concat([prefix, bytes]);
 }
 
-/** A peer on a bare HTTP/2 stream that shares no code with this project, from any address of this machine. */
+/** A peer on a bare HTTP/2 stream that shares no code with the node. It can connect from any local address. */
 export class RawPeer {
   isClosed = false;
-  /** Small messages, without pings. */
+  /** The small messages received so far, except pings and verdicts. */
   readonly received: RawMessage[] = [];
   receivedBytes = 0;
   receivedMessages = 0;
   sentBytes = 0;
-  /** Called for each message that came, however big. */
+  /** Called for every received message, whatever its size. */
   onMessage: () => void = () => {};
   readonly #http2: ClientHttp2Session;
   readonly #stream: ClientHttp2Stream;
@@ -81,14 +81,14 @@ export class RawPeer {
     this.write(frameOf(message));
   }
 
-  /** False: wait for `drained` before the next. */
+  /** Returns false if the caller should wait for `drained` before writing again. */
   write(frame: Buffer): boolean {
     if (this.isClosed) return true;
     this.sentBytes += frame.length;
     return this.#stream.write(frame);
   }
 
-  /** Resolves once there is room for more, or the session is over. */
+  /** Resolves once the stream accepts more data or the session has ended. */
   async drained(): Promise<void> {
     if (this.isClosed) return;
     await new Promise<void>((resolve) => {
@@ -96,24 +96,23 @@ export class RawPeer {
     });
   }
 
-  /** Resolves once the session is over. */
+  /** Resolves once the session has ended. */
   async closed(): Promise<void> {
     if (this.isClosed) return;
     await new Promise<void>((resolve) => void this.#stream.once('close', resolve));
   }
 
-  /** Reads nothing more. */
   stopReading(): void {
     this.#stream.pause();
   }
 
-  /** Exchanges Hello and Proof under a new key. False: the session is over. */
+  /** Exchanges Hello and Proof using a new key. Returns false if the node ended the session. */
   async greet(facts: RawHello): Promise<boolean> {
     const instance_nonce = String(randomBytes(8).readBigUInt64LE());
     const { hello, prove } = newHandshake({ protocol_version: 1, user_agent: 'attacker', ...facts, instance_nonce });
     this.send({ hello });
     const find = (body: string) => this.received.find((message) => message.body === body);
-    await waitFor('a Hello, or the end', () => this.isClosed || find('proof') !== undefined);
+    await waitFor('the handshake completes or the session ends', () => this.isClosed || find('proof') !== undefined);
     if (this.isClosed) return false;
     this.send({ proof: prove(find('hello')!['hello'] as TheirHello) });
     return true;
@@ -151,7 +150,7 @@ export class RawPeer {
   }
 }
 
-/** Raw peers of one test; those that are still connected after it are closed. */
+/** Returns a factory for raw peers, which are closed after each test. */
 export function useRawPeers() {
   const all: RawPeer[] = [];
   const closeAll = (): void => {

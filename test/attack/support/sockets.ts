@@ -3,15 +3,15 @@ import { afterEach } from 'vitest';
 
 export interface ClientOptions {
   readonly port: number;
-  /** The address of this machine to come from: another host, as the node sees it. */
+  /** Local address to connect from. The node treats each address as a separate host. */
   readonly from?: string;
-  /** Sent as soon as it is connected. */
+  /** Text to send as soon as the connection is established. */
   readonly text?: string;
-  /** Without, nothing that the node sends is read. */
+  /** Whether to read what the node sends. Defaults to false. */
   readonly reads?: boolean;
 }
 
-/** The n-th of many hosts: 127.0.0.2, 127.0.0.3, and so on. */
+/** Returns the n-th loopback address, each of which acts as a separate host. */
 export function hostAddress(n: number): string {
   const number = n + 2;
   return `127.0.${Math.floor(number / 250)}.${(number % 250) + 1}`;
@@ -19,17 +19,17 @@ export function hostAddress(n: number): string {
 
 let usedHosts = 0;
 
-/** The n-th of so many hosts that nothing has come from before in this file. */
+/** Reserves `count` hosts that this spec file has not used yet, and returns a function that cycles through them. */
 export function newHosts(count: number): (n: number) => string {
   const first = usedHosts;
   usedHosts += count;
   return (n) => hostAddress(first + (n % count));
 }
 
-/** A connection of an attacker, and what came of it. */
+/** An attacker's connection and the data received on it. */
 export class AttackSocket {
   received = '';
-  /** The node has closed it. Known only of a connection that is read. */
+  /** Whether the node has closed the connection. Only reliable if the connection is being read. */
   isClosed = false;
 
   constructor(readonly socket: Socket) {
@@ -37,18 +37,18 @@ export class AttackSocket {
     for (const event of ['end', 'close']) socket.on(event, () => (this.isClosed = true));
   }
 
-  /** Resolves once the node has closed it. */
+  /** Resolves once the node has closed the connection. */
   async closed(): Promise<void> {
     if (!this.isClosed) await new Promise((resolve) => this.socket.once('end', resolve).once('close', resolve));
   }
 
-  /** The status of the first answer, as far as it was read. */
+  /** Status of the first response, or undefined if its status line has not been read. */
   get status(): number | undefined {
     const digits = /^HTTP\/1\.1 (\d{3})/.exec(this.received)?.[1];
     return digits === undefined ? undefined : Number(digits);
   }
 
-  /** Reads what is there already, and at most 64 KiB. */
+  /** Reads the data that is already buffered, at most 64 KiB. */
   peek(): this {
     const chunk = this.socket.read() as Buffer | null;
     if (chunk !== null) this.received += chunk.toString('latin1');
@@ -56,14 +56,14 @@ export class AttackSocket {
   }
 }
 
-/** Raw connections of one test; those that are still open after it are closed. */
+/** Returns a factory for raw connections, which are closed after each test. */
 export function useSockets() {
   const all: AttackSocket[] = [];
   afterEach(() => {
     for (const { socket } of all.splice(0)) socket.destroy();
   });
   return {
-    /** Resolves once connected, or refused. */
+    /** Resolves once the connection is established or refused. */
     async open({ port, from, text = '', reads = false }: ClientOptions): Promise<AttackSocket> {
       const options = { port, host: '127.0.0.1', allowHalfOpen: true };
       const client = new AttackSocket(connect(from === undefined ? options : { ...options, localAddress: from }));

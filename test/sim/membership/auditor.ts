@@ -12,7 +12,7 @@ import type { Companies } from './companies.js';
 interface Served {
   readonly proof: string;
   readonly node: string;
-  /** Of the version that the node was in. */
+  /** Id of the list version that was in force on the node. */
   readonly versionId: string;
 }
 
@@ -23,7 +23,7 @@ export class Auditor {
 
   constructor(private readonly companies: Companies) {}
 
-  /** Asks each honest node for the proofs of the newest entry and of an older one. */
+  /** Requests proofs of the newest entry and of a random entry from each honest node. */
   collect(): void {
     const { alive, dice, faulty, net } = this.companies;
     const ids = [...net.acknowledged.keys()];
@@ -33,7 +33,7 @@ export class Auditor {
     }
   }
 
-  /** @returns whether the node has a proof of the entry. */
+  /** Records the node's proof of the entry. Returns false if the node has none. */
   fetch(node: string, id: string): boolean {
     const { app, chain } = this.companies.net.node(node);
     const found = chain.findTransaction(id);
@@ -50,12 +50,17 @@ export class Auditor {
     }
   }
 
-  /** A recovery voids the proofs of a version that no survivor knew. */
+  /**
+   * Discards proofs from all other versions, because a recovery voids the proofs of a version that no survivor knew.
+   */
   keepOnly(versionIds: ReadonlySet<string>): void {
     for (const [note, { versionId }] of this.#served) if (!versionIds.has(versionId)) this.#served.delete(note);
   }
 
-  /** @param last the history at the end of the run. Its export must also verify the proofs of abandoned versions. */
+  /**
+   * Verifies the collected proofs against the export of each history.
+   * @param last the history at the end of the run. Its export must also verify the proofs of abandoned versions.
+   */
   verifyAll(histories: Iterable<History>, last: History): void {
     const { net } = this.companies;
     net.count('proofs', this.#served.size);

@@ -12,21 +12,21 @@ import type { SimNetwork } from '../../support/sim-network.js';
 import { keyOf, textOf, withEnded, type ListFile } from './list-files.js';
 
 export interface CompanyOptions {
-  /** The name of its key; by default that of the node. Null for a follower. */
+  /** Name of the node's key, or null for a follower. Defaults to the node's name. */
   readonly key?: string | null;
   readonly dialect?: Dialect | undefined;
 }
 
-/** The nodes of a run, each with a members.txt of its own. */
+/** The nodes of a run, each with its own members.txt. */
 export class Companies {
-  /** Keys that an operator has ended in some file. */
+  /** Keys that an operator has marked as expired in some file. */
   readonly ended = new Set<MemberKey>();
   /** Every file that an operator has written, for backups and late copies. */
   readonly drafts: ListFile[] = [];
-  /** Nodes that do not follow the rules. Nothing is required of them. */
+  /** Nodes that do not follow the rules. The invariants do not apply to them. */
   readonly faulty = new Set<string>();
   readonly #files = new Map<string, ListFile>();
-  /** Of the last start of each node, so that the state of a dead node is known too. */
+  /** Each node's membership as of its last start, so that the state of a dead node is also known. */
   readonly #memberships = new Map<string, Membership>();
   readonly #configs = new Map<string, NodeConfig>();
   readonly #postedTo = new Map<string, string>();
@@ -54,7 +54,7 @@ export class Companies {
     return this.names.filter((name) => !this.net.dead.includes(name));
   }
 
-  /** The longest history of an honest node. */
+  /** The longest version history among the honest nodes. */
   get newest(): History {
     const histories = this.honest.map((name) => this.membershipOf(name).history);
     return histories.reduce((one, other) => (other.length > one.length ? other : one));
@@ -66,7 +66,7 @@ export class Companies {
     return this.names.filter((name) => hasKey(members, keyOf(name)));
   }
 
-  /** The file that `member export` gives today. */
+  /** The file that `member export` would currently produce. */
   get today(): ListFile {
     return fileKeysOfHistory(this.newest);
   }
@@ -109,7 +109,7 @@ export class Companies {
     this.#files.delete(name);
   }
 
-  /** Replaces the members.txt of a node, dead or alive. */
+  /** Replaces a node's members.txt, whether or not the node is running. */
   give(name: string, file: ListFile): void {
     if (this.#files.has(name) && textOf(file) !== textOf(this.fileOf(name))) this.#write(name, file);
   }
@@ -125,7 +125,10 @@ export class Companies {
     return id;
   }
 
-  /** An entry may be lost together with the node that acknowledged it. Call this while all remaining nodes are alive. */
+  /**
+   * Stops tracking entries that were lost together with the node that acknowledged them. Call this while all remaining
+   * nodes are alive.
+   */
   forgetLostEntries(): void {
     const { acknowledged, nodes } = this.net;
     for (const id of acknowledged.keys()) {
@@ -138,7 +141,7 @@ export class Companies {
     this.net.note(`file ${name}: ${file.map(describe).join(' ')}`);
     this.#files.set(name, file);
     writeFileSync(this.#pathOf(name), textOf(file));
-    // Virtual seconds pass faster than the file system's clock ticks.
+    // Sets a distinct modification time, because virtual seconds pass faster than the file system's clock ticks.
     this.#writes++;
     utimesSync(this.#pathOf(name), this.#writes, this.#writes);
   }

@@ -7,7 +7,7 @@ export type ListFile = readonly FileKey[];
 
 const keys = new Map<string, MemberKey>();
 
-/** Each node has the key of its own name. */
+/** Returns a node's public key, which is derived from its name. */
 export function keyOf(node: string): MemberKey {
   if (!keys.has(node)) keys.set(node, Buffer.from(testKey(node).publicKey).toString('hex'));
   return keys.get(node)!;

@@ -6,7 +6,9 @@ import type { Companies } from './companies.js';
 export class ListWatch {
   /** Every history that an honest node has had, by the id of its last version. */
   readonly histories = new Map<string, History>();
-  /** Nodes that got an old copy of their vote record. They may meet votes of their own that they do not know. */
+  /**
+   * Nodes whose vote record was restored from an old copy. They may receive votes of their own that the record lacks.
+   */
   readonly restored = new Set<string>();
   /** True while three members, one of which equivocates, may split the log. */
   maySplit = false;
@@ -27,7 +29,7 @@ export class ListWatch {
     });
   }
 
-  /** After a recovery, the numbers of abandoned versions may be used again. */
+  /** Forgets the version numbers seen so far, because a recovery may reuse the numbers of abandoned versions. */
   forgetNumbers(): void {
     this.#idByNumber.clear();
   }
@@ -39,7 +41,7 @@ export class ListWatch {
     const blame = (what: string): void => void net.violations.push(`version ${version.number} at ${name} ${what}`);
     for (const { id, number } of history.slice(1)) {
       if ((this.#idByNumber.get(number) ?? id) === id) this.#idByNumber.set(number, id);
-      else if (!this.maySplit) blame(`has another version ${number} than other nodes`);
+      else if (!this.maySplit) blame(`has a different version ${number} than other nodes`);
     }
     if (this.histories.has(version.id)) return;
     this.histories.set(version.id, history);

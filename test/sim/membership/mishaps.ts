@@ -7,7 +7,10 @@ type Mishap = (companies: Companies, step: number) => unknown;
 const cut = ({ net, dice, names }: Companies): void => net.partition(...deal(dice, names, 2));
 const anyAlive = ({ dice, alive }: Companies): string => dice.pick(alive);
 
-/** What may happen in a step, with how often. Unlike those of the `random` scenario, they keep the chain short. */
+/**
+ * The possible events of a step, with their weights. Unlike the events of the `random` scenario, they keep the chain
+ * short.
+ */
 const MISHAPS: readonly (readonly [weight: number, mishap: Mishap])[] = [
   [25, (companies, step) => companies.post(anyAlive(companies), `entry ${step}`)],
   [15, (companies) => companies.net.mine(anyAlive(companies), 1 + companies.dice.below(4))],
@@ -27,8 +30,8 @@ export async function mishap(companies: Companies, step: number): Promise<void> 
 }
 
 /**
- * Lets time pass, and strikes at the worst moment: when a node has a handover block that is not final yet, or when the
- * first node has entered a new version. Then the network may be cut, and some node mines on.
+ * Advances time, and may inject a fault at the worst moment: when a node has a handover block that is not final yet, or
+ * when the first node has entered a new version. The fault is a partition, further mining, or both.
  */
 export async function passWithAmbush(companies: Companies, durationMs: number): Promise<void> {
   const { net, dice } = companies;
@@ -46,7 +49,7 @@ export async function passWithAmbush(companies: Companies, durationMs: number): 
   await net.pass(Math.max(0, endMs - net.clock.monotonicMs()));
 }
 
-/** Ends all cuts and bad links, and starts the dead nodes. */
+/** Heals all partitions, restores the links, and restarts the dead nodes. */
 export async function heal({ net }: Companies): Promise<void> {
   net.heal();
   net.setConditions();

@@ -1,5 +1,5 @@
-// A network of minichain 0.2 that is upgraded one node at a time, while its list changes by the old procedure.
-// The old nodes are today's nodes in disguise: they hide `member-versions`, approve nothing, and read their file only at start.
+// A minichain 0.2 network that is upgraded one node at a time, while its list changes by the old procedure. Current
+// nodes emulate the old ones: they hide `member-versions`, approve nothing, and read their file only at start.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { quorumOf, type Certificate } from '../../../src/consensus/finality.js';
@@ -70,8 +70,9 @@ export async function upgradeFromRelease(
 }
 
 /**
- * The manual's remedy for a limit of minichain 0.2's procedure: members that still had the old list agreed on a block,
- * which the new list does not recognise, and the others are on another branch. @throws `error` in any other stall.
+ * Applies the manual's remedy for a known stall in minichain 0.2's procedure. In that stall, members that still had the
+ * old list agreed on a block that the new list does not recognise, and the other members are on another branch.
+ * @throws `error` for any other stall.
  */
 async function outmine(companies: Companies, error: unknown): Promise<void> {
   const { names, net } = companies;
@@ -121,7 +122,7 @@ function hidingVersions(isOld: () => boolean): Dialect {
   return { incoming: rewrite, outgoing: (bytes) => [rewrite(bytes)] };
 }
 
-/** Minichain 0.2 pins no list: it takes that of its file when it starts. */
+/** Restarts a node as minichain 0.2 would: that release pins no list, and reads its file on every start. */
 async function restartWith(companies: Companies, name: string, file: ListFile): Promise<void> {
   const { net } = companies;
   if (!net.dead.includes(name)) await net.stop(name);

@@ -5,11 +5,11 @@ import type { Companies } from './companies.js';
 import { keyOf, lineOf, type ListFile } from './list-files.js';
 import { THIEF } from './thief.js';
 
-/** Nodes beyond the smallest list. The cost of a run grows with the square of the number of nodes. */
+/** Number of nodes allowed beyond the smallest list. The cost of a run is quadratic in the number of nodes. */
 const SPARE_NODES = 2;
 const EDITS = ['add', 'remove', 'remove', 'swap', 'rekey', 'stolen'] as const;
 
-/** The people who edit members.txt, copy it late or not at all, and restore it from backups. */
+/** Simulates operators who edit members.txt, copy it late or not at all, and restore it from backups. */
 export class Operators {
   #newcomers = 0;
   #isResting = false;
@@ -20,7 +20,7 @@ export class Operators {
     private readonly maxMembers = Infinity,
   ) {}
 
-  /** Edits today's list, or an old draft, starts the nodes of the new keys, and sends the file around. */
+  /** Edits the current list or an old draft, starts nodes for the new keys, and distributes the file. */
   async change(): Promise<void> {
     const { companies } = this;
     const { dice, drafts } = companies;
@@ -41,7 +41,7 @@ export class Operators {
     for (const name of names) if (dice.next() < share) this.#send(name, file, 0);
   }
 
-  /** @returns its name; undefined if there are enough nodes. */
+  /** Adds a follower and returns its name, or undefined if there are already enough nodes. */
   async addFollower(): Promise<string | undefined> {
     const { companies } = this;
     await this.shutDownRetired();
@@ -51,12 +51,12 @@ export class Operators {
     return name;
   }
 
-  /** Files that are still on their way never arrive. */
+  /** Cancels all pending file deliveries. */
   rest(): void {
     this.#isResting = true;
   }
 
-  /** How many more nodes may start. */
+  /** Number of additional nodes that may start. */
   get #room(): number {
     const { length } = this.companies.names.filter((name) => name !== 'twin' && name !== THIEF);
     return Math.max(this.minMembers, 2) + SPARE_NODES - length;
@@ -81,7 +81,7 @@ export class Operators {
     return withNew(edit === 'swap' || voters.length >= this.maxMembers ? companies.end(file, key) : file, `m${number}`);
   }
 
-  /** Can a new key start with this file? Only the keys in force endorse a history. */
+  /** Reports whether a node with a new key can start with this file. Only the keys in force endorse a history. */
   #canBeVouchedFor(file: ListFile): boolean {
     const voters = votersIn(file);
     const { members } = inForce(this.companies.newest);
@@ -93,7 +93,7 @@ export class Operators {
     return dice.below(dice.next() < 0.15 ? 10_000 : 1_000);
   }
 
-  /** A node that has no history yet keeps the file that it started with. */
+  /** Delivers a file after a delay. A node that has no history yet keeps its initial file until it has one. */
   #send(name: string, file: ListFile, delayMs: number): void {
     const { companies } = this;
     companies.net.clock.after(delayMs, () => {
@@ -103,7 +103,7 @@ export class Operators {
     });
   }
 
-  /** Most nodes of retired keys are shut down once nobody needs their votes. The others stay on as followers. */
+  /** Shuts down most nodes with retired keys once their votes are no longer needed. The rest remain as followers. */
   async shutDownRetired(): Promise<void> {
     const { companies } = this;
     const { dice, honest, newest } = companies;

@@ -11,7 +11,7 @@ import type { Run, Variant } from './variants.js';
 
 const FUTURE_MS = 3 * 3_600_000;
 const SETTLE_MS = 240_000;
-/** An amendment drops all signatures, so a plan may have to go around more than once. */
+/** An amendment drops all signatures, so a plan may need more than one round of signing. */
 const MAX_SIGNING_ROUNDS = 3;
 
 const quorumLost: Variant = {
@@ -31,7 +31,7 @@ const quorumLost: Variant = {
   }),
 };
 
-/** One of three members runs twice, once on each side of a cut. One side may also replace a key. */
+/** One of three members runs two nodes, one on each side of a partition. One side may also replace a key. */
 const split: Variant = {
   sizes: [3],
   maxMembers: 3,
@@ -66,7 +66,7 @@ const split: Variant = {
       auditor.collect();
       net.heal();
       await net.pass(dice.below(6_000));
-      if (net.contradictions.length > 0) net.count('splits mended');
+      if (net.contradictions.length > 0) net.count('splits recovered');
       for (const name of [liar, 'twin']) await companies.remove(name);
       const author = dice.pick([left, right]);
       await recover(run, author, { at: companies.membershipOf(author).parts.voting.finalBlock.hash });
@@ -102,7 +102,7 @@ const future: Variant = {
 
 export const RECOVERIES = { 'quorum lost': quorumLost, split, future };
 
-/** Heals the network, and waits until no change of the list is under way. */
+/** Heals the network, and waits until no list change is in progress. */
 async function settle(companies: Companies): Promise<void> {
   const { net } = companies;
   await heal(companies);
@@ -114,13 +114,13 @@ async function settle(companies: Companies): Promise<void> {
   }
 }
 
-/** The node with the highest final block. */
+/** Returns the node with the highest final block. */
 function furthest(companies: Companies): string {
   const heightOf = (name: string): number => companies.membershipOf(name).parts.voting.finalBlock.height;
   return companies.names.reduce((one, other) => (heightOf(other) > heightOf(one) ? other : one));
 }
 
-/** All nodes stop. One makes a plan without the members that are gone, and all review, sign and install it. */
+/** Stops all nodes. `author` creates a plan without the lost members, and every node reviews, signs and installs it. */
 async function recover({ auditor, companies, watch }: Run, author: string, request: RecoveryRequest): Promise<void> {
   const { names, net } = companies;
   for (const name of companies.alive) await net.stop(name);

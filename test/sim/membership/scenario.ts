@@ -19,7 +19,7 @@ const LAST = 'last';
 const SETTLE_MS = 300_000;
 const COPY_EVERY_MS = 2_500;
 
-/** The member list changes while anything happens. The variant sets the number of nodes. */
+/** Changes the member list during random faults. The variant sets the number of nodes. */
 export const membershipWith = (variants: readonly (keyof typeof ALL)[]): Scenario => ({
   name: 'membership',
   nodes: 7,
@@ -42,14 +42,14 @@ export const membershipWith = (variants: readonly (keyof typeof ALL)[]): Scenari
       operators.rest();
       const handovers = companies.newest.length - 2;
       net.count('handovers after version 1, before healing', handovers);
-      net.count('runs with such a handover', Math.min(1, handovers));
+      net.count('runs with a handover after version 1', Math.min(1, handovers));
       await hooks.end?.();
       await heal(companies);
       await operators.shutDownRetired();
       await changeOnceMore(companies);
       await audit(run);
     } catch (error) {
-      // A broken invariant is the more likely cause, and says more than a timeout.
+      // A violated invariant is the more likely cause, and is more informative than a timeout.
       const lines = [...net.violations.slice(0, 5), ...net.contradictions.slice(0, 5), (error as Error).message];
       throw new Error(`${variant}: ${lines.join('\n')}`, { cause: error });
     }
@@ -81,7 +81,10 @@ async function playStep({ auditor, companies, operators }: Run, hooks: Hooks, st
   auditor.collect();
 }
 
-/** One more member joins or leaves, and the keys of faulty and lost nodes are ended. Earlier approvals may take effect first. */
+/**
+ * Adds or removes one more member, and retires the keys of faulty and lost nodes. Earlier approvals may take effect
+ * first.
+ */
 async function changeOnceMore(companies: Companies): Promise<void> {
   const { net, dice } = companies;
   const line = lineOf(LAST, companies.nowSeconds);
@@ -109,7 +112,7 @@ async function changeOnceMore(companies: Companies): Promise<void> {
   }
 }
 
-/** An entry gets a proof on every node, all export the same file, and all proofs of the run verify. */
+/** Checks that every node proves a new entry, all nodes export the same file, and all proofs of the run verify. */
 async function audit({ auditor, companies, watch }: Run): Promise<void> {
   const { net, names } = companies;
   const id = await companies.post(companies.voters[0]!, 'posted after the last change');
@@ -122,5 +125,5 @@ async function audit({ auditor, companies, watch }: Run): Promise<void> {
   if (exports.size !== 1) net.violations.push(`the nodes have ${exports.size} different exports`);
   auditor.verifyAll(watch.histories.values(), companies.newest);
   net.count('handovers', companies.newest.slice(1).filter(({ recovery }) => recovery === undefined).length);
-  if (net.violations.length + net.contradictions.length > 0) throw new Error('an invariant does not hold');
+  if (net.violations.length + net.contradictions.length > 0) throw new Error('an invariant was violated');
 }

@@ -17,12 +17,12 @@ const FORGED_ROUND = 900;
 type Loot = ListedMember & { readonly secret: OwnKey };
 
 /**
- * The dialect of a follower that gets each retired key once no honest node trusts that key any more. Before each of its
- * responses it sends forged commits, and forged histories with endorsements.
+ * A malicious follower that obtains each retired key once no honest node trusts that key any more. Before each response
+ * it sends forged commits, and forged histories with endorsements.
  */
 export class Thief implements Dialect {
   readonly #loot = new Map<string, Loot>();
-  /** Nodes that ever existed: their keys outlive them. */
+  /** Every node that ever existed. The key of a removed node can still be stolen. */
   readonly #seen = new Set<string>();
   #forgeries: Uint8Array[] = [];
 
@@ -55,7 +55,10 @@ export class Thief implements Dialect {
     ];
   }
 
-  /** Passes off the genuine commits that ended each version as votes of the version in force. Honest nodes ban it for that. */
+  /**
+   * Replays the genuine commits that ended each version as votes of the version in force. Honest nodes ban the thief
+   * for this.
+   */
   replay(): void {
     const { newest } = this.companies;
     const membership = this.companies.membershipOf(this.companies.honest[0]!);

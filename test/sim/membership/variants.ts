@@ -1,4 +1,4 @@
-// What happens in a run besides edits, cuts, kills and forks.
+// Faults that a run adds to the usual edits, partitions, kills and forks.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MEMBER_VOTES } from '../../../src/node/config/member-files.js';
@@ -23,20 +23,20 @@ export interface Run {
 
 /** The parts of a run that a variant adds or replaces. */
 export interface Hooks {
-  /** That of the node `n1`. */
+  /** The dialect of node `n1`. */
   readonly dialect?: Dialect;
-  /** Replaces the founding of the network. It must end in version 1. */
+  /** Replaces the founding of the network. Must leave the network in version 1. */
   found?(founders: readonly string[]): Promise<void>;
   /** Called before each step. */
   step?(step: number): Promise<void> | void;
   /** Called after the last step, before the network heals. */
   end?(): Promise<void> | void;
-  /** Is this error of a step a consequence of the variant? */
+  /** Reports whether an error in a step is an expected consequence of the variant. */
   expects?(error: Error): boolean;
 }
 
 export interface Variant {
-  /** The possible numbers of founders. The list never gets shorter than the first. */
+  /** The possible numbers of founders. The first number is also the minimum size of the list. */
   readonly sizes: readonly [number, ...number[]];
   readonly maxMembers?: number;
   start(run: Run): Hooks;
@@ -65,7 +65,7 @@ const twins: Variant = {
   },
 };
 
-/** One member signs any vote, and approves any draft. */
+/** One member signs arbitrary votes and approves arbitrary drafts. */
 const junk: Variant = {
   sizes: [4],
   start({ companies }) {
