@@ -58,7 +58,7 @@ const MUTANTS = [
     fault: 'gate 2: does not sync the record',
     file: `${MEMBERS}/vote-file.js`,
     trouble: 'bad disk',
-    changes: [['flush: true', 'flush: false']],
+    changes: [['fdatasyncSync(handle);', '']],
   },
   {
     fault: 'gate 3: trusts a record that is older than the database',
@@ -108,7 +108,7 @@ const MUTANTS = [
   },
   {
     fault: 'no stale check: a missing line is a removal',
-    file: `${LIST}/wish.js`,
+    file: `${LIST}/intent.js`,
     variant: 'none',
     changes: [['lacking !== undefined', 'false']],
   },
