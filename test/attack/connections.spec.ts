@@ -65,7 +65,9 @@ describe('connections that only occupy slots', () => {
       await honest.keepsWorking();
     };
     (await probeWhile(victim, attack)).expectHealthy('slots filled by many hosts, probed from 127.0.0.1');
-    (await probeWhile(victim, attack, '127.9.9.9')).expectHealthy('slots filled by many hosts, probed from another host');
+    (await probeWhile(victim, attack, '127.9.9.9')).expectHealthy(
+      'slots filled by many hosts, probed from another host',
+    );
   });
 
   it('from one host that keeps reopening them do not lock out other hosts', async () => {
@@ -94,7 +96,9 @@ describe('connections that only occupy slots', () => {
       await Promise.all(renewing);
     };
     (await probeWhile(victim, attack)).expectHealthy('1,000 reopened connections, probed from 127.0.0.1');
-    (await probeWhile(victim, attack, '127.9.9.9')).expectHealthy('1,000 reopened connections, probed from another host');
+    (await probeWhile(victim, attack, '127.9.9.9')).expectHealthy(
+      '1,000 reopened connections, probed from another host',
+    );
     expect((await evicted()) - before).toBeGreaterThan(50);
   });
 });
@@ -116,7 +120,7 @@ describe('half-open TLS handshakes', () => {
       const clients = await openMany(scaled(300, 1_000), (n) =>
         sockets.open({ port: victim.p2pPort, from: host(n), text: CLIENT_HELLO, reads: true }),
       );
-      await honest.worksOn();
+      await honest.confirmsEntries();
       await waitFor('all handshakes have ended', () => clients.every(({ isClosed }) => isClosed), IDLE_LIMIT_MS);
       await honest.other.connectedTo(victim);
     } finally {

@@ -52,9 +52,9 @@ describe('hosts that repeatedly send data that is expensive to validate', () => 
     const readBytes = (): Promise<number> =>
       readMetric(victim, 'minichain_peer_message_bytes_total', 'direction="received"');
     const before = await readBytes();
-    const answers = await probeWhile(victim, async () => {
+    const results = await probeWhile(victim, async () => {
       const sending = Array.from({ length: SESSIONS }, (_, n) => send(n));
-      for (let round = 0; round < ROUNDS; round++) await honest.worksOn();
+      for (let round = 0; round < ROUNDS; round++) await honest.confirmsEntries();
       await honest.keepsWorking();
       await waitFor('the flood has had the expected effect', isEnough, ENOUGH_MS);
       over.abort();
@@ -68,7 +68,7 @@ describe('hosts that repeatedly send data that is expensive to validate', () => 
       peers.closeAll();
       await Promise.all(sending);
     });
-    return answers;
+    return results;
   };
 
   const announcing = (raw: Buffer): Buffer => frameOf({ id: 1, new_block: { block: { raw }, tip: GENESIS_TIP } });
@@ -83,22 +83,22 @@ describe('hosts that repeatedly send data that is expensive to validate', () => 
       'the block is known',
       async () => (await honest.victim.get<{ tip: string }>('/chain?limit=1')).tip === hash,
     );
-    const isBlamed = async (): Promise<boolean> =>
+    const isPenalised = async (): Promise<boolean> =>
       (await readMetric(honest.victim, 'minichain_peer_misbehaviour_total', 'too-many-messages')) > 0;
-    (await flood(honest, () => [announcing(bytes)], isBlamed)).expectHealthy('a known block');
+    (await flood(honest, () => [announcing(bytes)], isPenalised)).expectHealthy('a known block');
   });
 
   it('cannot stall the node with a block from the future', async () => {
     const { bytes } = mineOn(genesis, ENTRIES, { params, time: now() + TOO_NEW_SECONDS });
-    const answers = await flood(pair(), () => [announcing(bytes)]);
-    answers.expectHealthy('a block from the future');
+    const results = await flood(pair(), () => [announcing(bytes)]);
+    results.expectHealthy('a block from the future');
   });
 
   it('cannot stall the node with orphans', async () => {
     const parent = nodeOf(mineOn(genesis, [], { params, time: now() }), genesis);
     const orphans = Array.from({ length: 5 }, () => announcing(mineOn(parent, ENTRIES, { params, time: now() }).bytes));
-    const answers = await flood(pair(), (n) => [...orphans.slice(n % 5), ...orphans.slice(0, n % 5)]);
-    answers.expectHealthy('orphans');
+    const results = await flood(pair(), (n) => [...orphans.slice(n % 5), ...orphans.slice(0, n % 5)]);
+    results.expectHealthy('orphans');
   });
 
   it('cannot stall the node with known entries', async () => {

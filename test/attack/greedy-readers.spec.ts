@@ -34,14 +34,14 @@ describe('peers that request as much as they can', () => {
   const peers = useRawPeers();
 
   /** Repeats `requestOf(n)` on the n-th session while the honest nodes work. Each session comes from its own host. */
-  const attack = async (honest: HonestPair, asking: (n: number) => RawMessage, reads = true) => {
+  const attack = async (honest: HonestPair, requestOf: (n: number) => RawMessage, reads = true) => {
     const { victim } = honest;
     const over = new AbortController();
     const host = newHosts(SESSIONS);
-    const press = async (n: number): Promise<void> => {
+    const keepRequesting = async (n: number): Promise<void> => {
       while (!over.signal.aborted) {
         const peer: RawPeer = peers.dial(victim.p2pPort, host(n));
-        const frame = frameOf({ id: 1, ...asking(n) });
+        const frame = frameOf({ id: 1, ...requestOf(n) });
         if (await peer.greet(helloOf(`reader-${n}`))) {
           peer.onMessage = () => void peer.write(frame);
           for (let request = 0; request < DEPTH; request++) peer.write(frame);
@@ -54,9 +54,9 @@ describe('peers that request as much as they can', () => {
     const sentBytes = (): Promise<number> =>
       readMetric(victim, 'minichain_peer_message_bytes_total', 'direction="sent"');
     const [startMs, before] = [performance.now(), await sentBytes()];
-    const answers = await probeWhile(victim, async () => {
-      const pressing = Array.from({ length: SESSIONS }, (_, n) => press(n));
-      for (let round = 0; round < ROUNDS; round++) await honest.worksOn();
+    const results = await probeWhile(victim, async () => {
+      const requesting = Array.from({ length: SESSIONS }, (_, n) => keepRequesting(n));
+      for (let round = 0; round < ROUNDS; round++) await honest.confirmsEntries();
       over.abort();
       const seconds = (performance.now() - startMs) / 1000;
       const bytes = (await sentBytes()) - before;
@@ -65,16 +65,16 @@ describe('peers that request as much as they can', () => {
       console.log(`${rate}, ${cpu.toFixed(1)} s of CPU, peak ${Math.round(peakMemoryMiB(victim))} MiB`);
       expect(bytes).toBeLessThan((SERVED.burst + SERVED.perSecond * seconds) * SERVED.slack);
       peers.closeAll();
-      await Promise.all(pressing);
+      await Promise.all(requesting);
     });
-    return answers;
+    return results;
   };
 
   it.each([true, false])('are throttled when they request blocks (responses read: %s)', async (reads) => {
     const honest = pair();
     if (reads) await fill(honest.victim);
-    const answers = await attack(honest, () => ({ get_blocks: { start_index: 1, limit: 2 } }), reads);
-    answers.expectHealthy(`block requests, responses read: ${reads}`);
+    const results = await attack(honest, () => ({ get_blocks: { start_index: 1, limit: 2 } }), reads);
+    results.expectHealthy(`block requests, responses read: ${reads}`);
     expect(peakMemoryMiB(honest.victim)).toBeLessThan(MAX_MEMORY_MIB);
   });
 
@@ -90,7 +90,7 @@ describe('peers that request as much as they can', () => {
     const honest = pair();
     const ids: Buffer[] = [];
     for (let n = 0; n < 100; n++) ids.push(internal(await honest.victim.submit(`${n} `.padEnd(16_000, 'x'))));
-    const answers = await attack(honest, () => ({ get_transactions: { ids } }));
-    answers.expectHealthy('readers of pending entries');
+    const results = await attack(honest, () => ({ get_transactions: { ids } }));
+    results.expectHealthy('readers of pending entries');
   });
 });

@@ -12,9 +12,9 @@ const ENTRIES = 9_000;
 /** Number of requests that the client sends and abandons. */
 const REQUESTS = scaled(150, 4_000);
 const EVERY_MS = 10;
-const PATIENCE_MS = 400;
+const CLIENT_TIMEOUT_MS = 400;
 /** Memory that the attack may add. Each proof in progress keeps a 1 MiB block in memory. */
-const MOST_MIB = 250;
+const MAX_ADDED_MIB = 250;
 
 /** Mines full blocks and returns the id of one entry from each. */
 async function mineFullBlocks(node: NodeProcess): Promise<string[]> {
@@ -44,18 +44,18 @@ describe('clients that disconnect before the response', () => {
       const port = victim.httpPort;
       for (let n = 0; n < REQUESTS; n++) {
         const path = paths[n % paths.length]!;
-        const asked = request({ host: '127.0.0.1', port, path, localAddress: hostAddress(0), agent: false });
-        asked.on('error', () => {}).end();
-        asked.on('response', (answer) => answer.on('error', () => {}).resume());
-        setTimeout(() => asked.destroy(), PATIENCE_MS);
+        const outgoing = request({ host: '127.0.0.1', port, path, localAddress: hostAddress(0), agent: false });
+        outgoing.on('error', () => {}).end();
+        outgoing.on('response', (response) => response.on('error', () => {}).resume());
+        setTimeout(() => outgoing.destroy(), CLIENT_TIMEOUT_MS);
         await sleep(EVERY_MS);
       }
       // Another client still gets its proof.
       expect((await fetch(victim.url + paths[0]!)).status).toBe(200);
-      await honest.worksOn();
+      await honest.confirmsEntries();
     };
     (await probeWhile(victim, attack)).expectHealthy('clients that disconnect early');
     console.log(`peak memory ${beforeMiB.toFixed()} MiB before, ${peakMemoryMiB(victim).toFixed()} after`);
-    expect(peakMemoryMiB(victim)).toBeLessThan(beforeMiB + MOST_MIB);
+    expect(peakMemoryMiB(victim)).toBeLessThan(beforeMiB + MAX_ADDED_MIB);
   });
 });

@@ -36,7 +36,7 @@ describe('an honest pair of processes', () => {
     for (const peer of peers.splice(0)) peer.close();
   });
 
-  const meet = async (
+  const connectPeer = async (
     node: NodeProcess,
     nodeId: string,
     tip: Claim,
@@ -63,27 +63,27 @@ describe('an honest pair of processes', () => {
     await source.spawn().ready();
     for (let mined = 0; mined < BLOCKS; mined += 500) await source.post('/mine', { blocks: 500 });
     const { tip } = await source.get<{ tip: string }>('/chain?limit=1');
-    const relay = await meet(source, 'relay', GENESIS_CLAIM);
+    const relay = await connectPeer(source, 'relay', GENESIS_CLAIM);
     let requests = 0;
     /** Forwards a request to the source node and returns its response. */
-    const ask = async (body: ProtoMessage, answer: string): Promise<ProtoMessage> => {
+    const forward = async (body: ProtoMessage, responseKind: string): Promise<ProtoMessage> => {
       const id = ++requests;
       relay.send({ id, ...body });
-      const { [answer]: value } = await relay.next(answer, (message) => message.in_reply_to === id);
-      return { [answer]: value };
+      const { [responseKind]: value } = await relay.next(responseKind, (message) => message.in_reply_to === id);
+      return { [responseKind]: value };
     };
     await newcomer.spawn().ready();
-    const drip = await meet(
+    const drip = await connectPeer(
       newcomer,
       'drip',
       { length: BLOCKS + 1, chain_work: Buffer.alloc(16, 0xff), hash: internal(tip) },
       {
-        get_headers: ({ get_headers }) => ask({ get_headers }, 'headers'),
+        get_headers: ({ get_headers }) => forward({ get_headers }, 'headers'),
         get_blocks: async ({ get_blocks }) => {
           const { hashes } = get_blocks as { hashes: Buffer[] };
-          const answer = await ask({ get_blocks: { hashes: hashes.slice(-1) } }, 'blocks');
+          const response = await forward({ get_blocks: { hashes: hashes.slice(-1) } }, 'blocks');
           await new Promise((resolve) => setTimeout(resolve, DRIP_MS));
-          return answer;
+          return response;
         },
       },
     );
@@ -114,7 +114,7 @@ describe('an honest pair of processes', () => {
     const headers = blocks.map(({ bytes }) => ({ raw: bytes.subarray(0, 80) }));
     const silent = await Promise.all(
       [a, b].map((node) =>
-        meet(node, 'heavy', claim, {
+        connectPeer(node, 'heavy', claim, {
           get_headers: () => ({ headers: { headers } }),
           get_blocks: () => new Promise<ProtoMessage>(() => {}),
         }),

@@ -50,7 +50,11 @@ describe('log lines that unknown peers cause on the peer port', () => {
   const expectSummary = async (honest: HonestPair, kind: string): Promise<void> => {
     if (!IS_LONG) return;
     const summary = new RegExp(`Suppressed [0-9,]+ more lines? about ${kind} from 127\\.`);
-    await waitFor(`the summary of suppressed lines about ${kind}`, () => linesWith(honest, summary).length >= 2, SUMMARY_LIMIT_MS);
+    await waitFor(
+      `the summary of suppressed lines about ${kind}`,
+      () => linesWith(honest, summary).length >= 2,
+      SUMMARY_LIMIT_MS,
+    );
   };
 
   it('are limited to one per session and ten per host for a Goodbye before Hello', async () => {
@@ -62,7 +66,7 @@ describe('log lines that unknown peers cause on the peer port', () => {
     await repeat(honest, (other, n) => void other.write(goodbye(n)));
     expect(linesWith(honest, /refused us/)).toHaveLength(1 + 2 * LINES);
     await expectSummary(honest, 'refusals of this node');
-    await honest.worksOn();
+    await honest.confirmsEntries();
   });
 
   it.each([
@@ -77,7 +81,7 @@ describe('log lines that unknown peers cause on the peer port', () => {
     const lines = linesWith(honest, /not accepted|misbehaved/);
     expect(lines).toHaveLength(2 * perHost);
     expect(Math.max(...lines.map(({ length }) => length))).toBeLessThan(2_000);
-    await honest.worksOn();
+    await honest.confirmsEntries();
   });
 
   it('are limited for malformed messages and for requests before Hello', async () => {
@@ -86,7 +90,7 @@ describe('log lines that unknown peers cause on the peer port', () => {
     await repeat(honest, (peer, n) => (n % 2 === 0 ? void peer.write(junk) : peer.send({ get_peers: {} })));
     expect(linesWith(honest, /misbehaved/)).toHaveLength(2 * LINES);
     await expectSummary(honest, 'misbehaving peers');
-    await honest.worksOn();
+    await honest.confirmsEntries();
   });
 
   it('are limited for sessions that connect, violate a rule and disconnect', async () => {
@@ -102,6 +106,6 @@ describe('log lines that unknown peers cause on the peer port', () => {
     expect(linesWith(honest, /Connected to peer visitor/).length).toBeLessThanOrEqual(SESSION_LINES);
     expect(linesWith(honest, /Disconnected from peer visitor/).length).toBeLessThanOrEqual(SESSION_LINES);
     expect(linesWith(honest, /Peer visitor-\d+ misbehaved/).length).toBeLessThanOrEqual(LINES);
-    await honest.worksOn();
+    await honest.confirmsEntries();
   });
 });

@@ -29,7 +29,7 @@ describe('log lines that unknown clients cause through REST', () => {
     }
     const lines = victim.output.split('\n').filter((line) => /\[http\]|WARN|ERROR/.test(line));
     expect(lines).toEqual([]);
-    await honest.worksOn();
+    await honest.confirmsEntries();
   });
 
   it('are limited per host, with a count of the suppressed lines', async () => {

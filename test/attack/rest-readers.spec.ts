@@ -19,7 +19,7 @@ const LIMIT_MS = 60_000;
  * Memory that the attack may add: the responses being sent, plus several times as much in abandoned responses that are
  * not yet collected. Buffering a block and its JSON for each of 800 unread responses would exceed this limit.
  */
-const MOST_MIB = 768;
+const MAX_ADDED_MIB = 768;
 
 /** Mines one block of small entries and returns their ids. */
 async function mineOrdinaryEntries(node: NodeProcess, entries: number): Promise<string[]> {
@@ -57,21 +57,21 @@ describe('REST clients', () => {
   /** Returns an attack in which each client reads complete responses, one after another. */
   const readers = (node: NodeProcess, pathOf: () => string) => async (): Promise<void> => {
     const endMs = performance.now() + durationMs;
-    const answered = new Map<number | string, number>();
+    const outcomes = new Map<number | string, number>();
     const read = async (): Promise<void> => {
       do {
-        const answer = await fetch(node.url + pathOf());
+        const response = await fetch(node.url + pathOf());
         // The node may abort a long response to a slow client in order to serve others.
-        const end = await answer.arrayBuffer().then(
-          () => answer.status,
+        const end = await response.arrayBuffer().then(
+          () => response.status,
           () => 'a partial response',
         );
-        answered.set(end, (answered.get(end) ?? 0) + 1);
+        outcomes.set(end, (outcomes.get(end) ?? 0) + 1);
       } while (performance.now() < endMs);
     };
     await Promise.all(Array.from({ length: CLIENTS }, read));
     console.log(
-      `${CLIENTS} readers got ${[...answered].map(([status, count]) => `${count} times ${status}`).join(', ')}`,
+      `${CLIENTS} readers got ${[...outcomes].map(([status, count]) => `${count} times ${status}`).join(', ')}`,
     );
   };
 
@@ -92,8 +92,12 @@ describe('REST clients', () => {
       await waitFor('every client has the start of a response', begun, LIMIT_MS);
       refused = clients.filter(({ status }) => status === 503).length;
       for (const { received } of clients) expect(received).toMatch(/^HTTP\/1\.1 (200|503 .*Retry-After: 5)/is);
-      await honest.worksOn();
-      await waitFor('another client gets its response', async () => (await fetch(`${victim.url}/blocks/2`)).ok, LIMIT_MS);
+      await honest.confirmsEntries();
+      await waitFor(
+        'another client gets its response',
+        async () => (await fetch(`${victim.url}/blocks/2`)).ok,
+        LIMIT_MS,
+      );
       // The node drops a client that reads nothing for 20 s. The short run skips this;
       // src/node/http/long-answers.spec.ts covers it on a virtual clock.
       if (!IS_LONG) return;
@@ -106,7 +110,7 @@ describe('REST clients', () => {
     );
     expect(refused).toBeGreaterThan(0);
     expect(await readMetric(victim, 'minichain_long_answers_ended_total')).toBeGreaterThan(scaled(0, 32));
-    expect(peakMemoryMiB(victim)).toBeLessThan(beforeMiB + MOST_MIB);
+    expect(peakMemoryMiB(victim)).toBeLessThan(beforeMiB + MAX_ADDED_MIB);
   });
 
   it('that poll entries of one block do not starve other clients', async () => {
@@ -115,7 +119,7 @@ describe('REST clients', () => {
     const one = await mineOrdinaryEntries(victim, 9_000);
     const ofOne = readers(victim, () => `/transactions/${one[Math.floor(Math.random() * one.length)]}`);
     (await probeWhile(victim, ofOne)).expectHealthy('pollers of one block with 9,000 entries');
-    await honest.worksOn();
+    await honest.confirmsEntries();
   });
 
   it('that poll or download many large blocks do not starve other clients', async () => {
@@ -129,7 +133,7 @@ describe('REST clients', () => {
         readers(victim, () => `/chain?from=1&limit=${scaled(2, 1_000)}`),
       )
     ).expectHealthy('readers of large blocks');
-    await honest.worksOn();
+    await honest.confirmsEntries();
   });
 
   it('that read long pages do not starve other clients', async () => {
@@ -144,7 +148,7 @@ describe('REST clients', () => {
         )
       ).expectHealthy(`readers of ${path}`);
     }
-    await honest.worksOn();
+    await honest.confirmsEntries();
   });
 
   it('that pipeline all their requests do not starve other clients', async () => {

@@ -31,9 +31,9 @@ describe('a hostile web page or client', () => {
     ];
     for (const host of ['evil.example', `evil.example:${port}`, 'EVIL.example.', '127.0.0.1.evil.example', '1.2.3']) {
       for (const write of writes) {
-        const answer = await send({ ...write, host });
-        expect([host, write.path, answer.slice(9, 12)]).toEqual([host, write.path, '421']);
-        expect(answer).toContain('http.allowed_hosts');
+        const response = await send({ ...write, host });
+        expect([host, write.path, response.slice(9, 12)]).toEqual([host, write.path, '421']);
+        expect(response).toContain('http.allowed_hosts');
       }
     }
     expect(await send({ method: 'GET', path: '/status', host: 'evil.example' })).toMatch(/^HTTP\/1\.1 200 /);
@@ -41,7 +41,7 @@ describe('a hostile web page or client', () => {
     for (const host of [`127.0.0.1:${port}`, 'localhost', `[::1]:${port}`, '[::ffff:127.0.0.1]', 'peer1:8091', '']) {
       expect([host, (await send({ host, body: '{"data":"own"}' })).slice(9, 12)]).toEqual([host, '202']);
     }
-    await honest.worksOn();
+    await honest.confirmsEntries();
   });
 
   it('cannot smuggle in prototype keys or escape from /docs', async () => {
@@ -59,6 +59,6 @@ describe('a hostile web page or client', () => {
       await client.closed();
       expect(client.received).toMatch(/^HTTP\/1.1 404 .*"code":"not-found"/s);
     }
-    await honest.worksOn();
+    await honest.confirmsEntries();
   });
 });

@@ -158,14 +158,14 @@ class CrashRun {
     // Retries, because after a reorganisation entries return to the mempool in steps, and a step can run between two
     // page reads.
     await waitFor('each entry appears exactly once', async () => {
-      await this.#checkPlaces(height);
+      await this.#checkOccurrences(height);
       return true;
     });
   }
 
-  async #checkPlaces(height: number): Promise<void> {
-    const places = new Map<string, number>();
-    const count = (id: string): unknown => places.set(id, (places.get(id) ?? 0) + 1);
+  async #checkOccurrences(height: number): Promise<void> {
+    const occurrences = new Map<string, number>();
+    const count = (id: string): unknown => occurrences.set(id, (occurrences.get(id) ?? 0) + 1);
     for (let from = 0; from <= height; from += 1_000) {
       const { blocks } = await this.node.get<ChainBody>(`/chain?from=${from}&limit=1000`);
       for (const block of blocks) for (const { id } of block.transactions) count(id);
@@ -175,8 +175,8 @@ class CrashRun {
       for (const { id } of entries) count(id);
       if (entries.length < 1_000) break;
     }
-    const lost = [...this.#acknowledged].filter((id) => !places.has(id));
-    const doubled = [...places].filter(([, times]) => times > 1).map(([id]) => id);
+    const lost = [...this.#acknowledged].filter((id) => !occurrences.has(id));
+    const doubled = [...occurrences].filter(([, times]) => times > 1).map(([id]) => id);
     if (lost.length > 0) throw new Error(`${lost.length} acknowledged entries are lost, for example ${lost[0]}`);
     if (doubled.length > 0) throw new Error(`${doubled.length} entries appear twice, for example ${doubled[0]}`);
   }
@@ -213,15 +213,15 @@ class CrashRun {
   /** Resolves in the middle of a disk write, once the write-ahead log has changed `times` times, or after a second. */
   async #writes(times: number): Promise<void> {
     const file = join(this.node.dataDir, `${DATABASE_FILE}-wal`);
-    const look = (): string => {
+    const readStat = (): string => {
       const { size, mtimeNs } = statSync(file, { bigint: true });
       return `${size} ${mtimeNs}`;
     };
     const endMs = performance.now() + 1_000;
-    for (let last = look(); times > 0 && performance.now() < endMs;) {
+    for (let last = readStat(); times > 0 && performance.now() < endMs;) {
       // Polls in a tight loop because writes are brief, then yields so that the rival can serve blocks.
       for (const sliceMs = performance.now() + 3; times > 0 && performance.now() < sliceMs;) {
-        const now = look();
+        const now = readStat();
         if (now !== last) times--;
         last = now;
       }
@@ -234,28 +234,28 @@ class CrashRun {
     this.node.spawn();
     await pause(this.#random.below(2_000));
     await this.#kill('start', () => Promise.resolve());
-    const said = this.node.output.length;
+    const outputStart = this.node.output.length;
     this.node.spawn();
     await pause(this.#random.below(2_000));
     // Until the program has installed its handler, the signal itself ends the process.
-    await this.#terminate('start-up', said, [0, 143, 'SIGTERM']);
+    await this.#terminate('start-up', outputStart, [0, 143, 'SIGTERM']);
   }
 
   async #stopDuringSync(): Promise<void> {
     if (this.#height < DEEP) await this.node.post('/mine', { blocks: DEEP });
     await this.#rival.connect(this.node.p2pAddress);
     await this.#rival.follow();
-    const said = this.node.output.length;
+    const outputStart = this.node.output.length;
     this.#rival.overtake(DEEP / 2 + this.#random.below(DEEP / 2), 2);
     await pause(this.#random.below(300));
-    await this.#terminate('a sync', said, [0]);
+    await this.#terminate('a sync', outputStart, [0]);
     this.#rival.disconnect();
   }
 
-  async #terminate(during: string, said: number, allowed: readonly unknown[]): Promise<void> {
+  async #terminate(during: string, outputStart: number, allowed: readonly unknown[]): Promise<void> {
     const exit = await this.node.kill('SIGTERM');
     if (!allowed.includes(exit)) throw new Error(`SIGTERM during ${during} ended with ${exit}`);
-    const output = this.node.output.slice(said);
+    const output = this.node.output.slice(outputStart);
     if (STACK_TRACE.test(output)) throw new Error(`SIGTERM during ${during} ended with a stack trace:\n${output}`);
     this.#terminations++;
     this.#checkDisk();
@@ -326,7 +326,7 @@ class CrashRun {
       const found = database.pragma('integrity_check', { simple: true });
       if (found !== 'ok') throw new Error(`integrity_check after a kill: ${String(found)}`);
       if (database.pragma('user_version', { simple: true }) === 0) return;
-      const twice = minedAndWaiting(database);
+      const twice = countMinedAndPending(database);
       if (twice !== 0) throw new Error(`${twice} entries are both mined and pending on disk`);
     } finally {
       database.close();
@@ -338,14 +338,14 @@ class CrashRun {
  * Counts the stored mempool entries that are also in the active chain. Ignores blocks that still await reconciliation
  * (table `unsettled_blocks`).
  */
-function minedAndWaiting(database: Sqlite.Database): number {
+function countMinedAndPending(database: Sqlite.Database): number {
   const params = createParams({ network: 'minichain', difficulty: DIFFICULTY });
   const { store, state } = loadChain(database, params, 0);
-  const unsettled = new Set(database.prepare<[], number>('SELECT block_id FROM unsettled_blocks').pluck().all());
+  const unreconciled = new Set(database.prepare<[], number>('SELECT block_id FROM unsettled_blocks').pluck().all());
   const reader = new BlockReader(store, state, { damaged: () => {}, repaired: () => {} });
-  const isSettled = (node: BlockNode): boolean => state.isActive(node) && !unsettled.has(node.id);
+  const isReconciled = (node: BlockNode): boolean => state.isActive(node) && !unreconciled.has(node.id);
   const waiting = database.prepare<[], Buffer>('SELECT id FROM mempool').pluck().all();
-  return waiting.filter((id) => reader.findEntry(hashFromBytes(id), isSettled) !== undefined).length;
+  return waiting.filter((id) => reader.findEntry(hashFromBytes(id), isReconciled) !== undefined).length;
 }
 
 function pause(ms: number): Promise<void> {

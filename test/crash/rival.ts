@@ -11,7 +11,7 @@ import { connectGrpcPeer, type GrpcPeer } from '../support/grpc-peer.js';
 import { serving } from '../support/scripted-peer.js';
 import type { SeededRandom } from '../support/seeded-random.js';
 
-const ANSWER_MS = 5_000;
+const RESPONSE_TIMEOUT_MS = 5_000;
 const BLOCKS_PER_REQUEST = 200;
 
 /** A miner with its own chain. It makes a node reorganise by announcing and serving longer branches over real gRPC. */
@@ -58,15 +58,15 @@ export class Rival {
     const { chain } = this.#own;
     const { session } = this.#peer!;
     const value = { locator: encodeHashes(chain.locator()), stopHash: Buffer.alloc(0) };
-    const { headers } = await session.request({ $case: 'getHeaders', value }, 'headers', ANSWER_MS);
+    const { headers } = await session.request({ $case: 'getHeaders', value }, 'headers', RESPONSE_TIMEOUT_MS);
     const wanted = headers
       .map(({ raw }) => hashHeader(decodeHeader(raw)))
       .filter((hash) => chain.node(hash) === undefined);
     for (let start = 0; start < wanted.length;) {
       const hashes = encodeHashes(wanted.slice(start, start + BLOCKS_PER_REQUEST));
       const request = { $case: 'getBlocks', value: { hashes, startIndex: 0, limit: 0 } } as const;
-      const answer = await session.request(request, 'blocks', ANSWER_MS);
-      const blocks = answer.blocks.map(({ raw }) => decodeBlock(raw));
+      const response = await session.request(request, 'blocks', RESPONSE_TIMEOUT_MS);
+      const blocks = response.blocks.map(({ raw }) => decodeBlock(raw));
       if (blocks.length === 0) return;
       const { error } = acceptBatch(chain, blocks);
       if (error !== undefined) throw error;

@@ -63,14 +63,14 @@ export async function fuzz(make: TargetMaker, inputs: number, seed: number): Pro
   let slowestMs = 0;
   let slowest: Buffer = Buffer.alloc(0);
   const startMs = performance.now();
-  const stray = watchStrays();
+  const rejections = watchUnhandledRejections();
   try {
     for (let index = 0; index < inputs; index++) {
       const input = mutate(material, random);
       const beganMs = performance.now();
       try {
         counts[await runOne(target, input)] += 1;
-        stray.check();
+        rejections.check();
       } catch (error) {
         throw new FuzzFailure(seed, await minimise(make, input), error);
       }
@@ -78,7 +78,7 @@ export async function fuzz(make: TargetMaker, inputs: number, seed: number): Pro
       if (tookMs > slowestMs) [slowestMs, slowest] = [tookMs, input];
     }
   } finally {
-    stray.stop();
+    rejections.stop();
     await target.close?.();
   }
   return { inputs, ...counts, seconds: (performance.now() - startMs) / 1000, slowestMs, slowest };
@@ -88,10 +88,10 @@ export async function fuzz(make: TargetMaker, inputs: number, seed: number): Pro
 export async function runOne(target: FuzzTarget, input: Buffer): Promise<Outcome> {
   const beganMs = performance.now();
   const outcome = target.run(input);
-  const settled = outcome instanceof Promise ? await outcome : outcome;
+  const result = outcome instanceof Promise ? await outcome : outcome;
   const tookMs = performance.now() - beganMs;
   if (tookMs > INPUT_LIMIT_MS) throw new Error(`took ${Math.round(tookMs)} ms`);
-  return settled;
+  return result;
 }
 
 /** Removes pieces of the input, largest first, as long as the remainder still fails on a fresh target. */
@@ -110,26 +110,26 @@ async function minimise(make: TargetMaker, input: Buffer): Promise<Buffer> {
 
 async function isFailing(make: TargetMaker, input: Buffer): Promise<boolean> {
   const target = await make();
-  const stray = watchStrays();
+  const rejections = watchUnhandledRejections();
   try {
     await runOne(target, input);
-    stray.check();
+    rejections.check();
     return false;
   } catch {
     return true;
   } finally {
-    stray.stop();
+    rejections.stop();
     await target.close?.();
   }
 }
 
-function watchStrays(): { check(): void; stop(): void } {
-  const strays: unknown[] = [];
-  const note = (reason: unknown): void => void strays.push(reason);
+function watchUnhandledRejections(): { check(): void; stop(): void } {
+  const reasons: unknown[] = [];
+  const note = (reason: unknown): void => void reasons.push(reason);
   process.on('unhandledRejection', note);
   return {
     check: () => {
-      if (strays.length > 0) throw new Error('unhandled rejection', { cause: strays[0] });
+      if (reasons.length > 0) throw new Error('unhandled rejection', { cause: reasons[0] });
     },
     stop: () => void process.off('unhandledRejection', note),
   };

@@ -23,9 +23,9 @@ export async function httpTarget(): Promise<FuzzTarget> {
       .string({ unit: 'binary-ascii' })
       .map((line) => Buffer.from(`GET /${line} HTTP/1.1\r\n\r\n`, 'latin1')),
     run: async (input) => {
-      const answer = await rest.rawThenEnd(input);
-      const [, status] = STATUS.exec(answer) ?? [];
-      check(status === undefined || Number(status) < 500, `unexpected response: ${answer}`);
+      const response = await rest.rawThenEnd(input);
+      const [, status] = STATUS.exec(response) ?? [];
+      check(status === undefined || Number(status) < 500, `unexpected response: ${response}`);
       const fault = rest.logged.find(({ level }) => Number(level) >= 50);
       check(fault === undefined, `logged as an error: ${JSON.stringify(fault)}`);
       return status?.startsWith('2') === true ? 'accepted' : 'rejected';

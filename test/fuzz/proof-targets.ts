@@ -42,7 +42,7 @@ const entries = [
 const chain = ProofChain.mine(LENGTH, (height) => (height === HEIGHT ? entries : height % 2 === 0 ? ['one'] : []));
 const trusted = trustHeaders([chain.source()]);
 const known = new Set(chain.blocks.flatMap((_, height) => chain.idsAt(height)));
-const places = entries.map((_, index) => index + 1);
+const positions = entries.map((_, index) => index + 1);
 /** Position of the stamped file's entry in its block. */
 const STAMPED = 4;
 
@@ -60,7 +60,7 @@ function checkProven(proven: Proven): void {
 
 /** Fuzzes JSON proofs, with and without trusted headers. */
 export function jsonProofTarget(): FuzzTarget {
-  const seeds = [0, 3].flatMap((anchor) => places.map((pos) => text(chain.json(HEIGHT, pos, anchor))));
+  const seeds = [0, 3].flatMap((baseHeight) => positions.map((pos) => text(chain.json(HEIGHT, pos, baseHeight))));
   seeds.push(text(chain.signedJson(HEIGHT, [testKey('alice'), testKey('bob')])));
   const headers = { headers: trusted };
   return {
@@ -88,7 +88,7 @@ export function jsonProofTarget(): FuzzTarget {
 export function otsTarget(): FuzzTarget {
   const hashed = [{ op: 'sha1' }, { op: 'reverse' }, { op: 'hexlify' }, { op: 'keccak256' }] as const;
   const other = encodeOts(sha256(FILE), [...hashed, { op: 'ripemd160' }, { op: 'sha256' }], HEIGHT);
-  const seeds = [...places.map((pos) => chain.ots(HEIGHT, pos)), chain.fileOts(HEIGHT, STAMPED), other];
+  const seeds = [...positions.map((pos) => chain.ots(HEIGHT, pos)), chain.fileOts(HEIGHT, STAMPED), other];
   const data = { sha256: sha256(FILE), bytes: FILE };
   return {
     seeds,
@@ -106,7 +106,7 @@ export function otsTarget(): FuzzTarget {
 
 /** Fuzzes merkleblocks in hex and binary form, with and without the entry's data. */
 export function merkleBlockTarget(): FuzzTarget {
-  const some = [...places.map((pos) => chain.merkleBlock(HEIGHT, pos)), several()];
+  const some = [...positions.map((pos) => chain.merkleBlock(HEIGHT, pos)), several()];
   const seeds = [...some, ...some.map((bytes) => Buffer.from(bytes.toString('hex')))];
   const { bytes } = chain.blocks[HEIGHT]!.transactions[1]!;
   const data = { sha256: sha256(bytes), bytes };
@@ -189,7 +189,10 @@ export function keyFileTarget(): FuzzTarget {
         return 'rejected';
       }
       const { publicKey } = file.key;
-      check(isSignedBy(FILE, publicKey, signWith(file.key.seed, FILE)), 'an accepted key produces an invalid signature');
+      check(
+        isSignedBy(FILE, publicKey, signWith(file.key.seed, FILE)),
+        'an accepted key produces an invalid signature',
+      );
       return 'accepted';
     },
   };

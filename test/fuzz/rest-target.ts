@@ -85,7 +85,7 @@ export async function restTarget(): Promise<FuzzTarget> {
       const path = `/${rawPath.replace(/^\//, '').replace(UNSENDABLE, (c) => encodeURIComponent(c))}`;
       const content = end < 0 ? Buffer.alloc(0) : input.subarray(end + 1);
       if (path.startsWith('/mine') && MANY.test(content.toString())) return 'rejected';
-      const outcome = await ask(rest.port, agent, method.startsWith('P') ? 'POST' : 'GET', path, content);
+      const outcome = await sendRequest(rest.port, agent, method.startsWith('P') ? 'POST' : 'GET', path, content);
       const fault = rest.logged.find(({ level }) => Number(level) >= 50);
       check(fault === undefined, `logged as an error: ${JSON.stringify(fault)}`);
       return outcome;
@@ -107,7 +107,7 @@ async function signedSeeds(rest: RestApp): Promise<string[]> {
   return [...posts.map((body) => `POST /blocks\n${body}`), ...forms.map((form) => `GET /transactions/${id}${form}\n`)];
 }
 
-async function ask(port: number, agent: Agent, method: string, path: string, body: Buffer): Promise<Outcome> {
+async function sendRequest(port: number, agent: Agent, method: string, path: string, body: Buffer): Promise<Outcome> {
   const response = await new Promise<import('node:http').IncomingMessage>((resolve, reject) => {
     request({ port, agent, method, path, host: '127.0.0.1' }, resolve).on('error', reject).end(body);
   });

@@ -43,7 +43,7 @@ export async function rpcTarget(): Promise<FuzzTarget> {
     run: async (input) => {
       const { status, text, json } = await rpc.send(input);
       check(STATUSES.has(status), `unexpected status ${status}: ${text}`);
-      const outcomes = [json ?? []].flat().map((answer) => checkAnswer(answer, text));
+      const outcomes = [json ?? []].flat().map((response) => checkResponse(response, text));
       const fault = rest.logged.find(({ level }) => Number(level) >= 50);
       check(fault === undefined, `logged as an error: ${JSON.stringify(fault)}`);
       return outcomes.every((each) => each === 'accepted') ? 'accepted' : 'rejected';
@@ -52,9 +52,9 @@ export async function rpcTarget(): Promise<FuzzTarget> {
   };
 }
 
-function checkAnswer(answer: { error?: { code: unknown; message: unknown } | null }, text: string): Outcome {
-  if (answer.error === undefined || answer.error === null) return 'accepted';
-  const { code, message } = answer.error;
+function checkResponse(response: { error?: { code: unknown; message: unknown } | null }, text: string): Outcome {
+  if (response.error === undefined || response.error === null) return 'accepted';
+  const { code, message } = response.error;
   check(CODES.has(code) && typeof message === 'string' && message !== '', `malformed or internal error: ${text}`);
   return 'rejected';
 }

@@ -39,7 +39,7 @@ const optional = <T>(arbitrary: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> =>
 const tip = fc.option(fc.record({ length: uint32, chainWork: bytes(fc.uint8Array({ maxLength: 40 })), hash }), {
   nil: undefined,
 });
-const places = bytes(fc.uint8Array({ maxLength: 3 }));
+const positions = bytes(fc.uint8Array({ maxLength: 3 }));
 const hello = fc.record({
   protocolVersion: fc.oneof(fc.constant(1), uint32),
   genesisHash: fc.oneof(fc.constant(Buffer.from(genesis.hash, 'hex').reverse()), hash),
@@ -85,12 +85,12 @@ export const bodies: fc.Arbitrary<Body> = fc.oneof(
       header: optional(raw(headers.map(encodeHeader))),
       coinbase: optional(raw(transactions.map((transaction) => transaction.bytes))),
       shortIds: bytes(fc.uint8Array({ maxLength: 30 })),
-      included: places,
+      included: positions,
       entries: rawTransactions,
       tip,
     })
     .map((value): Body => ({ $case: 'newCompactBlock', value })),
-  fc.record({ hash, wanted: places }).map((value): Body => ({ $case: 'getBlockEntries', value })),
+  fc.record({ hash, wanted: positions }).map((value): Body => ({ $case: 'getBlockEntries', value })),
   rawTransactions.map((entries): Body => ({ $case: 'blockEntries', value: { entries } })),
   fc.record({ result: fc.nat(9), code: unicode, detail: unicode }).map((value): Body => ({ $case: 'verdict', value })),
   unicode.map((reason): Body => ({ $case: 'goodbye', value: { reason } })),

@@ -92,7 +92,7 @@ const addProof = (data: string, text: string) => (history: History) =>
 const changeEndState = (change: Partial<EndState>) => (history: History) =>
   history.endStates.splice(2, 1, { ...endStateOf('corp', 'a', 'b'), ...change });
 
-type Case = [title: string, check: keyof Violations, message: string, doctor: (history: History) => unknown];
+type Case = [title: string, check: keyof Violations, message: string, tamper: (history: History) => unknown];
 
 const CASES: Case[] = [
   [
@@ -183,9 +183,9 @@ describe('the history checks', () => {
     expect(findViolations(correctHistory())).toEqual({});
   });
 
-  it.each(CASES)('detect %s', (_title, check, message, doctor) => {
+  it.each(CASES)('detect %s', (_title, check, message, tamper) => {
     const history = correctHistory();
-    doctor(history);
+    tamper(history);
     expect(findViolations(history)[check]).toContainEqual(expect.stringContaining(message));
   });
 });

@@ -60,10 +60,10 @@ async function shutDown(nemesis: Nemesis, leaving: Member): Promise<void> {
   const { cluster, history, workload } = nemesis;
   cluster.members.splice(cluster.members.indexOf(leaving), 1);
   await nemesis.until(`no post to ${leaving.name} is open`, () => !workload.hasOpenPostTo(leaving));
-  const witness = nemesis.random.pick(cluster.members);
+  const observer = nemesis.random.pick(cluster.members);
   for (const { id, data } of history.acknowledged.filter(({ node }) => node === leaving.name)) {
     await nemesis.until(`"${data}" of ${leaving.name} is final`, async () => {
-      return (await witness.getJson<{ final: boolean | null }>(`/transactions/${id}`))?.final === true;
+      return (await observer.getJson<{ final: boolean | null }>(`/transactions/${id}`))?.final === true;
     });
   }
   await leaving.kill();

@@ -32,7 +32,7 @@ export async function runHistory(cluster: Cluster, { seed, faults, rounds }: Pla
   workload.start();
   await nemesis.run(faults, rounds).catch(recordError);
   await workload.stop();
-  await waitFor('every block is final and signed', () => isSettled(cluster), TIMEOUT_MS).catch(recordError);
+  await waitFor('every block is final and signed', () => hasConverged(cluster), TIMEOUT_MS).catch(recordError);
   await recorder.stop();
 
   for (const member of cluster.members) {
@@ -43,7 +43,7 @@ export async function runHistory(cluster: Cluster, { seed, faults, rounds }: Pla
   return history;
 }
 
-async function isSettled({ members }: Cluster): Promise<boolean> {
+async function hasConverged({ members }: Cluster): Promise<boolean> {
   const tips = new Set<string | undefined>();
   // Checks the mempools first. Once all are empty, no entry is left that could extend a chain that was already read.
   for (const member of members) {

@@ -49,7 +49,7 @@ afterEach(() => net.close());
 const versionId = (): string => partsOf(net.node('alice')).voters.version.id;
 const send = (value: Partial<BodyOf<'votes'>>): void =>
   mallory.session.notify({ $case: 'votes', value: { ...EMPTY, version: hashToBytes(versionId()), ...value } });
-const show = (...votes: readonly SignedVote[]): void => send({ votes: votes.map(encodeVote) });
+const sendVotes = (...votes: readonly SignedVote[]): void => send({ votes: votes.map(encodeVote) });
 /** Returns a vote for the tip, signed with the named key. */
 const signed = (name: string, round: number, key = ownKey(name)): SignedVote => {
   const { tip } = net.node('alice').chain;
@@ -68,7 +68,7 @@ it.each<[string, Partial<SignedVote>]>([
     ({ member, kind }) => member !== 'alice' && kind === 'commit',
   )!;
   const before = partsOf(net.node('alice')).voting.view;
-  show({ ...known, ...change });
+  sendVotes({ ...known, ...change });
   await net.until('mallory is banned', () => mallory.closedBecause !== undefined);
   expect(net.node('alice').peers.bans()).toMatchObject([{ code: 'wrong-proof' }]);
   expect(
@@ -95,7 +95,7 @@ it.each([
 
 it('ignores votes from unknown keys without penalising the sender', async () => {
   const before = partsOf(net.node('alice')).voting.view;
-  show(...['mallory', 'trudy', 'eve'].map((name) => signed(name, 7)));
+  sendVotes(...['mallory', 'trudy', 'eve'].map((name) => signed(name, 7)));
   await net.pass(10_000);
   expect(partsOf(net.node('alice')).voting.view).toEqual(before);
   expect(mallory.closedBecause).toBeUndefined();
@@ -104,10 +104,10 @@ it('ignores votes from unknown keys without penalising the sender', async () => 
 it('keeps finalising blocks despite a flood of votes and a vote for round four billion', async () => {
   const key = ownKey('carol');
   const flood = Array.from({ length: 6_000 }, (_, index) => signed('carol', index + 10, key));
-  for (const vote of flood) show(vote);
+  for (const vote of flood) sendVotes(vote);
   await net.pass(1_000);
   expect(lastRoundOf('carol')).toBeLessThan(5_000);
-  show(signed('carol', 0xffff_ffff));
+  sendVotes(signed('carol', 0xffff_ffff));
   await net.post('alice', 'more');
   await net.final(['alice', 'bob']);
   await net.until('all votes are processed', () => lastRoundOf('carol') === 0xffff_ffff);

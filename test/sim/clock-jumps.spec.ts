@@ -102,7 +102,7 @@ describe('when a clock that was three hours ahead is corrected', () => {
     expect(net.node('n3').app.get(HealthService).warnings()).toEqual([]);
   };
 
-  it('removes the node\'s blocks from the chain and returns their entries to the mempool', async () => {
+  it("removes the node's blocks from the chain and returns their entries to the mempool", async () => {
     const health = net.node('n3').app.get(HealthService);
     expect(health.warnings()).toEqual([expect.stringMatching(/^clock: .* ahead of most peers/)]);
     expect(net.node('n3').chain.tip.height).toBe(8);
@@ -116,7 +116,7 @@ describe('when a clock that was three hours ahead is corrected', () => {
     await staysAt(4);
   });
 
-  it('adopts the other nodes\' chain, even after a restart', async () => {
+  it("adopts the other nodes' chain, even after a restart", async () => {
     await net.mine('n1', 2);
     await net.stop('n3');
     net.jumpClock('n3', -AHEAD_MS);

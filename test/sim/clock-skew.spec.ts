@@ -75,7 +75,7 @@ describe('a node whose clock is wrong', () => {
     await clock.advance(AWAKE_MS);
   };
   /** Asserts that no node has lost a session, penalised a peer, or logged an error or misbehaviour. */
-  const expectPeace = (): void => {
+  const expectNoPenalties = (): void => {
     for (const { node, log } of members.values()) {
       expect(isMeshed(node)).toBe(true);
       expect(node.peers.list().map(({ score }) => score)).toEqual(Array(NAMES.length - 1).fill(0));
@@ -94,11 +94,11 @@ describe('a node whose clock is wrong', () => {
       await pass(HOUR_MS / 2);
       expect(tips(['n1', 'n2', 'n3']).size).toBe(1);
       expect(tipOf('n1')).not.toBe(early);
-      expectPeace();
+      expectNoPenalties();
       // The rules allow timestamps two hours ahead, so the blocks become valid an hour after they were mined.
       await pass(HOUR_MS / 2 + AWAKE_MS);
       expect([...tips()]).toEqual([early]);
-      expectPeace();
+      expectNoPenalties();
     });
 
     it('follows the other nodes when they have more work, and abandons its own blocks', async () => {
@@ -109,7 +109,7 @@ describe('a node whose clock is wrong', () => {
       await pass(2 * HOUR_MS);
       expect(tips().size).toBe(1);
       expect(tipOf('n4')).not.toBe(early);
-      expectPeace();
+      expectNoPenalties();
     });
 
     it('does not skew the clocks or block times of correct nodes that follow it', async () => {
@@ -119,7 +119,7 @@ describe('a node whose clock is wrong', () => {
       await clock.until('all follow', () => tips().size === 1);
       const { tip } = member('n2').node.chain;
       expect(tip.time).toBeLessThanOrEqual(member('n2').clock.nowMs() / 1000);
-      expectPeace();
+      expectNoPenalties();
     });
 
     it('logs one warning, and logs again when the clock is corrected', async () => {
@@ -135,11 +135,11 @@ describe('a node whose clock is wrong', () => {
       await clock.until('n4 follows', () => tips().size === 1);
       await mine('n4', 1);
       await clock.until('all follow n4', () => tips().size === 1);
-      const relieved = (): Line[] => member('n4').log.filter(({ msg }) => msg.includes('agrees with those'));
-      await clock.until('n4 logs that its clock is correct', () => relieved().length > 0, 1_000);
-      expect(relieved()).toHaveLength(1);
+      const allClearLines = (): Line[] => member('n4').log.filter(({ msg }) => msg.includes('agrees with those'));
+      await clock.until('n4 logs that its clock is correct', () => allClearLines().length > 0, 1_000);
+      expect(allClearLines()).toHaveLength(1);
       expect(warnings('n4')).toHaveLength(1);
-      expectPeace();
+      expectNoPenalties();
     });
 
     it('requests new blocks again after its clock is set back', async () => {
@@ -156,7 +156,7 @@ describe('a node whose clock is wrong', () => {
       member('n4').clock.offsetMs = -3 * HOUR_MS;
     });
 
-    it('rejects the other nodes\' blocks without penalising them, and logs the likely cause once', async () => {
+    it("rejects the other nodes' blocks without penalising them, and logs the likely cause once", async () => {
       const before = tipOf('n4');
       for (const name of ['n1', 'n2', 'n3', 'n1', 'n2', 'n3']) {
         await mine(name, 1);
@@ -168,7 +168,7 @@ describe('a node whose clock is wrong', () => {
       expect(warnings('n4')[0]!.msg).toMatch(/behind its peers'.*check date, time and time zone/);
       expect(warnings('n4')[0]!.secondsBehind).toBeGreaterThan(10_000);
       expect(member('n4').node.peers.syncStatus().state).toBe('idle');
-      expectPeace();
+      expectNoPenalties();
     });
 
     it('catches up within two heartbeats after its clock is corrected', async () => {
@@ -195,7 +195,7 @@ describe('a node whose clock is wrong', () => {
       await pass(4 * HOUR_MS);
       await mine('n4', 2);
       await clock.until('all follow', () => tips().size === 1, 10_000);
-      expectPeace();
+      expectNoPenalties();
     });
 
     it('backs off when it requests blocks that it cannot accept yet', async () => {

@@ -28,20 +28,20 @@ export function watchDisk(net: SimNetwork, name: string, disk: SimDisk): Dialect
     const { own = [] } = JSON.parse(record ?? '{}') as Partial<KeptVotes>;
     return own.some((later) => (later.kind === 'commit') === commit && later.round > round);
   };
-  const blame = (what: string): void => void net.violations.push(`${name} sent ${what}`);
+  const report = (what: string): void => void net.violations.push(`${name} sent ${what}`);
 
   const check = ({ votes, checkpoints, version }: BodyOf<'votes'>): void => {
     const versionId = decodeVersionId(version, net.node(name).chain.genesis.hash);
     for (const vote of votes.filter(({ key }) => ownKey.equals(key))) {
       const signature = Buffer.from(vote.signature).toString('hex');
       if (!isFirstTime(signature)) continue;
-      if (!isSynced(signature) && !isSuperseded(vote, versionId)) blame('a vote that is not synced to its record');
+      if (!isSynced(signature) && !isSuperseded(vote, versionId)) report('a vote that is not synced to its record');
       const block = net.node(name).chain.node(hashFromBytes(vote.hash));
-      if (block === undefined || block.id > disk.syncedBlockId) blame('a vote for a block that is not synced');
+      if (block === undefined || block.id > disk.syncedBlockId) report('a vote for a block that is not synced');
     }
     for (const { text, signatures } of checkpoints.map(readCheckpoint)) {
       const isNew = signatures.some((signature) => isOwn(signature, text) && isFirstTime(signature.line));
-      if (isNew && !isSynced(JSON.stringify(text))) blame('a cosignature that is not synced to its record');
+      if (isNew && !isSynced(JSON.stringify(text))) report('a cosignature that is not synced to its record');
     }
   };
   return {

@@ -51,11 +51,11 @@ class Withholder {
     };
     net.net.listen(addressOf(name), (channel) => {
       if (!this.#isActive) return channel.close();
-      const peer = this.#player();
+      const peer = this.#createPeer();
       peer.open(channel);
       peer.sayHello(this.genesis, this.#claimed);
     });
-    this.#press();
+    this.#keepDialling();
   }
 
   end(): void {
@@ -63,20 +63,20 @@ class Withholder {
     this.net.net.drop(this.name);
   }
 
-  #player(): ScriptedPeer {
+  #createPeer(): ScriptedPeer {
     return new ScriptedPeer(this.net.net, this.name, this.#handlers);
   }
 
   /** Dials the victim whenever there is no session with it. */
-  #press(peer?: ScriptedPeer): void {
+  #keepDialling(peer?: ScriptedPeer): void {
     if (!this.#isActive) return;
     let present = peer;
     if (present === undefined || present.closedBecause !== undefined) {
-      present = this.#player();
+      present = this.#createPeer();
       present.dial(addressOf(VICTIM));
       present.sayHello(this.genesis, this.#claimed);
     }
-    this.net.clock.after(REDIAL_MS, () => this.#press(present));
+    this.net.clock.after(REDIAL_MS, () => this.#keepDialling(present));
   }
 }
 

@@ -18,11 +18,11 @@ it('loses no entry when the network splits and heals while guests mine for one n
   for (const name of NODES) await net.add(name, { settings, bootstrap: name === 'a' ? [] : ['a'] });
   await net.meshed();
   const desk = net.node('a').app.get(WorkDesk);
-  const hands = [400, 1_600, 6_400].map((speed, i) => new SimulatedMiner(desk, `guest ${i + 1}`, speed, speed));
+  const miners = [400, 1_600, 6_400].map((speed, i) => new SimulatedMiner(desk, `guest ${i + 1}`, speed, speed));
   const mine = async (seconds: number): Promise<void> => {
     for (let step = 0; step < 2 * seconds; step++) {
       await net.pass(500);
-      for (const hand of hands) hand.mine(500);
+      for (const miner of miners) miner.mine(500);
       if (net.random.below(4) === 0) await net.post(net.random.pick(NODES), `entry ${net.acknowledged.size}`);
     }
   };
@@ -35,5 +35,5 @@ it('loses no entry when the network splits and heals while guests mine for one n
   await mine(10);
   await net.converged();
   for (const check of INVARIANTS) for await (const problem of check(net)) expect.fail(problem);
-  expect(hands.every(({ blocks }) => blocks > 0)).toBe(true);
+  expect(miners.every(({ blocks }) => blocks > 0)).toBe(true);
 });

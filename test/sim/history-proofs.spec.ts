@@ -47,7 +47,7 @@ async function statementsInLog(): Promise<number> {
 }
 
 /** Makes a node's index omit the first event of the shipment. */
-function doctor(node: string): void {
+function tamperWithIndex(node: string): void {
   const index = indexOf(node);
   const entries = index.entries.bind(index);
   vi.spyOn(index, 'entries').mockImplementation(function* (...parameters) {
@@ -93,7 +93,7 @@ it('an empty history proves absence', async () => {
 });
 
 it('a member with a tampered index is outvoted, and named in the response and by every node', async () => {
-  doctor('corp');
+  tamperWithIndex('corp');
   const proof = await prove('acme');
   expect(proof).toMatchObject({ status: 200, dissenters: ['corp'], missing: [] });
   expect(signersOf(proof)).toEqual(['acme', 'bolt']);

@@ -29,7 +29,7 @@ class Attacker {
     private readonly net: SimNetwork,
     private readonly role: Role,
   ) {
-    for (const victim of role.victims) this.#press(victim);
+    for (const victim of role.victims) this.#keepDialling(victim);
   }
 
   end(): void {
@@ -37,7 +37,7 @@ class Attacker {
     this.net.net.drop(this.role.name);
   }
 
-  #press(victim: string, peer?: ScriptedPeer): void {
+  #keepDialling(victim: string, peer?: ScriptedPeer): void {
     if (!this.#isActive) return;
     const { name, genesis, tip, handlers } = this.role;
     let present = peer;
@@ -53,7 +53,7 @@ class Attacker {
       present.dial(addressOf(victim));
       present.sayHello(genesis, tip);
     }
-    this.net.clock.after(REDIAL_MS, () => this.#press(victim, present));
+    this.net.clock.after(REDIAL_MS, () => this.#keepDialling(victim, present));
   }
 }
 

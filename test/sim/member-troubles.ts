@@ -50,7 +50,7 @@ export async function splitTwins(
 }
 
 /** Gives each node a different vote by `member`, for a random block in a random round. */
-export function showJunk(net: Stage['net'], dice: Stage['dice'], member: string): void {
+export function injectJunkVotes(net: Stage['net'], dice: Stage['dice'], member: string): void {
   const key = readOwnKey(keyFileOf(testKey(member))) as OwnKey;
   for (const node of net.nodes) {
     const { chain } = node;

@@ -105,10 +105,12 @@ it('a pinned block that contradicts a final block raises an alarm', async () => 
   const wrong = `1=${'ab'.repeat(32)}`;
   await add('dave', MEMBERS, { BLOCKCHAIN_CHECKPOINTS: wrong });
   await net.until('dave raises an alarm', () => members('dave').alarms.length > 0);
-  expect(members('dave').alarms[0]).toMatch(/^a pinned block of this node \(blockchain\.checkpoints\) contradicts the members: /);
+  expect(members('dave').alarms[0]).toMatch(
+    /^a pinned block of this node \(blockchain\.checkpoints\) contradicts the members: /,
+  );
 });
 
-it('two nodes with one key can split three members, who then name the key\'s owner and raise an alarm', async () => {
+it("two nodes with one key can split three members, who then name the key's owner and raise an alarm", async () => {
   await add('twin', MEMBERS, { MEMBERS_FOLDER: memberFolder(directory, 'twin', 'alice') });
   await net.post('bob', 'for all');
   await final(...MEMBERS, 'twin');
@@ -132,9 +134,9 @@ it('two nodes with one key can split three members, who then name the key\'s own
   for (const name of sides.flat()) await net.kill(name);
   for (const name of sides.flat()) await net.restart(name);
   net.heal();
-  const tells = (name: string, text: string): boolean => members(name).alarms.some((alarm) => alarm.includes(text));
+  const hasAlarm = (name: string, text: string): boolean => members(name).alarms.some((alarm) => alarm.includes(text));
   for (const text of ['alice has signed two votes that contradict each other', 'contradicts the final block'])
-    await net.until(`all report that ${text}`, () => ['bob', 'carol'].every((name) => tells(name, text)));
+    await net.until(`all report that ${text}`, () => ['bob', 'carol'].every((name) => hasAlarm(name, text)));
   await net.pass(60_000);
   expect(net.contradictions).not.toEqual([]);
   expect(net.violations).toEqual([]);

@@ -29,7 +29,7 @@ function noteOf(text: string): Entry {
 }
 
 /** Returns where an entry is: "chain", "mempool", both or neither. */
-function placeOf({ chain, mempool }: Node, { id }: Entry): string {
+function locationOf({ chain, mempool }: Node, { id }: Entry): string {
   return [chain.hasTransaction(id) ? 'chain' : '', mempool.has(id) ? 'mempool' : ''].filter(Boolean).join('+');
 }
 
@@ -50,7 +50,10 @@ describe('a new kind of transaction', () => {
   afterEach(() => net.close());
 
   const give = async (name: string, note: Entry): Promise<string> => {
-    const [taken] = await net.clock.during('the note is processed', net.node(name).mempool.acceptFromPeer([note], 'test'));
+    const [taken] = await net.clock.during(
+      'the note is processed',
+      net.node(name).mempool.acceptFromPeer([note], 'test'),
+    );
     return taken!.result;
   };
 
@@ -68,36 +71,36 @@ describe('a new kind of transaction', () => {
     await net.meshed();
     const [first, second] = [noteOf('first'), noteOf('second')];
     expect(await give('n1', first)).toBe('accepted');
-    await net.until('the note is at n2', () => placeOf(net.node('n2'), first) === 'mempool');
+    await net.until('the note is at n2', () => locationOf(net.node('n2'), first) === 'mempool');
 
     await net.mine('n2', 1);
     await net.converged();
-    expect(net.nodes.map((node) => placeOf(node, first))).toEqual(['chain', 'chain']);
+    expect(net.nodes.map((node) => locationOf(node, first))).toEqual(['chain', 'chain']);
 
     // Only n1 mines the second note, while n2 mines a longer branch without it. The note returns to n1's mempool and is
     // relayed to n2.
     net.partition(['n1'], ['n2']);
     expect(await give('n1', second)).toBe('accepted');
     await net.mine('n1', 1);
-    expect(placeOf(net.node('n1'), second)).toBe('chain');
+    expect(locationOf(net.node('n1'), second)).toBe('chain');
     await net.mine('n2', 2);
     net.heal();
     await net.converged();
-    expect(net.nodes.map((node) => placeOf(node, second))).toEqual(['mempool', 'mempool']);
+    expect(net.nodes.map((node) => locationOf(node, second))).toEqual(['mempool', 'mempool']);
 
     await net.stop('n1');
     const restarted = await net.restart('n1');
-    expect(placeOf(restarted, first)).toBe('chain');
-    expect(placeOf(restarted, second)).toBe('mempool');
+    expect(locationOf(restarted, first)).toBe('chain');
+    expect(locationOf(restarted, second)).toBe('mempool');
     expect([...restarted.peers.bans(), ...net.node('n2').peers.bans()]).toEqual([]);
     const { params } = restarted.chain;
     await net.stop('n1');
     expect(await reindex({ dataDir, params, log: silentLog })).toMatchObject({ entries: 1, lostEntries: 0, height: 3 });
     const rebuilt = await net.restart('n1');
-    expect(placeOf(rebuilt, first)).toBe('chain');
-    expect(placeOf(rebuilt, second)).toBe('mempool');
+    expect(locationOf(rebuilt, first)).toBe('chain');
+    expect(locationOf(rebuilt, second)).toBe('mempool');
     await net.mine('n1', 1);
     await net.converged();
-    expect(net.nodes.map((node) => placeOf(node, second))).toEqual(['chain', 'chain']);
+    expect(net.nodes.map((node) => locationOf(node, second))).toEqual(['chain', 'chain']);
   });
 });

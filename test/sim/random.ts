@@ -16,9 +16,9 @@ const ACTS: readonly (readonly [weight: number, act: Act])[] = [
   [6, ({ net, dice, names }) => net.partition(...deal(dice, names, 2 + dice.below(2)))],
   [4, ({ net, dice, names }) => net.partitionSilently(...deal(dice, names, 2 + dice.below(2)))],
   [10, ({ net }) => net.heal()],
-  [6, ({ net, dice }) => net.setConditions(weatherOf(dice))],
+  [6, ({ net, dice }) => net.setConditions(randomConditions(dice))],
   [3, ({ net }) => net.setConditions()],
-  [6, ({ net, dice }, alive) => net.link(dice.pick(alive), dice.pick(alive), weatherOf(dice))],
+  [6, ({ net, dice }, alive) => net.link(dice.pick(alive), dice.pick(alive), randomConditions(dice))],
   [7, ({ net, dice, names }, alive) => (alive.length > names.length / 2 ? net.kill(dice.pick(alive)) : undefined)],
   [5, ({ net, dice, names }, alive) => (alive.length > names.length / 2 ? net.stop(dice.pick(alive)) : undefined)],
   [12, ({ net, dice }) => (net.dead.length > 0 ? net.restart(dice.pick(net.dead)) : undefined)],
@@ -39,7 +39,7 @@ export const random: Scenario = {
       }));
     await join(Math.ceil(names.length * 0.7));
     for (let step = 0; step < STEPS; step++) {
-      await happen(stage, step);
+      await runRandomEvent(stage, step);
       if (dice.next() < 0.1) await join(1);
     }
     await join(newcomers.length);
@@ -47,7 +47,7 @@ export const random: Scenario = {
 };
 
 /** Performs one random event, then lets some time pass. */
-export async function happen(stage: Stage, step: number): Promise<void> {
+export async function runRandomEvent(stage: Stage, step: number): Promise<void> {
   const { net, dice } = stage;
   let roll = dice.below(ACTS.reduce((sum, [weight]) => sum + weight, 0));
   const [, act] = ACTS.find(([weight]) => (roll -= weight) < 0)!;
@@ -59,7 +59,7 @@ export async function happen(stage: Stage, step: number): Promise<void> {
   await net.pass(dice.below(dice.next() < 0.2 ? 20_000 : 2_000));
 }
 
-export function weatherOf(dice: SeededRandom): Partial<LinkConditions> {
+export function randomConditions(dice: SeededRandom): Partial<LinkConditions> {
   const low = dice.below(100);
   return {
     latencyMs: [low, low + dice.below(dice.next() < 0.2 ? 3_000 : 200)],

@@ -63,7 +63,7 @@ export async function playScenario(
     net.heal();
     net.setConditions();
     for (const name of net.dead) await net.restart(name);
-    await rest(net);
+    await awaitConvergence(net);
     await checkInvariants(net, { banned: scenario.banned ?? [] });
     const { height } = net.nodes[0]!.chain.tip;
     const virtualMs = net.clock.monotonicMs() - startMs;
@@ -80,7 +80,7 @@ export async function playScenario(
  * Waits until all nodes agree and their chain is final. A split by an equivocating member is also accepted, if every
  * node raises an alarm.
  */
-async function rest(net: SimNetwork): Promise<void> {
+async function awaitConvergence(net: SimNetwork): Promise<void> {
   const members = (): MembersService[] => net.nodes.map(({ app }) => app.get(MembersService));
   try {
     await net.converged(undefined, CONVERGENCE_MS);

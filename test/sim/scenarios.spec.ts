@@ -48,10 +48,13 @@ describe('the simulation scenarios', () => {
     const { nodes, seeds } = scaled(short, { nodes: scenarioOf(name).nodes, seeds: NEW_SEEDS });
     return seeds.map((seed) => ({ name, nodes, seed }));
   });
-  it.each(plays)('converge with all invariants intact: $name, $nodes nodes, seed $seed', async ({ name, nodes, seed }) => {
-    const { height } = await playScenario(scenarioOf(name), { seed, nodes });
-    expect(height).toBeGreaterThan(0);
-  });
+  it.each(plays)(
+    'converge with all invariants intact: $name, $nodes nodes, seed $seed',
+    async ({ name, nodes, seed }) => {
+      const { height } = await playScenario(scenarioOf(name), { seed, nodes });
+      expect(height).toBeGreaterThan(0);
+    },
+  );
 });
 
 describe('a simulation run', () => {

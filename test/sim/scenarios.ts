@@ -8,7 +8,7 @@ import { random } from './random.js';
 import { squatting } from './squatter.js';
 
 /** Mines and posts on random nodes for some rounds. */
-async function bustle({ net, dice, names }: Stage, rounds: number): Promise<void> {
+async function mineAndPost({ net, dice, names }: Stage, rounds: number): Promise<void> {
   for (let round = 0; round < rounds; round++) {
     await net.mine(dice.pick(names), 1 + dice.below(3));
     await net.post(dice.pick(names), `entry ${round} of seed ${net.seed}`);
@@ -22,7 +22,7 @@ const mining: Scenario = {
   async run(stage) {
     await grow(stage, stage.names);
     await stage.net.pass(3_000);
-    await bustle(stage, 20);
+    await mineAndPost(stage, 20);
   },
 };
 
@@ -35,7 +35,7 @@ function partition(name: string, groupCount: number, lengthOf: (dice: Stage['dic
       const { net, dice, names } = stage;
       await grow(stage, names);
       await net.pass(3_000);
-      await bustle(stage, 3);
+      await mineAndPost(stage, 3);
       await net.converged();
       const groups = deal(dice, names, groupCount);
       if (dice.next() < 0.5) net.partition(...groups);
@@ -130,11 +130,11 @@ const lateJoiners: Scenario = {
     const early = names.slice(0, Math.ceil(names.length / 3));
     await grow(stage, early);
     await net.pass(2_000);
-    await bustle({ ...stage, names: early }, 4);
+    await mineAndPost({ ...stage, names: early }, 4);
     await net.mine(early[0]!, 150);
     for (const late of names.slice(early.length)) {
       await grow(stage, [late]);
-      await bustle({ ...stage, names: early }, 1);
+      await mineAndPost({ ...stage, names: early }, 1);
     }
   },
 };
@@ -150,7 +150,7 @@ const rollingRestarts: Scenario = {
       await net.post(name, `posted to ${name} before its end`);
       await (dice.next() < 0.5 ? net.kill(name) : net.stop(name));
       const others = names.filter((other) => other !== name);
-      await bustle({ ...stage, names: others }, 2);
+      await mineAndPost({ ...stage, names: others }, 2);
       await net.restart(name);
       await net.pass(dice.below(4_000));
     }
@@ -172,14 +172,14 @@ const churn: Scenario = {
       if (what < 0.4 && alive.length > names.length / 2) await net.kill(dice.pick(alive));
       else if (what < 0.7 && dead.length > 0) await net.restart(dice.pick(dead));
       else if (newcomers.length > 0) await grow(stage, [newcomers.shift()!], () => ({ isDurable: true }));
-      await bustle({ ...stage, names: net.nodes.map(({ config }) => config.node.nodeId) }, 1);
+      await mineAndPost({ ...stage, names: net.nodes.map(({ config }) => config.node.nodeId) }, 1);
     }
     await grow(stage, newcomers);
   },
 };
 
 /** Mines and posts under the given link conditions. */
-function weather(name: string, conditions: Parameters<Stage['net']['setConditions']>[0]): Scenario {
+function withLinkConditions(name: string, conditions: Parameters<Stage['net']['setConditions']>[0]): Scenario {
   return {
     name,
     nodes: 10,
@@ -193,7 +193,7 @@ function weather(name: string, conditions: Parameters<Stage['net']['setCondition
           if (a < b && dice.next() < 0.2) net.link(a, b, { ...conditions, latencyMs: [200, 1_500] });
       }
       await net.pass(10_000);
-      await bustle(stage, 15);
+      await mineAndPost(stage, 15);
       await net.pass(30_000);
     },
   };
@@ -207,12 +207,12 @@ const nat: Scenario = {
     const { net, dice, names } = stage;
     await grow(stage, names, (_, index) => ({ isBehindNat: index % 3 === 2 }));
     await net.pass(5_000);
-    await bustle(stage, 6);
+    await mineAndPost(stage, 6);
     const hidden = dice.pick(names.filter((_, index) => index % 3 === 2));
     net.partition(names.filter((name) => name !== hidden));
     await net.post(hidden, 'written alone');
     await net.mine(hidden, 300 + dice.below(300));
-    await bustle({ ...stage, names: names.filter((name) => name !== hidden) }, 3);
+    await mineAndPost({ ...stage, names: names.filter((name) => name !== hidden) }, 3);
   },
 };
 
@@ -224,7 +224,7 @@ const fewSlots: Scenario = {
   async run(stage) {
     await grow(stage, stage.names);
     await stage.net.pass(30_000);
-    await bustle(stage, 15);
+    await mineAndPost(stage, 15);
   },
 };
 
@@ -239,8 +239,8 @@ export const SCENARIOS: readonly Scenario[] = [
   lateJoiners,
   rollingRestarts,
   churn,
-  weather('loss', { lossRate: 0.1, latencyMs: [5, 80] }),
-  weather('disorder', { duplicationRate: 0.3, isReordering: true, latencyMs: [1, 300] }),
+  withLinkConditions('loss', { lossRate: 0.1, latencyMs: [5, 80] }),
+  withLinkConditions('disorder', { duplicationRate: 0.3, isReordering: true, latencyMs: [1, 300] }),
   bigBlocks,
   nat,
   eclipse,

@@ -48,7 +48,7 @@ it('checkpoints keep advancing during a minute of posts, with skewed clocks and 
   expect(sizes.size).toBe(6);
 });
 
-it('the proof of an entry backdated by a week shows the members\' time, which later checkpoints do not change', async () => {
+it("the proof of an entry backdated by a week shows the members' time, which later checkpoints do not change", async () => {
   for (const name of ['bolt', 'corp']) net.jumpClock(name, WEEK_MS);
   await net.pass(30_000);
   const now = Math.floor((net.clock.nowMs() + WEEK_MS) / 1000);

@@ -43,20 +43,23 @@ beforeEach(async () => {
 
 afterEach(() => net.close());
 
-it.each(DISK_FAULTS)('with the fault "%s", a member stops voting, reports why, and resumes by itself', async (fault) => {
-  await net.stop('corp');
-  const stop = net.node('bolt').chain.events.on('committed', () => (disk.fault = fault));
-  await net.post('acme', 'pay 100 to X');
-  await net.pass(200_000);
-  stop();
-  expect([finalHeight('acme'), finalHeight('bolt')]).toEqual([1, 1]);
-  expect(warnings('bolt')).toMatch(/^members: bolt does not vote: .* cannot be written \(.*simulated disk fault\)/);
-  expect(members('acme').summary).toMatch(/^block \d is not final: corp cannot be reached .*; bolt has not voted$/);
-  disk.fault = undefined;
-  await net.final(undefined, 5_000);
-  await net.signed();
-  expect([reasons('bolt'), net.violations]).toEqual([[], []]);
-});
+it.each(DISK_FAULTS)(
+  'with the fault "%s", a member stops voting, reports why, and resumes by itself',
+  async (fault) => {
+    await net.stop('corp');
+    const stop = net.node('bolt').chain.events.on('committed', () => (disk.fault = fault));
+    await net.post('acme', 'pay 100 to X');
+    await net.pass(200_000);
+    stop();
+    expect([finalHeight('acme'), finalHeight('bolt')]).toEqual([1, 1]);
+    expect(warnings('bolt')).toMatch(/^members: bolt does not vote: .* cannot be written \(.*simulated disk fault\)/);
+    expect(members('acme').summary).toMatch(/^block \d is not final: corp cannot be reached .*; bolt has not voted$/);
+    disk.fault = undefined;
+    await net.final(undefined, 5_000);
+    await net.signed();
+    expect([reasons('bolt'), net.violations]).toEqual([[], []]);
+  },
+);
 
 it('a member that restarts after a failed sync makes its record durable before it relays the votes in it', async () => {
   disk.fault = 'record: sync fails';

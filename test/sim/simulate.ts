@@ -53,7 +53,9 @@ export async function main(args: string[]): Promise<number> {
         for (const [what, times] of result.counts) counts.set(what, (counts.get(what) ?? 0) + times);
       } catch (error) {
         console.error(error);
-        console.error(`FAILED. Reproduce with: npm run sim -- --scenario ${scenario.name} --nodes ${count} --seed ${runSeed}`);
+        console.error(
+          `FAILED. Reproduce with: npm run sim -- --scenario ${scenario.name} --nodes ${count} --seed ${runSeed}`,
+        );
         return 1;
       }
     }

@@ -16,7 +16,7 @@ export const squatting: Scenario = {
   async run(stage) {
     const { net, dice, names } = stage;
     let isActive = true;
-    const press = (name: string): void => {
+    const keepDialling = (name: string): void => {
       if (!isActive) return;
       const victim = dice.pick(names);
       const present = net.nodes.find(({ config }) => config.node.nodeId === victim);
@@ -31,9 +31,9 @@ export const squatting: Scenario = {
         };
         squatter.sayHello(present.chain.genesis, present.chain.genesis, change);
       }
-      net.clock.after(DIAL_EVERY_MS, () => press(name));
+      net.clock.after(DIAL_EVERY_MS, () => keepDialling(name));
     };
-    for (const name of SQUATTERS) press(name);
+    for (const name of SQUATTERS) keepDialling(name);
     await grow(stage, names);
     const isMeshed = (): boolean =>
       net.nodes.every(({ peers }) => {

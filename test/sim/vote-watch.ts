@@ -38,44 +38,44 @@ export function watchVotes(net: SimNetwork, isPlain: boolean): void {
       if (hasCommits(hash)) committed.add(hash);
     });
     if (net.equivocators.has(member ?? name) || name === 'twin') return;
-    const blame = (what: string): void => void net.violations.push(`${name} ${what}`);
+    const report = (what: string): void => void net.violations.push(`${name} ${what}`);
     // A recovering member gets back the votes that others know. Votes that never arrived anywhere are not binding.
     if (members.problem !== undefined || !castByKey.has(key)) castByKey.set(key, new Map());
     const castByVersion = castByKey.get(key)!;
     members.events.on('votes', (votes) => {
       const { parts, version } = membership;
       const kept = readFileSync(node.config.members.votesPath!, 'utf8');
-      if (!kept.includes(votes.at(-1)!.signature)) blame('sent a vote that is not on disk');
-      if (parts.voting.contradiction !== undefined) blame('voted after a contradiction');
+      if (!kept.includes(votes.at(-1)!.signature)) report('sent a vote that is not on disk');
+      if (parts.voting.contradiction !== undefined) report('voted after a contradiction');
       const cast = castByVersion.get(version.id) ?? [];
       castByVersion.set(version.id, cast);
       for (const vote of votes) {
-        if (cast.some((old) => provesEquivocation(vote, old))) blame(`contradicts itself in round ${vote.round}`);
-        if (isPastHandover(node, vote)) blame('voted for a block after the handover block');
+        if (cast.some((old) => provesEquivocation(vote, old))) report(`contradicts itself in round ${vote.round}`);
+        if (isPastHandover(node, vote)) report('voted for a block after the handover block');
         cast.push(vote);
       }
-      if (isPlain && votes.length === 1 && votes[0]!.kind === 'prepare') faultsOf(node, votes[0]!).forEach(blame);
+      if (isPlain && votes.length === 1 && votes[0]!.kind === 'prepare') faultsOf(node, votes[0]!).forEach(report);
     });
     members.events.on('final', ({ hash, height }) => {
       const { version } = membership;
       // A node that adopts a history has no commits of its own for the block at which the last version starts.
       const isStart = hash === version.block;
       const isOnDisk = isStart ? storedVersionOf(node)?.id === version.id : recordOf(node).final.hash === hash;
-      if (!isOnDisk) blame(`called block ${height} final before that was on disk`);
+      if (!isOnDisk) report(`called block ${height} final before that was on disk`);
       const isCommitted = isStart ? committed.has(hash) || version.recovery !== undefined : hasCommits(hash);
-      if (!isCommitted) blame(`made block ${height} final without a quorum of commits`);
+      if (!isCommitted) report(`made block ${height} final without a quorum of commits`);
     });
     members.events.on('version', ({ block, number, recovery }) => {
       if (number === 0 || recovery !== undefined || committed.has(block)) return;
-      blame(`entered version ${number} before its handover block was final`);
+      report(`entered version ${number} before its handover block was final`);
     });
     members.events.on('overdue', () => {
       const { chain } = node;
       const certified = certifiedOf(node);
       if (!isPlain || certified === undefined) return;
-      if (!chain.isActive(certified)) blame('does not follow the certified block');
+      if (!chain.isActive(certified)) report('does not follow the certified block');
       const rivals = chain.nodesAt(chain.tip.height).filter((other) => chain.contains(other, certified));
-      if (rivals.some(({ hash }) => hash < chain.tip.hash)) blame('keeps the greater hash of a tie');
+      if (rivals.some(({ hash }) => hash < chain.tip.hash)) report('keeps the greater hash of a tie');
     });
   });
 }
@@ -96,14 +96,16 @@ function* faultsOf(node: Node, { member, round, hash }: Vote): Generator<string,
   // New members skip the rounds in which an earlier key may have voted.
   const { forgotten } = recordOf(node);
   const others = near.filter((vote) => vote.kind === 'prepare' && vote.round === round && vote.member !== member);
-  if (round > forgotten + 1 && others.length === 0 && !isQuorum(members, near)) yield `advances to round ${round} without a quorum`;
+  if (round > forgotten + 1 && others.length === 0 && !isQuorum(members, near))
+    yield `advances to round ${round} without a quorum`;
   const certified = certifiedOf(node);
   if (certified === undefined) return;
   if (!chain.contains(chain.node(hash)!, certified)) yield 'prepared a block that does not extend the certified block';
   const offered = others
     .flatMap((vote) => chain.node(vote.hash) ?? [])
     .filter((block) => chain.isActive(block) && block.height > certified.height);
-  if (offered.length > 0 && !others.some((vote) => vote.hash === hash)) yield 'did not vote for a block that other members prepared';
+  if (offered.length > 0 && !others.some((vote) => vote.hash === hash))
+    yield 'did not vote for a block that other members prepared';
 }
 
 function recordOf({ config, chain }: Node): KeptVotes {

@@ -2,9 +2,9 @@ import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { memberFolder, writeMembers } from '../support/members.js';
 import { watchDisk } from './disk-watch.js';
-import { restoreRecord, showJunk, splitTwins, troubleDisk } from './member-troubles.js';
+import { restoreRecord, injectJunkVotes, splitTwins, troubleDisk } from './member-troubles.js';
 import { censor, leadOf } from './mining-faults.js';
-import { happen } from './random.js';
+import { runRandomEvent } from './random.js';
 import type { Scenario } from './scenario.js';
 import { watchVotes } from './vote-watch.js';
 
@@ -60,12 +60,12 @@ export const votingWith = (troubles: readonly Trouble[]): Scenario => ({
       if (trouble === 'old record' && step === to) await restoreRecord(net, first, recordPath, oldRecord);
       if (disk !== undefined) await troubleDisk(net, dice, first, disk);
       if (trouble === 'twin' && (step === from || step === to)) await splitTwins(net, dice, voters);
-      if (trouble === 'junk' && dice.next() < 0.3) showJunk(net, dice, first);
+      if (trouble === 'junk' && dice.next() < 0.3) injectJunkVotes(net, dice, first);
       if (trouble === 'censor' && !net.dead.includes(first)) {
         censor(net.node(first));
         leadOf(net.node(first)).claimRole();
       }
-      await happen({ net, dice, names: all }, step).catch((error: Error) => {
+      await runRandomEvent({ net, dice, names: all }, step).catch((error: Error) => {
         // A node whose clock was set back refuses to mine on its own blocks from the future.
         if (trouble === 'fast clock' && error.message.includes('ahead of our clock')) return;
         if (disk?.fault !== 'database: no space' || !/simulated disk fault|n1 mines/.test(error.message)) throw error;

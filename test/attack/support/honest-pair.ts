@@ -24,12 +24,12 @@ export class HonestPair {
    */
   async keepsWorking(): Promise<void> {
     const endMs = performance.now() + scaled(0, 20_000);
-    do await this.worksOn();
+    do await this.confirmsEntries();
     while (performance.now() < endMs);
   }
 
   /** Posts and mines an entry on each node, and waits until the opposite node has confirmed it. */
-  async worksOn(): Promise<void> {
+  async confirmsEntries(): Promise<void> {
     for (const [from, to] of [
       [this.victim, this.other],
       [this.other, this.victim],

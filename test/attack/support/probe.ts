@@ -20,7 +20,7 @@ interface Sample {
 }
 
 /** The results of probing a node during one phase of a test. */
-class Answers {
+class ProbeResults {
   readonly #samples: readonly Sample[];
 
   constructor(samples: readonly Sample[]) {
@@ -69,12 +69,12 @@ export async function probeWhile(node: NodeProcess, attack: () => Promise<unknow
   const worker = new Worker(new URL('./probe-worker.mjs', import.meta.url), { workerData });
   try {
     await once(worker, 'online');
-    yieldTo(() => setPriority(constants.priority.PRIORITY_LOW));
-    await attack().finally(() => yieldTo(() => setPriority(constants.priority.PRIORITY_NORMAL)));
+    tryPriorityChange(() => setPriority(constants.priority.PRIORITY_LOW));
+    await attack().finally(() => tryPriorityChange(() => setPriority(constants.priority.PRIORITY_NORMAL)));
     const samples = once(worker, 'message') as Promise<[Sample[]]>;
     // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a thread, not a window
     worker.postMessage('stop');
-    return new Answers((await samples)[0]);
+    return new ProbeResults((await samples)[0]);
   } finally {
     await worker.terminate();
   }
@@ -85,7 +85,7 @@ export async function probeWhile(node: NodeProcess, attack: () => Promise<unknow
  * attack gets only the CPU time that the nodes and the probe leave unused. On Linux the priority applies to this thread
  * alone. Only root may raise it again; for other users, nodes started later inherit the low priority.
  */
-function yieldTo(change: () => void): void {
+function tryPriorityChange(change: () => void): void {
   try {
     change();
   } catch {}

@@ -57,8 +57,8 @@ export class RawPeer {
   onMessage: () => void = () => {};
   readonly #http2: ClientHttp2Session;
   readonly #stream: ClientHttp2Stream;
-  #rest: Buffer[] = [];
-  #restBytes = 0;
+  #buffered: Buffer[] = [];
+  #bufferedBytes = 0;
 
   constructor(port: number, from: string) {
     const createConnection = () => connect({ host: '127.0.0.1', port, localAddress: from });
@@ -126,24 +126,24 @@ export class RawPeer {
   }
 
   #read(chunk: Buffer): void {
-    this.#rest.push(chunk);
-    this.#restBytes += chunk.length;
+    this.#buffered.push(chunk);
+    this.#bufferedBytes += chunk.length;
     this.receivedBytes += chunk.length;
     for (;;) {
-      if (this.#restBytes < PREFIX_BYTES) return;
-      if (this.#rest[0]!.length < PREFIX_BYTES) this.#rest = [Buffer.concat(this.#rest)];
-      const length = PREFIX_BYTES + this.#rest[0]!.readUInt32BE(1);
-      if (this.#restBytes < length) return;
-      const all = Buffer.concat(this.#rest);
-      this.#rest = all.length > length ? [all.subarray(length)] : [];
-      this.#restBytes -= length;
+      if (this.#bufferedBytes < PREFIX_BYTES) return;
+      if (this.#buffered[0]!.length < PREFIX_BYTES) this.#buffered = [Buffer.concat(this.#buffered)];
+      const length = PREFIX_BYTES + this.#buffered[0]!.readUInt32BE(1);
+      if (this.#bufferedBytes < length) return;
+      const all = Buffer.concat(this.#buffered);
+      this.#buffered = all.length > length ? [all.subarray(length)] : [];
+      this.#bufferedBytes -= length;
       this.receivedMessages += 1;
-      if (length <= DECODED_BYTES) this.#take(METHOD.requestDeserialize(all.subarray(PREFIX_BYTES, length)));
+      if (length <= DECODED_BYTES) this.#handle(METHOD.requestDeserialize(all.subarray(PREFIX_BYTES, length)));
       this.onMessage();
     }
   }
 
-  #take(message: RawMessage): void {
+  #handle(message: RawMessage): void {
     if (message.body === 'ping') {
       this.send({ in_reply_to: message.id!, pong: { tip: (message['ping'] as { tip: unknown }).tip } });
     } else if (message.body !== 'verdict') this.received.push(message);

@@ -67,7 +67,7 @@ export class Companies {
   }
 
   /** The file that `member export` would currently produce. */
-  get today(): ListFile {
+  get currentFile(): ListFile {
     return fileKeysOfHistory(this.newest);
   }
 

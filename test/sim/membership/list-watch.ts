@@ -38,22 +38,24 @@ export class ListWatch {
     const { ended, net } = this.companies;
     const [before, version] = [history.at(-2), history.at(-1)!];
     if (before === undefined) return;
-    const blame = (what: string): void => void net.violations.push(`version ${version.number} at ${name} ${what}`);
+    const report = (what: string): void => void net.violations.push(`version ${version.number} at ${name} ${what}`);
     for (const { id, number } of history.slice(1)) {
       if ((this.#idByNumber.get(number) ?? id) === id) this.#idByNumber.set(number, id);
-      else if (!this.maySplit) blame(`has a different version ${number} than other nodes`);
+      else if (!this.maySplit) report(`has a different version ${number} than other nodes`);
     }
     if (this.histories.has(version.id)) return;
     this.histories.set(version.id, history);
     const dropped = before.members.filter(({ key }) => !hasKey(version.members, key) && !ended.has(key));
-    for (const member of dropped) blame(`drops ${member.name}, whom nobody removed: a stale file undid a change`);
+    for (const member of dropped) report(`drops ${member.name}, whom nobody removed: a stale file undid a change`);
     const earlier: History = [history[0], ...history.slice(1, -1)];
-    if (version.members.some(({ key }) => isRetired(earlier, key))) blame('brings back a retired key');
+    if (version.members.some(({ key }) => isRetired(earlier, key))) report('brings back a retired key');
   }
 
   #hasCause(name: string, alarm: string): boolean {
     if (alarm.includes('contradicts the final block')) return this.maySplit;
     if (alarm.includes('is an old copy')) return this.restored.has(name);
-    return [...this.companies.net.equivocators].some((liar) => alarm.startsWith(`${liar} has signed two votes`));
+    return [...this.companies.net.equivocators].some((equivocator) =>
+      alarm.startsWith(`${equivocator} has signed two votes`),
+    );
   }
 }

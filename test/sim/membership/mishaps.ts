@@ -1,4 +1,4 @@
-import { weatherOf } from '../random.js';
+import { randomConditions } from '../random.js';
 import { deal } from '../scenario.js';
 import type { Companies } from './companies.js';
 
@@ -17,7 +17,7 @@ const MISHAPS: readonly (readonly [weight: number, mishap: Mishap])[] = [
   [8, cut],
   [2, ({ net, dice, names }) => net.partitionSilently(...deal(dice, names, 2))],
   [18, ({ net }) => net.heal()],
-  [6, ({ net, dice }) => net.setConditions(weatherOf(dice))],
+  [6, ({ net, dice }) => net.setConditions(randomConditions(dice))],
   [5, ({ net }) => net.setConditions()],
   [7, (companies) => companies.alive.length > 2 && companies.net.kill(anyAlive(companies))],
   [14, ({ net, dice }) => net.dead.length > 0 && net.restart(dice.pick(net.dead))],
@@ -25,8 +25,8 @@ const MISHAPS: readonly (readonly [weight: number, mishap: Mishap])[] = [
 
 export async function mishap(companies: Companies, step: number): Promise<void> {
   let roll = companies.dice.below(MISHAPS.reduce((sum, [weight]) => sum + weight, 0));
-  const [, happen] = MISHAPS.find(([weight]) => (roll -= weight) < 0)!;
-  await happen(companies, step);
+  const [, action] = MISHAPS.find(([weight]) => (roll -= weight) < 0)!;
+  await action(companies, step);
 }
 
 /**

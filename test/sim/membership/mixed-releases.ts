@@ -17,7 +17,7 @@ import { keyOf, lineOf, type ListFile } from './list-files.js';
 import { heal, mishap } from './mishaps.js';
 
 const STEPS = 5;
-const SETTLE_MS = 240_000;
+const CONVERGENCE_MS = 240_000;
 
 /** Founds the network, and returns when all nodes are upgraded and in version 1. */
 export async function upgradeFromRelease(
@@ -30,7 +30,7 @@ export async function upgradeFromRelease(
   const old = new Set(founders.filter((name) => name === founders.at(-1) || dice.next() < 0.4));
   const first = founders.map((name) => lineOf(name));
   const genesis = await genesisOf(companies);
-  disguise(companies, old);
+  emulateOldRelease(companies, old);
   for (const name of founders) {
     writeRecord(companies, name, releasedRecord(genesis, founders));
     await companies.add(name, first, { dialect: hidingVersions(() => old.has(name)) });
@@ -56,9 +56,9 @@ export async function upgradeFromRelease(
   await heal(companies);
   const hasFollowed = (name: string): boolean =>
     companies.membershipOf(name).parts.voters.digest === digestOf(votersIn(file));
-  await net.until('upgraded nodes follow the change', () => companies.names.every(hasFollowed), SETTLE_MS);
+  await net.until('upgraded nodes follow the change', () => companies.names.every(hasFollowed), CONVERGENCE_MS);
   await companies.post(founders.at(-1)!, 'posted to mixed releases');
-  await net.final(undefined, SETTLE_MS).catch((error: unknown) => outmine(companies, error));
+  await net.final(undefined, CONVERGENCE_MS).catch((error: unknown) => outmine(companies, error));
   auditor.collect();
   for (const name of old) {
     await net.stop(name);
@@ -66,7 +66,7 @@ export async function upgradeFromRelease(
     await net.restart(name);
   }
   for (const { app } of net.nodes) app.get(MembersService).migrate();
-  await net.inVersion(1, undefined, SETTLE_MS);
+  await net.inVersion(1, undefined, CONVERGENCE_MS);
 }
 
 /**
@@ -85,7 +85,7 @@ async function outmine(companies: Companies, error: unknown): Promise<void> {
   net.count('stalls of the old procedure, ended by mining');
   const longest = Math.max(...net.nodes.map(({ chain }) => chain.tip.height));
   await net.mine(leader, longest - net.node(leader).chain.tip.height + 1);
-  await net.final(undefined, SETTLE_MS);
+  await net.final(undefined, CONVERGENCE_MS);
 }
 
 async function genesisOf({ net }: Companies): Promise<string> {
@@ -101,7 +101,7 @@ function releasedRecord(genesis: string, names: readonly string[]): KeptVotes {
   return { genesis, lists: [[...names]], own: [], certified: start, final: start, forgotten: 0 };
 }
 
-function disguise(companies: Companies, old: ReadonlySet<string>): void {
+function emulateOldRelease(companies: Companies, old: ReadonlySet<string>): void {
   companies.net.startWatchers.push(({ config }) => {
     if (!old.has(config.node.nodeId)) return;
     const membership = companies.membershipOf(config.node.nodeId);

@@ -12,7 +12,7 @@ const EDITS = ['add', 'remove', 'remove', 'swap', 'rekey', 'stolen'] as const;
 /** Simulates operators who edit members.txt, copy it late or not at all, and restore it from backups. */
 export class Operators {
   #newcomers = 0;
-  #isResting = false;
+  #isStopped = false;
 
   constructor(
     private readonly companies: Companies,
@@ -25,13 +25,13 @@ export class Operators {
     const { companies } = this;
     const { dice, drafts } = companies;
     await this.shutDownRetired();
-    const isFromToday = dice.next() < 0.9;
-    let file = isFromToday ? companies.today : dice.pick(drafts);
+    const isFromCurrent = dice.next() < 0.9;
+    let file = isFromCurrent ? companies.currentFile : dice.pick(drafts);
     const newcomers: string[] = [];
     for (let edits = dice.pick([1, 1, 2, 3]); edits > 0; edits--) file = this.#edit(file, newcomers);
     drafts.push(file);
-    const startsWithEdit = isFromToday && this.#canBeVouchedFor(file) && dice.next() < 0.7;
-    for (const name of newcomers) await companies.add(name, startsWithEdit ? file : companies.today);
+    const startsWithEdit = isFromCurrent && this.#canBeVouchedFor(file) && dice.next() < 0.7;
+    for (const name of newcomers) await companies.add(name, startsWithEdit ? file : companies.currentFile);
     for (const name of companies.names) if (dice.next() < 0.95) this.#send(name, file, this.#delayMs());
   }
 
@@ -45,19 +45,19 @@ export class Operators {
   async addFollower(): Promise<string | undefined> {
     const { companies } = this;
     await this.shutDownRetired();
-    if (this.#room < 0) return undefined;
+    if (this.#capacity < 0) return undefined;
     const name = `f${++this.#newcomers}`;
-    await companies.add(name, companies.today, { key: null });
+    await companies.add(name, companies.currentFile, { key: null });
     return name;
   }
 
   /** Cancels all pending file deliveries. */
-  rest(): void {
-    this.#isResting = true;
+  stop(): void {
+    this.#isStopped = true;
   }
 
   /** Number of additional nodes that may start. */
-  get #room(): number {
+  get #capacity(): number {
     const { length } = this.companies.names.filter((name) => name !== 'twin' && name !== THIEF);
     return Math.max(this.minMembers, 2) + SPARE_NODES - length;
   }
@@ -67,13 +67,13 @@ export class Operators {
     const { dice } = companies;
     const voters = votersIn(file);
     const [edit, { name, key }] = [dice.pick(EDITS), dice.pick(voters)];
-    const hasRoom = newcomers.length < this.#room;
+    const hasCapacity = newcomers.length < this.#capacity;
     const withNew = (before: ListFile, node: string): ListFile => {
       newcomers.push(node);
       return [...before, lineOf(node, companies.nowSeconds)];
     };
     const mayShrink = voters.length > this.minMembers;
-    if (!hasRoom || (edit === 'remove' && mayShrink)) return mayShrink ? companies.end(file, key) : file;
+    if (!hasCapacity || (edit === 'remove' && mayShrink)) return mayShrink ? companies.end(file, key) : file;
     const number = ++this.#newcomers;
     if (edit === 'rekey' || edit === 'stolen') {
       return withNew(companies.end(file, key, edit === 'stolen'), `${name}-${number}`);
@@ -97,7 +97,7 @@ export class Operators {
   #send(name: string, file: ListFile, delayMs: number): void {
     const { companies } = this;
     companies.net.clock.after(delayMs, () => {
-      if (this.#isResting) return;
+      if (this.#isStopped) return;
       if (companies.membershipOf(name).version.number > 0) companies.give(name, file);
       else if (companies.names.includes(name)) this.#send(name, file, 1_000);
     });

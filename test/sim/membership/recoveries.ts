@@ -10,7 +10,7 @@ import { heal } from './mishaps.js';
 import type { Run, Variant } from './variants.js';
 
 const FUTURE_MS = 3 * 3_600_000;
-const SETTLE_MS = 240_000;
+const CONVERGENCE_MS = 240_000;
 /** An amendment drops all signatures, so a plan may need more than one round of signing. */
 const MAX_SIGNING_ROUNDS = 3;
 
@@ -26,7 +26,11 @@ const quorumLost: Variant = {
       await heal(companies);
       const hasBlock = (name: string): boolean =>
         companies.net.node(name).chain.node(companies.membershipOf(name).version.block) !== undefined;
-      await companies.net.until('all have the block of the recovery', () => companies.names.every(hasBlock), SETTLE_MS);
+      await companies.net.until(
+        'all have the block of the recovery',
+        () => companies.names.every(hasBlock),
+        CONVERGENCE_MS,
+      );
     },
   }),
 };
@@ -39,17 +43,17 @@ const split: Variant = {
     async end() {
       const { auditor, companies, watch } = run;
       const { net, dice } = companies;
-      await settle(companies);
-      const [liar, left, right] = companies.voters as [string, string, string];
-      const { today } = companies;
-      net.equivocators.add(lineOf(liar).name);
-      companies.faulty.add(liar).add('twin');
+      await awaitStableList(companies);
+      const [equivocator, left, right] = companies.voters as [string, string, string];
+      const { currentFile } = companies;
+      net.equivocators.add(lineOf(equivocator).name);
+      companies.faulty.add(equivocator).add('twin');
       watch.maySplit = true;
-      await companies.add('twin', today, { key: liar });
+      await companies.add('twin', currentFile, { key: equivocator });
       await net.pass(2_000);
       const rightSide = ['twin', right];
       const rekeyed = `${lineOf(right).name}-split`;
-      const file = dice.next() < 0.6 ? [...companies.end(today, keyOf(right)), lineOf(rekeyed)] : undefined;
+      const file = dice.next() < 0.6 ? [...companies.end(currentFile, keyOf(right)), lineOf(rekeyed)] : undefined;
       if (file !== undefined) {
         await companies.add(rekeyed, file);
         await net.pass(1_000);
@@ -67,7 +71,7 @@ const split: Variant = {
       net.heal();
       await net.pass(dice.below(6_000));
       if (net.contradictions.length > 0) net.count('splits recovered');
-      for (const name of [liar, 'twin']) await companies.remove(name);
+      for (const name of [equivocator, 'twin']) await companies.remove(name);
       const author = dice.pick([left, right]);
       await recover(run, author, { at: companies.membershipOf(author).parts.voting.finalBlock.hash });
       watch.maySplit = false;
@@ -82,14 +86,14 @@ const future: Variant = {
     async end() {
       const { auditor, companies } = run;
       const { net, dice } = companies;
-      await settle(companies);
+      await awaitStableList(companies);
       const { names, voters } = companies;
       const [first] = voters as [string];
       const { height } = net.node(first).chain.tip;
       for (const name of names) net.jumpClock(name, FUTURE_MS);
       await companies.post(first, 'posted in the future');
       if (voters.length > 2 && dice.next() < 0.5) {
-        const file = companies.end(companies.today, keyOf(dice.pick(voters)));
+        const file = companies.end(companies.currentFile, keyOf(dice.pick(voters)));
         for (const name of names) companies.give(name, file);
       }
       await net.pass(4_000);
@@ -103,14 +107,14 @@ const future: Variant = {
 export const RECOVERIES = { 'quorum lost': quorumLost, split, future };
 
 /** Heals the network, and waits until no list change is in progress. */
-async function settle(companies: Companies): Promise<void> {
+async function awaitStableList(companies: Companies): Promise<void> {
   const { net } = companies;
   await heal(companies);
   for (let length = 0; length !== companies.newest.length;) {
     length = companies.newest.length;
-    for (const name of companies.names) companies.give(name, companies.today);
+    for (const name of companies.names) companies.give(name, companies.currentFile);
     await net.pass(2_500);
-    await net.final(companies.voters, SETTLE_MS);
+    await net.final(companies.voters, CONVERGENCE_MS);
   }
 }
 

@@ -16,7 +16,7 @@ import { STEPS, VARIANTS, type Hooks, type Run } from './variants.js';
 
 const ALL = { ...VARIANTS, ...RECOVERIES };
 const LAST = 'last';
-const SETTLE_MS = 300_000;
+const CONVERGENCE_MS = 300_000;
 const COPY_EVERY_MS = 2_500;
 
 /** Changes the member list during random faults. The variant sets the number of nodes. */
@@ -39,7 +39,7 @@ export const membershipWith = (variants: readonly (keyof typeof ALL)[]): Scenari
     try {
       await (hooks.found?.(founders) ?? found(companies, founders, hooks));
       for (let step = 0; step < STEPS && net.violations.length === 0; step++) await playStep(run, hooks, step);
-      operators.rest();
+      operators.stop();
       const handovers = companies.newest.length - 2;
       net.count('handovers after version 1, before healing', handovers);
       net.count('runs with a handover after version 1', Math.min(1, handovers));
@@ -90,25 +90,27 @@ async function changeOnceMore(companies: Companies): Promise<void> {
   const line = lineOf(LAST, companies.nowSeconds);
   const honestVoters = companies.voters.filter((name) => !companies.faulty.has(name));
   const leaver = honestVoters.length > 3 ? keyOf(dice.pick(honestVoters)) : undefined;
-  const wished = (): ListFile => {
-    const { honest, today } = companies;
-    const gone = votersIn(today).filter(({ key }) => key !== line.key && !honest.some((name) => keyOf(name) === key));
-    const joined = hasKey(today, line.key) ? today : [...today, line];
-    const file = leaver === undefined ? joined : companies.end(today, leaver);
+  const desiredFile = (): ListFile => {
+    const { honest, currentFile } = companies;
+    const gone = votersIn(currentFile).filter(
+      ({ key }) => key !== line.key && !honest.some((name) => keyOf(name) === key),
+    );
+    const joined = hasKey(currentFile, line.key) ? currentFile : [...currentFile, line];
+    const file = leaver === undefined ? joined : companies.end(currentFile, leaver);
     return gone.reduce((edited, { key }) => companies.end(edited, key), file);
   };
-  const isDone = (): boolean => intentOf(companies.newest, wished()).kind === 'same';
-  if (leaver === undefined) await companies.add(LAST, companies.today);
+  const isDone = (): boolean => intentOf(companies.newest, desiredFile()).kind === 'same';
+  if (leaver === undefined) await companies.add(LAST, companies.currentFile);
   for (let waitedMs = 0; !isDone(); waitedMs += COPY_EVERY_MS) {
-    if (waitedMs > SETTLE_MS) await net.until('one more change takes effect', isDone, 0);
+    if (waitedMs > CONVERGENCE_MS) await net.until('one more change takes effect', isDone, 0);
     for (const name of companies.names) {
-      companies.give(name, companies.membershipOf(name).version.number > 0 ? wished() : companies.today);
+      companies.give(name, companies.membershipOf(name).version.number > 0 ? desiredFile() : companies.currentFile);
     }
     await net.pass(COPY_EVERY_MS);
   }
   for (const name of companies.names) {
     if (companies.faulty.has(name)) await companies.remove(name);
-    else companies.give(name, companies.today);
+    else companies.give(name, companies.currentFile);
   }
 }
 
@@ -116,8 +118,8 @@ async function changeOnceMore(companies: Companies): Promise<void> {
 async function audit({ auditor, companies, watch }: Run): Promise<void> {
   const { net, names } = companies;
   const id = await companies.post(companies.voters[0]!, 'posted after the last change');
-  await net.inVersion(companies.newest.length - 1, undefined, SETTLE_MS);
-  await net.signed(SETTLE_MS);
+  await net.inVersion(companies.newest.length - 1, undefined, CONVERGENCE_MS);
+  await net.signed(CONVERGENCE_MS);
   companies.forgetLostEntries();
   for (const name of names) if (!auditor.fetch(name, id)) net.violations.push(`${name} has no proof of the last entry`);
   auditor.collect();

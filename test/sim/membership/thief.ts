@@ -14,14 +14,14 @@ import { keyOf } from './list-files.js';
 export const THIEF = 'thief';
 const FORGED_ROUND = 900;
 
-type Loot = ListedMember & { readonly secret: OwnKey };
+type StolenKey = ListedMember & { readonly secret: OwnKey };
 
 /**
  * A malicious follower that obtains each retired key once no honest node trusts that key any more. Before each response
  * it sends forged commits, and forged histories with endorsements.
  */
 export class Thief implements Dialect {
-  readonly #loot = new Map<string, Loot>();
+  readonly #stolenKeys = new Map<string, StolenKey>();
   /** Every node that ever existed. The key of a removed node can still be stolen. */
   readonly #seen = new Set<string>();
   #forgeries: Uint8Array[] = [];
@@ -44,7 +44,7 @@ export class Thief implements Dialect {
   prepare(): void {
     const { dice, newest, net } = this.companies;
     this.#steal();
-    if (this.#loot.size === 0 || net.dead.includes(THIEF)) return;
+    if (this.#stolenKeys.size === 0 || net.dead.includes(THIEF)) return;
     const { chain } = net.node(THIEF);
     const block = dice.pick(chain.nodesAt(dice.below(chain.tip.height + 1))).hash;
     const forkAt = dice.below(newest.length);
@@ -76,29 +76,29 @@ export class Thief implements Dialect {
         if (history.length > 1) return isRetired(history, key);
         return [file.keys, onDisk].every((keys) => hasKey(keys, key) && !hasKey(votersIn(keys), key));
       };
-      if (this.#loot.has(key) || !companies.honest.every(isRetiredAt)) continue;
-      this.#loot.set(key, { name: node, key, secret: readOwnKey(keyFileOf(testKey(node))) as OwnKey });
+      if (this.#stolenKeys.has(key) || !companies.honest.every(isRetiredAt)) continue;
+      this.#stolenKeys.set(key, { name: node, key, secret: readOwnKey(keyFileOf(testKey(node))) as OwnKey });
     }
   }
 
   #commits(versionId: string, hash: string): Uint8Array {
     const commit = { kind: 'commit', round: FORGED_ROUND, source: FORGED_ROUND, hash } as const;
-    const sign = ({ name, secret }: Loot): SignedVote => signVote({ ...commit, member: name }, secret, versionId);
-    return this.#message(versionId, { votes: [...this.#loot.values()].map(sign).map(encodeVote) });
+    const sign = ({ name, secret }: StolenKey): SignedVote => signVote({ ...commit, member: name }, secret, versionId);
+    return this.#message(versionId, { votes: [...this.#stolenKeys.values()].map(sign).map(encodeVote) });
   }
 
   /** Continues a genuine history with versions of the retired keys, until it is longer than any other. */
   #history(start: History, block: string): Uint8Array {
-    const loot = [...this.#loot.values()];
+    const stolenKeys = [...this.#stolenKeys.values()];
     let history = start;
     while (history.length <= this.companies.newest.length) {
-      const proposal = { number: history.length, after: inForce(history).id, members: loot, recovery: undefined };
+      const proposal = { number: history.length, after: inForce(history).id, members: stolenKeys, recovery: undefined };
       history = [...history, versionOf({ ...proposal, stolen: [], dated: [], past: [] }, block, 1)];
     }
     const { id } = inForce(history);
     return this.#message(id, {
       history: history.slice(1).map(versionText),
-      endorsements: loot.map(({ key, secret }) =>
+      endorsements: stolenKeys.map(({ key, secret }) =>
         encodeSigned({ key, signature: hexOf(secret.sign(endorsementBytes(id))) }),
       ),
     });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { MEMBER_VOTES } from '../../../src/node/config/member-files.js';
 import type { Dialect } from '../../support/dialects.js';
 import { watchDisk } from '../disk-watch.js';
-import { restoreRecord, showJunk, splitTwins, troubleDisk } from '../member-troubles.js';
+import { restoreRecord, injectJunkVotes, splitTwins, troubleDisk } from '../member-troubles.js';
 import type { Auditor } from './auditor.js';
 import type { Companies } from './companies.js';
 import type { ListWatch } from './list-watch.js';
@@ -42,7 +42,7 @@ export interface Variant {
   start(run: Run): Hooks;
 }
 
-function makeLiar({ faulty, net }: Companies): void {
+function markEquivocator({ faulty, net }: Companies): void {
   net.equivocators.add('n1');
   faulty.add('n1').add('twin');
 }
@@ -53,11 +53,11 @@ const none: Variant = { sizes: [1, 2, 3, 3], start: () => ({}) };
 const twins: Variant = {
   sizes: [4],
   start({ companies }) {
-    makeLiar(companies);
+    markEquivocator(companies);
     const { net, dice } = companies;
     return {
       async step(step) {
-        if (step === 0) await companies.add('twin', companies.today, { key: 'n1' });
+        if (step === 0) await companies.add('twin', companies.currentFile, { key: 'n1' });
         const others = companies.names.filter((name) => name !== 'twin');
         if (step > 0 && dice.next() < 0.15) await splitTwins(net, dice, others);
       },
@@ -69,11 +69,11 @@ const twins: Variant = {
 const junk: Variant = {
   sizes: [4],
   start({ companies }) {
-    makeLiar(companies);
+    markEquivocator(companies);
     const { net, dice, drafts } = companies;
     return {
       step() {
-        if (dice.next() < 0.4) showJunk(net, dice, 'n1');
+        if (dice.next() < 0.4) injectJunkVotes(net, dice, 'n1');
         if (dice.next() < 0.2) companies.give('n1', dice.pick(drafts));
       },
     };
@@ -136,7 +136,7 @@ const retiredKeys: Variant = {
     companies.faulty.add(THIEF);
     return {
       async step(step) {
-        if (step === 0) await companies.add(THIEF, companies.today, { key: null, dialect: thief });
+        if (step === 0) await companies.add(THIEF, companies.currentFile, { key: null, dialect: thief });
         thief.prepare();
         const follower = step === STEPS - 2 || dice.next() < 0.05 ? await operators.addFollower() : undefined;
         if (follower === undefined) return;
