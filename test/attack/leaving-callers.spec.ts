@@ -9,14 +9,14 @@ import { hostAddress } from './support/sockets.js';
 
 const BLOCKS = scaled(2, 12);
 const ENTRIES = 9_000;
-/** Requests of the impatient client. */
+/** Number of requests that the client sends and abandons. */
 const REQUESTS = scaled(150, 4_000);
 const EVERY_MS = 10;
-const PATIENCE_MS = 400;
-/** What the attack may add. Each proof that is under way holds a block of 1 MiB. */
-const MOST_MIB = 250;
+const CLIENT_TIMEOUT_MS = 400;
+/** Memory that the attack may add. Each proof in progress keeps a 1 MiB block in memory. */
+const MAX_ADDED_MIB = 250;
 
-/** Mines full blocks. @returns the id of one entry of each. */
+/** Mines full blocks and returns the id of one entry from each. */
 async function mineFullBlocks(node: NodeProcess): Promise<string[]> {
   const ids: string[] = [];
   for (let block = 0; block < BLOCKS; block++) {
@@ -31,10 +31,10 @@ async function mineFullBlocks(node: NodeProcess): Promise<string[]> {
   return ids;
 }
 
-describe('callers who leave before they have their answers', () => {
+describe('clients that disconnect before the response', () => {
   const pair = useHonestPair();
 
-  it('leave no work behind, and room for other readers', async () => {
+  it('leave no work behind, and do not starve other readers', async () => {
     const honest = pair();
     const { victim } = honest;
     const ids = await mineFullBlocks(victim);
@@ -44,18 +44,18 @@ describe('callers who leave before they have their answers', () => {
       const port = victim.httpPort;
       for (let n = 0; n < REQUESTS; n++) {
         const path = paths[n % paths.length]!;
-        const asked = request({ host: '127.0.0.1', port, path, localAddress: hostAddress(0), agent: false });
-        asked.on('error', () => {}).end();
-        asked.on('response', (answer) => answer.on('error', () => {}).resume());
-        setTimeout(() => asked.destroy(), PATIENCE_MS);
+        const outgoing = request({ host: '127.0.0.1', port, path, localAddress: hostAddress(0), agent: false });
+        outgoing.on('error', () => {}).end();
+        outgoing.on('response', (response) => response.on('error', () => {}).resume());
+        setTimeout(() => outgoing.destroy(), CLIENT_TIMEOUT_MS);
         await sleep(EVERY_MS);
       }
-      // Another reader has its proof.
+      // Another client still gets its proof.
       expect((await fetch(victim.url + paths[0]!)).status).toBe(200);
-      await honest.worksOn();
+      await honest.confirmsEntries();
     };
-    (await probeWhile(victim, attack)).expectHealthy('beside callers who leave');
+    (await probeWhile(victim, attack)).expectHealthy('clients that disconnect early');
     console.log(`peak memory ${beforeMiB.toFixed()} MiB before, ${peakMemoryMiB(victim).toFixed()} after`);
-    expect(peakMemoryMiB(victim)).toBeLessThan(beforeMiB + MOST_MIB);
+    expect(peakMemoryMiB(victim)).toBeLessThan(beforeMiB + MAX_ADDED_MIB);
   });
 });

@@ -20,7 +20,7 @@ function internal(hash: string): Buffer {
   return Buffer.from(hash, 'hex').reverse();
 }
 
-/** What a peer says of its tip. */
+/** The tip that a peer advertises. */
 interface Claim {
   readonly length: number;
   readonly chain_work: Buffer;
@@ -36,7 +36,7 @@ describe('an honest pair of processes', () => {
     for (const peer of peers.splice(0)) peer.close();
   });
 
-  const meet = async (
+  const connectPeer = async (
     node: NodeProcess,
     nodeId: string,
     tip: Claim,
@@ -58,32 +58,32 @@ describe('an honest pair of processes', () => {
     return peer;
   };
 
-  it('lets a newcomer sync beside a peer that sends blocks drop by drop', async () => {
+  it('lets a new node sync although another peer sends blocks very slowly', async () => {
     const [source, newcomer] = await Promise.all([processes.create('source'), processes.create('newcomer')]);
     await source.spawn().ready();
     for (let mined = 0; mined < BLOCKS; mined += 500) await source.post('/mine', { blocks: 500 });
     const { tip } = await source.get<{ tip: string }>('/chain?limit=1');
-    const relay = await meet(source, 'relay', GENESIS_CLAIM);
+    const relay = await connectPeer(source, 'relay', GENESIS_CLAIM);
     let requests = 0;
-    /** What the source answers. */
-    const ask = async (body: ProtoMessage, answer: string): Promise<ProtoMessage> => {
+    /** Forwards a request to the source node and returns its response. */
+    const forward = async (body: ProtoMessage, responseKind: string): Promise<ProtoMessage> => {
       const id = ++requests;
       relay.send({ id, ...body });
-      const { [answer]: value } = await relay.next(answer, (message) => message.in_reply_to === id);
-      return { [answer]: value };
+      const { [responseKind]: value } = await relay.next(responseKind, (message) => message.in_reply_to === id);
+      return { [responseKind]: value };
     };
     await newcomer.spawn().ready();
-    const drip = await meet(
+    const drip = await connectPeer(
       newcomer,
       'drip',
       { length: BLOCKS + 1, chain_work: Buffer.alloc(16, 0xff), hash: internal(tip) },
       {
-        get_headers: ({ get_headers }) => ask({ get_headers }, 'headers'),
+        get_headers: ({ get_headers }) => forward({ get_headers }, 'headers'),
         get_blocks: async ({ get_blocks }) => {
           const { hashes } = get_blocks as { hashes: Buffer[] };
-          const answer = await ask({ get_blocks: { hashes: hashes.slice(-1) } }, 'blocks');
+          const response = await forward({ get_blocks: { hashes: hashes.slice(-1) } }, 'blocks');
           await new Promise((resolve) => setTimeout(resolve, DRIP_MS));
-          return answer;
+          return response;
         },
       },
     );
@@ -96,10 +96,10 @@ describe('an honest pair of processes', () => {
       async () => (await newcomer.get<{ tip: string }>('/chain?limit=1')).tip === tip,
       60_000,
     );
-    console.log(`beside a drip, ${BLOCKS} blocks took ${Math.round(performance.now() - startMs)} ms`);
+    console.log(`with a slow peer, ${BLOCKS} blocks took ${Math.round(performance.now() - startMs)} ms`);
   });
 
-  it('mines, gossips and stays ready beside a peer that shows a better branch without blocks', async () => {
+  it('mines, gossips and stays ready while a peer advertises a better branch but withholds its blocks', async () => {
     const [a, b] = await Promise.all([processes.create('a'), processes.create('b')]);
     await a.spawn().ready();
     await b.spawn([a]).ready();
@@ -114,7 +114,7 @@ describe('an honest pair of processes', () => {
     const headers = blocks.map(({ bytes }) => ({ raw: bytes.subarray(0, 80) }));
     const silent = await Promise.all(
       [a, b].map((node) =>
-        meet(node, 'heavy', claim, {
+        connectPeer(node, 'heavy', claim, {
           get_headers: () => ({ headers: { headers } }),
           get_blocks: () => new Promise<ProtoMessage>(() => {}),
         }),
@@ -134,6 +134,6 @@ describe('an honest pair of processes', () => {
       took.push(Math.round(performance.now() - startMs));
       for (const node of [a, b]) expect((await fetch(`${node.url}/health/ready`)).status).toBe(200);
     }
-    console.log(`beside a branch without blocks, entries took ${took.join(', ')} ms`);
+    console.log(`with a withheld branch, entries took ${took.join(', ')} ms`);
   });
 });

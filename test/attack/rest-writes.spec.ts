@@ -9,14 +9,14 @@ interface Write {
   readonly body?: string;
 }
 
-describe('a web page or a stranger that writes', () => {
+describe('a hostile web page or client', () => {
   const pair = useHonestPair();
   const sockets = useSockets();
 
   const request = ({ method = 'POST', path = '/blocks', host, body = '' }: Write): string =>
     `${method} ${path} HTTP/1.1\r\nHost: ${host}\r\nConnection: close\r\nContent-Length: ${Buffer.byteLength(body)}\r\n\r\n${body}`;
 
-  it('cannot do it under a name of his own (DNS rebinding), by any route', async () => {
+  it('cannot write to any route under its own host name (DNS rebinding)', async () => {
     const honest = pair();
     const { httpPort: port } = honest.victim;
     const send = async (write: Write): Promise<string> => {
@@ -31,9 +31,9 @@ describe('a web page or a stranger that writes', () => {
     ];
     for (const host of ['evil.example', `evil.example:${port}`, 'EVIL.example.', '127.0.0.1.evil.example', '1.2.3']) {
       for (const write of writes) {
-        const answer = await send({ ...write, host });
-        expect([host, write.path, answer.slice(9, 12)]).toEqual([host, write.path, '421']);
-        expect(answer).toContain('http.allowed_hosts');
+        const response = await send({ ...write, host });
+        expect([host, write.path, response.slice(9, 12)]).toEqual([host, write.path, '421']);
+        expect(response).toContain('http.allowed_hosts');
       }
     }
     expect(await send({ method: 'GET', path: '/status', host: 'evil.example' })).toMatch(/^HTTP\/1\.1 200 /);
@@ -41,10 +41,10 @@ describe('a web page or a stranger that writes', () => {
     for (const host of [`127.0.0.1:${port}`, 'localhost', `[::1]:${port}`, '[::ffff:127.0.0.1]', 'peer1:8091', '']) {
       expect([host, (await send({ host, body: '{"data":"own"}' })).slice(9, 12)]).toEqual([host, '202']);
     }
-    await honest.worksOn();
+    await honest.confirmsEntries();
   });
 
-  it('cannot hide keys, or leave the files of /docs', async () => {
+  it('cannot smuggle in prototype keys or escape from /docs', async () => {
     const honest = pair();
     const { httpPort: port } = honest.victim;
     for (const key of ['__proto__', 'constructor', 'toString']) {
@@ -59,6 +59,6 @@ describe('a web page or a stranger that writes', () => {
       await client.closed();
       expect(client.received).toMatch(/^HTTP\/1.1 404 .*"code":"not-found"/s);
     }
-    await honest.worksOn();
+    await honest.confirmsEntries();
   });
 });

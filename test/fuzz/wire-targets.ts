@@ -39,7 +39,7 @@ const optional = <T>(arbitrary: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> =>
 const tip = fc.option(fc.record({ length: uint32, chainWork: bytes(fc.uint8Array({ maxLength: 40 })), hash }), {
   nil: undefined,
 });
-const places = bytes(fc.uint8Array({ maxLength: 3 }));
+const positions = bytes(fc.uint8Array({ maxLength: 3 }));
 const hello = fc.record({
   protocolVersion: fc.oneof(fc.constant(1), uint32),
   genesisHash: fc.oneof(fc.constant(Buffer.from(genesis.hash, 'hex').reverse()), hash),
@@ -53,7 +53,7 @@ const hello = fc.record({
   nonce: hash,
 });
 
-/** Bodies of every kind with any content. */
+/** Generates message bodies of every kind with arbitrary content. */
 export const bodies: fc.Arbitrary<Body> = fc.oneof(
   hello.map((value): Body => ({ $case: 'hello', value })),
   bytes(fc.uint8Array({ maxLength: 70 })).map((signature): Body => ({ $case: 'proof', value: { signature } })),
@@ -85,12 +85,12 @@ export const bodies: fc.Arbitrary<Body> = fc.oneof(
       header: optional(raw(headers.map(encodeHeader))),
       coinbase: optional(raw(transactions.map((transaction) => transaction.bytes))),
       shortIds: bytes(fc.uint8Array({ maxLength: 30 })),
-      included: places,
+      included: positions,
       entries: rawTransactions,
       tip,
     })
     .map((value): Body => ({ $case: 'newCompactBlock', value })),
-  fc.record({ hash, wanted: places }).map((value): Body => ({ $case: 'getBlockEntries', value })),
+  fc.record({ hash, wanted: positions }).map((value): Body => ({ $case: 'getBlockEntries', value })),
   rawTransactions.map((entries): Body => ({ $case: 'blockEntries', value: { entries } })),
   fc.record({ result: fc.nat(9), code: unicode, detail: unicode }).map((value): Body => ({ $case: 'verdict', value })),
   unicode.map((reason): Body => ({ $case: 'goodbye', value: { reason } })),
@@ -100,14 +100,14 @@ export const messages: fc.Arbitrary<Buffer> = fc
   .record({ id: fc.nat(5), inReplyTo: fc.nat(5), body: bodies })
   .map((message) => Buffer.from(encodeMessage(message)));
 
-/** Tags of the body's cases, of unknown fields, and of groups, which can be nested. */
+/** Protobuf tags of the body's cases, of unknown fields, and of groups, which can be nested. */
 export const wireTokens = [...Array(LAST_BODY_FIELD + 2).keys()]
   .flatMap((field) =>
     [0, 2, 3, 4].map((type) => PeerMessage.encode({ id: field * 8 + type, inReplyTo: 0, body: undefined }).finish()),
   )
   .map((encoded) => Buffer.from(encoded.subarray(1)));
 
-/** One message, read to the last field as its handler does. */
+/** Fuzzes single messages, decoding every field as the message's handler would. */
 export async function messageTarget(): Promise<FuzzTarget> {
   return {
     seeds: await recordConversation(),
@@ -118,7 +118,7 @@ export async function messageTarget(): Promise<FuzzTarget> {
         const message = decodeMessage(input);
         if (message.body !== undefined) readBody(message.body);
         const again = decodeMessage(encodeMessage(message));
-        check(again.body?.$case === message.body?.$case, 'a message that becomes another when it is encoded again');
+        check(again.body?.$case === message.body?.$case, 'a message changes its kind when it is encoded again');
       }),
   };
 }

@@ -19,7 +19,7 @@ const entryId = (data: string): string => idOf(entryLeaf(data));
 const header = (height: number): Buffer => Buffer.alloc(80, height);
 const blockLeaf = (height: number): Buffer => Buffer.concat([Buffer.from('coinbase'), header(height)]);
 
-/** The genesis, then one block for each entry. */
+/** Builds a chain of the genesis block and one block per entry. */
 function chainOf(...entries: readonly string[]): { blocks: Block[]; leaves: Buffer[] } {
   const contents = [[], ...entries.map((data) => [data])];
   return {
@@ -42,7 +42,7 @@ function checkpointOf(leaves: readonly Buffer[], signers = ['acme', 'bolt']): st
   return `${text}\n${signatures.join('')}`;
 }
 
-/** A proof of `data` in the log of a chain that has only this entry. */
+/** Returns a proof of `data` in the log of a chain that has only this entry. */
 function proofOf(data: string, signers?: string[]): string {
   const path = [blockLeaf(0), blockLeaf(1)].map((leaf) => prefixRoots([leaf])(1));
   return writeTlogProof(entryLeaf(data), 1, path, checkpointOf(chainOf(data).leaves, signers));
@@ -92,7 +92,7 @@ const addProof = (data: string, text: string) => (history: History) =>
 const changeEndState = (change: Partial<EndState>) => (history: History) =>
   history.endStates.splice(2, 1, { ...endStateOf('corp', 'a', 'b'), ...change });
 
-type Case = [title: string, check: keyof Violations, message: string, doctor: (history: History) => unknown];
+type Case = [title: string, check: keyof Violations, message: string, tamper: (history: History) => unknown];
 
 const CASES: Case[] = [
   [
@@ -178,14 +178,14 @@ const CASES: Case[] = [
   ['an unsigned log', 'stalls', 'corp has no checkpoint', changeEndState({ checkpoint: undefined })],
 ];
 
-describe('the checks of a history', () => {
+describe('the history checks', () => {
   it('accept a correct history', () => {
     expect(findViolations(correctHistory())).toEqual({});
   });
 
-  it.each(CASES)('detect %s', (_title, check, message, doctor) => {
+  it.each(CASES)('detect %s', (_title, check, message, tamper) => {
     const history = correctHistory();
-    doctor(history);
+    tamper(history);
     expect(findViolations(history)[check]).toContainEqual(expect.stringContaining(message));
   });
 });

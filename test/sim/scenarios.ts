@@ -7,8 +7,8 @@ import { membership } from './membership/scenario.js';
 import { random } from './random.js';
 import { squatting } from './squatter.js';
 
-/** Everybody mines and posts now and then. */
-async function bustle({ net, dice, names }: Stage, rounds: number): Promise<void> {
+/** Mines and posts on random nodes for some rounds. */
+async function mineAndPost({ net, dice, names }: Stage, rounds: number): Promise<void> {
   for (let round = 0; round < rounds; round++) {
     await net.mine(dice.pick(names), 1 + dice.below(3));
     await net.post(dice.pick(names), `entry ${round} of seed ${net.seed}`);
@@ -22,11 +22,11 @@ const mining: Scenario = {
   async run(stage) {
     await grow(stage, stage.names);
     await stage.net.pass(3_000);
-    await bustle(stage, 20);
+    await mineAndPost(stage, 20);
   },
 };
 
-/** Cut into groups that all post and mine, each `lengthOf` blocks and what it posts. */
+/** Partitions the network into groups, each of which mines a posted entry and `lengthOf` more blocks. */
 function partition(name: string, groupCount: number, lengthOf: (dice: Stage['dice']) => number): Scenario {
   return {
     name,
@@ -35,7 +35,7 @@ function partition(name: string, groupCount: number, lengthOf: (dice: Stage['dic
       const { net, dice, names } = stage;
       await grow(stage, names);
       await net.pass(3_000);
-      await bustle(stage, 3);
+      await mineAndPost(stage, 3);
       await net.converged();
       const groups = deal(dice, names, groupCount);
       if (dice.next() < 0.5) net.partition(...groups);
@@ -49,7 +49,7 @@ function partition(name: string, groupCount: number, lengthOf: (dice: Stage['dic
   };
 }
 
-/** Two tips of one length, with nothing to mine: only an empty block can end that. */
+/** Creates two tips of equal length with no entries left to mine. Only an empty block can break the tie. */
 const equalLength: Scenario = {
   name: 'equal-length',
   nodes: 8,
@@ -72,7 +72,7 @@ const equalLength: Scenario = {
 
 const INTERVAL = 10;
 
-/** Few hard blocks against many easy ones, and at last the same work on both sides. */
+/** Creates two branches of equal work: one with a few hard blocks, one with many easy blocks. */
 const equalWork: Scenario = {
   name: 'equal-work',
   nodes: 6,
@@ -84,7 +84,8 @@ const equalWork: Scenario = {
     const [hasty, slow] = deal(dice, names, 2) as [string[], string[]];
     net.partition(hasty, slow);
     const [quick, patient] = [dice.pick(hasty), dice.pick(slow)];
-    // All in one moment, so that the difficulty rises; the others take their time, and it stays.
+    // One side mines all its blocks in an instant, so its difficulty rises. The other side mines slowly and keeps its
+    // difficulty.
     await net.mine(quick, 2 * INTERVAL + 1 + dice.below(4));
     await net.converged(hasty);
     const goal = net.node(quick).chain.tip;
@@ -100,7 +101,7 @@ const equalWork: Scenario = {
   },
 };
 
-/** Headers of both sides fill more than one message. */
+/** Reorganises between two branches that are each longer than one headers message. */
 const deepReorg: Scenario = {
   name: 'deep-reorg',
   nodes: 3,
@@ -129,11 +130,11 @@ const lateJoiners: Scenario = {
     const early = names.slice(0, Math.ceil(names.length / 3));
     await grow(stage, early);
     await net.pass(2_000);
-    await bustle({ ...stage, names: early }, 4);
+    await mineAndPost({ ...stage, names: early }, 4);
     await net.mine(early[0]!, 150);
     for (const late of names.slice(early.length)) {
       await grow(stage, [late]);
-      await bustle({ ...stage, names: early }, 1);
+      await mineAndPost({ ...stage, names: early }, 1);
     }
   },
 };
@@ -149,7 +150,7 @@ const rollingRestarts: Scenario = {
       await net.post(name, `posted to ${name} before its end`);
       await (dice.next() < 0.5 ? net.kill(name) : net.stop(name));
       const others = names.filter((other) => other !== name);
-      await bustle({ ...stage, names: others }, 2);
+      await mineAndPost({ ...stage, names: others }, 2);
       await net.restart(name);
       await net.pass(dice.below(4_000));
     }
@@ -171,14 +172,14 @@ const churn: Scenario = {
       if (what < 0.4 && alive.length > names.length / 2) await net.kill(dice.pick(alive));
       else if (what < 0.7 && dead.length > 0) await net.restart(dice.pick(dead));
       else if (newcomers.length > 0) await grow(stage, [newcomers.shift()!], () => ({ isDurable: true }));
-      await bustle({ ...stage, names: net.nodes.map(({ config }) => config.node.nodeId) }, 1);
+      await mineAndPost({ ...stage, names: net.nodes.map(({ config }) => config.node.nodeId) }, 1);
     }
     await grow(stage, newcomers);
   },
 };
 
-/** How links behave while everybody mines and posts. */
-function weather(name: string, conditions: Parameters<Stage['net']['setConditions']>[0]): Scenario {
+/** Mines and posts under the given link conditions. */
+function withLinkConditions(name: string, conditions: Parameters<Stage['net']['setConditions']>[0]): Scenario {
   return {
     name,
     nodes: 10,
@@ -186,19 +187,19 @@ function weather(name: string, conditions: Parameters<Stage['net']['setCondition
       const { net, dice, names } = stage;
       net.setConditions(conditions);
       await grow(stage, names);
-      // One link in five is slow besides.
+      // One link in five is also slow.
       for (const a of names) {
         for (const b of names)
           if (a < b && dice.next() < 0.2) net.link(a, b, { ...conditions, latencyMs: [200, 1_500] });
       }
       await net.pass(10_000);
-      await bustle(stage, 15);
+      await mineAndPost(stage, 15);
       await net.pass(30_000);
     },
   };
 }
 
-/** A third of the nodes can only dial; one of them is away for long and mines alone. */
+/** A third of the nodes are behind NAT. One of them is cut off for a long time and mines alone. */
 const nat: Scenario = {
   name: 'nat',
   nodes: 12,
@@ -206,16 +207,16 @@ const nat: Scenario = {
     const { net, dice, names } = stage;
     await grow(stage, names, (_, index) => ({ isBehindNat: index % 3 === 2 }));
     await net.pass(5_000);
-    await bustle(stage, 6);
+    await mineAndPost(stage, 6);
     const hidden = dice.pick(names.filter((_, index) => index % 3 === 2));
     net.partition(names.filter((name) => name !== hidden));
     await net.post(hidden, 'written alone');
     await net.mine(hidden, 300 + dice.below(300));
-    await bustle({ ...stage, names: names.filter((name) => name !== hidden) }, 3);
+    await mineAndPost({ ...stage, names: names.filter((name) => name !== hidden) }, 3);
   },
 };
 
-/** Each has sessions with a few others only: what one of them knows has to travel. */
+/** Each node has only a few peers, so blocks and entries must travel several hops. */
 const fewSlots: Scenario = {
   name: 'few-slots',
   nodes: 30,
@@ -223,7 +224,7 @@ const fewSlots: Scenario = {
   async run(stage) {
     await grow(stage, stage.names);
     await stage.net.pass(30_000);
-    await bustle(stage, 15);
+    await mineAndPost(stage, 15);
   },
 };
 
@@ -238,8 +239,8 @@ export const SCENARIOS: readonly Scenario[] = [
   lateJoiners,
   rollingRestarts,
   churn,
-  weather('loss', { lossRate: 0.1, latencyMs: [5, 80] }),
-  weather('disorder', { duplicationRate: 0.3, isReordering: true, latencyMs: [1, 300] }),
+  withLinkConditions('loss', { lossRate: 0.1, latencyMs: [5, 80] }),
+  withLinkConditions('disorder', { duplicationRate: 0.3, isReordering: true, latencyMs: [1, 300] }),
   bigBlocks,
   nat,
   eclipse,

@@ -6,8 +6,8 @@ const SQUATTERS = ['squatter1', 'squatter2', 'squatter3'];
 const DIAL_EVERY_MS = 700;
 
 /**
- * Peers that take whatever can be read of honest nodes: they dial everybody under the node ids, instance nonces and
- * addresses of the others, before and after these meet. All honest nodes must find each other all the same.
+ * Attackers impersonate honest nodes by dialling everyone with the node ids and addresses of others, both before and
+ * after those nodes connect. All honest nodes must still find each other.
  */
 export const squatting: Scenario = {
   name: 'squatting',
@@ -16,7 +16,7 @@ export const squatting: Scenario = {
   async run(stage) {
     const { net, dice, names } = stage;
     let isActive = true;
-    const press = (name: string): void => {
+    const keepDialling = (name: string): void => {
       if (!isActive) return;
       const victim = dice.pick(names);
       const present = net.nodes.find(({ config }) => config.node.nodeId === victim);
@@ -31,16 +31,16 @@ export const squatting: Scenario = {
         };
         squatter.sayHello(present.chain.genesis, present.chain.genesis, change);
       }
-      net.clock.after(DIAL_EVERY_MS, () => press(name));
+      net.clock.after(DIAL_EVERY_MS, () => keepDialling(name));
     };
-    for (const name of SQUATTERS) press(name);
+    for (const name of SQUATTERS) keepDialling(name);
     await grow(stage, names);
     const isMeshed = (): boolean =>
       net.nodes.every(({ peers }) => {
         const keys = new Set(peers.list().flatMap(({ key, connected }) => (connected ? key : [])));
         return net.nodes.every((other) => other.peers === peers || keys.has(other.peers.key));
       });
-    await net.until('all honest nodes have a session with all', isMeshed);
+    await net.until('all honest nodes are connected to each other', isMeshed);
     for (let round = 0; round < 10; round++) {
       await net.mine(dice.pick(names), 1 + dice.below(3));
       await net.post(dice.pick(names), `entry ${round}`);

@@ -8,7 +8,7 @@ import { afterEach } from 'vitest';
 import { newHandshake, type TheirHello } from '../../support/handshake.js';
 import { waitFor } from '../../support/wait.js';
 
-/** A PeerMessage as @grpc/proto-loader shows it: `body` names the field of the oneof that is set. */
+/** A PeerMessage as @grpc/proto-loader represents it: `body` names the field of the oneof that is set. */
 export type RawMessage = { readonly id?: number; readonly in_reply_to?: number; readonly body?: string } & Record<
   string,
   unknown
@@ -26,9 +26,9 @@ const { minichain } = loadPackageDefinition(definition) as unknown as {
   minichain: { v1: { PeerService: { service: { Connect: Method } } } };
 };
 const METHOD = minichain.v1.PeerService.service.Connect;
-/** A byte that says "not compressed", and the length. */
+/** Size of the gRPC frame prefix: a compression flag and the message length. */
 const PREFIX_BYTES = 5;
-/** Bigger messages are counted, not decoded: an attacker has no use for what it draws. */
+/** Larger messages are counted but not decoded, because an attacker has no use for their content. */
 const DECODED_BYTES = 4 * 1024;
 const WINDOW_BYTES = 16 * 1024 * 1024;
 
@@ -37,7 +37,7 @@ export interface RawHello extends Record<string, unknown> {
   readonly node_id: string;
 }
 
-/** One message as gRPC sends it, to be written any number of times. */
+/** Encodes a message as a gRPC frame, which can be written any number of times. */
 export function frameOf(message: RawMessage): Buffer {
   const bytes = METHOD.requestSerialize(message);
   const prefix = Buffer.alloc(PREFIX_BYTES);
@@ -45,20 +45,20 @@ export function frameOf(message: RawMessage): Buffer {
   return Buffer.concat([prefix, bytes]);
 }
 
-/** A peer on a bare HTTP/2 stream that shares no code with this project, from any address of this machine. */
+/** A peer on a bare HTTP/2 stream that shares no code with the node. It can connect from any local address. */
 export class RawPeer {
   isClosed = false;
-  /** Small messages, without pings. */
+  /** The small messages received so far, except pings and verdicts. */
   readonly received: RawMessage[] = [];
   receivedBytes = 0;
   receivedMessages = 0;
   sentBytes = 0;
-  /** Called for each message that came, however big. */
+  /** Called for every received message, whatever its size. */
   onMessage: () => void = () => {};
   readonly #http2: ClientHttp2Session;
   readonly #stream: ClientHttp2Stream;
-  #rest: Buffer[] = [];
-  #restBytes = 0;
+  #buffered: Buffer[] = [];
+  #bufferedBytes = 0;
 
   constructor(port: number, from: string) {
     const createConnection = () => connect({ host: '127.0.0.1', port, localAddress: from });
@@ -81,14 +81,14 @@ export class RawPeer {
     this.write(frameOf(message));
   }
 
-  /** False: wait for `drained` before the next. */
+  /** Returns false if the caller should wait for `drained` before writing again. */
   write(frame: Buffer): boolean {
     if (this.isClosed) return true;
     this.sentBytes += frame.length;
     return this.#stream.write(frame);
   }
 
-  /** Resolves once there is room for more, or the session is over. */
+  /** Resolves once the stream accepts more data or the session has ended. */
   async drained(): Promise<void> {
     if (this.isClosed) return;
     await new Promise<void>((resolve) => {
@@ -96,24 +96,23 @@ export class RawPeer {
     });
   }
 
-  /** Resolves once the session is over. */
+  /** Resolves once the session has ended. */
   async closed(): Promise<void> {
     if (this.isClosed) return;
     await new Promise<void>((resolve) => void this.#stream.once('close', resolve));
   }
 
-  /** Reads nothing more. */
   stopReading(): void {
     this.#stream.pause();
   }
 
-  /** Exchanges Hello and Proof under a new key. False: the session is over. */
+  /** Exchanges Hello and Proof using a new key. Returns false if the node ended the session. */
   async greet(facts: RawHello): Promise<boolean> {
     const instance_nonce = String(randomBytes(8).readBigUInt64LE());
     const { hello, prove } = newHandshake({ protocol_version: 1, user_agent: 'attacker', ...facts, instance_nonce });
     this.send({ hello });
     const find = (body: string) => this.received.find((message) => message.body === body);
-    await waitFor('a Hello, or the end', () => this.isClosed || find('proof') !== undefined);
+    await waitFor('the handshake completes or the session ends', () => this.isClosed || find('proof') !== undefined);
     if (this.isClosed) return false;
     this.send({ proof: prove(find('hello')!['hello'] as TheirHello) });
     return true;
@@ -127,31 +126,31 @@ export class RawPeer {
   }
 
   #read(chunk: Buffer): void {
-    this.#rest.push(chunk);
-    this.#restBytes += chunk.length;
+    this.#buffered.push(chunk);
+    this.#bufferedBytes += chunk.length;
     this.receivedBytes += chunk.length;
     for (;;) {
-      if (this.#restBytes < PREFIX_BYTES) return;
-      if (this.#rest[0]!.length < PREFIX_BYTES) this.#rest = [Buffer.concat(this.#rest)];
-      const length = PREFIX_BYTES + this.#rest[0]!.readUInt32BE(1);
-      if (this.#restBytes < length) return;
-      const all = Buffer.concat(this.#rest);
-      this.#rest = all.length > length ? [all.subarray(length)] : [];
-      this.#restBytes -= length;
+      if (this.#bufferedBytes < PREFIX_BYTES) return;
+      if (this.#buffered[0]!.length < PREFIX_BYTES) this.#buffered = [Buffer.concat(this.#buffered)];
+      const length = PREFIX_BYTES + this.#buffered[0]!.readUInt32BE(1);
+      if (this.#bufferedBytes < length) return;
+      const all = Buffer.concat(this.#buffered);
+      this.#buffered = all.length > length ? [all.subarray(length)] : [];
+      this.#bufferedBytes -= length;
       this.receivedMessages += 1;
-      if (length <= DECODED_BYTES) this.#take(METHOD.requestDeserialize(all.subarray(PREFIX_BYTES, length)));
+      if (length <= DECODED_BYTES) this.#handle(METHOD.requestDeserialize(all.subarray(PREFIX_BYTES, length)));
       this.onMessage();
     }
   }
 
-  #take(message: RawMessage): void {
+  #handle(message: RawMessage): void {
     if (message.body === 'ping') {
       this.send({ in_reply_to: message.id!, pong: { tip: (message['ping'] as { tip: unknown }).tip } });
     } else if (message.body !== 'verdict') this.received.push(message);
   }
 }
 
-/** Raw peers of one test; those that are still connected after it are closed. */
+/** Returns a factory for raw peers, which are closed after each test. */
 export function useRawPeers() {
   const all: RawPeer[] = [];
   const closeAll = (): void => {

@@ -16,10 +16,10 @@ import { STEPS, VARIANTS, type Hooks, type Run } from './variants.js';
 
 const ALL = { ...VARIANTS, ...RECOVERIES };
 const LAST = 'last';
-const SETTLE_MS = 300_000;
+const CONVERGENCE_MS = 300_000;
 const COPY_EVERY_MS = 2_500;
 
-/** The member list changes while anything happens. The variant sets the number of nodes. */
+/** Changes the member list during random faults. The variant sets the number of nodes. */
 export const membershipWith = (variants: readonly (keyof typeof ALL)[]): Scenario => ({
   name: 'membership',
   nodes: 7,
@@ -39,17 +39,17 @@ export const membershipWith = (variants: readonly (keyof typeof ALL)[]): Scenari
     try {
       await (hooks.found?.(founders) ?? found(companies, founders, hooks));
       for (let step = 0; step < STEPS && net.violations.length === 0; step++) await playStep(run, hooks, step);
-      operators.rest();
+      operators.stop();
       const handovers = companies.newest.length - 2;
       net.count('handovers after version 1, before healing', handovers);
-      net.count('runs with such a handover', Math.min(1, handovers));
+      net.count('runs with a handover after version 1', Math.min(1, handovers));
       await hooks.end?.();
       await heal(companies);
       await operators.shutDownRetired();
       await changeOnceMore(companies);
       await audit(run);
     } catch (error) {
-      // A broken invariant is the more likely cause, and says more than a timeout.
+      // A violated invariant is the more likely cause, and is more informative than a timeout.
       const lines = [...net.violations.slice(0, 5), ...net.contradictions.slice(0, 5), (error as Error).message];
       throw new Error(`${variant}: ${lines.join('\n')}`, { cause: error });
     }
@@ -81,40 +81,45 @@ async function playStep({ auditor, companies, operators }: Run, hooks: Hooks, st
   auditor.collect();
 }
 
-/** One more member joins or leaves, and the keys of faulty and lost nodes are ended. Earlier approvals may take effect first. */
+/**
+ * Adds or removes one more member, and retires the keys of faulty and lost nodes. Earlier approvals may take effect
+ * first.
+ */
 async function changeOnceMore(companies: Companies): Promise<void> {
   const { net, dice } = companies;
   const line = lineOf(LAST, companies.nowSeconds);
   const honestVoters = companies.voters.filter((name) => !companies.faulty.has(name));
   const leaver = honestVoters.length > 3 ? keyOf(dice.pick(honestVoters)) : undefined;
-  const wished = (): ListFile => {
-    const { honest, today } = companies;
-    const gone = votersIn(today).filter(({ key }) => key !== line.key && !honest.some((name) => keyOf(name) === key));
-    const joined = hasKey(today, line.key) ? today : [...today, line];
-    const file = leaver === undefined ? joined : companies.end(today, leaver);
+  const desiredFile = (): ListFile => {
+    const { honest, currentFile } = companies;
+    const gone = votersIn(currentFile).filter(
+      ({ key }) => key !== line.key && !honest.some((name) => keyOf(name) === key),
+    );
+    const joined = hasKey(currentFile, line.key) ? currentFile : [...currentFile, line];
+    const file = leaver === undefined ? joined : companies.end(currentFile, leaver);
     return gone.reduce((edited, { key }) => companies.end(edited, key), file);
   };
-  const isDone = (): boolean => intentOf(companies.newest, wished()).kind === 'same';
-  if (leaver === undefined) await companies.add(LAST, companies.today);
+  const isDone = (): boolean => intentOf(companies.newest, desiredFile()).kind === 'same';
+  if (leaver === undefined) await companies.add(LAST, companies.currentFile);
   for (let waitedMs = 0; !isDone(); waitedMs += COPY_EVERY_MS) {
-    if (waitedMs > SETTLE_MS) await net.until('one more change takes effect', isDone, 0);
+    if (waitedMs > CONVERGENCE_MS) await net.until('one more change takes effect', isDone, 0);
     for (const name of companies.names) {
-      companies.give(name, companies.membershipOf(name).version.number > 0 ? wished() : companies.today);
+      companies.give(name, companies.membershipOf(name).version.number > 0 ? desiredFile() : companies.currentFile);
     }
     await net.pass(COPY_EVERY_MS);
   }
   for (const name of companies.names) {
     if (companies.faulty.has(name)) await companies.remove(name);
-    else companies.give(name, companies.today);
+    else companies.give(name, companies.currentFile);
   }
 }
 
-/** An entry gets a proof on every node, all export the same file, and all proofs of the run verify. */
+/** Checks that every node proves a new entry, all nodes export the same file, and all proofs of the run verify. */
 async function audit({ auditor, companies, watch }: Run): Promise<void> {
   const { net, names } = companies;
   const id = await companies.post(companies.voters[0]!, 'posted after the last change');
-  await net.inVersion(companies.newest.length - 1, undefined, SETTLE_MS);
-  await net.signed(SETTLE_MS);
+  await net.inVersion(companies.newest.length - 1, undefined, CONVERGENCE_MS);
+  await net.signed(CONVERGENCE_MS);
   companies.forgetLostEntries();
   for (const name of names) if (!auditor.fetch(name, id)) net.violations.push(`${name} has no proof of the last entry`);
   auditor.collect();
@@ -122,5 +127,5 @@ async function audit({ auditor, companies, watch }: Run): Promise<void> {
   if (exports.size !== 1) net.violations.push(`the nodes have ${exports.size} different exports`);
   auditor.verifyAll(watch.histories.values(), companies.newest);
   net.count('handovers', companies.newest.slice(1).filter(({ recovery }) => recovery === undefined).length);
-  if (net.violations.length + net.contradictions.length > 0) throw new Error('an invariant does not hold');
+  if (net.violations.length + net.contradictions.length > 0) throw new Error('an invariant was violated');
 }

@@ -1,10 +1,10 @@
-// What happens in a run besides edits, cuts, kills and forks.
+// Faults that a run adds to the usual edits, partitions, kills and forks.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MEMBER_VOTES } from '../../../src/node/config/member-files.js';
 import type { Dialect } from '../../support/dialects.js';
 import { watchDisk } from '../disk-watch.js';
-import { restoreRecord, showJunk, splitTwins, troubleDisk } from '../member-troubles.js';
+import { restoreRecord, injectJunkVotes, splitTwins, troubleDisk } from '../member-troubles.js';
 import type { Auditor } from './auditor.js';
 import type { Companies } from './companies.js';
 import type { ListWatch } from './list-watch.js';
@@ -23,26 +23,26 @@ export interface Run {
 
 /** The parts of a run that a variant adds or replaces. */
 export interface Hooks {
-  /** That of the node `n1`. */
+  /** The dialect of node `n1`. */
   readonly dialect?: Dialect;
-  /** Replaces the founding of the network. It must end in version 1. */
+  /** Replaces the founding of the network. Must leave the network in version 1. */
   found?(founders: readonly string[]): Promise<void>;
   /** Called before each step. */
   step?(step: number): Promise<void> | void;
   /** Called after the last step, before the network heals. */
   end?(): Promise<void> | void;
-  /** Is this error of a step a consequence of the variant? */
+  /** Reports whether an error in a step is an expected consequence of the variant. */
   expects?(error: Error): boolean;
 }
 
 export interface Variant {
-  /** The possible numbers of founders. The list never gets shorter than the first. */
+  /** The possible numbers of founders. The first number is also the minimum size of the list. */
   readonly sizes: readonly [number, ...number[]];
   readonly maxMembers?: number;
   start(run: Run): Hooks;
 }
 
-function makeLiar({ faulty, net }: Companies): void {
+function markEquivocator({ faulty, net }: Companies): void {
   net.equivocators.add('n1');
   faulty.add('n1').add('twin');
 }
@@ -53,11 +53,11 @@ const none: Variant = { sizes: [1, 2, 3, 3], start: () => ({}) };
 const twins: Variant = {
   sizes: [4],
   start({ companies }) {
-    makeLiar(companies);
+    markEquivocator(companies);
     const { net, dice } = companies;
     return {
       async step(step) {
-        if (step === 0) await companies.add('twin', companies.today, { key: 'n1' });
+        if (step === 0) await companies.add('twin', companies.currentFile, { key: 'n1' });
         const others = companies.names.filter((name) => name !== 'twin');
         if (step > 0 && dice.next() < 0.15) await splitTwins(net, dice, others);
       },
@@ -65,15 +65,15 @@ const twins: Variant = {
   },
 };
 
-/** One member signs any vote, and approves any draft. */
+/** One member signs arbitrary votes and approves arbitrary drafts. */
 const junk: Variant = {
   sizes: [4],
   start({ companies }) {
-    makeLiar(companies);
+    markEquivocator(companies);
     const { net, dice, drafts } = companies;
     return {
       step() {
-        if (dice.next() < 0.4) showJunk(net, dice, 'n1');
+        if (dice.next() < 0.4) injectJunkVotes(net, dice, 'n1');
         if (dice.next() < 0.2) companies.give('n1', dice.pick(drafts));
       },
     };
@@ -136,7 +136,7 @@ const retiredKeys: Variant = {
     companies.faulty.add(THIEF);
     return {
       async step(step) {
-        if (step === 0) await companies.add(THIEF, companies.today, { key: null, dialect: thief });
+        if (step === 0) await companies.add(THIEF, companies.currentFile, { key: null, dialect: thief });
         thief.prepare();
         const follower = step === STEPS - 2 || dice.next() < 0.05 ? await operators.addFollower() : undefined;
         if (follower === undefined) return;
