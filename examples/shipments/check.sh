@@ -54,7 +54,7 @@ echo "The history is complete. Entries: $count. Signed by: $(printf '%s\n' "$sig
 echo 'Compare the query and the cut-off ("before") with what you asked for:'
 tr -c ' -~' '?' <"$statement"
 echo
-echo 'This holds only if the members confirm the fingerprint'
+echo 'This is valid only if the members confirm the fingerprint'
 sha256sum <"$members" | cut -c 1-40 | sed 's/..../& /g; s/ $//'
 if grep -q "^#| minichain members: version $((version + 1)) " <"$members"; then
   echo 'The members have changed since. `minichain verify` also checks that current members vouch for the proof.'

@@ -163,7 +163,7 @@ export class Http {
     } catch (error) {
       signal?.throwIfAborted();
       if (deadline.signal.aborted) {
-        const detail = `the node at ${this.url} did not answer within ${Math.ceil(limitMs) / 1_000} s`;
+        const detail = `the node at ${this.url} did not respond within ${Math.ceil(limitMs) / 1_000} s`;
         throw new MinichainError({ code: 'timeout', detail });
       }
       throw error instanceof MinichainError ? error : this.#unreachable(error);

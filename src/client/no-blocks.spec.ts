@@ -41,7 +41,7 @@ describe('waiting for confirmations on an idle node', () => {
   });
   afterEach(() => rest.close());
 
-  const idleReason = expect.stringContaining('nodes stop mining when no entry waits');
+  const idleReason = expect.stringContaining('nodes stop mining when no entry is pending');
 
   it('reports the reason through waitFor, follow and an outbox, and ends once the missing blocks are mined', async () => {
     const kept: OutboxStore = { keep: async () => {}, waiting: async () => [], done: async () => {} };

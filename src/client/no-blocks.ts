@@ -90,7 +90,7 @@ export function whyNoBlocks(
       ? 'this node cannot mine at present, and its log says why'
       : 'this node is still downloading blocks from its peers';
   }
-  if (emptyBlocks !== 'until_settled') return 'nodes stop mining when no entry waits';
+  if (emptyBlocks !== 'until_settled') return 'nodes stop mining when no entry is pending';
   if (confirmations >= SETTLED) return `nodes stop mining when the newest entry has ${SETTLED} confirmations`;
   return settles ? undefined : 'this node is connected to too few of its bootstrap nodes to settle entries';
 }

@@ -247,9 +247,9 @@ export class Outbox {
     const reason = await this.#watch.poll(confirmations, this.#stop.signal, { height, final });
     if (reason === undefined) return;
     const isVoting = final && confirmations > 0;
-    const what = isVoting ? 'to be final' : 'for confirmations, and no new block comes';
+    const what = isVoting ? 'to be final' : 'for confirmations, but no blocks are being mined';
     const code = isVoting ? 'not-final' : 'no-blocks';
-    this.#report(new MinichainError({ code, detail: `entries wait ${what}: ${reason}` }));
+    this.#report(new MinichainError({ code, detail: `entries are waiting ${what}: ${reason}` }));
   }
 
   /**

@@ -122,7 +122,7 @@ export async function waitForEntry(
     if (performance.now() + delayMs > endMs) {
       const has = last?.confirmations ?? 0;
       const missing = final ? 'is not final yet' : `has ${has} of ${confirmations} confirmations`;
-      const state = has > 0 ? missing : 'is in no block yet';
+      const state = has > 0 ? missing : 'is not in a block yet';
       const detail = `entry ${id} ${state}${reason === undefined ? '' : `: ${reason}`}`;
       throw new MinichainError({ code: 'not-confirmed', detail, cause: failure });
     }

@@ -65,8 +65,8 @@ export function readOwnKey(text: string): OwnKey | string {
     return { publicKey, sign: signerOf(seed) };
   }
   if (file.kind === 'refused') return file.reason;
-  if (file.kind === 'public') return 'it is the public half: name the file without .pub';
-  return 'it has a passphrase, and nobody is there to type it: make a key for this alone, with `ssh-keygen -t ed25519 -N "" -f witness_key`';
+  if (file.kind === 'public') return 'it is the public key: name the file without .pub';
+  return 'it has a passphrase, which cannot be typed here: create a dedicated key with `ssh-keygen -t ed25519 -N "" -f witness_key`';
 }
 
 function readPkcs8(der: string): KeyFile {

@@ -36,7 +36,7 @@ export const signedKind: TransactionKind<SignedTransaction> = {
     if (isSignedBy(bytesToSign(Buffer.from(data, 'utf8'), namespace), publicKey, signature)) return;
     throw new RuleError(
       'bad-sig',
-      `the signature is not that of this key for this data in the namespace "${namespace}"; one changed byte, such as a line break at the end, makes another text`,
+      `the signature does not match this key and data in the namespace "${namespace}"; one changed byte, such as a final line break, makes it invalid`,
     );
   },
 };

@@ -86,7 +86,7 @@ export function checkTransactionSize({ bytes }: Pick<Transaction, 'bytes'>): voi
   if (bytes.length === FORBIDDEN_TRANSACTION_BYTES) {
     throw new RuleError(
       'bad-txn-64-bytes',
-      'a transaction must not encode to exactly 64 bytes (CVE-2017-12842); a salt of another length helps',
+      'a transaction must not encode to exactly 64 bytes (CVE-2017-12842); use a salt of another length',
     );
   }
 }

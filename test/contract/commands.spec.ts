@@ -35,7 +35,7 @@ const NOT_RUN: readonly (readonly [RegExp, string])[] = [
 const SHOWN: Readonly<Record<string, readonly string[]>> = {
   'README.md': ['node-3'],
   'docs/lab.md': ['No link is cut or slow'],
-  'docs/older-proofs.md': ['The proof holds: a proof as JSON', 'The proof holds: an OpenTimestamps proof'],
+  'docs/older-proofs.md': ['The proof is valid: a proof as JSON', 'The proof is valid: an OpenTimestamps proof'],
   'docs/signing.md': ['ssh-keygen -Y verify'],
 };
 

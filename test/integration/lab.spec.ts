@@ -194,10 +194,13 @@ it('without a cluster, the command contacts every node, and each reports that it
     await one.post('/lab/partition', { groups: [['node-1']] });
     await waitFor('node-1 is alone', async () => (await two.get<Peers>('/peers')).connected === 1);
     const { code: exit, text } = await runCommand(one.url, 'lab', 'partition', 'node-1', '/', 'node-2,node-3');
-    expect([exit, text]).toEqual([0, expect.stringContaining('node-1 hears only the nodes of its group: node-1 / ')]);
+    expect([exit, text]).toEqual([
+      0,
+      expect.stringContaining('node-1 is connected only to the nodes of its group: node-1 / '),
+    ]);
     for (const node of nodes)
       expect(await node.get('/lab')).toMatchObject({ groups: [['node-1'], ['node-2', 'node-3']] });
-    await one.says('Only the links of this node, which no cluster runs, are cut for 600 s');
+    await one.says('Only the links of this node, which is not in a cluster, are cut for 600 s');
     expect((await two.get<Peers>('/peers')).connected).toBe(1);
     expect(await runCommand(two.url, 'lab', 'heal')).toMatchObject({ code: 0 });
     await one.connectedTo(two, three);

@@ -128,7 +128,7 @@ describe('nodes with mTLS', () => {
     await waitFor('the connection is cut', () => socket.closed);
     expect(errors.join()).toContain('certificate required');
     await waitFor('the refusal is logged', () => refusals(honest).length > 0);
-    expect(refusals(honest)[0]).toContain('it shows no certificate');
+    expect(refusals(honest)[0]).toContain('it presented no certificate');
   });
 
   it('let a node without TLS explain in its log, /peers and /status why it has no peers', async () => {

@@ -113,7 +113,7 @@ describe('minichain play', () => {
     await waitFor('the scenario has started', () => play.out.includes('Now'));
     process.kill(play.nodes[0]!, 'SIGKILL');
     expect(await play.ended).toBe(1);
-    expect(play.err).toMatch(/x\.toml:5: node-1 has ended by itself \(killed by SIGKILL\)\n$/);
+    expect(play.err).toMatch(/x\.toml:5: node-1 exited unexpectedly \(killed by SIGKILL\)\n$/);
     expect(await play.leftovers()).toEqual([]);
   });
 

@@ -38,7 +38,7 @@ describe.skipIf(ssh.isMissing)(`the shipments example${ssh.note}`, () => {
   });
 
   it('hands over a history that minichain verify and the script accept', () => {
-    expect(handover.output).toMatch(/This holds only if[^]*exactly 4 entries under the key "shipment\/4711"/);
+    expect(handover.output).toMatch(/This is valid only if[^]*exactly 4 entries under the key "shipment\/4711"/);
     expect(checkScript(handover.folder, handover.members)).toEqual({
       code: 0,
       text: expect.stringContaining('Entries: 4.'),

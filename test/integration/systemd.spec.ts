@@ -23,7 +23,8 @@ describe.skipIf(isMissing)(`the service of deploy/systemd, run by systemd${note}
     const { code, out, err } = await (program === 'minichain'
       ? machine.minichain(...args)
       : machine.run(program!, ...args));
-    expect([command, code, err]).toEqual([command, 0, '']);
+    // On a busy machine, reindex takes long enough to report its progress.
+    expect([command, code, err.replaceAll(/^.*reindex: \w+ \d.*\n/gm, '')]).toEqual([command, 0, '']);
     return out;
   };
   const property = async (name: string): Promise<string> =>

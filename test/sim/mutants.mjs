@@ -1,5 +1,5 @@
 // npm run sim:mutants [-- NUMBER ...]: breaks one voting rule at a time in a compiled copy, and runs seeded simulations
-// until one fails. Exits with 1 if the simulator misses a fault.
+// until one fails. Exits with 1 if the simulator misses a fault. `--check` only tests that every mutant still applies.
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
@@ -173,6 +173,7 @@ function mutate({ fault, changes, file = CORE }) {
 
 // Checks every pattern first, so that an outdated one fails before any simulation runs.
 for (const mutant of MUTANTS) mutate(mutant)();
+if (process.argv.includes('--check')) process.exit();
 
 const wanted = process.argv.slice(2).map(Number);
 for (const [number, mutant] of MUTANTS.entries()) {

@@ -57,7 +57,7 @@ it('verify.html checks three dropped files without a node or a network', async (
   await drop(page, DOCUMENT);
   await page.getByRole('heading', { name: /contract\.pdf existed by .* UTC/ }).waitFor();
   const text = await page.locator('main').innerText();
-  expect(text).toContain('Ask the members yourself, not through whoever gave you these files.');
+  expect(text).toContain('Ask the members yourself, not through the person who gave you these files.');
   expect(text).not.toContain('This browser cannot');
   for (const { fingerprint } of readSigners(readFileSync(LIST, 'utf8'))) expect(text).toContain(fingerprint);
   await drop(page, DOCUMENT, 'another contract');
@@ -103,7 +103,7 @@ function invoices(count: number): Record<string, string> {
 it('shows green only if the fingerprint is confirmed', async () => {
   const page = await open();
   await choose(page, invoices(1));
-  expect(await page.locator('section.open').innerText()).toMatch(/^This holds only if the members confirm[^✓]*$/);
+  expect(await page.locator('section.open').innerText()).toMatch(/^This is valid only if the members confirm[^✓]*$/);
   await page.getByLabel('Fingerprint').fill(fingerprintOfHistory(HISTORY));
   await page.locator('section.good').getByText('✓').waitFor();
   // This list has the same keys, but one company has added an expiry date.

@@ -41,7 +41,7 @@ it("the page offers the .tlog-proof first, and checks it against its node's memb
   await page.getByRole('button', { name: 'Check the .tlog-proof' }).click();
   const card = page.locator('.verdict-card.unconfirmed');
   expect(await card.locator('h3').innerText()).toBe(
-    `This holds only if the members confirm the fingerprint ${fingerprint}.`,
+    `This is valid only if the members confirm the fingerprint ${fingerprint}.`,
   );
   expect(await card.locator('.user-text').first().innerText()).toBe(TEXT);
   expect(await card.innerText()).toContain('An auditor should use verify.html');

@@ -44,7 +44,7 @@ export async function waitForEntry(
     const now = `\`minichain mine ${report.missing}\` mines the missing blocks`;
     line.note(
       `minichain: ${printable(id)} ${stateOf(seen, confirmations)}, and no blocks are being mined: ${report.reason}. ` +
-        `Still waiting; ${now}, and so does --mine next time`,
+        `Still waiting; ${now}, or use --mine next time`,
     );
   };
   return client.call(async (api) => {

@@ -71,7 +71,9 @@ export function checkConfigCommand(terminal: Terminal): Command {
         return;
       }
       const what =
-        path === undefined ? 'The settings without a file are' : `${path === '-' ? 'The configuration' : path} is`;
+        path === undefined
+          ? 'The settings from the environment are'
+          : `${path === '-' ? 'The configuration' : path} is`;
       stdout.write(`${what} valid.\n\n${pairs(describe(summary, config))}`);
       terminal.stderr.write(fileNotes(path, config, terminal.env));
     });
@@ -112,7 +114,7 @@ function ownMemberOf(config: NodeConfig): OwnMember | null {
 
 function describeMember({ name, hasVote }: OwnMember): string {
   if (name === null) return 'has no vote: members.list does not contain its key';
-  return hasVote ? `votes as ${printable(name)}` : `${printable(name)} has no vote: its key has ended in members.list`;
+  return hasVote ? `votes as ${printable(name)}` : `${printable(name)} has no vote: its key is retired in members.list`;
 }
 
 function describe(summary: ConfigSummary, { node, rpc }: NodeConfig): [string, string][] {

@@ -46,7 +46,7 @@ describe('proof and verify', () => {
     const { code, out, err } = await run(['verify', path]);
     expect([code, err]).toEqual([0, '']);
     expect(out).toMatch(
-      /^The proof holds: a proof as JSON\.\n\nThe text "Hi \\u001b\[2J" is in block 1 of network cli-proofs, with 2 blocks of work on it\.\n/,
+      /^The proof is valid: a proof as JSON\.\n\nThe text "Hi \\u001b\[2J" is in block 1 of network cli-proofs, with 2 blocks of work on it\.\n/,
     );
     expect(out).toContain('about 768 hashes');
     expect(out).toContain('It does not prove:\n- that no other chain has more work');
@@ -237,7 +237,7 @@ describe('stamp', () => {
     expect(running.out).toContain(`${ots}: entry `);
     const { code, out } = await run(['verify', ots, '--headers', url]);
     expect(code).toBe(0);
-    expect(out).toContain(`The proof holds: an OpenTimestamps proof of ${path}.`);
+    expect(out).toContain(`The proof is valid: an OpenTimestamps proof of ${path}.`);
     expect(out).toContain('The text "The salt is the SHA-256 of contract.pdf" is in block 1');
     writeFileSync(path, 'the contract, changed');
     const changed = await run(['verify', ots, '--headers', url]);

@@ -23,7 +23,7 @@ export function problemOfQuery({
   since,
   until,
 }: Partial<Record<keyof HistoryQuery, unknown>>): string | undefined {
-  if (key !== undefined && !isKey(key)) return `a key is a text of 1 to ${MAX_KEY_BYTES} bytes`;
+  if (key !== undefined && !isKey(key)) return `a key is a string of 1 to ${MAX_KEY_BYTES} bytes`;
   if (authors !== undefined && !isAuthorList(authors)) {
     return `authors are up to ${MAX_AUTHORS} fingerprints such as SHA256:..., as \`ssh-keygen -lf\` prints them`;
   }

@@ -42,7 +42,7 @@ export function readExport(file: Uint8Array | string, genesis: Hash): History | 
   if (history === undefined || writeExport(history) !== lines.join('')) {
     throw new ProofError(
       'signers',
-      'the list of members was changed after it was exported: ask a member for a new one from `minichain member export`',
+      'the member list was changed after it was exported: ask a member for a new one from `minichain member export`',
     );
   }
   if (ownGenesis !== genesis) {

@@ -102,7 +102,7 @@ function keyCountOf(text: string): number {
 function readLine(line: string): SignerLine | string | undefined {
   if (/[\v\f]/.test(line)) return 'has a control character';
   const [head = '', unquoted = '', quoted = ''] = NAMES.exec(line) ?? [];
-  if (/\s/.test(unquoted)) return 'has a character that only looks like a blank: type the line again';
+  if (/\s/.test(unquoted)) return 'has a character that only looks like a space: type the line again';
   const rest = line.slice(head.length);
   // ssh-keygen treats a second key as a comment, so a member would silently be missing.
   if (keyCountOf(rest) > 1) return 'has several keys: put each on a line of its own';

@@ -79,7 +79,10 @@ function startOf(bytes: Buffer): string {
 function readOts(bytes: Buffer): Buffer | undefined {
   if (bytes.subarray(0, OTS_MAGIC.length).equals(OTS_MAGIC.subarray(0, bytes.length))) return bytes;
   if (!CORRUPTED_OTS.test(startOf(bytes))) return undefined;
-  throw new ProofError('format', 'this .ots file was saved as text, which destroys it: get it again as it is');
+  throw new ProofError(
+    'format',
+    'this .ots file was saved as text, which corrupts it: download it again in binary form',
+  );
 }
 
 function readMerkleBlock(bytes: Buffer): Buffer | undefined {

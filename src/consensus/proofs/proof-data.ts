@@ -27,7 +27,7 @@ export function checkData(data: ProofData | undefined, bytes: Buffer, entry: Ent
   if (stamped?.equals(data.sha256)) return stamped.toString('hex');
   if (data.sha256.equals(sha256(Buffer.from(entry.data)))) return undefined;
   if (withoutBreaks(new TextDecoder().decode(data.bytes)) === withoutBreaks(entry.data)) {
-    const how = 'in line breaks or a byte order mark alone, which programs change when they save a text';
+    const how = 'only in line breaks or a byte order mark, which editors can change when they save a file';
     throw new ProofError('data', `the file differs from the entry ${how}`);
   }
   throw wrongFile(data, stamped?.toString('hex') ?? sha256(bytes).toString('hex'));

@@ -147,7 +147,7 @@ it('does not serve a header that changed on disk while the node was running, unt
   }
   expect(chain.getHeadersOf([whole])).toEqual([blocks[4]!.bytes.subarray(0, 80)]);
   expect(faults).toEqual([
-    expect.objectContaining({ message: expect.stringContaining('its header has another hash') }),
+    expect.objectContaining({ message: expect.stringContaining('its header has the wrong hash') }),
   ]);
   expect(events).toEqual([['damaged', damaged]]);
   chain.repair(chain.verify(blocks[3]!));

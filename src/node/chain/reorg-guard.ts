@@ -66,7 +66,8 @@ export class ReorgGuard {
     if (this.#reported.size >= MAX_REPORTED) this.#reported.clear();
     this.#reported.add(message);
     this.metrics.reorgsRefused.inc({ reason: 'checkpoint' });
-    this.problem = this.pinnedBlockConflict = `Branch refused by a checkpoint: ${message}`;
+    this.problem =
+      this.pinnedBlockConflict = `Branch refused because of a pinned block (blockchain.checkpoints): ${message}`;
     this.log.warn(data, this.problem);
   }
 

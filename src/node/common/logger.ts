@@ -40,7 +40,7 @@ export const formatters = {
 export function createLogger({ logLevel, logFormat }: LoggerOptions): { logger: Logger; output: LineSink } {
   const output = new LineSink(STDOUT, ({ count, reason }) => {
     const lines = `${count} log ${count === 1 ? 'line was' : 'lines were'}`;
-    logger.warn({ module: 'log', count, reason }, `${lines} dropped: standard output did not take them (${reason})`);
+    logger.warn({ module: 'log', count, reason }, `${lines} dropped: standard output did not accept them (${reason})`);
   });
   const logger = logFormat === 'json' ? jsonLogger(logLevel, output) : prettyLogger(logLevel, output);
   return { logger, output };

@@ -122,11 +122,11 @@ function interpretPath(text: string): UserPath {
     return { problem: 'must be a path without control characters; in TOML, write backslashes between single quotes' };
   }
   if (HOME.test(inner)) return { path: inner.replace(HOME, () => homedir()) };
-  if (inner.startsWith('~')) return { problem: 'must be a whole path: only ~/ stands for a home directory' };
+  if (inner.startsWith('~')) return { problem: 'must be a full path: only ~/ is expanded to a home directory' };
   if (/^\w+:\/\//.test(inner)) return { problem: 'must be a path, not an address' };
   const above = WITH_VARIABLE.exec(inner)?.[0] ?? '';
   if (VARIABLE.test(existsSync(above) ? inner.slice(above.length) : inner)) {
-    return { problem: 'must be a whole path: variables are not replaced here' };
+    return { problem: 'must be a full path: variables are not expanded here' };
   }
   if (process.platform !== 'win32' && /^[A-Za-z]:[\\/]|^[^/]*\\/.test(inner)) {
     return { problem: 'must be a path of this system, with / between its parts' };

@@ -65,11 +65,8 @@ describe('[network.tls]', () => {
   });
 
   it.each([
-    [['CA'], 'MINICHAIN_NETWORK_TLS_CERT: ca, cert and key are given together or not at all; ca is missing'],
-    [
-      ['CA', 'KEY'],
-      'MINICHAIN_NETWORK_TLS_CERT: ca, cert and key are given together or not at all; ca and key are missing',
-    ],
+    [['CA'], 'MINICHAIN_NETWORK_TLS_CERT: set all of ca, cert and key, or none; ca is missing'],
+    [['CA', 'KEY'], 'MINICHAIN_NETWORK_TLS_CERT: set all of ca, cert and key, or none; ca and key are missing'],
   ])('requires all three files: without %s', (left, expected) => {
     const rest = Object.fromEntries(
       Object.entries(own).filter(([name]) => !left.includes(name.replace('NETWORK_TLS_', ''))),
@@ -118,7 +115,7 @@ describe('[network.tls]', () => {
       'contains no certificate in PEM form',
     );
     const damaged = file('damaged', '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n');
-    expect(problems({ ...own, NETWORK_TLS_CA: damaged })[0]).toContain('contains a damaged certificate');
+    expect(problems({ ...own, NETWORK_TLS_CA: damaged })[0]).toContain('contains a corrupt certificate');
     const locked = file(
       'passphrase',
       '-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----\n',

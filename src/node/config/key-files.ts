@@ -31,9 +31,7 @@ export function readTls(
   if (missing.length > 0) {
     const present = KEYS.find((key) => origin(key) !== undefined)!;
     const verb = missing.length === 1 ? 'is' : 'are';
-    problems.push(
-      `${origin(present)}: ca, cert and key are given together or not at all; ${missing.join(' and ')} ${verb} missing`,
-    );
+    problems.push(`${origin(present)}: set all of ca, cert and key, or none; ${missing.join(' and ')} ${verb} missing`);
   }
   const read = <T>(key: TlsKey, parse: (pem: string) => T): T | undefined => {
     const path = paths[key];
@@ -85,9 +83,7 @@ export function readWitnessKey(
     if (network !== DEFAULT_NETWORK) return key;
     // Networks with the default name can share a genesis block, so a witness of two of them would appear to sign two
     // blocks at one height.
-    problems.push(
-      `${origin}: needs a network with a name of its own: set network.name (is "${network}", as in all tests)`,
-    );
+    problems.push(`${origin}: needs a network with its own name: set network.name (is "${network}", as in all tests)`);
     return undefined;
   } catch (error) {
     return refuse(whyUnreadable(error));
@@ -115,7 +111,7 @@ function readCertificates(pem: string): X509Certificate[] {
   try {
     return blocks.map((block) => new X509Certificate(block));
   } catch {
-    throw new UnusableFileError('contains a damaged certificate');
+    throw new UnusableFileError('contains a corrupt certificate');
   }
 }
 
@@ -127,7 +123,7 @@ function readAuthorities(pem: string): X509Certificate[] {
 
 function readKey(pem: string): KeyObject {
   if (/-----BEGIN ENCRYPTED|Proc-Type: 4,ENCRYPTED/.test(pem)) {
-    throw new UnusableFileError('is protected by a passphrase, which a node cannot type');
+    throw new UnusableFileError('is protected by a passphrase, which a node cannot enter');
   }
   try {
     return createPrivateKey(pem);

@@ -31,11 +31,11 @@ export function readMembers(
   problems: string[],
 ): MembersSection {
   if (list === undefined) {
-    if (folder !== undefined) problems.push(`${origin('folder')}: members.list is missing, which names the members`);
+    if (folder !== undefined) problems.push(`${origin('folder')}: also set members.list, which names the members`);
     return { list: undefined, key: undefined, votesPath: undefined };
   }
   if (network === DEFAULT_NETWORK) {
-    const reason = `needs a network with a name of its own: set network.name (is "${network}", as in all tests)`;
+    const reason = `needs a network with its own name: set network.name (is "${network}", as in all tests)`;
     problems.push(`${origin('list')}: ${reason}`);
   }
   const file = readMemberList(list);
@@ -79,7 +79,7 @@ function whyBadLine({ lines, stolen }: SignerFile): string | undefined {
       return `has a tab or another control character in the name on line ${lineNumber}: remove it`;
     // A pattern with surrounding spaces matches nothing, so the member would silently lose its vote.
     const isPadded = (pattern: string): boolean => pattern !== pattern.trim() && /^\s*(minichain|\*)/.test(pattern);
-    if (namespaces.split(',').some(isPadded)) return `has a blank in the namespaces on line ${lineNumber}: remove it`;
+    if (namespaces.split(',').some(isPadded)) return `has a space in the namespaces on line ${lineNumber}: remove it`;
   }
   return undefined;
 }

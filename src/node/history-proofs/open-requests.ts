@@ -77,7 +77,7 @@ export class OpenRequests {
     for (const dissenter of dissenters.filter((name) => !named.has(name))) {
       named.add(dissenter);
       this.log.warn(
-        `${dissenter} was outvoted: it signed another history than the quorum for request ${request.id}; its operator should run \`minichain reindex\``,
+        `${dissenter} was outvoted: it signed a different history from the quorum's for request ${request.id}; its operator should run \`minichain reindex\``,
       );
     }
   }

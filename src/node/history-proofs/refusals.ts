@@ -10,7 +10,7 @@ export const RETRY_AFTER_SECONDS = 5;
 export function provingMembership(members: MembersService): Membership {
   const { membership } = members;
   if (membership === undefined) {
-    const detail = 'this node has no list of members (members.list), so nobody can sign that a history is complete';
+    const detail = 'this node has no member list (members.list), so nobody can sign that a history is complete';
     throw new HttpProblem(409, 'no-members', detail);
   }
   members.checkNotSplit();

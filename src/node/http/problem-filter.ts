@@ -150,7 +150,7 @@ export class ProblemFilter implements ExceptionFilter {
 
 function refusalOfDamage({ node, isMendable }: BlockDamagedError): Refusal {
   const facts = { status: 503, code: 'block-damaged', data: { height: node.height } };
-  const what = `block ${node.height} is damaged on this node's disk`;
+  const what = `block ${node.height} is corrupt on this node's disk`;
   if (!isMendable) {
     const detail = `${what} and cannot be repaired while the node runs: use another node, or stop this one and run \`minichain reindex\``;
     return { ...facts, detail };

@@ -158,6 +158,6 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
 
   get #required(): Membership {
     if (this.membership !== undefined) return this.membership;
-    throw new HttpProblem(409, 'no-members', 'this node has no list of members (members.list)');
+    throw new HttpProblem(409, 'no-members', 'this node has no member list (members.list)');
   }
 }

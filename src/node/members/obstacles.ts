@@ -111,7 +111,7 @@ export class Obstacles {
     const obstacles = [...missing, ...rollCall.obstacles()];
     if (isExplained || missing.length > 0) return obstacles;
     if (!recovery.isComplete && gate.member !== undefined) {
-      return [{ reason: 'record', text: `${gate.member} votes once another member has answered` }, ...obstacles];
+      return [{ reason: 'record', text: `${gate.member} votes once another member has responded` }, ...obstacles];
     }
     const silent = rollCall
       .members()

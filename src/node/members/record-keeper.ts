@@ -61,7 +61,7 @@ export class RecordKeeper {
     if (isSaved) this.#record = { ...record, saves };
     if (isSaved && this.#failure !== undefined) {
       this.#failure = undefined;
-      this.#deps.log.info('The record of votes can be written again');
+      this.#deps.log.info('The vote record can be written again');
     }
     return isSaved;
   }

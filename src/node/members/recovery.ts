@@ -45,10 +45,10 @@ export class Recovery {
   /** Why the member does not vote, and what it waits for. */
   get problem(): string | undefined {
     if (this.#state.name !== 'recovering' || this.member === undefined) return undefined;
-    const what = `${this.member} does not vote: the record of its votes is ${this.#state.gap}`;
+    const what = `${this.member} does not vote: its vote record is ${this.#state.gap}`;
     const others = this.voters.names.length - 1;
     if (others === 0) return `${what}, and no other member knows them: run \`minichain member recover\``;
-    return `${what}. It votes once ${this.#responsesNeeded} of the ${others} others have answered`;
+    return `${what}. It votes once ${this.#responsesNeeded} of the ${others} others have responded`;
   }
 
   /** Records that a peer sent a vote by this member that the record lacks. */

@@ -88,7 +88,7 @@ export class RollCall {
       obstacles.push({ reason: 'unreachable', text });
     }
     if (others.length > 0) {
-      const text = `${list(others)} ${others.length === 1 ? 'has' : 'have'} another list of members`;
+      const text = `${list(others)} ${others.length === 1 ? 'has' : 'have'} a different member list`;
       obstacles.push({ reason: 'other-list', text });
     }
     return obstacles;

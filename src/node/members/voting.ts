@@ -199,7 +199,7 @@ export class Voting {
   #onUnknownOwnVote(): void {
     const { alarms, gate, recovery } = this.#deps;
     if (recovery.isComplete) {
-      alarms.raise(`another node votes with the key of ${gate.member}, or its record of votes here is an old copy`);
+      alarms.raise(`another node votes with the key of ${gate.member}, or its vote record here is an old copy`);
     }
     recovery.noteUnknownVote();
     this.#tryToRecover();
@@ -210,7 +210,7 @@ export class Voting {
     const left = recovery.tryToComplete(this.missingBlock !== undefined);
     if (left === undefined || this.#isStopped) return;
     if (left.name === 'recovering') this.#finality.recover();
-    if (gate.member !== undefined) log.info(`${gate.member} votes: its record of votes is complete`);
+    if (gate.member !== undefined) log.info(`${gate.member} votes: its vote record is complete`);
     events.emit('recovered', undefined);
     // The other members' votes may have made a block on another branch final.
     chain.follow();

@@ -291,7 +291,7 @@ export class MempoolService implements BeforeApplicationShutdown {
   async #post(transactions: readonly Entry[]): Promise<void> {
     const admissions = await this.#queue.submit({ transactions, origin: undefined, isAtomic: true });
     if (!admissions.includes('full')) return;
-    const many = transactions.length === 1 ? '' : `, and has no room for ${transactions.length} more`;
+    const many = transactions.length === 1 ? '' : `, and has no space for ${transactions.length} more`;
     throw new MempoolFullError(`the mempool is full (${this.size} transactions)${many}`, RETRY_AFTER_SECONDS);
   }
 

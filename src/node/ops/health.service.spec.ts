@@ -123,7 +123,7 @@ describe('HealthService', () => {
       damagedBlocks.set(node, fault);
       faults.report(fault);
       chainEvents.emit('damaged', node);
-      expect(health.reasons()).toEqual([`blocks: stored blocks are damaged (7), and ${reason}`]);
+      expect(health.reasons()).toEqual([`blocks: stored blocks are corrupt (7), and ${reason}`]);
     }
     damagedBlocks.clear();
     chainEvents.emit('mended', node);

@@ -127,7 +127,7 @@ export class HealthService implements OnApplicationBootstrap, BeforeApplicationS
       ? 'no peer has sent a replacement yet'
       : 'not all can be repaired while the node runs: stop it and run `minichain reindex`';
     const heights = damaged.slice(0, 10).map(({ node }) => node.height);
-    this.setReady('blocks', damaged.length === 0, `stored blocks are damaged (${heights.join(', ')}), and ${what}`);
+    this.setReady('blocks', damaged.length === 0, `stored blocks are corrupt (${heights.join(', ')}), and ${what}`);
   }
 
   #checkStorage(): void {

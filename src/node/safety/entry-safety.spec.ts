@@ -46,7 +46,7 @@ describe('the safety of an entry', () => {
       secondsToRedo: 3,
       minesAlways: true,
       sentence:
-        '6 blocks protect this entry. To undo it, an attacker has to secretly overtake all other miners while they keep mining. With 10 % of the computing power that takes luck: it works once in 1,700 attempts, with 30 % 16 times in 100. With half or more it always works in the end.',
+        '6 blocks protect this entry. To undo it, an attacker has to secretly overtake all other miners while they keep mining. With 10 % of the computing power that takes luck: it works once in 1,700 attempts, with 30 % 16 times in 100. With half or more, it always succeeds eventually.',
     });
     expect(queries.safety(id)!.chances.map(({ chance }) => chance.toFixed(4))).toEqual(['0.0006', '0.1564', '1.0000']);
   });

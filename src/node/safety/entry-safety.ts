@@ -95,7 +95,7 @@ function describeChances(chances: EntrySafety['chances']): string {
   return (
     '. To undo it, an attacker has to secretly overtake all other miners while they keep mining. ' +
     `With ${POWERS[0]} % of the computing power that takes luck: it works ${few}, with ${POWERS[1]} % ${some}. ` +
-    'With half or more it always works in the end.'
+    'With half or more, it always succeeds eventually.'
   );
 }
 

@@ -56,9 +56,9 @@ function inspect(database: Database, name: string): Omit<BackupSummary, 'bytes'>
   const hasOwnTable = tableNames(database).some((found) => TABLES.some((table) => table.name === found));
   if (version === 0 || !hasOwnTable) throw new BackupError(`${name} is not a backup of a minichain node`);
   const damage = database.pragma('integrity_check(1)', { simple: true });
-  if (damage !== 'ok') throw new BackupError(`${name} is damaged: ${String(damage).replaceAll(/\s+/g, ' ')}`);
+  if (damage !== 'ok') throw new BackupError(`${name} is corrupt: ${String(damage).replaceAll(/\s+/g, ' ')}`);
   const tableProblem = findTableProblem(database);
-  if (tableProblem !== undefined) throw new BackupError(`${name} is damaged: ${tableProblem}`);
+  if (tableProblem !== undefined) throw new BackupError(`${name} is corrupt: ${tableProblem}`);
   const genesis = database.prepare<[], BlockRow>('SELECT height, header FROM blocks ORDER BY id LIMIT 1').get();
   const tip = database
     .prepare<[], BlockRow>('SELECT height, header FROM chain_tip JOIN blocks ON blocks.id = block_id')

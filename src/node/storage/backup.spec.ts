@@ -227,7 +227,7 @@ describe('backup and restore', () => {
     const image = readFileSync(database);
     image.fill(0xab, 4096 * 40, 4096 * 80);
     writeFileSync(database, image);
-    expect(String(await failure())).toMatch(/^BackupError: no backup was made: .*node\.db is damaged: [^\n]+$/);
+    expect(String(await failure())).toMatch(/^BackupError: no backup was made: .*node\.db is corrupt: [^\n]+$/);
     writeFileSync(database, 'garbage '.repeat(1_000));
     expect(String(await failure())).toMatch(/node\.db is not a backup of a minichain node|node\.db [^\n]+$/);
   });

@@ -206,7 +206,7 @@ describe('a corrupt database', () => {
     expect(() => open()).toThrow(DatabaseDamagedError);
     expect(() => open()).toThrow(file);
     // The message must be a single line.
-    expect(() => open()).toThrow(/^database \S+ is damaged: [^\n]+\. To recover: run `minichain reindex`[^\n]*$/);
+    expect(() => open()).toThrow(/^database \S+ is corrupt: [^\n]+\. To recover: run `minichain reindex`[^\n]*$/);
   });
 
   it('names the lock file if that is the corrupt file', () => {

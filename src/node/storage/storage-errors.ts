@@ -42,7 +42,7 @@ export class DatabaseTooNewError extends Error {
 
 const REINDEX =
   "run `minichain reindex` with this node's configuration: it rebuilds the database from what is still readable " +
-  'and keeps the damaged file; lost blocks are fetched from peers again';
+  'and keeps the corrupt file; lost blocks are fetched from peers again';
 
 /** A database file is corrupt. The message names the file and the remedy. */
 export class DatabaseDamagedError extends Error {
@@ -54,7 +54,7 @@ export class DatabaseDamagedError extends Error {
     readonly what: string,
     { remedy = REINDEX, ...options }: ErrorOptions & { remedy?: string } = {},
   ) {
-    super(`database ${file} is damaged: ${what}. To recover: ${remedy}`, options);
+    super(`database ${file} is corrupt: ${what}. To recover: ${remedy}`, options);
   }
 }
 

@@ -148,7 +148,7 @@ export class WaitingService implements OnModuleDestroy {
     if (needsMembers(goal)) {
       if (this.chain.finalBlock === null) {
         const detail =
-          'this node has no list of members (members.list), so no entry becomes final; use wait=confirmed or a number of confirmations';
+          'this node has no member list (members.list), so no entry becomes final; use wait=confirmed or a number of confirmations';
         throw new HttpProblem(409, 'no-members', detail);
       }
       this.members.checkNotSplit();

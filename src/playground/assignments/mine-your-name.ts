@@ -92,10 +92,10 @@ async function markOn(stage: Stage, attempt: LiveAttempt, record: RunRecord): Pr
   if (!haveAll) throw nodesFailed('they did not relay its blocks');
   if (attempt.live && taken > 0) await stage.until(attempt.seconds * 1000, async () => false);
   const why = taken < BLOCKS ? `, and ${BLOCKS} are needed; ${fault}` : '';
-  const hint = name && shares === 0 ? ': read what POST /found answers, and check the order of bytes' : '';
+  const hint = name && shares === 0 ? ': read the response of POST /found, and check the byte order' : '';
   return [
     { points: 2, isEarned: name !== undefined, reason: name ? `It joined as "${name}"` : 'It did not join' },
     { points: 3, isEarned: shares > 0, reason: `${plural(shares, 'nonce')} met the target${hint}` },
-    { points: 5, isEarned: taken >= BLOCKS, reason: `All nodes took ${plural(taken, 'block')} from it${why}` },
+    { points: 5, isEarned: taken >= BLOCKS, reason: `All nodes accepted ${plural(taken, 'block')} from it${why}` },
   ];
 }

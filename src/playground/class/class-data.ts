@@ -42,7 +42,7 @@ export class ClassData {
     }
     makeOutDirectory(path);
     const code = newCode();
-    const about = `# The network of a class. Its blocks lie beside this file.\n# minichain cluster --class --data-dir DIRECTORY opens it again.\n`;
+    const about = `# The network of a class. Its blocks are stored next to this file.\n# minichain cluster --class --data-dir DIRECTORY opens it again.\n`;
     writeOut(file, `${about}[network]\nname = "${name}"\n[class]\ncode = "${code}"\n`);
     return new ClassData(path, name, code, true);
   }

@@ -70,10 +70,10 @@ export async function askCluster(path: string, request: ControlRequest): Promise
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     const hint = 'start one with `minichain cluster`, or give the --config-dir and --data-dir that it was started with';
-    throw new CliError(`no cluster answers at ${path} (${code}): ${hint}`, EXIT.unreachable);
+    throw new CliError(`no cluster responds at ${path} (${code}): ${hint}`, EXIT.unreachable);
   }
   const response = jsonOf(text) as ControlResponse | undefined;
-  if (response === undefined) throw new CliError(`the cluster at ${path} ended before it answered`, EXIT.failed);
+  if (response === undefined) throw new CliError(`the cluster at ${path} exited before it responded`, EXIT.failed);
   if ('message' in response) throw new CliError(`${response.message} (${response.code})`, EXIT.failed);
   return response.nodes;
 }

@@ -145,7 +145,7 @@ function chainOf({ network, blockchain }: NodeConfig): Omit<Chain, 'directory'> 
 function fileOf({ name, rules }: Chain): string {
   const lines = RULES.map((rule, i) => `${RULE_SETTINGS[i]!.key} = ${rules[rule]}`);
   return `# A chain that \`minichain lab new-chain\` made; \`minichain lab chain ${name}\` opens it.
-# Its nodes' data lies beside this file, and belongs to exactly these values.
+# Its nodes' data is stored next to this file, and is valid only with these values.
 [network]
 name = "${name}"
 

@@ -27,7 +27,7 @@ export function createRules(directory: string, node: PlannedNode, flags: RuleFla
   const { difficulty = defaults.difficulty, fastBlocks = defaults.fastBlocks } = requestedRules(node, flags);
   writeOut(
     join(directory, FILE),
-    `# Written by \`minichain cluster --members\`. The data beside this file belongs to exactly these values.
+    `# Written by \`minichain cluster --members\`. The data next to this file is valid only with these values.
 [blockchain]
 difficulty = ${difficulty}
 fast_blocks = ${fastBlocks}

@@ -152,7 +152,7 @@ describe('runCluster', () => {
     await vi.waitFor(() => expect(err.match(/^n2 \| channel true$/gm)).toHaveLength(2), { timeout: 120_000 });
     signals.emit('SIGTERM');
     await cluster;
-    await expect(askCluster(controlPath, { command: 'list' })).rejects.toThrow(`no cluster answers at ${controlPath}`);
+    await expect(askCluster(controlPath, { command: 'list' })).rejects.toThrow(`no cluster responds at ${controlPath}`);
   });
 
   it('stops or kills any node but the last on request, and fails when all nodes have exited', async () => {

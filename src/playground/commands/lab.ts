@@ -246,8 +246,8 @@ function parseShares(words: readonly string[]): Record<string, number> {
 function showLab({ nodeId, mining, links, groups, groupsEndInSeconds, cluster }: LabView, width: number): string {
   const isAlone = cluster === null;
   const sides = groups?.map((group) => printable(group.join(', '))).join(' / ');
-  const whole = isAlone ? `${printable(nodeId)} hears all nodes` : 'No link is cut or slow';
-  const cut = isAlone ? `${printable(nodeId)} hears only the nodes of its group` : 'The network is cut';
+  const whole = isAlone ? `${printable(nodeId)} is connected to all nodes` : 'No link is cut or slow';
+  const cut = isAlone ? `${printable(nodeId)} is connected only to the nodes of its group` : 'The network is cut';
   // A node of an earlier version does not report `share`.
   const share = mining.share == null ? '' : `, ${mining.share} % of the hash rate`;
   const lines = [

@@ -26,7 +26,7 @@ export async function openZip(file: File): Promise<Folder> {
   if (file.bytes > MAX_ZIP_BYTES) throw new Error('it is larger than 1 GB');
   const content = await file.read();
   const zip = await fromBufferPromise(content, { decodeStrings: false }).catch(() => {
-    throw new Error('it is damaged or not a zip file');
+    throw new Error('it is corrupt or not a zip file');
   });
   if (zip.entryCount > MAX_ENTRIES) throw new Error(`it has more than ${count(MAX_ENTRIES)} entries`);
   const entries: Placed[] = [];

@@ -66,7 +66,7 @@ function several<T extends z.ZodType>(one: T, error: string) {
   return z.preprocess(inList, z.array(one, { error }).min(1, { error })).transform((values) => [...new Set(values)]);
 }
 
-const text = z.string({ error: 'must be a text' });
+const text = z.string({ error: 'must be a string' });
 
 /** Schema for a text that is valid as an entry. */
 const entry = text.transform((data, context) => {
@@ -97,7 +97,7 @@ export function kindsOf({ all, up }: Cast) {
   return {
     text,
     entry,
-    entries: several(entry, 'must be the text of an entry, or a list of texts'),
+    entries: several(entry, 'must be the text of an entry, or a list of such texts'),
     /** One running node. Defaults to the first. */
     one: up.length === 0 ? running : running.default(up[0]!),
     /** A list of running nodes. Defaults to all of them. */

@@ -101,7 +101,7 @@ async function perform(scenario: Scenario, stage: Stage, options: PlayOptions): 
 export async function begin({ nodeIds, first }: Pick<Scenario, 'nodeIds' | 'first'>, stage: Stage): Promise<string> {
   await stage.start(first);
   const read = CONDITIONS['connected']!({}, { all: nodeIds, up: first });
-  if ('problems' in read) throw new Error('the nodes cannot be asked whether they are connected');
+  if ('problems' in read) throw new Error('the connections of the nodes cannot be checked');
   const text = await waitFor(read.condition, CONNECT_SECONDS, stage);
   return first.length === 1 ? `${first[0]} runs` : text;
 }

@@ -95,7 +95,7 @@ describe('readScenario', () => {
     [
       'a condition without its entry',
       '{ expect = "pending" }',
-      'entry: must be the text of an entry, or a list of texts, and is',
+      'entry: must be the text of an entry, or a list of such texts, and is',
     ],
     [
       'a timeout on a step that does not wait',
@@ -177,7 +177,7 @@ describe('readScenario', () => {
     expect(() => read('title = "A"')).toThrow(
       'x.toml:1: steps: must be a list of steps such as { post = "Hello", on = "node-1" }, and is missing',
     );
-    expect(() => read('')).toThrow('x.toml:1: title: must be a text, and is missing');
+    expect(() => read('')).toThrow('x.toml:1: title: must be a string, and is missing');
     expect(problemsOf('')).toEqual([
       'x.toml:2: steps: must have a step such as { post = "Hello", on = "node-1" }, got an empty list',
     ]);

@@ -43,7 +43,7 @@ const numbered = (value: unknown): unknown =>
     : value;
 
 const HEAD = {
-  title: z.string({ error: 'must be a text' }).min(1, { error: 'must be a text' }),
+  title: z.string({ error: 'must be a string' }).min(1, { error: 'must be a string' }),
   nodes: z
     .preprocess(
       numbered,

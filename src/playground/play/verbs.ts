@@ -113,14 +113,14 @@ export const VERBS: Readonly<Record<string, ReadAction>> = {
     () => ({ heal: z.literal(true, { error: 'must be true' }) }),
     async (_, stage) => {
       await stage.heal();
-      return 'healed: all links are as usual again';
+      return 'healed: all links are back to normal';
     },
   ),
   slow: verb(
     ({ one }) => ({ slow: one, ms: whole(0, MAX.delayMs) }),
     async ({ slow, ms }, stage) => {
       await stage.slow(slow, ms);
-      return ms === 0 ? `the links of ${slow} are as usual again` : `the links of ${slow} are slower by ${ms} ms`;
+      return ms === 0 ? `the links of ${slow} are back to normal` : `the links of ${slow} are slower by ${ms} ms`;
     },
   ),
   kill: verb(
@@ -177,7 +177,7 @@ function isTimeout(error: unknown): boolean {
  * @throws CliError if the condition is not met within `seconds`.
  */
 export async function waitFor({ expected, check }: Condition, seconds: number, stage: Stage): Promise<string> {
-  let last = 'the nodes do not answer';
+  let last = 'the nodes do not respond';
   const isMet = await stage.until(seconds * 1_000, async () => {
     const finding = await check(stage);
     last = finding.found;

@@ -72,7 +72,7 @@ export function removeMember(context: EditContext, name: string): Edit {
   if (!isStolen && voting.some((line) => isPending(context, line))) return withdrawKey(context, name, own);
   // A thief can also sign with a retired key and an old date.
   const ending = isStolen && voting.length === 0 ? own.filter((line) => !line.isStolen) : voting;
-  if (ending.length === 0) throw refusal(`${path} has no vote of ${name}`);
+  if (ending.length === 0) throw refusal(`${path} gives no vote to ${name}`);
   const end = isStolen ? asStolen : asEnded;
   return {
     lines: replaced(context, new Map(ending.map((line) => [line, end(line, now)]))),

@@ -88,7 +88,7 @@ function showMatch({ fingerprint, sentence }: FileMatch, width: number): string 
 function showNode(view: Members, keys: readonly KeyLine[], width: number): string {
   const { summary, alarms, versions = [], pending = [], notes = [] } = view;
   const sentences = [
-    summary ?? 'the node has no list of members',
+    summary ?? 'the node has no member list',
     ...alarms,
     ...describeChanges(
       pending.map((change) => change.summary),
@@ -133,7 +133,7 @@ function stateOf({ members }: Members, name: string): string {
   const member = members.find((one) => one.name === name);
   if (member === undefined) return '';
   if (member.missingSince !== null) return `cannot be reached since ${moment(member.missingSince)}`;
-  if (member.hasSameList === null) return 'has not answered yet';
+  if (member.hasSameList === null) return 'has not responded yet';
   if (!member.hasSameList) return 'has another list';
   return member.isOwn ? 'this one' : 'has the list';
 }

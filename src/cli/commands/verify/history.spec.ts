@@ -22,7 +22,7 @@ it.each([[['']], [['statement.json']], [['history.jsonl']], [['0.sig', 'history.
     writeFileSync(join(folder, 'notes.txt'), '');
     const { code, out } = await run(['verify', ...names.map((name) => join(folder, name)), ...members]);
     expect(code).toBe(0);
-    expect(out).toMatch(/^This holds only if[^]*exactly 3 entries[^]*Not part of the proof: notes.txt/);
+    expect(out).toMatch(/^This is valid only if[^]*exactly 3 entries[^]*Not part of the proof: notes.txt/);
   },
 );
 

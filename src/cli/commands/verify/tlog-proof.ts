@@ -71,7 +71,7 @@ export function framedByList(
   const keys = signed.map(({ name, key }) => `  ${key}  ${textOf([{ name }])}\n`).join('');
   const advice = [ASK_MEMBERS, 'Then pin it with --fingerprint.'];
   const parts = [
-    isPinned ? '' : about('This holds only if the members confirm the fingerprint', advice),
+    isPinned ? '' : about('This is valid only if the members confirm the fingerprint', advice),
     ...paragraphs,
     `${keysTitle}:\n${keys}`,
     isPinned ? about('The member list has the fingerprint that you gave:', []) : '',

@@ -20,7 +20,7 @@ function verify(times: Readonly<Record<string, number>>, ...options: string[]): 
 it('accepts a weak proof, and prints the condition and the reason first', async () => {
   const { code, out } = await verify({ acme: 1_000 });
   expect(code).toBe(0);
-  expect(out).toMatch(/^This holds only if the members confirm[^]*\nWeak proof: [^]*existed by/);
+  expect(out).toMatch(/^This is valid only if the members confirm[^]*\nWeak proof: [^]*existed by/);
   expect(out).toContain(fingerprintOfHistory(HISTORY));
 });
 
@@ -110,7 +110,7 @@ it('finds the proofs of several files, and succeeds only if all are valid', asyn
   const [folder, ...options] = folderOf({ ...stamped('a.pdf'), ...stamped('b.pdf'), 'c.pdf': 'c' });
   const [a, b, c] = [join(folder, 'a.pdf'), join(folder, 'b.pdf.tlog-proof'), join(folder, 'c.pdf')];
   const good = await run(['verify', a, b, a, ...options]);
-  expect([good.code, good.out]).toEqual([0, expect.stringMatching(/^This holds only if[^]*valid: 2 proven\.\n$/)]);
+  expect([good.code, good.out]).toEqual([0, expect.stringMatching(/^This is valid only if[^]*valid: 2 proven\.\n$/)]);
   expect((await run(['verify', a, c, ...options])).code).toBe(1);
   expect((await run(['verify', a, `${c}x`, ...options])).code).toBe(2);
 });

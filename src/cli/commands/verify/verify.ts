@@ -105,7 +105,7 @@ async function readOptions(given: GivenOptions, stdin: Readable): Promise<Verify
     throw new CliError('--signers is the same as --members: give one list', EXIT.usage);
   }
   if (need !== undefined && listPath === undefined) {
-    throw new CliError('--need requires --members, the list of members', EXIT.usage);
+    throw new CliError('--need requires --members, the member list', EXIT.usage);
   }
   if (fingerprint !== undefined && readFingerprint(fingerprint) === undefined) {
     throw new CliError(

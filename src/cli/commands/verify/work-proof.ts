@@ -69,7 +69,7 @@ function show(proven: Proven, form: ProofForm, dataPath: string | undefined): st
   const { proven: holds, notProven } = describeProof(proven);
   const about = dataPath === undefined ? '' : ` of ${textOf([{ name: dataPath }])}`;
   return [
-    `The proof holds: ${PROOF_FORMATS[form].name}${about}.`,
+    `The proof is valid: ${PROOF_FORMATS[form].name}${about}.`,
     '',
     ...holds.map((line) => printable(line)),
     '',

@@ -30,7 +30,7 @@ export function decodeMerkleBlock(bytes: Uint8Array): MerkleBlock {
     }
     return { ...tree, header };
   } catch (error) {
-    if (error instanceof RuleError) throw new ProofError('format', `not a whole merkleblock: it ${error.message}`);
+    if (error instanceof RuleError) throw new ProofError('format', `not a complete merkleblock: it ${error.message}`);
     throw error;
   }
 }

@@ -73,7 +73,7 @@ export function checkSigners(
       : `a signature is by a key that is not in version ${statement.listVersion} of the list`;
   const notCounted = [...ignored, ...valid.filter(({ key }) => !hasKey(counting, key)).map(() => outside)];
   if (grading === undefined) {
-    const few = `too few members have signed: ${signed.length}, and it takes ${options.need ?? quorumIn(named ?? today)}`;
+    const few = `too few members have signed: ${signed.length}, but the proof needs ${options.need ?? quorumIn(named ?? today)}`;
     throw new ProofError('signers', [few, ...new Set(notCounted)].join('; '));
   }
   return {

@@ -48,11 +48,11 @@ function findingsOf(proof: HistoryProven): [Sentence, ...Sentence[]] {
     signed.length === 1
       ? say`Only ${signersOf(proof)} vouches for this.`
       : say`${signersOf(proof)} signed this. It is wrong only if ${needed} of them lied or had a faulty index.`,
-    ...(grade === 'earlier' ? [say`They are a quorum of an earlier list of members.`] : []),
+    ...(grade === 'earlier' ? [say`They are a quorum of an earlier member list.`] : []),
     say`The network has the genesis ${network.genesis}.`,
     hasVersions
       ? say`Version ${listVersion} of its member list was in force.`
-      : say`A plain list cannot confirm that version ${listVersion} of the member list was in force, and may fit several networks: prefer a file from \`minichain member export\`.`,
+      : say`A plain list cannot confirm that version ${listVersion} of the member list was in force, and may match several networks: prefer a file from \`minichain member export\`.`,
     ...[...new Set(notCounted)].map((reason) => say`Not counted: ${reason}.`),
   ];
 }

@@ -104,7 +104,7 @@ export function checkCosignatures(checkpoint: Checkpoint, options: CosignatureOp
     .sort((one, other) => (one.name < other.name ? -1 : 1));
   if (grading === undefined) {
     const needed = options.need ?? quorumOf(new Set(today.map(({ name }) => name)).size);
-    const few = `too few members have signed: ${signed.length}, and it takes ${needed}`;
+    const few = `too few members have signed: ${signed.length}, but the proof needs ${needed}`;
     throw new ProofError('signers', [few, ...new Set(notCounted)].join('; '));
   }
   const { time: timeSeconds, needed, grade, weakness } = grading;

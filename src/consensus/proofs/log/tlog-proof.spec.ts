@@ -39,7 +39,7 @@ function* changed(text: string): Generator<Buffer> {
 
 it('reports the time by which the entry existed, and how many members would have to lie', () => {
   expect(outcome(PROOF)).toBe(
-    `This holds only if the members confirm the fingerprint ${FINGERPRINT}. ` +
+    `This is valid only if the members confirm the fingerprint ${FINGERPRINT}. ` +
       'The text "paid" existed by 21 December 2026, 00:35:21 UTC. Acme, Bolt and Corp signed this. ' +
       'It is wrong only if two of them lied or had wrong clocks. It does not show who wrote it.',
   );
@@ -124,7 +124,7 @@ it('takes the quorum from an export, and names retired keys', () => {
 it('gives the reason and the dates of a weak proof before its time', () => {
   const list = ACME + memberLine('bolt', SINCE) + memberLine('corp', SINCE);
   expect(outcome(OF_ONE, list)).toMatch(
-    / Weak proof: fewer than two of today's members vouch for it\. The list has a key of Bolt from 1 January 2027.* The text/,
+    / Weak proof: fewer than two current members vouch for it\. The list has a key of Bolt from 1 January 2027.* The text/,
   );
 });
 

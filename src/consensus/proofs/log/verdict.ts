@@ -8,11 +8,11 @@ const NUMBERS = ['no', 'one', 'two', 'three', 'four', 'five'];
 /** Honest clocks differ by less than this. */
 export const CLOCK_TOLERANCE_SECONDS = 600;
 
-export const ASK_MEMBERS = 'Ask the members yourself, not through whoever gave you these files.';
+export const ASK_MEMBERS = 'Ask the members yourself, not through the person who gave you these files.';
 
 /** The reasons why a proof is weak, phrased to complete a sentence. */
 export const WEAKNESSES: Readonly<Record<Weakness, string>> = {
-  'former-members': "fewer than two of today's members vouch for it",
+  'former-members': 'fewer than two current members vouch for it',
   'dates-only': 'its signers are a quorum only by the dates in the list, and of no single list',
   'below-quorum': 'fewer members than a quorum have signed',
 };
@@ -30,7 +30,7 @@ export function verdictOf(proof: TlogProven, fileName: string | undefined, nowSe
 }
 
 export function conditionOf(fingerprint: string): Sentence {
-  return say`This holds only if the members confirm the fingerprint ${fingerprint}.`;
+  return say`This is valid only if the members confirm the fingerprint ${fingerprint}.`;
 }
 
 /** Returns the warnings, each of which turns a valid proof's result amber. */
@@ -68,7 +68,7 @@ export function findingsOf(proof: TlogProven, fileName: string | undefined): [Se
     ...(signed.length === 1
       ? [say`Only ${signersOf(proof)} vouches for this, by its own clock.`]
       : [say`${signersOf(proof)} signed this.`, strength]),
-    ...(grade === 'earlier' ? [say`They are a quorum of an earlier list of members.`] : []),
+    ...(grade === 'earlier' ? [say`They are a quorum of an earlier member list.`] : []),
     author === undefined ? say`It does not show who wrote it.` : say`The owner of the key ${author} signed the text.`,
     ...[...new Set(notCounted)].map((reason) => say`Not counted: ${reason}.`),
   ];

@@ -47,7 +47,7 @@ describe('a proof with witness signatures', () => {
     );
     const { notProven } = describeProof(verifyJsonProof(JSON.stringify(chain.signedJson(3, [mallory]))));
     expect(notProven).toContain(
-      `who signed the block or a later one with the key ${key}: a list of members would say so`,
+      `who signed the block or a later one with the key ${key}: a list of witnesses would identify them`,
     );
   });
 

@@ -85,7 +85,7 @@ function readVote(bytes: Buffer, genesis: Hash, tip: BlockNode, lowest: number):
   }
   const block = signed.height < lowest ? undefined : ancestorAt(tip, signed.height);
   if (block?.hash === signed.hash) return { key: author, block };
-  const found = block === undefined ? 'which says nothing of the entry' : `the headers have ${block.hash} there`;
+  const found = block === undefined ? 'which does not cover the entry' : `the headers have ${block.hash} there`;
   throw new ProofError('signature', `${author} has signed block ${signed.height} (${signed.hash}), ${found}`);
 }
 
@@ -116,7 +116,7 @@ function countMembers(
 /** Formats the signers as "2 of 3 members (alice, bob)". */
 export function signersInWords({ signed, total }: SignedMembers): string {
   const names = signed.length === 0 ? '' : ` (${signed.join(', ')})`;
-  return `${signed.length} of ${total} ${total === 1 ? 'member' : 'members'}${names}`;
+  return `${signed.length} of ${total} ${total === 1 ? 'witness' : 'witnesses'}${names}`;
 }
 
 /** Explains for each uncounted key why its signature does not count. */

@@ -26,11 +26,11 @@ export function readStatement(text: string): BlockPlace | undefined {
  */
 export function whyNotToSign(text: string): string | undefined {
   if (LIKE_AN_APPROVAL.test(text)) {
-    return 'a text that begins with "minichain members:" is not signed, since it could approve a change of members: use `minichain member` for that, or other words';
+    return 'a text that begins with "minichain members:" is not signed, since it could approve a change of members: use `minichain member` for that, or reword the text';
   }
   if (keysOf(text).some((key) => key.startsWith(RESERVED_KEY_PREFIX))) {
     return `a text with a key that begins with "${RESERVED_KEY_PREFIX}" is not signed, since it could vouch for a history: use another key`;
   }
   if (!LIKE_A_STATEMENT.test(text)) return undefined;
-  return 'a text that begins with "minichain witness:" is not signed, since it could vouch for a block: `minichain witness` does that; say it in other words';
+  return 'a text that begins with "minichain witness:" is not signed, since it could vouch for a block: `minichain witness` does that; reword the text';
 }

@@ -17,7 +17,7 @@ export function parseHeaderFile(file: Uint8Array): HeaderSource {
   const isText = /^[0-9a-f\s]+$/i.test(bytes.subarray(0, 1_024).toString('latin1'));
   const raw = isText ? fromDigits(bytes.toString('latin1').replace(/\s+/g, '')) : bytes;
   if (raw === undefined || raw.length === 0 || raw.length % HEADER_BYTES !== 0) {
-    throw new ProofError('format', `it has no whole headers: expected ${WANTED}`);
+    throw new ProofError('format', `it has no complete headers: expected ${WANTED}`);
   }
   const count = raw.length / HEADER_BYTES;
   const headers = Array.from({ length: count }, (_, at) => raw.subarray(at * HEADER_BYTES, (at + 1) * HEADER_BYTES));
@@ -29,7 +29,7 @@ function fromJson(text: string): HeaderSource {
   try {
     page = JSON.parse(text) as typeof page;
   } catch (error) {
-    throw new ProofError('format', `it is not whole JSON: ${(error as Error).message}`);
+    throw new ProofError('format', `it is not valid JSON: ${(error as Error).message}`);
   }
   if (page.proof !== undefined) {
     const { anchor, headers, network } = parseJsonProof(text);

@@ -66,7 +66,7 @@ export class HeaderTree {
     const parent = this.#nodes.get(header.previousHash);
     if (parent === undefined) {
       const own = hashFromBytes(sha256d(bytes));
-      throw new ProofError('link', `header ${own} follows none of the others: there is a gap before it`);
+      throw new ProofError('link', `header ${own} does not follow any other header: there is a gap before it`);
     }
     return this.#add(bytes, header, parent);
   }

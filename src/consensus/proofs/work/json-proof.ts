@@ -60,7 +60,7 @@ export function parseJsonProof(text: string): JsonProof {
   try {
     value = JSON.parse(text);
   } catch (error) {
-    throw new ProofError('format', `not whole JSON: ${(error as Error).message}`);
+    throw new ProofError('format', `not valid JSON: ${(error as Error).message}`);
   }
   checkIsProof(value);
   const proof = (isSigned(value) ? signedProofOf : proofOf)(value, 'the proof');

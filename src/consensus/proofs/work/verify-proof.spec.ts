@@ -103,7 +103,7 @@ describe('proofs of an entry', () => {
     expect(whole.proven.join()).toContain('anybody with a laptop can make such a chain in less than a second');
     expect(whole.notProven).toEqual([
       expect.stringContaining('that no other chain has more work'),
-      expect.stringContaining("the time is the miner's claim, and nothing bounds it but the blocks before it"),
+      expect.stringContaining("the time is the miner's claim, and only the earlier blocks constrain it"),
       expect.stringContaining('that the timestamp of the entry, 2026-05-28T20:26:40.000Z, is right'),
       'who wrote the text, and whether it is true',
     ]);

@@ -23,7 +23,7 @@ export function describeProof(proof: Proven): ProofWords {
   const place = `block ${block.height}${network === undefined ? '' : ` of network ${network.name ?? network.genesis}`}`;
   const blocks = onTop === 0 ? 'no block on it yet' : `${onTop} ${onTop === 1 ? 'block' : 'blocks'} of work on it`;
   const whose =
-    onTop === 0 ? 'Its work' : `Its work and that of the blocks on it, up to block ${tip.height} (${tip.hash})`;
+    onTop === 0 ? 'Its work' : `The work of this block and the following ones, up to block ${tip.height} (${tip.hash})`;
   const what = entry === undefined ? `The id ${proof.id}` : `The text ${quoted(entry)}`;
   const proven = [
     `${what} is in ${place}, with ${blocks}.`,
@@ -31,7 +31,7 @@ export function describeProof(proof: Proven): ProofWords {
     ...(fileSha256 === undefined ? [] : [`The entry has the SHA-256 of the file as its salt: ${fileSha256}.`]),
     `Block ${block.height} is ${block.hash}; its time is ${isoOf(block.timeSeconds * 1000)}, by the clock of its miner.`,
     `${whose}: about ${work.toLocaleString('en-US')} hashes.`,
-    `If only work vouches for it, anybody with a laptop can make such a chain in ${laptopTime(work)}.`,
+    `If work is the only evidence, anyone with a laptop can forge such a chain in ${laptopTime(work)}.`,
     ...(members === undefined
       ? []
       : [`${signersInWords(members)} signed block ${block.height} or a later one, and all blocks before it.`]),
@@ -49,14 +49,16 @@ export function describeProof(proof: Proven): ProofWords {
       : [`which chain block ${anchor.height} (${anchor.hash}) belongs to; the headers begin after that block`]),
     ...(members === undefined
       ? []
-      : ['that these members are honest: together they could sign another chain', ...notCountedInWords(members)]),
+      : ['that these witnesses are honest: together they could sign another chain', ...notCountedInWords(members)]),
     ...(signatures === undefined || members !== undefined
       ? []
-      : [`who signed the block or a later one with ${keysInWords(signatures.keys)}: a list of members would say so`]),
+      : [
+          `who signed the block or a later one with ${keysInWords(signatures.keys)}: a list of witnesses would identify them`,
+        ]),
     ...(entry === undefined
       ? ['that this is the id of an entry, and not a hash inside the Merkle tree: the bytes of the entry would show it']
       : []),
-    "when the entry was written: the time is the miner's claim, and nothing bounds it but the blocks before it",
+    "when the entry was written: the time is the miner's claim, and only the earlier blocks constrain it",
     ...(bitcoin === undefined ? [] : [notShownOf(bitcoin)]),
     ...(entry?.kind === 'data'
       ? [`that the timestamp of the entry, ${isoOf(entry.timestampMs)}, is right: its poster chose it`]
@@ -90,7 +92,7 @@ export function bitcoinInWords({ blocks, calendars }: BitcoinTime): string {
 function notShownOf(bitcoin: BitcoinTime): string {
   const words = bitcoinInWords(bitcoin);
   return bitcoin.blocks.length === 0
-    ? `that it is in Bitcoin: it ${words}. Come back in some hours: \`ots upgrade\` then completes the file`
+    ? `that it is in Bitcoin: it ${words}. Come back in a few hours: \`ots upgrade\` then completes the file`
     : `that it is in Bitcoin. It is ${words}: check it with \`ots verify\``;
 }
 

@@ -17,7 +17,7 @@ export class BlockDamagedError extends Error {
     const remedy = isMendable
       ? ''
       : '. It cannot be repaired while the node runs: stop the node and run `minichain reindex`';
-    super(`block ${node.height} (${node.hash}) in ${file} is damaged: ${what}${remedy}`, options);
+    super(`block ${node.height} (${node.hash}) in ${file} is corrupt: ${what}${remedy}`, options);
     this.isMendable = isMendable;
   }
 }

@@ -242,7 +242,7 @@ export class ChainStore {
     const [bytes, bodyCrc] = this.#translatingErrors(node, () => this.#statements.block.get(node.id)) ?? [];
     this.#checkHeader(node, bytes?.subarray(0, HEADER_BYTES));
     if (crc32(bytes!.subarray(HEADER_BYTES)) !== bodyCrc) {
-      throw new BlockDamagedError(node, this.file, 'its body has another CRC-32');
+      throw new BlockDamagedError(node, this.file, 'its body has the wrong CRC-32');
     }
     if (!this.isChecked(node)) {
       this.#translatingErrors(node, () => checkBody(bytes!));
@@ -319,7 +319,7 @@ export class ChainStore {
 
   #checkHeader(node: BlockNode, header: Buffer | undefined): void {
     if (header === undefined) throw new BlockDamagedError(node, this.file, 'it is missing');
-    if (hash256(header) !== node.hash) throw new BlockDamagedError(node, this.file, 'its header has another hash');
+    if (hash256(header) !== node.hash) throw new BlockDamagedError(node, this.file, 'its header has the wrong hash');
   }
 
   /**

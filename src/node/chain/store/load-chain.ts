@@ -20,7 +20,7 @@ export class WrongNetworkError extends Error {
   constructor(file: string, params: ConsensusParams, found: { readonly hash: Hash; readonly bits: number }) {
     super(
       `this data directory belongs to another network: ${file} has genesis ${found.hash}, ` +
-        `but this configuration makes ${params.genesis.hash}. ${differenceOf(params, found)}. To begin a new one, set ` +
+        `but this configuration has ${params.genesis.hash}. ${differenceOf(params, found)}. To start a new chain, set ` +
         'node.data_dir (MINICHAIN_NODE_DATA_DIR) to an empty directory, or move this one away',
     );
   }
@@ -172,5 +172,5 @@ function settingsOf(params: ConsensusParams, genesis: { readonly hash: Hash; rea
     .join(', ');
   return found === configured
     ? `One or more of these settings differ: ${others}`
-    : `${difficultyChange}; these settings count too: ${others}`;
+    : `${difficultyChange}; these settings also matter: ${others}`;
 }

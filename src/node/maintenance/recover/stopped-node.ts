@@ -106,7 +106,7 @@ export function ownKeyOf({ members: { key } }: NodeConfig): MemberKey | undefine
  */
 export function withStoppedNode<T>(config: NodeConfig, mayBeNew: boolean, work: (node: StoppedNode) => T): T {
   const { list } = config.members;
-  if (list === undefined) throw new RecoveryError('this node has no list of members (members.list)');
+  if (list === undefined) throw new RecoveryError('this node has no member list (members.list)');
   const dataDir = resolve(config.node.dataDir);
   if (!mayBeNew && !hasDatabase(join(dataDir, DATABASE_FILE))) {
     throw new RecoveryError(`there is no database in ${dataDir}: check --data-dir, or start and stop the node once`);

@@ -5,7 +5,7 @@ import { TLS_REASONS, tlsReason } from './tls-refusals.js';
 
 const TLS_PROBE_TIMEOUT_MS = 2_000;
 const SPEAKS_TLS =
-  'it speaks TLS, and this node does not: make a certificate for it with `minichain certs`, by the authority of that network, and set network.tls';
+  "it uses TLS, but this node does not: create a certificate from that network's authority with `minichain certs`, and set network.tls";
 const NOT_A_NODE =
   'no minichain node answers there: give the port for other nodes (node.p2p_port, by default 9091), not the REST port';
 

@@ -68,7 +68,7 @@ function reportFailure(refusals: TlsRefusals, error: NodeJS.ErrnoException, sock
   if (reason !== undefined) refusals.report(host, reason, code);
   // A connection that sent no byte is a port scan or a load balancer's probe.
   else if (tcp !== undefined && tcp.bytesRead > 0) {
-    refusals.report(host, 'it broke off the TLS handshake; its log says why', error.code ?? error.message);
+    refusals.report(host, 'it aborted the TLS handshake; its log says why', error.code ?? error.message);
   }
 }
 

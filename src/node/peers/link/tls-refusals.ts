@@ -6,7 +6,7 @@ import type { Logger } from '../../common/logger.js';
 const REASONS: readonly (readonly [pattern: RegExp, reason: string])[] = [
   [
     /DID_NOT_RETURN_A_CERTIFICATE|CERTIFICATE_REQUIRED|certificate required/i,
-    'it shows no certificate: each node of this network needs one (`minichain certs`)',
+    'it presented no certificate: each node of this network needs one (`minichain certs`)',
   ],
   [/CERT_HAS_EXPIRED|certificate (has )?expired/i, 'its certificate has expired: make a new one (`minichain certs`)'],
   [/CERT_NOT_YET_VALID|not yet valid/i, 'its certificate is not valid yet: compare the clocks of both machines'],
@@ -17,7 +17,7 @@ const REASONS: readonly (readonly [pattern: RegExp, reason: string])[] = [
   [/INVALID_PURPOSE|unsuitable|unsupported certificate/i, 'its certificate is not meant for this use'],
   // A client gets this error if the server rejects its certificate, because in TLS 1.3 the client finishes its
   // handshake first.
-  [/^Failed to connect/, 'it broke off the TLS handshake: it may not take our certificate; its log says why'],
+  [/^Failed to connect/, 'it aborted the TLS handshake and may have rejected our certificate; its log says why'],
   [
     /HTTP_REQUEST|WRONG_VERSION_NUMBER|wrong version|packet length/i,
     'it does not speak TLS: set network.tls on all nodes of a network, or on none',

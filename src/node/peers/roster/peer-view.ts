@@ -49,7 +49,7 @@ export interface PeerViewsDeps {
   readonly refusals: LinkRefusals;
 }
 
-const ELSEWHERE = 'it follows another branch than the members: its node needs their list (members.list)';
+const ELSEWHERE = 'it follows a different branch from the members: its node needs their list (members.list)';
 
 /** Builds the views of other nodes that the API returns. */
 export class PeerViews {

@@ -108,10 +108,7 @@ export class Seeds {
       // Log learnt names only at debug level, because peers can send any number of them.
       const level = this.#failing.has(address) || !this.has(address) ? 'debug' : 'info';
       if (this.has(address)) this.#failing.add(address);
-      this.#deps.log[level](
-        { address, reason: code ?? message },
-        `Cannot find ${host}, trying again from time to time`,
-      );
+      this.#deps.log[level]({ address, reason: code ?? message }, `Cannot find ${host}, retrying periodically`);
       return [];
     }
   }

@@ -60,7 +60,7 @@ export class BlockRepair {
     if (this.#isStopped || this.#isRunning || this.#repairable().length === 0) return;
     this.#timer ??= this.#deps.clock.after(delayMs, () => {
       this.#timer = undefined;
-      this.#run().catch((error: unknown) => this.#deps.log.error({ err: error }, 'Repair of damaged blocks failed'));
+      this.#run().catch((error: unknown) => this.#deps.log.error({ err: error }, 'Repair of corrupt blocks failed'));
     });
   }
 
@@ -94,7 +94,7 @@ export class BlockRepair {
       }
     }
     if (chain.damagedBlocks.has(node)) {
-      log.warn({ hash: node.hash, height: node.height }, `No peer has block ${node.height}, which is damaged here`);
+      log.warn({ hash: node.hash, height: node.height }, `No peer has block ${node.height}, which is corrupt here`);
     }
   }
 

@@ -70,7 +70,7 @@ describe('anchors', () => {
     expect(time.submitted.map(({ length }) => length)).toEqual([32, 32]);
     const pending = await provenOf(id);
     expect(pending).toMatchObject({ id, entry: { data: 'Hello' }, block: { height: 1 }, bitcoin: { blocks: [] } });
-    expect(describeProof(pending).notProven.join()).toMatch(/waits for Bitcoin at http.*Come back in some hours/);
+    expect(describeProof(pending).notProven.join()).toMatch(/waits for Bitcoin at http.*Come back in a few hours/);
 
     const height = time.confirm();
     expect((await rest.post('/anchors')).json).toMatchObject({

@@ -142,7 +142,7 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
    */
   restoreLink(nodeId: string): void {
     this.#checkOther(nodeId);
-    if (this.#faults.restore(nodeId)) this.#report('link', `Link with ${nodeId} as usual again`);
+    if (this.#faults.restore(nodeId)) this.#report('link', `Link with ${nodeId} back to normal`);
   }
 
   async setMining(request: MiningRequest): Promise<void> {
@@ -261,7 +261,7 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
       case 'partition': {
         this.#faults.divide(order);
         const groups = order.groups.map((group) => group.join(', ')).join(' / ');
-        const what = this.#isAlone ? 'Only the links of this node, which no cluster runs, are cut' : 'Network cut';
+        const what = this.#isAlone ? 'Only the links of this node, which is not in a cluster, are cut' : 'Network cut';
         return this.#report('partition', `${what} for ${order.seconds} s: ${groups}`);
       }
       case 'heal':
@@ -355,7 +355,7 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
   checkCluster(): readonly ClusterChain[] {
     if (!this.#isAlone) return this.cluster?.chains ?? [];
     const detail =
-      'no cluster runs this node, so nothing can start or end its nodes; start them with `minichain cluster`';
+      'this node is not part of a cluster, so the lab cannot start or stop nodes; start them with `minichain cluster`';
     throw new HttpProblem(409, 'no-cluster', detail);
   }
 

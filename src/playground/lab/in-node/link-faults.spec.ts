@@ -37,7 +37,7 @@ describe('LinkFaults', () => {
     await clock.advance(1500);
     expect(faults.partition).toMatchObject({ seconds: 1 });
     await clock.advance(500);
-    expect(taken()).toEqual(['allow b', 'allow d', 'The network is whole again']);
+    expect(taken()).toEqual(['allow b', 'allow d', 'The network is reconnected']);
     expect(faults.partition).toBeUndefined();
   });
 
@@ -55,9 +55,9 @@ describe('LinkFaults', () => {
     faults.divide({ groups: [['a'], ['b']], seconds: 2 });
     faults.disturb('b', CUT, 5);
     await clock.advance(2000);
-    expect(taken()).toEqual(['refuse b', 'b as usual', 'The network is whole again']);
+    expect(taken()).toEqual(['refuse b', 'b as usual', 'The network is reconnected']);
     await clock.advance(3000);
-    expect(taken()).toEqual(['b as usual', 'allow b', 'The link with b is as usual again']);
+    expect(taken()).toEqual(['b as usual', 'allow b', 'The link with b is back to normal']);
   });
 
   it('keeps a link slow until it is restored', () => {

@@ -63,7 +63,7 @@ export class LinkFaults {
     this.#partition?.timer.cancel();
     this.#partition = this.#timed(groups, seconds, lease, () => {
       this.#partition = undefined;
-      return 'The network is whole again';
+      return 'The network is reconnected';
     });
     this.#applyCuts();
   }
@@ -74,7 +74,7 @@ export class LinkFaults {
     const timed = this.#timed(fault, seconds, lease, () => {
       this.#links.delete(nodeId);
       this.#deps.slowLinks.set(nodeId, undefined);
-      return `The link with ${nodeId} is as usual again`;
+      return `The link with ${nodeId} is back to normal`;
     });
     this.#links.set(nodeId, timed);
     this.#deps.slowLinks.set(nodeId, fault.cut ? undefined : fault);
