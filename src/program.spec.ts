@@ -62,7 +62,7 @@ describe('docs/cli.md', () => {
       command,
       ...[...list.matchAll(/`(.*?)`/g)].map(([, subcommand]) => `${command} ${subcommand}`),
     ]);
-    expect(paths.filter((path) => !named.includes(path))).toEqual([]);
+    expect(named).toEqual(expect.arrayContaining(paths));
   });
 
   it('mentions only commands and options that exist', () => {

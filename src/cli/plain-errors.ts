@@ -6,7 +6,7 @@ import { CliError, EXIT } from './exit.js';
  */
 const PLAIN_ERRORS: ReadonlySet<string> = new Set([
   'BackupError',
-  'CheckpointConflictError',
+  'PinnedBlockConflictError',
   'DataDirInUseError',
   'DataDirLostError',
   'DatabaseBusyError',

@@ -14,8 +14,13 @@ export type {
 export type { Forks, TreeBlock } from '../node/chain/views/fork-schemas.js';
 export type { EntryEvent, FeedEvent, PeerEvent, TipEvent } from '../node/events/event-schemas.js';
 export type { HistoryPage, HistoryRow } from '../node/history/history-schemas.js';
-// `Receipt` and `Receipts` are the released names of the acknowledgement of a post. They are not proofs.
-export type { AuthorPage, MempoolPage, Receipt, Receipts, TransactionStatus } from '../node/mempool/mempool-schemas.js';
+export type {
+  AuthorPage,
+  MempoolPage,
+  Acknowledgement,
+  ListAcknowledgement,
+  TransactionStatus,
+} from '../node/mempool/mempool-schemas.js';
 export type {
   HistoryProof,
   HistoryProofInput,

@@ -3,7 +3,9 @@ export type { ChainPage, HeaderPage, NetworkView, StoredBlock, TransactionView }
 export type { Forks, TreeBlock } from './answers.js';
 export type { FeedEvent } from './answers.js';
 export type { LabView } from './answers.js';
-export type { AuthorPage, MempoolPage, Receipt, Receipts, TransactionStatus } from './answers.js';
+export type { AuthorPage, MempoolPage, TransactionStatus } from './answers.js';
+// These are the released names of the response to a post. They are unrelated to the receipt that is a proof.
+export type { Acknowledgement as Receipt, ListAcknowledgement as Receipts } from './answers.js';
 export type { HistoryPage, HistoryRow } from './answers.js';
 export type { MinedBlocks } from './answers.js';
 export type { Status } from './answers.js';

@@ -16,8 +16,8 @@ import type {
   Pace,
   PeerLink,
   Peers,
-  Receipt,
-  Receipts,
+  Acknowledgement,
+  ListAcknowledgement,
   Status,
   StoredBlock,
   SyncView,
@@ -273,7 +273,7 @@ export class MinichainClient {
    * @throws MinichainError: the node's refusal, the last failure when the timeout expires, or an error of prepareEntry.
    * With `final`, also the errors of waitFor.
    */
-  submit(entry: string | Pick<PreparedEntry, 'id' | 'body'>, options: SubmitOptions = {}): Promise<Receipt> {
+  submit(entry: string | Pick<PreparedEntry, 'id' | 'body'>, options: SubmitOptions = {}): Promise<Acknowledgement> {
     return this.#poster.submit(entry, options);
   }
 
@@ -284,7 +284,7 @@ export class MinichainClient {
   submitAll(
     list: readonly (string | Pick<PreparedEntry, 'id' | 'body'>)[] | PreparedEntries,
     options: Omit<SubmitOptions, 'signature' | 'final'> = {},
-  ): Promise<Receipts> {
+  ): Promise<ListAcknowledgement> {
     return this.#poster.submitAll(list, options);
   }
 

@@ -1,4 +1,4 @@
-import type { Receipt, Receipts, Status } from './answers.js';
+import type { Acknowledgement, ListAcknowledgement, Status } from './answers.js';
 import type { HeldRequests, WaitQuery } from './held-requests.js';
 import type { RequestOptions } from './http.js';
 import type { KeyWarnings } from './key-warnings.js';
@@ -21,9 +21,10 @@ const SUBMIT_TIMEOUT_MS = 30_000;
 const SHARED_POST_MS = 10_000;
 
 /** The node's response to the post of one entry or of a list. */
-type Acknowledgement = Receipt | Receipts;
+
 type TimedRequest = RequestOptions & { readonly timeoutMs: number };
-type Post = (query: WaitQuery, request: RequestOptions) => Promise<Acknowledgement>;
+type PostResponse = Acknowledgement | ListAcknowledgement;
+type Post = (query: WaitQuery, request: RequestOptions) => Promise<PostResponse>;
 
 /** Options for building an entry and for retrying its submission. */
 export interface SubmitOptions extends EntryChoices, Partial<RetryOptions> {
@@ -37,7 +38,7 @@ interface PosterDeps {
   readonly held: HeldRequests;
   readonly keyWarnings: KeyWarnings;
   /** Sends one POST /blocks request. */
-  readonly post: (input: InputOf<'POST /blocks'>, request: RequestOptions) => Promise<Acknowledgement>;
+  readonly post: (input: InputOf<'POST /blocks'>, request: RequestOptions) => Promise<PostResponse>;
   readonly status: (request: RequestOptions) => Promise<Status>;
   readonly waitFor: (id: string, options: WaitOptions) => Promise<unknown>;
 }
@@ -51,7 +52,7 @@ export class Poster {
     this.#deps = deps;
   }
 
-  async submit(entry: string | Pick<PreparedEntry, 'id' | 'body'>, options: SubmitOptions): Promise<Receipt> {
+  async submit(entry: string | Pick<PreparedEntry, 'id' | 'body'>, options: SubmitOptions): Promise<Acknowledgement> {
     const { final = false, signature, timeoutMs = SUBMIT_TIMEOUT_MS } = options;
     const endMs = performance.now() + timeoutMs;
     const text = (data: string): PreparedEntry =>
@@ -61,7 +62,7 @@ export class Poster {
     const mayShare = final && options.signal === undefined && timeoutMs >= 2 * SHARED_POST_MS;
     if (mayShare && (await this.#shared.add({ id, body }))) return { id, status: 'confirmed' };
     const post: Post = (query, request) => this.#deps.post({ query, body }, request);
-    const ack = await this.#postWithRetry<Receipt>(
+    const ack = await this.#postWithRetry<Acknowledgement>(
       (request) => (final ? this.#postForFinal(post, request) : post({}, request)),
       mayShare ? { ...options, timeoutMs: endMs - performance.now() } : options,
       (created) => (created.id === id ? undefined : `the node created entry ${created.id} instead of ${id}`),
@@ -76,12 +77,11 @@ export class Poster {
   async submitAll(
     list: readonly (string | Pick<PreparedEntry, 'id' | 'body'>)[] | PreparedEntries,
     options: Omit<SubmitOptions, 'signature' | 'final'>,
-  ): Promise<Receipts> {
+  ): Promise<ListAcknowledgement> {
     const entries = 'ids' in list ? list : prepareList(list, options);
     this.#deps.keyWarnings.check(entries.body);
-    const post = (request: RequestOptions): Promise<Acknowledgement> =>
-      this.#deps.post({ body: entries.body }, request);
-    return this.#postWithRetry<Receipts>(post, options, ({ ids }) => {
+    const post = (request: RequestOptions): Promise<PostResponse> => this.#deps.post({ body: entries.body }, request);
+    return this.#postWithRetry<ListAcknowledgement>(post, options, ({ ids }) => {
       const at = entries.ids.findIndex((id, index) => ids[index] !== id);
       return at < 0 ? undefined : `the node created entry ${ids[at]} for item ${at} instead of ${entries.ids[at]}`;
     });
@@ -91,9 +91,9 @@ export class Poster {
    * Posts an entry that must become final, in a single request if the node can wait. Never posts to a network without
    * members.
    */
-  async #postForFinal(post: Post, request: TimedRequest): Promise<Acknowledgement> {
+  async #postForFinal(post: Post, request: TimedRequest): Promise<PostResponse> {
     try {
-      const hold = (timeoutMs: number): Promise<Acknowledgement> => post({ wait: 'final', timeoutMs }, request);
+      const hold = (timeoutMs: number): Promise<PostResponse> => post({ wait: 'final', timeoutMs }, request);
       const ack = await this.#deps.held.attempt(request.timeoutMs, hold);
       if (ack !== undefined) return ack;
     } catch (error) {
@@ -106,7 +106,7 @@ export class Poster {
   /** Posts the entries as one list, and reports whether all of them became final. */
   async #postListForFinal(entries: readonly SharedEntry[]): Promise<boolean> {
     const body = { data: entries.map((entry) => entry.body) };
-    const hold = (timeoutMs: number): Promise<Acknowledgement> =>
+    const hold = (timeoutMs: number): Promise<PostResponse> =>
       this.#deps.post({ query: { wait: 'final', timeoutMs }, body }, { timeoutMs: SHARED_POST_MS });
     const ack = await this.#deps.held.attempt(SHARED_POST_MS, hold);
     return ack?.final === true && 'ids' in ack && entries.every(({ id }, at) => ack.ids[at] === id);
@@ -116,12 +116,12 @@ export class Poster {
    * Sends a post with retries.
    * @param differenceOf describes how the acknowledged ids differ from the expected ones, if they do.
    */
-  async #postWithRetry<T extends Acknowledgement>(
-    send: (request: TimedRequest) => Promise<Acknowledgement>,
+  async #postWithRetry<T extends PostResponse>(
+    send: (request: TimedRequest) => Promise<PostResponse>,
     { timeoutMs = SUBMIT_TIMEOUT_MS, signal, onRetry }: Partial<RetryOptions>,
     differenceOf: (ack: T) => string | undefined,
   ): Promise<T> {
-    const attempt = (attemptMs: number): Promise<Acknowledgement> => send({ signal, timeoutMs: attemptMs });
+    const attempt = (attemptMs: number): Promise<PostResponse> => send({ signal, timeoutMs: attemptMs });
     const ack = (await retry(attempt, { timeoutMs, signal, onRetry })) as T;
     const detail = differenceOf(ack);
     if (detail !== undefined) throw new MinichainError({ code: 'other-id', detail });

@@ -31,8 +31,8 @@ import type {
   Peers,
   ProcessInput,
   ProofQuery,
-  Receipt,
-  Receipts,
+  Acknowledgement,
+  ListAcknowledgement,
   SharesInput,
   Status,
   StoredBlock,
@@ -88,7 +88,7 @@ export interface Routes {
   'GET /headers': { query: PageQuery; answer: HeaderPage };
   'GET /forks': { query: { readonly from?: number | undefined; readonly to?: number | undefined }; answer: Forks };
   'GET /blocks/:id': { answer: StoredBlock };
-  'POST /blocks': { query: WaitQuery; body: PostedEntry | PostedList; answer: Receipt | Receipts };
+  'POST /blocks': { query: WaitQuery; body: PostedEntry | PostedList; answer: Acknowledgement | ListAcknowledgement };
   'GET /transactions': { query: PageQuery & { readonly author: string }; answer: AuthorPage };
   'GET /transactions/:id': { query: WaitQuery; answer: TransactionStatus };
   'GET /transactions/:id/proof': { query: Pick<ProofQuery, 'headers' | 'signers' | 'block'>; answer: JsonProof };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { SteppedWork, Turn, finishNow, type Steps } from './steps.js';
+import { SteppedWork, IterationBudget, finishNow, type Steps } from './steps.js';
 
 /** Yields steps with these costs, and appends each completed step to `done`. */
 function* work(costs: readonly number[], done: number[] = []): Steps<string> {
@@ -17,7 +17,7 @@ describe('SteppedWork', () => {
     const turns: number[] = [];
     let result: string | undefined;
     while (result === undefined) {
-      result = stepped.advance(new Turn());
+      result = stepped.advance(new IterationBudget());
       turns.push(done.length);
     }
     expect(turns).toEqual([2, 3, 4, 5]);
@@ -25,11 +25,11 @@ describe('SteppedWork', () => {
   });
 
   it('shares a budget with other work', () => {
-    const turn = new Turn();
+    const turn = new IterationBudget();
     expect(new SteppedWork(work([3_000])).advance(turn)).toBe('result');
     const second = new SteppedWork(work([1_001]));
     expect(second.advance(turn)).toBeUndefined();
-    expect(second.advance(new Turn())).toBe('result');
+    expect(second.advance(new IterationBudget())).toBe('result');
   });
 
   it('can be finished over several event-loop iterations, or synchronously', async () => {

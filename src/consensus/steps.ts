@@ -8,21 +8,21 @@ export type Steps<T> = Generator<number, T, void>;
 export const SIGNATURE_COST = 40;
 
 /** The total cost allowed per event-loop iteration, about 10 ms on an idle machine. */
-const TURN_COST = 4_000;
+const ITERATION_COST = 4_000;
 
 /** The work budget of one event-loop iteration. */
-export class Turn {
+export class IterationBudget {
   #spent = 0;
 
   get isOver(): boolean {
-    return this.#spent >= TURN_COST;
+    return this.#spent >= ITERATION_COST;
   }
 
   /**
    * Reserves budget for a step. Returns false if the step must wait for the next iteration. The first step always fits.
    */
   take(cost: number): boolean {
-    if (this.#spent > 0 && this.#spent + cost > TURN_COST) return false;
+    if (this.#spent > 0 && this.#spent + cost > ITERATION_COST) return false;
     this.#spent += cost;
     return true;
   }
@@ -39,8 +39,8 @@ export class SteppedWork<T> {
    * @returns the result after the last step, and undefined before that.
    * @throws whatever a step throws.
    */
-  advance(turn: Turn): T | undefined {
-    while (turn.take(this.#nextCost)) {
+  advance(budget: IterationBudget): T | undefined {
+    while (budget.take(this.#nextCost)) {
       const { done, value } = this.steps.next();
       if (done === true) return value;
       this.#nextCost = value;
@@ -49,14 +49,14 @@ export class SteppedWork<T> {
   }
 
   /**
-   * Runs the remaining steps over as many event-loop iterations as needed. @param nextTurn resolves in a later
+   * Runs the remaining steps over as many event-loop iterations as needed. @param nextIteration resolves in a later
    * iteration.
    */
-  async finish(nextTurn: () => Promise<void>): Promise<T> {
+  async finish(nextIteration: () => Promise<void>): Promise<T> {
     for (;;) {
-      const result = this.advance(new Turn());
+      const result = this.advance(new IterationBudget());
       if (result !== undefined) return result;
-      await nextTurn();
+      await nextIteration();
     }
   }
 }

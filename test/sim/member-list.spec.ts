@@ -205,7 +205,7 @@ it('approvals by unknown keys and malformed approvals have no effect', async () 
   const removal = approvalText({ ...wish.proposal, members: wish.proposal.members.slice(1) }, 1);
   for (const key of THREE) await post(removal.replace('serial 1', 'serial 01'), key);
   await net.final();
-  expect([partsOf(net.node('bolt')).scan.standing, versionOf('bolt')]).toEqual([[], 1]);
+  expect([partsOf(net.node('bolt')).scan.counted, versionOf('bolt')]).toEqual([[], 1]);
 });
 
 it('approvals are remembered across a restart and a long chain', async () => {

@@ -79,12 +79,12 @@ export class VirtualClock implements Clock {
 
   /** Advances time until the promise resolves or rejects, and returns its result. */
   async during<T>(what: string, promise: Promise<T>, limitMs?: number): Promise<T> {
-    let isSettled = false;
-    const settle = (): void => {
-      isSettled = true;
+    let isDone = false;
+    const markDone = (): void => {
+      isDone = true;
     };
-    promise.then(settle, settle);
-    await this.until(what, () => isSettled, limitMs);
+    promise.then(markDone, markDone);
+    await this.until(what, () => isDone, limitMs);
     return promise;
   }
 

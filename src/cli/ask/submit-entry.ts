@@ -1,6 +1,6 @@
 import type { MinichainError } from '../../client/minichain-error.js';
 import type { PreparedEntry } from '../../client/prepare-entry.js';
-import type { Receipt } from '../../client/answers.js';
+import type { Acknowledgement } from '../../client/answers.js';
 import { asAnswer, reasonOf, toCliError, type Answer, type NodeClient } from './node-client.js';
 import type { Terminal } from '../output/terminal.js';
 
@@ -15,7 +15,7 @@ export async function submitEntry(
   entry: string | PreparedEntry,
   { stderr }: Pick<Terminal, 'stderr'>,
   signature?: string,
-): Promise<Answer<Receipt>> {
+): Promise<Answer<Acknowledgement>> {
   let isRepeated = false;
   const onRetry = (error: MinichainError): void => {
     if (isRepeated) return;

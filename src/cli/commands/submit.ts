@@ -70,12 +70,12 @@ export function submitCommand(terminal: Terminal): Command {
       const signature = await signatureOf(data, options, client, terminal);
       if (final && !(await client.ask('GET /status', {})).body.final) throw toCliError(noMembers());
       const startedMs = performance.now();
-      const receipt = await submitEntry(client, data, terminal, signature);
+      const acknowledgement = await submitEntry(client, data, terminal, signature);
       if (!options.wait) {
-        print(terminal, options, receipt, ({ id }) => `${printable(id)} is pending\n`);
+        print(terminal, options, acknowledgement, ({ id }) => `${printable(id)} is pending\n`);
         return;
       }
-      const confirmed = await waitForEntry(client, receipt.body.id, {
+      const confirmed = await waitForEntry(client, acknowledgement.body.id, {
         timeoutMs: options.timeout * 1000,
         line: new ProgressLine(terminal),
         mine: options.mine,

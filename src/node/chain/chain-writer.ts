@@ -34,7 +34,7 @@ export interface BatchResult {
 export interface Arrival {
   /** Arrival time of each block, in milliseconds since the epoch. Defaults to now. */
   readonly receivedMs?: readonly number[];
-  /** Defaults to 'at once'. Use 'soon' if another node also has the blocks. */
+  /** Defaults to 'now'. Use 'soon' if another node also has the blocks. */
   readonly durability?: Durability;
 }
 

@@ -64,7 +64,7 @@ export interface ChainEventMap {
    */
   readonly damaged: BlockNode;
   /** A corrupt block was repaired. */
-  readonly mended: BlockNode;
+  readonly repaired: BlockNode;
 }
 
 /** The emitter of the chain's events. The chain has no other knowledge of its listeners. */

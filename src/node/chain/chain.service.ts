@@ -62,7 +62,7 @@ export class ChainService implements BeforeApplicationShutdown {
       },
       repaired: (node) => {
         log.info({ hash: node.hash, height: node.height }, `Block ${node.height} repaired`);
-        this.#events.emit('mended', node);
+        this.#events.emit('repaired', node);
       },
     });
     this.#guard = new ReorgGuard(params.maxReorgDepth, metrics, log);

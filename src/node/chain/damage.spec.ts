@@ -36,7 +36,8 @@ function withDamage(damage: (file: string, blocks: readonly Block[]) => void): D
   const faults: Error[] = [];
   const events: [string, BlockNode][] = [];
   node.faults.on((fault) => faults.push(fault));
-  for (const name of ['damaged', 'mended'] as const) node.chain.events.on(name, (block) => events.push([name, block]));
+  for (const name of ['damaged', 'repaired'] as const)
+    node.chain.events.on(name, (block) => events.push([name, block]));
   return { node, blocks, faults, events };
 }
 
@@ -75,7 +76,7 @@ describe('a stored body in which one bit flipped', () => {
     expect(storedBlock(chain, damaged.hash)).toEqual(damaged);
     expect(chain.findTransaction(damaged.transactions[1]!.id)?.transaction).toEqual(damaged.transactions[1]);
     expect(chain.damagedBlocks.size).toBe(0);
-    expect(events.map(([name]) => name)).toEqual(['damaged', 'mended']);
+    expect(events.map(([name]) => name)).toEqual(['damaged', 'repaired']);
     chain.repair(chain.verify(damaged));
     expect(events).toHaveLength(2);
   });
@@ -132,7 +133,7 @@ describe('a block on a page that SQLite can no longer read', () => {
     expect(() => storedBlock(chain, blocks[9]!.hash)).toThrow(/cannot be repaired .* run `minichain reindex`/);
     expect(faults.map(({ message }) => message.includes('minichain reindex'))).toEqual([false, true]);
     expect(events.map(([name]) => name)).toEqual(['damaged', 'damaged']);
-    expect([...chain.damagedBlocks.values()]).toEqual([expect.objectContaining({ isMendable: false })]);
+    expect([...chain.damagedBlocks.values()]).toEqual([expect.objectContaining({ isRepairable: false })]);
   });
 });
 

@@ -74,7 +74,7 @@ export class HistoryIndex implements OnApplicationBootstrap, BeforeApplicationSh
       },
     });
     chain.events.on('tip', (change) => this.#follow(change));
-    chain.events.on('mended', () => this.#reading.soon());
+    chain.events.on('repaired', () => this.#reading.soon());
   }
 
   get events(): EventSource<HistoryEventMap> {

@@ -68,7 +68,9 @@ describe('ProblemFilter', () => {
       ...problem,
       detail: expect.stringMatching(/^block 7 is damaged .*; it is being fetched from a peer: try again/),
     });
-    expect(problemOf(new BlockDamagedError(node, 'node.db', 'its page is gone', { isMendable: false }))).toMatchObject({
+    expect(
+      problemOf(new BlockDamagedError(node, 'node.db', 'its page is gone', { isRepairable: false })),
+    ).toMatchObject({
       ...problem,
       detail: expect.stringMatching(/^block 7 is damaged .* cannot be repaired .* run `minichain reindex`$/),
     });

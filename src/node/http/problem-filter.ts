@@ -83,7 +83,7 @@ export class ProblemFilter implements ExceptionFilter {
     if (exception instanceof MinerStoppedError) {
       return { status: 503, code: 'shutting-down', detail: exception.message };
     }
-    if (exception instanceof BlockDamagedError) return refusalOfDamage(exception);
+    if (exception instanceof BlockDamagedError) return refusalOfCorruptBlock(exception);
     if (exception instanceof TransientFault) {
       return tryAgainLater(
         503,
@@ -148,10 +148,10 @@ export class ProblemFilter implements ExceptionFilter {
   }
 }
 
-function refusalOfDamage({ node, isMendable }: BlockDamagedError): Refusal {
+function refusalOfCorruptBlock({ node, isRepairable }: BlockDamagedError): Refusal {
   const facts = { status: 503, code: 'block-damaged', data: { height: node.height } };
   const what = `block ${node.height} is corrupt on this node's disk`;
-  if (!isMendable) {
+  if (!isRepairable) {
     const detail = `${what} and cannot be repaired while the node runs: use another node, or stop this one and run \`minichain reindex\``;
     return { ...facts, detail };
   }

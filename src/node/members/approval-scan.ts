@@ -20,7 +20,7 @@ const SAVE_EVERY_BLOCKS = 500;
 /** The set of approvals that is in effect from this block on. */
 interface Mark {
   readonly block: BlockNode;
-  readonly standing: readonly Approval[];
+  readonly counted: readonly Approval[];
 }
 
 interface SavedPosition {
@@ -63,8 +63,8 @@ export class ApprovalScan {
     return this.#handover;
   }
 
-  get standing(): readonly Approval[] {
-    return this.#marks.at(-1)?.standing ?? [];
+  get counted(): readonly Approval[] {
+    return this.#marks.at(-1)?.counted ?? [];
   }
 
   /** Whether there are blocks left to read. */
@@ -92,11 +92,11 @@ export class ApprovalScan {
   noteFinal(final: BlockNode): void {
     const isRead = this.#position !== undefined && this.#position.height >= final.height;
     if (!isRead || final.height < this.#savedHeight + SAVE_EVERY_BLOCKS || this.#handover !== undefined) return;
-    const standing = this.#marks.findLast(({ block }) => block.height <= final.height)?.standing;
-    if (standing === undefined) return;
+    const counted = this.#marks.findLast(({ block }) => block.height <= final.height)?.counted;
+    if (counted === undefined) return;
     this.#savedHeight = final.height;
-    this.#marks = [{ block: final, standing }, ...this.#marks.filter(({ block }) => block.height > final.height)];
-    const approvals = standing.map(({ key, proposal, serial }) => ({ key, data: approvalText(proposal, serial) }));
+    this.#marks = [{ block: final, counted }, ...this.#marks.filter(({ block }) => block.height > final.height)];
+    const approvals = counted.map(({ key, proposal, serial }) => ({ key, data: approvalText(proposal, serial) }));
     this.saved.save(JSON.stringify({ list: this.list, block: final.hash, approvals } satisfies SavedPosition), 'soon');
   }
 
@@ -111,7 +111,7 @@ export class ApprovalScan {
   #begin(): void {
     const start = this.chain.node(inForce(this.history).block);
     if (start === undefined || !this.chain.isActive(start)) return;
-    const first = this.#savedMark() ?? { block: start, standing: [] };
+    const first = this.#savedMark() ?? { block: start, counted: [] };
     this.#marks = [first];
     this.#position = first.block;
     this.#savedHeight = first.block.height;
@@ -121,7 +121,7 @@ export class ApprovalScan {
     const saved = JSON.parse(this.saved.load() ?? 'null') as SavedPosition | null;
     const block = saved?.list === this.list ? this.chain.node(saved.block) : undefined;
     if (saved === null || block === undefined || !this.chain.isActive(block)) return undefined;
-    return { block, standing: saved.approvals.flatMap(({ key, data }) => readApproval(key, data) ?? []) };
+    return { block, counted: saved.approvals.flatMap(({ key, data }) => readApproval(key, data) ?? []) };
   }
 
   /** Applies the approvals in a block, and returns the block's size in bytes. */
@@ -130,12 +130,11 @@ export class ApprovalScan {
     const added = bytes.includes(PROPOSAL_PREFIX) ? approvalsIn(bytes) : [];
     this.#position = block;
     if (added.length === 0) return bytes.length;
-    const standing = approvalsAfter(this.history, this.standing, added);
-    const isUnchanged =
-      standing.length === this.standing.length && standing.every((one) => this.standing.includes(one));
+    const counted = approvalsAfter(this.history, this.counted, added);
+    const isUnchanged = counted.length === this.counted.length && counted.every((one) => this.counted.includes(one));
     if (isUnchanged) return bytes.length;
-    this.#marks.push({ block, standing });
-    const proposal = acceptedBy(this.history, standing);
+    this.#marks.push({ block, counted });
+    const proposal = acceptedBy(this.history, counted);
     this.#handover = proposal && { block, proposal };
     return bytes.length;
   }

@@ -57,7 +57,7 @@ export class Approver {
     const { gate, scan } = membership.parts;
     if (gate.key === undefined || this.#isPosting || clock.monotonicMs() < this.#retryAtMs) return;
     if (scan.position === undefined || scan.isBehind || scan.handover !== undefined) return;
-    const own = scan.standing.find(({ key }) => key === gate.key);
+    const own = scan.counted.find(({ key }) => key === gate.key);
     const proposal = this.#due(gate.key, own);
     if (proposal === undefined) return;
     const text = proposalText(proposal);
@@ -95,7 +95,7 @@ export class Approver {
   #invitation(key: MemberKey, wished: Proposal): Proposal | undefined {
     const { file, history, parts } = this.#deps.membership;
     if (!hasKey(wished.members, key)) return undefined;
-    const byOthers = parts.scan.standing.filter((approval) => approval.key !== key);
+    const byOthers = parts.scan.counted.filter((approval) => approval.key !== key);
     return pendingChanges(history, byOthers)
       .filter(({ approved }) => approved.some((member) => hasKey(file.keys, member.key)))
       .find(({ proposal }) => hasSameMembers(proposal.members, votersIn(file.keys)))?.proposal;

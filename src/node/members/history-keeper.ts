@@ -74,7 +74,7 @@ export class HistoryKeeper {
   /** Returns once both copies are on disk. */
   save({ history, commits }: KeptHistory): void {
     const text = JSON.stringify({ versions: history.slice(1).map(versionText), commits });
-    this.#stored.save(text, 'at once');
+    this.#stored.save(text, 'now');
     if (this.#path === undefined) return;
     writeFileSync(`${this.#path}.new`, text, { mode: 0o600 });
     renameDurably(`${this.#path}.new`, this.#path);

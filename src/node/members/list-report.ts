@@ -52,7 +52,7 @@ export class ListReport {
 
   get pending(): ChangeView[] {
     const { history, parts, wish } = this.membership;
-    const changes = pendingChanges(history, parts.scan.standing);
+    const changes = pendingChanges(history, parts.scan.counted);
     const wished = wish.kind === 'stale' ? undefined : proposalText(wish.proposal);
     const isOwn = ({ proposal }: PendingChange): boolean => proposalText(proposal) === wished;
     if (wish.kind === 'change' && !changes.some(isOwn)) changes.push(changeOf(history, wish.proposal, []));

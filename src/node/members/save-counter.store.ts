@@ -20,6 +20,6 @@ export function openSaveCounter(database: Database): SaveCounter {
   return {
     load: () => select.get() ?? 0,
     save: (count) => transact(() => replace.run(count), 'soon'),
-    syncDatabase: () => transact(() => {}, 'at once'),
+    syncDatabase: () => transact(() => {}, 'now'),
   };
 }

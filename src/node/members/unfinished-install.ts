@@ -11,7 +11,7 @@ export class UnfinishedInstall {
   }
 
   begin(versionId: string): void {
-    openStoredText(this.database, 'member_installing').save(versionId, 'at once');
+    openStoredText(this.database, 'member_installing').save(versionId, 'now');
   }
 
   end(): void {

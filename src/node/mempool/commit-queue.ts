@@ -115,7 +115,7 @@ export class CommitQueue {
           const mined = chain.hasTransactions(requests.flatMap(({ transactions }) => transactions.map(({ id }) => id)));
           for (const request of requests) admissions.push(commit.admit(request, mined));
         },
-        mustBeDurable ? 'at once' : 'soon',
+        mustBeDurable ? 'now' : 'soon',
       );
       this.#busySinceMs = undefined;
       store.checkFiles();

@@ -97,8 +97,8 @@ export const transactionStatusSchema = transactionViewSchema
   })
   .meta({ id: 'TransactionStatus' });
 
-export type Receipt = z.infer<typeof acknowledgementSchema>;
-export type Receipts = z.infer<typeof listAcknowledgementSchema>;
+export type Acknowledgement = z.infer<typeof acknowledgementSchema>;
+export type ListAcknowledgement = z.infer<typeof listAcknowledgementSchema>;
 export type ConfirmedEntry = z.infer<typeof confirmedEntrySchema>;
 export type AuthorPage = z.infer<typeof authorPageSchema>;
 export type Progress = Pick<TransactionStatus, 'status' | keyof typeof progressShape>;

@@ -27,7 +27,7 @@ export interface MempoolEventMap {
   /** Entries left the mempool because a block from any miner contains them. Emitted after the commit. */
   readonly removed: readonly Hash[];
   /** The mempool matches the active chain again after a reorganisation. See MempoolService.isReconciling. */
-  readonly settled: undefined;
+  readonly reconciled: undefined;
 }
 
 /** The result for one transaction that a peer sent. */

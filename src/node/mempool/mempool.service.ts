@@ -95,7 +95,7 @@ export class MempoolService implements BeforeApplicationShutdown {
       fault: faults.report,
       removed: (mined) => this.#events.emit('removed', mined),
       returned: (transactions) => this.#events.emit('added', { transactions, origin: undefined, isReturned: true }),
-      reconciled: () => this.#events.emit('settled', undefined),
+      reconciled: () => this.#events.emit('reconciled', undefined),
     });
     this.#turns = new Turns((task) => void clock.after(0, task));
     this.#selection = new EntrySelection({ chain, pool: this.#pool, reconciler: this.#reconciler, turns: this.#turns });

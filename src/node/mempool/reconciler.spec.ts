@@ -48,7 +48,7 @@ describe('a reorganisation that moves many entries', () => {
     acceptBatch(chain, theirs.slice(0, 4));
     await clock.during('an entry is stored', mempool.submit('young'));
     let reconciled = 0;
-    mempool.events.on('settled', () => reconciled++);
+    mempool.events.on('reconciled', () => reconciled++);
     accept(chain, theirs[4]!);
     expect(chain.tip.hash).toBe(theirs[4]!.hash);
     expect(mempool.isReconciling).toBe(true);

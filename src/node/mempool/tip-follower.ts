@@ -64,7 +64,7 @@ export class TipFollower {
     });
     chain.events.on('committing', (change) => this.#saveEffect(change));
     chain.events.on('committed', (change) => this.#applyEffect(change));
-    chain.events.on('mended', (node) => {
+    chain.events.on('repaired', (node) => {
       reconciler.retry(node);
       this.#reconciling.soon();
     });

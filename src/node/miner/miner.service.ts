@@ -137,7 +137,7 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
         this.#search.onAdded(transactions);
         this.#wake();
       }),
-      this.mempool.events.on('settled', this.#wake),
+      this.mempool.events.on('reconciled', this.#wake),
       this.members.events.on('final', () => {
         this.#memberMining?.onFinal();
         this.#wake();

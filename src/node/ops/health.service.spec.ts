@@ -115,18 +115,18 @@ describe('HealthService', () => {
   it('is unready while a stored block is corrupt', () => {
     health.setReady('listening', true);
     const node = { height: 7 } as BlockNode;
-    for (const [isMendable, reason] of [
+    for (const [isRepairable, reason] of [
       [true, 'no peer has sent a replacement yet'],
       [false, 'not all can be repaired while the node runs: stop it and run `minichain reindex`'],
     ] as const) {
-      const fault = new BlockDamagedError(node, 'node.db', 'a bit flipped', { isMendable });
+      const fault = new BlockDamagedError(node, 'node.db', 'a bit flipped', { isRepairable });
       damagedBlocks.set(node, fault);
       faults.report(fault);
       chainEvents.emit('damaged', node);
       expect(health.reasons()).toEqual([`blocks: stored blocks are corrupt (7), and ${reason}`]);
     }
     damagedBlocks.clear();
-    chainEvents.emit('mended', node);
+    chainEvents.emit('repaired', node);
     expect(health.reasons()).toEqual([]);
   });
 

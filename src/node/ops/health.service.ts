@@ -52,7 +52,7 @@ export class HealthService implements OnApplicationBootstrap, BeforeApplicationS
       this.setReady('storage', true);
     });
     this.peers.events.on('catchingUp', () => this.#checkSync());
-    for (const name of ['damaged', 'mended'] as const) this.chain.events.on(name, () => this.#checkBlocks());
+    for (const name of ['damaged', 'repaired'] as const) this.chain.events.on(name, () => this.#checkBlocks());
     this.#checkBlocks();
   }
 
@@ -123,7 +123,7 @@ export class HealthService implements OnApplicationBootstrap, BeforeApplicationS
 
   #checkBlocks(): void {
     const damaged = [...this.chain.damagedBlocks.values()];
-    const what = damaged.every(({ isMendable }) => isMendable)
+    const what = damaged.every(({ isRepairable }) => isRepairable)
       ? 'no peer has sent a replacement yet'
       : 'not all can be repaired while the node runs: stop it and run `minichain reindex`';
     const heights = damaged.slice(0, 10).map(({ node }) => node.height);

@@ -24,7 +24,7 @@ const [NORMAL, FULL] = [1, 2];
 
 describe('a commit', () => {
   it.each([
-    ['at once', FULL],
+    ['now', FULL],
     ['soon', NORMAL],
   ] as const)('with durability "%s" uses the matching synchronous mode', (durability, expected) => {
     let within: unknown;
@@ -41,7 +41,7 @@ describe('a commit', () => {
       put(2);
       throw new Error('no');
     };
-    for (const durability of ['at once', 'soon'] as const) expect(() => transact(fail, durability)).toThrow('no');
+    for (const durability of ['now', 'soon'] as const) expect(() => transact(fail, durability)).toThrow('no');
     expect({ answer: answer(), synchronous: synchronous() }).toEqual({ answer: 1, synchronous: FULL });
   });
 

@@ -4,17 +4,17 @@ import { translatingCorruption } from './storage-errors.js';
 
 /**
  * When a commit becomes safe from a power cut:
- * - 'at once': before the call returns.
- * - 'soon': with the next 'at once' commit, or when the operating system flushes its buffers, within a minute.
+ * - 'now': before the call returns.
+ * - 'soon': with the next 'now' commit, or when the operating system flushes its buffers, within a minute.
  *
  * Both kinds survive the end of the process, even by kill -9. If a commit survives a power cut, so do all
  * earlier commits.
  */
-export type Durability = 'at once' | 'soon';
+export type Durability = 'now' | 'soon';
 
 /**
  * Runs `work` in one transaction. All of its writes are committed if this returns, and none if it throws.
- * @param durability defaults to 'at once'. Use 'soon' for data that the node can fetch or derive again and has not
+ * @param durability defaults to 'now'. Use 'soon' for data that the node can fetch or derive again and has not
  * promised to keep.
  * @throws DataDirLostError or DatabaseBusyError immediately, before `work` runs; DatabaseDamagedError; SqliteError.
  */
@@ -47,7 +47,7 @@ export function createTransact(database: Database): Transact {
     // either, so no statement may do that.
     if (changes.get() === before && !database.memory) syncWal();
   };
-  return (work, durability = 'at once') => {
+  return (work, durability = 'now') => {
     checkFiles(database);
     translatingCorruption(database.name, () => (durability === 'soon' ? soon : atOnce)(work));
   };

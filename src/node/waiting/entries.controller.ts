@@ -13,8 +13,8 @@ import {
   anyAcknowledgementSchema,
   transactionFormatQuerySchema,
   transactionStatusSchema,
-  type Receipt,
-  type Receipts,
+  type Acknowledgement,
+  type ListAcknowledgement,
   type TransactionStatus,
 } from '../mempool/mempool-schemas.js';
 import { transactionNotFound } from '../mempool/transaction-not-found.js';
@@ -63,7 +63,7 @@ export class EntriesController {
     @Query({ schema: waitQuerySchema }) { wait: goal, timeoutMs = DEFAULT_WAIT_MS }: WaitQuery,
     @Caller() caller: AbortSignal,
     @Res({ passthrough: true }) reply: FastifyReply,
-  ): Promise<Receipt | Receipts | string> {
+  ): Promise<Acknowledgement | ListAcknowledgement | string> {
     const wait = goal === undefined ? undefined : { goal, timeoutMs };
     const { body, isReached } = await this.poster.post(entry, { writer: reply.request.writer, caller, wait });
     if (isReached) void reply.status(200);

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import type { Hash } from '../../consensus/codec.js';
 import type { EntryInput } from '../mempool/entry-input.js';
-import type { Receipt, Receipts } from '../mempool/mempool-schemas.js';
+import type { Acknowledgement, ListAcknowledgement } from '../mempool/mempool-schemas.js';
 import { MempoolService, type Charge } from '../mempool/mempool.service.js';
 import { readArmour } from '../mempool/signature-input.js';
 import { TransactionQueries } from '../mempool/transaction-queries.js';
@@ -18,7 +18,7 @@ interface PostOptions {
 
 interface PostResult {
   /** An acknowledgement, or the text of a proof. */
-  readonly body: Receipt | Receipts | string;
+  readonly body: Acknowledgement | ListAcknowledgement | string;
   /** Whether the caller asked to wait, and the entries reached the goal. */
   readonly isReached: boolean;
 }

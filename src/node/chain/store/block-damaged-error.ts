@@ -6,18 +6,18 @@ import type { BlockNode } from '../../../consensus/block-tree.js';
 export class BlockDamagedError extends Error {
   override readonly name = 'BlockDamagedError';
   /** False if the correct bytes cannot be written over the corrupt ones, so that only a reindex helps. */
-  readonly isMendable: boolean;
+  readonly isRepairable: boolean;
 
   constructor(
     readonly node: BlockNode,
     file: string,
     what: string,
-    { isMendable = true, ...options }: ErrorOptions & { isMendable?: boolean } = {},
+    { isRepairable = true, ...options }: ErrorOptions & { isRepairable?: boolean } = {},
   ) {
-    const remedy = isMendable
+    const remedy = isRepairable
       ? ''
       : '. It cannot be repaired while the node runs: stop the node and run `minichain reindex`';
     super(`block ${node.height} (${node.hash}) in ${file} is corrupt: ${what}${remedy}`, options);
-    this.isMendable = isMendable;
+    this.isRepairable = isRepairable;
   }
 }

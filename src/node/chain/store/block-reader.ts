@@ -182,12 +182,12 @@ export class BlockReader {
   /** Overwrites a corrupt stored block with `block`, if possible. */
   repair(block: Block): void {
     const node = this.state.node(block.hash);
-    if (node === undefined || this.#damaged.get(node)?.isMendable !== true) return;
+    if (node === undefined || this.#damaged.get(node)?.isRepairable !== true) return;
     try {
       this.store.transact(() => this.store.repairBlock(block, node));
     } catch (cause) {
       if (!(cause instanceof DatabaseDamagedError)) throw cause;
-      this.#recordCorruption(new BlockDamagedError(node, this.store.file, cause.what, { cause, isMendable: false }));
+      this.#recordCorruption(new BlockDamagedError(node, this.store.file, cause.what, { cause, isRepairable: false }));
       return;
     }
     this.#damaged.delete(node);

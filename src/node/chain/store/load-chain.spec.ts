@@ -22,7 +22,7 @@ import { RULE_SET, createParams, paramsOfRules } from '../../../consensus/params
 import { DATABASE_FILE } from '../../storage/data-files.js';
 import { DatabaseDamagedError } from '../../storage/storage-errors.js';
 import type { ChainService } from '../chain.service.js';
-import { CheckpointConflictError, WrongNetworkError } from './load-chain.js';
+import { PinnedBlockConflictError, WrongNetworkError } from './load-chain.js';
 
 /** Opens a chain, uses it and closes it again. */
 function within<T>(options: TestChainOptions, use: (node: TestChain) => T): T {
@@ -171,7 +171,7 @@ describe('a mismatched data directory', () => {
       dataDir,
       params: createParams({ network: 'test', difficulty: 0, checkpoints: new Map([[height, hash]]) }),
     });
-    expect(() => within(pinnedAt(1, 'ab'.repeat(32)), () => 0)).toThrow(CheckpointConflictError);
+    expect(() => within(pinnedAt(1, 'ab'.repeat(32)), () => 0)).toThrow(PinnedBlockConflictError);
     within(pinnedAt(1, found), ({ chain }) => expect(chain.tip.hash).toBe(found));
     within(pinnedAt(2, 'ab'.repeat(32)), ({ chain }) => expect(chain.tip.hash).toBe(found));
   });

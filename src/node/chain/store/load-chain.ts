@@ -27,8 +27,8 @@ export class WrongNetworkError extends Error {
 }
 
 /** The stored active chain conflicts with a block that was pinned later. The CLI recognises this error by its name. */
-export class CheckpointConflictError extends Error {
-  override readonly name = 'CheckpointConflictError';
+export class PinnedBlockConflictError extends Error {
+  override readonly name = 'PinnedBlockConflictError';
 
   constructor(file: string, height: number, found: Hash, expected: Hash) {
     super(
@@ -57,7 +57,7 @@ export interface LoadProgress {
  * Loads the block tree and the stored tip, or writes the genesis block if the database is empty. The tip is not
  * selected again, so the block seen first still wins a tie.
  * @param nowMs the arrival time to record for the genesis block, in milliseconds since the epoch.
- * @throws WrongNetworkError, CheckpointConflictError, DatabaseDamagedError
+ * @throws WrongNetworkError, PinnedBlockConflictError, DatabaseDamagedError
  */
 export function loadChain(database: Database, params: ConsensusParams, nowMs: number): StoredChain {
   const loading = chainLoading(database, params, nowMs);
@@ -101,7 +101,7 @@ function* loadState(store: ChainStore, params: ConsensusParams, nowMs: number): 
   for (const progress of store.restoreIndex((id) => state.nodeById(id))) yield { part: 'entries', ...progress };
   for (const [height, expected] of params.checkpoints) {
     const found = state.nodeAt(height)?.hash ?? expected;
-    if (found !== expected) throw new CheckpointConflictError(store.file, height, found, expected);
+    if (found !== expected) throw new PinnedBlockConflictError(store.file, height, found, expected);
   }
   return state;
 }

@@ -8,7 +8,7 @@ import type { Hash } from '../../../consensus/codec.js';
 import { HEADER_BYTES, decodeHeader, hashHeader, type BlockHeader } from '../../../consensus/header.js';
 import { DEFAULT_MAX_BLOCK_BYTES } from '../../../consensus/params.js';
 import { RuleError } from '../../../consensus/rule-error.js';
-import { SteppedWork, Turn } from '../../../consensus/steps.js';
+import { SteppedWork, IterationBudget } from '../../../consensus/steps.js';
 import type { VerifiedBlock } from '../../../consensus/verify-block.js';
 import { Verdict_Result } from '../generated/minichain/v1/peer.js';
 import { costOf } from '../link/budget.js';
@@ -162,7 +162,7 @@ export class BlockReceiver {
     const { peer } = block;
     const verification = new SteppedWork(verifyWireBlock(raw, this.#deps.chain));
     if (this.#order.isFree(peer, raw.length)) {
-      const verified = verification.advance(new Turn());
+      const verified = verification.advance(new IterationBudget());
       if (verified !== undefined) return this.#store(peer, verified);
     }
     if (this.#order.isFull(peer, raw.length)) return BUSY;

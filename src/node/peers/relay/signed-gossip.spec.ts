@@ -8,7 +8,7 @@ import type { VirtualClock } from '../../../../test/support/virtual-clock.js';
 import type { Block } from '../../../consensus/block.js';
 import { encodeSignedTransaction, type SignedTransaction } from '../../../consensus/signed-entry.js';
 import type { Transaction } from '../../../consensus/transaction.js';
-import { SteppedWork, Turn } from '../../../consensus/steps.js';
+import { SteppedWork, IterationBudget } from '../../../consensus/steps.js';
 import { verifyWireBlock } from '../link/wire.js';
 import { encodeTip } from '../link/wire.js';
 
@@ -102,7 +102,7 @@ describe('the signatures of a block', () => {
       const turns: number[] = [];
       for (let isOver = false; !isOver;) {
         const before = check.mock.calls.length;
-        isOver = verification.advance(new Turn()) !== undefined;
+        isOver = verification.advance(new IterationBudget()) !== undefined;
         turns.push(check.mock.calls.length - before);
       }
       return turns;

@@ -287,9 +287,9 @@ export class Connections {
     // Closing a duplicate session is benign, even if the peer was the first to decide which one to close.
     const isBenign = BENIGN_REASONS.has(reason) || peer.farewell === DUPLICATE_SESSION;
     const level = isBenign ? 'debug' : peer.farewell === KEY_IN_USE ? 'warn' : 'info';
-    const said = peer.farewell === KEY_IN_USE ? `: ${KEY_IN_USE}` : '';
+    const suffix = peer.farewell === KEY_IN_USE ? `: ${KEY_IN_USE}` : '';
     const facts = { peer: peer.nodeId, reason, said: peer.farewell };
-    const text = `Disconnected from peer ${peer.nodeId}${said}`;
+    const text = `Disconnected from peer ${peer.nodeId}${suffix}`;
     const host = peer.session.remoteHost;
     if (level === 'debug') log.debug(facts, text);
     else this.#logLimiter.write({ level, kind: 'ended sessions', host, perHost: MAX_SESSION_LOG_LINES }, facts, text);

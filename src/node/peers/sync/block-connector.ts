@@ -2,7 +2,7 @@ import type { ChainService } from '../../chain/chain.service.js';
 import type { Clock } from '../../common/clock.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import { RuleError } from '../../../consensus/rule-error.js';
-import { SteppedWork, Turn } from '../../../consensus/steps.js';
+import { SteppedWork, IterationBudget } from '../../../consensus/steps.js';
 import type { VerifiedBlock } from '../../../consensus/verify-block.js';
 import type { Peer } from '../link/peer.js';
 import { verifyWireBlock } from '../link/wire.js';
@@ -91,7 +91,7 @@ export class BlockConnector {
    */
   #verify(): boolean {
     const { chain, window } = this.#deps;
-    const turn = new Turn();
+    const turn = new IterationBudget();
     let bytes = 0;
     while (!isFull(this.#verified) && bytes < MAX_BATCH_BYTES && !turn.isOver) {
       const next = window.ahead(this.#verified.length);

@@ -79,7 +79,9 @@ export class BlockRepair {
   }
 
   #repairable(): BlockNode[] {
-    return [...this.#deps.chain.damagedBlocks.values()].flatMap(({ node, isMendable }) => (isMendable ? [node] : []));
+    return [...this.#deps.chain.damagedBlocks.values()].flatMap(({ node, isRepairable }) =>
+      isRepairable ? [node] : [],
+    );
   }
 
   async #repair(node: BlockNode): Promise<void> {
