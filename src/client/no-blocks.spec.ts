@@ -12,7 +12,7 @@ describe('whyNoBlocks', () => {
   it.each([
     [0, { auto: false }, 'only on request'],
     [0, {}, 'its log says why'],
-    [1, {}, 'when no entry waits'],
+    [1, {}, 'when no entry is pending'],
     [1, { emptyBlocks: 'until_settled' }, 'too few of its bootstrap nodes'],
     [6, { emptyBlocks: 'until_settled', settles: true }, 'has 6 confirmations'],
   ] as const)('with %i confirmations and %j: %s', (confirmations, mining, reason) => {
@@ -28,7 +28,7 @@ describe('whyNoBlocks', () => {
   it('handles the status of an older node', () => {
     const { auto, active, hashRate, maxHashRate } = STATUS.mining;
     const mining = { auto, active, hashRate, maxHashRate } as typeof STATUS.mining;
-    expect(whyNoBlocks({ ...STATUS, mining }, 1)).toContain('when no entry waits');
+    expect(whyNoBlocks({ ...STATUS, mining }, 1)).toContain('when no entry is pending');
   });
 });
 

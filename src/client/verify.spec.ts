@@ -12,7 +12,7 @@ describe('verifyProof with a list of signers', () => {
 
   it('counts the members that have signed', () => {
     expect(verifyProof(proof, { signers, need: 1 }).signatures?.members?.signed).toEqual(['alice']);
-    expect(() => verifyProof(proof, { signers })).toThrow('1 of 3 members (alice), and 2 are needed');
+    expect(() => verifyProof(proof, { signers })).toThrow('1 of 3 witnesses (alice), and 2 are needed');
     expect(verifyProof(proof).signatures).toMatchObject({ members: undefined });
   });
 

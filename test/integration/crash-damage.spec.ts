@@ -49,7 +49,7 @@ describe('a data directory', () => {
     writeSync(handle, garbage, 0, garbage.length, 4096 * Math.floor(statSync(file).size / 4096 / 2));
     closeSync(handle);
     const output = await failToStart(one);
-    expect(output).toContain(`database ${file} is damaged`);
+    expect(output).toContain(`database ${file} is corrupt`);
     expect(output).toContain('minichain reindex');
     expect(output).not.toMatch(STACK_TRACE);
     expect(output.trim().split('\n')).toHaveLength(1);

@@ -135,7 +135,8 @@ describe('nodes with mTLS', () => {
     const honest = await (await certified('honest')).spawn().ready();
     const plain = await createNode('plain', {});
     await plain.spawn([honest]).ready();
-    const expected = 'it speaks TLS, and this node does not: make a certificate for it with `minichain certs`';
+    const expected =
+      "it uses TLS, but this node does not: create a certificate from that network's authority with `minichain certs`";
     await waitFor('the refusal is logged', () => refusals(plain).length > 0);
     expect(refusals(plain)[0]).toContain(`Peer at ${honest.p2pAddress} not accepted: ${expected}`);
     await waitFor('the node has tried again', () => plain.output.split('Session not opened').length > 3);

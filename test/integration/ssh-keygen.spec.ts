@@ -281,7 +281,7 @@ describe.skipIf(openssh.isMissing)(`signed entries and OpenSSH${openssh.note}`, 
     expect(await post(encodeArmour(signedEntry('x', genesis), 'file'))).toMatch(
       /for namespace "file", but this network/,
     );
-    expect(await post(armourOf('y', genesis))).toMatch(/not that of this key for this data .*\(bad-sig\)\n$/);
+    expect(await post(armourOf('y', genesis))).toMatch(/does not match this key and data .*\(bad-sig\)\n$/);
     expect(await post(`${armourOf('x', genesis)}more`)).toMatch(/with no other text around it/);
     const endless = await run(['submit', 'x', '--signature', '/dev/zero', '--url', url], { env });
     expect(endless).toMatchObject({ code: 2, err: expect.stringMatching(/^minichain: .* is not a file/) });

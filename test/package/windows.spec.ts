@@ -111,7 +111,7 @@ describe.skipIf(runner.isMissing || tools.isMissing)(`on Windows${runner.note}${
     expect(await minichain('stamp', 'Mein Vertrag.txt', '--wait', '3', '--mine')).toMatchObject({ code: 0 });
     await waitFor('node 3 has the blocks of node 1', async () => (await headersOf(8093)) === (await headersOf(8091)));
     const proof = ['Mein Vertrag.txt.minichain.ots', '--headers', 'http://127.0.0.1:8093'];
-    expect((await minichain('verify', ...proof)).text).toContain('The proof holds');
+    expect((await minichain('verify', ...proof)).text).toContain('The proof is valid');
     const backup = ['backup', 'a.backup', '--config', 'config/node1.toml'];
     expect(await minichain(...backup)).toMatchObject({ code: 0 });
     expect(await minichain(...backup, '--force')).toMatchObject({ code: 0 });

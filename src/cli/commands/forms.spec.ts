@@ -208,7 +208,7 @@ describe('verify', () => {
     const other = await run(['verify', path, '--data', file('text', `${TEXT}.`)]);
     expect(other).toMatchObject({ code: 1, err: expect.stringContaining('use the original, unchanged file') });
     const saved = await run(['verify', path, '--data', file('text', `\ufeff${TEXT}\r\n`)]);
-    expect(saved).toMatchObject({ code: 1, err: expect.stringContaining('in line breaks or a byte order mark alone') });
+    expect(saved).toMatchObject({ code: 1, err: expect.stringContaining('only in line breaks or a byte order mark') });
   });
 
   it.each(['json', 'merkleblock', 'ots'])(

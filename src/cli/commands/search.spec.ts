@@ -63,7 +63,7 @@ describe('a corrupt block late in a long response', () => {
     await rest.post('/mine', { blocks: 3 });
     rest.node.app.get<Database>(DATABASE).exec(changedHeader('height = 2'));
     const { code, err } = await run([...args, '--url', url]);
-    expect(err).toMatch(/block 2 is damaged .* restore a backup/);
+    expect(err).toMatch(/block 2 is corrupt .* restore a backup/);
     expect(code).toBe(1);
     expect((await rest.get('/chain')).json).toMatchObject({ code: 'block-damaged', height: 2 });
   });

@@ -152,14 +152,17 @@ describe('a proof with witness signatures', () => {
     expect(await take()).toMatchObject({ code: 0 });
     const list = file('allowed_signers', lineOf('alice', alice) + lineOf('bob', bob));
     const check = (...more: string[]): ReturnType<typeof run> => run(['verify', out, '--signers', list, ...more]);
-    expect(await check()).toMatchObject({ code: 1, err: expect.stringContaining('1 of 2 members (alice), and 2 are') });
-    expect((await check('--need', '1')).out).toContain('1 of 2 members (alice) signed block 1 or a later one');
+    expect(await check()).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('1 of 2 witnesses (alice), and 2 are'),
+    });
+    expect((await check('--need', '1')).out).toContain('1 of 2 witnesses (alice) signed block 1 or a later one');
     await post('More');
     await mine(6);
     await sign(keyOf('bob'));
     await mine(1);
     expect(await take('--signers', list)).toMatchObject({ code: 0 });
-    expect((await check()).out).toContain('2 of 2 members (alice, bob) signed block 1 or a later one');
+    expect((await check()).out).toContain('2 of 2 witnesses (alice, bob) signed block 1 or a later one');
     const unknownSigners = file('strangers', lineOf('carol', testKey('carol')));
     expect(await take('--signers', unknownSigners)).toMatchObject({
       err: expect.stringContaining('none of these keys has'),
@@ -187,6 +190,6 @@ describe.skipIf(keygen.isMissing)(`a witness and OpenSSH${keygen.note}`, () => {
     const args = ['-Y', 'verify', '-f', list, '-I', 'alice', '-n', namespace, '-s', signature];
     expect(ssh('ssh-keygen', args, data)).toMatchObject({ code: 0, out: expect.stringContaining('Good') });
     const locked = makeKey(directory, 'ed25519', 'secret');
-    expect(await sign(locked)).toMatchObject({ code: 1, err: expect.stringContaining('make a key for this alone') });
+    expect(await sign(locked)).toMatchObject({ code: 1, err: expect.stringContaining('create a dedicated key') });
   });
 });

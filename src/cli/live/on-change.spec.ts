@@ -26,5 +26,5 @@ it('reports a corrupt block once while it waits for the repair', async () => {
     pauseMs: 0,
   });
   await rest.close();
-  expect(lines).toEqual([expect.stringMatching(/block 2 is damaged .*; still waiting\n$/)]);
+  expect(lines).toEqual([expect.stringMatching(/block 2 is corrupt .*; still waiting\n$/)]);
 });

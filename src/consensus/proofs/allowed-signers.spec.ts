@@ -23,7 +23,7 @@ it.each([
   [`\n${ACME.trimEnd()} ${BOLT}`, /^line 2 .* several keys/],
   [`${ACME.trimEnd()}${BOLT}`, /^line 1 .* several keys/],
   [`${ACME}\n# stolen ${BOLT.slice(0, -3)}`, /^line 3 .* corrupt key/],
-  [`\u00a0${BOLT}`, /^line 1 .* looks like a blank/],
+  [`\u00a0${BOLT}`, /^line 1 .* looks like a space/],
   ['#'.repeat(MAX_SIGNERS_BYTES + 1), /larger than 1 MiB/],
 ])('rejects the invalid file %#', (text, reason) => {
   expect(() => readSignerFile(text)).toThrow(reason);

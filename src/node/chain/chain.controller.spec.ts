@@ -142,7 +142,7 @@ describe('GET /blocks/:id', () => {
     for (const path of ['/blocks/70', '/headers?from=65']) {
       const { status, headers, json } = await rest.get(path);
       expect([status, headers.get('retry-after')]).toEqual([503, '5']);
-      expect(json).toMatchObject({ code: 'block-damaged', detail: expect.stringMatching(/^block 70 is damaged/) });
+      expect(json).toMatchObject({ code: 'block-damaged', detail: expect.stringMatching(/^block 70 is corrupt/) });
     }
     expect((await rest.get('/blocks/71')).status).toBe(200);
     chain.repair(chain.verify(block));

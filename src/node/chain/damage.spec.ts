@@ -54,7 +54,7 @@ describe('a stored body in which one bit flipped', () => {
         expect(() => chain.findTransaction(id)).toThrow(BlockDamagedError);
       }
     }
-    expect(faults).toEqual([expect.objectContaining({ message: expect.stringContaining('another CRC-32') })]);
+    expect(faults).toEqual([expect.objectContaining({ message: expect.stringContaining('the wrong CRC-32') })]);
     expect(events).toEqual([['damaged', chain.nodeAt(5)]]);
     expect([...chain.damagedBlocks.keys()]).toEqual([chain.nodeAt(5)]);
     // The other blocks are unaffected, and so is the corrupt block's header.

@@ -66,13 +66,13 @@ describe('ProblemFilter', () => {
     const problem = { status: 503, code: 'block-damaged' };
     expect(problemOf(new BlockDamagedError(node, 'node.db', 'a bit flipped'))).toMatchObject({
       ...problem,
-      detail: expect.stringMatching(/^block 7 is damaged .*; it is being fetched from a peer: try again/),
+      detail: expect.stringMatching(/^block 7 is corrupt .*; it is being fetched from a peer: try again/),
     });
     expect(
       problemOf(new BlockDamagedError(node, 'node.db', 'its page is gone', { isRepairable: false })),
     ).toMatchObject({
       ...problem,
-      detail: expect.stringMatching(/^block 7 is damaged .* cannot be repaired .* run `minichain reindex`$/),
+      detail: expect.stringMatching(/^block 7 is corrupt .* cannot be repaired .* run `minichain reindex`$/),
     });
     expect(faults).toEqual([]);
   });

@@ -55,7 +55,7 @@ describe('checkData', () => {
   });
 
   it.each<[string, Damage, RegExp[]]>([
-    ['a flipped bit', flippedBit('entry number 12.'), [/^block 13 .* another CRC-32/]],
+    ['a flipped bit', flippedBit('entry number 12.'), [/^block 13 .* the wrong CRC-32/]],
     ['a forged text', forgedBody('entry number 12.', 'entry number 99.'), [/^block 13 .* Merkle root/]],
     [
       'a changed header',
@@ -77,7 +77,7 @@ describe('checkData', () => {
       sql("INSERT INTO mempool VALUES (1, zeroblob(32), 1, x'01')"),
       /mempool/,
     ],
-    ['a page that SQLite cannot read', overwrittenPage('entry number 12.'), /damaged/],
+    ['a page that SQLite cannot read', overwrittenPage('entry number 12.'), /corrupt/],
   ])('throws if something other than a block is corrupt: %s', async (_, damage, message) => {
     await expect(checked(damage)).rejects.toThrow(message);
   });

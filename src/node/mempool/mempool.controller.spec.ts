@@ -197,7 +197,7 @@ describe('POST /blocks with a list', () => {
     expect(json).toMatchObject({
       status: 503,
       code: 'mempool-full',
-      detail: expect.stringMatching(/no room for 3 more/),
+      detail: expect.stringMatching(/no space for 3 more/),
     });
     expect(headers.get('retry-after')).not.toBeNull();
     expect(rest.node.mempool.size).toBe(1);

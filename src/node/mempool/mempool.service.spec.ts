@@ -294,7 +294,7 @@ describe('start-up', () => {
       await post(first.mempool, 'a');
       first.database.exec(`UPDATE mempool SET bytes = ${bytes}`);
       first.close();
-      expect(() => openChain({ clock, dataDir })).toThrow(/is damaged.*not the one that was stored.*To recover/);
+      expect(() => openChain({ clock, dataDir })).toThrow(/is corrupt.*not the one that was stored.*To recover/);
     },
   );
 });

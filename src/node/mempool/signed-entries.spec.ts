@@ -233,14 +233,14 @@ describe('signed entries over REST', () => {
   ]).toString('base64')}\n-----END SSH SIGNATURE-----`;
 
   it.each<[string, (genesis: string) => object, number, string, RegExp]>([
+    ['other data', (g) => ({ data: 'y', signature: armourOf('x', g) }), 422, 'bad-sig', /does not match this key and/],
     [
-      'other data',
-      (g) => ({ data: 'y', signature: armourOf('x', g) }),
+      'an extra line break',
+      (g) => ({ data: 'x\n', signature: armourOf('x', g) }),
       422,
       'bad-sig',
-      /not that of this key for this/,
+      /a final line break/,
     ],
-    ['an extra line break', (g) => ({ data: 'x\n', signature: armourOf('x', g) }), 422, 'bad-sig', /a line break/],
     [
       'another network',
       () => ({ data: 'x', signature: armourOf('x', 'ab'.repeat(32)) }),

@@ -305,7 +305,7 @@ describe('backup and restore', () => {
     });
 
     it.each([
-      ['is truncated', () => truncateSync(file, 4096 * 30), /is damaged: /],
+      ['is truncated', () => truncateSync(file, 4096 * 30), /is corrupt: /],
       [
         'was changed',
         () => {
@@ -313,7 +313,7 @@ describe('backup and restore', () => {
           image.fill(0xab, 4096 * 40, 4096 * 60);
           writeFileSync(file, image);
         },
-        /is damaged: /,
+        /is corrupt: /,
       ],
       ['is not a database', () => writeFileSync(file, 'garbage '.repeat(1_000)), /is not a backup of a minichain node/],
       ['is empty', () => writeFileSync(file, ''), /is not a backup of a minichain node/],

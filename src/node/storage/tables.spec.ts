@@ -195,9 +195,9 @@ describe('backup, restore and check-data', () => {
   it('reject a database with an unreadable row in an optional table', async () => {
     const { dataDir, file } = stoppedNode(`INSERT INTO past_votes VALUES (3, ${LONG_TEXT})`);
     brokenRow('long row')(file);
-    await expect(backUp({ dataDir, file: join(dataDir, 'backup') })).rejects.toThrow('is damaged');
-    await expect(restore({ file, dataDir: temporaryDirectory(), params: easyParams })).rejects.toThrow('is damaged');
-    await expect(checkData(dataDir, () => undefined)).rejects.toThrow('is damaged');
+    await expect(backUp({ dataDir, file: join(dataDir, 'backup') })).rejects.toThrow('is corrupt');
+    await expect(restore({ file, dataDir: temporaryDirectory(), params: easyParams })).rejects.toThrow('is corrupt');
+    await expect(checkData(dataDir, () => undefined)).rejects.toThrow('is corrupt');
   });
 
   it('accept a database without the optional tables, and keep an unknown table', async () => {

@@ -151,8 +151,8 @@ it('a contradiction ends the waits for final entries, and names the entries', as
 });
 
 it.each([
-  ['wait=final', 409, 'no list of members'],
-  ['wait=proof', 409, 'no list of members'],
+  ['wait=final', 409, 'no member list'],
+  ['wait=proof', 409, 'no member list'],
   ['wait=0', 400, 'expected confirmed, final, proof or a number'],
   ['wait=1&timeoutMs=55001', 400, 'from 0 to 55000'],
   ['timeoutMs=5', 400, 'add wait='],

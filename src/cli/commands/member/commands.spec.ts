@@ -194,7 +194,7 @@ describe('member add and member remove', () => {
 
   it.each([
     [['remove', 'acme'], 'the only member'],
-    [['remove', 'dora'], 'no vote of dora'],
+    [['remove', 'dora'], 'gives no vote to dora'],
     [['add', 'dora'], 'give the whole line'],
     [['add', `${line('bolt')}\n${line('corp')}`], 'give the whole line'],
     [['add', ended('bolt')], 'gives no vote'],

@@ -45,13 +45,13 @@ describe.each([
 
   it('counts each member once, and ignores non-members', () => {
     expect(() => check(signedHistory(['acme', 'acme', 'mallory']), { members })).toThrow(
-      'signed: 1, and it takes 2; a signature is by a key that is not in the list',
+      'signed: 1, but the proof needs 2; a signature is by a key that is not in the list',
     );
   });
 
   it('follows `need`, and grades fewer than a quorum as weak', () => {
     expect(check(signedHistory(['acme']), { members, need: 1 }).weakness).toBe('below-quorum');
-    expect(() => check(PROOF, { members, need: 3 })).toThrow('it takes 3');
+    expect(() => check(PROOF, { members, need: 3 })).toThrow('the proof needs 3');
   });
 });
 

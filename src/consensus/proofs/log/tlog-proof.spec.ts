@@ -80,9 +80,9 @@ it.each([
 });
 
 it.each([
-  ['too few signatures', OF_ONE, LIST, /signers: too few members have signed: 1, and it takes 2$/],
+  ['too few signatures', OF_ONE, LIST, /signers: too few members have signed: 1, but the proof needs 2$/],
   ['one signature twice', OF_ONE + OF_ONE.slice(OF_ONE.indexOf('—')), LIST, /signers: too few/],
-  ['two of four members', OF_TWO, LIST + memberLine('dora'), /it takes 3/],
+  ['two of four members', OF_TWO, LIST + memberLine('dora'), /the proof needs 3/],
   ['an unknown signer', proofSignedAt({ acme: AT, eve: AT }), LIST, /a signature is by a key that is not in the list/],
   [
     'a stolen key that it needs',
@@ -138,7 +138,7 @@ it('lists a stolen key as not counted while a quorum remains', () => {
 it('accepts a required number of members that differs from the quorum', () => {
   expect(checkTlogProof(OF_ONE, { members: LIST, need: 1 })).toMatchObject({ needed: 1, weakness: 'below-quorum' });
   expect(checkTlogProof(PROOF, { members: LIST, need: 3 })).toMatchObject({ grade: 'full', timeSeconds: AT + 1 });
-  expect(() => checkTlogProof(OF_TWO, { members: LIST, need: 3 })).toThrow('signed: 2, and it takes 3');
+  expect(() => checkTlogProof(OF_TWO, { members: LIST, need: 3 })).toThrow('signed: 2, but the proof needs 3');
 });
 
 it('reports a name that contains a space exactly as it is listed', () => {

@@ -32,7 +32,7 @@ describe('a proof with witness signatures', () => {
     expect(proven.signatures?.members).toEqual({ signed: ['alice', 'bob'], total: 3, needed: 2, notCounted: [] });
     const words = describeProof(proven);
     expect(words.proven).toContain(
-      '2 of 3 members (alice, bob) signed block 3 or a later one, and all blocks before it.',
+      '2 of 3 witnesses (alice, bob) signed block 3 or a later one, and all blocks before it.',
     );
     expect(words.notProven.join()).not.toContain('which chain block 2');
     expect(failedCheck(() => verify(chain.signedJson(3, [alice])))).toBe('signers');
@@ -43,7 +43,7 @@ describe('a proof with witness signatures', () => {
   it('names keys that are not in the list', () => {
     const key = fingerprintOf(mallory.publicKey);
     expect(() => verify(chain.signedJson(3, [alice, mallory]))).toThrow(
-      `block 3 or a later one is signed by 1 of 3 members (alice), and 2 are needed; the key ${key} has signed too, and is not in the list`,
+      `block 3 or a later one is signed by 1 of 3 witnesses (alice), and 2 are needed; the key ${key} has signed too, and is not in the list`,
     );
     const { notProven } = describeProof(verifyJsonProof(JSON.stringify(chain.signedJson(3, [mallory]))));
     expect(notProven).toContain(
@@ -54,17 +54,17 @@ describe('a proof with witness signatures', () => {
   it('counts signers, not keys', () => {
     const twice = `${lineOf('alice,alice@work', alice)}${lineOf('alice@work', carol)}${lineOf('bob', bob)}`;
     expect(() => verify(chain.signedJson(3, [alice, carol]), twice)).toThrow(
-      '1 of 2 members (alice), and 2 are needed',
+      '1 of 2 witnesses (alice), and 2 are needed',
     );
     const shared = `${lineOf('alice', alice)}${lineOf('bob', alice)}${lineOf('carol', carol)}`;
-    expect(() => verify(chain.signedJson(3, [alice]), shared)).toThrow('1 of 2 members (alice), and 2 are needed');
+    expect(() => verify(chain.signedJson(3, [alice]), shared)).toThrow('1 of 2 witnesses (alice), and 2 are needed');
   });
 
   it('fails for a forged chain with more work, even if one key was stolen', () => {
     const forged = chain.fork(2, 30);
     const proof = forged.signedJson(3, [carol]);
     expect(verifyJsonProof(JSON.stringify(proof)).work).toBeGreaterThan(verify(chain.signedJson(3, [alice, bob])).work);
-    expect(() => verify(proof)).toThrow('1 of 3 members (carol), and 2 are needed');
+    expect(() => verify(proof)).toThrow('1 of 3 witnesses (carol), and 2 are needed');
     const borrowed = { ...proof, witnesses: [...proof.witnesses!, ...chain.signedJson(3, [alice, bob]).witnesses!] };
     expect(() => verify(borrowed)).toThrow(/has signed block 8 .*, the headers have/);
   });

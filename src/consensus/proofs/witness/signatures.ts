@@ -113,7 +113,7 @@ function countMembers(
   throw new ProofError('signers', [who, ...notCountedInWords(outcome)].join('; '));
 }
 
-/** Formats the signers as "2 of 3 members (alice, bob)". */
+/** Formats the signers as "2 of 3 witnesses (alice, bob)". */
 export function signersInWords({ signed, total }: SignedMembers): string {
   const names = signed.length === 0 ? '' : ` (${signed.join(', ')})`;
   return `${signed.length} of ${total} ${total === 1 ? 'witness' : 'witnesses'}${names}`;

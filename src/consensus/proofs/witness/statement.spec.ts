@@ -18,7 +18,7 @@ describe('a witness statement', () => {
     ['a leading zero in the height', text.replaceAll('812', '0812')],
     ['a hash in upper case', text.replace(hash, hash.toUpperCase())],
     ['a shorter hash', text.replace(hash, hash.slice(2))],
-    ['other words', text.replace('I checked', 'We checked')],
+    ['reword the text', text.replace('I checked', 'We checked')],
     ['more words', `${text} Really.`],
   ])('is not recognised with %s, but signing that text is still refused', (_, changed) => {
     expect(readStatement(changed)).toBeUndefined();

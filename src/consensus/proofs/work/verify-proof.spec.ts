@@ -100,7 +100,7 @@ describe('proofs of an entry', () => {
     expect(whole.proven[0]).toBe(
       'The text "hällo \\"you\\"" is in block 12 of network proofs, with 18 blocks of work on it.',
     );
-    expect(whole.proven.join()).toContain('anybody with a laptop can make such a chain in less than a second');
+    expect(whole.proven.join()).toContain('anyone with a laptop can forge such a chain in less than a second');
     expect(whole.notProven).toEqual([
       expect.stringContaining('that no other chain has more work'),
       expect.stringContaining("the time is the miner's claim, and only the earlier blocks constrain it"),

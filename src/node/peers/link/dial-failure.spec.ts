@@ -47,7 +47,7 @@ describe('A failed dial reports the reason', () => {
   it('when only one side uses TLS', async () => {
     const authority = await TestAuthority.create();
     const withTls = await listenGrpc(serverCredentials(await authority.section('node-1')));
-    expect(await reasonOf(`127.0.0.1:${withTls}`)).toMatch(/^it speaks TLS, and this node does not: .*minichain certs/);
+    expect(await reasonOf(`127.0.0.1:${withTls}`)).toMatch(/^it uses TLS, but this node does not: .*minichain certs/);
     const without = await listenGrpc(ServerCredentials.createInsecure());
     const reason = await reasonOf(`127.0.0.1:${without}`, await authority.section('node-2'));
     expect(reason).toMatch(/^it does not speak TLS: set network\.tls on all nodes of a network, or on none$/);

@@ -123,7 +123,7 @@ describe('Sync with a peer whose branch we reject', () => {
     expect(remote.count('getHeaders')).toBeLessThan(20);
     expect(remote.count('getBlocks')).toBe(0);
     expect(blamed).toEqual([]);
-    expect(warnings.map(({ msg }) => msg)).toEqual([expect.stringContaining('refused by a checkpoint')]);
+    expect(warnings.map(({ msg }) => msg)).toEqual([expect.stringContaining('refused because of a pinned block')]);
     expect(await refusals()).toMatch(/\{reason="checkpoint"\} 1$/m);
   });
 

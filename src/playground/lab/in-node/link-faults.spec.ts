@@ -10,7 +10,7 @@ let faults: LinkFaults;
 beforeEach(() => {
   clock = new VirtualClock();
   done = [];
-  const delay = (name: string, it?: LinkDelay): void => void done.push(`${name} ${it?.delayMs ?? 'as usual'}`);
+  const delay = (name: string, it?: LinkDelay): void => void done.push(`${name} ${it?.delayMs ?? 'back to normal'}`);
   faults = new LinkFaults({
     nodeId: 'a',
     clock,
@@ -55,9 +55,9 @@ describe('LinkFaults', () => {
     faults.divide({ groups: [['a'], ['b']], seconds: 2 });
     faults.disturb('b', CUT, 5);
     await clock.advance(2000);
-    expect(taken()).toEqual(['refuse b', 'b as usual', 'The network is reconnected']);
+    expect(taken()).toEqual(['refuse b', 'b back to normal', 'The network is reconnected']);
     await clock.advance(3000);
-    expect(taken()).toEqual(['b as usual', 'allow b', 'The link with b is back to normal']);
+    expect(taken()).toEqual(['b back to normal', 'allow b', 'The link with b is back to normal']);
   });
 
   it('keeps a link slow until it is restored', () => {
@@ -65,7 +65,7 @@ describe('LinkFaults', () => {
     expect(faults.count).toEqual({ cut: 0, slow: 1 });
     expect(faults.restore('b')).toBe(true);
     expect(faults.restore('b')).toBe(false);
-    expect(taken()).toEqual(['b 800', 'b as usual']);
+    expect(taken()).toEqual(['b 800', 'b back to normal']);
   });
 
   it('restoreAll ends all faults and cancels their expiry notifications', async () => {
@@ -74,7 +74,7 @@ describe('LinkFaults', () => {
     faults.disturb('d', { cut: false, delayMs: 5, jitterMs: 0 }, 5);
     taken();
     faults.restoreAll();
-    expect(taken().toSorted()).toEqual(['allow b', 'allow c', 'c as usual', 'd as usual']);
+    expect(taken().toSorted()).toEqual(['allow b', 'allow c', 'c back to normal', 'd back to normal']);
     expect([faults.links, faults.count]).toEqual([[], { cut: 0, slow: 0 }]);
     await clock.advance(10_000);
     expect(taken()).toEqual([]);
@@ -88,7 +88,7 @@ describe('LinkFaults', () => {
     faults.disturb('e', CUT, 9, 'y');
     taken();
     faults.restoreAll('x');
-    expect(taken().toSorted()).toEqual(['allow b', 'allow c', 'c as usual']);
+    expect(taken().toSorted()).toEqual(['allow b', 'allow c', 'c back to normal']);
     expect(faults.links.map(({ nodeId }) => nodeId)).toEqual(['d', 'e']);
   });
 });
