@@ -9,7 +9,10 @@ import type { MempoolService } from '../mempool/mempool.service.js';
 import type { EmittedEvent } from './event-feed.js';
 import { MAX_NAMED_IDS, type EntryEvent } from './event-schemas.js';
 
-/** Maximum number of blocks per commit whose entries are reported. A reorganisation may connect thousands. */
+/**
+ * Entries are reported for at most this many blocks per commit, because a reorganisation may connect thousands of
+ * blocks.
+ */
 const MAX_CONFIRMED_BLOCKS = 100;
 /** Number of blocks whose entries are cached, so that they can be reported if a side branch becomes active. */
 const MAX_REMEMBERED_BLOCKS = 200;
@@ -36,7 +39,7 @@ export class ChainReports {
   readonly #subscriptions: (() => void)[];
   /** The tip in the most recent tip event. */
   #reportedTip: BlockNode;
-  /** Blocks that arrived with the last tip change and need no separate block event. */
+  /** Blocks that arrived with the last tip change. `#onTip` has dealt with them, so `#onBlock` skips them. */
   #reportedBlocks: ReadonlyMap<BlockNode, unknown> = new Map();
   /** Entries that returned to the mempool, held back until the tip that caused their return has been reported. */
   #returned: Hash[] = [];

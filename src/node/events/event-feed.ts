@@ -84,7 +84,8 @@ export class EventFeed implements BeforeApplicationShutdown {
     const resumed = lastId === undefined ? undefined : this.#ring.resume(lastId);
     if (resumed !== undefined) return this.#streams.open({ sink, head: `${retry}\n`, number: resumed });
     const reset = { type: 'reset', atMs: this.#clock.nowMs(), id: this.lastId } satisfies FeedEvent;
-    // An id without data is not an event, but it lets a client resume if it disconnects before the first event.
+    // Always send the current id. Without data it is not an event, but it lets a client resume if it disconnects before
+    // the first event.
     const head = lastId === undefined ? '\n' : textOf(reset);
     this.#streams.open({ sink, head: retry + present + head, number: this.#ring.last });
   }

@@ -8,7 +8,7 @@ import { Throttle } from './throttle.js';
 
 /** Interval between reports of peers' tips and of sync progress. */
 const PERIOD_MS = 250;
-/** The reason is untrusted text from the peer, so its length is limited. */
+/** The reason for a disconnection may be untrusted text from the peer, so its length is limited. */
 const MAX_REASON_CHARS = 200;
 
 type Tip = PeersEventMap['tip']['tip'];
@@ -70,8 +70,8 @@ export class PeerReports {
   }
 
   /**
-   * Schedules the next progress report. A sync of a few blocks, as happens with every tie, ends before the first
-   * report.
+   * Schedules the next progress report. A sync of only a few blocks, such as the one that follows a tie between two
+   * branches, ends before the first report is due and so is never reported.
    */
   #scheduleSyncReport(): void {
     this.#syncTimer ??= this.#clock.after(PERIOD_MS, () => {

@@ -10,8 +10,7 @@ const utf8 = new TextDecoder('utf-8', { fatal: true });
 /**
  * Parses every body as JSON regardless of its Content-Type, because a plain `curl -d` sends a form type and other
  * clients send none or a malformed one. The only exception is NDJSON on a route that accepts it. An empty body becomes
- * undefined and is left for the route to validate. Parsing, and the request's work, start only when the request queue
- * allows it.
+ * undefined and is left for the route to validate. A body waits in the request queue before it is parsed and handled.
  */
 export function useJsonBodies(adapter: FastifyAdapter, bodyLimitBytes: number, queue: RequestQueue): void {
   const instance = adapter.getInstance();

@@ -16,7 +16,8 @@ export const RPC_CONNECTIONS = 100;
 export function connectionsOf(config: NodeConfig, limit = openFileLimit()): number {
   const { http, network, rpc } = config;
   if (limit === undefined) return http.maxConnections;
-  // Each peer uses one inbound or outbound connection, and further inbound connections may be open besides those.
+  // Reserve descriptors for the other servers, for one outbound connection per peer, and for the peer server, which
+  // accepts MORE_THAN_PEERS connections on top of one per peer.
   const forRpc = rpc.port === undefined ? 0 : RPC_CONNECTIONS;
   const forRoom = config.class.port === undefined ? 0 : roomConnectionsOf(config);
   const left = limit - OWN_DESCRIPTORS - forRpc - forRoom - MORE_THAN_PEERS - 2 * network.maxPeers;
@@ -24,8 +25,8 @@ export function connectionsOf(config: NodeConfig, limit = openFileLimit()): numb
 }
 
 /**
- * Returns how many requests may wait for an entry. Each uses a connection, and a third of the connections stay free for
- * other requests.
+ * Returns how many requests may wait for an entry to be confirmed. Each one occupies a connection, so the limit leaves
+ * a third of the connections free for other requests.
  */
 export function waitingRequestsOf(config: NodeConfig, limit = openFileLimit()): number {
   return Math.min(config.http.maxWaitingRequests, Math.floor((connectionsOf(config, limit) * 2) / 3));

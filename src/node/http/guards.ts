@@ -10,8 +10,9 @@ import type { NodeConfig } from '../config/node-config.js';
 
 /**
  * Rejects (429) requests from one client address above `perSecond`, so that a flood leaves capacity for others. /health
- * and /metrics are exempt. So is the local machine, because its processes have other ways to starve a node and
- * benchmarks run there. The limit applies before the write token check, which also slows down token guessing.
+ * and /metrics are exempt. The local machine is exempt too, because benchmarks run there and a local process could
+ * starve the node in other ways anyway. The limit applies before the write token is checked, so it also slows down
+ * token guessing.
  */
 export function limitRate(instance: FastifyInstance, perSecond: number, clock: Clock): void {
   const limiter = new RateLimiter(perSecond);
@@ -40,9 +41,9 @@ export function refuseOtherOrigins(instance: FastifyInstance, trustedOrigins: re
 }
 
 /**
- * Rejects guarded writes from a web page if its origin is neither the node's own nor trusted (403), or if the body is
- * not JSON (415). A form or beacon cannot send JSON without a preflight request. `http.cors_origins` does not lift this
- * guard.
+ * Protects routes marked `isGuarded` from web pages. Rejects a page's request if its origin is neither the node's own
+ * nor trusted (403), or if the body is not JSON (415). JSON is required because a form or beacon cannot send it without
+ * a preflight request. `http.cors_origins` does not lift this guard.
  */
 export function guardAgainstPages(instance: FastifyInstance, trustedOrigins: readonly string[]): void {
   instance.addHook('onRequest', (request, _reply, done) => {

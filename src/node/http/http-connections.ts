@@ -82,9 +82,9 @@ export class HttpConnections {
   }
 
   /**
-   * Starts the requests of a connection one after another, and closes a connection that pipelines too many. Node.js
-   * parses everything it has read, which can be 2,000 requests and take 20 ms. This check runs before Fastify, where
-   * each request would cost more.
+   * Starts the requests of a connection one after another, and closes a connection that pipelines too many. The limit
+   * is needed because Node.js parses everything it has read in one go, which can be 2,000 requests and take 20 ms. It
+   * is checked before Fastify sees the requests, because rejecting them there would cost more.
    */
   #dispatch(exchange: Exchange, answer: RequestListener): void {
     const { request, response } = exchange;

@@ -9,8 +9,8 @@ import { clientOf } from '../config/client-address.js';
 import { mustGetThrough } from './work-limiter.js';
 
 /**
- * A response up to this size needs no slot. It fits in the operating system's socket buffer, and the client pays for it
- * with a connection.
+ * A response up to this size needs no slot. It fits in the operating system's socket buffer, and the connection limit
+ * already bounds the number of such responses.
  */
 const SHORT_BYTES = 65_536;
 /** Size of the chunks in which a response is written to the socket. */
@@ -23,7 +23,8 @@ const LIMITS = { total: 64, perClient: 16, local: 48, remote: 64 };
 /** A client that has read nothing for this long may be evicted in favour of another. */
 const EVICTABLE_AFTER_MS = 2_000;
 /**
- * A client that reads nothing for this long is disconnected. Cheaper connections get more time (see HttpConnections).
+ * A client that reads nothing of a long response for this long is disconnected. Other connections use less memory, so
+ * HttpConnections gives them more time.
  */
 const SILENT_MS = 20_000;
 const RETRY_AFTER_SECONDS = 5;
@@ -63,8 +64,8 @@ export function boundLongAnswers(instance: FastifyInstance, slots: Slots<LongAns
   });
 
   /**
-   * Buffers the first chunks until it is clear whether the response is long. Once data is sent, the status cannot
-   * change to 503.
+   * Buffers the first chunks until it is clear whether the response is long, because a long response may have to be
+   * refused with 503, which is impossible once data has been sent.
    */
   async function* sent(chunks: Chunks, reply: FastifyReply): AsyncGenerator<Buffer> {
     const answer: LongAnswer = { socket: reply.request.raw.socket };

@@ -47,7 +47,7 @@ function createOpenApi(app: NestFastifyApplication, routes: RouteTable, http: Ht
     // The URL is relative to the document, because a proxy may serve the node under a path prefix.
     .addServer('.');
   if (needsToken(http)) {
-    // addBearerAuth would declare the token to be a JWT.
+    // Avoid addBearerAuth, which would declare the token to be a JWT.
     const description = "The node's `http.write_token`, or a token of its `http.write_tokens_file`.";
     builder.addSecurity('write', { type: 'http', scheme: 'bearer', description });
   }
@@ -123,7 +123,7 @@ export function toOpenApiSchema(
       if (jsonSchema.minimum === Number.MIN_SAFE_INTEGER) delete jsonSchema.minimum;
       if (jsonSchema.maximum === Number.MAX_SAFE_INTEGER) delete jsonSchema.maximum;
       if (jsonSchema.format === 'date-time') delete jsonSchema.pattern;
-      // Later versions may add fields to responses.
+      // Allow additional properties, because later versions may add fields to responses.
       if (io === 'output' && jsonSchema.additionalProperties === false) delete jsonSchema.additionalProperties;
     },
   });

@@ -27,7 +27,7 @@ export function servePage(instance: FastifyInstance, connectTo: readonly string[
  * Entries are untrusted. If one is ever interpreted as markup, this policy stops it from running code or sending data.
  */
 function contentSecurityPolicy(connectTo: readonly string[]): string {
-  // A policy cannot name an IPv6 address; browsers complain about one in the console.
+  // Leave out IPv6 addresses. A policy cannot name them, and browsers complain in the console if it tries to.
   const others = connectTo.filter((origin) => !origin.includes('['));
   return [
     "default-src 'none'",

@@ -111,8 +111,9 @@ export function boundWork(
 }
 
 /**
- * Reports whether the request needs a work slot. Writes do not, because they are limited where they wait for the miner,
- * a commit or other nodes. Urgent requests and event streams do not, because they need very little work.
+ * Reports whether the request needs a work slot. Writes do not, because they have their own limits at the points where
+ * they wait for the miner, a commit or other nodes. Urgent requests and event streams do not, because they need very
+ * little work.
  */
 export function isBoundedRead(request: FastifyRequest): boolean {
   const operation = operationOf(request);
@@ -120,7 +121,10 @@ export function isBoundedRead(request: FastifyRequest): boolean {
   return !operation.isUrgent && !operation.isStream && !mustGetThrough(request);
 }
 
-/** Metrics must always get through. Files of /docs are read from disk in small pieces, so they cost little. */
+/**
+ * Reports whether the request is exempt from the limits on work and on long responses. Health checks and metrics must
+ * always be answered. Files of /docs are read from disk in small pieces, so they cost little.
+ */
 export function mustGetThrough(request: FastifyRequest): boolean {
   return operationOf(request)?.isRateLimited === false || request.routeOptions.url?.startsWith('/docs/') === true;
 }

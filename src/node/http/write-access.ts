@@ -4,7 +4,9 @@ import { operationOf } from '../common/operation.js';
 import type { QuotasService } from '../tokens/quotas.service.js';
 import type { WriteTokens, Writer } from '../tokens/write-tokens.js';
 
-/** Quota charged for a write that is not a post. Mined blocks and history proofs also use disk space. */
+/**
+ * Quota charged for any write other than posting entries, because mined blocks and history proofs also use disk space.
+ */
 const OTHER_WRITE_BYTES = 1_000;
 
 declare module 'fastify' {

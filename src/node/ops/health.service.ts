@@ -12,8 +12,8 @@ import { HealthStore } from './health.store.js';
 
 const PROBE_PERIOD_MS = 5_000;
 /**
- * Minimum time that a storage fault lasts, unless a block is stored successfully. A successful probe is not enough,
- * because its few bytes may fit on a disk that has no space for a block.
+ * Minimum time that the node stays unready after a storage fault, unless a block is stored successfully. A successful
+ * probe is not enough, because its few bytes may fit on a disk that has no space for a block.
  */
 const FAULT_HOLD_MS = 30_000;
 /**
@@ -72,7 +72,7 @@ export class HealthService implements OnApplicationBootstrap, BeforeApplicationS
 
   /** Marks the node unready after a fault (a full disk, a broken invariant) until a later write succeeds. */
   reportFault(error: Error): void {
-    // These faults have their own reasons, and do not imply that writes fail.
+    // These faults are reported under other reasons, and do not imply that writes fail.
     if (error instanceof BlockDamagedError || error instanceof TransientFault) return;
     this.#faultMs = this.clock.monotonicMs();
     this.setReady('storage', false, `the last write failed: ${error.message}`);

@@ -21,8 +21,8 @@ export class HealthStore {
   }
 
   /**
-   * Commits a small write to check that the database is writable. `nowMs` is wall time. @throws the same errors as
-   * Transact.
+   * Commits a small write to check that the database is writable. `nowMs` is wall time.
+   * @throws the same errors as Transact.
    */
   saveProbe(nowMs: number): void {
     this.#transact(() => this.#probe.run(nowMs));

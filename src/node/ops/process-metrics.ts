@@ -3,8 +3,8 @@ import { Registry, collectDefaultMetrics } from 'prom-client';
 import { mirrorCounter } from '../common/mirror-metrics.js';
 
 /**
- * The subset of prom-client's default metrics that dashboards and alerts use. A few more are needed because collecting
- * them updates others: the lag updates its quantiles, and the total heap size updates the used size.
+ * The subset of prom-client's default metrics that dashboards and alerts use. The event-loop lag and the total heap
+ * size are also listed, because collecting them is what updates the lag quantiles and the used heap size.
  */
 const PROCESS_METRICS = [
   'process_start_time_seconds',
@@ -32,7 +32,7 @@ let processRegistry: Registry | undefined;
 let stalledMs = 0;
 let hasBegun = false;
 
-/** All nodes of a process share these metrics: prom-client starts timers for them that nothing can stop. */
+/** All nodes in one process share these metrics, because prom-client starts timers for them that cannot be stopped. */
 export function registerProcessMetrics(registry: Registry): void {
   if (processRegistry === undefined) {
     processRegistry = new Registry();

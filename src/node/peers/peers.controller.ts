@@ -67,7 +67,8 @@ export class PeersController {
   connect(@Param('id', { schema: nodeIdSchema }) id: string): PeerLink {
     const { connected } = this.#linkOf(id);
     this.peers.allow(id);
-    // The lab may still refuse the node. A node that was known only because it was refused is now unknown.
+    // The lab may still refuse the node, so look up the link again. There is none if the node was known only because it
+    // was refused.
     return { id, connected, refused: this.peers.linkOf(id)?.refused ?? false };
   }
 

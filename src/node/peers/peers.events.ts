@@ -19,8 +19,8 @@ export interface PeersEventMap {
   /** See PeersService.isCatchingUp. */
   readonly catchingUp: boolean;
   /**
-   * Whether this node is connected to a majority (see Majority) and has caught up with its chain. Emitted on change;
-   * initially false.
+   * Whether this node is connected to a majority (see Majority) and has caught up with that majority's chain. Emitted
+   * on change; initially false.
    */
   readonly majority: boolean;
 }

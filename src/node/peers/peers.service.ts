@@ -193,7 +193,10 @@ export class PeersService implements OnApplicationBootstrap, BeforeApplicationSh
     return this.#components.scoring.bans;
   }
 
-  /** Lifts the bans on a node id, key, host, or a subject from `bans`. Returns the lifted bans. */
+  /**
+   * Lifts the bans that match `name`: a node id, a key, a host, or a subject as listed by `bans`. Returns the lifted
+   * bans.
+   */
   pardon(name: string): readonly Ban[] {
     const lifted = this.#components.scoring.pardon(name, ...this.#components.book.keysOf(name));
     for (const { subject, code } of lifted) this.#log.info({ subject, code }, `Ban of ${subject} lifted`);
@@ -207,7 +210,8 @@ export class PeersService implements OnApplicationBootstrap, BeforeApplicationSh
 
   /**
    * Handles blocks in the chain whose time is in the future. The chain drops them only if peers also reject them as too
-   * new, which shows that they were mined while our clock was ahead. Otherwise our clock is wrong now.
+   * new, which shows that they were mined while our clock was ahead. Otherwise it may be our clock that is wrong now,
+   * so the first such block is announced again to get the peers' verdicts.
    */
   #checkFuture(): void {
     const first = this.chain.fromFuture;

@@ -53,8 +53,8 @@ export class RpcDispatcher {
 
   /**
    * @param request the parsed body.
-   * @param caller aborted when the caller disconnects, which skips the rest of a batch.
-   * @throws the abort reason of `caller`.
+   * @param caller a signal that is aborted when the caller disconnects. The rest of a batch is then skipped.
+   * @throws the signal's abort reason in that case.
    */
   async answer(request: unknown, caller: AbortSignal): Promise<RpcAnswer> {
     if (!Array.isArray(request)) return answerOne(await this.#run(request));
@@ -113,8 +113,8 @@ export function refusal(code: number, message: string): RpcAnswer {
 }
 
 /**
- * Returns Bitcoin Core's HTTP status for a JSON-RPC 1.0 error. Minerd retries forever unless an unknown method gets
- * 404.
+ * Returns Bitcoin Core's HTTP status for a JSON-RPC 1.0 error. The status matters: the mining program minerd retries
+ * forever unless an unknown method gets 404.
  */
 function statusOf(code: number): number {
   if (code === RPC_CODES.methodNotFound) return 404;

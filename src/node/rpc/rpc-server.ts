@@ -91,7 +91,10 @@ export class RpcServer {
     });
   }
 
-  /** Opens the port, and writes the cookie file if one is needed. @returns the listening address as host:port. */
+  /**
+   * Opens the port, and writes the cookie file if one is needed.
+   * @returns the listening address as host:port.
+   */
   async listen(): Promise<string> {
     const { host, port = 0 } = this.deps.config.rpc;
     await this.#server.listen({ host, port });

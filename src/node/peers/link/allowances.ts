@@ -2,21 +2,21 @@ import type { Clock } from '../../common/clock.js';
 import { TokenBucket, type Rate } from '../../common/token-bucket.js';
 
 /**
- * Rate limit for messages that honest nodes rarely send (`isRare`). The burst exceeds the backlog of a link that was
- * stalled for a minute.
+ * Rate limit for messages that honest nodes rarely send (`isRare`). The burst is large enough for all such messages
+ * that pile up while a link is stalled for a minute.
  */
 export const RARE_MESSAGES: Rate = { perSecond: 10, burst: 1_000 };
 /**
- * 60 addresses a minute is enough for a fast-growing network. The excess is ignored without blame, because many nodes
- * may really be joining.
+ * Rate limit for the node addresses that a peer sends. 60 a minute is enough for a fast-growing network. The excess is
+ * ignored without blame, because many nodes may really be joining.
  */
 export const ADDRESSES: Rate = { perSecond: 1, burst: 200 };
 
 /** A peer is blamed for rare messages at most once per this interval. */
 const BLAME_EVERY_MS = 1_000;
 /**
- * Number of disconnected peers to remember. This is more than reconnect in the time that their allowances need to
- * refill.
+ * Number of disconnected peers to remember. Fewer peers than this reconnect in the time that an allowance needs to
+ * refill, so forgetting the oldest does no harm.
  */
 const MAX_LEFT = 1_000;
 

@@ -5,8 +5,9 @@ import { clientOf } from '../../config/client-address.js';
 const MIB = 1024 * 1024;
 
 /**
- * The cost that peers may cause, measured in bytes. A node stays within these budgets when it is posted 4,000 entries a
- * second and also receives each of them from a peer. So does a node that receives ten duplicate full blocks a second.
+ * Limits on the load that peers may cause, measured in bytes. They are high enough for a node that gets 4,000 posted
+ * entries a second and also receives each of them from a peer, and for a node that receives ten duplicate full blocks a
+ * second.
  */
 const BUDGETS = {
   session: { perSecond: 16 * MIB, burst: 16 * MIB },
@@ -22,15 +23,15 @@ const BYTES_PER_MESSAGE = 4 * 1024;
 const BYTES_PER_ENTRY = 1024;
 const BYTES_PER_MS = 32 * 1024;
 /**
- * Responses are delayed once this fraction of a budget is used, so that they never stop the node from reading the
- * peer's messages.
+ * Responses are delayed once this fraction of a budget is used, so that responses alone never exhaust the budget, which
+ * would stop the node from reading the peer's messages.
  */
 const SHARE_OF_ANSWERS = 1 / 4;
 /** A session whose debt is at most this much never waits, whatever other sessions do. */
 const RESERVED_BYTES = 256 * 1024;
 /**
- * Queued requests at which the node stops reading from a peer. Honest nodes have at most two open for blocks, one for
- * headers and one for entries.
+ * The node stops reading from a peer that has this many requests queued. An honest node has at most two open requests
+ * for blocks, one for headers and one for entries.
  */
 const MAX_WAITING = 8;
 /** Requests expire after this long. Peers retry elsewhere after two seconds, so a later response would be useless. */
@@ -124,7 +125,7 @@ export class PeerBudget {
   /** Charges the peer before it is known whether the cost was useful. */
   charge(cost: number): void {
     for (const debt of this.#debts) debt.owed += cost;
-    // Every update recomputes the totals. An extra update is needed only if this peer may now have to wait.
+    // Every update re-evaluates all budgets, so trigger one only if this peer may now have to wait.
     if (!this.#isHeld && this.mustWait()) this.changed();
   }
 
@@ -217,8 +218,8 @@ export class PeerBudgets {
   #update(): void {
     this.#advanceAll();
     if (!this.#hasAnswered && this.#answerNext()) {
-      // Requests that arrive together are read in one iteration. Without this flag they would all be answered in it
-      // too.
+      // Requests that arrive together are read in one event-loop iteration. Without this flag they would also all be
+      // answered in that iteration.
       this.#hasAnswered = true;
       this.clock.after(0, () => {
         this.#hasAnswered = false;

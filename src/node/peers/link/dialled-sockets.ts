@@ -14,9 +14,9 @@ subscribe('http2.client.stream.created', (message) => {
 });
 
 /**
- * Tracks the TCP connections of one dial. When its client is closed, grpc-js leaks connections that have not reached
- * HTTP/2. An unreachable address would keep such a socket open for two minutes, and a silent server would keep it
- * forever.
+ * Tracks the TCP connections of one dial so that they can be destroyed. When a grpc-js client is closed, it leaks
+ * connections on which HTTP/2 has not started yet. Such a socket would stay open for two minutes if the address is
+ * unreachable, and forever if the server is silent.
  */
 export class DialledSockets {
   /** The HTTP/2 connection that carries the stream. It is attached when the stream is created. */

@@ -100,7 +100,8 @@ export class GrpcChannel implements Channel {
   close(): void {
     if (this.stream.destroyed) return;
     this.stream.end();
-    // Otherwise a peer that does not read would keep the stream half-closed and block our shutdown forever.
+    // Force the stream shut after a delay. A peer that does not read would otherwise keep it half-closed and block our
+    // shutdown forever.
     systemClock.after(LINGER_MS, () => {
       if ('cancel' in this.stream) this.stream.cancel();
       else this.privateApis.resetStream(this.stream);

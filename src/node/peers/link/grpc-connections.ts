@@ -24,7 +24,10 @@ export const MAX_STREAMS_PER_CONNECTION = 8;
  */
 export class GrpcConnections {
   readonly open: OpenConnections;
-  /** The raw sockets by their addresses and ports. HTTP/2 and TLS do not expose their underlying socket. */
+  /**
+   * The raw sockets by their addresses and ports. The map is needed because HTTP/2 and TLS do not expose their
+   * underlying socket.
+   */
   readonly #sockets = new Map<string, Socket>();
   /** The number of peer streams on each connection. */
   readonly #peerStreams = new WeakMap<Socket, number>();

@@ -34,7 +34,8 @@ export class GrpcDialer implements Dialer {
   }
 
   dial(address: string): Channel {
-    // Pooled subchannels would reuse the back-off and the old DNS answer of an earlier dial.
+    // Use a separate subchannel pool, because the shared one would reuse the back-off and the old DNS answer of an
+    // earlier dial.
     const client = new PeerClient(address, this.#credentials, {
       ...GRPC_OPTIONS,
       'grpc.use_local_subchannel_pool': 1,

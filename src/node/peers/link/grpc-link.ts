@@ -4,8 +4,8 @@ import type { ServerDuplexStream } from '@grpc/grpc-js';
 import { PEER_SERVICE_DEFINITION } from './grpc-definition.js';
 
 /**
- * Initial receive window for an admitted peer. It carries the largest block in two round trips, and equals 4 s of data
- * at 1 Mbit/s.
+ * Initial receive window for an admitted peer. It is large enough to receive the largest block in two round trips, and
+ * amounts to 4 s of data at 1 Mbit/s.
  */
 const FIRST_WINDOW_BYTES = 512 * 1024;
 /**
@@ -57,8 +57,8 @@ export class GrpcLink {
   }
 
   /**
-   * Measures the link after a message has arrived. If one round trip delivers half the window or more, the window may
-   * be the bottleneck.
+   * Call this after a message has arrived. It measures the link and may grow the window: if one round trip delivers
+   * half the window or more, the window may be the bottleneck.
    */
   received(): void {
     if (this.#windowBytes < this.#maxWindowBytes && performance.now() - this.#measuredAtMs >= MEASURE_EVERY_MS)

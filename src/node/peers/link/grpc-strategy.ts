@@ -32,7 +32,10 @@ export class GrpcStrategy extends ServerGrpc {
     await super.close();
   }
 
-  /** Stops Nest from loading a second copy of grpc-js, and proto-loader, which a predefined service does not need. */
+  /**
+   * Stops Nest from loading a second copy of grpc-js. Also skips proto-loader, which a predefined service does not
+   * need.
+   */
   protected override loadPackageSynchronously(name: string): never {
     return (name === '@grpc/grpc-js' ? grpc : {}) as never;
   }

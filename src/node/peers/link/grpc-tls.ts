@@ -54,7 +54,8 @@ export function createTlsAcceptor(
     socket.destroy();
   });
   return (socket) => {
-    // Node remembers the address of a closed socket only if it was read while the socket was open.
+    // Read the address now, for the log. Node remembers the address of a closed socket only if it was read while the
+    // socket was open.
     void socket.remoteAddress;
     server.emit('connection', socket);
   };
@@ -66,7 +67,7 @@ function reportFailure(refusals: TlsRefusals, error: NodeJS.ErrnoException, sock
   const code = (socket.authorizationError as unknown as string | null) ?? error.code ?? '';
   const reason = tlsReason(code);
   if (reason !== undefined) refusals.report(host, reason, code);
-  // A connection that sent no byte is a port scan or a load balancer's probe.
+  // A connection that sent nothing is a port scan or a load balancer's probe, so it is not reported.
   else if (tcp !== undefined && tcp.bytesRead > 0) {
     refusals.report(host, 'it aborted the TLS handshake; its log says why', error.code ?? error.message);
   }

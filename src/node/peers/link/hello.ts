@@ -11,8 +11,8 @@ import type { PeerIdentity } from './peer.js';
 import { decodeHash, decodeTip, encodeTip, type PeerTip } from './wire.js';
 
 /**
- * Incremented only for an incompatible change (see peer.proto). A change that old nodes can ignore is a feature or a
- * new field.
+ * Incremented only for an incompatible change (see peer.proto). A change that old nodes can ignore is added as a
+ * feature or a new field instead.
  */
 export const PROTOCOL_VERSION = 1;
 /** Size of the per-session nonce. */

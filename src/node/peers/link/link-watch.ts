@@ -4,8 +4,8 @@ import type { Channel } from './channel.js';
 /** A link that carries less than this (64 kbit/s) counts as silent. */
 const MOVING_BYTES_PER_SECOND = 8 * 1024;
 /**
- * Smaller messages (pings, announcements, entries) do not count as progress, because a peer that withholds a response
- * sends them too.
+ * Messages smaller than this (pings, announcements, entries) do not count as progress, because a peer may keep sending
+ * them while it withholds a response.
  */
 const LARGE_BYTES = 32 * 1024;
 
@@ -36,9 +36,9 @@ export class Incoming {
 }
 
 /**
- * Distinguishes a slow link from a silent peer, measuring from its construction. A 1 MiB block takes 8 s at 1 Mbit/s
- * even though the peer is sending at full speed. If the transport reports no byte counts, every peer that has not
- * responded counts as silent.
+ * Distinguishes a slow link from a silent peer by measuring the throughput since this object was created. A timeout
+ * alone cannot, because at 1 Mbit/s a 1 MiB block takes 8 s even though the peer is sending at full speed. If the
+ * transport reports no byte counts, every peer that has not responded counts as silent.
  */
 export class LinkWatch {
   readonly #startMs: number;

@@ -13,7 +13,10 @@ export type BodyOf<C extends BodyCase> = Extract<Body, { $case: C }>['value'];
  */
 export type MessageKind = BodyCase | 'unknown';
 
-/** The largest honest message is a Mempool with LIMITS.mempoolIds ids. */
+/**
+ * Limit on the number of fields in a message. The honest message with the most fields is a Mempool with
+ * LIMITS.mempoolIds ids.
+ */
 const MAX_FIELDS = 60_000;
 /** The smallest field consists of a tag and a length. */
 const MIN_FIELD_BYTES = 2;
@@ -51,7 +54,8 @@ export const MESSAGES: Readonly<Record<BodyCase, MessageFacts>> = {
   transactions: { isRare: true, isBulk: true },
   getMempool: { isRare: true },
   mempool: { isRare: true, isBulk: true },
-  // Verdicts are not rare, because a busy node receives the responses to all its announcements late.
+  // Verdicts are not marked as rare, because a busy node may receive all of them after its announcements have timed
+  // out.
   verdict: {},
   goodbye: { isRare: true },
   // Sent only in response to a peer that uses a newer protocol feature.

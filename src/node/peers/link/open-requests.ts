@@ -90,8 +90,9 @@ export class OpenRequests {
   }
 
   /**
-   * Delivers a response. @returns whether a request was waiting for it. @throws WireError if the response is of the
-   * wrong kind.
+   * Delivers a response.
+   * @returns whether a request was waiting for it.
+   * @throws WireError if the response is of the wrong kind.
    */
   answered(inReplyTo: number, body: Body | undefined): boolean {
     const request = this.#open.get(inReplyTo);
@@ -129,8 +130,8 @@ export class OpenRequests {
       const before = bytes;
       ({ bytes } = incoming);
       const isAlive = bytes > before;
-      // Any received byte is enough for a ping, which only tests liveness, and for a request that may be queued behind
-      // a block that we are sending.
+      // Any received byte is reason to keep waiting in two cases: for a ping, which only tests liveness, and for a
+      // request that may still be queued behind a block that we are sending.
       return nowMs - movedAtMs < PAUSE_MS || (isAlive && (kind === 'ping' || isSendingBlocked()));
     };
   }

@@ -1,7 +1,10 @@
 import type { Hash } from '../../../consensus/codec.js';
 import { differsOnlyInFastBlocks, type ConsensusParams } from '../../../consensus/params.js';
 
-/** Peers show only 200 characters of a reason, which is too short for two full hashes and a setting. */
+/**
+ * Hashes are shortened to this length where a reason also names a setting, because peers show only 200 characters of a
+ * reason.
+ */
 const SHORT_HASH_DIGITS = 16;
 
 const FAST_BLOCKS_DIFFER =
@@ -21,8 +24,8 @@ export function otherNetworkReason(peerGenesis: Hash, params: ConsensusParams): 
 }
 
 /**
- * Clarifies a peer's reason for refusing this node. Releases that predate fast blocks name only their genesis, so this
- * adds the cause.
+ * Clarifies a peer's reason for refusing this node. Releases that predate fast blocks name only the genesis hashes, so
+ * if the fast-blocks setting is the only difference, this returns a text that says so.
  */
 export function explainRefusal(reason: string, params: ConsensusParams): string {
   const peerGenesis = /^other network: genesis [0-9a-f]{64}, expected ([0-9a-f]{64}) /.exec(reason)?.[1];

@@ -29,7 +29,7 @@ export interface PeerIdentity {
 /** Another process that proved ownership of a connected peer's key. */
 export interface Rival {
   readonly instanceNonce: bigint;
-  /** Whether the peer has shown since then that it is still alive. If so, two processes share one key. */
+  /** Whether the connected peer has responded since the rival appeared. If so, two processes share one key. */
   isPeerAlive: boolean;
 }
 

@@ -14,8 +14,8 @@ export class PrivateApis {
   constructor(private readonly warn: (message: string) => void = (message) => process.emitWarning(message)) {}
 
   /**
-   * Limits a stream's read buffer to one message. A paused stream would otherwise buffer sixteen messages of up to 8 MiB
-   * each. The limit can only be set publicly when the stream is created, which grpc-js does.
+   * Limits a stream's read buffer to one message. A paused stream would otherwise buffer sixteen messages of up to 8
+   * MiB each. The public API can set the limit only when a stream is created, and it is grpc-js that creates this one.
    */
   limitReadBuffer(stream: Readable): void {
     const { _readableState: state } = stream as { _readableState?: { highWaterMark: number } };

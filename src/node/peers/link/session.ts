@@ -18,7 +18,9 @@ import { OutgoingMemory, OutgoingQueue } from './outgoing-queue.js';
 const MAX_QUEUED_BYTES = 32 * 1024 * 1024;
 const MAX_QUEUED_MESSAGES = 10_000;
 const NOT_READ = 'peer does not read';
-/** While more than this is queued, announcements to the peer are postponed so that its responses go first. */
+/**
+ * While more bytes than this are queued, announcements to the peer are postponed so that our responses to it go first.
+ */
 const BEHIND_BYTES = 512 * 1024;
 
 /** Handles one kind of message. If the message is a request, the return value is the response. */
@@ -66,7 +68,10 @@ export class Session {
    * kind.
    */
   gate: (body: Body | undefined, bytes: number) => boolean = () => true;
-  /** Returns the feature that the peer lacks for this kind of body, or undefined if the body may be sent. */
+  /**
+   * Returns the protocol feature that this kind of body requires and the peer lacks, or undefined if the body may be
+   * sent.
+   */
   missingFeature: (kind: BodyCase) => string | undefined = () => undefined;
   readonly #clock: Clock;
   readonly #meter: TrafficMeter;
@@ -151,7 +156,7 @@ export class Session {
    * may be the response or a message ahead of it.
    * @param mayTakeLonger called before each extension. If it returns false, the request fails as `slow`.
    * @throws RequestFailedError, including when the response is not of the kind `expected`.
-   * @throws Error if the peer lacks the body's feature. The caller must check that first.
+   * @throws Error if the message requires a protocol feature that the peer lacks. The caller must check that first.
    */
   request<C extends BodyCase>(
     body: Body,
@@ -168,7 +173,7 @@ export class Session {
 
   /**
    * Sends a message that needs no response.
-   * @throws Error if the peer lacks the body's feature. The caller must check that first.
+   * @throws Error if the message requires a protocol feature that the peer lacks. The caller must check that first.
    */
   notify(body: Body): void {
     this.#checkFeature(body);

@@ -63,7 +63,10 @@ export function decodeHash(bytes: Uint8Array): Hash {
   return hashFromBytes(bytes);
 }
 
-/** @throws WireError `oversized-message` above `limit`, `malformed-message`. */
+/**
+ * @throws WireError `oversized-message` if there are more than `limit` hashes, or `malformed-message` if one has the
+ * wrong size.
+ */
 export function decodeHashes(list: readonly Uint8Array[], limit: number): Hash[] {
   checkCount(list.length, limit, 'hashes');
   return list.map(decodeHash);

@@ -20,7 +20,10 @@ import { encodeTip } from '../link/wire.js';
  */
 const MAX_ANNOUNCED_BLOCKS = 8;
 const VERDICT_TIMEOUT_MS = 30_000;
-/** Minimum interval between tip pings. At the lowest difficulties, blocks are mined faster than peers accept pings. */
+/**
+ * Minimum interval between the pings that announce our tip. At the lowest difficulties, one ping per block would exceed
+ * the peers' rate limit.
+ */
 const TIP_INTERVAL_MS = 200;
 /** Text from a peer is truncated to this length in the log. */
 const MAX_LOGGED_CHARS = 200;
@@ -97,7 +100,7 @@ export class BlockAnnouncer {
   /**
    * Sends a verified block that this node mined on the current tip, before the block is stored. Waiting for the disk
    * here and again at each peer would delay the block and lose more blocks to forks. Bitcoin Core also relays a new
-   * block before connecting it (BIP 152). Peers are still given the stored tip until the block is stored.
+   * block before connecting it (BIP 152). Until the block is stored, our messages still report the previous tip.
    */
   announceFound(block: VerifiedBlock): void {
     if (this.#ports.isCatchingUp()) return;

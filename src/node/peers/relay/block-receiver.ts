@@ -20,7 +20,8 @@ import { BlockOrder } from './block-order.js';
 import type { BlockRebuilder, Rebuild } from './block-rebuild.js';
 
 /**
- * Same value as in Bitcoin Core, where it is one day of blocks. Forks between connected honest nodes are far shorter.
+ * A branch is far behind if it trails our chain by more than the work of this many blocks. Bitcoin Core uses the same
+ * value, which there is one day of blocks. Forks between connected honest nodes are far shorter.
  */
 const FAR_BEHIND_BLOCKS = 144n;
 const FAR_BEHIND = {
@@ -195,7 +196,7 @@ export class BlockReceiver {
         try {
           return await acceptDraft(filled.from);
         } catch (error) {
-          // Two entries may share a short id, which is not the peer's fault.
+          // If entries were matched by short id, the error may come from a collision, which is not the peer's fault.
           if (!(error instanceof RuleError) || !filled.isGuessed) throw error;
         }
         // If the block itself is invalid, its header has been marked invalid by now.

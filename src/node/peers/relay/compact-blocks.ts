@@ -13,7 +13,8 @@ import { decodeHash } from '../link/wire.js';
 /** TCP's initial congestion window (RFC 6928). A block smaller than this arrives no sooner in compact form. */
 const FIRST_FLIGHT_BYTES = 14_600;
 /**
- * Number of blocks whose entries peers may request. Equals the most blocks announced together after a reorganisation.
+ * Number of announced blocks whose entries peers may still request. It equals the maximum number of blocks that are
+ * announced together after a reorganisation.
  */
 const REMEMBERED_BLOCKS = 8;
 

@@ -12,9 +12,9 @@ import type { Peer } from '../link/peer.js';
 import { LIMITS, checkCount, decodeHashes, decodeTransactions, encodeHashes, inBatches } from '../link/wire.js';
 
 /**
- * An entry is sent immediately unless a message was just sent. After a message, the next one waits this long per entry
- * in that message, up to MAX_WAIT_MS. Under load this batches entries, and entries that are mined in the meantime are
- * never sent.
+ * An entry is sent immediately unless a message was just sent. After each message there is a pause of this long per
+ * entry in the message, up to MAX_WAIT_MS. Under load this batches entries, and entries that are mined during the pause
+ * are never sent.
  */
 const WAIT_PER_ENTRY_MS = 2;
 const MAX_WAIT_MS = 5;
@@ -67,8 +67,8 @@ export class EntryGossip {
 
   /**
    * Fetches the peer's pending entries that we lack. Both sides do this when a session opens. The number of requests is
-   * bounded: every response except the last of a page has at least LIMITS.fullAnswerBytes, and an empty response ends
-   * the exchange.
+   * bounded, because a page of ids is requested again only after a response of at least LIMITS.fullAnswerBytes, and an
+   * empty response ends the exchange.
    * @throws WireError, RuleError, RequestFailedError, or an internal error.
    */
   async fetchMempool(peer: Peer): Promise<void> {

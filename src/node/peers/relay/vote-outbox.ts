@@ -20,8 +20,9 @@ export interface VoteOutboxDeps {
 }
 
 /**
- * Combines the signatures that a member relays with its own next message. Most peers already have them from their
- * authors, so separate messages would multiply the cost of a round by the number of members.
+ * Holds back the signatures that a member relays, so that they go out with that member's own next message. Most peers
+ * already have these signatures from the signers, and relaying each one separately would multiply the cost of a round
+ * by the number of members.
  */
 export class VoteOutbox {
   readonly #deps: VoteOutboxDeps;

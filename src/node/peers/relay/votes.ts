@@ -37,7 +37,10 @@ import { VoteOutbox, type Signatures } from './vote-outbox.js';
 
 type Message = BodyOf<'votes'>;
 
-/** A node keeps each member's last vote of each kind, and that member's votes in two certificates. */
+/**
+ * For each member, a node keeps up to four votes: the last prepare, the last commit, and the member's votes in two
+ * certificates.
+ */
 const VOTES_PER_MEMBER = 4;
 /** Budget cost of checking and relaying one vote, or of one response: the same as for 16 entries. */
 const COST = costOf(0, 16);
@@ -130,8 +133,8 @@ export class VoteGossip {
     if (message.answer !== undefined) this.#acceptResponse(message.answer, versionId, message.votes);
     if (membership.parts.voting.missingBlock !== undefined) considerSync(peer);
     if (message.asks !== 0n) this.#respond(peer, versionId, message.asks);
-    // A peer with an unknown version may be ahead. Its response would contain the commits that ended this node's
-    // version.
+    // A peer with an unknown list version may be ahead, so send it a request, once per version. Its response would
+    // contain the commits that ended this node's version.
     const isUnknown = !membership.history.some(({ id }) => id === versionId);
     if (!isUnknown || this.#requestedFor.get(peer) === versionId) return;
     this.#requestedFor.set(peer, versionId);
@@ -156,14 +159,15 @@ export class VoteGossip {
   #acceptVotes(peer: Peer, votes: readonly Vote[]): readonly SignedVote[] {
     const { membership } = this.#deps;
     if (membership.needsConfirmation) return [];
-    // In version 0 the peer may have a longer list than this node.
+    // In version 0 the peer may have a longer member list than this node, so too many votes are ignored and not
+    // penalised.
     const isExcess = membership.version.number === 0 && !isOld(peer) && votes.length > this.#maxVotes;
     if (isExcess) return [];
     checkCount(votes.length, this.#maxVotes, 'votes');
     const { voting } = membership.parts;
     const unseen = voting.accept(votes.flatMap((vote) => this.#check(peer, vote) ?? []));
-    // Refund only votes up to one round past the last certified round. A member can sign any number of votes for later
-    // rounds.
+    // Refund only votes up to one round past the last certified round, because a member can sign any number of votes
+    // for later rounds.
     peer.budget.refund(COST * unseen.filter(({ round }) => round <= voting.certifiedRound + 1).length);
     return unseen;
   }
@@ -253,7 +257,7 @@ export class VoteGossip {
     const commits = membership.commitsThatEnded(peerVersionId);
     const handover = commits.length === 0 ? [] : [this.#messageOf(peerVersionId, commits)];
     // A peer in version 0 may be a new node, which should adopt the current list rather than start from the founders'
-    // list.
+    // list. It therefore gets the response first.
     const messages = peerVersionId === genesis ? [response, ...handover] : [...handover, response];
     for (const message of messages) this.#send(peer, message);
   }
@@ -264,7 +268,7 @@ export class VoteGossip {
 
   #relay(signatures: Signatures, from: Peer): void {
     const { membership, peers } = this.#deps;
-    // A node that is not a member sends no votes of its own to combine these with.
+    // Only a member holds back relayed votes, because other nodes send no votes of their own to combine them with.
     const mayWait = membership.parts.gate.member !== undefined && signatures.versionId === membership.version.id;
     for (const peer of peers()) {
       if (peer === from) continue;
@@ -305,8 +309,8 @@ export class VoteGossip {
   }
 
   /**
-   * Limit on votes per message. It allows for a peer that knows one more member during a change in version 0, and for
-   * the evidence that a peer adds after a contradiction.
+   * Limit on votes per message. It leaves room for one extra member, whom a peer may already know while the list is
+   * being changed in version 0, and for the votes that a peer adds as evidence of a contradiction.
    */
   get #maxVotes(): number {
     return VOTES_PER_MEMBER * (this.#deps.membership.version.members.length + 1) * 2;

@@ -144,8 +144,9 @@ export class Acceptance {
       existing.session.close(DUPLICATE_SESSION);
       return undefined;
     }
-    // A peer that dials us has lost its session, so ours may be dead too. Do not probe after our own dial: it implies
-    // nothing about the session, and on a slow link the pong may be queued behind blocks.
+    // A peer that dials us has lost its session, so ours may be dead too and is probed. Do not probe after our own
+    // dial, which implies nothing about the existing session. On a slow link the pong could be queued behind blocks,
+    // and the probe would end a healthy session.
     if (direction === 'inbound') heartbeat.probe(existing, 'replaced by a new session');
     return { kind: 'duplicate', reason: DUPLICATE_SESSION };
   }

@@ -59,8 +59,8 @@ export class AloneReport {
   }
 
   /**
-   * Describes why dialling a bootstrap node failed, or one of the addresses that its name resolves to. Returns
-   * undefined if no dial has failed yet.
+   * Describes why a dial to a bootstrap address, or to an address that a bootstrap name resolves to, has failed.
+   * Returns undefined if no dial has failed yet.
    */
   #problem(): string | undefined {
     const { bootstrap, book } = this.#deps;

@@ -26,7 +26,7 @@ export interface Entry {
   failures: number;
   /** Earliest monotonic time for the next dial. */
   nextDialMs: number;
-  /** Monotonic time at which the node last reported that it has no free slot. */
+  /** Monotonic time at which the node at this address last reported that it has no free slot. */
   fullAtMs?: number;
   /** Why the last dial failed. */
   problem?: string;

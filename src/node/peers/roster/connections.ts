@@ -272,7 +272,10 @@ export class Connections {
     this.#logLimiter.write(line, { peer: nodeId, addresses: [other, peer.displayAddress] }, text);
   }
 
-  /** Offers the outbound peers, longest connected first, to the book as protected peers. */
+  /**
+   * Passes the addresses of our outbound peers, longest connected first, to the book, which picks the protected peers
+   * from them.
+   */
   #updateProtectedPeers(): void {
     this.#deps.book.protectPeers(this.peers.all.flatMap(({ dialled }) => dialled ?? []));
   }

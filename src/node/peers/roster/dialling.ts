@@ -27,11 +27,14 @@ const MAX_DIALLING_RESERVED = 4;
  * server responds.
  */
 const MAX_LOOKUPS = 2;
-/** Lower limit for names learnt from peers, which leaves capacity for the names of bootstrap nodes. */
+/**
+ * Names learnt from peers have this smaller limit, which leaves capacity for looking up the names of bootstrap nodes.
+ */
 const MAX_LEARNT_LOOKUPS = 1;
 /**
- * While all outbound slots are in use, one is offered to another address at this interval. It also bounds how long a
- * group of nodes with few slots stays isolated after filling them with each other. Bitcoin Core uses 5 minutes.
+ * While all outbound slots are in use, one is offered to another address at this interval. The interval also bounds how
+ * long a group of nodes stays isolated after they have filled their few slots with each other. Bitcoin Core uses 5
+ * minutes.
  */
 const ROTATE_MS = 2 * 60_000;
 

@@ -7,7 +7,10 @@ import type { PeerBook } from './peer-book.js';
 import { LIMITS, checkCount } from '../link/wire.js';
 
 const RESPONSE_TIMEOUT_MS = 5_000;
-/** Number of addresses suggested to a node for which we have no slot. Some of those nodes should have one. */
+/**
+ * Number of addresses suggested to a node for which we have no slot. With this many, it should find a node that has a
+ * free slot.
+ */
 const MAX_ALTERNATIVES = 16;
 
 /** Peer discovery. Each new peer is asked for the addresses that it knows, and is announced to the other peers. */

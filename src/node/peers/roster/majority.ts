@@ -39,7 +39,7 @@ export class Majority {
       const known = book.at(address);
       // The address is our own.
       if (known === undefined) continue;
-      // A firewall may allow only inbound connections from the node, so trust the address that it advertises.
+      // A firewall may keep us from dialling the node, so also accept a connected peer that advertises this address.
       const claimant = peers.all.find(({ identity }) => identity.address === address);
       const key = claimant?.key ?? known.key;
       others.set(key ?? address, key !== undefined && peers.has(key));

@@ -14,8 +14,8 @@ export const SHUTTING_DOWN = 'shutting down';
 export const BENIGN_REASONS: ReadonlySet<string> = new Set([DUPLICATE_SESSION, SAME_NODE, SHUTTING_DOWN]);
 
 /**
- * Interval between repeats of the same message. Nodes keep redialling every few seconds for as long as the cause
- * persists.
+ * Minimum interval before the same message is logged again. It is needed because a refused node redials every few
+ * seconds for as long as the cause persists.
  */
 const REMIND_MS = 60 * 60_000;
 const MAX_REMEMBERED = 1_000;

@@ -250,7 +250,8 @@ export class Openings {
       if (seeds.has(dialled)) seeds.ledToSelf(dialled);
       else book.noteOwn(dialled);
     }
-    // Record which node is at this address, so that it is not dialled again while the reason applies.
+    // Record which node is at this address, so that the address is not dialled again while that node is connected or
+    // refused.
     const isAddressIdentified = rejection.kind === 'duplicate' || rejection.kind === 'link-refused';
     if (isAddressIdentified && dialled !== undefined) book.reached(dialled, identity);
     this.#reject(opening, rejection);

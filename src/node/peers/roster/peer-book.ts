@@ -25,8 +25,8 @@ const FIRST_RETRY_MS = 250;
 /** A learnt address is forgotten after this many consecutive failed dials. */
 const MAX_FAILURES = 10;
 /**
- * An address that was ever reached is kept for at least this long afterwards, so that the halves of a partitioned
- * network can reconnect.
+ * An address is kept for at least this long after it was last reached, so that the halves of a partitioned network can
+ * reconnect.
  */
 const MAX_SILENCE_MS = 7 * 24 * 60 * 60 * 1000;
 

@@ -20,7 +20,10 @@ export interface BanRow {
   readonly code: string;
 }
 
-/** The `meta` row that lists the protected peers' addresses, separated by spaces. The stored key calls them anchors. */
+/**
+ * Key of the `meta` row that lists the protected peers' addresses, separated by spaces. "Anchors" in the key means
+ * protected peers.
+ */
 const PROTECTED_PEERS_KEY: MetaKey = 'peer_anchors';
 
 /** Maximum number of pending writes. This exceeds the capacity of the address book and the ban list together. */

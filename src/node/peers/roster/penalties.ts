@@ -42,7 +42,8 @@ export class Penalties {
 
   /** Like `blame`, but also works during the handshake (`peer` is undefined), when any broken rule ends the session. */
   penalise(session: Session, peer: Peer | undefined, { code, message }: RuleError | WireError): void {
-    // Our own clock or pinned blocks may be at fault. The code that checks them reports the mismatch.
+    // These rules carry no penalty, because our own clock or pinned blocks may be at fault. The code that checks them
+    // reports the mismatch.
     if (PENALTIES[code] === 0) return;
     const banned = this.#scoring.penalise(peer?.key, session.remoteHost, code);
     this.#meter.penalised(code, banned);

@@ -4,10 +4,11 @@ import type { WireError } from '../link/messages.js';
 export type PenaltyCode = RuleCode | WireError['code'];
 
 /**
- * Penalty points for each broken rule. 100 points is an immediate ban, because no honest node relays data that breaks a
- * consensus rule. The penalty is zero if the peer may be honest: our own clock may be wrong (time-too-new), and pinned
- * blocks are a local setting (checkpoint-mismatch, and bad-prevblk for descendants). A peer whose chain breaks any
- * other rule reveals that in its headers, and is penalised for the first invalid block.
+ * Penalty points for each broken rule. Breaking a consensus rule costs 100 points, an immediate ban, because no honest
+ * node relays such data. The penalty is zero if the peer may be honest: our own clock may be wrong (time-too-new), and
+ * pinned blocks are a local setting (checkpoint-mismatch, and bad-prevblk for the descendants of such a block).
+ * bad-prevblk can be free because a peer whose chain breaks any other rule is penalised for the first invalid block,
+ * which its headers reveal.
  */
 export const PENALTIES: Readonly<Record<PenaltyCode, number>> = {
   'high-hash': 100,

@@ -16,7 +16,8 @@ export function directionCap(maxPeers: number): number {
 
 /**
  * Returns the number of slots reserved for bootstrap nodes and protected peers, so that an attacker who fills the other
- * slots cannot keep them out. This is an eighth of the slots, at least one, or none if there are fewer than four.
+ * slots cannot keep them out. An eighth of the slots is reserved, and at least one. A node with fewer than four slots
+ * reserves none.
  */
 export function reservedSlots(maxPeers: number): number {
   return maxPeers < 4 ? 0 : Math.max(1, Math.floor(maxPeers / 8));
@@ -47,9 +48,9 @@ export interface SlotHolder {
 
 /**
  * Selects the peer to evict for a newcomer: an inbound peer that has been connected for a while and delivered nothing
- * new. Peers that an attacker cannot easily imitate are exempt (a simplified form of Bitcoin Core's classes): those
- * that recently delivered something, then the quarter with the lowest latency, then the longest-connected half of the
- * rest. Among the remaining peers, the host with the most sessions loses its newest one.
+ * new. As in Bitcoin Core, but simplified, peers that an attacker cannot easily imitate are exempt: those that recently
+ * delivered something, then the quarter with the lowest latency, then the longest-connected half of the rest. Among the
+ * remaining peers, the host with the most sessions loses its newest one.
  * @returns undefined if no peer is clearly worse than an unknown one, in which case the newcomer is rejected.
  */
 export function planEviction<T extends SlotHolder>(peers: Iterable<T>, nowMs: number): T | undefined {

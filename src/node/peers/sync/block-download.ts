@@ -15,9 +15,9 @@ import { LIMITS, checkBlockCount, encodeHashes } from '../link/wire.js';
 
 const REQUESTS_PER_PEER = 2;
 /**
- * Blocks that a peer has not sent after this time are also requested from another peer, and the first response wins.
- * While data is still arriving, that happens only if the other peer may be SPEEDUP_FACTOR times as fast. If our own
- * link is the bottleneck, fetching blocks twice would take twice as long.
+ * Blocks that a peer has not sent after this time are also requested from another peer, and the first response wins. If
+ * data is still arriving from the first peer, the other peer is asked only if it may be SPEEDUP_FACTOR times as fast,
+ * because our own link may be the bottleneck, and fetching the blocks twice would then take twice as long.
  */
 const LATE_MS = 2_000;
 const SPEEDUP_FACTOR = 4;
@@ -244,8 +244,8 @@ export class BlockDownload {
     }
     const isInOrder = wanted.slice(0, blocks.length).every(({ node }) => !missing.has(node.hash));
     if (missing.size === 0 || (isInOrder && bytes >= LIMITS.fullAnswerBytes)) return;
-    // Do not penalise a peer that never advertised this branch's end. It may be on another branch with as much work,
-    // and have only the shared blocks.
+    // Do not penalise a peer that never advertised this branch's last block. It may be on another branch with as much
+    // work, and have only the blocks that the two branches share.
     if (!this.#hasAdvertisedEnd(peer)) return void this.#excluded.add(peer);
     throw new WireError('stalling', `${missing.size} of ${wanted.length} blocks were left out`);
   }

@@ -2,8 +2,8 @@ import type { Clock, Timer } from '../../common/clock.js';
 
 const WINDOW_MS = 2_000;
 /**
- * Minimum number of blocks per WINDOW_MS. At a lower rate, a branch costs its sender about as much as pausing would
- * cost this node.
+ * Minimum number of blocks per WINDOW_MS that counts as catching up. A lower threshold would let a peer pause this
+ * node's mining for no more work than the pause costs this node.
  */
 const MIN_BLOCKS_PER_WINDOW = 64;
 

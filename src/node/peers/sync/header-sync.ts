@@ -8,12 +8,15 @@ import { WireError, type BodyOf } from '../link/messages.js';
 import type { Peer } from '../link/peer.js';
 import { LIMITS, decodeHeaders, encodeHashes, type HashedHeader } from '../link/wire.js';
 
-/** Time limit for fetching headers, extended for each new header by enough to download a full response at 64 kbit/s. */
+/**
+ * Time limit for fetching headers. Each new header adds RUN_MS_PER_HEADER, which is enough to download full responses
+ * at 64 kbit/s.
+ */
 const RUN_MS = 30_000;
 const RUN_MS_PER_HEADER = 10;
 /**
- * Number of mostly repeated responses that are tolerated. A peer that reorganises resends its branch from the fork
- * point.
+ * Number of responses that may consist mostly of repeated headers. A few are tolerated because a peer that reorganises
+ * resends its branch from the fork point.
  */
 const MAX_REPEATS = 2;
 /** Maximum number of header messages before the blocks must be fetched. This bounds memory use. */

@@ -8,7 +8,8 @@ const FIRST_BATCH_BLOCKS = 4;
 /** Maximum growth factor of the batch after a fast response. The largest batch is reached in a few round trips. */
 const MAX_GROWTH = 8;
 /**
- * At this round-trip time or more, batches may fill a whole response. Otherwise the round trip would limit throughput.
+ * If the round trip to a peer takes this long or longer, a batch may fill a whole response. With smaller batches the
+ * round trip would limit throughput.
  */
 const FAR_MS = 50;
 /** Batch limit for nearby peers, for which smaller batches keep both sides busy. */
@@ -61,7 +62,8 @@ export class RequestPace {
       const isFar = minMs >= FAR_MS;
       const maxBytes = isFar ? LIMITS.blocksBytes : MAX_BATCH_BYTES;
       const maxBlocks = isFar ? LIMITS.blocksRequested : MAX_BATCH_BLOCKS;
-      // Blocks that do not fit in a response are omitted, and requesting them again costs a round trip.
+      // Request no more blocks than fit in a response. The rest would be omitted, and requesting them again costs a
+      // round trip.
       const fitting = Math.max(1, Math.floor((maxBytes * sizes.length) / bytes));
       // Grow only after a response to a batch of the current size, and only so far that the larger batch would still
       // arrive in time.

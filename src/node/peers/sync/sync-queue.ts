@@ -43,8 +43,8 @@ export class SyncQueue {
   }
 
   /**
-   * Returns the peer's timeout for headers. It grows with each failure to accommodate slow links, except if
-   * `hasToShare`, so that other peers do not have to wait.
+   * Returns the peer's timeout for headers. It grows with each failure to accommodate slow links. If `hasToShare` is
+   * true (another run is in progress), the base timeout is returned, so that other peers do not have to wait.
    */
   timeoutMs(peer: Peer, hasToShare: boolean): number {
     const failures = this.failures(peer);

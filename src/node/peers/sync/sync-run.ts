@@ -202,13 +202,14 @@ export class SyncRun {
 
   /**
    * Penalises a peer whose headers do not support its claimed tip. A chain's work never decreases, so headers sent
-   * after a claim must show at least the claimed work. An endless run of headers that does not reach our own work is
-   * penalised too, because such headers may be cheap ones from an old fork. The headers are discarded in both cases.
+   * after a claim must show at least the claimed work. A peer is also penalised if its headers hit the limit on their
+   * number without reaching our own chain's work, because they may be cheap ones from an old fork. The headers are
+   * discarded in both cases.
    */
   #checkClaim(claimed: PeerTip, { nodes, end }: HeaderBranch): void {
     const { peer, chain, ports } = this.#deps;
     const ours = chain.tip.chainWork;
-    // With finality, a peer may switch to a chain with less work.
+    // With finality, an honest peer may switch to a chain with less work, so its claim cannot be checked.
     if (peer.supports('finality')) return;
     // The headers need not cover blocks that have reached us by another route in the meantime.
     if (end === 'too-new' || ours >= claimed.chainWork || chain.node(claimed.hash) !== undefined) return;

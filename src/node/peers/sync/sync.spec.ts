@@ -179,7 +179,7 @@ describe('Sync', () => {
       const failedBefore = sync.failedRuns;
       await heartbeats(600_000);
       expect(requests(remote)).toBeLessThanOrEqual(20);
-      // MinichainSyncStuck fires at 4 within 10 minutes.
+      // The MinichainSyncStuck alert fires at 4 failed runs within 10 minutes.
       expect(sync.failedRuns - failedBefore).toBeGreaterThanOrEqual(4);
       await idle();
     });

@@ -23,8 +23,8 @@ const EXTRA_RUN_DELAY_MS = 2_000;
 const STALLING_MS = 8_000;
 
 /**
- * A peer's claim is disregarded after this many failed runs, which take more than a minute. On a slow link the first
- * headers may need several attempts.
+ * A peer's claim to a better chain is disregarded after this many failed runs, which take more than a minute. Several
+ * failures are allowed because on a slow link the first headers may need several attempts.
  */
 const MAX_FAILURES = 5;
 
@@ -187,7 +187,7 @@ export class Sync {
   #start(peer: Peer): void {
     const { chain, clock, log } = this;
     const target = peer.tip.hash;
-    // Only the first run gets an extended timeout. Additional runs get the base timeout.
+    // Only a run that starts alone may get an extended timeout. Additional runs get the base timeout.
     const timeoutMs = this.#queue.timeoutMs(peer, this.#runs.size > 0);
     const run: SyncRun = new SyncRun({
       peer,
