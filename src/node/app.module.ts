@@ -40,7 +40,8 @@ const modules = [
 
 /**
  * The providers that connect several modules are in the root module. Nest orders lifecycle hooks by each module's depth
- * in the import graph, so a module of their own would change the order of start-up and shutdown.
+ * in the import graph, so moving these providers into a separate module would change the order of start-up and
+ * shutdown.
  */
 @Module({
   imports: modules,

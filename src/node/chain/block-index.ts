@@ -4,8 +4,8 @@ import { workOf } from '../../consensus/target.js';
 import { Column, HASHES_PER_CHUNK, HashColumn, KeyIndex } from './store/columns.js';
 
 /**
- * Number of consecutive block ids in a Family. Nodes are cached and collected by family, because one WeakRef per node
- * would cost more memory than the node.
+ * Number of consecutive block ids in a Family. Nodes are cached and garbage-collected a family at a time, because one
+ * WeakRef per node would cost more memory than the node.
  */
 const FAMILY = 64;
 /**
@@ -17,7 +17,10 @@ const FIRST_SWEEP = 256;
 export const PAGE = HASHES_PER_CHUNK;
 const LINK_BYTES = 12;
 
-/** Consecutive blocks, on any branch, that have the same bits and therefore each add the same work. */
+/**
+ * A sequence of consecutive blocks that have the same bits and therefore each add the same work. It may be on any
+ * branch.
+ */
 interface WorkRun {
   readonly bits: number;
   readonly blockWork: bigint;
@@ -26,7 +29,7 @@ interface WorkRun {
   readonly height: number;
 }
 
-/** Serialised form of the PAGE blocks whose ids start at the page number times PAGE. See page() and loadPage(). */
+/** Serialised form of PAGE blocks with consecutive ids. Page n starts at id `n * PAGE`. See page() and loadPage(). */
 export interface TreePage {
   /** The 32-byte hash of each block, in display byte order. */
   readonly hashes: Buffer;
@@ -125,7 +128,10 @@ export class BlockIndex {
     return [...this.#otherTips, this.#lastId].map((id) => this.byId(id)!);
   }
 
-  /** @throws Error when the parent is not in the tree, the hash already is, or the id is not above all others. */
+  /**
+   * @throws Error if the parent is not in the tree, the block is already in the tree, or its id is not above all
+   * others.
+   */
   add(node: BlockNode): void {
     const { hash, id, parent } = node;
     if (id <= this.#lastId || this.#idOf(hash) !== undefined) throw new Error(`${hash} is in the tree already`);

@@ -46,7 +46,8 @@ export interface BlockValidatorOptions {
 
 /**
  * Validates blocks: the header, the context-free rules, and the rules that depend on the block's branch. Each rule
- * violation is counted and logged. It is also stored if it makes the block permanently invalid.
+ * violation is counted and logged. A violation that makes the block permanently invalid is also recorded in the
+ * database.
  */
 export class BlockValidator {
   readonly #options: BlockValidatorOptions;
@@ -108,8 +109,8 @@ export class BlockValidator {
   }
 
   /**
-   * Checks a block against its own branch. This happens when the block is stored, so a later reorganisation cannot
-   * fail.
+   * Checks a block against its own branch. Every block is checked when it is stored, even a side block, so a later
+   * reorganisation cannot run into an invalid block.
    * @throws RuleError
    */
   checkInBranch(block: VerifiedBlock, parent: BlockNode, draft: Draft): void {
@@ -174,7 +175,8 @@ export class BlockValidator {
       }
     }
     metrics.rejected.inc({ code: error.code });
-    // `expected` is set only if this check found the conflict with a pinned block, not if a stored result was repeated.
+    // Report a conflict with a pinned block only when it is first found. An error that repeats a stored result has no
+    // `expected` field.
     if (error.code === 'checkpoint-mismatch' && error.data['expected'] !== undefined)
       guard.reportPinnedBlockConflict(error);
     else this.#logLimiter.write(REFUSED, { hash, code: error.code, ...error.data }, `Block refused: ${error.message}`);

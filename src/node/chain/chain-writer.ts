@@ -19,8 +19,8 @@ const RETRY_MS = 1_000;
 /** Maximum number of entry index rows that may be buffered in memory. */
 const MAX_INDEX_ROWS = 131_072;
 /**
- * Maximum time that index rows stay buffered. After a crash their blocks are read again, and if one of those blocks is
- * corrupt, any entry might be in it.
+ * Maximum time that index rows stay buffered. A crash loses the buffer, which is then rebuilt from the blocks. If one
+ * of those blocks is corrupt, the node must assume that it may contain any entry, so the delay is kept short.
  */
 const INDEX_AFTER_MS = 60_000;
 
@@ -147,7 +147,8 @@ export class ChainWriter {
    */
   follow(latest: number): void {
     const { tip, tree } = this.#options.state;
-    // Include the final block itself: after a recovery, the only branch that extends it may be barred.
+    // Include the final block itself as a candidate: after a recovery, the fork rule may forbid the only branch that
+    // extends it.
     const best = this.#best(tip, latest, [...tree.tips, this.forkRule.final() ?? tip]);
     if (best !== tip) this.#moveTo(best);
   }
@@ -173,8 +174,8 @@ export class ChainWriter {
 
   #isPreferred(node: BlockNode, tip: BlockNode): boolean {
     if (!this.forkRule.isBetter(node, tip)) return false;
-    // In a network with members, the final block limits reorganisations. A second limit could prevent the members from
-    // ever agreeing.
+    // In a network with members, the final block already limits reorganisations. Applying max_reorg_depth as well could
+    // prevent the members from ever agreeing.
     return this.forkRule.final() !== undefined || this.#options.guard.admit(node, tip);
   }
 
@@ -293,7 +294,8 @@ export class ChainWriter {
     const { tip, forkPoint, connected, disconnected } = change;
     metrics.connected.inc(connected.length);
     const facts = { height: tip.height, hash: tip.hash, connected: connected.length };
-    // The miner or the receiving code already logs each block. Only this code can tell that the branch changed.
+    // The miner or the receiving code already logs each block, so an extension is logged only at debug level. No other
+    // code sees a reorganisation, so that is logged at info level.
     if (disconnected.length === 0) log.debug(facts, `Chain extended to block ${tip.height}`);
     else {
       log.info(

@@ -67,7 +67,7 @@ export interface ChainEventMap {
   readonly repaired: BlockNode;
 }
 
-/** The emitter of the chain's events. The chain has no other knowledge of its listeners. */
+/** The emitter of the chain's events. The chain knows its listeners only through this class. */
 export class ChainEvents extends EventHub<ChainEventMap> {
   readonly #waiting: (() => void)[] = [];
   #isPublishing = false;

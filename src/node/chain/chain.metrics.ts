@@ -128,12 +128,15 @@ export class ChainMetrics {
   }
 }
 
-/** Returns the last 48 bits of the hash. A sample is a double, which represents at most 53 bits exactly. */
+/** Returns the last 48 bits of the hash. A Prometheus sample is a double, which represents at most 53 bits exactly. */
 function fingerprint({ hash }: BlockNode): number {
   return Number.parseInt(hash.slice(-12), 16);
 }
 
-/** Returns the block behind the metric `settled_fingerprint`, whose name has nothing to do with six confirmations. */
+/**
+ * Returns the block that the metric `settled_fingerprint` identifies. Here "settled" means old enough to have reached
+ * every node, not that the block has six confirmations.
+ */
 function comparisonBlock(tip: BlockNode, now: number): BlockNode {
   const past = now - PROPAGATION_SECONDS;
   const until = past - (past % COMPARED_EVERY_SECONDS);

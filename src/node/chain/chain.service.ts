@@ -127,7 +127,10 @@ export class ChainService implements BeforeApplicationShutdown {
     return first;
   }
 
-  /** Disconnects `fromFuture` and its descendants, unless it is final. Their entries return to the mempool. */
+  /**
+   * Disconnects the block `fromFuture` and its descendants, unless that block is final. Their entries return to the
+   * mempool.
+   */
   leaveFuture(): void {
     const first = this.fromFuture;
     if (first !== undefined && this.isFinal(first) !== true) this.leaveBranch(first, 'are from the future');
@@ -224,7 +227,7 @@ export class ChainService implements BeforeApplicationShutdown {
     return this.#state.nodesAt(height);
   }
 
-  /** Returns the share of stored blocks at the newest `heights` heights that are not on the active chain. */
+  /** Returns the fraction of stored blocks that are side blocks, counting only the newest `heights` heights. */
   staleShare(heights: number): number {
     const active = Math.min(heights, this.tip.height);
     let stale = 0;

@@ -11,8 +11,8 @@ const MAX_REPORTED = 1_000;
  */
 export class ReorgGuard {
   /**
-   * Tips of the branches refused so far. Extending the active chain only deepens their reorganisation, so they stay
-   * refused.
+   * Tips of the branches refused so far. As the active chain grows, switching to one of them would disconnect even more
+   * blocks, so they stay refused.
    */
   readonly #refused = new Set<BlockNode>();
   /** Messages of the pinned block conflicts that have already been reported. */
@@ -71,7 +71,10 @@ export class ReorgGuard {
     this.log.warn(data, this.problem);
   }
 
-  /** Forgets all refusals. Call this when the tip switches branches, because that changes the depths. */
+  /**
+   * Forgets all refusals. Call this when the tip switches branches, because reorganisation depths are measured from the
+   * tip.
+   */
   reset(): void {
     this.#refused.clear();
     this.problem = this.pinnedBlockConflict = undefined;

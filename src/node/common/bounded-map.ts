@@ -1,7 +1,7 @@
 /**
- * A map that evicts the least recently set entry when it is full. One long-lived iterator points at the oldest key. A
- * new iterator would have to skip every entry deleted since the last rehash, which makes each insertion 40 times
- * slower.
+ * A map that evicts the least recently set entry when it is full. It finds that entry with one long-lived iterator. A
+ * new iterator for each eviction would have to skip every entry deleted since the last rehash, which would make
+ * insertions 40 times slower.
  */
 export class BoundedMap<K, V> {
   readonly #entries = new Map<K, V>();

@@ -2,7 +2,9 @@ import { createParamDecorator, type ExecutionContext } from '@nestjs/common';
 import type { FastifyReply } from 'fastify';
 import { HttpProblem } from './http-problem.js';
 
-/** The error for a caller that has disconnected. No client reads it, but it ends the request like any other problem. */
+/**
+ * The error for a caller that has disconnected. No client reads it, but it ends the request like any other HttpProblem.
+ */
 export function callerLeft(): HttpProblem {
   return new HttpProblem(400, 'broken-off', 'the connection closed before the request was answered');
 }
@@ -16,7 +18,7 @@ export function callerSignal({ raw }: Pick<FastifyReply, 'raw'>): AbortSignal {
   const controller = new AbortController();
   if (raw.destroyed) controller.abort(callerLeft());
   else {
-    // The event also fires after a complete response.
+    // `close` also fires after a complete response, which must not abort the signal.
     raw.once('close', () => {
       if (!raw.writableEnded) controller.abort(callerLeft());
     });

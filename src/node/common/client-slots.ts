@@ -24,8 +24,8 @@ export class Slots<Holder> {
   #refused = 0;
 
   /**
-   * @param waiting rates how much a holder is waiting for its client. The highest rating is evicted first, and 0 is
-   * never evicted.
+   * @param waiting ranks a holder that is waiting for its client. The holder with the highest rank is evicted first,
+   * and one with rank 0 is never evicted.
    * @param evict terminates a holder that has lost its slot.
    */
   constructor(

@@ -38,8 +38,8 @@ export const systemClock: Clock = {
 
 /**
  * Queues a task so that each event-loop iteration runs only one. Node would otherwise run all pending immediates
- * together, and the steps of several long jobs would add up to one long iteration. The immediate stays referenced
- * because an unreferenced one waits for the next event, which may be seconds away.
+ * together, and the steps of several long jobs would add up to one long iteration. Do not call unref() on the
+ * immediate: it would then wait for the next event, which may be seconds away.
  */
 function runSoon(task: () => void): Timer {
   const waiting: (typeof soon)[number] = { task };

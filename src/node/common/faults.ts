@@ -26,8 +26,8 @@ export class TransientFault extends Error {
 
 /**
  * Collects faults of the node itself, such as a full disk, an I/O error or a listener that threw. Each fault is logged
- * and counted, a transient one only once while it lasts. Subscribers (the health service) decide on the consequences.
- * Rule violations by peers and rejected posts are not faults.
+ * and counted, but a transient fault only once for as long as it lasts. Subscribers (the health service) decide on the
+ * consequences. Neither a peer's rule violation nor a rejected post is a fault.
  */
 @Injectable()
 export class Faults {

@@ -1,6 +1,9 @@
 import { statSync } from 'node:fs';
 
-/** Detects changes of a file by polling, because editors and Kubernetes replace the file or a link to it. */
+/**
+ * Detects changes to a file by polling. Editors and Kubernetes replace the file, or a link to it, so a watcher on the
+ * original file would miss the change.
+ */
 export class FileWatch {
   #readStamp: string | undefined;
   #lastStamp: string | undefined;

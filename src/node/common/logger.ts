@@ -67,8 +67,8 @@ export function nestLogger(logger: Logger): LoggerService {
   return {
     log: (message: unknown) => log.debug(String(message)),
     error: (message: unknown, ...rest: unknown[]) => {
-      // An error that prevents start-up is also thrown. The code that started the node reports it, so avoid a
-      // duplicate.
+      // An error that prevents start-up is also thrown, and the code that started the node reports it. Log it only at
+      // debug level here, so that it does not appear twice.
       const level = rest.at(-1) === 'ExceptionHandler' ? 'debug' : 'error';
       log[level]({ detail: rest.map(String) }, String(message));
     },

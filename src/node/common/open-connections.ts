@@ -4,14 +4,14 @@ import { Slots } from './client-slots.js';
 import { RateLimiter } from './token-bucket.js';
 
 /**
- * The fraction of all connections that the local machine may use. All local clients share one address, so the
- * per-address limit does not apply to them. Remote clients together may use the same fraction. This reserves a tenth
- * for each side, so local health checks are served however many remote clients connect.
+ * The fraction of all connections that the local machine may use. It replaces the per-address limit there, because all
+ * local clients share one address. Remote clients together may use the same fraction. This reserves a tenth for each
+ * side, so local health checks are served however many remote clients connect.
  */
 const SHARE = 0.9;
 /** Dropped requests allowed per client and second. A client that exceeds this rate is blocked. */
 const MAX_DROPPED = 500;
-/** Replacing a connection with a new one counts as this many dropped requests. */
+/** If a client at its connection limit opens another connection, that counts as this many dropped requests. */
 const RENEWAL_COST = 10;
 const BLOCK_MS = 10_000;
 /** Maximum number of blocked clients to remember. The most recently blocked ones are kept. */

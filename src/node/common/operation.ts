@@ -18,7 +18,10 @@ export interface Operation {
   readonly isUrgent: boolean;
   /** Whether the response lasts until the caller disconnects, which makes its duration meaningless. */
   readonly isStream: boolean;
-  /** Whether the route can cause damage. A web page must then have an explicitly trusted origin and send JSON. */
+  /**
+   * Whether the route can cause harm. If so, a web page may call it only from an explicitly trusted origin and must
+   * send JSON.
+   */
   readonly isGuarded: boolean;
   /** Whether the body may be `application/x-ndjson`, with one entry per line. */
   readonly acceptsNdjson?: boolean;
@@ -39,8 +42,8 @@ interface Declared {
   readonly query?: { readonly shape: object };
   readonly repeatableParameters?: readonly string[];
   /**
-   * Set to false for routes that orchestrators and Prometheus poll. A flood from their address must not make the node
-   * look dead.
+   * Set to false for routes that orchestrators and Prometheus poll. Otherwise a flood from the same address would get
+   * their polls refused, and the node would look dead.
    */
   readonly isRateLimited?: boolean;
   /** Set to true for routes that must report the node's health even during a flood. */

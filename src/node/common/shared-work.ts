@@ -22,7 +22,7 @@ export class SharedWork<K, T extends object> {
     this.#done = new BoundedMap(kept);
   }
 
-  /** @throws the error of `work`, or the abort reason of `caller`. */
+  /** @throws the error that `work` throws, or the abort reason if the AbortSignal `caller` is aborted. */
   async get(key: K, caller: AbortSignal): Promise<T> {
     caller.throwIfAborted();
     const known = this.#done.get(key);

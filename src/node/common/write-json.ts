@@ -5,7 +5,7 @@ import { Slice, Turns } from './turns.js';
 
 const CHUNK_CHARS = 65_536;
 
-/** Shared by all long responses, so that concurrent responses do not add up within one event-loop iteration. */
+/** Shared by all long responses, so that only one of them gets a time slice in each event-loop iteration. */
 export const longAnswerTurns = new Turns((task) => void setImmediate(task));
 
 /**

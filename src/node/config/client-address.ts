@@ -2,9 +2,9 @@ import { isIPv6 } from 'node:net';
 import { unmapAddress } from './address.js';
 
 /**
- * Returns the key under which a connection or request counts against per-client limits. For IPv6 this is the /64,
- * because one host may own all of it. Returns undefined for 127.0.0.1 and ::1: ordinary local clients use these
- * addresses, and clients of a forwarded port do not.
+ * Returns the key under which a connection or request counts against per-client limits. For IPv6 this is the /64
+ * prefix, because one host may own that whole range. Returns undefined, meaning the local machine, only for 127.0.0.1
+ * and ::1. Ordinary local clients use these two addresses, whereas clients of a forwarded port do not.
  */
 export function clientOf(address: string): string | undefined {
   const host = unmapAddress(address);

@@ -98,9 +98,9 @@ const WITH_VARIABLE = /^.*(?:\$\{?\w|%\w+%)[^/\\]*[/\\]/s;
 const CONTROL = /\p{Cc}/u;
 
 /**
- * Parses a path as users write it in a setting. It expands `~` and `$HOME`, which no shell has done, and removes the
- * quotes that `docker --env-file` keeps. It rejects text that would create an oddly named directory. A path that starts
- * with ./ or /./ is taken literally.
+ * Parses a path as users write it in a setting. It expands `~` and `$HOME`, because the value may not have passed
+ * through a shell, and removes the quotes that `docker --env-file` keeps. It rejects text that would create an oddly
+ * named directory. A path that starts with ./, ../ or /./ is taken literally.
  * @param isUsed reports whether data that must not be lost exists at a path.
  */
 export function readUserPath(text: string, isUsed: (path: string) => boolean = existsSync): UserPath {

@@ -34,9 +34,10 @@ const WORDS: ReadonlyMap<string, Setting> = new Map(
  * - `192.168.1.5:9091/our-log/difficulty-5/c0ac5e79`
  * - `192.168.1.5:9091/our-log/difficulty-1/fast-true/0e1db1a7`
  *
- * Shells and chat programs leave these characters alone. An IPv6 host has no brackets, because zsh would treat them as
- * a pattern. The last part is the start of the genesis hash, which detects a text that was altered in transit. Parsers
- * skip unknown parts and rely on that hash to detect whether they mattered, so new parts can be added.
+ * The text uses only characters that shells and chat programs leave alone. An IPv6 host has no brackets, because zsh
+ * would treat them as a pattern. The last part is the start of the genesis hash, which reveals a text that was altered
+ * in transit. New parts can be added later: a parser skips the parts it does not know, and the hash shows whether they
+ * mattered.
  */
 export function formatJoin(address: string, config: NodeConfig): string {
   const parts = [...WORDS].flatMap(([word, setting]) => {

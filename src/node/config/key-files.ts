@@ -81,8 +81,8 @@ export function readWitnessKey(
     const reason = whyOpenToOthers(path);
     if (reason !== undefined) return refuse(`is not used, because ${reason}`);
     if (network !== DEFAULT_NETWORK) return key;
-    // Networks with the default name can share a genesis block, so a witness of two of them would appear to sign two
-    // blocks at one height.
+    // Reject the default network name. Two networks with that name can have the same genesis block, so a witness of
+    // both would appear to sign two different blocks at one height.
     problems.push(`${origin}: needs a network with its own name: set network.name (is "${network}", as in all tests)`);
     return undefined;
   } catch (error) {

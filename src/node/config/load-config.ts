@@ -60,7 +60,8 @@ export function loadConfig(
   } catch (error) {
     throw new ConfigError([`${path}: ${whyUnreadable(error)}`]);
   }
-  // An empty file, such as a failed export leaves behind, would start a node with a different id and data directory.
+  // Reject an empty file, such as a failed export leaves behind. The node would otherwise start with the default id and
+  // data directory instead of its own.
   if (toml.trim() === '' && path !== '/dev/null') {
     throw new ConfigError([`${path}: is empty; to start with the defaults, leave --config out`]);
   }

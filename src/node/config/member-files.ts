@@ -12,7 +12,10 @@ import { whyUnreadable } from './wording.js';
 /** File names in `members.folder`: the key of this node's member, and the record of its votes. */
 export const MEMBER_KEY = 'key';
 export const MEMBER_VOTES = 'votes.json';
-/** The vote record created with a new key. If the record is missing instead, the member may already have voted. */
+/**
+ * The empty vote record that is created with a new key. It shows that the member has never voted, whereas a missing
+ * record may mean that votes were lost.
+ */
 export const EMPTY_VOTES = '{}\n';
 
 interface MemberPaths {
@@ -99,7 +102,8 @@ function whyBadVoters({ lines, stolen }: SignerFile): string | undefined {
     keys.add(fingerprint);
     if (validBefore !== Infinity || stolenKeys.has(fingerprint)) continue;
     hasVoter = true;
-    // A member may have one key for each network.
+    // A key restricted to namespaces does not count as a second key, because a member may have one key for each
+    // network.
     if (namespaces !== undefined) continue;
     const double = names.find((name) => voters.has(name));
     if (double !== undefined) {

@@ -22,7 +22,7 @@ export interface NamedToken {
 
 export type TokenSettings = Pick<NodeConfig['http'], 'writeToken' | 'writeTokensFile'>;
 
-/** Reports whether writes need a token. If a token file is configured, they do even while it is empty. */
+/** Reports whether writes need a token. A configured token file makes a token necessary even if the file is empty. */
 export function needsToken({ writeToken, writeTokensFile }: TokenSettings): boolean {
   return writeToken !== undefined || writeTokensFile !== undefined;
 }
@@ -66,6 +66,6 @@ function readLine(line: string, earlier: readonly NamedToken[]): NamedToken | st
 function bytesOf(text: string): number {
   const [, amount, unit = ''] = QUOTA.exec(text) ?? [];
   const unitBytes = UNIT_BYTES.get(unit.toLowerCase()) ?? NaN;
-  // "10.000" means ten thousand in many countries.
+  // Reject a fractional number of bytes, because "10.000" means ten thousand in many countries.
   return unitBytes === 1 && amount?.includes('.') === true ? NaN : Math.floor(Number(amount) * unitBytes);
 }

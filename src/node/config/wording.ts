@@ -59,7 +59,7 @@ const TOML_MISTAKES: readonly (readonly [rest: RegExp, hint: string, reason?: st
  * @param rest the rest of the line from the error position on.
  */
 export function tomlHint(rest: string, reason: string): string {
-  // The parser reports a bad value at its start, so look up to its end.
+  // The parser points at the start of a bad value, so search the whole value for an invisible character.
   const invisible = firstInvisible(/^[ \t]*[^ \t#"']*/.exec(rest)?.[0] ?? '');
   if (invisible !== undefined) {
     const name = `U+${codePointOf(invisible)}`;

@@ -23,8 +23,9 @@ export interface DataCheck {
 }
 
 /**
- * Verifies each stored block against its header, each header against its parent and its proof of work, and the derived
- * data against both. The check is read-only, so a node may be running on the database.
+ * Checks that each stored block matches its header, that each header has a stored parent and valid proof of work, and
+ * that the derived data (entry index, tip and tree pages) matches the blocks. The check is read-only, so a node may be
+ * running on the database.
  * @param onProgress called periodically with the number of blocks checked.
  * @throws DatabaseDamagedError if anything other than individual blocks is corrupt; BackupError if the database cannot
  * be read.

@@ -46,7 +46,8 @@ async function withNode<T>(settings: Settings, use: (rest: RestApp) => Promise<T
 function checkpointOf(rest: RestApp): Promise<string> {
   return waitFor('the whole chain is signed', async () => {
     const { status, text } = await rest.get('/log/checkpoint');
-    // The log has a leaf for each block, and three entries: the approval of the list, a text and a statement.
+    // The log has one leaf for each block and one for each of three entries: the approval of the member list, the
+    // posted text and the witness's statement.
     const size = rest.node.chain.tip.height + 1 + 3;
     return status === 200 && text.includes(`\n${size}\n`) && text;
   });

@@ -76,7 +76,7 @@ export interface ReindexProgress {
 
 /**
  * Thrown if there is no database, or none of its blocks belongs to the configured network. The latter usually means
- * that the configuration belongs to another directory.
+ * that the configuration is meant for another data directory.
  */
 export class NothingToReindexError extends Error {
   override readonly name = 'NothingToReindexError';

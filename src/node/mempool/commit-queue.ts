@@ -8,7 +8,10 @@ import type { MempoolStore } from './mempool.store.js';
 import type { MempoolLimits } from './policy.js';
 import type { Pool } from './pool.js';
 
-/** Limits of one commit, which then takes tens of milliseconds. A commit always includes at least one submission. */
+/**
+ * Size limits of one commit. A commit of this size takes tens of milliseconds. A commit always includes at least one
+ * submission, however large.
+ */
 const COMMIT_ENTRIES = 1_000;
 const COMMIT_BYTES = 2 * 1024 * 1024;
 /** Maximum time that a commit is delayed while each event-loop iteration brings more submissions. */
@@ -52,7 +55,7 @@ export class CommitQueue {
 
   /**
    * Resolves after the commit with the result for each transaction. Rejects only on an internal fault, in which case
-   * none is kept.
+   * none of the transactions is kept.
    */
   submit(submission: Submission): Promise<readonly Admission[]> {
     return new Promise((resolve, reject) => {

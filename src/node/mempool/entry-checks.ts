@@ -48,7 +48,10 @@ export class EntryChecks {
     this.#deps = deps;
   }
 
-  /** Creates an entry and checks it. Rejections are counted. @throws RuleError, including one from `create`. */
+  /**
+   * Creates an entry and checks it. Rejections are counted.
+   * @throws RuleError if the check fails or `create` throws one.
+   */
   checked<T extends Entry>(create: () => T): T {
     try {
       const entry = create();

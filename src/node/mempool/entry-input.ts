@@ -51,8 +51,9 @@ const LISTED_PROPERTIES = {
 
 type ListedEntry = string | z.infer<typeof listedSchema>;
 
-// Validated by hand, because zod would create an issue for each of possibly a hundred thousand invalid items. The
-// mempool checks the length and encoding of the strings, using the rules for all transactions.
+// Validated by hand, because zod would create one issue per invalid item, and a list may have a hundred thousand of
+// them. The length and encoding of the strings are checked later by the mempool, with the rules that apply to all
+// transactions.
 const dataSchema = z
   .unknown()
   .transform((data, context): string | ListedEntry[] => {

@@ -6,7 +6,7 @@ import type { Entry } from '../../consensus/transaction.js';
 import type { Pool } from './pool.js';
 import type { Reconciler } from './reconciler.js';
 
-/** Entries for a block on `parent`, in order of arrival. */
+/** Entries for a block on `parent`, in mining order. */
 export interface Selection {
   readonly parent: BlockNode;
   readonly entries: Entry[];
@@ -42,7 +42,7 @@ export class EntrySelection {
       const found = await chain.lookUpIncrementally(unknown, turns);
       for (const id of unknown) (found.has(id) ? inChain : free).add(id);
       await turns.next();
-      // The lookup results are valid for only one tip.
+      // The lookup results are valid for only one tip, so discard them if the tip has moved.
       if (parent === chain.tip) continue;
       parent = chain.tip;
       free.clear();

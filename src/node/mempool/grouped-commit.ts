@@ -93,8 +93,8 @@ export class GroupedCommit {
   }
 
   /**
-   * Handles a duplicate. If it was posted to this node, marks the existing entry as acknowledged, because it must no
-   * longer be lost.
+   * Handles a duplicate. If the duplicate was posted to this node, the poster is promised that the entry will be kept,
+   * so the existing entry is marked as acknowledged.
    */
   #acceptDuplicate(id: Hash, origin: string | undefined): Admission {
     this.#refusals.push('duplicate');

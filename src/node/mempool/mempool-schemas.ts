@@ -21,7 +21,10 @@ const progressShape = {
   final: isFinalSchema,
 };
 
-/** Fields that are present only after a wait. For a list, they describe the entry that is furthest from the goal. */
+/**
+ * Fields that are present only if the request used `?wait=`. For a list, they describe the entry that is furthest from
+ * the awaited state.
+ */
 const waitedShape = z.object(progressShape).partial().shape;
 
 /** The acknowledgement of POST /blocks with one entry. Its released OpenAPI name is `Receipt`. */

@@ -154,7 +154,7 @@ export class MempoolService implements BeforeApplicationShutdown {
   }
 
   /**
-   * Lists pending entries in order of arrival.
+   * Lists pending entries in mining order.
    * @param author if given, lists only entries signed by the key with this fingerprint.
    */
   list(offset: number, limit: number, author?: string): Entry[] {
@@ -174,8 +174,8 @@ export class MempoolService implements BeforeApplicationShutdown {
   }
 
   /**
-   * Selects entries, in order of arrival, for a block within these limits. Also returns the tip for which the selection
-   * is valid.
+   * Selects entries, in mining order, for a block within these limits. Also returns the tip for which the selection is
+   * valid.
    */
   select(maxBytes: number, maxEntries: number): Promise<Selection> {
     return this.#selection.select(maxBytes, maxEntries);
@@ -205,9 +205,10 @@ export class MempoolService implements BeforeApplicationShutdown {
 
   /**
    * Like submit(), for several strings. One commit stores all of them or none.
-   * @param caller is aborted when the client disconnects. If that happens before the commit, nothing is stored.
-   * @throws the errors of submit(), or the abort reason of `caller`. A RuleError's message and `data.index` identify
-   * the string.
+   * @param caller a signal that is aborted when the client disconnects. If that happens before the entries are queued
+   * for the commit, nothing is stored.
+   * @throws the errors of submit(), or the signal's abort reason. A RuleError's message and `data.index` identify the
+   * rejected string.
    */
   async submitAll(
     data: readonly (string | ListedEntry)[],
@@ -320,8 +321,8 @@ export class MempoolService implements BeforeApplicationShutdown {
       return this.chain.hasTransactions(ids);
     } catch (error) {
       if (!(error instanceof BlockDamagedError)) throw error;
-      // Only a running node can repair the block, so continue. Mined entries either left the mempool with their block
-      // or will be reconciled later.
+      // Only a running node can repair the block, so start anyway and treat no entry as mined. That is safe: a mined
+      // entry was either removed when its block was stored, or will be removed by reconciliation.
       return new Set();
     }
   }

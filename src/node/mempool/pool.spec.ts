@@ -59,7 +59,7 @@ describe('Pool', () => {
   });
 });
 
-describe('hasRoom', () => {
+describe('hasCapacity', () => {
   const limits = { maxTransactions: 2, maxBytes: 100 };
 
   it.each([

@@ -22,8 +22,8 @@ interface PlacedEntry extends PoolEntry {
 export class Pool {
   readonly #entries = new Map<Hash, PlacedEntry>();
   /**
-   * The ids in mining order, in segments. Each prepend adds a segment at the front, so its cost depends only on what it
-   * adds.
+   * The ids in mining order, in segments. Each prepend() adds a segment at the front, so its cost depends only on the
+   * number of entries added.
    */
   #order: Set<Hash>[] = [new Set()];
   /** Ids of signed entries, by the fingerprints of their keys. */

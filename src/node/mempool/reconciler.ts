@@ -36,9 +36,10 @@ export interface ReconciledStep {
 
 /**
  * Reconciles the mempool with the blocks that a reorganisation connected or disconnected. Each of their entries is
- * looked up in the current active chain: it leaves the mempool if it is found, and returns to the mempool otherwise. A
- * block is recorded in the commit that moves the tip, and its record is deleted in the commit that reconciles its last
- * entry, so the work resumes after a restart. Each step is bounded, however many entries moved.
+ * looked up in the current active chain: it leaves the mempool if it is found, and returns to the mempool otherwise.
+ * Each step is bounded, however many entries moved. The work resumes after a restart, because the commit that moves the
+ * tip records each such block as unreconciled, and only the commit that reconciles the block's last entry deletes that
+ * record.
  */
 export class Reconciler {
   readonly #blocks = new Set<BlockNode>();
@@ -76,8 +77,8 @@ export class Reconciler {
 
   add(blocks: readonly BlockNode[]): void {
     for (const node of blocks) this.#blocks.add(node);
-    // A block that moved again starts over. Otherwise, the block in progress continues. The remaining blocks are sorted
-    // again, because a new one may be higher.
+    // The block in progress continues, unless it has moved again and must start over. The remaining blocks are sorted
+    // again, because a newly added one may be higher.
     if (blocks.length === 0) return;
     this.#reading = undefined;
     this.#unread = undefined;
@@ -109,7 +110,8 @@ export class Reconciler {
 
   #step(): ReconciledStep {
     const next = this.#nextEntries();
-    // Each entry may now be in a different big block, so the lookup may cover only a prefix.
+    // Each entry may now be in a different big block, so lookUp() may stop early and cover only the first `count`
+    // entries.
     const { count, found: isMined } = this.chain.lookUp(next.map(({ id }) => id));
     // `next` is in reverse block order. Prepending each batch in forward order leaves the mempool in block order.
     const entries = next.slice(0, count).toReversed();
@@ -122,8 +124,8 @@ export class Reconciler {
     let stored: readonly PoolEntry[] = [];
     this.store.transact(() => {
       this.store.delete(this.pool.sequencesOf(mined));
-      // A peer may have sent some of these entries in the meantime. A client may have seen them confirmed, so this node
-      // must now keep them, wherever they were posted.
+      // Some of these entries are already in the pool, because a peer sent them in the meantime. Acknowledge those too:
+      // a client may have seen them confirmed, so this node must keep them, wherever they were posted.
       this.store.acknowledge(this.pool.sequencesOf(unmined.map(({ id }) => id)));
       stored = this.store.prepend(returned);
       for (const node of done) this.store.deleteUnreconciled(node.id);

@@ -28,8 +28,8 @@ const FINGERPRINT = 'the SHA256 fingerprint of a key as `ssh-keygen -l` prints i
 const fingerprintError = expected(`${FINGERPRINT}, such as SHA256: and 43 characters`);
 
 /**
- * The `author` query parameter. A query string decodes "+" as a space, and fingerprints contain no spaces, so it is
- * converted back.
+ * The `author` query parameter. Query string decoding turns a "+" into a space. Fingerprints contain no spaces, so each
+ * space is converted back to "+".
  */
 export const authorText = z
   .string({ error: fingerprintError })

@@ -39,7 +39,7 @@ function parseTime(text: string): number | undefined {
   const [, date, time, fraction = '', zone] = DATE_TIME.exec(text) ?? [];
   if (zone === undefined) return undefined;
   const local = `${date}T${time}.${fraction.padEnd(3, '0').slice(0, 3)}`;
-  // Date.parse reads 30 February as 2 March.
+  // Date.parse reads 30 February as 2 March, so reject a date that does not survive a round trip.
   if (new Date(`${local}Z`).toJSON() !== `${local}Z`) return undefined;
   const offset = zone.toUpperCase() === 'Z' ? 'Z' : `${zone.slice(0, 3)}:${zone.slice(3).slice(-2) || '00'}`;
   return Date.parse(local + offset);

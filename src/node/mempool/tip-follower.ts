@@ -127,8 +127,8 @@ function planTipEffect({ connected, disconnected, arrived }: TipChange, pool: Pi
   for (const node of connected) {
     const block = arrived.get(node);
     stored += block?.transactions.length ?? 0;
-    // The pool contains every entry that is on disk. It may contain more while an earlier tip's events are still being
-    // emitted.
+    // It is enough to ask the pool, because it contains every entry that is in the mempool table. It may contain extra
+    // entries while an earlier tip's events are still being emitted.
     const waiting = block?.transactions.filter((item) => isEntry(item) && pool.has(item.id)) ?? [];
     if (block === undefined || mined.length + waiting.length > BIG_ENTRIES) unreconciled.push(node);
     else for (const { id } of waiting) mined.push(id);

@@ -77,8 +77,8 @@ export class TransactionQueries {
   }
 
   /**
-   * Returns the mempool's totals and at most `limit` entries in order of arrival, skipping the first `offset`. If
-   * `author` is given, lists only entries signed by the key with that fingerprint.
+   * Returns the mempool's totals and at most `limit` entries in mining order, skipping the first `offset`. If `author`
+   * is given, lists only entries signed by the key with that fingerprint.
    */
   mempoolPage({ offset, limit, author }: MempoolPageQuery): LazyMempoolPage {
     const { size: transactions, bytes } = this.#mempool;
@@ -89,8 +89,8 @@ export class TransactionQueries {
   /** Yields the JSON of the entries that a key signed, in chunks. */
   textOfEntriesBy(search: AuthorSearch): Iterable<string> {
     const pieces = textOfAuthorSearch(this.#chain, search);
-    // Hold the output back if any block is corrupt, because only the end of the search shows whether it reaches that
-    // block.
+    // If any block is corrupt, the search may reach it and fail. Hold the output back until the search ends, so that
+    // such a failure becomes an ordinary error response.
     return this.#chain.damagedBlocks.size > 0 ? heldBack(pieces) : pieces;
   }
 

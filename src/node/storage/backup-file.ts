@@ -20,7 +20,10 @@ export interface BackupSummary {
   readonly tip: Hash;
   /** Number of pending entries in the mempool. */
   readonly entries: number;
-  /** Number of those entries that the node acknowledged itself, with a 202 response to a POST. */
+  /**
+   * Number of those entries that the node has promised to keep, because they were posted to it or were mined before a
+   * reorganisation.
+   */
   readonly acknowledged: number;
   readonly bytes: number;
 }

@@ -19,8 +19,8 @@ import { DATABASE_FILE, DATA_FILES } from './data-files.js';
 const PAGES_PER_STEP = 1_024;
 
 /**
- * Characters of the backup's name kept in the temporary name. A file name may have 255 bytes, each character takes up
- * to three, and SQLite adds suffixes.
+ * How many characters of the backup's name are kept in the temporary name. The limit keeps that name within 255 bytes,
+ * given that each character takes up to three bytes and SQLite adds suffixes.
  */
 const MAX_NAME_START = 60;
 
@@ -106,8 +106,8 @@ async function copy(database: string, partial: string, options: BackupOptions): 
 
 /**
  * Opens a node's database read-only. The node may be running.
- * @param begin SQL to run first. A transaction that it begins takes effect with the read that this function then
- * performs.
+ * @param begin SQL to run first. If it begins a transaction, the snapshot is taken by the test query that this function
+ * runs next.
  * @throws BackupError
  */
 export function openToRead(database: string, begin = ''): Connection {
@@ -133,8 +133,8 @@ function statOf(path: string): Stats | undefined {
 }
 
 /**
- * Explains a failure to open the database. A reader of a WAL database must create files beside it unless a running node
- * already has, so the directory is checked first.
+ * Explains a failure to open the database. Even a reader of a WAL database must create the -wal and -shm files, unless
+ * a running node has already done so. The first thing to check is therefore whether the directory is writable.
  */
 function unreadable(error: unknown, database: string): unknown {
   try {

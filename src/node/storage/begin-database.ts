@@ -7,10 +7,11 @@ import { DatabaseDamagedError } from './storage-errors.js';
 /**
  * Creates the database file on a first start, but refuses to start at height 0 if a database was lost. The cases are
  * distinguished as follows:
- * - The node key is created after the first commit, so an empty file without a key was left by a start that was killed.
- * - A new file gets its name only after its first page is written. An empty file beside a key therefore did not come
- *   from this program, even if the key was provisioned before the first start. (Only earlier versions could leave such
- *   a file, if killed in their first milliseconds.)
+ * - An empty file without a node key was left by a first start that was killed, because the key is created only after
+ *   the first commit.
+ * - An empty file beside a key means a lost database, even if the key was provisioned before the first start. This
+ *   program cannot have left the file empty, because it names a new file only after writing its first page. (Earlier
+ *   versions could, if they were killed in their first milliseconds.)
  * - A missing file means a first start, or that the operator wants to fetch the chain again.
  * @param key the path of the node key.
  * @throws DatabaseDamagedError

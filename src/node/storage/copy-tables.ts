@@ -13,8 +13,8 @@ export interface LostRows {
 }
 
 /**
- * Something that the registry does not declare, usually written by a newer release. It is not copied: it may be derived data that
- * refers to block ids, which change in a reindex.
+ * A table, column or `meta` key that the registry (tables.ts) does not declare, usually written by a newer release. It
+ * is not copied, because it may be derived data that refers to block ids, which change in a reindex.
  */
 export interface UnknownData {
   readonly kind: 'table' | 'column' | 'meta key';
@@ -69,7 +69,8 @@ function copyTable(source: Database, target: Database, { name: table, maintenanc
       else if (action === 'copy' && insert(item.row) === 'invalid') counts.invalidRows++;
     }
   }
-  // SQLite counts in an index where there is one, so this often succeeds although pages of the table are corrupt.
+  // SQLite uses an index to count rows if the table has one, so this often succeeds even if pages of the table are
+  // corrupt.
   const total = tryRead(() => source.prepare<[], number>(`SELECT count(*) FROM ${table}`).pluck().get());
   const rows = counts.invalidRows + Math.max(counts.unreadableRows, (total ?? 0) - counts.readRows);
   const isExact = counts.unreadableRanges === 0 || total !== undefined;

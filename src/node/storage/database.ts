@@ -165,7 +165,7 @@ function prepare(database: Database, file: string, log: Logger): Database {
 }
 
 /**
- * Sets a pragma and verifies it. The node's guarantees depend on these settings, and some builds or file systems
+ * Sets a pragma and verifies it. The node's guarantees depend on these settings, and some SQLite builds or file systems
  * silently ignore them.
  */
 function setPragma(database: Database, name: string, value: string, expected: string | number): void {

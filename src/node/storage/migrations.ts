@@ -6,8 +6,9 @@ export const FIRST_SCHEMA = 6;
 const REQUIRED_TABLES = TABLES.filter(({ isRequired }) => isRequired);
 
 /**
- * The schema, step by step from FIRST_SCHEMA on. Append only: existing databases have already applied the released steps.
- * Earlier releases refuse a newer schema, so a new table is an optional entry in tables.ts and not a step here.
+ * The schema, step by step from FIRST_SCHEMA on. Append only: existing databases have already applied the released
+ * steps. To add a table, declare it as optional in tables.ts instead of adding a step here, because earlier releases
+ * refuse a database with a newer schema.
  */
 export const migrations: readonly string[] = [REQUIRED_TABLES.map(({ ddl }) => ddl).join('\n')];
 

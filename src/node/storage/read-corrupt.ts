@@ -1,7 +1,10 @@
 import Sqlite from 'better-sqlite3';
 import type { Database } from './database.js';
 
-/** Integers are bigints, so that they are written back exactly, and as integers. */
+/**
+ * A row as scanTable() reads it. Integers are bigints, so that they are written back without losing precision or
+ * becoming floats.
+ */
 export type Row = Readonly<Record<string, unknown>>;
 
 /** An unreadable range is a run of rowids on corrupt pages. The number of rows in it is unknown. */
@@ -47,7 +50,8 @@ export function* scanTable(database: Database, table: string): Generator<ScanIte
   }
   const seek = (from: number): Seek => {
     const found = tryRead(() => statements.next.get(from) ?? 'end') ?? 'corrupt';
-    // In a corrupt tree a search can end anywhere. Going backwards, or beyond exact numbers, would loop forever.
+    // In a corrupt B-tree, a search can return any rowid. One below `from`, or too large to represent exactly, would
+    // make the scan loop forever.
     return typeof found === 'number' && (found < from || !Number.isSafeInteger(found)) ? 'corrupt' : found;
   };
   let from: number | undefined = tryRead(() => statements.lowest.get()) ?? 0;
@@ -66,8 +70,9 @@ export function* scanTable(database: Database, table: string): Generator<ScanIte
 }
 
 /**
- * Finds the first rowid after `start` at which a seek succeeds, if any. Rowids can be far apart, so trying each one could take
- * hours. The steps grow instead, slowly so that they rarely skip readable pages, and a bisection then finds the exact end.
+ * Finds the first rowid after `start` at which a seek succeeds, if any. Rowids can be far apart, so trying each one
+ * could take hours. Instead, the search takes growing steps and then bisects the last step to find the exact end. The
+ * steps grow slowly, so that they rarely skip readable pages.
  */
 function endOfCorruptRange(start: number, seek: (from: number) => Seek): number | undefined {
   let corrupt = start;

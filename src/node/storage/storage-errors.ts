@@ -23,7 +23,10 @@ export class DatabaseTooOldError extends Error {
   }
 }
 
-/** @throws DatabaseTooOldError, DatabaseTooNewError unless this program knows schema `found` (0 = an empty database). */
+/**
+ * @throws DatabaseTooOldError or DatabaseTooNewError if this program does not support schema `found`. Schema 0, an
+ * empty database, is accepted.
+ */
 export function checkSchema(file: string, found: number): void {
   if (found > SCHEMA) throw new DatabaseTooNewError(file, found, SCHEMA);
   if (found > 0 && found < FIRST_SCHEMA) throw new DatabaseTooOldError(file, found, FIRST_SCHEMA);

@@ -9,7 +9,7 @@ import { DATABASE } from './database-token.js';
 import { DATA_DIR_LOST, DataDirLostError } from './storage-errors.js';
 
 const CHECK_FILES_EVERY_MS = 1_000;
-/** The WAL is polled often, because syncing full blocks adds 100 MiB per second to it. */
+/** The WAL is polled often, because it grows by 100 MiB per second while the node downloads full blocks. */
 const POLL_WAL_EVERY_MS = 100;
 
 /** Checks every second that the database files are still in place, and schedules WAL checkpoints. */

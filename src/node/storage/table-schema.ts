@@ -27,8 +27,9 @@ export function columnsOf(database: Sqlite.Database, table: string): Column[] {
 }
 
 /**
- * Compares a database with the registry, and describes the first difference. Missing optional tables are accepted, and so are
- * tables and columns that a newer release has added. The caller checks that the rows are readable, with SQLite's integrity check.
+ * Compares a database with the table registry (tables.ts), and describes the first difference. Missing optional tables
+ * are accepted, and so are tables and columns that a newer release has added. The rows are not read: the caller checks
+ * them with SQLite's integrity check.
  */
 export function findTableProblem(database: Sqlite.Database): string | undefined {
   const present = new Set(tableNames(database));

@@ -236,8 +236,9 @@ const DECLARATIONS: Readonly<Record<string, TableDeclaration>> = {
       ) STRICT, WITHOUT ROWID;`,
   },
 
-  // `history_rows` is complete for this block and its ancestors. An earlier release leaves both tables as they are, or drops
-  // both in a reindex, so the index can always continue from here.
+  // `history_rows` is complete for this block and its ancestors. An earlier release knows neither table, so it either
+  // leaves both unchanged or drops both in a reindex. The two therefore stay consistent, and indexing can always
+  // continue from this block.
   history_progress: {
     maintenance: 'rebuild',
     isRequired: false,
@@ -258,7 +259,10 @@ export const TABLES: readonly Table[] = Object.entries(DECLARATIONS).map(([name,
 
 type KeyMaintenance = Extract<Maintenance, 'copy' | 'rebuild'>;
 
-/** The keys of `meta`. A cursor into a rebuilt table must be rebuilt too, or the table would never be filled again. */
+/**
+ * The keys of `meta`. A key that records how far a rebuilt table has been filled must be marked `rebuild` too, or that
+ * table would never be filled again.
+ */
 const META_KEYS = {
   entries_indexed_to: 'rebuild',
   log_read_to: 'rebuild',
@@ -266,7 +270,8 @@ const META_KEYS = {
   // The program version that filled `invalid_blocks`.
   verdicts_of: 'rebuild',
   health_probe_ms: 'rebuild',
-  // The protected peers, which are dialled first after a start. The key keeps its released name.
+  // The protected peers, which are dialled first after a start. The key says "anchors" because it was released under
+  // that name.
   peer_anchors: 'copy',
   // The number of bytes that each write token has stored today.
   token_usage: 'copy',

@@ -43,8 +43,8 @@ export function createTransact(database: Database): Transact {
     const before = changes.get();
     transact.immediate(work);
     // SQLite syncs nothing for a commit without changes. The caller may still acknowledge data that an earlier 'soon'
-    // commit wrote, so sync the WAL here. An UPDATE that rewrites the same values counts as a change but syncs nothing
-    // either, so no statement may do that.
+    // commit wrote, so sync the WAL here. Statements must avoid an UPDATE that rewrites the same values: SQLite syncs
+    // nothing for it either, but it counts as a change and would defeat this check.
     if (changes.get() === before && !database.memory) syncWal();
   };
   return (work, durability = 'now') => {

@@ -7,14 +7,14 @@ import { WAL_LIMIT_BYTES, type Database } from './database.js';
 /** Number of uncopied WAL pages that triggers a WAL checkpoint. This is SQLite's own default. */
 const DUE_PAGES = 1_000;
 /**
- * Length in pages at which the WAL counts as long. SQLite restarts the WAL only once all of it is copied, which never
- * happens if writes never pause.
+ * Length in pages at which the WAL counts as long and needs help to restart. SQLite restarts the WAL only once all of
+ * it is copied, and the worker never gets that far if writes never pause.
  */
 const LONG_PAGES = 4_000;
 /**
- * If the uncopied part of a long WAL is at most this fraction, the event loop copies it synchronously. At LONG_PAGES
- * that is 250 pages, or a few milliseconds. The allowance grows with the WAL, so the WAL is eventually restarted at any
- * write rate.
+ * If the uncopied part of a long WAL is at most this fraction, the main thread copies it synchronously, so that no
+ * write can add to it meanwhile. At LONG_PAGES that is 250 pages, or a few milliseconds. The allowance grows with the
+ * WAL, so the WAL is eventually restarted at any write rate.
  */
 const SMALL_PART = 1 / 16;
 /** Delay before the next attempt after a fault. */

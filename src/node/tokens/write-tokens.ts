@@ -48,7 +48,8 @@ export class WriteTokens {
     this.#problem = typeof named === 'string' ? `${path} ${named}` : undefined;
     if (typeof named === 'string') return;
     const unnamed = writeToken === undefined ? [] : [{ name: UNNAMED_TOKEN, token: writeToken, dailyBytes: undefined }];
-    // The file comes last, so that it can give a name and a quota to the value of `http.write_token`.
+    // The file's tokens come last and so take precedence. This lets the file give a name and a quota to the token in
+    // `http.write_token`.
     this.#writers = new Map([...unnamed, ...named].map(({ token, ...writer }) => [digestOf(token), writer]));
   }
 }

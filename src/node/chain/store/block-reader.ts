@@ -161,7 +161,7 @@ export class BlockReader {
 
   /**
    * Runs lookUp() for all ids, spread over as many event-loop iterations as needed. The first batch runs immediately.
-   * @throws the abort reason of `caller` if it is aborted.
+   * @throws the abort reason if the AbortSignal `caller` is aborted.
    */
   async lookUpIncrementally(
     ids: readonly Hash[],

@@ -189,7 +189,7 @@ export class ChainStore {
     while (this.#index.waiting > maxWaiting) this.indexStep();
   }
 
-  /** The id of the last block up to which all entries are in the on-disk index. */
+  /** The block id up to which the on-disk entry index is complete. */
   get indexedTo(): number {
     return translatingCorruption(this.file, () => this.#index.loadIndexed());
   }

@@ -46,7 +46,7 @@ export class HashColumn {
     this.#chunks[chunk]!.set(hash, (index % HASHES_PER_CHUNK) * HASH_BYTES);
   }
 
-  /** Returns the live buffer of the hashes from index number * HASHES_PER_CHUNK on. It is not a copy. */
+  /** Returns the buffer of one chunk, without copying it. Its first hash is at index `number * HASHES_PER_CHUNK`. */
   chunk(number: number): Buffer {
     return this.#chunks[number]!;
   }

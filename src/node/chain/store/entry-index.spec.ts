@@ -22,7 +22,7 @@ import { DATABASE_FILE } from '../../storage/data-files.js';
 import { BlockDamagedError } from './block-damaged-error.js';
 
 const MANY = 2_500;
-/** Number of blocks with MANY entries that triggers a flush, which writes STEP rows at a time. */
+/** This many blocks of MANY entries each trigger a flush, which writes STEP rows at a time. */
 const BLOCKS = 7;
 const STEP = 2_000;
 

@@ -27,7 +27,10 @@ interface Flush {
 
 /** Number of ids looked up per step. In a large index, each id is on a different database page. */
 const LOOKUP_IDS = 1_000;
-/** Number of buffered rows and blocks that triggers a flush. In a larger flush, more rows share a page. */
+/**
+ * A flush starts when the buffered rows plus the blocks added since the last flush reach this number. The larger a
+ * flush, the more of its rows share a database page.
+ */
 const FLUSH_ROWS = 16_384;
 /** Number of rows written per commit. They are adjacent in key order, so they touch few pages. */
 const STEP_ROWS = 2_000;
@@ -97,7 +100,10 @@ export class EntryIndex {
     this.#uncommitted = [];
   }
 
-  /** Removes the rows of a transaction that failed. After a restart, other blocks may reuse its block ids. */
+  /**
+   * Removes the buffered rows of a transaction that failed. They must not be written, because other blocks may reuse
+   * their block ids after a restart.
+   */
   rolledBack(): void {
     for (const { blockId, transactions } of this.#uncommitted) {
       eachRow(blockId, transactions, (prefix, location) => this.#waiting.remove(prefix, location));
@@ -190,7 +196,8 @@ export class EntryIndex {
     this.#waiting = new WaitingRows();
     this.#blocks = 0;
     this.#isDue = false;
-    // Stop the marker before the first unreadable block, so that the next start reads that block again.
+    // Mark the table as complete only up to the block before the first unreadable one, so that the next start reads the
+    // unreadable block again.
     const upToBlock = Math.min(this.#lastBlock, ...Array.from(this.#unreadable, (blockId) => blockId - 1));
     return { waiting, rows: waiting.inOrder(), upToBlock, written: 0 };
   }
@@ -242,8 +249,8 @@ export class LookAhead {
   }
 
   /**
-   * Invalidates the look-ahead when its block is being stored. If that fails, it would miss blocks stored before the
-   * next attempt.
+   * Invalidates the look-ahead when its block is being stored. It gets no updates after that, so if storing fails and
+   * is retried, its result would miss the blocks stored in between.
    */
   end(): void {
     this.#done = -Infinity;

@@ -26,8 +26,8 @@ export const OFFSETS = 2 ** 20;
 const PREFIX_DIGITS = 12;
 
 /**
- * Buffered rows, as packed locations by prefix. Nearly every prefix has a single location, so only further ones go into
- * a list.
+ * Buffered rows, as packed locations by prefix. Nearly every prefix has a single location, so a list is allocated only
+ * for the second and later ones.
  */
 export class WaitingRows {
   readonly #locations = new Map<number, number>();

@@ -121,8 +121,8 @@ function startChain(store: ChainStore, params: ConsensusParams, nowMs: number): 
 }
 
 /**
- * Checks the proof of work of each branch tip. A corrupt header has a different hash, which normally breaks the link
- * from its child, but a tip has no child.
+ * Checks the proof of work of each branch tip, to detect a corrupt header. Elsewhere in the tree, corruption is noticed
+ * because the changed hash breaks the link from the child, but a tip has no child.
  */
 function checkLeaves(tree: BlockIndex, store: ChainStore): void {
   for (const leaf of tree.tips) {
@@ -150,8 +150,8 @@ function differenceOf(params: ConsensusParams, found: { readonly hash: Hash; rea
 }
 
 /**
- * Lists the settings that may differ. The difficulty can be read from the genesis block, but the other settings only
- * affect its hash.
+ * Lists the settings that may differ. The stored difficulty can be read from the genesis block. The other settings
+ * affect only its hash, so their old values cannot be read back.
  */
 function settingsOf(params: ConsensusParams, genesis: { readonly hash: Hash; readonly bits: number }): string {
   const [found, configured] = [difficultyOf(genesis.bits), difficultyOf(params.limitBits)];

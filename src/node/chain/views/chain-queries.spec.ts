@@ -144,7 +144,8 @@ describe('the pace of the chain', () => {
     chainOf(RETARGETING, ...Array<number>(11).fill(1));
     const { blocks, nextRetarget } = queries.pace(50);
     const hashes = blocks.map((block) => block.hashes);
-    // The first retarget includes the long gap after the genesis block. The second quadruples the work.
+    // The first retarget includes the long gap after the genesis block, so the work stays the same. The second retarget
+    // quadruples it.
     expect(hashes.slice(0, 7)).toEqual(Array(7).fill(16));
     expect(hashes[7]).toBe(64);
     expect(hashes[11]).toBe(256);

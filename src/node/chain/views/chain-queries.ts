@@ -46,8 +46,8 @@ export class ChainQueries {
   }
 
   /**
-   * Returns the consensus parameters, which suffice to derive the genesis block, and this node's two local policies.
-   * The field `checkpoints` lists the pinned blocks.
+   * Returns the consensus parameters, which suffice to derive the genesis block. Also returns this node's two local
+   * policies: `checkpoints` (the pinned blocks) and `maxReorgDepth`.
    */
   network(): NetworkView {
     const { params } = this.#chain;

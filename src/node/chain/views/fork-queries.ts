@@ -147,7 +147,7 @@ export class ForkQueries {
       this.#heads.set(node.id, head);
       return head;
     } catch (error) {
-      // The reader has already reported the corrupt block, and it is being fetched again.
+      // BlockReader has already reported the corrupt block, and the block is being fetched again.
       if (error instanceof BlockDamagedError) return { miner: null, entries: null, receivedMs };
       throw error;
     }

@@ -33,8 +33,8 @@ export function lossesOf(chain: ChainService, finalHash: Hash, start: RecoverySt
   const range = { from: fork.height + 1, to: final.height, entries: countEntries(chain, fork, final) };
   if (fork.hash !== stored.hash) return { kind: 'dropped', ...range };
   if (stored.hash !== hash) {
-    // The node lacks the next higher block of the locator. Unless that block is the child of `fork`, the real fork
-    // point may be between the two.
+    // `fork` is the highest locator block that this node has. If the next higher locator block is the child of `fork`,
+    // the fork point is certain. Otherwise the real fork point may lie between the two, and fewer blocks may be lost.
     return { kind: locatorHeights(height).includes(fork.height + 1) ? 'dropped' : 'at-most', ...range };
   }
   const barred = start.kind === 'before' ? chain.node(start.droppedChild) : undefined;

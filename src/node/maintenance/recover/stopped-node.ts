@@ -63,8 +63,8 @@ export class StoppedNode implements NodeKnowledge {
   }
 
   /**
-   * Activates the last version in `history`. If this method is interrupted, the node refuses to start until it is run
-   * again.
+   * Activates the last version in `history`. If this method is interrupted, the node refuses to start until the
+   * installation is repeated.
    */
   install(history: History): void {
     const { id, block, members } = inForce(history);
