@@ -109,7 +109,7 @@ describe('locatorHeights', () => {
         for (let i = 1; i < heights.length; i++) {
           const step = heights[i - 1]! - heights[i]!;
           expect(step).toBeGreaterThan(0);
-          // This bounds the redundant headers that a peer sends to about half of the total.
+          // Limiting the step ensures that only about half of the headers that a peer sends can be redundant.
           expect(step).toBeLessThanOrEqual(Math.max(1, 2 * (tipHeight - heights[i - 1]!)));
           if (i < 10) expect(step).toBe(1);
         }

@@ -15,8 +15,8 @@ export interface BlockNode {
   /** Sum of workOf over this header and all its ancestors. */
   readonly chainWork: bigint;
   /**
-   * Storage id of the block, or 0 for a header without a block. Bitcoin Core's CBlockIndex keeps a disk position
-   * likewise.
+   * Storage id of the block, or 0 for a header without a block. It plays the role of the disk position in Bitcoin
+   * Core's CBlockIndex.
    */
   readonly id: number;
 }

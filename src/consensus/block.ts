@@ -14,8 +14,8 @@ export interface Block {
 }
 
 /**
- * Bounds the time spent on any one block: decoding, hashing and storing its transactions, or returning them to the
- * mempool.
+ * Limits the time that one block can take, whether its transactions are being decoded, hashed, stored or returned to
+ * the mempool.
  */
 export const MAX_BLOCK_TRANSACTIONS = 10_000;
 

@@ -18,8 +18,9 @@ export function checkBlock(block: Block, params: Pick<ConsensusParams, 'maxBlock
   checkTransactionCount(transactions.length);
   // First establish that this body belongs to the header. Any later failure then invalidates the header permanently.
   checkRoot(computeMerkleRoot(transactions.map((transaction) => transaction.id)), block.header.merkleRoot);
-  // An inner row of the honest tree has the honest root too, if its pairs of ids are read as transactions. Such a list
-  // has no coinbase, so the 64-byte check must come first, or the honest header would be marked `bad-cb-missing`.
+  // A forged body could present each pair of hashes in an inner row of the honest tree as a 64-byte transaction, and
+  // would have the same root. Such a body has no coinbase, so the 64-byte check must come first. Otherwise the honest
+  // header would be marked `bad-cb-missing`.
   for (const transaction of transactions) checkTransactionSize(transaction);
   if (block.bytes.length > params.maxBlockBytes) {
     throw new RuleError('bad-blk-length', `block has ${block.bytes.length} bytes, ${params.maxBlockBytes} allowed`, {
@@ -86,8 +87,8 @@ export function checkBlockContext(block: Block, height: number): void {
 }
 
 /**
- * Connecting check: an id may appear at most once in a chain. `isInChain` searches the chain that ends at the block's
- * parent.
+ * Checked when a block is connected: a transaction id may appear at most once in a chain. `isInChain` searches the
+ * chain that ends at the block's parent.
  * @throws RuleError `txn-already-in-chain`.
  */
 export function checkConnect(block: Block, isInChain: (id: Hash) => boolean): void {

@@ -13,8 +13,8 @@ const KIND_BYTE = 1;
 const DEFAULT_SALT_BYTES = 16;
 
 /**
- * An unsigned entry. `timestampMs` is the submitter's clock, since the epoch. `salt` gives two submissions of the same
- * text different ids.
+ * An unsigned entry. `timestampMs` is the time on the submitter's clock, in milliseconds since the epoch. `salt` gives
+ * two submissions of the same text different ids.
  */
 export interface DataTransaction extends Encoded {
   readonly kind: 'data';

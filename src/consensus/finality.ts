@@ -48,8 +48,8 @@ export interface VotedChain {
 
 export interface FinalityOptions<V extends Vote> {
   /**
-   * The current members. After a change by one member, the previous list follows until a block is final under the new
-   * one.
+   * The member lists whose quorums count, starting with the current one. After a change of one member, the previous
+   * list is included too, until a block is final under the new list.
    */
   readonly lists: readonly (readonly string[])[];
   /** The name of this node's member, or undefined if the node does not vote. */
@@ -62,8 +62,8 @@ export interface FinalityOptions<V extends Vote> {
 
 /**
  * Returns the smallest group size at which any two groups share two members, so that one faulty member cannot make two
- * conflicting blocks final. With three members that would require everyone, so the quorum is two, and a conflict proves
- * who equivocated.
+ * conflicting blocks final. With three members, that would require all three. The quorum is two instead, and if a
+ * conflict occurs, the votes prove who equivocated.
  */
 export function quorumOf(members: number): number {
   return Math.floor(members / 2) + (members > 3 && members % 2 === 1 ? 2 : 1);
@@ -148,8 +148,8 @@ export class Finality<V extends Vote> {
   }
 
   /**
-   * Fork choice: prefers the final block, then the certified block, then more work. The smaller hash breaks a tie, so
-   * that no further block is needed.
+   * Fork choice: prefers the branch with the final block, then the one with the certified block, then the one with more
+   * work. The smaller hash breaks a tie, so that nodes agree without waiting for another block.
    */
   isBetter(one: BlockNode, other: BlockNode): boolean {
     const decided = this.decides(one, other);
@@ -184,8 +184,8 @@ export class Finality<V extends Vote> {
 
   /**
    * Lets a member that has lost its own votes resume safely. Call it once n - q + 1 other members (n members, quorum q)
-   * have sent their views. One of them then knows the last certificate that this member committed to, and this member
-   * cannot have voted more than one round beyond theirs.
+   * have sent their views. At least one of them knows the last certificate that this member committed to, and this
+   * member cannot have voted more than one round beyond the highest round in those views.
    */
   recover(): void {
     const rounds = [...this.#last.values()].map(({ round }) => round);
@@ -225,15 +225,16 @@ export class Finality<V extends Vote> {
   }
 
   /**
-   * Prepares a block in the next round once the last round has produced a certificate or a quorum has moved on. Waiting
-   * in that case would make the members advance one at a time. After a timeout, it is enough that a quorum has reached
-   * this member's round. Without that condition, a disconnected member would run ahead and could not vote with the
-   * others later.
+   * Prepares a block in a new round once this member's last round is over. A round is over as soon as it has produced a
+   * certificate or the other members have moved on; waiting for the timeout would then make the members advance one at
+   * a time. A round that times out is over only if a quorum has reached it. Otherwise a disconnected member would run
+   * ahead and could not vote with the others later.
    */
   #prepare(isOverdue: boolean): Vote | undefined {
     const { tip } = this.#options.chain;
     if (tip.hash === this.#final.hash || !this.#follows(this.#certified.hash)) return undefined;
-    // A member that lost its record may have known a certificate that nobody else has seen.
+    // A member that lost its record may have committed to a certificate that nobody else has seen, so it must stay on
+    // the branch of that commit.
     const commit = this.#own('commit');
     if (commit !== undefined && commit.round > this.#certified.round && !this.#follows(commit.hash)) return undefined;
     const last = this.#own('prepare')?.round ?? 0;
@@ -272,7 +273,8 @@ export class Finality<V extends Vote> {
   }
 
   #isPlausibleRound(round: number): boolean {
-    // One faulty member cannot raise the second highest round. Honest members raise it with each failed round.
+    // Measure from the second highest round, because one faulty member cannot raise it, while honest members raise it
+    // with each failed round.
     const [, secondHighest = 0] = this.#preparedRounds();
     return round <= Math.max(this.#certified.round, this.#missing?.round ?? 0, secondHighest) + MAX_ROUNDS_AHEAD;
   }

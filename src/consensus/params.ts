@@ -17,8 +17,8 @@ export interface HeaderParams {
   /** Number of headers over which the median time past is taken. */
   readonly medianTimeSpan: number;
   /**
-   * Whether a header's time may equal the median time past, which allows any number of blocks per second. Excludes
-   * retargeting.
+   * Whether a header's time may equal the median time past, which allows any number of blocks per second. Cannot be
+   * combined with retargeting.
    */
   readonly fastBlocks: boolean;
   /** How far a header's time may be ahead of our clock. */
@@ -133,8 +133,8 @@ export function differsOnlyInFastBlocks(genesis: Hash, params: ConsensusParams):
 }
 
 /**
- * Minimum intended timespan. A quarter of a shorter one rounds to zero, and a retarget could then require infinite
- * work.
+ * Minimum intended duration of a retarget interval. A retarget clamps the measured duration to at least a quarter of
+ * the intended one. Below 4 s that quarter rounds to zero, so a retarget could require infinite work.
  */
 export const MIN_RETARGET_SECONDS = 4;
 

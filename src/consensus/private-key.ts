@@ -55,7 +55,7 @@ export function readKeyFile(contents: string): KeyFile {
 }
 
 /**
- * Parses the key of a program that signs unattended.
+ * Parses a key file for a program that signs unattended, and therefore cannot ask for a passphrase.
  * @returns the key, or a message that says what is wrong with the file and what to do.
  */
 export function readOwnKey(text: string): OwnKey | string {

@@ -9,7 +9,8 @@ const MAX_ADJUSTMENT = 4;
 export function nextBits(parent: BlockNode, params: HeaderParams): number {
   if (params.retargetInterval === 0) return params.limitBits;
   if ((parent.height + 1) % params.retargetInterval !== 0) return parent.bits;
-  // Bitcoin measures interval - 1 gaps, one too few. This is kept so that Bitcoin's chain validates.
+  // Bitcoin measures only interval - 1 gaps between blocks, one too few. We copy this mistake so that Bitcoin's chain
+  // is valid under these rules.
   const first = ancestorAt(parent, parent.height - (params.retargetInterval - 1))!;
   return calculateRetarget(parent.bits, first.time, parent.time, params);
 }

@@ -67,7 +67,10 @@ export function responseBytes(
 export interface MiningClaim {
   /** The member's public key: 64 hex digits. */
   readonly key: string;
-  /** The time of the claim in milliseconds since the epoch, or one more than the previous term if that is later. */
+  /**
+   * Orders the claims: the highest term wins. It is the time of the claim in milliseconds since the epoch, but at least
+   * the previous term plus one.
+   */
   readonly term: number;
   readonly signature: Uint8Array;
 }

@@ -31,7 +31,8 @@ export function keyWarningOf(data: string): string | undefined {
 }
 
 function keyFieldOf(data: string): unknown {
-  // Most texts need no parsing. Only an escape can spell the field's name in another way.
+  // Skip parsing if the text cannot have a `key` field. The name must appear literally, unless it is spelled with a
+  // Unicode escape.
   if (!OBJECT_START.test(data) || !(data.includes('"key"') || data.includes('\\u'))) return undefined;
   try {
     return (JSON.parse(data) as { key?: unknown }).key;

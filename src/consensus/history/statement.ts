@@ -20,7 +20,7 @@ export interface HistoryRequest {
 export interface HistoryStatement {
   readonly requestId: Hash;
   readonly query: HistoryQuery;
-  /** The position of the request. */
+  /** The position of the request entry in the chain. */
   readonly before: Position;
   /** The time of the request, as in a history line. */
   readonly time: number;

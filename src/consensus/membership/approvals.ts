@@ -3,7 +3,7 @@ import { quorumOf } from '../finality.js';
 import { hasKey, hasSameMembers, inForce, isRetired, isWellFormed, proposalText, readProposal } from './version.js';
 import type { History, ListedMember, MemberKey, Proposal } from './version.js';
 
-/** A signed entry by which a key approves a successor of the list in force. */
+/** A signed entry in which the owner of a key approves a proposal for the next member list. */
 export interface Approval {
   readonly key: MemberKey;
   readonly proposal: Proposal;
@@ -109,6 +109,7 @@ function isSuccessor(history: History, { number, members, stolen, dated, past, r
   if (members.some(({ key }) => isRetired(history, key) || stolen.includes(key))) return false;
   if (members.some(({ name, key }) => now.members.some((old) => old.key === key && old.name !== name))) return false;
   if (number === 1) return true;
-  // Approving the list in force changes nothing. It only withdraws the key's earlier approval.
+  // A proposal that only repeats the list in force is not a successor. Approving it merely withdraws the key's earlier
+  // approval.
   return dated.length === 0 && past.length === 0 && (stolen.length > 0 || !hasSameMembers(members, now.members));
 }

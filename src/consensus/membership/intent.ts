@@ -1,4 +1,4 @@
-// Derives from a company's members.txt the successor list that its node approves.
+// Determines which proposal a node approves, based on its company's members.txt.
 import { votersIn, type FileKey } from './member-file.js';
 import { hasKey, hasSameMembers, inForce, isRetired, isWellFormed, stolenIn } from './version.js';
 import type { History, ListedMember, Proposal } from './version.js';

@@ -27,7 +27,8 @@ export function fileKeysOf({ lines, stolen }: SignerFile, genesis: Hash): FileKe
 }
 
 /**
- * Returns the voting keys. A key loses its vote only through `# stolen` or a `valid-before` option, whatever its date.
+ * Returns the voting keys. A key does not vote if it is marked `# stolen` or its line has a `valid-before` option, even
+ * one with a future date.
  */
 export function votersIn(file: readonly FileKey[]): ListedMember[] {
   const stolen = new Set(file.flatMap(({ key, isStolen }) => (isStolen ? key : [])));

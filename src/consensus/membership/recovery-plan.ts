@@ -1,5 +1,5 @@
-// A recovery plan installs a version of the member list that all its keys have signed, in place of a quorum of the old
-// list.
+// A recovery plan installs a new version of the member list without a quorum of the old list. Instead, every key of the
+// new list must sign the plan.
 import { locatorHeights, type BlockNode } from '../block-tree.js';
 import { hashToBytes, type Hash } from '../codec.js';
 import { isSignedBy } from '../ed25519.js';
@@ -29,12 +29,15 @@ export type RecoveryStart =
   /** The highest block that any signer knows to be final. */
   | { readonly kind: 'highest-final'; readonly block: LocatedBlock }
   | { readonly kind: 'at'; readonly block: LocatedBlock }
-  /** The parent of `droppedChild`, whose branch is barred. */
+  /** The parent of `droppedChild`. The branch that starts at `droppedChild` is barred. */
   | { readonly kind: 'before'; readonly block: LocatedBlock; readonly droppedChild: Hash };
 
 export interface RecoverySignature {
   readonly key: MemberKey;
-  /** The signer's final block at the time of signing. The signature does not consent to losing later final blocks. */
+  /**
+   * The signer's final block at the time of signing. By signing, the member does not agree to lose blocks that become
+   * final later.
+   */
   readonly final: Hash;
   /** 128 hex digits. */
   readonly signature: string;
@@ -51,7 +54,7 @@ export interface RecoveryPlan {
   readonly without: readonly string[];
   /** New keys. Each replaces the key of the same name, if there is one. */
   readonly add: readonly ListedMember[];
-  /** The versions that the recovery follows. Version 0 has members only if it is the last. */
+  /** The versions before the recovery. The members of version 0 are included only if there is no later version. */
   readonly history: History;
   /** The keys of members.txt, if the history ends with version 0. */
   readonly file: readonly FileKey[];
@@ -141,7 +144,10 @@ export function missingSigners(plan: RecoveryPlan): ListedMember[] {
   return recoveredVersion(plan).members.filter(({ key }) => !plan.signatures.some((signed) => signed.key === key));
 }
 
-/** Returns the plan's keys that appear under the same name neither in the node's history nor in its members.txt. */
+/**
+ * Returns the plan's keys that the node does not know. A key is known if the node's history or members.txt lists it
+ * under the same name.
+ */
 export function unknownKeys(plan: RecoveryPlan, history: History, file: readonly FileKey[]): ListedMember[] {
   const known = [...everyoneIn(history), ...file];
   const named = everyoneIn([...plan.history.slice(1), recoveredVersion(plan)]);

@@ -77,7 +77,10 @@ export function amend(original: RecoveryPlan, node: NodeKnowledge): Amended {
   return { plan, amendments };
 }
 
-/** A change of members stays in force unless it happened on a branch that lost against the chosen one. */
+/**
+ * Reports whether the plan should adopt `next`, a version that only this node has. A change of members stays in force
+ * unless it happened on a different branch than the one the operators chose.
+ */
 function isContinuedBy({ history, start }: RecoveryPlan, next: Version, { chain }: NodeKnowledge): boolean {
   if (next.after !== inForce(history).id || next.recovery !== undefined) return false;
   const handover = chain.node(next.block);

@@ -34,7 +34,10 @@ export interface Proposal {
   readonly stolen: readonly MemberKey[];
   /** Version 1 only: the lines of members.txt, if it has dates. */
   readonly dated: readonly DatedMember[];
-  /** Lists that have signed proofs but are not versions of this history: version 0, and those of abandoned branches. */
+  /**
+   * Lists whose members have signed proofs, but which are not versions in the log: version 0, and the lists of
+   * abandoned branches.
+   */
   readonly past: readonly (readonly ListedMember[])[];
   readonly recovery: RecoveryPoint | undefined;
 }

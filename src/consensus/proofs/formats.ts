@@ -1,4 +1,4 @@
-// The formats of proofs. The route, the command line and the page all choose from this table.
+// The formats of proofs. The REST API, the command line and the verification page all use this table.
 import { decodeMerkleBlock } from './bitcoin/merkle-block.js';
 import { OTS_MAGIC } from './bitcoin/ots-file.js';
 import { isTlogProof } from './log/tlog-proof.js';

@@ -25,8 +25,8 @@ export function readEntry(
     const transaction = decodeTransaction(bytes);
     checkTransaction(transaction);
     if (!isEntry(transaction)) throw new ProofError('transaction', 'the transaction is a coinbase, not an entry');
-    // Checked before the id, so that a forgery is reported as a bad signature. Any change to the entry also changes its
-    // id.
+    // Any change to the entry also changes its id. Check the signature first, so that a forgery is reported as a bad
+    // signature and not as a wrong id.
     const author = checkAuthor(transaction, genesis);
     if (id !== undefined && transaction.id !== id) {
       throw new ProofError('transaction', `the transaction has the id ${transaction.id}, but the proof is for ${id}`);

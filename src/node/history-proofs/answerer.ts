@@ -85,7 +85,7 @@ export class Answerer implements OnApplicationBootstrap, OnModuleDestroy {
     } finally {
       this.#state = 'idle';
     }
-    // No event announces that a full mempool or a failed disk has recovered.
+    // Retry on a timer, because no event announces that a full mempool or a failed disk has recovered.
     this.#retry?.cancel();
     if (this.#hasWork(membership)) this.#retry = this.clock.after(RETRY_MS, () => void this.#run(membership));
   }
@@ -148,7 +148,8 @@ export class Answerer implements OnApplicationBootstrap, OnModuleDestroy {
       this.#log.warn(`Request ${request.id} gets no statement, because its history is too large for a proof`);
       return true;
     }
-    // The list version, and with it the signing gate, may have changed while the digest was computed.
+    // Fetch the signing gate again: the list version, and with it the gate, may have changed while the digest was
+    // computed.
     const { gate, voting } = membership.parts;
     const statement = statementFor(request, digest);
     const signed = gate.signHistoryStatement(statement, voting.state);

@@ -141,7 +141,8 @@ export class ProofCollector {
         return { text: entry.data, armour: encodeArmour(entry, signatureNamespace(this.chain.genesis.hash)) };
       }
     } catch (error) {
-      // A reorganisation wakes the waiting request, which then searches again.
+      // Ignore an interrupted search. The reorganisation that caused it also wakes the waiting request, which then
+      // searches again.
       if (!(error instanceof RangeUndoneError)) throw error;
     }
     return undefined;

@@ -45,7 +45,7 @@ export class Requester {
     const before = endOfBlock(this.#checkedMembership().parts.voting.finalBlock.height);
     if (query.key === undefined && query.authors === undefined) throw queryTooBroad('name a key or an author');
     await this.#forgetFinalRequests(caller);
-    // Check the rate first, because the limit must also bound the work of measuring histories.
+    // Check the rate before reading the history to measure its size, so that the limit also bounds that work.
     this.#checkRate();
     if ((await this.reader.digest(query, { before, caller })) === undefined) throw historyTooLarge();
     const request = { query, nonce: Buffer.from(this.random.bytes(NONCE_BYTES)).toString('hex') };

@@ -22,7 +22,8 @@ export class EntryReader {
   read(block: BlockNode, row: IndexRow): Transaction | undefined {
     const transaction = decode(this.#bytesAt(block, row.offset));
     if (transaction !== undefined && prefixOf(transaction.id) === row.idPrefix) return transaction;
-    // Either the block or the row is corrupt. A checked read of the whole block throws in the first case.
+    // Either the block or the index row is corrupt. Read the whole block with verification: that throws if the block is
+    // corrupt, and otherwise finds the entry by its position.
     return Iterator.from(this.chain.transactionsOf(block)).find((_, index) => index === row.index);
   }
 

@@ -88,7 +88,7 @@ export class HistoryIndex implements OnApplicationBootstrap, BeforeApplicationSh
     return this.#indexed;
   }
 
-  /** The error of the next block, if the index has to wait until that block is repaired. */
+  /** The error that describes the next block's corruption, if the index has to wait until that block is repaired. */
   get obstacle(): BlockDamagedError | undefined {
     const next = this.#next;
     return next && this.#chain.damagedBlocks.get(next);
@@ -111,7 +111,7 @@ export class HistoryIndex implements OnApplicationBootstrap, BeforeApplicationSh
     try {
       this.#buffer.writeAll(this.indexed);
     } catch {
-      // The next start reads these blocks again.
+      // A failed write loses nothing, because the node indexes these blocks again at its next start.
     }
   }
 
@@ -152,7 +152,8 @@ export class HistoryIndex implements OnApplicationBootstrap, BeforeApplicationSh
       this.#readBlocks();
     } catch (error) {
       this.#partial = undefined;
-      // The chain has reported a corrupt block, and emits `mended` after its repair.
+      // A corrupt block needs no handling here. The chain has already reported it, and indexing resumes when the chain
+      // emits `repaired`.
       if (!(error instanceof BlockDamagedError)) throw error;
     }
     if (this.#next === undefined) {

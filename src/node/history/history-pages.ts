@@ -14,8 +14,8 @@ import { HistoryQueries, RangeUndoneError } from './history-queries.js';
 import type { HistoryPage, HistoryRow } from './history-schemas.js';
 
 /**
- * A page ends after examining this many positions, matching or not. The limit exceeds the size of a block, so that each
- * page advances.
+ * A page ends after examining this many positions, matching or not. The limit exceeds the number of transactions in a
+ * block, so that each page makes progress.
  */
 const MAX_STEPS = 25_000;
 /** A page also ends once its texts have this many characters. */

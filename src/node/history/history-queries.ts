@@ -85,7 +85,8 @@ export class HistoryQueries {
         const position = { height, index: index++ };
         if (comparePositions(position, end) >= 0) return;
         if (comparePositions(position, from) >= 0) yield this.#stepAt(position, transaction);
-        // Skipping to the middle of a full block takes long enough to need pauses.
+        // Yield for skipped transactions too, because skipping to the middle of a full block takes long enough to need
+        // pauses.
         else yield { position: { height, index: from.index - 1 } };
       }
     }

@@ -35,7 +35,10 @@ export class HistoryStore {
     return row && { id: row.id, hash: hashFromBytes(row.hash) };
   }
 
-  /** @param progress the block that these rows complete, if any. */
+  /**
+   * @param progress the last block that is fully on disk once these rows are saved; omit it to leave the stored
+   * progress unchanged.
+   */
   save(rows: readonly IndexRow[], progress?: StoredBlock): void {
     this.#transact(() => {
       for (const { term, height, index, blockId, offset, idPrefix } of rows) {

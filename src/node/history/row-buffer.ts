@@ -27,7 +27,10 @@ interface Batch {
   written: number;
 }
 
-/** Keeps the newest rows in memory. Terms are random, so only large sorted batches let rows share their page writes. */
+/**
+ * Keeps the newest rows in memory, and writes them in large sorted batches. Terms are random, so in a small batch
+ * nearly every row would write a different database page.
+ */
 export class RowBuffer {
   #byTerm: RowsByTerm = new Map();
   #rowCount = 0;

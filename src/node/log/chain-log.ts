@@ -7,7 +7,7 @@ import { skipTransaction } from '../../consensus/transaction.js';
 import type { ChainService } from '../chain/chain.service.js';
 import type { LogStore } from './log.store.js';
 
-/** One call of `grow` stops after the block that brings its leaves to this many bytes. */
+/** One call of `grow` appends whole blocks until it has added at least this many bytes of leaves. */
 const STEP_BYTES = 256 * 1024;
 
 /**

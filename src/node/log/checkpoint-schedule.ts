@@ -13,9 +13,9 @@ export interface LogSizes {
 }
 
 /**
- * Chooses the checkpoints that a member signs. A proof needs a quorum on the same checkpoint, so members sign every
- * final block. That takes a fifth of a round's CPU time, so during a burst they sign only a few blocks, the last one, and
- * those that a caller waits for.
+ * Chooses the checkpoints that a member signs. A proof needs a quorum on the same checkpoint, so members normally sign
+ * one for every final block. That takes a fifth of a round's CPU time, so during a burst they sign only for every
+ * BURST_STRIDE-th block, for the last block of the burst, and for blocks that a caller waits for.
  */
 export class CheckpointSchedule {
   #lastFinalMs = -Infinity;
@@ -51,7 +51,10 @@ export class CheckpointSchedule {
     this.onDue();
   }
 
-  /** Records another member's checkpoint. A caller of that member may be waiting for this member to sign it too. */
+  /**
+   * Records a checkpoint that another member has signed. A client of that member's node may be waiting for this member
+   * to sign it too.
+   */
   noteSignature(key: string, size: number): void {
     this.#othersSizes.set(key, Math.max(size, this.#othersSizes.get(key) ?? 0));
   }

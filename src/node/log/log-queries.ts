@@ -18,7 +18,8 @@ export class LogQueries {
   ) {}
 
   /**
-   * Returns the newest signed checkpoint, or the first one that covers the block at `height`.
+   * Returns the newest signed checkpoint. If `height` is given, returns the first checkpoint that covers that block
+   * instead.
    * @throws HttpProblem 409 `block-unsigned`
    */
   checkpoint(height?: number): string {

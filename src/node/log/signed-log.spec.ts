@@ -20,7 +20,7 @@ it('computes the root of a new checkpoint once to sign and store it', async () =
     const isStored = (): boolean => log.height === height && log.store.signedFrom(log.size).length > 0;
     await waitFor(`the checkpoint of block ${height} is stored`, isStored);
   };
-  // A new list version signs the log again, so let version 1 take effect first.
+  // Members sign the log again when the list version changes, so let version 1 take effect first.
   await waitFor('the approval is posted', () => rest.node.mempool.size === 1);
   await mineAndStore(1);
   expect(rest.node.app.get(MembersService).membership?.version.number).toBe(1);

@@ -70,8 +70,8 @@ export class SignedLog {
   }
 
   /**
-   * Returns the newest checkpoint, or the first with at least `from` leaves. Checkpoints whose signatures are now
-   * graded weak are skipped.
+   * Returns the newest checkpoint or, if `from` is given, the first one with at least that many leaves. Checkpoints
+   * whose signatures are now graded weak are skipped.
    */
   signedNote(from?: number): string | undefined {
     for (const row of this.#candidates(from)) {
@@ -129,8 +129,8 @@ export class SignedLog {
   }
 
   /**
-   * Yields stored checkpoints in order of preference. If the signers of an early checkpoint have left, the first
-   * checkpoint of a later version proves the earliest time.
+   * Yields stored checkpoints in order of preference. The first checkpoints of later list versions are included,
+   * because they prove the earliest time if the signers of the older checkpoints have left.
    */
   *#candidates(from: number | undefined): Generator<Signed> {
     const { store } = this.log;
@@ -148,7 +148,7 @@ export class SignedLog {
     const { log } = this;
     const final = this.membership.parts.voting.finalBlock;
     if (this.chain.isActive(final)) {
-      // The log is about to be rewound, and may then no longer match the signed checkpoint.
+      // The log is about to be rewound, so the checkpoint that this member signed last may no longer match it.
       if (log.isOffActiveChain) this.#signedText = undefined;
       if (log.isOffActiveChain || log.height < final.height) log.grow(final.height);
       if (log.height < final.height) return;

@@ -83,7 +83,8 @@ export class Approver {
     const { members, number } = inForce(history);
     if (!hasKey(members, key) || membership.isNewcomer) return this.#invitation(key, wish.proposal);
     const isMigration = number === 0 && !membership.isMigrationWaiting;
-    // Approving the list in force withdraws an earlier approval, which could otherwise be completed months later.
+    // If this key has an earlier approval, approve even an unchanged list. That withdraws the earlier approval, whose
+    // proposal could otherwise still reach a quorum months later.
     return wish.kind === 'change' || isMigration || own !== undefined ? wish.proposal : undefined;
   }
 

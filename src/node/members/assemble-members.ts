@@ -49,7 +49,7 @@ export interface VersionContext {
   /** Called when voting has processed all changes. */
   readonly onIdle: () => void;
   readonly recoveryState: RecoveryState;
-  /** The list that the next save pins in the vote record. Undefined after version 0. */
+  /** The members of version 0, which the next save pins in the vote record. Undefined from version 1 on. */
   readonly zero: PinnedList | undefined;
 }
 

@@ -29,7 +29,8 @@ export class Endorsements {
     const { id, members, number } = inForce(own);
     if (offered.length <= own.length || offered[number]?.id !== id) return false;
     if (number === 0) return isVouchedFor(inForce(offered), endorsers, file, ownKey);
-    // From version 1 on, the node trusts the members of its current version, however old its file is.
+    // From version 1 on, the node trusts the members of its current version instead of members.txt, which may be
+    // outdated.
     return endorsers.filter((key) => hasKey(members, key)).length >= quorumOf(members.length);
   }
 }

@@ -14,11 +14,11 @@ export function barredBlocks(chain: ChainService, history: History): BlockNode[]
 }
 
 /**
- * Returns the last final block of an earlier list version. A node that was offline can learn of a version before it has
- * that version's first block.
+ * Returns the last final block of an earlier list version. This is the fallback for a node that was offline, and has
+ * learnt of a version before it has that version's first block.
  */
 export function earlierFinalBlock(chain: ChainService, history: History, pastVotes: PastVotes): BlockNode {
-  // A recovery may have abandoned blocks that were final before it.
+  // Ignore the versions before the last recovery, because it may have abandoned their final blocks.
   const lastRecovery = history.findLastIndex(({ recovery }) => recovery !== undefined);
   const hash = pastVotes.lastFinalIn(history.slice(Math.max(0, lastRecovery)).map(({ id }) => id));
   return chain.node(hash ?? chain.genesis.hash) ?? chain.genesis;
@@ -37,7 +37,8 @@ export function forkRuleOf(
   const isBarred = (tip: BlockNode): boolean =>
     barredBlocks(chain, history).some((block) => chain.contains(tip, block));
   const isBetter = (candidate: BlockNode, tip: BlockNode): boolean => {
-    // Votes decide nothing while the node still lacks the first block of its version.
+    // While the node lacks the first block of its version, the votes cannot decide. Prefer the branch that contains the
+    // last final block that the node has.
     if (chain.node(finality.final.hash) === undefined) {
       const keepsFinal = chain.contains(candidate, final());
       if (keepsFinal !== chain.contains(tip, final())) return keepsFinal;

@@ -35,8 +35,9 @@ export interface KeptHistory {
 }
 
 /**
- * Stores the versions of the member list in the database and, on a member's node, also next to the key. With two
- * copies, neither a restored backup nor a new key returns the node to an earlier version.
+ * Stores the versions of the member list in the database and, on a member's node, also in a file next to the key. If
+ * the database is restored from a backup or the key's folder is replaced, the other copy keeps the node from returning
+ * to an earlier version.
  */
 export class HistoryKeeper {
   readonly #stored: StoredText;
@@ -64,7 +65,8 @@ export class HistoryKeeper {
       'give each network a folder of its own, or move this file away',
     );
     if (inFile === undefined || inDatabase === undefined) return inFile ?? inDatabase;
-    // A later recovery wins over length, because it can replace the longer history of an abandoned branch.
+    // Prefer the copy with the later recovery, and only then the longer one, because a recovery can replace the longer
+    // history of an abandoned branch.
     const lead =
       lastRecoveryTime(inFile.history) - lastRecoveryTime(inDatabase.history) ||
       inFile.history.length - inDatabase.history.length;

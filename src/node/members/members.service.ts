@@ -140,7 +140,10 @@ export class MembersService implements OnApplicationBootstrap, BeforeApplication
     this.#watch?.update();
   }
 
-  /** @throws HttpProblem 409 `log-split` after a contradiction, because this node may be on the losing branch. */
+  /**
+   * @throws HttpProblem 409 `log-split` if two final blocks contradict each other, because this node may be on the
+   * losing branch.
+   */
   checkNotSplit(): void {
     if (this.membership?.parts.voting.contradiction === undefined) return;
     const detail =

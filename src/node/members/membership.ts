@@ -45,8 +45,8 @@ export class Membership {
   #kept: KeptHistory;
   #isReleased = false;
   /**
-   * Whether a key in the file has endorsed a later version. If so, new keys must not start a second history among
-   * themselves.
+   * Whether a key in members.txt has endorsed a later version than this node has. If so, the network has moved on, and
+   * nodes with new keys must not start a second history among themselves.
    */
   #hasSeenLaterVersion = false;
   #parts: MemberParts;
@@ -117,8 +117,8 @@ export class Membership {
   }
 
   /**
-   * Whether the node ignores votes until members confirm its list. A file with retired keys cannot belong to a new
-   * network, so a later list may be in force.
+   * Whether the node ignores votes until members confirm its list. This applies if members.txt has retired keys: such a
+   * file cannot belong to a new network, so a later list may already be in force.
    */
   get needsConfirmation(): boolean {
     if (!this.isProvisional || votersIn(this.file.keys).length === this.file.keys.length) return false;
@@ -201,7 +201,8 @@ export class Membership {
     const offered = readHistory(this.history[0], texts);
     if (offered === undefined || inForce(offered).id !== versionId) return;
     this.#hasSeenLaterVersion ||= offered.length > this.history.length;
-    // This node's history may be the longer one, if the recovery abandoned its branch.
+    // Compare times as well as version numbers, because this node's history may be the longer one if the recovery
+    // abandoned its branch.
     const installedAt = lastRecoveryTime(this.history);
     const recovery = offered.find(
       (version) =>

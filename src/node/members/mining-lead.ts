@@ -44,8 +44,8 @@ interface Latest {
 }
 
 /**
- * Tracks the mining member, which is the member with the latest claim. This is local policy and never makes a block
- * invalid.
+ * Tracks the mining member, which is the member with the latest claim. Who mines is local policy: a block is never
+ * invalid because another member mined it.
  */
 export class MiningLead {
   readonly #deps: MiningLeadDeps;
@@ -73,7 +73,10 @@ export class MiningLead {
     return member !== undefined && member === this.#deps.parts().gate.member;
   }
 
-  /** This member's zero-based position among the successors of the mining member, or undefined on a follower. */
+  /**
+   * This member's zero-based position in the order in which members take over from the mining member, or undefined on a
+   * follower.
+   */
   get rank(): number | undefined {
     const { gate, voters } = this.#deps.parts();
     if (gate.member === undefined) return undefined;

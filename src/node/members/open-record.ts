@@ -38,11 +38,12 @@ export function openRecord(
   const isCurrent = (record: KeptVotes): boolean => {
     const isOfKnownVersion = record.genesis === network || history?.some(({ id }) => id === record.genesis) === true;
     if (!isOfKnownVersion || (record.isRecovering ?? record.own.length === 0)) return false;
-    // Minichain 0.2 wrote no counter, but its database has the last final block.
+    // Minichain 0.2 wrote no save counter. An old copy of its record is recognised because the database has a later
+    // final block.
     const lastFinal = openPastVotes(database, record.genesis, network).lastFinal();
     if (lastFinal.some(({ round }) => round > record.final.round)) return false;
-    // A downgrade drops the counter from the record. Normally other members then supply the votes, but a sole member
-    // has no one to ask.
+    // A downgrade drops the counter from the record, which then looks like an old copy. Normally other members would
+    // supply the votes, but a sole member has no one to ask, so its record is accepted.
     const isLoneAndReleased = record.saves === undefined && record.lists.flat().length === 1;
     return isLoneAndReleased || (record.saves ?? 0) >= counter.load();
   };

@@ -39,7 +39,8 @@ export function openPastVotes(database: Database, versionId: string, genesis: Ha
       const { round, votes } = certificate;
       const [vote] = votes;
       if (seen.has(certificate) || round === 0 || vote === undefined) return;
-      // Each certificate is tried only once, so that an unwritable database does not stop the voting.
+      // Mark the certificate before writing it, so that a failed write is not retried and an unwritable database does
+      // not stop the voting.
       seen.add(certificate);
       transact(() => {
         if (!isOfThisVersion()) {

@@ -26,9 +26,10 @@ export class RecordKeeper {
     this.#record = loaded;
     const recordSaves = loaded?.saves ?? 0;
     const databaseSaves = deps.counter.load();
-    // Either the record or the database may have been restored from a backup.
+    // Continue from the higher count, because either the record or the database may have been restored from a backup.
     this.#saves = Math.max(recordSaves, databaseSaves);
-    // The last process may have ended between writing the record and syncing it. Its votes are about to be relayed.
+    // The last process may have ended between writing the record and syncing it. Sync it now, because its votes are
+    // about to be relayed.
     if (recordSaves > databaseSaves) deps.file?.sync();
     this.#isLastSaveComplete = loaded === undefined || (loaded.saves !== undefined && recordSaves <= databaseSaves);
   }

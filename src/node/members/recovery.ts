@@ -2,7 +2,8 @@ import { quorumOf } from '../../consensus/finality.js';
 import type { Voters } from './voters.js';
 
 /**
- * The reason why the vote record may lack votes of this member. Even a new key may have replaced a key that has voted.
+ * The reason why the vote record may lack votes of this member. This applies even to a new key, because the member may
+ * have voted with an earlier key.
  */
 export type RecordGap = 'new' | 'missing or old';
 

@@ -108,8 +108,8 @@ export class SigningGate {
   }
 
   /**
-   * Signs a history statement, or returns undefined if the key may not sign now. The key may have left the list since
-   * the request, and still signs.
+   * Signs a history statement, or returns undefined if the key may not sign now. A key that has left the list since the
+   * request may still sign.
    */
   signHistoryStatement(statement: HistoryStatement, state: VotingState): KeyAndSignature | undefined {
     return this.#signEntryIfOpen(statementText(statement), state);
@@ -172,7 +172,8 @@ export class SigningGate {
       network,
       signed,
       isRecovering: recovery.hasGap,
-      // Minichain 0.2 treats a record without own votes as a sign to continue its recovery.
+      // Omit the member's own votes during a recovery, because that is how minichain 0.2 recognises that the recovery
+      // must continue.
       own: recovery.hasGap ? [] : state.own,
       zero: recovery.isComplete || isPinned(keeper.record) ? zero : undefined,
     });

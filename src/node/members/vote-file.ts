@@ -22,8 +22,8 @@ export const voteSchema = z.object({
 const certificate = z.object({ round, hash: hex(64), votes: z.array(voteSchema) });
 const schema = z.object({
   /**
-   * The id of the list version that the votes belong to. The field is named `genesis` so that minichain 0.2 rejects
-   * every version except 0.
+   * The id of the list version that the votes belong to. The field is named `genesis` because minichain 0.2 compares it
+   * with the genesis hash, and so rejects records of every version except 0.
    */
   genesis: hex(64),
   /** The genesis hash. Records of minichain 0.2 lack this field and the other optional fields. */
@@ -58,7 +58,10 @@ export type KeptVotes = VoteRecord<SignedVote> & Omit<z.output<typeof schema>, k
  */
 const MIN_FILE_BYTES = 256 * 1024;
 const MIN_RECORDS_PER_FILE = 16;
-/** A power failure may leave any sector of a write unwritten. No record contains this many spaces. */
+/**
+ * A power failure may leave any sector of a write unwritten, so that it still contains the padding. No record contains
+ * this many spaces in a row.
+ */
 const UNWRITTEN_SECTOR = ' '.repeat(512);
 
 /** Identifies the file that this process wrote, and the offset for its next record. */

@@ -47,8 +47,8 @@ export class Voting {
    */
   readonly #lists: (readonly string[])[];
   /**
-   * The round of the final block at start-up. That round predates a list that was read at start-up, so it cannot
-   * confirm the list.
+   * The round of the final block at start-up. That block became final before the current list was read, so it does not
+   * count as final under that list.
    */
   readonly #firstRound: number;
   /** The final block according to the record on disk. `Finality` is ahead of this block while saves fail. */
@@ -154,8 +154,8 @@ export class Voting {
         if (this.missingBlock !== undefined) this.#run();
       }),
     ];
-    // While its record is incomplete, the node may not know all final blocks, and must not leave them for a branch with
-    // more work.
+    // While the vote record is incomplete, the node may not know all final blocks. It therefore stays on its branch,
+    // instead of switching to one with more work and possibly leaving a final block.
     if (!recovery.hasGap || !chain.isActive(this.finalBlock)) chain.follow();
     this.#tryToRecover();
     this.#run();
@@ -178,7 +178,7 @@ export class Voting {
     }
     const own = unseen.filter(({ member }) => member === gate.member);
     if (own.some(({ key }) => key === gate.key)) this.#onUnknownOwnVote();
-    // These votes are from the member's previous key, which the current key has replaced.
+    // These votes were signed with the member's previous key, so skip the rounds in which that key may have voted.
     else if (own.length > 0) this.#finality.recover();
     chain.follow();
     this.#run();
@@ -251,7 +251,7 @@ export class Voting {
     } finally {
       this.#update = 'idle';
     }
-    // Retry a failing disk at the shortest timeout.
+    // Reset the timeout, so that a failed save is retried soon.
     if (gate.diskFailure !== undefined) this.#timer.resetTimeout();
     const isDone = this.isTipFinal && this.missingBlock === undefined;
     this.#timer.watch(isDone && recovery.isComplete && gate.diskFailure === undefined);
@@ -313,7 +313,7 @@ export class Voting {
   #keepCertificates(): void {
     const { chain, pastVotes } = this.#deps;
     for (const certificate of [this.#finality.certified, this.#finality.final]) {
-      // After a restore the record may name blocks that the database lacks.
+      // After a restore from a backup, the record may name blocks that the database lacks. Skip their certificates.
       if (chain.node(certificate.hash) !== undefined) pastVotes.keep(certificate);
     }
   }

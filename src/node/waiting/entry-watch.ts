@@ -7,8 +7,8 @@ import { SteppedJob } from '../common/stepped-job.js';
 import type { Goal } from './wait-schemas.js';
 
 /**
- * Maximum number of waits that one event-loop iteration ends or looks up again, so that their responses do not delay
- * the next votes.
+ * Maximum number of waits that are ended or looked up again in one event-loop iteration, so that sending their
+ * responses does not delay the next votes.
  */
 const STEP_WAITS = 64;
 const RETRY_MS = 1_000;
@@ -121,7 +121,8 @@ export class EntryWatch {
         else this.#move(wait, blockOf(wait.id));
       }
     }
-    // A moved wait may now belong to a block that this step has already visited.
+    // If this step handled any wait, run another, because a moved wait may now belong to a block that this step has
+    // already visited.
     this.#isDue = budget < STEP_WAITS ? this.#byBlock.size + this.#unread.length > 0 : this.#unread.length > 0;
   }
 

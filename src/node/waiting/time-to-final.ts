@@ -53,7 +53,7 @@ export class TimeToFinal {
       // Add a second, because a timer may fire slightly early.
       const block = await watch.until(id, 'final', MAX_MEASURED_MS + 1_000, new AbortController().signal);
       const elapsedMs = clock.monotonicMs() - startMs;
-      // A shutdown or a contradiction also ends the wait.
+      // Record nothing if the wait ended early because of a shutdown or a contradiction between final blocks.
       if (elapsedMs < MAX_MEASURED_MS && (block === undefined || !isFinal(block))) return;
       for (let entry = 0; entry < count; entry++) this.#seconds.observe(elapsedMs / 1000);
     } finally {

@@ -95,8 +95,8 @@ export class WaitingService implements OnModuleDestroy {
    * Waits until all entries have reached the goal, or the timeout expires.
    * @param entries posts or finds the entries. It is not called if the request cannot wait, so a refused post stores
    * nothing.
-   * @throws HttpProblem 409 `no-members`, `log-split`; 503 `too-many-waiting`; the reason of `caller`; any error of
-   * `entries`.
+   * @throws HttpProblem 409 `no-members`, `log-split`; 503 `too-many-waiting`; the abort reason of the AbortSignal
+   * `request.caller` if the caller disconnects; any error that `entries` throws.
    */
   async wait(request: WaitRequest, entries: () => Promise<readonly Hash[]> | readonly Hash[]): Promise<WaitOutcome> {
     const { goal, timeoutMs, caller } = request;
@@ -110,7 +110,7 @@ export class WaitingService implements OnModuleDestroy {
       for (;;) {
         const blocks = await this.#blocksOf(ids, request, endMs);
         if (needsMembers(goal) && this.#isSplit) throw logSplit(ids);
-        // A reorganisation can undo one entry of a list while the request waits for another.
+        // Start again if a reorganisation undid one entry of the list while the request was waiting for another.
         if (blocks.some((block) => block !== undefined && !this.chain.isActive(block))) continue;
         const last = blocks.reduce((one, other) => one && other && (other.height > one.height ? other : one));
         const isReached = last !== undefined && this.#hasReached(last, goal);

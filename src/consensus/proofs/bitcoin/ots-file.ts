@@ -16,7 +16,7 @@ export const MAX_MESSAGE = 4_096;
 const MAX_PAYLOAD = 8_192;
 const MAX_URI = 1_000;
 const MAX_DEPTH = 256;
-/** Scale of a varint's last byte. A varint has at most 8 bytes. */
+/** The largest factor by which a byte of a varint is multiplied: 128^7, because a varint has at most 8 bytes. */
 const MAX_SCALE = 2 ** 49;
 /** Our own limit, not part of the format. Real proofs have a few kilobytes. */
 export const MAX_OTS_BYTES = 262_144;

@@ -1,10 +1,13 @@
-// The files of a history's folder.
+// The files in the folder that contains a history proof.
 import { TLOG_SUFFIX } from '../log/tlog-proof.js';
 
 export const STATEMENT_FILE = 'statement.json';
 export const HISTORY_FILE = 'history.jsonl';
 const SIGNATURE_SUFFIX = '.sig';
-/** Well above the 8 MiB that members sign, so that a history which was saved as UTF-16 is still recognised. */
+/**
+ * Members sign histories of up to 8 MiB. This limit is well above that, so that a history which was saved as UTF-16 is
+ * still recognised.
+ */
 export const MAX_HISTORY_FILE_BYTES = 32 * 1024 * 1024;
 
 const MAX_NAME_CHARS = 64;
@@ -12,8 +15,8 @@ const MAX_NAME_CHARS = 64;
 const DEVICE = /^(?=(con|prn|aux|nul|com\d|lpt\d)(\.|$))/i;
 
 /**
- * Reports whether the files form a history. A folder with a .tlog-proof does not, because a document may also be called
- * statement.json.
+ * Reports whether the files form a history proof. A folder with a .tlog-proof does not, because a statement.json in it
+ * may be an ordinary document.
  * @param names file names without directories.
  */
 export function isHistoryFolder(names: readonly string[]): boolean {
@@ -21,7 +24,9 @@ export function isHistoryFolder(names: readonly string[]): boolean {
   return hasPart && !names.some((name) => name.toLowerCase().endsWith(TLOG_SUFFIX));
 }
 
-/** macOS adds a `._` file for each file on some disks and in archives. */
+/**
+ * Excludes names that begin with `._`: on some disks and in archives, macOS adds such a metadata file for each file.
+ */
 export function isSignatureName(name: string): boolean {
   return name.endsWith(SIGNATURE_SUFFIX) && !name.startsWith('._');
 }

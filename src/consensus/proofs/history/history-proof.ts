@@ -31,7 +31,7 @@ export function checkHistoryProof(files: HistoryFiles, options: CosignatureOptio
   }
   const signers = checkSigners(text, statement, files.signatures, options);
   const entries = checkHistory(files.history, statement);
-  // Checked last, because the message says that nothing else is wrong.
+  // Checked last, because this error tells the user that only the line endings or the encoding are wrong.
   if (!text.equals(files.statement)) throw convertedError('format', STATEMENT_FILE);
   return { ...statement, ...signers, entries };
 }

@@ -110,7 +110,7 @@ function networkOf(signatures: readonly Decoded[], wanted: string | undefined): 
   throw new ProofError('network', `the proof is from the network ${genesis}, not from ${wanted}${hint}`);
 }
 
-/** @returns the members of that version; undefined for a list without versions. */
+/** @returns the members of the version with this number; undefined for a list without versions. */
 function namedVersionOf({ versions }: MemberList, number: number): readonly ListedMember[] | undefined {
   if (versions === undefined) return undefined;
   const version = versions.find((one) => one.number === number);
@@ -148,7 +148,11 @@ function sortSignatures(
   return { valid, ignored };
 }
 
-/** The named version sets the quorum, and the whole roster sets the grade. @returns undefined if too few have signed. */
+/**
+ * Grades the signatures. The quorum comes from the list version that the statement names, while the grade considers all
+ * lists in the roster.
+ * @returns undefined if too few have signed.
+ */
 function grade(
   { roster }: MemberList,
   named: readonly ListedMember[] | undefined,

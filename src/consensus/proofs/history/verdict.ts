@@ -5,7 +5,7 @@ import { listOf, momentInWords, say, type Sentence } from '../log/sentence.js';
 import { CLOCK_TOLERANCE_SECONDS, conditionOf, nameWarningsOf, signersOf, weaknessOf } from '../log/verdict.js';
 import type { HistoryProven } from './history-proof.js';
 
-/** Block times have 32 bits, but a statement can claim a time that no date can show. */
+/** Block times have 32 bits. A statement can claim a much later time, which could not be formatted as a date. */
 const MAX_SECONDS = 2 ** 32;
 
 export interface HistoryVerdict {
@@ -21,7 +21,10 @@ export function historyVerdictOf(proof: HistoryProven, nowSeconds: number): Hist
   return { warnings: warningsOf(proof, nowSeconds), findings: findingsOf(proof), limits: limitsOf(proof.query) };
 }
 
-/** Returns all sentences of the verdict, preceded by the fingerprint condition if the list was not pinned. */
+/**
+ * Returns all sentences of the verdict. If the caller did not supply the list's fingerprint, the first sentence says
+ * that the members must confirm it.
+ */
 export function historySentencesOf(proof: HistoryProven, nowSeconds: number): Sentence[] {
   const { warnings, findings, limits } = historyVerdictOf(proof, nowSeconds);
   return [...(proof.isPinned ? [] : [conditionOf(proof.fingerprint)]), ...warnings, ...findings, ...limits];

@@ -42,8 +42,8 @@ export interface Cosigned {
   /** Fingerprint of the member list. The auditor confirms it with the members. */
   readonly fingerprint: string;
   /**
-   * Whether the caller supplied that fingerprint. If not, the result is valid only if the members confirm the
-   * fingerprint.
+   * Whether the caller supplied the expected fingerprint of the list. If not, the result is valid only if the members
+   * confirm the fingerprint.
    */
   readonly isPinned: boolean;
   /** All keys of the list. Dates are in seconds since the epoch. */

@@ -29,7 +29,10 @@ const IGNORED: readonly (readonly [RegExp, string])[] = [
   [/(^|[/\\])verify\.html$/i, 'the page that checks proofs'],
 ];
 
-/** Pairs by name first, so that a changed document fails instead of only lacking a proof; then by content. */
+/**
+ * Pairs files by name first, and the rest by content. Names come first so that a changed document is reported as
+ * failed, not merely as lacking a proof.
+ */
 export function pairFiles(files: readonly GivenFile[]): { pairs: Pair[]; ignored: IgnoredFile[] } {
   const byPath = new Map(files.map((file) => [file.path, file]));
   const proofs = new Set(files.filter(isProof));

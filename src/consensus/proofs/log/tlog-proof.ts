@@ -22,7 +22,7 @@ export interface TlogProven extends Cosigned {
   readonly entry: Entry;
   /** The fingerprint of the key that signed the entry, if any. */
   readonly author: string | undefined;
-  /** SHA-256 of the compared document, if the entry is the stamp of a document. */
+  /** SHA-256 of the document that was checked against the proof, if the entry stamps a document. */
   readonly fileSha256: string | undefined;
   /** The position of the entry in the log. */
   readonly index: number;

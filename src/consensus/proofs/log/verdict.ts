@@ -18,8 +18,9 @@ export const WEAKNESSES: Readonly<Record<Weakness, string>> = {
 };
 
 /**
- * Returns the fingerprint condition, the warnings and the findings, in that order. @param fileName the compared
- * document.
+ * Returns the sentences of the verdict: that the members must confirm the fingerprint (unless the caller supplied it),
+ * then the warnings, then the findings.
+ * @param fileName the name of the document that was checked against the proof.
  */
 export function verdictOf(proof: TlogProven, fileName: string | undefined, nowSeconds: number): Sentence[] {
   return [

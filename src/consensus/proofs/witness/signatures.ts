@@ -20,7 +20,8 @@ export interface Signatures {
   /** Fingerprints of the keys. */
   readonly keys: readonly string[];
   /**
-   * The signers according to the verifier's list, or undefined without a list. The released field name means witnesses.
+   * The witnesses that have signed, according to the verifier's list; undefined without a list. The field is called
+   * `members` for compatibility with released versions.
    */
   readonly members: SignedMembers | undefined;
 }

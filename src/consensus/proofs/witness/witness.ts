@@ -11,7 +11,7 @@ export interface WitnessedChain {
   height(): Promise<number>;
   /** Returns the hash of the active chain's block at this height, or undefined above the tip. */
   hashAt(height: number): Promise<Hash | undefined>;
-  /** Returns the chain's record of the key with this fingerprint. */
+  /** Returns what the chain shows about the blocks that the key with this fingerprint has signed. */
   recordOf(author: string): Promise<WitnessRecord>;
   /** Reports whether the blocks from `from` to `to` contain an entry other than a witness statement. */
   hasNewEntries(from: number, to: number): Promise<boolean>;
@@ -55,10 +55,11 @@ export async function signSettled(chain: WitnessedChain, memory: WitnessMemory, 
   // Statements are entries too. They are ignored here, or each signature would trigger another one.
   const hasNewEntries = height >= from && (await chain.hasNewEntries(from, height));
   if (last !== undefined) {
-    // Fetched after the hash to sign, so that a reorganisation before that fetch is detected.
+    // Fetched after the hash that is about to be signed, so that a reorganisation that affected that hash is detected
+    // here.
     const found = await chain.hashAt(last.height);
     if (found !== undefined && found !== last.hash) return { kind: 'alarm', block: last };
-    // The node is still downloading its chain again.
+    // The node does not have the last signed block yet, because it is downloading its chain again.
     if (found === undefined) return { kind: 'nothing-new' };
   }
   if (hash === undefined || height < from) return { kind: 'nothing-new' };

@@ -32,8 +32,8 @@ export interface JsonProofHead {
   readonly merkle: readonly Hash[];
   readonly pos: number;
   /**
-   * The base block, which the first header follows: the genesis, or a block that the verifier must know. The released
-   * field name has nothing to do with Bitcoin anchors.
+   * The base block, which the first header follows: the genesis, or a block that the verifier must know. The field has
+   * nothing to do with anchoring in Bitcoin; it keeps its name for compatibility.
    */
   readonly anchor: BlockPlace;
   /** The block of the last header. */

@@ -44,9 +44,12 @@ export interface Proven {
   readonly tip: BlockPlace;
   /** Number of blocks from the entry's block to the tip, inclusive. */
   readonly confirmations: number;
-  /** Expected number of hashes for these blocks. */
+  /** Expected number of hashes needed to mine the blocks from the entry's block to the tip. */
   readonly work: bigint;
-  /** The base block, which the first header follows, unless that is the genesis. The field's name is released. */
+  /**
+   * The base block, which the first header follows; undefined if that is the genesis. The field keeps its name for
+   * compatibility.
+   */
   readonly anchor: BlockPlace | undefined;
   readonly basis: Basis;
   /** The witnesses that have signed the block or a later one; undefined for a proof without signatures. */
