@@ -23,7 +23,7 @@ const stdout = standardOutput((error) => {
   isOutputLost = true;
   void stderr.end(`minichain: cannot write to standard output: ${error.message}\n`, EXIT.failed);
 });
-// Node.js's own crash report would block until stderr is read.
+// Replace Node.js's own crash report, which would block until stderr is read.
 process.on('uncaughtException', (error: unknown) => {
   const report = error instanceof Error ? sourceStack(error) : String(error);
   void stderr.end(`minichain: crashed: ${report}\n`, EXIT.failed);

@@ -46,9 +46,9 @@ export function locateDatabase(
 }
 
 /**
- * A relative data_dir is resolved against the directory in which the node starts. A configuration file outside the
- * working directory most likely belongs to a service that starts elsewhere, so a missing data directory would be
- * created in the wrong place.
+ * Rejects a missing, relative data_dir if the configuration file is outside the working directory. Such a file most
+ * likely belongs to a service that starts in another directory, so the data directory would be created in the wrong
+ * place.
  */
 function checkRelativeDataDir(given: string, dataDir: string, configPath: string | undefined): void {
   if (configPath === undefined || isAbsolute(given) || existsSync(dataDir)) return;

@@ -21,7 +21,7 @@ export function commandName(env: Terminal['env']): string {
 export function endWithNpm({ env, stderr }: Pick<Terminal, 'env' | 'stderr'>): void {
   if (env['npm_execpath'] === undefined && env['npm_lifecycle_event'] === undefined) return;
   const npm = findNpm(process.ppid);
-  // The npm variables may just be inherited from a shell that npm started earlier.
+  // No ancestor is npm, so the variables were only inherited, for example from a shell that npm started earlier.
   if (npm === undefined) return;
   const timer = setInterval(() => {
     if (isAlive(npm)) return;

@@ -4,7 +4,8 @@ export type { Forks, TreeBlock } from './answers.js';
 export type { FeedEvent } from './answers.js';
 export type { LabView } from './answers.js';
 export type { AuthorPage, MempoolPage, TransactionStatus } from './answers.js';
-// These are the released names of the response to a post. They are unrelated to the receipt that is a proof.
+// The response to a post is exported as `Receipt` because earlier releases used that name. It is unrelated to the proof
+// that `verifyReceipt` checks.
 export type { Acknowledgement as Receipt, ListAcknowledgement as Receipts } from './answers.js';
 export type { HistoryPage, HistoryRow } from './answers.js';
 export type { MinedBlocks } from './answers.js';

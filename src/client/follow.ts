@@ -171,8 +171,8 @@ class ChainReader {
   }
 
   /**
-   * Returns the position of the highest marked block that the node also has. Returns undefined if the node's chain
-   * matches every mark that it reaches, which means that the node is merely behind.
+   * Returns the position of the highest marked block that the node also has. Returns undefined if the node is merely
+   * behind, that is, if its chain matches every mark up to its own height.
    * @param isKnown whether a node has accepted this position before.
    * @throws MinichainError `position-gone`
    */

@@ -1,6 +1,9 @@
 import { MinichainError } from './minichain-error.js';
 
-/** How long to poll a node that cannot hold requests before trying again. The node may have been upgraded by then. */
+/**
+ * If a node is too old to hold requests, the client polls it for this long and then tries a held request again, in case
+ * the node has been upgraded.
+ */
 const OLD_NODE_MS = 60_000;
 
 /** The query parameters that make a node delay its response. */
@@ -20,11 +23,11 @@ export class HeldRequests {
 
   /**
    * Sends one request that the node may hold.
-   * @param requestMs the time limit for the whole request. Each node may hold the request for half of its share of that
-   * time.
+   * @param requestMs the time limit for the whole request. It is divided equally among the nodes, and a node may hold
+   * the request for half of its share.
    * @param send receives the time for which the node may hold the request.
-   * @returns undefined if the node is too old to wait, or has too many waiting requests. The request then had no
-   * effect.
+   * @returns undefined if the node is too old to wait, or has too many waiting requests. In both cases the request had
+   * no effect.
    */
   async attempt<T>(requestMs: number, send: (holdMs: number) => Promise<T>): Promise<T | undefined> {
     if (performance.now() < this.#pollUntilMs) return undefined;

@@ -56,7 +56,8 @@ export async function* readHistory(
   const { follow = false, final = false, signal } = options;
   const reader = new PageReader(node, query, options);
   let cursor = options.after;
-  // The caller may have entries up to this height. Cursors are opaque, so after a given cursor any height is possible.
+  // The caller may already have entries up to this height. If it passed `after`, the height is unknown, because cursors
+  // are opaque.
   let yieldedHeight = cursor === undefined ? 0 : Infinity;
   let pollMs = FIRST_POLL_MS;
   try {

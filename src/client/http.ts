@@ -124,8 +124,8 @@ export class Http {
     options: RequestOptions,
   ): Promise<{ bytes: Uint8Array; headers: FetchAnswer['headers'] }> {
     return this.#withTimeout(options, async (signal, onPart) => {
-      // A node that finds a corrupt block in the middle of a response can only close the connection. The node reports
-      // the block when the request is repeated, which is safe for GET.
+      // If a node finds a corrupt block in the middle of a response, it can only close the connection. So repeat the
+      // request once, which is safe for GET: the second response names the corrupt block.
       for (let mayRepeat = method === 'GET'; ; mayRepeat = false) {
         const answer = await this.#open(method, path, body, signal);
         try {
@@ -140,9 +140,9 @@ export class Http {
   }
 
   /**
-   * Runs a request under its timeout and signal.
-   * @throws MinichainError `timeout` or `unreachable`, a MinichainError from `request`, or the reason of the aborted
-   * signal.
+   * Runs a request with a timeout and the caller's AbortSignal.
+   * @throws MinichainError `timeout` or `unreachable`, a MinichainError from `request`, or `signal.reason` if the
+   * signal is aborted.
    */
   async #withTimeout<T>(
     { signal, timeoutMs = this.#timeoutMs }: RequestOptions,

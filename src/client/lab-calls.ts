@@ -5,7 +5,10 @@ type LabRoute = Extract<Route, `${'POST' | 'DELETE'} /lab/${string}`>;
 
 const FOR_ALL = new Set<Route>(['POST /lab/partition', 'POST /lab/shares', 'POST /lab/heal', 'POST /lab/reset']);
 
-/** Reports whether the request must be sent to every node. In a cluster, one node forwards it to the others. */
+/**
+ * Reports whether the request must be sent to every node. That is not necessary in a cluster, where one node forwards
+ * it to the others.
+ */
 export function isForEachNode(route: Route, lab: LabView | undefined): boolean {
   return lab?.cluster == null && FOR_ALL.has(route);
 }

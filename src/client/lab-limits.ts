@@ -4,7 +4,10 @@
 export const MAX = {
   /** How long a fault may last. */
   seconds: 86_400,
-  /** Delay of a link. Even a round trip stays well below the 15 s of silence after which a peer counts as lost. */
+  /**
+   * Delay of a link. Even at this maximum, a round trip stays well below the 15 s of silence after which a peer counts
+   * as lost.
+   */
   delayMs: 5_000,
   hashRate: 1_000_000_000_000,
   /** Interval between two blocks. */

@@ -11,7 +11,9 @@ import type { BodyOf } from './routes.js';
  */
 const WAIT_MS = 20_000;
 const MIN_WAIT_MS = 100;
-/** Consecutive failures that are retried. Until a node has accepted a request, only one failure is retried. */
+/**
+ * Number of consecutive failures that are retried. Until a node has accepted a request, only one failure is retried.
+ */
 const MAX_FAILURES = 5;
 
 type Post = (body: BodyOf<'POST /mine'>, options: RequestOptions) => Promise<MinedBlocks>;

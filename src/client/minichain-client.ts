@@ -381,11 +381,13 @@ export class MinichainClient {
       } catch (error) {
         if (timeoutMs <= 0 || !(error instanceof MinichainError) || !isEarly(error)) throw error;
         const held = await this.#held.attempt(attemptMs, hold).catch((failure: unknown) => {
-          // The node cannot wait for an entry that only a side block contains.
+          // The node cannot wait for an entry that only a side block contains, and responds with 404. Throw the
+          // original error in that case, so that the request is retried.
           throw failure instanceof MinichainError && failure.status === 404 ? error : failure;
         });
         if (held === undefined) throw error;
-        // After a timeout the node responds with JSON. The proof route then reports what is missing.
+        // If its wait times out, the node responds with JSON instead of a proof. Ask the proof route again, because its
+        // error says what is missing.
         return held.startsWith('{') ? read() : held;
       }
     };

@@ -2,7 +2,7 @@ import { SETTLED } from '../consensus/params.js';
 import type { Status } from './answers.js';
 import type { RequestOptions } from './http.js';
 
-/** Time without a new block after which the node is asked for the reason. ASK_AGAIN_MS separates later requests. */
+/** Time without a new block after which the node is asked for the reason. It is asked again every ASK_AGAIN_MS. */
 const QUIET_MS = 2_000;
 const ASK_AGAIN_MS = 10_000;
 const REQUEST_MS = 1_000;

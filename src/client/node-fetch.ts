@@ -3,7 +3,7 @@ import { concatBytes } from './bytes.js';
 import type { Fetch, FetchAnswer } from './http.js';
 
 const LOOPBACK = /^http:\/\/(localhost|127(\.\d+){3}|\[::1\])(:\d+)?(\/|$)/;
-/** How long an idle connection is kept. Servers and proxies keep theirs for longer. */
+/** How long an idle connection is kept. It is shorter than the idle timeouts of servers and proxies. */
 const IDLE_MS = 4_000;
 
 /** Node's own `fetch`; undefined in browsers, and if the program has replaced it before this module was loaded. */
@@ -15,9 +15,9 @@ const builtInFetch = String(globalThis.fetch).includes('undici') ? globalThis.fe
 let direct: Agent | undefined;
 
 /**
- * Uses node:http for loopback requests from Node.js, which takes a fraction of the CPU time of `fetch`, and the global
- * `fetch` otherwise. Requests to other hosts may depend on a proxy or certificates that the program configured for
- * `fetch`. A `fetch` that was replaced, as tests do, is always used.
+ * Uses node:http for loopback requests from Node.js, because it takes a fraction of the CPU time of `fetch`. Requests
+ * to other hosts use the global `fetch`, because they may depend on a proxy or certificates that the program configured
+ * for it. If the program has replaced `fetch`, as tests do, all requests use the replacement.
  */
 export const defaultFetch: Fetch = (address, init) => {
   const isNode = globalThis.process?.getBuiltinModule !== undefined;

@@ -5,9 +5,9 @@ import type { PostedEntry } from './routes.js';
 
 /** How long to wait for each node when asking all nodes which network they serve. */
 const DISCOVERY_TIMEOUT_MS = 2_000;
-/** Interval for asking again, until more than half of the nodes agree on the network. */
+/** Interval at which the nodes are asked for their network again, until more than half of them agree. */
 const DISCOVERY_INTERVAL_MS = 10_000;
-/** HTTP statuses that fault the request itself. Every node would refuse it, so there is no failover. */
+/** HTTP statuses that mean that the request itself is at fault. Every node would refuse it, so there is no failover. */
 const REFUSALS: ReadonlySet<number | undefined> = new Set([400, 409, 413, 422]);
 
 export interface ClientOptions extends HttpOptions {

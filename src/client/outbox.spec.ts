@@ -111,7 +111,7 @@ describe('in a network with members', () => {
     nodes.push(node);
     const member = new MinichainClient(`http://127.0.0.1:${node.port}`);
     if (names.length === 1) {
-      // Keeps the founder's approval of the member list out of the entries that the tests count.
+      // Mine the founder's approval of the member list now, so that it is not among the entries that the tests count.
       await waitFor('the list is approved', async () => (await member.mempool()).entries.length === 1);
       await member.mine(1);
       await waitFor('the approval is final', async () => (await member.status()).final?.height === 1);

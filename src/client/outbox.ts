@@ -75,7 +75,8 @@ export class Outbox {
   #wake = Promise.withResolvers<void>();
   readonly #end: Promise<void>;
   /**
-   * The node and tip of the last round. The entries' due heights and the receipt checks are valid only for this chain.
+   * The node and tip of the last round. If the node changes or this tip leaves its chain, all pending entries and
+   * watched receipts must be checked again.
    */
   #seen = { url: '', height: 0, tip: '' };
   /** Entries in blocks up to this height can get their receipts. */
@@ -176,7 +177,8 @@ export class Outbox {
     const asksFinal = confirmations === undefined && this.#pending.size > 0;
     const final = asksFinal ? (await this.client.status({ signal })).final : null;
     if (asksFinal) this.#needsFinal = Boolean(final);
-    // Stay at or below the tip seen above: the next round would not notice that a higher block was undone.
+    // Cap the height at the tip that this round fetched, because the next round would not notice if a higher block were
+    // undone.
     this.#safeHeight = final ? Math.min(final.height, height) : height - (confirmations ?? SETTLED) + 1;
     const now = performance.now();
     const isDue = (pending: PendingEntry): boolean => {
@@ -205,8 +207,8 @@ export class Outbox {
   }
 
   /**
-   * Starts the next round as soon as the oldest sent entry can get its receipt. Regular rounds continue, and report
-   * failures.
+   * Asks the node to wait for the oldest sent entry, so that the next round starts as soon as that entry can get its
+   * receipt. Failures are ignored here, because the regular rounds report them.
    */
   #awaitOldest(): void {
     if (this.#awaited?.isSent === true && this.#pending.has(this.#awaited.entry.id)) return;
@@ -267,7 +269,7 @@ export class Outbox {
       }
       const proof = await this.client.proof(id, { headers: 'block', signal });
       pending.block = proof.block_height;
-      // After a failover, the proof may come from a node that is behind.
+      // After a failover, the proof may come from a node that is behind, so lower the safe height by that node's lag.
       if (pending.block > this.#safeHeight - Math.max(0, height - proof.tip.height)) return;
       const receipt = receiptOf(proof);
       if (verifyProof(receipt).id !== id) throw new MinichainError({ code: 'other-id', detail: `no proof of ${id}` });
@@ -285,7 +287,8 @@ export class Outbox {
         pending.block = undefined;
         return;
       }
-      // The node that had the entry may be the one that failed. Sending the entry again cannot duplicate it.
+      // The node that had the entry may be the one that failed, so send the entry again. That cannot create a
+      // duplicate.
       pending.isSent = false;
       if (isTransient) throw error;
       if (code === 'transaction-not-found') return;

@@ -3,8 +3,8 @@ import { MinichainError } from './minichain-error.js';
 /** Hex digits kept from the end of a block hash. The start of a hash is mostly zeros. */
 const TAIL_DIGITS = 12;
 /**
- * Depth down to which every block is marked, which covers most reorganisations. Deeper marks are increasingly far
- * apart.
+ * A position marks each of this many most recent ancestors, which covers most reorganisations. Older marks are
+ * increasingly far apart.
  */
 const DENSE = 6;
 const GROWTH = 4;

@@ -20,9 +20,8 @@ const SUBMIT_TIMEOUT_MS = 30_000;
 /** Timeout of the single attempt to post the entries of several callers as one list. */
 const SHARED_POST_MS = 10_000;
 
-/** The node's response to the post of one entry or of a list. */
-
 type TimedRequest = RequestOptions & { readonly timeoutMs: number };
+/** The node's response to the post of one entry or of a list. */
 type PostResponse = Acknowledgement | ListAcknowledgement;
 type Post = (query: WaitQuery, request: RequestOptions) => Promise<PostResponse>;
 

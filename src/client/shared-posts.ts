@@ -15,9 +15,9 @@ interface Group {
 }
 
 /**
- * Posts the entries of one event-loop iteration as one list, because a request costs the client and the node more than
- * an entry does. The list is only a first attempt. If it fails, each caller posts its own entry, with its own retries
- * and errors.
+ * Posts the entries that are submitted in one event-loop iteration as a single list, because the overhead of a request
+ * exceeds the cost of an entry. The list is only a first attempt. If it fails, each caller posts its own entry, with
+ * its own retries and errors.
  */
 export class SharedPosts {
   #open: Group | undefined;

@@ -43,7 +43,8 @@ export async function signEntry(data: string, key: string | SigningKey, genesis:
   const signature = new Uint8Array(await signer.sign(bytes));
   const publicKey = typeof signer.publicKey === 'string' ? keyOfLine(signer.publicKey) : signer.publicKey;
   const entry = prepareSigned(data, encodeArmour({ publicKey, signature }, namespace));
-  // The caller's `sign` function may have used another key, or signed a hash of the bytes.
+  // Verify the signature, because the caller's `sign` function may have used another key, or signed a hash of the
+  // bytes.
   try {
     checkSignature(decodeTransaction(entry.bytes), genesis);
   } catch (error) {

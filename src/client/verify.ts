@@ -45,7 +45,8 @@ export interface ProofChecks {
  * @throws ProofError
  */
 export function trustHeaders(sources: readonly (HeaderSource | Uint8Array)[]): TrustedHeaders {
-  // `instanceof` fails for bytes from another realm, such as those that `readFile` returns in Jest.
+  // Use `ArrayBuffer.isView`, because `instanceof` fails for bytes from another realm, such as those that `readFile`
+  // returns in Jest.
   return trust(sources.map((source) => (ArrayBuffer.isView(source) ? parseHeaderFile(source) : source)));
 }
 

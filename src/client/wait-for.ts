@@ -74,7 +74,7 @@ export async function waitForEntry(
   let last: TransactionStatus | undefined;
   let reason: string | undefined;
   let isKept = false;
-  // The first request is not held if `onProgress` is set, so that it receives the current state immediately.
+  // If `onProgress` is set, the first request is not held, so that the callback receives the current state immediately.
   let mayHold = onProgress === undefined;
   const wait = final ? 'final' : confirmations;
   const isValidGoal = final || (Number.isInteger(confirmations) && confirmations >= 1 && confirmations < 1e9);
@@ -115,7 +115,7 @@ export async function waitForEntry(
       failure = error;
       if (error.isTransient) onRetry?.(error);
     }
-    // The time for which the node has held the request counts towards the interval.
+    // Subtract the time that the node held the request from the poll interval.
     const remainingMs = mayHold ? pollMs - (performance.now() - startMs) : 0;
     const delayMs = failure === undefined ? Math.max(0, remainingMs) : Math.max(pollMs, failure.retryAfterMs ?? 0);
     mayHold = true;

@@ -19,8 +19,9 @@ export function whyOpenToOthers(path: string): string | undefined {
 }
 
 /**
- * When the kubelet mounts a volume, it opens every file to the pod's `fsGroup`, so `chmod 600` would not last. The kubelet
- * sets KUBERNETES_SERVICE_HOST in every container.
+ * Reports whether this process runs in a Kubernetes pod and belongs to group `gid`. Group access is allowed in that
+ * case: the kubelet opens every file of a mounted volume to the pod's `fsGroup`, so `chmod 600` would not last. A pod
+ * is recognised by KUBERNETES_SERVICE_HOST, which the kubelet sets in every container.
  */
 function isGroupOfPod(gid: number): boolean {
   return Boolean(process.env['KUBERNETES_SERVICE_HOST']) && (process.getgroups?.().includes(gid) ?? false);

@@ -35,8 +35,8 @@ export function matcherOf(query: string): Matcher {
 }
 
 /**
- * Reads the whole mempool in pages; an entry may appear twice. Mining moves entries towards the front, so a mempool of several
- * pages is read from the back, which skips none.
+ * Reads the whole mempool in pages; an entry may appear twice. Mining moves the remaining entries towards the front, so
+ * reading forwards could skip some. A mempool of several pages is therefore read from the back.
  */
 export async function* mempoolPages<Entry>(
   read: (query: { offset?: number; limit: number }) => Promise<{ transactions: number; entries: readonly Entry[] }>,

@@ -6,9 +6,9 @@ const MIN_LOG = -745;
 /**
  * Returns the exact probability that an attacker with this share of the hash rate ever undoes `confirmations` blocks,
  * following Grunspan and Perez-Marco, "Double spend races" (2017). The estimate in Bitcoin's white paper is too low.
- * The result is valid only while all other miners mine continuously. The published formula subtracts, which rounds tiny
- * probabilities away. This function uses an equivalent form: twice the probability of finding that many blocks before
- * the other miners do.
+ * The result is valid only while all other miners mine continuously. The published formula subtracts a sum from 1,
+ * which rounds tiny probabilities away. This function uses an equivalent form: twice the probability that the attacker
+ * finds `confirmations` blocks before the other miners do.
  * @param share from 0 to 1.
  */
 export function undoChance(share: number, confirmations: number): number {
@@ -17,7 +17,7 @@ export function undoChance(share: number, confirmations: number): number {
   if (share <= 0 || confirmations * Math.log(4 * share * others) < MIN_LOG) return 0;
   let chance = 0;
   let logTerm = Math.log(2) + confirmations * Math.log(share);
-  // Each term covers the case that the other miners have found `found` blocks by then.
+  // Each term is the case in which the other miners have `found` blocks when the attacker finishes.
   for (let found = 0; found < confirmations; found++) {
     chance += Math.exp(logTerm);
     logTerm += Math.log((others * (confirmations + found)) / (found + 1));

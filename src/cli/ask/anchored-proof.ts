@@ -4,7 +4,10 @@ import { ProofError } from '../../consensus/proofs/proof-error.js';
 import { CliError, EXIT } from '../exit.js';
 import type { NodeClient } from './node-client.js';
 
-/** Call this before posting anything. @throws CliError if the node has no calendars. */
+/**
+ * Checks that the node can anchor. Call this before posting, because an entry cannot be taken back.
+ * @throws CliError if the node has no calendars.
+ */
 export async function checkCalendars(client: NodeClient): Promise<void> {
   const { calendars } = await client.call((api) => api.anchors());
   if (calendars.length > 0) return;

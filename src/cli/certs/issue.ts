@@ -5,7 +5,9 @@ import * as x509 from '@peculiar/x509';
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;
 const { digitalSignature, keyCertSign, cRLSign } = x509.KeyUsageFlags;
-/** A DNS name that is valid in a certificate. Node ids may contain underscores, but DNS names may not. */
+/**
+ * Matches the DNS names that are valid in a certificate. Some node ids do not match, such as those with underscores.
+ */
 const DNS_NAME = /^(?!\d+$)[A-Za-z0-9-]{1,63}(\.[A-Za-z0-9-]{1,63})*$/;
 
 /** The validity period of a certificate. */

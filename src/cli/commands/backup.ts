@@ -72,7 +72,7 @@ export function restoreCommand(terminal: Terminal): Command {
     )
     .action(async (given: string, options: Options) => {
       const { config, dataDir } = locateDatabase(options, terminal);
-      // Standard input may be redirected from a file.
+      // "-" works if standard input is redirected from a file.
       const file = given === '-' ? '/dev/stdin' : given;
       const { restore } = await import('../../node/storage/restore.js');
       const line = new ProgressLine(terminal, QUIET_MS);

@@ -24,7 +24,8 @@ function removeCommand(terminal: Terminal): Command {
     .addHelpText('after', '\nExample:\n  minichain bans remove node-7')
     .argument('<subject>', 'node id, host, or a subject as `minichain bans` lists it')
     .action(async (given: string, _options: ClientOptions, command: Command) => {
-      // The parent command has the same options, and consumes any that precede the subcommand's name.
+      // The parent command has the same options and consumes any that precede the subcommand's name, so merge both
+      // sets.
       const options = command.optsWithGlobals<ClientOptions>();
       const client = clientOf(options, terminal);
       const subject = await resolveName(given, async () =>

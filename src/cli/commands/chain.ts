@@ -74,7 +74,7 @@ async function findBlock(client: NodeClient, given: string, { stderr }: Terminal
   const part = readPastedHash(given);
   if (part === undefined) return byId(height);
   const { height: tip, difficulty } = (await client.ask('GET /status', {})).body;
-  // Block hashes begin with zeros, and heights rarely do.
+  // Block hashes begin with zeros, so digits without enough leading zeros can only be a height.
   if (!part.start.startsWith('0'.repeat(Math.floor(difficulty)))) return byId(height);
   const hash = await resolveHash(client, given, 'block').catch((error: unknown) => {
     if (error instanceof CliError && error.exitCode === EXIT.failed) return undefined;

@@ -18,7 +18,10 @@ interface Options {
   readonly json?: boolean;
 }
 
-/** The key in `members.folder`, according to members.txt. The list in force is in the log, which is not read here. */
+/**
+ * What members.txt says about the key in `members.folder`. The list in force may differ, because it is stored in the
+ * log, which this command does not read.
+ */
 interface OwnMember {
   /** The key's fingerprint. */
   readonly key: string;

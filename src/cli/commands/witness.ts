@@ -87,7 +87,7 @@ export function witnessCommand(terminal: Terminal): Command {
           try {
             await sign();
           } catch (error) {
-            // The node may be restarting.
+            // Retry if the node is unavailable, because it may be restarting.
             if (!(error instanceof NodeBusyError)) throw error;
             terminal.stderr.write(`minichain: ${error.reason}; trying again in a minute\n`);
             waitMs = RETRY_MS;
@@ -122,7 +122,7 @@ class NodeChain implements WitnessedChain {
 
   async height(): Promise<number> {
     const { height, sync } = (await this.client.ask('GET /status', {})).body;
-    // During a sync, blocks that are settled on this node may be about to be undone.
+    // Do not sign during a sync, which may undo blocks that this node considers settled.
     if (sync.state === 'idle') return height;
     throw new NodeBusyError('the node is still fetching blocks', ': try again when it is in sync', EXIT.failed);
   }

@@ -3,7 +3,7 @@ import { plainText } from '../../consensus/proofs/plain-text.js';
 import { CliError, EXIT } from '../exit.js';
 import { readInput } from './files.js';
 
-/** No node accepts more. The limit stops a wrong pipe before it fills the memory. */
+/** No node accepts a larger input. The limit keeps an accidentally piped stream from filling the memory. */
 const MAX_INPUT_BYTES = 16_777_216;
 
 /** Help text for an entry argument. */

@@ -4,7 +4,7 @@ import type { Readable } from 'node:stream';
 import { CliError, EXIT } from '../exit.js';
 import { bytes, printable } from '../output/format.js';
 
-/** Larger than any entry. For a larger file, only the SHA-256 is needed. */
+/** This limit exceeds the size of any entry. A file above it cannot be an entry, so only its SHA-256 is needed. */
 const MAX_ENTRY_FILE_BYTES = 32_768;
 
 /** Devices that reach end of file, and this process's open file descriptors. */

@@ -101,7 +101,7 @@ export function asStarted(line: KeyLine, now: number): KeyLine {
 /** Adds `valid-before`, unless the line has it. @param now in seconds since the epoch. */
 export function asEnded(line: KeyLine, now: number): KeyLine {
   const { validAfter, validBefore } = line.signer;
-  // ssh-keygen rejects a line that does not end after it begins.
+  // ssh-keygen requires `valid-before` to be later than `valid-after`.
   return validBefore === Infinity ? withDate(line, 'valid-before', Math.max(now, validAfter + 1)) : line;
 }
 

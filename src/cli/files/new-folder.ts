@@ -17,7 +17,8 @@ export function writeNewFolder(folder: string, files: ReadonlyMap<string, string
   withStaging(folder, EXIT.failed, (staging) => {
     for (const [name, text] of files) writeFileSync(join(staging, name), text, { flag: 'wx', flush: true });
     if (!isFolder(folder)) return renameSync(staging, folder);
-    // An existing folder may be a mount point or the working directory, which cannot be replaced.
+    // An existing folder may be a mount point or the working directory. Neither can be replaced, so move the files into
+    // it.
     for (const name of files.keys()) renameSync(join(staging, name), join(folder, name));
   });
 }

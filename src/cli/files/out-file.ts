@@ -92,7 +92,7 @@ export function regularTarget(path: string): string {
 
 /** Opens a temporary file that will replace `target`, with the same owner and permissions. */
 function openBeside(target: string): { partial: string; file: number } {
-  // The name is not derived from the target's, which may already have the maximum length.
+  // The temporary name does not include the target's name, which may already have the maximum length.
   const partial = join(dirname(target), `.minichain-${process.pid}-${randomBytes(4).toString('hex')}`);
   const before = lstatSync(target, { throwIfNoEntry: false });
   // Respect a read-only file, even though the directory's permissions would allow replacing it.

@@ -87,7 +87,7 @@ export class BatchPoster {
       const { block } = await api.waitFor(id, options);
       awaited.delete(id);
       if (awaited.size === 0) break;
-      // One request covers all other entries of that block.
+      // Fetch the block, so that one request confirms all other awaited entries in it.
       const { transactions } = await keepTrying(() => api.block(block.hash, { signal }), report, signal);
       for (const transaction of transactions) awaited.delete(transaction.id);
     }

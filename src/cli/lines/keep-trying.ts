@@ -4,7 +4,7 @@ import { reasonOf } from '../ask/node-client.js';
 import { duration } from '../output/format.js';
 import type { LineReport } from './line-report.js';
 
-/** Retry-After can be a day, but an operator may raise a quota sooner. */
+/** Caps the pause between attempts. Retry-After can ask for a whole day, but an operator may raise the quota sooner. */
 const MAX_PAUSE_MS = 60_000;
 const REMINDER_MS = 600_000;
 /** Statuses that are retried in addition to transient errors: request timeout, internal error and full disk. */

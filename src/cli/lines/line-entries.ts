@@ -13,8 +13,8 @@ export interface LineEntry extends Pick<PreparedEntry, 'id' | 'body'> {
 }
 
 /**
- * Converts lines to entries. Identical lines get different ids, through either a random salt or the wrapper's `run` and
- * `seq`.
+ * Converts lines to entries. Identical lines get different ids: an unsigned entry has a random salt, and a signed line
+ * is wrapped in JSON with the fields `run` and `seq`.
  */
 export class LineEntries {
   readonly #run = randomBytes(RUN_ID_BYTES).toString('hex');

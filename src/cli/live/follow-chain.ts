@@ -13,7 +13,10 @@ interface ChainListener {
   left(from: number, to: number): void;
 }
 
-/** Emits each block of the active chain once. It compares hashes, so missed events cannot cause gaps. */
+/**
+ * Emits each block of the active chain once. It compares block hashes instead of relying on events, so a missed event
+ * cannot cause a gap.
+ */
 export class ChainFollower {
   /** The most recently emitted blocks, by ascending height. */
   readonly #emitted: { readonly height: number; readonly hash: string }[] = [];

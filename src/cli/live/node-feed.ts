@@ -111,7 +111,10 @@ export class NodeFeed {
     }
   }
 
-  /** Polls the figures, with one poll in flight at a time. Polls again if an event arrived in the meantime. */
+  /**
+   * Fetches the status and the peers, with one poll in flight at a time. Polls again if an event arrived in the
+   * meantime.
+   */
   async #poll(signal: AbortSignal): Promise<void> {
     if (this.#figures !== 'idle') {
       this.#figures = 'again';

@@ -9,7 +9,7 @@ export const INIT_FILE = 'minichain.toml';
 
 /**
  * Returns warnings about secret files that other users can read, and about a minichain.toml that is being ignored.
- * Empty if there are none.
+ * Returns an empty string if there is nothing to warn about.
  */
 export function fileNotes(path: string | undefined, { http, network, rpc }: NodeConfig, env: Environment): string {
   const isUnread = path === undefined && existsSync(INIT_FILE);

@@ -16,8 +16,8 @@ export interface OwnHost {
 const VIRTUAL =
   /^(br-|bridge|cali|cni|docker|flannel|lxc|lxd|podman|tailscale|tap|tun|utun|vboxnet|veth|virbr|vmnet|wg|zt)|VirtualBox|VMware|Hyper-V|WSL|Tailscale/i;
 /**
- * Link-local addresses. An IPv4 one means that the interface was not assigned an address. Other machines cannot use an
- * IPv6 one as it is.
+ * Link-local addresses. In IPv4, such an address means that the interface was not assigned a real one. In IPv6, other
+ * machines cannot use it without adding their own interface name.
  */
 const UNMANAGED = /^169\.254\./;
 const UNUSABLE = /^fe80:/i;

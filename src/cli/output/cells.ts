@@ -1,6 +1,9 @@
 import stringWidth from 'string-width';
 
-/** Printable ASCII and "…", which take one cell each. Most output needs no more, and so never loads the Unicode data. */
+/**
+ * Printable ASCII and "…", which take one cell each. Most output has only these characters, so it can be measured
+ * without loading the Unicode data.
+ */
 const SINGLE_CELL_TEXT = /^[ -~…]*$/;
 
 /** Limit for truncated text, because a long run of combining marks would be drawn over the lines above and below. */

@@ -2,8 +2,8 @@
 export const CSV_START = '\ufeff';
 
 /**
- * Matches before a possible formula: at the start of a cell, and wherever a spreadsheet that splits on semicolons or
- * tabs would start one.
+ * Matches the position before a possible formula: at the start of a cell, and wherever a spreadsheet that splits on
+ * semicolons or tabs would start a new cell.
  */
 const BEFORE_FORMULA = /^(?=[\s=+@＝＋＠－-])|(?<=[;\t\r\n])(?=[ "]*[=+@＝＋＠－-])/g;
 

@@ -45,7 +45,8 @@ export function forkGraph({ blocks, runs, tip }: Forks): GraphLine[] {
     }
     const isActive = block.status === 'active';
     const waiting = [...lanes.keys()].filter((lane) => lanes[lane] === block.hash);
-    // Active blocks always use lane 0, because its expected hash is stale after a collapsed run.
+    // Active blocks always use lane 0. They cannot be matched by hash, because `lanes[0]` is stale after a collapsed
+    // run.
     const at = isActive ? 0 : (waiting[0] ?? freeLane(lanes));
     if (isActive) hasBegun = true;
     const merging = waiting.filter((lane) => lane !== at);

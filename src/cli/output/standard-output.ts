@@ -7,7 +7,8 @@ const STDOUT = 1;
 export function standardOutput(onError: (error: NodeJS.ErrnoException) => void): Output {
   process.stdout.on('error', onError);
   if (!isRedirectedToFile()) return process.stdout;
-  // process.stdout ignores a short write to a file, which is the first sign of a full disk.
+  // Write to the descriptor directly, because process.stdout ignores a short write to a file. A short write is the
+  // first sign of a full disk.
   const write = (text: string | Uint8Array): void => {
     try {
       writeFileSync(STDOUT, text);

@@ -107,7 +107,7 @@ function checkPermissions(path: string): void {
 function promptEnv(env: Terminal['env'], hasTerminal: boolean): Terminal['env'] {
   if (process.platform === 'win32' || env['SSH_ASKPASS_REQUIRE']) return env;
   if (!hasTerminal) return { ...env, SSH_ASKPASS_REQUIRE: 'force' };
-  // OpenSSH before 8.4 ignores SSH_ASKPASS_REQUIRE.
+  // OpenSSH before 8.4 ignores SSH_ASKPASS_REQUIRE, so remove the display variables too.
   const { DISPLAY: _x11, WAYLAND_DISPLAY: _wayland, ...rest } = env;
   return { ...rest, SSH_ASKPASS_REQUIRE: 'never' };
 }

@@ -8,7 +8,8 @@ const SIGN_RESPONSE = 14;
 const LENGTH_BYTES = 4;
 const SIGNATURE_BYTES = 64;
 /**
- * Size of a sign response: the message type, then a string that contains the strings "ssh-ed25519" and the signature.
+ * Size of a sign response: the message type, followed by a length-prefixed blob. The blob contains "ssh-ed25519" and
+ * the signature, each with its own length prefix.
  */
 const RESPONSE_BYTES = 1 + 3 * LENGTH_BYTES + 'ssh-ed25519'.length + SIGNATURE_BYTES;
 

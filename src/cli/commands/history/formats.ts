@@ -12,7 +12,7 @@ import { utcTime } from './time-argument.js';
 export interface Format {
   readonly heading: string;
   row(entry: HistoryRow): string;
-  /** Reports that the rows above this block height are undone. */
+  /** Reports that a reorganisation has undone the rows from blocks higher than `height`. */
   undone(height: number): string;
 }
 
@@ -83,7 +83,7 @@ function undoneText(height: number): string {
   return `a reorganisation undid the entries after block ${count(height)}`;
 }
 
-/** Without members, no entry becomes final. */
+/** `final` is null in a network without members, where no entry becomes final. */
 function stateOf(final: boolean | null): string {
   if (final === null) return 'mined';
   return final ? 'final' : 'pending';

@@ -4,7 +4,9 @@ const DAY_SECONDS = 86_400;
 const UNIT_SECONDS: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3_600, d: DAY_SECONDS, w: 7 * DAY_SECONDS };
 const AGE = /^(\d+) ?(s|sec|seconds?|m|min|minutes?|h|hours?|d|days?|w|weeks?)(?: ago)?$/;
 const DATE = /^(\d{4}-\d\d-\d\d)(?:[t ](\d\d?:\d\d)(:\d\d)?(\.\d+)?)? ?(?:z|utc|([+-](?:[01]\d|2[0-3])):?([0-5]\d)?)?$/;
-/** Shorter numbers are more likely a year or a date without hyphens. */
+/**
+ * A Unix time in seconds. Shorter numbers are rejected, because they are more likely a year or a date without hyphens.
+ */
 const EPOCH_SECONDS = /^\d{9,10}$/;
 
 /** Commander parser for a time. Returns seconds since the epoch. A time without a zone is in UTC. */
@@ -37,7 +39,7 @@ function readDate(text: string): number | undefined {
   if (day === undefined) return undefined;
   const local = `${day}T${clock.padStart(5, '0')}${second}`;
   const asUtc = new Date(`${local}Z`);
-  // Date accepts February 30 as a day in March.
+  // Date accepts February 30 as a day in March, so check that the date survives a round trip.
   if (Number.isNaN(asUtc.getTime()) || !asUtc.toISOString().startsWith(local)) return undefined;
   // Block times are whole seconds, so rounding up selects the same entries for both bounds.
   return Math.ceil(Date.parse(`${local}${fraction}${zoneHours}:${zoneMinutes}`) / 1_000);

@@ -80,7 +80,7 @@ async function change(terminal: Terminal, options: ChangeOptions, edit: (context
   try {
     result = edit({ path, lines, keys, inForce, isStolen, now: Math.floor(Date.now() / 1000) });
   } catch (error) {
-    // A stale file is a likely cause of the refusal.
+    // A stale file is a likely reason why the edit was refused, so warn about that first.
     await warn([staleWarning(path, keys, inForce)]);
     throw error;
   }
@@ -112,7 +112,10 @@ async function queryNode(client: NodeClient): Promise<NodeReport> {
   }
 }
 
-/** One file may also list keys whose `namespaces` option names another network. */
+/**
+ * Returns the key lines that apply to this network. The file may also list keys whose `namespaces` option names another
+ * network.
+ */
 function keysOfNetwork(lines: readonly FileLine[], genesis: string | undefined): KeyLine[] {
   return lines
     .filter((line) => line.kind === 'key')

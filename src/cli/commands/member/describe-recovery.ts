@@ -125,7 +125,10 @@ function listSections(plan: RecoveryPlan): Section[] {
   return sections.filter(([, ...items]) => items.length > 0);
 }
 
-/** A forged version or key would let its author forge proofs, and a stopped node cannot rule that out. */
+/**
+ * Warns about versions and keys in the plan that this node does not know. A forged one would let its author forge
+ * proofs, and a stopped node cannot check whether they are genuine.
+ */
 function trustSections({ unknownKeys, unknownVersions }: Review): Section[] {
   const sections = unknownVersions.map((version): Section => [
     `Warning: this node never had the plan's version ${version.number}. Sign only if you know that it was in force:`,

@@ -43,7 +43,7 @@ export function addKey(context: EditContext, added: KeyLine): Edit {
   if (listed !== undefined && hasVote(listed)) return declarePredecessorStolen(context, name, others);
 
   const current = others.filter((line) => isInForce(context, line) || (hasVote(line) && !isPending(context, line)));
-  // A thief can also sign with a retired key and an old date.
+  // If the member has no current key, --stolen applies to its retired keys, because a thief can backdate a signature.
   const ending = isStolen && current.length === 0 ? others : current;
   const replacements: Replacements = new Map();
   for (const line of others) if (isPending(context, line)) replacements.set(line, 'dropped');
@@ -70,7 +70,7 @@ export function removeMember(context: EditContext, name: string): Edit {
   const own = linesOf(context, name);
   const voting = own.filter(hasVote);
   if (!isStolen && voting.some((line) => isPending(context, line))) return withdrawKey(context, name, own);
-  // A thief can also sign with a retired key and an old date.
+  // If the member has no voting key, --stolen applies to its retired keys, because a thief can backdate a signature.
   const ending = isStolen && voting.length === 0 ? own.filter((line) => !line.isStolen) : voting;
   if (ending.length === 0) throw refusal(`${path} gives no vote to ${name}`);
   const end = isStolen ? asStolen : asEnded;
@@ -91,7 +91,8 @@ function replacementWarning(line: KeyLine): string {
 function checkNotRetired(context: EditContext, added: KeyLine, listed: KeyLine | undefined): void {
   const { inForce } = context;
   if (isInForce(context, added)) return;
-  // Without the node, an ended line may be a removal that is still pending.
+  // If the node did not report its list, a line with an end date may be a pending removal, so it does not count as
+  // retired.
   const hasEnded = listed !== undefined && (listed.isStolen || (inForce !== undefined && !hasVote(listed)));
   if (!hasEnded && !includesKey(inForce?.retired ?? [], added.signer.fingerprint)) return;
   throw refusal(`this key is ${listed?.isStolen ? 'declared stolen' : 'retired'} and cannot return. ${NEW_KEY}`);

@@ -28,7 +28,7 @@ export function exportCommand(terminal: Terminal): Command {
         throw new CliError('the member list is not in the log yet: `minichain member list` shows why', EXIT.failed);
       }
       const text = await client.call((api) => api.memberExport());
-      // The list may have changed between the requests, so the text decides which version this is.
+      // The list may have changed between the requests, so take the version number from the exported text.
       const version = text.split('\n').filter((line) => line.startsWith(`#| ${PROPOSAL_PREFIX}`)).length;
       const fingerprint = (await fetchVersions(client)).find(({ number }) => number === version)?.fingerprint;
       if (version === 0 || fingerprint === undefined) {

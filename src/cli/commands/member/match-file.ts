@@ -52,7 +52,7 @@ function matchExport(fingerprint: string, versions: Versions): FileMatch {
 }
 
 function matchPlainList(fingerprint: string, { versions = [], file }: Members): FileMatch {
-  // Several versions can have the same members.
+  // Several versions can have the same members, so take the newest match.
   const version = versions.findLast((one) => one.fileFingerprint === fingerprint);
   if (version !== undefined) return versionMatch('plain', fingerprint, version.number, versions);
   if (file?.fingerprint === undefined) {

@@ -109,7 +109,7 @@ async function signPlan(job: Job, original: RecoveryPlan, path: string): Promise
     return;
   }
   if (options.yes !== true) await confirm(terminal, signer === undefined ? 'Write this plan' : `Sign as ${signer}`);
-  // The directory was not locked while the operator was reading.
+  // The data directory was not locked while the operator read the plan, so check that the node has not run since.
   if (JSON.stringify(reviewRecovery(config, original).losses) !== JSON.stringify(review.losses)) throw nodeHasRun();
   const plan = signRecovery(config, review.plan);
   if (planId(plan) !== planId(review.plan)) throw nodeHasRun();

@@ -13,7 +13,7 @@ export function votersOf(keys: readonly KeyLine[]): Voter[] {
   });
 }
 
-/** @returns undefined unless a node would ignore this file because it is older than the list in force. */
+/** Returns a warning if a node would ignore this file because it is older than the list in force. */
 export function staleWarning(
   path: string,
   keys: readonly KeyLine[],

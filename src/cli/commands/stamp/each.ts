@@ -30,7 +30,10 @@ export async function stampEach(paths: readonly string[], { stderr }: Terminal, 
     throw new CliError(`${failures.length} of ${documents.length} files failed`, failures[0]);
 }
 
-/** Returns the files for which `stamp` could have written a proof at this path. Network names may contain dots. */
+/**
+ * Returns the files for which `stamp` could have written a proof at this path. Network names may contain dots, so there
+ * can be several candidates.
+ */
 function documentsOf(path: string): string[] {
   const [, stem, suffix] = /^(.+)\.(ots|tlog-proof)(?:\.old\d+)?$/s.exec(path) ?? [];
   if (stem === undefined) return [];

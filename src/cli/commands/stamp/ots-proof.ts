@@ -96,7 +96,7 @@ async function write(job: OtsJob, json: string, anchor: boolean, terminal: Termi
   const verify = (proof: Buffer): Proven => verifyOtsProof(proof, headers, { data: file });
   const isOlderValid = older !== undefined && unlessRefused(() => verify(older)) !== undefined;
   const save = (content: Buffer): void => {
-    // A valid proof is only ever extended towards Bitcoin, so no copy is needed.
+    // A valid proof is replaced only by one that extends to Bitcoin, so the old file does not need a backup.
     if (isOlderValid) writeOut(ots, content);
     else replaceProof(ots, content, older && 'it names a block that is not in this chain', terminal);
   };

@@ -129,7 +129,7 @@ function show(job: Job, { proven, bitcoin }: Stamped, tlog: string | undefined, 
 
 /**
  * Builds the entry for a file. The timestamp is the file's modification time, so an unchanged file gives the same
- * entry. The entry is never 64 bytes long, which is a forbidden size.
+ * entry. The text is long enough that the entry never has the forbidden size of 64 bytes.
  */
 function entryOf(path: string, { sha256, modifiedMs }: DataFile): PreparedEntry {
   const timestampMs = Math.min(Math.max(modifiedMs, 0), MAX_TIMESTAMP_MS);

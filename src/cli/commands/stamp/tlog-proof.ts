@@ -15,8 +15,8 @@ import { printable } from '../../output/format.js';
 import type { Terminal } from '../../output/terminal.js';
 
 /**
- * Total time to wait for extra signatures. All files of one run share it, because a member that missed a checkpoint
- * never signs it.
+ * Total time to wait for extra signatures. All files of one run share this budget: a member that missed a checkpoint
+ * never signs it, so each file could otherwise wait in vain.
  */
 const WAIT_FOR_ALL_MS = 3_000;
 const POLL_MS = 100;
@@ -57,7 +57,8 @@ export class TlogProofs {
     });
     const newFault = faultOf(() => {
       if (exported === undefined) {
-        // Before the list is in the log, only the node knows the earlier keys that may have signed.
+        // Until the member list is in the log, only the node knows the earlier keys that may have signed. So check the
+        // data, but not the signatures.
         const { entry } = readTlogProof(proof);
         checkData(file, entry.bytes, entry);
       } else checkTlogProof(proof, { members: exported, data: file, network: genesis });

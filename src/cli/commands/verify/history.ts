@@ -41,7 +41,7 @@ function folderAt(path: string): string | undefined {
   if (isFolder(path)) return isHistoryFolder(namesIn(path)) ? resolve(path) : undefined;
   if (!isFile(path) || !isPartOfHistory(basename(path)) || isFile(`${path}${TLOG_SUFFIX}`)) return undefined;
   const parts = namesIn(dirname(path)).filter(isPartOfHistory);
-  // A single file with such a name may be a proof of another kind.
+  // Require more than one file, because a single file with such a name may be a proof of another kind.
   return parts.length > 1 && isHistoryFolder(parts) ? resolve(dirname(path)) : undefined;
 }
 
@@ -81,7 +81,7 @@ function viewOf(proof: HistoryProven, ignored: readonly string[]): object {
   const now = Date.now() / 1000;
   const proven = historySentencesOf(proof, now).map(textOf);
   const warnings = historyVerdictOf(proof, now).warnings.map(textOf);
-  // The entries are in history.jsonl already.
+  // Omit the entries, because they are already in history.jsonl.
   return { holds: true, form: 'history', ...proof, entries: undefined, proven, warnings, ignored };
 }
 
