@@ -5,7 +5,10 @@ import { languageFiles } from './language/language-files.js';
 
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
-/** The scripts of the first view compress better as one file. verify.html is a library build, which has no chunks. */
+/**
+ * Bundles the scripts of the first view into one file, which compresses better. The plugin skips verify.html, because a
+ * library build has no chunks.
+ */
 const oneFirstScript: Plugin = {
   name: 'one-first-script',
   apply: (config) => config.build?.lib === undefined,

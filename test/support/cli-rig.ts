@@ -104,7 +104,7 @@ export const accept: Route = (body) => {
   return { status: 202, body: { id, status: 'pending' } };
 };
 
-/** The response of an earlier release to `?wait=`. */
+/** The response to `?wait=` from an earlier release, which does not know that parameter. */
 const CANNOT_WAIT: ReturnType<Route> = {
   status: 400,
   body: { detail: 'unknown query parameter "wait"', code: 'invalid-request' },

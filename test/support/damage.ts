@@ -13,7 +13,7 @@ export function flippedBit(text: string): Damage {
   return (file) => {
     const bytes = readFileSync(file);
     let found = 0;
-    // SQLite may have left copies behind in unused parts of its pages.
+    // Change every occurrence, because SQLite may have left stale copies in unused parts of its pages.
     for (let at = bytes.indexOf(text); at >= 0; at = bytes.indexOf(text, at + 1), found++) bytes[at]! ^= 1;
     expect(found).toBeGreaterThan(0);
     writeFileSync(file, bytes);

@@ -1,7 +1,10 @@
 import type { Channel, ChannelEvents } from '../../src/node/peers/link/channel.js';
 import { numberField, numberOf, readFields, textField, writeFields, type RawField } from './protobuf-fields.js';
 
-/** Field numbers from peer.proto: first those of PeerMessage, then those of its bodies. */
+/**
+ * Field numbers from peer.proto. MESSAGE lists those of PeerMessage, and the constants below it belong to the Hello and
+ * Verdict bodies.
+ */
 const MESSAGE = {
   id: 1,
   inReplyTo: 2,
@@ -23,7 +26,7 @@ const FUTURE = {
   verdictResult: 99,
   firstRequest: 0x8000_0000,
 } as const;
-/** A newer node follows one in this many messages with messages of an unknown type. */
+/** NewerDialect sends extra messages of an unknown type once per this many ordinary messages. */
 const NOVELTY_EVERY = 5;
 
 interface Message {
@@ -43,8 +46,9 @@ export interface Dialect {
 }
 
 /**
- * The current protocol without features, Unsupported or any later addition. Real nodes of that age also had no keys, so
- * current nodes reject them (`no-key`) even though their protocol_version is the same.
+ * The current protocol without the feature list in Hello, the Unsupported message or any later addition. Unlike this
+ * dialect, real nodes of that age also had no keys, so current nodes reject them (`no-key`) even though their
+ * protocol_version is the same.
  */
 export class OlderDialect implements Dialect {
   /** Hosts that sent a message type that an older node does not know. */

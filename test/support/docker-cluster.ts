@@ -56,7 +56,10 @@ export class DockerCluster {
     return cluster;
   }
 
-  /** Published ports belong to the network whose name sorts first, hence the a and the z. */
+  /**
+   * Docker publishes ports through the network whose name sorts first. This name therefore contains `a`, and the name
+   * of the P2P network contains `z`.
+   */
   get opsNetwork(): string {
     return `${this.run}-a-ops`;
   }

@@ -8,7 +8,10 @@ export interface NetworkAttachment {
   readonly aliases: readonly string[];
 }
 
-/** The caller waits for the container itself, so that its log is still available if it fails to start. */
+/**
+ * A wait strategy that returns immediately. The caller does the waiting instead, so that the container's log is still
+ * available if it fails to start.
+ */
 const NO_WAIT: WaitStrategy = {
   waitUntilReady: () => Promise.resolve(),
   withStartupTimeout: () => NO_WAIT,

@@ -31,8 +31,8 @@ export async function engineProblem(): Promise<string | undefined> {
 }
 
 /**
- * Disables the testcontainers reaper, which cleans up after a killed run, if its image is missing and cannot be pulled.
- * Child processes inherit the setting through the environment.
+ * Disables the testcontainers reaper if its image is missing and cannot be pulled. The reaper is the container that
+ * cleans up after a killed run. Child processes inherit the setting through the environment.
  */
 export async function configureReaper(): Promise<void> {
   if (process.env[RYUK_DISABLED] !== undefined) return;
@@ -44,8 +44,8 @@ export async function configureReaper(): Promise<void> {
 }
 
 /**
- * Builds an image with the docker command, which reports failures. The testcontainers builder does not, and would leave
- * an older image under the tag.
+ * Builds an image with the docker command. The testcontainers builder is avoided because it does not report a failed
+ * build, and would leave an older image under the tag.
  * @param dockerfile the text of a Dockerfile to build without a context. Defaults to the project's Dockerfile, with the
  * project as its context.
  */
@@ -81,8 +81,8 @@ export async function labelsOf(run: string): Promise<Record<string, string>> {
 export async function removeAllOf(run: string): Promise<string[]> {
   const { container: client } = await getContainerRuntimeClient();
   const { dockerode } = client;
-  // Resources created by compose lack our label, but have the run as their project. Filter here, because the engine
-  // cannot filter by prefix.
+  // Resources created by compose lack our label, but their compose project is named after the run. Filter here, because
+  // the engine cannot filter by prefix.
   const isOurs = ({ Labels }: { readonly Labels?: Record<string, string> | undefined }): boolean =>
     [RUN_LABEL, COMPOSE_LABEL].some((label) => Labels?.[label]?.startsWith(run) === true);
   const removed: string[] = [];

@@ -7,7 +7,10 @@ const HTTP_PORT = 8091;
 /** A short timeout, because a stopped or partitioned node never responds. */
 const REQUEST_MS = 5_000;
 const POST_MS = 30_000;
-/** Timeout for expensive requests to a node that is known to be running. CI shares two cores with a browser. */
+/**
+ * Timeout for expensive requests to a node that is known to be running. It is long because in CI the nodes share two
+ * cores with a browser.
+ */
 export const WORK_MS = 180_000;
 const PAGE = 1_000;
 /** The same grace period as `docker stop -t 10`. */

@@ -102,7 +102,7 @@ export const PERTURBATIONS: readonly Perturbation[] = [
   },
 ];
 
-/** Waits until no node but the victims has a session with one of them. */
+/** Waits until all other nodes have closed their sessions with the victims. */
 async function dropped(cluster: DockerCluster, victims: readonly DockerNode[]): Promise<void> {
   const gone = victims.map((node) => node.nodeId);
   for (const node of cluster.nodes.filter((one) => !victims.includes(one))) {

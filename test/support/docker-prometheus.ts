@@ -28,7 +28,10 @@ export class DockerPrometheus {
     private readonly directory: string,
   ) {}
 
-  /** The cluster removes the container. The caller must call remove() to delete the configuration directory. */
+  /**
+   * Starts Prometheus. Its container is removed when the cluster ends, but the caller must call remove() to delete the
+   * configuration directory.
+   */
   static async start(cluster: DockerCluster): Promise<DockerPrometheus> {
     const directory = quickConfiguration();
     const container = new HardenedContainer(PROMETHEUS_IMAGE, cluster.run, `${cluster.run}-prometheus`)
@@ -77,7 +80,7 @@ export class DockerPrometheus {
  */
 function quickConfiguration(): string {
   const directory = mkdtempSync(join(tmpdir(), 'minichain-prometheus-'));
-  // Prometheus runs as a different user in its container.
+  // Make the directory world-readable, because Prometheus runs as a different user in its container.
   chmodSync(directory, 0o755);
   for (const name of FILES) {
     cpSync(resolve(CONFIGURATION, name), join(directory, name));

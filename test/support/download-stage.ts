@@ -16,7 +16,7 @@ export function answerOf(blocks: readonly Block[]): Body {
   return { $case: 'blocks', value: { blocks: blocks.map(({ bytes }) => ({ raw: bytes })) } };
 }
 
-/** A chain that downloads blocks from scripted peers. */
+/** A test fixture in which a local chain downloads blocks from scripted peers. */
 export class DownloadStage {
   readonly clock = new VirtualClock();
   readonly net = new MemoryNetwork(this.clock, new SeededRandom(1));

@@ -36,7 +36,8 @@ export async function connectGrpcPeer(
     clock: systemClock,
     meter,
     events: {
-      // Ignore messages that the test has no handler for, such as block announcements.
+      // The session reports a message without a handler as misbehaviour. Ignore that, because tests leave messages such
+      // as block announcements unhandled.
       misbehaved: () => {},
       failed: (error) => {
         throw error;

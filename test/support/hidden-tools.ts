@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { HIDING_PREFIX, TOOLS } from './programs.js';
 
-/** Common programs that a minimal machine lacks and that no test may use. */
+/** Common programs that no test may use, because a minimal machine lacks them. */
 const OTHERS = ['make', 'pgrep', 'pkill', 'ps', 'python', 'sqlite3', 'wget'];
 
 /** Packages that every Debian installation has. */

@@ -4,8 +4,8 @@ import type { VirtualClock } from './virtual-clock.js';
 
 /**
  * The behaviour of a link. Rates are probabilities per message, from 0 to 1. A real stream never loses, duplicates or
- * reorders messages. These faults model crashes and bugs in intermediate software, so a stream's first two messages,
- * Hello and Proof, are exempt.
+ * reorders messages; these faults stand in for crashes and for bugs in intermediate software. A stream's first two
+ * messages, Hello and Proof, are exempt, so that the handshake can complete.
  */
 export interface LinkConditions {
   readonly latencyMs: readonly [low: number, high: number];
@@ -46,8 +46,8 @@ export class MemoryNetwork {
   ) {}
 
   /**
-   * Whether the partition is silent. As with TCP, messages are then held until the link heals, unless the session ends
-   * first.
+   * Whether the partition leaves channels open (see partitionSilently). As with TCP, messages across such a partition
+   * are held until the link heals, unless the session ends first.
    */
   get isSilent(): boolean {
     return this.#isSilent;

@@ -72,7 +72,7 @@ export class NodeProcess {
     readonly dataDir: string,
     private readonly settings: Readonly<Record<string, string>>,
     private readonly prefix: readonly string[],
-    /** The program of the next start. Change it to upgrade or downgrade the node. */
+    /** The launcher script that the next spawn() runs. Change it to upgrade or downgrade the node. */
     public launcher: string,
   ) {}
 
@@ -161,8 +161,8 @@ export class NodeProcess {
   }
 
   /**
-   * Waits until the node's output contains this text. A log line may arrive after the response to the request that
-   * caused it.
+   * Waits until the node's output contains this text. Waiting is necessary because a log line may arrive after the
+   * response to the request that caused it.
    */
   async says(text: string): Promise<void> {
     await waitFor(`${this.nodeId} says "${text}"`, () => this.output.includes(text));
@@ -179,8 +179,8 @@ export class NodeProcess {
   async #request<T>(path: string, init: RequestInit): Promise<T> {
     const send = (): Promise<Response> => fetch(this.url + path, { ...init, headers: NO_KEEP_ALIVE });
     let response = await send();
-    // A test that is busy with thousands of sockets may send its request too long after connecting. The node has not
-    // read that request, so it is safe to retry.
+    // A test that is busy with thousands of sockets may send its request so long after connecting that the node
+    // responds with 408. The node has not read that request, so it is safe to retry.
     if (response.status === 408) response = await send();
     if (response.ok) return (await response.json()) as T;
     throw new Error(`${init.method} ${path} of ${this.nodeId}: ${response.status} ${await response.text()}`);

@@ -22,7 +22,8 @@ export const TOOLS = {
   },
   journalctl: { package: 'systemd', check: 'journalctl --version' },
   jq: program('jq'),
-  // kubectl before 1.24 does not report its kustomize version, and older kustomize versions do not support components.
+  // The check rejects kubectl before 1.24, which does not report its kustomize version. That matters because older
+  // kustomize versions do not support components.
   kubectl: { package: 'kubernetes-client', check: "kubectl version --client | grep 'Kustomize Version'" },
   libfaketime: program('libfaketime', 'ls /usr/lib/*/faketime/libfaketimeMT.so.1'),
   nsenter: { package: 'util-linux', check: 'nsenter --version' },

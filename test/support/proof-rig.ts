@@ -31,7 +31,8 @@ export class ProofChain {
   ) {}
 
   /**
-   * @param entriesAt returns the entries for the block at a height. With fast blocks, all blocks have the same time.
+   * Mines a chain of `length` blocks. If `params.fastBlocks` is set, all blocks have the same time.
+   * @param entriesAt returns the entries for the block at a height.
    */
   static mine(
     length: number,

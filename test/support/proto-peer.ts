@@ -16,7 +16,7 @@ export type ProtoMessage = { readonly id?: number; readonly in_reply_to?: number
 /** Text replacements that turn peer.proto into this peer's protocol. */
 export type ProtoChanges = readonly (readonly [text: string, replacement: string])[];
 
-/** The current protocol without features, Unsupported or any later addition. */
+/** The current protocol without the feature list in Hello, the Unsupported message or any later addition. */
 export const OLDER_PROTO: ProtoChanges = [
   ['  repeated string features = 8;\n', ''],
   ['    Unsupported unsupported = 22;\n', ''],
@@ -85,7 +85,7 @@ export class ProtoPeer {
     this.#stream.write(message);
   }
 
-  /** Exchanges Hello and Proof with the node that it dialled, under a new key. */
+  /** Exchanges Hello and Proof with the dialled node, using a newly generated key. */
   async greet(own: OwnHello): Promise<void> {
     const { hello, prove } = newHandshake(own);
     this.send({ hello });

@@ -1,6 +1,6 @@
 /**
- * `npm run test:long` runs attacks, simulations and crashes at full size, with new seeds and one file at a time, and checks
- * response times under attack. All other runs use a short form with fixed seeds.
+ * Whether this is `npm run test:long`, which runs the attack, simulation and crash tests at full size, with new seeds
+ * and one file at a time. It also checks response times under attack. All other runs use a short form with fixed seeds.
  */
 export const IS_LONG = process.env['TEST_FORM'] === 'long';
 

@@ -33,7 +33,7 @@ export class ScriptedPeer {
   /** The peer's key. Defaults to a key derived from its name. */
   key: NodeKey;
   isProving = true;
-  /** The Hello and the Proof that it sent last. */
+  /** The last Hello and Proof that this peer sent. */
   ours: BodyOf<'hello'> | undefined;
   proof: BodyOf<'proof'> | undefined;
   #direction: 'inbound' | 'outbound' = 'inbound';
@@ -146,7 +146,7 @@ export function serving(chain: ChainService): HandlerTable {
   };
 }
 
-/** Our end of a session with a scripted peer, as sync and download see it. */
+/** Our end of a session with a scripted peer, as the sync and block download code see it. */
 export interface PeerLink {
   readonly peer: Peer;
   readonly remote: ScriptedPeer;

@@ -2,7 +2,7 @@ import { randomInt } from 'node:crypto';
 import type { Random } from '../../src/node/common/random.js';
 import { scaled } from './scale.js';
 
-/** The seeds that the running test has drawn. name-seeds.ts adds them to its errors. */
+/** The seeds that the running test has drawn. If the test fails, name-seeds.ts adds them to the error messages. */
 export const drawnSeeds: number[] = [];
 
 const FIXED_SEED = 20_261_226;

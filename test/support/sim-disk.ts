@@ -33,7 +33,10 @@ export class SimDisk {
     writeFileSync: fs.writeFileSync,
     writeSync: fs.writeSync,
   };
-  /** Synced content by inode, and the inode that the synced directory has under the record's name. */
+  /**
+   * The synced content of each file, by inode. #recordInode is the inode that the vote record's name pointed to when
+   * its directory was last synced.
+   */
   readonly #contents = new Map<number | undefined, string>();
   #recordInode: number | undefined;
   #database: Database | undefined;

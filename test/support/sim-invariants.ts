@@ -61,8 +61,8 @@ export function* noViolations({ violations }: SimNetwork): Iterable<string> {
 }
 
 /**
- * Evidence exists only against equivocating members. Final blocks may conflict only in a three-member network, and only
- * with evidence against a member.
+ * Nodes have evidence only against members that really equivocated. Final blocks may conflict only in a three-member
+ * network, and only if a node has evidence against a member.
  */
 function* honestMembers({ nodes, equivocators: liars, contradictions }: SimNetwork): Iterable<string> {
   const provenEquivocators = new Set<string>();

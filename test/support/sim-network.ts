@@ -139,7 +139,8 @@ export class SimNetwork {
   }
 
   /**
-   * Forgets the final blocks seen so far, because a recovery of the member list may undo them. No node may be running.
+   * Forgets the final blocks seen so far, because a recovery of the member list may undo them. Call this only while all
+   * nodes are stopped.
    */
   forgetFinalBlocks(): void {
     this.#finals.clear();
@@ -156,7 +157,7 @@ export class SimNetwork {
     this.counts.set(what, (this.counts.get(what) ?? 0) + times);
   }
 
-  /** Gives one durable member a disk that can fail. Call this before the member is added. */
+  /** Gives one member a disk that can fail. The member must use `isDurable`, and must be added after this call. */
   simulateDisk(name: string, memberFolder: string): SimDisk {
     return (this.#disk = new SimDisk(memberFolder, join(this.directory, name)));
   }
@@ -188,8 +189,8 @@ export class SimNetwork {
   }
 
   /**
-   * Sets the conditions of all links that have none of their own. Omitted fields default to GOOD_LINK. Without
-   * conditions, it also resets the individually configured links.
+   * Sets the default conditions, for all links that have none of their own. Omitted fields default to GOOD_LINK. If
+   * `conditions` is empty, the individually configured links are reset too.
    */
   setConditions(conditions: Partial<LinkConditions> = {}): void {
     this.#trace(`weather ${JSON.stringify(conditions)}`);

@@ -99,12 +99,12 @@ export class ProofQueries {
   }
 
   /**
-   * Creates a JSON proof. The list of headers is fixed when the head is built, so a later reorganisation cannot mix two
-   * chains.
-   * @param from selects where the headers start; see `headers` in the query.
+   * Creates a JSON proof. The blocks whose headers it includes are chosen before this method returns, so a
+   * reorganisation while the headers are read cannot mix two chains.
+   * @param from selects where the headers start; see `headers` in proofQuerySchema.
    * @param signers the keys whose signatures to include. The default is the keys that signed first.
    * @throws HttpProblem 404 `transaction-not-found`; 409 `entry-pending` or `block-undone`, with the entry's current
-   * location; 409 `block-unsigned`; the reason of `caller` once it is aborted.
+   * location; 409 `block-unsigned`; the abort reason if the AbortSignal `request.caller` is aborted.
    */
   async json(
     request: ProofRequest,
@@ -120,7 +120,8 @@ export class ProofQueries {
     const baseBlock = this.#baseBlockOf(node, from);
     const nodes: BlockNode[] = [];
     for (let height = baseBlock.height + 1; height <= tip.height; height++) nodes.push(this.#chain.nodeAt(height)!);
-    // Report a corrupt header before the response begins. A corrupt body does not affect the proof.
+    // For blocks that are known to be corrupt, read the header in advance, so that a corrupt header throws before the
+    // response begins. A block in which only the body is corrupt does not affect the proof.
     this.#chain.getHeadersOf(nodes.filter((later) => this.#chain.damagedBlocks.has(later)));
     const head: JsonProofHead = {
       proof: 'minichain',

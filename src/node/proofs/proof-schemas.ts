@@ -120,7 +120,7 @@ export const jsonProofSchema = z
   })
   .meta({ id: 'Proof' });
 
-/** The entry's current location, as reported in a refusal. */
+/** The entry's current location, as reported in a 409 response. */
 export interface EntryLocation {
   readonly status: 'confirmed' | 'pending' | 'undone';
   readonly block: z.infer<typeof blockReferenceSchema> | null;

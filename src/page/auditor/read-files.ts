@@ -32,7 +32,8 @@ export async function droppedFiles({ items, files }: DataTransfer): Promise<Sour
   const found = dropped.map(async (item, at) => {
     const entry = item.webkitGetAsEntry();
     if (!entry?.isDirectory) return plain.slice(at, at + 1);
-    // Chromium cannot list directory entries on a file:// page, and other browsers do not support file system handles.
+    // Both APIs are needed: on a file:// page Chromium can list a folder only through a file system handle, and other
+    // browsers do not support such handles.
     const handle = await item.getAsFileSystemHandle?.();
     return handle ? filesOfHandle(handle, handle.name) : filesOfEntry(entry);
   });
@@ -55,7 +56,7 @@ async function filesOfEntry(entry: FileSystemEntry): Promise<Source[]> {
   }
   const reader = (entry as FileSystemDirectoryEntry).createReader();
   const sources: Source[] = [];
-  // Each call returns at most 100 entries.
+  // readEntries returns at most 100 entries per call, so repeat until it returns none.
   for (;;) {
     const batch = await new Promise<FileSystemEntry[]>((resolve, reject) => reader.readEntries(resolve, reject));
     if (batch.length === 0) return sources;

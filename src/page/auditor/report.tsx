@@ -6,7 +6,7 @@ import { momentInWords, visible, type Sentence } from '../../consensus/proofs/lo
 import type { TlogProven } from '../../consensus/proofs/log/tlog-proof.js';
 import { ASK_MEMBERS, datesOf, findingsOf } from '../../consensus/proofs/log/verdict.js';
 
-/** `open` means that the proof is valid but the fingerprint is not pinned. */
+/** `open` means that the proof is valid, but the auditor has not entered the fingerprint of the member list. */
 type Tone = 'good' | 'open' | 'weak' | 'bad';
 
 export const MARKS: Readonly<Record<Tone, string>> = { good: '✓ ', open: '', weak: '⚠ ', bad: '✗ ' };

@@ -5,7 +5,7 @@ import { TLOG_SUFFIX } from '../../consensus/proofs/log/tlog-proof.js';
 import { unlessRefused } from '../../consensus/proofs/proof-error.js';
 
 export interface Sorted {
-  /** Files that could be the member list, with different contents. */
+  /** Files that could be the member list. Files with identical contents count as one. */
   readonly candidates: readonly GivenFile[];
   /** The member list. Undefined if there is no candidate, or if the auditor has not yet chosen among several. */
   readonly list: GivenFile | undefined;

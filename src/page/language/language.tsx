@@ -12,7 +12,9 @@ const preferences = [
 ];
 const language = bestLanguage(languages, preferences)!;
 
-/** Fetches the texts of the first view, or those of the parts that are loaded later. */
+/**
+ * Fetches the texts that the initial view needs (`first`), or those for the lazily loaded parts of the page (`later`).
+ */
 export async function loadTexts(part: 'first' | 'later'): Promise<void> {
   addTexts((await language[part]()).default);
   document.documentElement.lang = language.code;

@@ -49,8 +49,8 @@ export class BlockStore {
       forks.blocks.filter(({ status }) => status === 'active').map((block) => [block.height, block]),
     );
     for (const { from, to, count } of forks.runs) {
-      // A run takes the hash of its last block, which is known from the block above it. Its parent is the block below
-      // it.
+      // A run is stored under the hash of its last block, which is the `previousHash` of the block above the run. The
+      // run's parent is the block below the run.
       const hash = active.get(to + 1)?.previousHash;
       const parent = active.get(from - 1)?.hash;
       if (hash === undefined || this.#blocks.has(hash)) continue;

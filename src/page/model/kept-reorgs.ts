@@ -13,7 +13,8 @@ const keyOf = (genesis: string): string => `reorganisations of ${HOME_URL} after
 
 /**
  * Persists reorganisations in sessionStorage, per chain, so that they can be replayed after a reload. Their blocks are
- * stored too, because nodes summarise old blocks and may never have had those of a losing branch.
+ * stored too, because nodes report old blocks only in summary and may never have received the blocks of a losing
+ * branch.
  */
 export function keepReorgs(): void {
   let genesis: string | undefined;

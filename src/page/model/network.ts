@@ -25,8 +25,8 @@ const feeds = new Map<string, NodeFeed>();
  */
 const aliases = new Set<string>();
 /**
- * Key of the step in which entries reach a mempool. The step is shown longer, because a miner may remove them within
- * milliseconds.
+ * Key of the step in which entries reach a mempool. This step is shown for longer than others, because a miner may take
+ * the entries within milliseconds.
  */
 const ENTRIES = 'entries';
 const ENTRIES_MS = 2_000;
@@ -44,8 +44,8 @@ export const labChanges = signal(0);
 export const classChanges = signal(0);
 
 /**
- * The home node's latest reorganisation. The lanes follow the home node, so other nodes' reorganisations only move
- * their chips.
+ * The home node's latest reorganisation. The rows (lanes) of the tree are arranged by the home node's active chain, so
+ * another node's reorganisation only moves that node's marker (chip).
  */
 export const reorganised = signal<ReorgRecord | undefined>(undefined);
 
@@ -109,7 +109,7 @@ export function urlHere(url: string): string {
   return isHome ? HOME_URL : origin;
 }
 
-/** Follows these nodes and the home node. */
+/** Subscribes to the events of these nodes and of the home node. */
 export function follow(urls: readonly string[]): void {
   for (const url of new Set([HOME_URL, ...urls])) {
     if (feeds.has(url) || aliases.has(url)) continue;
@@ -142,7 +142,7 @@ function applySnapshot(url: string, { status, peers, mempool, forks }: Snapshot)
     return;
   }
   const before = states.value.get(url);
-  // A node that reconnects may have been upgraded.
+  // Signal a possible restart, because a node that reconnects may have been upgraded.
   if (url === HOME_URL && before?.status !== undefined) homeRestarts.value += 1;
   if (before?.link === 'down' && before.nodeId !== '') announce(t('state.back', { node: status.nodeId }));
   steps.clear(url);
@@ -163,7 +163,8 @@ function applySnapshot(url: string, { status, peers, mempool, forks }: Snapshot)
       searchingOn: status.mining.active ? forks.tip.hash : undefined,
     });
   });
-  // Nodes that switched to this chain earlier have already reported their blocks, so fetch those again.
+  // Clearing the store also removed the blocks reported by nodes that switched to this chain earlier, so fetch their
+  // blocks again.
   if (isOtherChain) {
     for (const node of nodes.peek()) if (node.url !== HOME_URL && isOnChain(node.status)) void refreshTree(node.url);
   }

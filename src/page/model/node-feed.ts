@@ -4,7 +4,7 @@ import type { NodeEvent, Snapshot } from './wire.js';
 
 /** Delay before retrying after a node's state could not be fetched. */
 const RETRY_MS = 1_500;
-/** Number of heights requested in one GET /forks. */
+/** A GET /forks request covers this many block heights. */
 export const TREE_HEIGHTS = 10_000;
 export const MEMPOOL_PAGE = 100;
 

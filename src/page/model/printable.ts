@@ -38,7 +38,7 @@ const UNITS = 12;
 
 /** Returns the first `length` characters of untrusted text on one line, followed by "…" if it was truncated. */
 export function excerpt(text: string, length: number): string {
-  // Segment only as much of a long text as can be needed.
+  // Segment only the start of a long text, since the rest cannot appear in the excerpt.
   const start = text.slice(0, UNITS * length + 1);
   const all = Array.from(characters.segment(start), ({ segment }) => segment);
   // The slice may have cut the last character in half.

@@ -4,8 +4,8 @@ import { request } from './rest.js';
 import type { EntryEvent } from './wire.js';
 
 /**
- * Refreshes in progress, by state part and node URL. At most one request per key is in flight; `again` means that
- * another must follow.
+ * Refreshes in progress, keyed by what is fetched (`mempool` or `peers`) and the node's URL. At most one request per
+ * key is in flight; `again` means that another must follow.
  */
 const refreshing = new Map<string, 'once' | 'again'>();
 
@@ -20,7 +20,7 @@ export async function refresh(url: string, part: 'mempool' | 'peers'): Promise<v
     if (part === 'peers') change(url, { peers: (await request(url, 'GET /peers', {})).peers });
     else change(url, { mempool: await request(url, 'GET /mempool', { query: { limit: MEMPOOL_PAGE } }) });
   } catch {
-    // The event stream detects an unresponsive node.
+    // Ignore the error, because the event stream already detects an unresponsive node.
   }
   const again = refreshing.get(key) === 'again';
   refreshing.delete(key);

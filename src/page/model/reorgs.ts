@@ -21,7 +21,8 @@ export interface ReorgRecord {
   /** Number of entries that returned to the mempool. */
   readonly returned: number | null;
   /**
-   * The blocks at that time. Set only on records restored after a reload, whose blocks the nodes may no longer report.
+   * The blocks that existed when the reorganisation ended. Set only on records restored after a reload, because the
+   * nodes may no longer report those blocks.
    */
   readonly tree?: readonly TreeBlock[];
 }
@@ -35,7 +36,7 @@ const NEWS_MS = 300_000;
 /** Newest first. */
 export const reorgs = signal<readonly ReorgRecord[]>([]);
 
-/** Reorganisations within this time are treated as caused by the same healed partition. */
+/** Reorganisations that occur within this time of each other are treated as results of the same partition healing. */
 const TOGETHER_MS = 30_000;
 
 /**

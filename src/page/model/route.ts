@@ -80,8 +80,8 @@ function parse(hash: string): Route {
   const name = DETAIL_ROUTES.find((known) => known === place);
   if (name === undefined || id === undefined) return { name: 'overview' };
   const text = decode(id);
-  // Chat programs include a trailing full stop in a link, so clean up the hash. The ids of the other routes are not
-  // plain hashes.
+  // Chat programs may make the full stop after a link part of the link, so clean up the hash. Only `block` and `entry`
+  // are cleaned, because the ids of the other routes are not plain hashes.
   const pasted = name === 'block' || name === 'entry' ? readPastedHash(text) : undefined;
   return { name, id: pasted?.isWhole ? pasted.start : text };
 }

@@ -24,7 +24,7 @@ export function MembersPanel(): JSX.Element | null {
   );
 }
 
-/** The node writes these texts, always in English. */
+/** Lists texts under a heading. The texts come from the node and are always in English. */
 function Sentences({
   title,
   texts,

@@ -48,7 +48,7 @@ export function NetworkPanel(): JSX.Element {
   );
 }
 
-/** The nodes in a circle, with a line for each session that a followed node reports. */
+/** The nodes in a circle, with a line for each peer connection reported by the nodes that the page follows. */
 function Links(): JSX.Element {
   const all = nodeTips.value;
   const positionOf = (i: number): { x: number; y: number } => {

@@ -1,8 +1,8 @@
 import { sha256 } from '@noble/hashes/sha2.js';
 import { searchNonce } from './search.js';
 
-// The hash function in src/consensus is not used here, because it needs Node's Buffer and a worker must load all of its
-// code separately.
+// The hash function in src/consensus is not used here, because it needs a polyfill for Node's Buffer, and the worker
+// would have to load its own copy of that code.
 const sha256d = (bytes: Uint8Array): Uint8Array => sha256(sha256(bytes));
 
 export interface MineRequest {

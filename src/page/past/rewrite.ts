@@ -55,8 +55,8 @@ interface RangeContext {
   readonly parentHash: string;
   readonly params: ConsensusParams;
   /**
-   * Ids of the entries whose signatures the node has already verified. Verifying one in the browser takes about a
-   * millisecond.
+   * Ids of the entries whose signatures the node has already verified. These signatures are not verified again, because
+   * each takes about a millisecond in the browser.
    */
   readonly checked: Set<string>;
 }

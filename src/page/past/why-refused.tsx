@@ -14,7 +14,7 @@ export function WhyRefused({ past, blocks }: { readonly past: Past; readonly blo
   const mine = workBehind(rules, blocks);
   const tip = home.value?.tip?.height ?? firstHeight;
   const theirBlocks = tip - firstHeight + 1;
-  // Assume that each block mined since then has the same work as the last loaded block.
+  // Assume that each block after the last loaded block has the same work as that block.
   const each = rules.workOf(blocks.at(-1)!.header.bits);
   const theirs = mine + BigInt(Math.max(0, theirBlocks - blocks.length)) * each;
   const who = nodeTips.value.map(({ nodeId }) => nodeId);

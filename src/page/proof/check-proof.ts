@@ -25,8 +25,8 @@ import { runCheck, type Verdict } from './verdict.js';
 export const MAX_PROOF_BYTES = 100 * 1024 * 1024;
 
 /**
- * Matches the start of statement.json and history.jsonl. This page accepts one file at a time, so it cannot check a
- * history.
+ * Matches the start of statement.json and history.jsonl, which are parts of a history proof. This page accepts one file
+ * at a time, so it cannot check such a proof.
  */
 const HISTORY_START = /^\{"key":"minichain\/statement\/|^\{"height":\d+,"index":\d+,"time":/;
 
@@ -37,8 +37,8 @@ interface WorkSubject {
   readonly form: ProofForm;
   readonly verdict: Verdict;
   /**
-   * The parsed proof, if it is a readable JSON proof. Only that format is self-contained and can be edited in the
-   * workshop.
+   * The parsed proof, if it is a readable JSON proof. Only that format is self-contained, so only it can be edited in
+   * the Workshop component.
    */
   readonly proof: JsonProof | undefined;
 }

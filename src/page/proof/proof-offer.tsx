@@ -88,8 +88,8 @@ function sizeOf(headers: number): string {
 }
 
 /**
- * Reports whether one of the node's Bitcoin anchors covers the entry. Most nodes have no anchors, so check that first
- * to avoid a request that would fail.
+ * Reports whether one of the node's Bitcoin anchors covers the entry. Most nodes have no anchors, so list them first to
+ * avoid a proof request that would fail.
  */
 async function isAnchored(url: string): Promise<boolean> {
   const { anchors } = await askNode(HOME_URL, 'GET /anchors', {});

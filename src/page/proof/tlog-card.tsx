@@ -6,7 +6,7 @@ import { ProofError } from '../../consensus/proofs/proof-error.js';
 import { rich, t } from '../model/format.js';
 import { printable } from '../model/printable.js';
 
-/** The verdict on a .tlog-proof. It is never green, because nobody has confirmed the list that the node sent. */
+/** The verdict on a .tlog-proof. It is never green, because nobody has confirmed the member list that the node sent. */
 export function TlogCard({ result }: { readonly result: TlogProven | ProofError }): JSX.Element {
   if (result instanceof ProofError) {
     return (

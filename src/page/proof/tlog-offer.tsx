@@ -4,7 +4,7 @@ import { t } from '../model/format.js';
 import { getBytes, MinichainError } from '../model/rest.js';
 import { useAnswer } from '../ui/use-answer.js';
 
-/** The members sign shortly after a block becomes final, and no event announces their signatures. */
+/** The members sign shortly after a block becomes final, but no event announces their signatures, so the page polls. */
 const POLL_MS = 2_000;
 
 interface TlogOfferProps {

@@ -24,7 +24,7 @@ export type Verdict = ValidVerdict | InvalidVerdict;
 
 /**
  * Runs a check and returns its verdict.
- * @throws any error other than ProofError, which indicates a fault in the check itself.
+ * @throws any error other than ProofError. Such an error indicates a fault in the check itself.
  */
 export async function runCheck(verify: () => Promise<Proven>): Promise<Verdict> {
   try {

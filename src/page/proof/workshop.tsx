@@ -62,8 +62,8 @@ export function Workshop({ before, first, mayRewrite }: WorkshopProps): JSX.Elem
   const changes = changesOf(proof, before);
   const forgery = changes.length === 0 ? undefined : nextForgery(proof, path);
   const isChanged = states.length > 1;
-  // The check that still fails after all possible forgeries. Changing hashes cannot conceal bytes that are not a valid
-  // entry.
+  // The check that still fails once no forgery is left to apply, or false. It can be `transaction`, because changing
+  // hashes cannot conceal bytes that are not a valid entry.
   const hidden = forgery === undefined && changes.length > 0 && !verdict.holds && verdict.check;
   const isStale = of !== number;
   const shortVerdict = verdict.holds ? t('proof.holds.short') : `✗ ${titleOf(verdict.check)}`;

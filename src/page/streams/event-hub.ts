@@ -42,8 +42,8 @@ class NodeStream {
   ) {}
 
   /**
-   * Keeps the stream open only while a tab is visible, plus a grace period. Browsers allow only six connections per
-   * host across all tabs.
+   * Keeps the stream open only while a tab is visible, plus a grace period, because browsers allow only six connections
+   * per host across all tabs.
    */
   update(nowMs: number): void {
     if (this.tabs().some(({ isVisible }) => isVisible)) {

@@ -68,7 +68,7 @@ async function sharedPort(): Promise<Port | undefined> {
     const worker = new SharedWorker(new URL('./hub-worker.ts', import.meta.url), { type: 'module' });
     return await new Promise((resolve) => {
       worker.addEventListener('error', () => resolve(undefined), { once: true });
-      // The hub's first message is `ready`.
+      // The hub's first message is `ready`, so any message means that the worker has started.
       worker.port.addEventListener('message', () => resolve(worker.port), { once: true });
       worker.port.start();
     });

@@ -4,7 +4,7 @@ import type { TreeBlock } from './tree-block.js';
 export interface TreeIndex {
   readonly byHash: ReadonlyMap<string, TreeBlock>;
   readonly children: ReadonlyMap<string, readonly TreeBlock[]>;
-  /** Hashes of the chain in lane 0. */
+  /** Hashes of the chain in lane 0, the top row of the tree. */
   readonly top: ReadonlySet<string>;
   /** All blocks, in ascending order of height. */
   readonly sorted: readonly TreeBlock[];
@@ -51,9 +51,9 @@ export function firstHeight({ height, run = 1 }: TreeBlock): number {
 }
 
 /**
- * Splits the tree into branches. The chain in lane 0 is one branch. At any other fork, the child with the longest chain
- * continues the branch and each other child starts a new one. The algorithm is iterative, because a branch can be as
- * long as the chain.
+ * Splits the tree into branches. The chain in lane 0 is one branch. At a fork outside that chain, the child with the
+ * longest chain continues the branch and each other child starts a new one. The algorithm avoids recursion, because a
+ * branch can be as long as the chain.
  */
 export function findBranches({ byHash, children, top, sorted }: TreeIndex): Branch[] {
   const reach = new Map<string, number>();

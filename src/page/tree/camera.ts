@@ -72,7 +72,7 @@ export const camera = computed(() => {
   const scale = grid.value.column * zoom.value;
   const { left, right } = margin.value;
   const atTip = Math.min(left, width - right - extent.value.width * scale);
-  // Also show the column to the left, which contains the parent.
+  // Also show the column to the left of `at`, which contains that block's parent.
   const atShown = left + (1 - (extent.value.at ?? extent.value.width)) * scale;
   const spare = Math.max(0, height - heightOf(extent.value.lanes) * zoom.value);
   return {

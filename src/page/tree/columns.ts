@@ -2,7 +2,7 @@ import { firstHeight, type TreeIndex } from './branches.js';
 import type { TreeBlock, TreeView } from './tree-block.js';
 
 interface Folding {
-  /** Minimum length of a run of quiet blocks that is folded. */
+  /** Minimum length of a run of quiet blocks (see isQuietBlock) that is folded. */
   readonly minRun: number;
   /** Number of blocks below a tip that are never folded. */
   readonly nearTip: number;

@@ -3,8 +3,9 @@ import { findColumns, type Column } from './columns.js';
 import type { BlockState, Box, Edge, Ghost, GhostBox, Layout, TreeBlock, TreeView } from './tree-block.js';
 
 /**
- * Positions every block of the tree. The height determines the column and the branch determines the lane, with lane 0
- * for the chain that ends at `view.tip`. Long runs of quiet blocks are folded into one capsule per lane.
+ * Positions every block of the tree. The height determines the column and the branch determines the lane (row), with
+ * lane 0 for the chain that ends at `view.tip`. Long runs of blocks without forks are folded into one box, a capsule,
+ * per lane.
  */
 export function layout(blocks: readonly TreeBlock[], view: TreeView): Layout {
   const index = indexTree(blocks, view.tip);
@@ -106,7 +107,7 @@ interface Window {
   readonly lanes: number;
 }
 
-/** More boxes than this would need more than about 400 SVG elements. */
+/** Limits the size of the DOM. This many boxes need about 400 SVG elements. */
 export const MAX_BOXES = 130;
 
 /** Returns the boxes and edges inside the window. If there are more than MAX_BOXES, keeps those nearest the middle. */

@@ -14,8 +14,8 @@ import type { Box, Chip, Layout, TreeView } from './tree-block.js';
 export const unfolded = signal<ReadonlySet<number>>(new Set());
 
 /**
- * The layout's inputs other than the blocks. They are serialised so that they compare by value, and figures that change
- * every second do not trigger a new layout.
+ * The layout's inputs other than the blocks. They are serialised so that they compare by value. Otherwise status
+ * figures that change every second would trigger a new layout.
  */
 const viewText = computed(() => {
   const past = replayed.value;
@@ -46,7 +46,10 @@ const opened = computed(() => {
 
 const view = computed<TreeView>(() => ({ ...(JSON.parse(viewText.value) as TreeView), unfolded: opened.value }));
 
-/** The layout of the whole tree. It is recomputed when the blocks, a node's tip or a miner's parent block change. */
+/**
+ * The layout of the whole tree. It is recomputed when the blocks change, or when a node moves to another tip or mines
+ * on another block.
+ */
 export const tree = computed(() => {
   void blocks.version.value;
   const { record } = replayed.value ?? {};

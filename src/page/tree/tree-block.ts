@@ -31,7 +31,10 @@ export interface Ghost {
 export interface TreeView {
   /** Tip of the chain in lane 0. */
   readonly tip: string;
-  /** Tip of the active chain, if it differs from `tip`. This happens during a replay, in which the lanes swap last. */
+  /**
+   * Tip of the active chain, if it differs from `tip`. This happens during a replay, because the new branch moves to
+   * lane 0 only in the last step.
+   */
   readonly activeTip?: string | undefined;
   readonly chips: readonly Chip[];
   readonly ghosts: readonly Ghost[];

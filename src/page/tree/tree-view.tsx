@@ -22,8 +22,8 @@ const SOME = 84;
 const ZOOM_STEP = 1.25;
 
 /**
- * Sorts boxes in an order that does not change when branches swap lanes. Chromium can keep painting an element in its
- * old state after the element has been moved within the DOM.
+ * Sorts boxes in an order that does not change when branches swap lanes. This avoids moving elements within the DOM,
+ * after which Chromium can keep painting them in their old state.
  */
 function byPosition(a: Box, b: Box): number {
   return a.x - b.x || (a.key < b.key ? -1 : 1);

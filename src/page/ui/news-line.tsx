@@ -26,7 +26,8 @@ export function NewsLine(): JSX.Element {
 
 function Newest(): JSX.Element | null {
   if (replay.value?.isPlaying === false) return <Replay {...replay.value} />;
-  // A partition also counts as a split, because the summary regards a side that has mined no block as merely behind.
+  // Check `isCut` too: during a partition, the summary describes a side that has mined no block as merely behind, not
+  // as split.
   const isSplit = summary.value.mood === 'split' || isCut.value;
   if (news.value === 'reorg' && !isSplit) return <Reorganisation />;
   if (news.value === 'entry') return <Journey />;

@@ -34,7 +34,7 @@ export function watchForTrouble(): void {
   effect(() => {
     if (homeRestarts.value > 0) void checkVersion();
   });
-  // Browsers also report ResizeObserver loops as error events, but without an Error object.
+  // Browsers also report ResizeObserver loops as error events. Those have no Error object and are ignored.
   addEventListener('error', ({ error }) => {
     if (error instanceof Error) trouble.value ??= 'broken';
   });

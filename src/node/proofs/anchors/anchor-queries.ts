@@ -45,7 +45,7 @@ export class AnchorQueries {
   /**
    * Returns the paths from the Merkle root of an active block to Bitcoin, or to calendars whose attestations are still
    * pending.
-   * @throws HttpProblem 409 `block-unanchored`, or the reason of `caller` once it is aborted.
+   * @throws HttpProblem 409 `block-unanchored`, or the abort reason if the AbortSignal `caller` is aborted.
    */
   async pathsFrom(node: BlockNode, caller: AbortSignal): Promise<KnownPath[]> {
     const { chain, store, tree, calendars } = this.#deps;

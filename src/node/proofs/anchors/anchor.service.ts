@@ -17,12 +17,15 @@ const PERIOD_MS = 3_600_000;
 /** Delay before the first run, which lets a starting node fetch the blocks that it missed. */
 const FIRST_MS = 60_000;
 /**
- * Limits on the number of pending anchors and on the time for one follow-up pass. The next pass continues with older
- * anchors.
+ * One follow-up pass checks at most this many pending anchors, and takes about this long at most. The next pass
+ * continues with the older anchors.
  */
 const MAX_OPEN = 48;
 const MAX_PASS_MS = 20_000;
-/** One completed calendar is enough for an anchor. The other calendars are polled until the anchor is this old. */
+/**
+ * An anchor is complete once one calendar has committed it to Bitcoin. The other calendars are still polled until the
+ * anchor is this old.
+ */
 const FOLLOW_UP_TIMEOUT_MS = 7 * 86_400_000;
 
 interface AnchorServiceDeps {
@@ -68,7 +71,7 @@ export class AnchorService implements OnApplicationBootstrap, BeforeApplicationS
    * @throws HttpProblem 409 `no-calendars`, 502 `calendars-failed`.
    */
   async anchor(): Promise<Anchor> {
-    // A submission in progress may have started with an older tip.
+    // Wait for a submission in progress instead of sharing its result, because it may have started with an older tip.
     await this.#submitting?.catch(() => undefined);
     const { hash } = await (this.#submitting ??= this.#submit().finally(() => (this.#submitting = undefined)));
     await this.followUp();

@@ -5,7 +5,7 @@ import type { BlockPlace } from '../../../consensus/proofs/work/header-tree.js';
 import { decodeOts, encodeOtsPaths, type KnownPath } from '../../../consensus/proofs/bitcoin/ots-file.js';
 import { bitcoinTimeOf } from '../../../consensus/proofs/bitcoin/ots-proof.js';
 
-/** A hash over all blocks up to this one, which was submitted to calendars. */
+/** A hash that was submitted to calendars. It covers all blocks up to the one identified by `height` and `hash`. */
 export interface Anchor extends BlockPlace {
   /** Submission time, in milliseconds since the epoch. */
   readonly submittedMs: number;

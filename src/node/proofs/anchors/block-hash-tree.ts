@@ -29,7 +29,7 @@ export class BlockHashTree {
 
   /**
    * Returns the root over all blocks up to `tip`, which may be any stored block.
-   * @throws the reason of `caller` once it is aborted.
+   * @throws the abort reason if the AbortSignal `caller` is aborted.
    */
   async root(tip: BlockNode, caller?: AbortSignal): Promise<Buffer> {
     await this.#prepare(tip, caller);
@@ -38,7 +38,7 @@ export class BlockHashTree {
 
   /**
    * Returns the steps from the hash of the block at this height to the root over all blocks up to `tip`.
-   * @throws the reason of `caller` once it is aborted.
+   * @throws the abort reason if the AbortSignal `caller` is aborted.
    */
   async steps(height: number, tip: BlockNode, caller?: AbortSignal): Promise<OtsStep[]> {
     await this.#prepare(tip, caller);
@@ -86,7 +86,7 @@ export class BlockHashTree {
   }
 }
 
-/** The blocks from the genesis to a stored tip, even if a reorganisation has undone the last of them. */
+/** The blocks from the genesis to a stored tip, including any that a reorganisation has since undone. */
 class Branch {
   readonly height: number;
   readonly #undone = new Map<number, Hash>();
@@ -115,7 +115,7 @@ export function leafOf(data: Uint8Array): Buffer {
 }
 
 /**
- * Returns the root above one level of a tree.
+ * Computes the root of a tree from one of its levels.
  * @param row leaves, or the roots of equally sized subtrees, of which the last may be smaller.
  */
 export function rootOfRow(row: readonly Buffer[]): Buffer {

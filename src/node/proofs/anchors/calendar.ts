@@ -5,8 +5,8 @@ import { ProofError } from '../../../consensus/proofs/proof-error.js';
 const MAX_RESPONSE_BYTES = 10_000;
 const TIMEOUT_MS = 5_000;
 /**
- * Limit on the steps from an anchor's root to Bitcoin; public calendars need about 90. A file may have 255 steps, and
- * the path from an entry to the root takes up to 150.
+ * Limit on the steps from an anchor's root to Bitcoin; public calendars need about 90. The limit keeps a proof within
+ * the 255 steps that an .ots file may have, since the path from an entry to the root takes up to 150.
  */
 const MAX_STEPS = 100;
 
@@ -82,7 +82,7 @@ export class Calendar {
       const response = await fetch(this.origin + path, {
         ...(body === undefined ? {} : { method: 'POST', body }),
         headers: { accept: 'application/vnd.opentimestamps.v1' },
-        // A redirect could lead to any host that this machine can reach.
+        // Do not follow redirects, because one could lead to any host that this machine can reach.
         redirect: 'manual',
         signal: AbortSignal.any([signal, end.signal]),
       });

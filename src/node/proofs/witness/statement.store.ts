@@ -105,7 +105,7 @@ function prepareStatements(database: Database) {
     setReadTo: database.prepare<[Buffer]>(`
       INSERT INTO meta (key, value) VALUES ('${READ_TO}', ?) ON CONFLICT (key) DO UPDATE SET value = excluded.value
     `),
-    // Ed25519 allows many signatures of one text. The first that appears in the chain counts.
+    // One key can produce many valid Ed25519 signatures of the same text. Only the first in the chain is stored.
     add: database.prepare<[string, number, number, Buffer, Buffer, number]>(
       'INSERT OR IGNORE INTO statements (author, fits, height, hash, entry, stands_at) VALUES (?, ?, ?, ?, ?, ?)',
     ),

@@ -11,7 +11,7 @@ const SHOWN_MISSING = 10;
  */
 const MAX_KEYS = 100;
 const MAX_STATEMENTS = 1_000;
-/** Maximum number of headers after the first signed block if the request names no keys, which is 1.6 MB. */
+/** If the request names no keys, a proof has at most this many headers (1.6 MB) after the first signed block. */
 const MAX_HEADERS = 10_000;
 
 type Witness = Witnesses['witnesses'][number];
@@ -57,7 +57,7 @@ export class WitnessQueries {
   }
 
   /**
-   * Returns one signature per key, for this block or the next block that the key has signed.
+   * Returns one signature per key: of this block or, failing that, of the nearest later block that the key has signed.
    * @param authors the fingerprints of the keys. The default is the keys that signed first.
    * @returns undefined if none of the keys has signed.
    */

@@ -72,8 +72,8 @@ export class WitnessService implements OnApplicationBootstrap, BeforeApplication
   }
 
   /**
-   * Allows or suspends signing. A node in a partitioned minority, or one that still lacks blocks, also has settled
-   * blocks, but these may be undone later.
+   * Allows or suspends signing. Signing is suspended on the minority side of a partition and while the node still lacks
+   * blocks, because blocks that look settled to such a node may be undone later.
    */
   setInMajority(isInMajority: boolean): void {
     this.#isInMajority = isInMajority;
