@@ -76,7 +76,10 @@ export class BlockSearch {
     this.hasher.cancel();
   }
 
-  /** Handles new mempool entries. If one fits into the template, the search is cancelled once it is REFRESH_MS old. */
+  /**
+   * Handles new mempool entries. If one fits into the template, the search is cancelled as soon as it has run for
+   * REFRESH_MS, so that the next template includes the entry.
+   */
   onAdded(transactions: readonly Entry[]): void {
     const run = this.#run;
     if (run === undefined || this.#refresh !== undefined) return;

@@ -40,7 +40,7 @@ export interface TemplateOptions {
 
 /**
  * Builds the block to mine on `parent`: a coinbase, followed by every transaction that still fits into maxBlockBytes. A
- * transaction that does not fit is skipped, so that it does not delay later ones. It will be first in the next block.
+ * transaction that does not fit is left for a later block, and does not delay the smaller ones after it.
  */
 export function buildTemplate(options: TemplateOptions): BlockTemplate {
   const { parent, params } = options;
@@ -85,7 +85,7 @@ export class TemplateSource {
 
   constructor(options: TemplateSourceOptions) {
     this.#options = options;
-    // Start at random, so that no two nodes search the same header, even if they have the same id.
+    // Start at a random extra nonce, so that no two nodes search the same header, even if they have the same id.
     this.#extraNonce = Buffer.from(options.random.bytes(8)).readBigUInt64LE();
   }
 

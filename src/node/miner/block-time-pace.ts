@@ -6,11 +6,14 @@ import { buildTemplate } from './block-template.js';
 const MAX_AHEAD_MS = 60_000;
 /** Block time moves in whole seconds and the median lags behind, so slowing down must start before the limit. */
 const SLOW_AHEAD_MS = MAX_AHEAD_MS - 3_000;
-/** Six blocks move the median of eleven by one second. */
+/**
+ * Six blocks move the median of the last eleven block times by one second, so at six blocks per second block time keeps
+ * pace with the clock.
+ */
 const STEADY_SPACING_MS = 167;
 /**
- * Block spacing beyond the limit. It is long enough for the clock to catch up, and short enough not to trigger a
- * takeover.
+ * Block spacing while block time is more than MAX_AHEAD_MS ahead. It is long enough for the clock to catch up, and
+ * short enough that no other member takes over the mining.
  */
 const CATCH_UP_SPACING_MS = 400;
 

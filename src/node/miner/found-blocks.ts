@@ -11,7 +11,10 @@ import { isStorageFull } from '../storage/storage-errors.js';
 import type { SearchEnd, SearchStarted } from './miner.events.js';
 import type { MinerMetrics } from './miner.metrics.js';
 
-/** Validating or storing a block with more transactions than this takes tens of milliseconds. */
+/**
+ * Validating or storing a block with more transactions than this takes tens of milliseconds, so `submit` yields to the
+ * event loop before and after.
+ */
 const BIG_BLOCK_TRANSACTIONS = 1_000;
 
 interface FoundBlocksDeps {
@@ -71,7 +74,7 @@ export class FoundBlocks {
     if (this.#isStoring) {
       this.#countIfLost(() => this.#deps.chain.validateOnTip(block));
       this.#deps.sealed(block);
-      // Yield so that the block is sent to peers now. Nothing is sent while the commit runs.
+      // Yield so that the block is sent to peers now, because nothing can be sent while the database commits it.
       await nextTurn();
     }
     // Peers may already be building on the block, so it is stored even if the tip has changed.

@@ -2,8 +2,8 @@
 const BATCH_MS = 50;
 
 /**
- * Paces hashing under a rate limit. If a wait overruns, up to one batch of lost time may be made up. Longer pauses earn
- * no further credit.
+ * Paces hashing under a rate limit. If a wait lasts longer than planned, later waits are shortened to make up for the
+ * lost time, by at most BATCH_MS in total.
  */
 export class HashPace {
   /** The time at which the current limit allows the next batch. */

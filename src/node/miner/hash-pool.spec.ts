@@ -64,7 +64,7 @@ describe('HashPool', () => {
   ])('searches in the calling thread only for an easy target without a rate limit: %o', async (options) => {
     await startPool({ triesEasyTargets: true, maxHashRate: options.maxHashRate });
     const searching = pool.search(headerWith(1), encodeTarget(bitsOfDifficulty(options.difficulty)));
-    // No thread can have reported yet.
+    // Cancel before any thread can report, so that only a search in the calling thread ends as 'found'.
     pool.cancel();
     const result = await searching;
     expect(result.kind).toBe(options.isInline ? 'found' : 'cancelled');
@@ -90,7 +90,7 @@ describe('HashPool', () => {
     const search = pool.search(headerWith(1), hopeless);
     await vi.waitFor(() => expect(pool.hashesDone).toBeGreaterThan(LIMIT / 2), DEADLINE);
     const seconds = (performance.now() - startedMs) / 1000;
-    // Allow for the initial 50 ms batch, and as much again for made-up time.
+    // Allow for the initial 50 ms batch, and for another batch that makes up for an overlong wait.
     expect(pool.hashesDone).toBeLessThanOrEqual((seconds + 0.15) * LIMIT);
     pool.limit(1);
     const before = pool.hashesDone;

@@ -229,7 +229,8 @@ export class HashPool implements Hasher {
     const range = search?.ranges.get(thread);
     if (search === undefined || range === undefined) return;
     const progress = this.#counter(thread.index, 8);
-    // The progress belongs to an earlier job if the thread crashed before its first chunk of this one.
+    // Resume only from progress in this job. If the thread crashed before its first chunk, the recorded progress still
+    // belongs to an earlier job.
     if (progress >> 32n === BigInt(search.id)) {
       search.ranges.set(thread, { ...range, start: Number(progress & 0xffff_ffffn) });
     }

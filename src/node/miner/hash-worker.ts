@@ -1,5 +1,6 @@
-// Entry point of a mining thread. Node loads this file directly, as .ts from src or as .js from dist. Static imports of
-// our code are therefore limited to types, and the kernel is imported dynamically with this file's extension.
+// Entry point of a mining thread. Node loads this file directly, as .ts from src or as .js from dist. The extension of
+// our other modules varies in the same way, so they are imported dynamically with this file's extension, and only their
+// types are imported statically.
 import { setPriority } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
 import type * as PaceModule from './hash-pace.js';

@@ -6,7 +6,10 @@ import type { Clock, Timer } from '../common/clock.js';
  * pauses.
  */
 const BASE_TIMEOUT_MS = 850;
-/** Staggers the successors. The second waits an extra half of this time, the third three quarters, and so on. */
+/**
+ * Staggers the timeouts of the members that are in line to take over the mining. The second in line waits an extra half
+ * of this time, the third three quarters, and so on.
+ */
 const SUCCESSORS_SPREAD_MS = 450;
 /** Extra delay for a node that is not a member, so that all members time out first. */
 const FOLLOWER_DELAY_MS = 1_200;
@@ -18,7 +21,10 @@ const MINING_TIMES = 5;
  */
 const GRACE_MS = 50;
 const GRACE_PER_ENTRY_MS = 0.05;
-/** While blocks keep arriving, an entry may wait for this many timeouts. With a backlog, the larger number applies. */
+/**
+ * How many timeout periods an entry may stay pending while blocks keep arriving. BACKLOG_TIMEOUTS applies instead if
+ * the pending entries fill a whole block.
+ */
 const OMISSION_TIMEOUTS = 2;
 const BACKLOG_TIMEOUTS = 10;
 const SAMPLE_ENTRIES = 200;
@@ -52,7 +58,7 @@ export class LeadWatch {
     this.#options = options;
   }
 
-  /** @param isWaiting whether entries are pending that this node leaves to the mining member. */
+  /** @param isWaiting whether this node has pending entries and expects the mining member to mine them. */
   update(isWaiting: boolean): void {
     if (!isWaiting) return this.stop();
     this.#silence ??= this.#afterTimeouts(1, () => {

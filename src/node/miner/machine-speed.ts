@@ -18,7 +18,7 @@ export function machineSpeed(): number {
 
 function measureCore(): number {
   const kernel = createKernel(loadKernel());
-  // No hash is below a target of zero.
+  // A target of zero is never met, so every scan runs to its end.
   kernel.setJob(Buffer.alloc(80), Buffer.alloc(32));
   const endMs = performance.now() + MEASURE_MS;
   let minMs = Infinity;

@@ -12,7 +12,10 @@ import type { MemberRules, MiningRole } from './mining-policy.js';
 
 /** The longest pause to collect entries, so that mining continues even if finality stalls. */
 const MAX_COLLECTING_MS = 200;
-/** Time allowed per writer of a final block to submit its next entry, if all of them do so concurrently. */
+/**
+ * After a block becomes final, its writers (the clients that submitted its entries) are expected to submit their next
+ * entries concurrently. This is the time allowed for that, per writer.
+ */
 const RETURN_MS_PER_WRITER = 1;
 /** The hash rate of a modest machine, assumed because the mining member's rate is unknown. */
 const ASSUMED_HASHES_PER_SECOND = 2_000_000;
@@ -44,8 +47,8 @@ export class MemberMining implements MemberRules {
   /** When the tip arrived (monotonic), and how many entries it has. */
   #tip = { atMs: -Infinity, entries: 0 };
   /**
-   * Set when the tip becomes final. `entries` is the expected mempool size once all the tip's writers have submitted
-   * again.
+   * Set when the tip becomes final. `entries` is the expected mempool size once every client with an entry in the tip
+   * has submitted its next entry.
    */
   #expected: { readonly entries: number; readonly afterTipMs: number } | undefined;
   /** Cached result of forcedBlockTimeMs for the current tip. */
@@ -140,8 +143,8 @@ export class MemberMining implements MemberRules {
 
   /**
    * How long to collect entries after a new tip. Each block and voting round costs CPU time on every node. Under load,
-   * the next block therefore waits until the tip is final, and then for the next entries of the writers that were
-   * waiting for finality.
+   * the next block therefore waits until the tip is final. It then waits a little longer, because clients that were
+   * waiting for the tip's finality are about to submit their next entries.
    */
   get #collectingMs(): number {
     const { membership, mempool } = this.#options;

@@ -28,10 +28,10 @@ export class MineQueueFullError extends Error {
  * request for a single block by only one block.
  */
 export class MineQueue {
-  /** The first request gets the next block. */
+  /** The waiting requests. The one at the front gets the next block. */
   readonly #requests: MineRequest[] = [];
 
-  /** Whether no request needs another block. */
+  /** True if no request is waiting for a block. Aborted requests do not count. */
   get isEmpty(): boolean {
     return this.#requests.every(({ isAborted }) => isAborted);
   }

@@ -37,8 +37,8 @@ export interface MinerEventMap {
    */
   readonly found: { readonly node: BlockNode; readonly entries: number };
   /**
-   * The search ended without a block. `end` is also `stale` if the tip changed just after a nonce was found, and also
-   * `failed` if the chain rejected the block.
+   * The search ended without a block. A nonce may still have been found: `end` is `stale` if the tip changed just
+   * afterwards, and `failed` if the chain rejected the block.
    */
   readonly cancelled: SearchStarted & { readonly end: Exclude<SearchEnd, 'found'> };
 }

@@ -220,7 +220,8 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
   }
 
   /**
-   * Sets whether this node is connected to most others. Only then does it mine empty blocks until entries are settled.
+   * Sets whether this node is connected to most other nodes. With `until_settled`, only such a node mines empty blocks
+   * to settle entries.
    */
   setInMajority(isInMajority: boolean): void {
     this.#policy.isInMajority = isInMajority;
@@ -312,7 +313,7 @@ export class MinerService implements OnApplicationBootstrap, BeforeApplicationSh
     this.#events.emit('found', { node, entries });
   };
 
-  /** Delays the next attempt, longer each time, and immediately rejects the request that the block was for. */
+  /** Handles a failed attempt: starts the retry delay, and rejects the request that would have received the block. */
   #onFailure(error: unknown): void {
     handleFailure(error, this.#backoff, this.#log);
     this.#requests.rejectNext(error);

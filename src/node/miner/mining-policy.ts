@@ -3,8 +3,8 @@ import { between, type Random } from '../common/random.js';
 import type { BlockchainSection } from '../config/node-config.js';
 
 /**
- * Delay before an empty block ends a tie, which would otherwise last until the next entry (docs/architecture.md,
- * "Mining and ties").
+ * Delay before the node mines an empty block to end a tie. Without that block, the tie would last until the next entry
+ * (docs/architecture.md, "Mining and ties").
  */
 const TIE_DELAY_MS: DelayMs = [2000, 6000];
 /**
@@ -74,8 +74,8 @@ export class MiningPolicy {
   /** Like isInMajority, this may be changed at any time. Call update() afterwards. */
   settings: MiningSettings;
   /**
-   * Whether this node is connected to most others. Only the majority side of a partition settles entries, or both sides
-   * would.
+   * Whether this node is connected to most other nodes. Only such a node mines empty blocks to settle entries, because
+   * otherwise both sides of a partition would settle their own branch.
    */
   isInMajority = false;
 

@@ -92,7 +92,7 @@ export function parsePs(text: string): ProcessInfo[] {
 
 /** Kills the child and every process that it has started. */
 export function killAll({ pid, exitCode }: ChildProcess, folder: string): void {
-  // Windows quickly reuses the id of an exited process.
+  // Windows quickly reuses the id of an exited process, so killing by that id could hit an unrelated one.
   if (pid === undefined || (IS_WINDOWS && exitCode !== null)) return;
   if (IS_WINDOWS) return void spawnSync('taskkill', ['/pid', String(pid), '/t', '/f']);
   const processes = processesOf(pid, folder) ?? [];

@@ -33,8 +33,8 @@ export class Race {
   readonly #chain = { own: 0, others: 0 };
   readonly #luck: Buffer;
   /**
-   * True if the other miners have just found a block, so that a branch of equal length can still reach some of them
-   * first.
+   * True if the other miners have just found a block. A branch of equal length that is published now can still reach
+   * some of them before that block does.
    */
   #canTie = false;
   #isTie = false;

@@ -118,7 +118,8 @@ export async function withSolution<T>(
   };
 
   const env = { ...terminal.env, ...variables, TMPDIR: cwd, PYTHONUNBUFFERED: '1' };
-  // The ulimit also bounds files outside the folder. Its unit is 512 bytes.
+  // The folder's size is checked separately. `ulimit -f` also limits files that are written outside the folder. Its
+  // unit is 512 bytes.
   const limited = IS_WINDOWS ? command : `ulimit -c 0; ulimit -f ${MAX_BYTES / 512}; ${command}`;
   const child = spawn(limited, { cwd, env, shell: true, detached: !IS_WINDOWS });
   const closed = new Promise<void>((done) => child.on('close', () => done()));

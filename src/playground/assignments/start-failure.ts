@@ -14,7 +14,8 @@ const NOT_STARTED_TEXT = /is not recognized as an internal or external command|C
  */
 export function startFailure(command: string, cwd: string, code: number | null, errors: string): string | undefined {
   if (code === null || code === 0) return undefined;
-  // Interpreters have no common exit code for a missing script, but all of them print the script's name.
+  // Interpreters have no common exit code for a missing script, but all of them print the script's name. So search the
+  // error output for the file names in the command.
   const words = [...command.matchAll(/"([^"]*)"|'([^']*)'|[^\s;&|<>]+/g)].map(
     (match) => match[1] ?? match[2] ?? match[0],
   );

@@ -7,8 +7,8 @@ import { KeptChains, type Chain } from './kept-chains.js';
 import type { PlannedNode } from './plan-cluster.js';
 
 /**
- * How long to wait for the requesting node to report that it has sent its response. After that the change begins
- * anyway.
+ * How long to wait for the node that requested the change to report that it has responded to its client. After that the
+ * change begins anyway.
  */
 const RESPONSE_TIMEOUT_MS = 2_000;
 /** How long to wait for a node to start. A node that takes longer is assumed to be loading a long chain. */

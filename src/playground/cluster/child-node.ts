@@ -62,7 +62,8 @@ export class ChildNode {
 
   kill(signal: NodeJS.Signals): void {
     if (!IS_WINDOWS || signal === 'SIGKILL') this.#process.kill(signal);
-    // Windows has no signal other than SIGKILL. Close the channel instead, which makes the node stop itself.
+    // On Windows, every signal kills the process immediately. Close the IPC channel instead, which makes the node stop
+    // itself cleanly.
     else if (signal === 'SIGTERM' && this.#process.connected) this.#process.disconnect();
   }
 

@@ -14,7 +14,7 @@ import { refusalOf } from './cluster-refusal.js';
 /** How long to wait for a node to acknowledge an order. A node that takes longer is busy or has died unnoticed. */
 const ORDER_TIMEOUT_MS = 3_000;
 
-/** Forwards the requests of any node's lab to all nodes of the cluster. */
+/** Starts the cluster's side of the lab, which carries out a lab request from any one node on all nodes. */
 export function openLab(cluster: Cluster): void {
   const lab = new ClusterLab(cluster);
   cluster.events.on('message', (nodeId, message) => lab.received(nodeId, message)).on('changed', () => lab.changed());
@@ -36,7 +36,7 @@ class ClusterLab {
   readonly #chain: ChainChange;
   #partition: (Partition & { readonly endsAtMs: number }) | undefined;
   readonly #shares = new LabSetting<SharedHashRate>();
-  /** Id of the node whose guests are mining. */
+  /** Id of the node that hosts a class, while its guests are mining. */
   #host: string | undefined;
   #lastId = 0;
 
@@ -171,7 +171,7 @@ class ClusterLab {
     this.#resumes.delete(nodeId);
     if (verb !== 'pause' || seconds === undefined) return;
     const resume = (): void => {
-      // The node may have been killed in the meantime.
+      // Ignore a failure, because the node may have been killed in the meantime.
       void this.#cluster.act('resume', nodeId).catch(() => undefined);
     };
     this.#resumes.set(nodeId, setTimeout(resume, seconds * 1000).unref());

@@ -46,9 +46,9 @@ export async function openControl(path: string, cluster: Cluster): Promise<() =>
     rmSync(path, { force: true });
     await listen(server, path);
   }
-  // On Windows, only the owner can write to a pipe by default.
+  // Restrict the socket to its owner. On Windows, only the owner can write to a pipe by default.
   if (!IS_WINDOWS) chmodSync(path, 0o600);
-  // The nodes keep this process alive; the socket must not.
+  // The node processes keep this process alive. Once they have exited, the socket must not keep it running.
   server.unref();
   return () => {
     server.close();

@@ -28,8 +28,8 @@ export interface Chain {
 }
 
 /**
- * The chains that a cluster can run on: the configured ("first") chain, and the chains that the lab created, which are
- * stored next to its data.
+ * The chains that a cluster can run on: the configured ("first") chain, and the chains that the lab created. The lab's
+ * chains are stored in the directory `chains` next to the nodes' data.
  */
 export class KeptChains {
   readonly first: Chain;
@@ -92,9 +92,9 @@ export class KeptChains {
         MINICHAIN_BLOCKCHAIN_FAST_BLOCKS: 'false',
         MINICHAIN_NETWORK_NAME: name,
         MINICHAIN_NODE_DATA_DIR: join(directory, config.node.nodeId),
-        // The pinned blocks belong to the first chain.
+        // Clear the checkpoints, because they name blocks of the first chain.
         MINICHAIN_BLOCKCHAIN_CHECKPOINTS: '',
-        // The members' votes also refer to the first chain.
+        // Run without members, because their votes also refer to the first chain.
         MINICHAIN_MEMBERS_LIST: undefined,
         MINICHAIN_MEMBERS_FOLDER: undefined,
       }),

@@ -22,7 +22,8 @@ export type RuleFlags = { readonly [Rule in keyof MemberRules]?: MemberRules[Rul
 /** Chooses the rules of a new network and stores them in `directory`. @throws CliError */
 export function createRules(directory: string, node: PlannedNode, flags: RuleFlags): void {
   const { blockchain } = node.config;
-  // Retargeting excludes fast blocks, and its difficulty is a lower limit that the user chose.
+  // If retargeting is configured, keep the configured values: retargeting is incompatible with fast blocks, and the
+  // difficulty is then a lower limit that the user chose.
   const defaults = blockchain.retargetInterval > 0 ? blockchain : { difficulty: MEMBER_DIFFICULTY, fastBlocks: true };
   const { difficulty = defaults.difficulty, fastBlocks = defaults.fastBlocks } = requestedRules(node, flags);
   writeOut(
@@ -36,8 +37,8 @@ fast_blocks = ${fastBlocks}
 }
 
 /**
- * The rules of the network in `directory`, as environment variables.
- * @throws CliError (usage) if a flag or variable contradicts them; ConfigError
+ * Returns the rules of the network in `directory`, as environment variables.
+ * @throws CliError (usage) if a flag or variable contradicts these rules, or ConfigError.
  */
 export function loadRules(directory: string, node: PlannedNode, flags: RuleFlags): Record<string, string> {
   const path = join(directory, FILE);
@@ -57,7 +58,7 @@ export function loadRules(directory: string, node: PlannedNode, flags: RuleFlags
     : {};
 }
 
-/** Flags take precedence over the environment. */
+/** Returns the rules that the user set with a flag or an environment variable. Flags take precedence. */
 function requestedRules({ env, config: { blockchain } }: PlannedNode, flags: RuleFlags): RuleFlags {
   return {
     difficulty: flags.difficulty ?? (env[DIFFICULTY_VARIABLE] === undefined ? undefined : blockchain.difficulty),

@@ -20,13 +20,13 @@ export function withMembers(nodes: readonly PlannedNode[], flags: RuleFlags = {}
   if (!existsSync(name)) {
     makeMembers(nodes, directory);
     createRules(directory, first, flags);
-    // Write the name last. If it is missing, the next run creates everything again.
+    // Write the name last. If this run is interrupted, the missing name makes the next run create everything again.
     writeOut(name, `members-${randomBytes(4).toString('hex')}\n`);
   }
   const networkEnv = {
     ...loadRules(directory, first, flags),
     MINICHAIN_NETWORK_NAME: readFileSync(name, 'utf8').trim(),
-    // The pinned blocks belong to another chain.
+    // Clear the checkpoints, because they name blocks of the configured chain.
     MINICHAIN_BLOCKCHAIN_CHECKPOINTS: '',
   };
   const moved = nodes.map(({ configPath, env }, i) =>

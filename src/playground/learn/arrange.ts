@@ -1,4 +1,5 @@
-// Records how a chapter has set up the network, so that an outside change can be distinguished from a long wait.
+// Records how a chapter has set up the network. If a step takes long, the page can then check whether somebody else has
+// changed that setup.
 import { MAX } from '../../client/lab-limits.js';
 import { lab, labs, perform, type LabCall } from '../lab/page/lab.js';
 
@@ -34,7 +35,10 @@ export function wasChanged(): boolean {
   return [...settings()].some(([name, value]) => (expected.get(name) ?? value) !== value);
 }
 
-/** A cut or a delay must not expire while the teacher talks. Its lease still ends it when the page is closed. */
+/**
+ * Gives a cut or a delay the maximum duration, so that it does not expire while the teacher talks. The page's lease
+ * still ends it when the page is closed.
+ */
 function withMaxDuration(call: LabCall): LabCall {
   const isFault = call.body !== undefined && /\/lab\/(partition|links)/.test(call.url);
   return isFault ? { ...call, body: { ...(call.body as object), seconds: MAX.seconds } } : call;

@@ -4,7 +4,9 @@ import { readFile } from 'node:fs/promises';
 import { sep } from 'node:path';
 import { getFileNameLowLevel } from 'yauzl';
 
-/** A read-only view of an export, on disk or in a zip file. Contents are read on demand. */
+/**
+ * A read-only view of a file or folder among the submissions, on disk or in a zip file. Contents are read on demand.
+ */
 export type Item = Folder | File | Unusable;
 
 export interface Folder {
@@ -68,7 +70,10 @@ function itemsIn(folder: Buffer, followsLinks: boolean): Item[] {
   });
 }
 
-/** Latin-1 has no letters from 0x80 to 0x9f, so such bytes come from a zip file in code page 437. */
+/**
+ * Decodes a file name as UTF-8, or else as Latin-1 or code page 437. Latin-1 has no letters from 0x80 to 0x9f, so a
+ * name with such bytes must come from a zip file in code page 437.
+ */
 function decodeName(name: Buffer): string {
   if (isUtf8(name)) return name.toString();
   const isCp437 = name.some((byte) => byte >= 0x80 && byte <= 0x9f);

@@ -7,7 +7,10 @@ import type { SubmittedFile, Unpacked } from './unpack.js';
 const DOCUMENT = /(\.(pdf|docx?|odt|rtf|md|html?|png|jpe?g|csv|xlsx|ods)|(?<!CMakeLists)\.txt)$/i;
 const NOT_OWN_WORK = /(^|\/)(\.[^/]*|node_modules|site-packages|venv)(\/|$)/;
 const RELATIVE_FILE = /^(?![-/~]|\.\.)[^$*=:]+\.[a-z]\w*$/i;
-/** Scripts that are likely to be the same for the whole class. */
+/**
+ * Launcher scripts are likely to be the same for the whole class, so the fingerprint of such a program also covers the
+ * other source files.
+ */
 const LAUNCHER = /\.(sh|bat|cmd|ps1)$/i;
 const MAX_LISTED = 3;
 
@@ -113,8 +116,8 @@ function candidatesFor(
 }
 
 /**
- * Chooses among the candidates. If their contents differ, the only clear choice is a file with the exact name in a
- * folder above all the others.
+ * Chooses the program among the candidates. If their contents differ, a file is chosen only if it has the exact name
+ * and the differing files are all in subfolders of its folder.
  */
 function choose(candidates: readonly SubmittedFile[], name: string): SubmittedFile {
   const isAbove = (file: SubmittedFile, other: SubmittedFile): boolean =>

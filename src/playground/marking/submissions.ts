@@ -22,7 +22,7 @@ interface Search {
   onSkipped(name: string): void;
 }
 
-/** Divides the export of a class, a folder or a zip file, into submissions with distinct names. */
+/** Splits the folder or zip file that was exported for a class into submissions with distinct names. */
 export async function findSubmissions(path: string, search: Search): Promise<Submission[]> {
   const root = itemOnDisk(Buffer.from(resolve(path)), basename(path), true);
   const refuse = (why: string): CliError =>
@@ -78,7 +78,7 @@ function fromPlatform(group: readonly Item[]): Submission {
   });
   const items = named.flatMap(({ item, platform, ownName }) => {
     if (ownName === '') return opened(item);
-    // Canvas appends a number to every resubmitted file, which would break imports.
+    // Canvas appends a number to every resubmitted file, which would break imports, so restore the original name.
     const original = withoutCopySuffix(ownName);
     const isOnlyVersion = named.filter((other) => withoutCopySuffix(other.ownName) === original).length === 1;
     return { ...item, name: platform === 'canvas' && isOnlyVersion ? original : ownName };
@@ -94,7 +94,8 @@ async function isClass(item: Item, isAlone: boolean, wanted: Wanted, depth: numb
   const items = visible(all);
   const names = items.flatMap((inside) => platformNameOf(inside) ?? []);
   if (names.some(({ platform }) => platform === 'moodle')) return true;
-  // A student's own file with a date in its name can look like one from Canvas.
+  // Require Canvas names of several students, because a student's own file with a date in its name can look like one
+  // from Canvas.
   const students = new Set(names.map(({ student }) => student)).size;
   if (students > 1 && (isAlone || names.length === items.length)) return true;
   if (all.some(({ name }) => name === '.git')) return false;

@@ -35,7 +35,8 @@ export async function openZip(file: File): Promise<Folder> {
 }
 
 function place(zip: ZipFile, entry: Entry): Placed {
-  // macOS writes UTF-8 without setting the flag.
+  // Ignore the entry's UTF-8 flag and check the bytes instead, because macOS writes UTF-8 names without setting the
+  // flag.
   const flags = isUtf8(entry.fileNameRaw) ? UTF8_FLAG : 0;
   const path = getFileNameLowLevel(flags, entry.fileNameRaw, entry.extraFields, false);
   const parts = path.split('/').filter((part) => part !== '' && part !== '.');
@@ -57,7 +58,10 @@ function place(zip: ZipFile, entry: Entry): Placed {
   };
 }
 
-/** yauzl stops at the declared size, but leaves the checksum to its caller. */
+/**
+ * Reads an entry and verifies its checksum. The zip library (yauzl) enforces the declared size, but does not check the
+ * checksum.
+ */
 async function readEntry(zip: ZipFile, entry: Entry): Promise<Buffer> {
   if (entry.isEncrypted()) throw new Error('it is encrypted');
   if (!entry.canDecodeFileData()) throw new Error(`compression method ${entry.compressionMethod} is not supported`);

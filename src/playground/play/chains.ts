@@ -49,8 +49,8 @@ export class Chains {
   }
 
   /**
-   * Returns the height of the last common block, or undefined if both blocks are on the same branch. A block that is
-   * merely behind is on the same branch.
+   * Returns the height of the last common ancestor of two blocks, or undefined if they are on the same branch, which
+   * includes one being an ancestor of the other.
    */
   forkOf(one: SeenBlock, other: SeenBlock): number | undefined {
     const fork = forkHeight([one, other], { parentOf: (hash) => this.#blocks.get(hash)?.parent });

@@ -19,7 +19,10 @@ const CONNECT_SECONDS = 60;
 const PROGRESS_EVERY_MS = 1_000;
 /** If the output is not a terminal, progress is reported only for waits longer than this. */
 const QUIET_LOG_MS = 15_000;
-/** How long to wait for a node's exit to be noticed. A request to a dying node fails before that happens. */
+/**
+ * How long to wait after a failed request for the news that the node has exited. A request to a dying node fails before
+ * its exit is noticed.
+ */
 const EXIT_NOTICE_MS = 1_000;
 
 interface PlayOptions {

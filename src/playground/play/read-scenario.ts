@@ -10,7 +10,7 @@ import { readKeys, suggest, type Problem } from './kinds.js';
 import { TomlLines, type Path } from './toml-lines.js';
 import { VERBS, type StepAction } from './verbs.js';
 
-/** Each node is a process that needs 100 MiB. */
+/** The number of nodes is limited because each is a process that needs 100 MiB. */
 const MAX_NODES = 20;
 const MAX_STEPS = 1_000;
 const NODES = `must be a whole number from 1 to ${MAX_NODES}, or a list of up to ${MAX_NODES} names`;
@@ -134,7 +134,10 @@ function readStep(
   return 'problems' in read ? read : { ...read.action, verb };
 }
 
-/** Returns the nodes that run from the beginning. A node that a step starts before any step kills it joins later. */
+/**
+ * Returns the nodes that run from the beginning. These are all nodes except the late joiners, which a step starts
+ * before any step has killed them.
+ */
 function startedFirst(nodeIds: readonly string[], steps: readonly unknown[]): string[] {
   const later = new Set<string>();
   const killed = new Set<string>();

@@ -57,7 +57,10 @@ async function submit(posts: readonly (readonly [nodeId: string, text: string])[
   return `posted ${posts.map(([nodeId, text]) => `${quote(text)} on ${nodeId}`).join(', ')}`;
 }
 
-/** The verbs, keyed by the first key of a step. Each verb declares the keys that its step accepts. */
+/**
+ * The verbs, keyed by name. A step selects its verb with a key of that name, as in `{ mine = 1 }`. Each verb declares
+ * the keys that its step accepts.
+ */
 export const VERBS: Readonly<Record<string, ReadAction>> = {
   say: verb(
     ({ text }) => ({ say: text }),

@@ -60,7 +60,7 @@ describe.each<KernelKind>(['simd', 'scalar', 'crypto'])('kernel %s', (kind) => {
     const bytes = seededBytes(seed);
     for (let round = 0; round < 120; round++) {
       const header = bytes(80);
-      // About 1 in 1, 256 or 65,536 hashes meets this target.
+      // Depending on the round, the chance that a hash meets this target is on the order of 1, 1/256 or 1/65,536.
       const target = toNumber(bytes(32)) >> BigInt(8 * (round % 3));
       const start = round % 5 === 0 ? 0xffff_fff0 : bytes(4).readUInt32LE();
       const count = [1, 2, 3, 4, 5, 7, 64, 301][round % 8]!;

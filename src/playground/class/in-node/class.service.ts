@@ -200,7 +200,7 @@ export class ClassService implements OnApplicationBootstrap, BeforeApplicationSh
       isOpen: this.#isOpen,
       mode: this.desk.mode,
       approvesNames: this.#approvesNames,
-      // `most` is the released name of this field.
+      // This field keeps the name `most` because it is part of the released API.
       most: this.#guests.max,
       guests: this.#guests.all.map(({ number, name, state, miner, shares, blocks, stream, seenMs }) => ({
         number,

@@ -12,7 +12,10 @@ const AWAY_MS = 60_000;
  * others out for long.
  */
 const ARRIVAL_MS = 5_000;
-/** Number of guests remembered per slot. The blocks of guests who have left still need names. */
+/**
+ * The registry remembers this many times as many guests as the room has slots, because the blocks of guests who have
+ * left are still shown with their names.
+ */
 const REMEMBERED = 10;
 /** Request limit per guest. A phone finds a share every 3 s, or several per second until its speed is known. */
 const REQUESTS = { perSecond: 10, burst: 40 };

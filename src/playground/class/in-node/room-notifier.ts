@@ -36,7 +36,8 @@ export class RoomNotifier {
   }
 
   /**
-   * Sends the phone a header that already commits to its own coinbase, so that the phone only has to vary the nonce.
+   * Sends the phone a header whose Merkle root already covers the guest's own coinbase, so that the phone only has to
+   * vary the nonce.
    */
   work({ miner, stream }: Guest, work: Work | undefined = this.deps.desk.latest): void {
     if (miner === undefined || stream === undefined || work === undefined) return;

@@ -8,7 +8,9 @@ import { isMining, lastTry, mine, triesPerSecond } from './miner.js';
 import { limitOf, oddsInWords, roughly } from './odds.js';
 import { link, notice, ownBlock, room, work, type Finder, type Me } from './room.js';
 
-/** Number of leading hash digits shown. The remaining digits practically never decide the comparison. */
+/**
+ * Number of leading hash digits shown. The remaining digits practically never decide whether a hash is below the limit.
+ */
 const SHOWN_DIGITS = 16;
 const ODDS_SECONDS = 60;
 

@@ -1,7 +1,10 @@
 import type { FromMiner, ToMiner } from './messages.js';
 import { createScriptHasher, type Hasher } from './script-hasher.js';
 
-/** Target duration of one slice of hashing. It is short because a slice cannot be interrupted without shared memory. */
+/**
+ * Target duration of one slice of hashing. It is short because the worker can receive new work only between slices.
+ * Interrupting a slice would need shared memory.
+ */
 const SLICE_MS = 40;
 const [MIN_SLICE, MAX_SLICE] = [50, 4_000_000];
 const SPEED_MS = 1_000;

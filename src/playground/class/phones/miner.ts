@@ -20,7 +20,7 @@ worker.addEventListener('message', ({ data }: MessageEvent<FromMiner>) => {
   else if (data.kind === 'try') lastTry.value = data.hash;
   else void submitNonce(data);
 });
-// Older browsers do not support module workers.
+// The worker fails to load in older browsers, which do not support module workers, so tell the user.
 worker.addEventListener('error', () => void textsLoaded.then(() => showNotice(t('phone.old'), LONG_NOTICE_MS)));
 
 /** Starts or stops mining. Call this from a user gesture. */

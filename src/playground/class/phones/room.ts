@@ -162,7 +162,7 @@ export function follow(): void {
   source.addEventListener('error', () => {
     work.value = undefined;
     link.value = 'lost';
-    // Unless the stream is closed, the browser reconnects by itself.
+    // The browser reconnects by itself unless it has closed the stream for good, so only that case needs a retry.
     if (source.readyState === EventSource.CLOSED) retry = setTimeout(() => void diagnoseAndReconnect(), RETRY_MS);
   });
   resetSilenceTimer();
@@ -180,7 +180,8 @@ async function diagnoseAndReconnect(): Promise<void> {
     const response = await fetch(`work/${me.value?.id}`, { signal: end.signal });
     if (!response.ok) {
       const { message } = await refusalOf(response);
-      // The node may have restarted and forgotten all guests.
+      // The node rejects this guest, perhaps because it has restarted and forgotten all guests. Return to the join
+      // form.
       if (response.status === 404 || response.status === 403) leave();
       showNotice(message, LONG_NOTICE_MS);
     }

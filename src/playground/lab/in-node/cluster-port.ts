@@ -58,7 +58,10 @@ export interface GuestMining {
 export type ClusterRequest =
   | ({ readonly kind: 'partition' } & Partition)
   | ({ readonly kind: 'shares' } & SharedHashRate)
-  /** One node's mining has been changed. The other nodes keep their shares, but nodes that start later get none. */
+  /**
+   * Sent when a node gives up its share because its mining settings were changed. The other running nodes keep their
+   * shares, but nodes that start later get none.
+   */
   | { readonly kind: 'end-shares'; readonly lease: string | undefined }
   /** After 'end-lease', settings made with that lease no longer apply to nodes that start later. */
   | { readonly kind: 'renew' | 'end-lease'; readonly lease: string }
@@ -94,7 +97,7 @@ export type ClusterOrder =
    * 'dial' is sent after all nodes have applied 'heal' or 'reset', because peers would reject connections until then.
    */
   | { readonly kind: 'heal' | 'reset' | 'dial' }
-  /** A text about a chain switch, which the node only announces. */
+  /** A notice about a chain switch. The node only announces the text and changes nothing. */
   | { readonly kind: 'news'; readonly text: string };
 
 /** A message from a node to the parent process. */

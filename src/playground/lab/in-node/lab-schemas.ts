@@ -120,7 +120,10 @@ export const sharesRequestSchema = z.strictObject(
   { error: bodyError(['shares', 'seconds', 'lease'], 'a JSON object such as {"shares": {"node-3": 30}}') },
 );
 
-/** 33.4 + 33.3 + 33.3 is a little more than 100 in floating point. */
+/**
+ * Returns the sum of the shares. It is rounded, because percentages that add up to 100 can slightly exceed 100 in
+ * floating point.
+ */
 function sumOf(shares: Readonly<Record<string, number>>): number {
   return Math.round(Object.values(shares).reduce((sum, percent) => sum + percent, 0) * 1e6) / 1e6;
 }

@@ -68,7 +68,8 @@ export class LabController {
     return this.lab.view();
   }
 
-  // The method name is the released OpenAPI operation name, so it differs from the name in LabService.
+  // This method keeps the name `mend`, unlike LabService.restoreLink, because the released OpenAPI operation is named
+  // after it.
   @Delete('links/:id')
   @Writes({ isGuarded: true })
   @ApiOperation({ summary: 'Remove the fault on this link; a partition is not affected' })
@@ -133,8 +134,8 @@ export class LabController {
   ): Promise<LabView> {
     const isOwn = this.lab.isOwn(id);
     await this.lab.process(id, verb, seconds, isOwn);
-    // This node's own process is changed only after the response. If the request is rejected by then, nothing happens,
-    // which the caller can see in GET /lab.
+    // If the target is this node, the call above only checked the request, and the action runs after the response has
+    // been sent. If the cluster rejects it at that point, nothing happens, which the caller can see in GET /lab.
     if (!isOwn) return this.lab.view();
     reply.raw.once('close', () => void this.lab.process(id, verb, seconds).catch(() => undefined));
     return this.lab.viewAfter(verb);

@@ -40,14 +40,15 @@ import { shareOf } from './share-of.js';
 import { SlowLinks } from './slow-links.js';
 
 /**
- * Maximum number of disconnected peers to remember. It exceeds the size of any lab, and is needed because unknown peers
- * can connect under any name.
+ * Maximum number of disconnected peers to remember, more than any lab has nodes. A limit is needed because unknown
+ * peers can connect under any name.
  */
 const MAX_REMEMBERED = 100;
 
 /**
- * Number of timer ticks after which an unrenewed lease expires. Counting ticks means that a paused process loses only
- * one tick and then receives the pending renewals.
+ * Number of timer ticks after which an unrenewed lease expires. Ticks are counted instead of elapsed time, so that a
+ * long pause of the process costs only one tick. The renewals that were sent during the pause then still arrive in
+ * time.
  */
 const LEASE_STEPS = 5;
 const LEASE_STEP_MS = 5_000;
@@ -66,7 +67,10 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
   readonly #shared = new LabSetting<SharedHashRate>();
   readonly #leaseSteps = new Map<string, number>();
   readonly #leaseTimer: Timer;
-  /** Ids of disconnected peers, most recent last. A peer may have just cut the link, and requests can still name it. */
+  /**
+   * Ids of disconnected peers, most recent last. They are kept so that requests can still name a peer that has just cut
+   * its link with this node.
+   */
   readonly #disconnected = new Set<string>();
 
   constructor(
@@ -219,7 +223,7 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
 
   /** Starts the prepared switch. Called once the response has been sent. */
   leaveChain(): void {
-    // This process exits before it can receive the result.
+    // Ignore the result, because this process exits before it can arrive.
     void this.#request({ kind: 'leave-chain' }).catch(() => undefined);
   }
 
@@ -303,7 +307,7 @@ export class LabService implements OnApplicationBootstrap, BeforeApplicationShut
     const clusterIds = this.cluster?.nodes?.flatMap((node) => (node.state === 'running' ? [node.nodeId] : []));
     const peerIds = this.peers.list().flatMap(({ id, connected }) => (connected && id !== null ? [id] : []));
     const running = clusterIds ?? [nodeId, ...peerIds];
-    // This node is missing from the list if it is stopping.
+    // A node that is stopping is not in `running`, and takes no share.
     if (running.includes(nodeId)) this.#mining.setShare(shareOf(nodeId, shares, running), hashRate, lease);
   }
 

@@ -103,8 +103,8 @@ function CutAndMine(): JSX.Element | null {
 }
 
 /**
- * Second step of the demonstration: heals the network to cause a reorganisation, and stops steady mining so that new
- * blocks do not push it out of view.
+ * Second step of the demonstration: heals the network to cause a reorganisation. It also stops steady mining, so that
+ * new blocks do not push the reorganisation out of view.
  */
 function HealAndStop(): JSX.Element | null {
   if (!isSteady.value) return null;
@@ -129,8 +129,8 @@ function SteadySwitch(): JSX.Element {
 }
 
 /**
- * Shows the curl commands of the hovered or focused button. Its space is reserved, so that nothing moves under the
- * pointer.
+ * Shows the curl commands of the hovered or focused button. The space for them is always reserved, so that nothing
+ * moves under the pointer when they appear.
  */
 function CallLines(): JSX.Element {
   const lines = shownCalls.value.map(curlOf);

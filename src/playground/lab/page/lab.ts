@@ -30,7 +30,8 @@ const RETRY_MS = 2_000;
 const TIMEOUT_MS = 3_000;
 
 /**
- * The lab state of the page's own node, or of another node while that one is unreachable. Undefined if the lab is off.
+ * The lab state of the node that serves this page, or of another node while the serving node is unreachable. Undefined
+ * if the lab is off.
  */
 export const lab = signal<LabReading | undefined>(undefined);
 /** The last known lab state of each node, which includes its mining settings and slow links. */
@@ -82,7 +83,8 @@ let isStale = false;
 let retry: ReturnType<typeof setTimeout> | undefined;
 
 /**
- * Reads the lab state, one read at a time. Changes that occur during a read are also read before the promise resolves.
+ * Reads the lab state, one read at a time. A call during a read causes another read, and the promise resolves only
+ * after that one.
  */
 function readLab(): Promise<void> {
   isStale = true;
@@ -129,7 +131,7 @@ async function askLab(url: string): Promise<LabReading> {
 
 /**
  * Reads the lab state from the first node that responds.
- * @throws like `ask`, if no node responds or the first response is an error.
+ * @throws the error of `request` if no node responds, or if the first response is an error.
  */
 async function askAny(): Promise<LabReading> {
   let failure: unknown;
@@ -225,8 +227,8 @@ export function curlOf({ method, url, body }: LabCall): string {
 }
 
 /**
- * Builds requests for `node`. Without `node`, they go to the responding node, or to every node if the route requires
- * that.
+ * Returns functions that build lab requests for `node`. Without `node`, the requests go to the first node that can
+ * respond, or to every node if the route requires that.
  */
 const callsOf = (node?: LabNode) =>
   labCalls((route, input): LabCall[] => {

@@ -73,7 +73,7 @@ function MiningControls({ node, mining: { mode, hashRate: limit } }: MiningProps
   );
 }
 
-/** Toggles a delay on the link between the node that the page queries and this node. */
+/** Toggles a delay on the link between `nodeId` and the node from which the page reads the lab state. */
 function SlowButton({ nodeId }: { readonly nodeId: string }): JSX.Element | null {
   const asked = lab.value?.nodeId;
   if (asked === undefined || asked === nodeId) return null;

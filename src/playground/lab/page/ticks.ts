@@ -1,4 +1,7 @@
-/** Sends a tick to the page every 5 s. Browsers delay a hidden page's timers by up to a minute, but not a worker's. */
+/**
+ * Sends a tick to the page every 5 s, on which the page renews its lease. This runs in a worker, because browsers delay
+ * a hidden page's own timers by up to a minute.
+ */
 function tick(): void {
   (self as unknown as Worker).postMessage('tick', []);
   setTimeout(tick, 5_000);

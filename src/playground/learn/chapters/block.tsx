@@ -18,8 +18,8 @@ export const block: Chapter = {
 };
 
 /**
- * Maximum polls to wait for every node's events. The page may have missed those of a node that was briefly
- * disconnected.
+ * Maximum number of polls to wait until every node has reported the entry. The limit is needed because the page may
+ * have missed the events of a node that was briefly disconnected.
  */
 const MAX_POLLS = 20;
 

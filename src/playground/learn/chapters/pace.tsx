@@ -40,7 +40,7 @@ function play(): Play {
         button: t('learn.pace.newChain'),
         async act() {
           await arrange(newChain({ retargetInterval: INTERVAL, targetSpacingSeconds: SPACING }));
-          // The nodes restart, and lose their lab settings.
+          // The nodes restart and lose their lab settings, so stop expecting those settings.
           forgetArrangement();
         },
         hasHappened: () =>

@@ -115,7 +115,7 @@ function simdDialect() {
     arrange: twice,
     nonces: 'const n: v128 = fourFrom(nonce), N: v128 = fourFrom(nonce + 4);',
     candidates: 'below(top) | (below(TOP) << 4)',
-    // @lazy: only the build that uses the probe gets its constants.
+    // With @lazy, the constants are included only in the build that uses this probe.
     prelude: () => `@lazy const CONSTANTS: usize = memory.data<u32>([
 ${pool.map((value) => `  ${Array(4).fill(hex(value)).join(', ')},`).join('\n')}
 ], 16);

@@ -52,7 +52,7 @@ export function setJob(): void {
     b = a;
     a = t1 + t2;
   }
-  // Round 3 without the nonce, which the probe simply adds to both results.
+  // Compute round 3 without the nonce. The probe only has to add the nonce to the resulting a and e.
   const t1 = h + bigSigma1(e) + choose(e, f, g) + roundConstant(3);
   put(word.ROUND3_A, t1 + bigSigma0(a) + majority(a, b, c));
   put(word.ROUND3_E, d + t1);
@@ -101,7 +101,7 @@ export function check(nonce: u32): bool {
   setInitialState(STATE);
   compress(STATE);
 
-  // The digest read as a little-endian number, from its most significant word down.
+  // Compare the digest with the target as little-endian numbers, from the most significant word down.
   for (let i: i32 = 28; i >= 0; i -= 4) {
     const ours = loadBigEndian(STATE + i);
     const limit = load<u32>(TARGET + i);

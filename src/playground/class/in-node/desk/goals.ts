@@ -7,9 +7,9 @@ const FIRST_SPEED = 1_000_000;
 /** A miner that has submitted no share for this long is considered inactive. */
 const SILENT_MS = 45_000;
 /**
- * Fraction of a round, after a miner joins or finds a block, during which it is assumed to be as fast as the fastest
- * miner. A larger value makes slow miners find too few blocks. A smaller value rewards pretending to be slow, which
- * currently gains a third more blocks.
+ * After a miner joins or finds a block, it is assumed to be as fast as the fastest miner for this fraction of a round
+ * (the period in which each miner should find one block). A larger value makes slow miners find too few blocks. A
+ * smaller value rewards pretending to be slow, which gains a third more blocks at the current value.
  */
 const PROBATION_FRACTION = 0.7;
 
@@ -157,7 +157,8 @@ export class GoalBook<Miner extends object> {
       roundMs: Math.max(1, present.length) * this.spacingSeconds * 1000,
       totalWeight: 0,
     };
-    // A miner that is slower than assumed finds fewer blocks than its weight allots, so scale its weight down.
+    // A miner that is slower than assumed finds fewer blocks than its weight calls for, so scale its weight down in the
+    // total.
     const totalWeight = present.reduce(
       (sum, stats) => sum + (weightOf(stats, totals, nowMs) * speedOf(stats)) / assumedSpeed(stats, totals, nowMs),
       0,

@@ -244,8 +244,8 @@ export class WorkDesk implements OnApplicationBootstrap, BeforeApplicationShutdo
     this.#seen.add(hash);
     this.#goals.foundShare(miner, this.clock.monotonicMs());
     this.#hashes += shareWork;
-    // A late share is counted above. Otherwise miners with a slow connection would seem slow and get easier blocks,
-    // which would make even more of their work late.
+    // Return only now, so that a late share has been counted above. Otherwise miners with a slow connection would seem
+    // to hash slowly and get easier blocks, which would make even more of their work late.
     if (isLate) return this.#late();
     if (hash > targetFor(blockWork) || !isHashBelowTarget(hash, work.header.bits)) return { kind: 'share' };
     return this.#accept(miner, work, createBlock(header, [this.coinbaseOf(miner, work, suffix), ...work.entries]));

@@ -5,7 +5,9 @@ import { workOfTemplate, type Work } from './work.js';
 /** Work is renewed at this interval because the goals and the header's timestamp depend on the time. */
 const RENEW_MS = 4_000;
 const BUSY_MS = 5;
-/** Maximum number of works kept per tip. Older work stays valid because a miner may be a few seconds behind. */
+/**
+ * Maximum number of pieces of work kept per tip. Older work stays valid because a miner may be a few seconds behind.
+ */
 const MAX_WORKS = 16;
 
 interface WorkSourceDeps {
