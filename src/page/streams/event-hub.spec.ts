@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { EventServer } from '../../../test/support/event-server.js';
 import { waitFor } from '../../../test/support/wait.js';
 import { readEvents } from '../../client/events.js';
@@ -95,6 +95,21 @@ describe('EventHub', () => {
     tab.setVisible(true);
     await receives(tab, 'joined', 'event 1', 'resumed');
     expect(server.resumedFrom).toEqual([undefined, 'boot-1']);
+  });
+
+  it('keeps a tab that still sends messages long after it was attached', async () => {
+    const tab = openTab();
+    await receives(tab, 'joined');
+    const laterMs = performance.now() + LATER_MS;
+    const now = vi.spyOn(performance, 'now').mockReturnValue(laterMs);
+    onTestFinished(() => now.mockRestore());
+    tab.send({ kind: 'here', urls: [], isVisible: true });
+    tab.setVisible(true);
+    await receives(tab, 'joined', 'joined');
+    hub.sweep(laterMs);
+    server.send(sync(1));
+    now.mockRestore();
+    await receives(tab, 'joined', 'joined', 'event 1');
   });
 
   it('forgets a silent tab, and lets it join again when it wakes up', async () => {

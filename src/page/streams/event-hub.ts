@@ -121,7 +121,9 @@ export class EventHub {
       this.#forget(tab);
     } else {
       const before = this.#tabs.has(tab) ? tab.urls : new Set<string>();
-      Object.assign(tab, { urls: new Set(message.urls), isVisible: message.isVisible, heardMs: nowMs });
+      tab.urls = new Set(message.urls);
+      tab.isVisible = message.isVisible;
+      tab.lastMessageMs = nowMs;
       this.#tabs.add(tab);
       for (const url of tab.urls) if (!before.has(url)) this.#join(tab, url);
     }
