@@ -4,6 +4,7 @@ import { shown } from '../../node/config/shown.js';
 import { closest } from '../../node/config/wording.js';
 import { prepareEntry } from '../../client/prepare-entry.js';
 import { MinichainError } from '../../client/minichain-error.js';
+import { sumOf } from '../lab/in-node/share-of.js';
 
 /** Default timeout of a wait, in seconds. */
 const DEFAULT_WITHIN = 60;
@@ -114,7 +115,7 @@ export function kindsOf({ all, up }: Cast) {
       .record(known, z.number({ error: PERCENT }).min(0, { error: PERCENT }).max(100, { error: PERCENT }), {
         error: 'must be written as { node-1 = 30 }',
       })
-      .refine((shares) => Object.values(shares).reduce((sum, percent) => sum + percent, 0) <= 100, {
+      .refine((shares) => sumOf(shares) <= 100, {
         error: 'is more than 100 % in all',
       }),
     within: z

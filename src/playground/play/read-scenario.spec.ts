@@ -17,6 +17,10 @@ function problemsOf(steps: string, head = 'title = "A"'): readonly string[] {
 }
 
 describe('readScenario', () => {
+  it('accepts shares that add up to 100 % despite floating-point error', () => {
+    expect(problemsOf('{ shares = { node-1 = 20.1, node-2 = 44.2, node-3 = 35.7 } }')).toEqual([]);
+  });
+
   it('reads the steps with their line numbers, and the nodes that run from the start', () => {
     const toml = 'title = "A"\nnodes = ["a", "b", "c"]\n\n[[steps]]\nkill = "a"\n\n[[steps]]\nstart = ["a", "c"]\n';
     const scenario = read(toml);

@@ -3,6 +3,7 @@ import { MAX, MINING_MODES } from '../../../client/lab-limits.js';
 import { bodyError, expected } from '../../../node/common/http-input.js';
 import { SECTIONS } from '../../../node/config/schema.js';
 import { PROCESS_VERBS } from './cluster-port.js';
+import { sumOf } from './share-of.js';
 
 /** Default time after which a fault ends by itself. */
 const DEFAULT_SECONDS = 600;
@@ -119,14 +120,6 @@ export const sharesRequestSchema = z.strictObject(
   },
   { error: bodyError(['shares', 'seconds', 'lease'], 'a JSON object such as {"shares": {"node-3": 30}}') },
 );
-
-/**
- * Returns the sum of the shares. It is rounded, because percentages that add up to 100 can slightly exceed 100 in
- * floating point.
- */
-function sumOf(shares: Readonly<Record<string, number>>): number {
-  return Math.round(Object.values(shares).reduce((sum, percent) => sum + percent, 0) * 1e6) / 1e6;
-}
 
 const { difficulty, retargetInterval, targetSpacingSeconds } = SECTIONS.blockchain;
 
