@@ -10,6 +10,12 @@
  * - `no-history`: the node is too old to have `GET /history`.
  * - `no-blocks`: entries of an outbox are waiting for confirmations, and no new block arrives. Never thrown.
  * - `not-final`: entries of an outbox are waiting to become final, and the members are not voting. Never thrown.
+ * - `other-network`: a node or a header file belongs to a different network.
+ * - `outbox-folder`: the outbox's folder cannot be read or written.
+ * - `bad-query`, `not-proven`, `other-history`: see `proveHistory`.
+ * - `bad-key`, `bad-genesis`: `signEntry` cannot sign with this key or genesis hash.
+ * - `witness-statement`: the text is reserved for witnesses or members, and was not signed.
+ * - `bad-position`, `position-gone`: the position given to `follow` is invalid, or its chain no longer exists.
  */
 export type ClientCode =
   | 'unreachable'

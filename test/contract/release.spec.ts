@@ -67,6 +67,8 @@ describe('a release', () => {
   });
 
   it('lists the valid steps when given an unknown one', () => {
-    expect(release('publish')).toBe('release.sh: publish is not a step: check, package, windows, notes or image\n');
+    expect(release('publish')).toBe(
+      'release.sh: publish is not a step: all, check, package, windows, notes or image\n',
+    );
   });
 });

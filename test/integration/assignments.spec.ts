@@ -65,7 +65,7 @@ describe.skipIf(need.isMissing)(`marking${need.note}`, () => {
       'folder,points,passed,reasons,status,identical,program,notes,log',
       expect.stringMatching(/^"'=big",2,no,.*its hash is too high/),
       expect.stringMatching(/^"Müller, Ada",10,yes,"It joined as ""Your name""/),
-      expect.stringMatching(/^"once",5,no,.*took 1 block from it, and 3 are needed/),
+      expect.stringMatching(/^"once",5,no,.*accepted 1 block from it, and 3 are needed/),
     ]);
   });
 

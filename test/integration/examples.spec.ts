@@ -137,7 +137,7 @@ describe.skipIf(python.isMissing)(`the Python proof checker${python.note}`, () =
       return JSON.parse(out) as Ended[];
     };
     for (const { out } of await check([text, `\ufeff${text}`, Buffer.from(`\ufeff${text}`, 'utf16le')])) {
-      expect(out).toContain(`proven: entry ${ids[1]} stands in block 1 of network minichain\n`);
+      expect(out).toContain(`proven: entry ${ids[1]} is in block 1 of network minichain\n`);
     }
     const proof = JSON.parse(text) as Record<'transaction' | 'id' | 'block_hash', string> & {
       merkle: string[];
@@ -169,13 +169,15 @@ describe.skipIf(python.isMissing)(`the Python proof checker${python.note}`, () =
     const [left, right] = [Buffer.concat(leaves.slice(0, 2)), Buffer.concat(leaves.slice(2))];
     const inner = { transaction: right.toString('hex'), id: hash256(right), merkle: [hash256(left)], pos: 1 };
     const [nodeOfTree] = await check([JSON.stringify({ ...proof, ...inner })]);
-    expect(nodeOfTree).toMatchObject({ err: 'not proven: 64 bytes are two hashes of the Merkle tree, and no entry' });
+    expect(nodeOfTree).toMatchObject({
+      err: 'not proven: a 64-byte transaction could be an inner node of the Merkle tree',
+    });
     // Run the program directly, as a user would.
     writeFileSync(`${processes.path}/proof.json`, text);
     const other = await run([...PYTHON, '--check', `${processes.path}/proof.json`], {
       MINICHAIN_GENESIS: 'ab'.repeat(32),
     });
-    expect(other).toMatchObject({ code: 1, err: expect.stringContaining('the proof is of another network') });
+    expect(other).toMatchObject({ code: 1, err: expect.stringContaining('the proof belongs to another network') });
   });
 });
 

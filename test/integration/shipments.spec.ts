@@ -75,7 +75,7 @@ describe.skipIf(ssh.isMissing)(`check.sh${ssh.note}`, () => {
     ['counts a member once', ['acme', 'acme'], {}, 1, 'signed: 1'],
     ['ignores stolen keys', ['acme', 'corp'], {}, 1, 'signed: 1'],
     ['ignores members of other versions', ['acme', 'dora'], {}, 1, 'signed: 1'],
-    ['requires four of five', ['acme', 'bolt', 'dora'], { listVersion: 2 }, 1, 'it takes 4'],
+    ['requires four of five', ['acme', 'bolt', 'dora'], { listVersion: 2 }, 1, 'the quorum is 4'],
     ['rejects an older list', ['acme', 'bolt'], { listVersion: 3 }, 1, 'older than the proof'],
     ['rejects another network', ['acme', 'bolt'], { genesis: 'ef'.repeat(32) }, 1, 'signed: 0'],
   ])('%s', (_, signers, choices, code, text) => {

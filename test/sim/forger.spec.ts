@@ -147,7 +147,7 @@ describe('when a forger has a much longer branch than the final chain', () => {
     for (const node of net.nodes) {
       expect(node.peers.list().filter(({ connected }) => connected)).toHaveLength(3);
       expect(node.peers.list().filter(({ score }) => score > 0)).toEqual([]);
-      const named = node.peers.list().filter(({ problem }) => problem?.includes('another branch') === true);
+      const named = node.peers.list().filter(({ problem }) => problem?.includes('a different branch') === true);
       expect(named.map(({ id: name }) => name)).toEqual(MEMBERS.includes(node.config.node.nodeId) ? ['old'] : []);
     }
   });

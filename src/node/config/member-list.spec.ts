@@ -15,7 +15,7 @@ afterAll(() => directory.remove());
 
 it.each([
   [memberLine('"a\tb"'), /control character in the name on line 2/],
-  [memberLine('bolt', 'namespaces="git, minichain/*"'), /blank in the namespaces on line 2/],
+  [memberLine('bolt', 'namespaces="git, minichain/*"'), /space in the namespaces on line 2/],
   [memberLine('bolt', '', 'acme'), /twice.*line 2/],
   [memberLine('acme', '', 'new'), /two keys of acme.*line 2/],
   [`# stolen ${memberLine('acme')}`, /no member that can vote/],

@@ -80,7 +80,7 @@ export function plainError(error: unknown, name: string): unknown {
   const reason = (): string | undefined => {
     // SQLITE_ERROR here means that an expected table is missing.
     if (code === 'SQLITE_NOTADB' || code === 'SQLITE_ERROR') return 'is not a backup of a minichain node';
-    if (code.startsWith('SQLITE_CORRUPT')) return `is damaged: ${error.message}`;
+    if (code.startsWith('SQLITE_CORRUPT')) return `is corrupt: ${error.message}`;
     if (code === 'SQLITE_FULL' || code === 'ENOSPC') return 'cannot be written: no space is left there';
     if (code === 'EROFS') return 'cannot be written: that is a read-only file system';
     if (code === 'ENOENT') return 'does not exist';

@@ -66,7 +66,7 @@ async function readEntry(zip: ZipFile, entry: Entry): Promise<Buffer> {
   if (entry.isEncrypted()) throw new Error('it is encrypted');
   if (!entry.canDecodeFileData()) throw new Error(`compression method ${entry.compressionMethod} is not supported`);
   const content = await buffer(await zip.openReadStreamPromise(entry));
-  if (crc32(content) !== entry.crc32) throw new Error('it is damaged');
+  if (crc32(content) !== entry.crc32) throw new Error('it is corrupt');
   return content;
 }
 
